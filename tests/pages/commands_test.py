@@ -126,7 +126,9 @@ def check_scenarios(checks, program, page):
 
 @functools.cache
 def help_of(program, *words):
-    return subprocess.run([program, *words, "--help"], capture_output=True, text=True, timeout=20).stdout
+    script = ROOT / "tools" / f"{'_'.join(words)}.py"  # ./lockstep hands some benches to a script
+    command = [sys.executable, "-B", script] if script.exists() else [program, *words]
+    return subprocess.run([*command, "--help"], capture_output=True, text=True, timeout=20).stdout
 
 
 def check_options(checks, program, page):
