@@ -31,8 +31,8 @@ struct Config {
   // A leader refuses a write that would leave a larger one. What is in the log is applied, whatever
   // it leaves.
   std::uint64_t max_value_bytes = largest_value;
-  // Written together with what waits, which should not wait much longer for it. A larger value is
-  // in a larger part.
+  // Written together with what waits, which should not wait much longer for it. A part is larger
+  // for a larger value, and up to 64 times while the log grows faster than the snapshot.
   std::uint64_t snapshot_part_bytes = 64 * 1024;
   friend bool operator==(const Config&, const Config&) = default;
 };

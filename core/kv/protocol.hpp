@@ -56,8 +56,9 @@ struct TransferLeadership {
 using raft::ChangeMembers;
 using raft::ListMembers;
 using raft::NameMembers;
+using raft::TakeSnapshot;
 using Request = std::variant<ClientRequest, OpenSession, Campaign, TransferLeadership,
-                             ChangeMembers, ListMembers, NameMembers>;
+                             ChangeMembers, ListMembers, NameMembers, TakeSnapshot>;
 
 // What the log holds: the same alternatives at the same places, so a request is its own command.
 using Command = std::variant<ClientRequest, OpenSession>;

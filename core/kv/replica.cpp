@@ -21,8 +21,7 @@ void answer(Replica::Out& out, RequestId id, Reply reply) {
 
 // What Raft takes for the state of a store is one.
 bool is_sane(const raft::Message& message) {
-  const auto* piece = std::get_if<raft::InstallSnapshot>(&message);
-  const auto* part = piece ? std::get_if<raft::SnapshotPart>(&piece->piece) : nullptr;
+  const raft::SnapshotPart* const part = raft::part_in(message);
   return part == nullptr || wire::decode<std::vector<Saved>>(part->state.view()).has_value();
 }
 
@@ -237,13 +236,17 @@ void Replica::take_snapshot() {
 
 // One part a step, so that nobody waits for all of it.
 void Replica::tend_snapshot(Instant now, Out& out) {
+  if (!raft_.receives_snapshot()) coming_.reset();
   if (!raft_.writes_snapshot()) {
+    store_.end_scan();  // of one that gave way to a leader's
     if (!raft_.wants_snapshot(now)) return;
     store_.begin_scan();
     raft_.begin_snapshot(now, said_);
   } else {
-    if (!raft_.wants_part(now)) return;
-    const std::vector<Saved> part = store_.next_part(config_.snapshot_part_bytes);
+    if (!raft_.wants_part()) return;
+    const std::uint64_t least = config_.snapshot_part_bytes;
+    const std::vector<Saved> part =
+        store_.next_part(std::clamp(raft_.bytes_ahead_of_snapshot(), least, 64 * least));
     std::string bytes;
     wire::encode(part, bytes);
     raft_.add_part(now, std::move(bytes), part.empty(), said_);

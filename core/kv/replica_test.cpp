@@ -418,8 +418,9 @@ TEST_CASE("a snapshot that holds no store is not taken") {
     raft::SnapshotPart part{state, true, 0};
     part.print = raft::print_with(0, part);
     const auto install = [&](std::uint32_t place, raft::SnapshotPiece piece) {
-      const raft::InstallSnapshot message{
-          raft::Term(3), raft::LogIndex(9), raft::Term(2), place, {}, std::move(piece)};
+      const raft::InstallSnapshot message{raft::Term(3),   RecordSeq(1), raft::LogIndex(9),
+                                          raft::Term(2),   place,        {},
+                                          std::move(piece)};
       replica.step(Instant(), Received<raft::Message>{NodeId(2), message}, out);
     };
     install(0, raft::SnapshotBegin{raft::LogIndex(9), raft::Term(2), raft::LogIndex(1), alone});

@@ -51,7 +51,7 @@ std::size_t Versions::kept_bytes() const {
 }
 
 std::vector<Saved> Versions::saved() const {
-  std::vector<Saved> saved{SavedVersion{.number = last_}};
+  std::vector<Saved> saved{SavedVersion{last_, {}, {}}};
   for (const auto& [number, version] : versions_)
     saved.emplace_back(
         SavedVersion{number, version.key, version.text, version.longest, version.sights});

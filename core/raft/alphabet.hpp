@@ -88,8 +88,15 @@ struct NameMembers {
   }
   friend bool operator==(const NameMembers&, const NameMembers&) = default;
 };
+// Write a snapshot although none is due, or go on with the one that is begun. Whoever sends this
+// vouches that the disk has room for it, until Sampled says anything again. Answered at once.
+struct TakeSnapshot {
+  static constexpr std::string_view name = "take_snapshot";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(const TakeSnapshot&, const TakeSnapshot&) = default;
+};
 using Request = std::variant<Propose, Read, Campaign, TransferLeadership, ChangeMembers,
-                             ListMembers, NameMembers>;
+                             ListMembers, NameMembers, TakeSnapshot>;
 
 // Replies.
 
@@ -116,9 +123,9 @@ struct NotLeader {
   static constexpr void fields(auto& self, auto&& visit) { visit("leader", self.leader); }
   friend bool operator==(const NotLeader&, const NotLeader&) = default;
 };
-// Too many bytes are uncommitted (Config::max_uncommitted_bytes), the leader's disk is full, or a
-// transfer is under way.
-// Nothing was appended.
+// Too many bytes are uncommitted (Config::max_uncommitted_bytes), the leader's disk is full, a
+// transfer is under way, or the log outruns the snapshot that is being written. Nothing was
+// appended.
 struct Busy {
   static constexpr std::string_view name = "busy";
   static constexpr void fields(auto&, auto&&) {}
@@ -143,7 +150,7 @@ struct NobodyToLead {
   friend bool operator==(const NobodyToLead&, const NobodyToLead&) = default;
 };
 struct ChangeBegun {
-  LogIndex index;  // of the configuration that says so
+  LogIndex index;  // of the configuration that says so; to TakeSnapshot, the commit index
   static constexpr std::string_view name = "change_begun";
   static constexpr void fields(auto& self, auto&& visit) { visit("index", self.index); }
   friend bool operator==(const ChangeBegun&, const ChangeBegun&) = default;

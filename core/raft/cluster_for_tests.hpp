@@ -218,7 +218,7 @@ class TestCluster {
       if (!host.raft->wants_snapshot(now_)) return;
       host.state = std::to_string(committed_.at(host.raft->commit().value() - 1));
       host.raft->begin_snapshot(now_, out);
-    } else if (host.raft->wants_part(now_)) {
+    } else if (host.raft->wants_part()) {
       const std::string part = host.state.substr(0, 9);
       host.state.erase(0, 9);
       host.raft->add_part(now_, part, host.state.empty(), out);

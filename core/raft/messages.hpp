@@ -5,6 +5,7 @@
 // grant carry the term the sender would campaign in, which is nobody's current term yet.
 #pragma once
 
+#include <optional>
 #include <string_view>
 #include <variant>
 #include <vector>
@@ -140,14 +141,16 @@ struct TimeoutNow {
 // One piece of a snapshot, for a member that lacks entries which the leader has no longer.
 struct InstallSnapshot {
   Term term;
+  RecordSeq cut;  // grows with each snapshot of this leader; 0: it writes none for this member
   LogIndex index;           // of the last entry in the snapshot
   Term last_term;           // of that
   std::uint32_t place = 0;  // of the piece, from 0: the beginning
   ReadRound round;
-  SnapshotPiece piece;
+  std::optional<SnapshotPiece> piece;  // none: asks whether all before `place` came
   static constexpr std::string_view name = "install_snapshot";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("term", self.term);
+    visit("cut", self.cut);
     visit("index", self.index);
     visit("last_term", self.last_term);
     visit("place", self.place);
@@ -157,18 +160,19 @@ struct InstallSnapshot {
   friend bool operator==(const InstallSnapshot&, const InstallSnapshot&) = default;
 };
 
-// The first pieces of that snapshot are durable here; 0: some are missing, and it must begin anew.
-// Once all are, AppendAccepted says so.
+// The first pieces of that snapshot are durable here. Once all are, AppendAccepted says so.
 struct SnapshotTaken {
   Term term;
-  LogIndex index;  // of the snapshot
+  RecordSeq cut;  // echoed
   std::uint32_t pieces = 0;
-  ReadRound round;  // echoed
+  bool gap = false;  // the next one was sent, and did not come
+  ReadRound round;   // echoed
   static constexpr std::string_view name = "snapshot_taken";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("term", self.term);
-    visit("index", self.index);
+    visit("cut", self.cut);
     visit("pieces", self.pieces);
+    visit("gap", self.gap);
     visit("round", self.round);
   }
   friend bool operator==(const SnapshotTaken&, const SnapshotTaken&) = default;
@@ -198,6 +202,13 @@ template <class Answer>
 [[nodiscard]] const Answer* answer_in(const Message& message) {
   const auto* named = std::get_if<MemberAnswer>(&message);
   return named == nullptr ? std::get_if<Answer>(&message) : std::get_if<Answer>(&named->answer);
+}
+
+// The part of a snapshot in it, or null.
+[[nodiscard]] inline const SnapshotPart* part_in(const Message& message) {
+  const auto* install = std::get_if<InstallSnapshot>(&message);
+  return install != nullptr && install->piece ? std::get_if<SnapshotPart>(&*install->piece)
+                                              : nullptr;
 }
 
 // A heartbeat: where a world has a channel that never makes a message wait (datagrams), it may go

@@ -109,8 +109,15 @@ struct ConfigurationChanged {
   static constexpr void fields(auto& self, auto&& visit) { visit("index", self.index); }
   friend bool operator==(const ConfigurationChanged&, const ConfigurationChanged&) = default;
 };
-using Notice =
-    std::variant<BecameFollower, BecamePreCandidate, BecameCandidate, BecameLeader, SteppedDown,
-                 VoteCast, Committed, LogTruncated, TransferBegan, ConfigurationChanged>;
+// A member took no piece of a snapshot for so long that its leader goes on without it.
+struct ReceiverDropped {
+  NodeId member;
+  static constexpr std::string_view name = "receiver_dropped";
+  static constexpr void fields(auto& self, auto&& visit) { visit("member", self.member); }
+  friend bool operator==(const ReceiverDropped&, const ReceiverDropped&) = default;
+};
+using Notice = std::variant<BecameFollower, BecamePreCandidate, BecameCandidate, BecameLeader,
+                            SteppedDown, VoteCast, Committed, LogTruncated, TransferBegan,
+                            ConfigurationChanged, ReceiverDropped>;
 
 }  // namespace lockstep::raft

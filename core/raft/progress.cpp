@@ -8,7 +8,7 @@ void Progress::accepted(LogIndex index) {
   match = std::max(match, index);
   if (sending != Sending::replicate) {
     sending = Sending::replicate;
-    takes = false;
+    receipt = {};
     waiting = false;
     next = match.next();
   }

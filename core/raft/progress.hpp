@@ -32,6 +32,24 @@ constexpr std::string_view name_of(Sending sending) {
 }
 constexpr std::size_t enumerator_count(Sending) { return 3; }
 
+// How far a member is with the snapshot that its leader writes.
+struct Receipt {
+  bool takes = false;        // that one; otherwise it waits for the next
+  std::uint32_t pieces = 0;  // are durable there
+  std::uint32_t sent = 0;    // >= pieces
+  bool resent = false;       // since the last heartbeat, from the first piece that it lacks
+  Instant able;              // when it last showed that it can take pieces
+  static constexpr std::string_view name = "receipt";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("takes", self.takes);
+    visit("pieces", self.pieces);
+    visit("sent", self.sent);
+    visit("resent", self.resent);
+    visit("able", self.able);
+  }
+  friend bool operator==(const Receipt&, const Receipt&) = default;
+};
+
 struct Progress {
   Sending sending = Sending::probe;
   bool waiting = false;      // probe: an append is out; if it is lost, a heartbeat's answer tells
@@ -41,8 +59,7 @@ struct Progress {
   ReadRound round;           // the newest round this member answered
   ReadRound learnt;          // the newest round there was when match last grew
   ReadRound since;           // answers to earlier rounds are from before a loss; 0: it lost nothing
-  bool takes = false;        // the snapshot that is being written …
-  std::uint32_t pieces = 0;  // … and has so many of its pieces
+  Receipt receipt;           // while sending is snapshot
   FolderId folder;           // whose progress this is: the member's latest answer said so
 
   [[nodiscard]] std::uint64_t entries_in_flight() const { return next.value() - match.value() - 1; }
@@ -70,8 +87,7 @@ struct Progress {
     visit("round", self.round);
     visit("learnt", self.learnt);
     visit("since", self.since);
-    visit("takes", self.takes);
-    visit("pieces", self.pieces);
+    visit("receipt", self.receipt);
     visit("folder", self.folder);
   }
   friend bool operator==(const Progress&, const Progress&) = default;

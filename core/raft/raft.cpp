@@ -158,6 +158,7 @@ void Raft::persisted(Instant now, RecordSeq upto, Out& out) {
 void Raft::disk_filled(Instant now, bool full, Out& out) {
   const bool fills = full && !disk_full_;
   disk_full_ = full;
+  snapshot_asked_ = false;
   auto* leader = std::get_if<Leader>(&role_);
   if (!fills || !leader) return;
   Turn turn{now, out};
@@ -228,7 +229,7 @@ void Raft::commit_to(Turn& turn, LogIndex index) {
 void Raft::on(Turn& turn, RequestId id, const Propose& propose) {
   const auto* leading = std::get_if<Leader>(&role_);
   if (!leading) return answer(turn, id, NotLeader{leader()});
-  if (leading->transfer || disk_full_) return answer(turn, id, Busy{});
+  if (leading->transfer || disk_full_ || outruns_snapshot()) return answer(turn, id, Busy{});
   const std::uint64_t uncommitted = log_.bytes_between(commit_, log_.last_index());
   Entry entry{term_, EntryKind::command, propose.command};
   if (uncommitted + size_in_bytes(entry) > config_.max_uncommitted_bytes)

@@ -90,7 +90,12 @@ class Raft {
   [[nodiscard]] bool wants_snapshot(Instant now) const;
   void begin_snapshot(Instant now, Out& out);
   [[nodiscard]] bool writes_snapshot() const { return writing_.has_value() && !writing_->whole; }
-  [[nodiscard]] bool wants_part(Instant now) const;
+  [[nodiscard]] bool wants_part() const;
+  // By how much the log has grown faster than the parts so far. REQUIRES: writes_snapshot().
+  [[nodiscard]] std::uint64_t bytes_ahead_of_snapshot() const;
+  // About what the rest of this snapshot, or the next one, takes at most: the newest one and all
+  // that was written since.
+  [[nodiscard]] std::uint64_t bytes_for_snapshot() const;
   void add_part(Instant now, Bytes state, bool last, Out& out);
   // Another's, or what a start found: since this was last taken, parts of the state after an entry
   // came. `ends`: that entry is commit(), or was when the step began to commit more.
@@ -101,6 +106,7 @@ class Raft {
     LogIndex index{};  // of the entry, where it ends
     friend bool operator==(const Arrived&, const Arrived&) = default;
   };
+  [[nodiscard]] bool receives_snapshot() const { return coming_.has_value(); }
   [[nodiscard]] Arrived take_arrived() { return std::exchange(arrived_, {}); }
   [[nodiscard]] bool has_arrived() const { return arrived_.begins || !arrived_.parts.empty(); }
   // Records below this one, of this incarnation, and all of earlier ones where it is not 0, are
@@ -237,26 +243,36 @@ class Raft {
     Term term;
     RecordSeq began, latest;   // its first and its newest record
     std::uint32_t pieces = 0;  // so far
-    SnapshotPiece piece;       // the newest
+    std::vector<SnapshotPiece> window;  // the newest ones, as long as a receiver lacks them
+    std::uint64_t window_bytes = 0;
     std::uint64_t print = 0, bytes = 0;
     bool whole = false;  // the newest is the last
     friend bool operator==(const Writing&, const Writing&) = default;
   };
   struct Coming {
+    std::pair<Term, RecordSeq> cut;  // two of the same state may be divided differently
     SnapshotBegin begin;
     RecordSeq began;
     std::uint32_t pieces = 0;
-    std::uint64_t print = 0;
+    std::uint64_t print = 0, bytes = 0;
     friend bool operator==(const Coming&, const Coming&) = default;
   };
   [[nodiscard]] bool lacks_entries(const Progress& progress) const;
   [[nodiscard]] bool receives(Instant now, const Progress& progress) const;
   void write_piece(Turn& turn, SnapshotPiece piece, std::span<const Entry> behind);
-  void send_piece(Turn& turn) const;
+  [[nodiscard]] std::uint64_t bytes_between_snapshots() const;
+  [[nodiscard]] bool may_write_snapshot() const { return !disk_full_ || snapshot_asked_; }
+  [[nodiscard]] bool outruns_snapshot() const;
+  [[nodiscard]] LogIndex unneeded_until(Instant now) const;
+  void send_pieces(Turn& turn);
+  void probe_receivers(Turn& turn);
+  void on(Turn& turn, RequestId id, const TakeSnapshot& wish);
   void settle_snapshot(Turn& turn);
+  void on(Turn& turn, std::size_t from, const SnapshotTaken& message);
+
+  // raft_install.cpp
   void take_part(Turn& turn, const SnapshotPart& part);
   void install(Turn& turn, const Coming& whole, const SnapshotPart& last);
-  void on(Turn& turn, std::size_t from, const SnapshotTaken& message);
   void on(Turn& turn, NodeId leader, const InstallSnapshot& message);
 
   // What a majority of the members has reached, by what this leader knows of each.
@@ -295,7 +311,8 @@ class Raft {
   bool disk_full_ = false;
 
   LogIndex snapshot_;                 // of the newest whole one
-  std::uint64_t snapshot_bytes_ = 0;  // of its parts; 0: not counted
+  std::uint64_t snapshot_bytes_ = 0;  // of its parts
+  bool snapshot_asked_ = false;
   std::optional<Writing> writing_;
   std::optional<Coming> coming_;
   Arrived arrived_;

@@ -18,7 +18,7 @@ void Raft::on_heartbeat(Turn& turn) {
     return step_down(turn, StepDown::lost_quorum);
   if (disk_is_stalled(turn.now)) return step_down(turn, StepDown::stalled_disk);
   send_heartbeats(turn);
-  if (writing_) send_piece(turn);  // it may have been lost
+  probe_receivers(turn);
   settle_snapshot(turn);
   leave_full_disk(turn);
   continue_transfer(turn);
@@ -88,7 +88,10 @@ std::size_t Raft::batch_for(const Progress& progress) const {
 
 void Raft::replicate_to(Turn& turn, std::size_t to) {
   Progress& progress = std::get<Leader>(role_).members[to];
-  if (lacks_entries(progress)) progress.sending = Sending::snapshot;
+  if (lacks_entries(progress) && progress.sending != Sending::snapshot) {
+    progress.sending = Sending::snapshot;
+    progress.receipt = {.able = progress.heard};
+  }
   if (progress.sending == Sending::snapshot) return;
   if (progress.sending == Sending::probe) {
     if (progress.waiting) return;

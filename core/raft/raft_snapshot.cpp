@@ -4,6 +4,10 @@
 // The state machine hands the parts over. It goes on working: what a part holds is the state at the
 // beginning. When the last one is down the entries up to there are dropped, and the records before
 // the beginning are needed no more.
+//
+// Receivers set the pace: the writer is a window ahead of the slowest, and where the log outruns
+// the snapshot, proposals wait. So a slow member arrives. One that does not advance is dropped, and
+// gets another snapshot when it answers a probe, which takes a disk that works and has room.
 #include <algorithm>
 #include <utility>
 
@@ -11,15 +15,24 @@
 #include "core/raft/raft.hpp"
 
 namespace lockstep::raft {
+namespace {
+
+constexpr std::size_t most_pieces_in_flight = 64;
+
+std::uint64_t size_of(const SnapshotPiece& piece) {
+  const auto* part = std::get_if<SnapshotPart>(&piece);
+  return part == nullptr ? 0 : part->state.size();
+}
+
+}  // namespace
 
 bool Raft::lacks_entries(const Progress& progress) const {
   return progress.next.previous() < log_.base();
 }
 
-// Whom it would reach: who is silent is waited for by nobody.
 bool Raft::receives(Instant now, const Progress& progress) const {
   return progress.sending == Sending::snapshot &&
-         now < progress.heard + config_.election_timeout_high * 4;
+         now < progress.receipt.able + config_.election_timeout_high * 4;
 }
 
 // The newest that is committed.
@@ -28,12 +41,39 @@ const Raft::Configured& Raft::committed_configuration() const {
                        [this](const Configured& one) { return one.at <= commit_; });
 }
 
+std::uint64_t Raft::bytes_between_snapshots() const {
+  return std::max(config_.snapshot_bytes, snapshot_bytes_);
+}
+
+std::uint64_t Raft::bytes_ahead_of_snapshot() const {
+  const std::uint64_t grown = log_.bytes_between(writing_->index, log_.last_index());
+  return grown - std::min(grown, writing_->bytes);
+}
+
+std::uint64_t Raft::bytes_for_snapshot() const {
+  const std::uint64_t all = snapshot_bytes_ + log_.bytes_between(snapshot_, log_.last_index());
+  return all - (writes_snapshot() ? std::min(all, writing_->bytes) : 0);
+}
+
+bool Raft::outruns_snapshot() const {
+  return writes_snapshot() && bytes_ahead_of_snapshot() > std::max(bytes_between_snapshots(),
+                                                                   config_.max_uncommitted_bytes);
+}
+
+void Raft::on(Turn& turn, RequestId id, const TakeSnapshot&) {
+  if (committed_configuration().at == LogIndex{})
+    return answer(turn, id, ChangeRefused{NoChange::unnamed});
+  snapshot_asked_ = snapshot_ < commit_;
+  answer(turn, id, ChangeBegun{commit_});
+}
+
 // Older versions read a log that names nobody yet, and no snapshots.
 bool Raft::wants_snapshot(Instant now) const {
-  if (writing_ || coming_ || disk_full_ || committed_configuration().at == LogIndex{}) return false;
-  const std::uint64_t due = std::max(config_.snapshot_bytes, snapshot_bytes_);
-  if (config_.snapshot_bytes > 0 && snapshot_ < commit_ &&
-      log_.bytes_between(snapshot_, commit_) >= due)
+  if (writing_ || coming_ || !may_write_snapshot() || committed_configuration().at == LogIndex{})
+    return false;
+  if (snapshot_asked_) return true;
+  if (config_.snapshot_bytes > 0 &&
+      log_.bytes_between(snapshot_, commit_) >= bytes_between_snapshots())
     return true;
   const auto members = progress();
   return std::any_of(members.begin(), members.end(),
@@ -45,40 +85,34 @@ void Raft::begin_snapshot(Instant now, Out& out) {
   const Configured& counts = committed_configuration();
   const SnapshotBegin begin{commit_, log_.term_at(commit_), counts.at, counts.is, true};
   Turn turn{now, out};
-  writing_ = Writing{.index = commit_, .term = begin.term, .began = durability_.written().next()};
+  writing_ = Writing{commit_, begin.term, durability_.written().next(), {}, 0, {}};
   if (auto* leader = std::get_if<Leader>(&role_)) {
     for (Progress& member : leader->members) {
-      member.pieces = 0;
-      member.takes = receives(now, member);
+      if (receives(now, member)) member.receipt = {.takes = true, .able = now};
     }
   }
   write_piece(turn, begin, log_.slice(commit_.next(), log_.last_index().value()));
-  send_piece(turn);
+  send_pieces(turn);
 }
 
-bool Raft::wants_part(Instant now) const {
-  if (!writing_ || writing_->whole || !durability_.holds(writing_->latest)) return false;
-  const auto members = progress();
-  return std::none_of(members.begin(), members.end(), [&](const Progress& member) {
-    return member.takes && receives(now, member) && member.pieces < writing_->pieces;
-  });
+bool Raft::wants_part() const {
+  if (!writes_snapshot() || !may_write_snapshot() || !durability_.holds(writing_->latest))
+    return false;
+  return role() != RoleName::leader || (writing_->window.size() < most_pieces_in_flight &&
+                                        writing_->window_bytes < config_.max_bytes_in_flight);
 }
 
 void Raft::add_part(Instant now, Bytes state, bool last, Out& out) {
-  check(wants_part(now), "a part is written when the one before is");
-  if (auto* leader =
-          std::get_if<Leader>(&role_)) {  // who was silent for too long waits for the next
-    for (Progress& member : leader->members)
-      member.takes = member.takes && member.pieces >= writing_->pieces;
-  }
+  check(wants_part(), "a part is written when the one before is");
   SnapshotPart part{std::move(state), last, 0};
   writing_->print = print_with(writing_->print, part);
   writing_->bytes += part.state.size();
   writing_->whole = last;
   if (last) part.print = writing_->print;
+  if (last) snapshot_asked_ = false;
   Turn turn{now, out};
   write_piece(turn, std::move(part), {});
-  send_piece(turn);
+  send_pieces(turn);
 }
 
 // `behind`: the log behind the snapshot, where it goes on with this record.
@@ -92,122 +126,101 @@ void Raft::write_piece(Turn& turn, SnapshotPiece piece, std::span<const Entry> b
   durability_.wrote(turn.now, log_.last_index(), false, bytes);
   if (!writing_) return;
   writing_->latest = durability_.written();
-  writing_->piece = std::move(piece);
+  writing_->window_bytes += size_of(piece);
+  writing_->window.push_back(std::move(piece));
   ++writing_->pieces;
 }
 
-// The newest piece, to those who have all before it.
-void Raft::send_piece(Turn& turn) const {
-  const auto members = progress();
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    if (!members[i].takes || members[i].pieces + 1 != writing_->pieces) continue;
-    send(turn, this->members()[i],
-         InstallSnapshot{term_, writing_->index, writing_->term, writing_->pieces - 1,
-                         std::get<Leader>(role_).reads.newest(), writing_->piece});
+// Each receiver gets what was not sent to it, parts once it has the beginning. What all have goes.
+void Raft::send_pieces(Turn& turn) {
+  auto& window = writing_->window;
+  const std::size_t first = writing_->pieces - window.size();
+  std::uint32_t needed = writing_->pieces;
+  auto* const leader = std::get_if<Leader>(&role_);
+  for (std::size_t i = 0; leader != nullptr && i < leader->members.size(); ++i) {
+    Receipt& receipt = leader->members[i].receipt;
+    if (!receipt.takes) continue;
+    needed = std::min(needed, receipt.pieces);
+    for (; receipt.sent < (receipt.pieces == 0 ? 1 : writing_->pieces); ++receipt.sent) {
+      send(turn, members()[i],
+           InstallSnapshot{term_, writing_->began, writing_->index, writing_->term, receipt.sent,
+                           leader->reads.newest(), window.at(receipt.sent - first)});
+    }
   }
+  const auto kept = window.begin() + static_cast<std::ptrdiff_t>(needed - first);
+  for (auto piece = window.begin(); piece != kept; ++piece)
+    writing_->window_bytes -= size_of(*piece);
+  window.erase(window.begin(), kept);
 }
 
-// The last part is down: what it stands for goes. Members that are a little behind still get
-// entries.
+// With each heartbeat. The answer tells whether a piece was lost, without any being sent twice.
+void Raft::probe_receivers(Turn& turn) {
+  auto& leader = std::get<Leader>(role_);
+  for (std::size_t i = 0; i < leader.members.size(); ++i) {
+    Progress& member = leader.members[i];
+    if (member.sending != Sending::snapshot) continue;
+    if (member.receipt.takes && !receives(turn.now, member)) {
+      member.receipt.takes = false;
+      notify(turn, ReceiverDropped{members()[i]});
+    }
+    member.receipt.resent = false;
+    InstallSnapshot probe{
+        term_, {}, log_.base(), log_.term_at(log_.base()), 0, leader.reads.newest(), {}};
+    if (member.receipt.takes)
+      probe = {
+          term_, writing_->began, writing_->index, writing_->term, member.receipt.sent, probe.round,
+          {}};
+    send(turn, members()[i], std::move(probe));
+  }
+  if (writing_) send_pieces(turn);
+}
+
+// Members that are a little behind still get entries, and so does one that is catching up: it may
+// just have taken the snapshot before this one.
+LogIndex Raft::unneeded_until(Instant now) const {
+  const LogIndex oldest = log_.oldest_within(snapshot_, 2 * bytes_between_snapshots());
+  LogIndex until = log_.oldest_within(snapshot_, config_.snapshot_bytes / 8);
+  for (const Progress& member : progress()) {
+    if (member.match >= oldest && now < member.heard + config_.election_timeout_high)
+      until = std::min(until, member.match);
+  }
+  return until;
+}
+
+// The last part is down: what it stands for goes.
 void Raft::settle_snapshot(Turn& turn) {
   if (release_ && durability_.holds(release_->second)) {
     released_ = release_->first;
     release_.reset();
   }
   if (!writing_ || !writing_->whole || !durability_.holds(writing_->latest)) return;
-  if (snapshot_ < writing_->index) {
+  if (released_ < writing_->began) {
     snapshot_ = writing_->index;
     snapshot_bytes_ = writing_->bytes;
     released_ = writing_->began;
-    log_.drop_until(log_.oldest_within(snapshot_, config_.snapshot_bytes / 8));
+    log_.drop_until(unneeded_until(turn.now));
     while (configurations_.size() > 1 && configurations_[1].at <= log_.base())
       configurations_.erase(configurations_.begin());
   }
   const auto members = progress();
-  const bool is_awaited = std::any_of(members.begin(), members.end(), [&](const Progress& member) {
-    return member.takes && receives(turn.now, member);
-  });
+  const bool is_awaited = std::any_of(members.begin(), members.end(),
+                                      [](const Progress& member) { return member.receipt.takes; });
   if (!is_awaited) writing_.reset();
 }
 
 void Raft::on(Turn& turn, std::size_t from, const SnapshotTaken& message) {
   Progress* progress = heard_from(turn, from, message.term, message.round);
-  if (!progress || !writing_ || message.index != writing_->index || !progress->takes) return;
-  if (message.pieces == 0) {
-    progress->takes = false;  // it has lost what came before; the next snapshot is for it
-  } else {
-    progress->pieces = std::max(progress->pieces, std::min(message.pieces, writing_->pieces));
-  }
-}
-
-void Raft::on(Turn& turn, NodeId leader, const InstallSnapshot& message) {
-  const auto* begin = std::get_if<SnapshotBegin>(&message.piece);
-  if (message.term == Term{} || message.term > highest_term || message.index == LogIndex{} ||
-      message.last_term == Term{} || message.last_term > message.term || folder_ == FolderId{} ||
-      (begin != nullptr) != (message.place == 0) ||
-      (begin != nullptr && !flaw_in(begin->configuration).empty()))
-    return;
-  if (message.term < term_)
-    return send(turn, leader, AppendRejected{term_, {}, {}, {}, message.round});
-  if (!follow(turn, leader, message.term)) return;
-  keep_up(turn, message.index);
-  if (message.index <= commit_) {  // all of it is here
-    AppendEntries heartbeat;
-    heartbeat.round = message.round;
-    return accept(turn, leader, heartbeat, message.index);
-  }
-  const auto taken = [&](std::uint32_t pieces) {
-    return SnapshotTaken{term_, message.index, pieces, message.round};
-  };
-  const bool is_known =
-      coming_ && coming_->begin.index == message.index && coming_->begin.term == message.last_term;
-  if (begin != nullptr && !is_known) {
-    coming_ = Coming{*begin, durability_.written().next(), 1, 0};
-    coming_->begin.own = false;
-    writing_.reset();
-    arrived_ = {.begins = true};
-    write_piece(turn, coming_->begin, {});
-  } else if (!is_known || message.place > coming_->pieces) {
-    return send(turn, leader, taken(0));
-  } else if (message.place == coming_->pieces) {
-    take_part(turn, std::get<SnapshotPart>(message.piece));
-    if (!coming_ && commit_ < message.index) return send(turn, leader, taken(0));
-    if (!coming_) return owe(turn, leader, AppendAccepted{term_, message.index, message.round});
-  }
-  owe(turn, leader, taken(coming_->pieces));
-}
-
-void Raft::take_part(Turn& turn, const SnapshotPart& part) {
-  coming_->print = print_with(coming_->print, part);
-  ++coming_->pieces;
-  arrived_.parts.push_back(part.state);
-  if (!part.last) return write_piece(turn, part, {});
-  const Coming whole = *std::exchange(coming_, std::nullopt);
-  if (part.print != whole.print) return;  // the parts that are down count for nothing
-  install(turn, whole, part);
-}
-
-// Raft, figure 13: a log that has the snapshot's last entry goes on behind it; any other gives way.
-void Raft::install(Turn& turn, const Coming& whole, const SnapshotPart& last) {
-  const SnapshotBegin& is = whole.begin;
-  const LogIndex configured_before = configured_at();
-  if (log_.matches(is.index, is.term))
-    log_.drop_until(is.index);
-  else
-    log_ = Log(is.index, is.term);
-  durability_.truncated(LogIndex(1));  // until this record is down the disk has another log
-  configurations_ = {{is.configured, is.configuration}};
-  found_configurations(is.index.next());
-  configure();
-  write_piece(turn, last, log_.slice(is.index.next(), log_.last_index().value()));
-  release_ = {whole.began, durability_.written()};
-  snapshot_ = is.index;
-  snapshot_bytes_ = 0;
-  arrived_.ends = true;
-  arrived_.index = is.index;
-  commit_to(turn, is.index);
-  std::get<Follower>(role_).nearer = turn.now;
-  if (configured_at() != configured_before) notify(turn, ConfigurationChanged{configured_at()});
+  if (!progress) return;
+  Receipt& receipt = progress->receipt;
+  if (!receipt.takes) receipt.able = turn.now;
+  if (!receipt.takes || message.cut != writing_->began || message.pieces > writing_->pieces) return;
+  // It has lost what came before; the next snapshot is for it.
+  if (message.pieces == 0 && receipt.pieces > 0) receipt.takes = false;
+  if (message.pieces > receipt.pieces || message.pieces == writing_->pieces)
+    receipt = {true, message.pieces, std::max(receipt.sent, message.pieces), false, turn.now};
+  if (message.gap && message.pieces == receipt.pieces && !std::exchange(receipt.resent, true))
+    receipt.sent = receipt.pieces;
+  send_pieces(turn);
 }
 
 }  // namespace lockstep::raft

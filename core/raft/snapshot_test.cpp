@@ -15,6 +15,8 @@ Configuration two() { return {.voters = {{n1, f1}, {n2, f2}}}; }
 Config eager() {
   Config config = plain();
   config.snapshot_bytes = 40;
+  config.max_bytes_in_flight = config.max_uncommitted_bytes = 200;
+  config.check_quorum = false;
   return config;
 }
 
@@ -32,6 +34,8 @@ struct Keeper {
   }
   void keep(const Out& out) {
     for (const auto& effect : out) {
+      const auto* timer = std::get_if<SetTimer<Timer>>(&effect);
+      if (timer != nullptr && timer->timer == Timer::heartbeat) heartbeat = timer->epoch;
       const auto* persist = std::get_if<Persist<Record>>(&effect);
       if (persist == nullptr) continue;
       disk.insert(disk.end(), persist->records.begin(), persist->records.end());
@@ -54,9 +58,9 @@ struct Keeper {
     raft.begin_snapshot(now, out);
     keep(out);
     for (const char* part : {"one", "two", ""}) {
-      CHECK_FALSE(raft.wants_part(now));
+      CHECK_FALSE(raft.wants_part());
       down();
-      REQUIRE(raft.wants_part(now));
+      REQUIRE(raft.wants_part());
       Out more;
       raft.add_part(now, part, *part == '\0', more);
       keep(more);
@@ -65,11 +69,51 @@ struct Keeper {
     return out;
   }
 
+  // Leads, and has sent the beginning of a snapshot to a member with an empty folder.
+  void begin_for_receiver() {
+    lead(3);
+    write_all();
+    down();
+    receive(MemberAnswer{f3, rejected(2, 5, 0, 0)});
+    REQUIRE(raft.wants_snapshot(now));
+    Out out;
+    raft.begin_snapshot(now, out);
+    keep(out);
+    cut = written;
+    down();
+  }
+  Out add(std::size_t bytes, bool last = false) {
+    Out out;
+    raft.add_part(now, std::string(bytes, 's'), last, out);
+    keep(out);
+    down();
+    return out;
+  }
+  Out taken(std::uint32_t pieces, bool gap = false) {
+    return receive(MemberAnswer{f3, SnapshotTaken{Term(2), cut, pieces, gap, {}}});
+  }
+  Out beat(Duration later) {
+    now = now + later;
+    return step(TimerFired<Timer>{Timer::heartbeat, heartbeat});
+  }
+
   std::vector<Record> disk;
   Raft raft;
   Instant now = Instant() + seconds(1);
-  RecordSeq written;
+  RecordSeq written, cut;
+  TimerEpoch heartbeat;
 };
+
+// "1 2 ": these pieces are sent; "3? ": it asks whether the first three came.
+std::string places_in(const Out& out) {
+  std::string text;
+  for (const auto& effect : out) {
+    const auto* sent = std::get_if<Send<Message>>(&effect);
+    const auto* install = sent ? std::get_if<InstallSnapshot>(&sent->message) : nullptr;
+    if (install != nullptr) text += std::to_string(install->place) + (install->piece ? " " : "? ");
+  }
+  return text;
+}
 
 std::string text_of(const std::vector<Bytes>& parts) {
   std::string text;
@@ -80,7 +124,8 @@ std::string text_of(const std::vector<Bytes>& parts) {
 // The pieces that a leader of `term` would send of a snapshot after `index`.
 std::vector<Message> install(std::uint64_t term, std::uint64_t index, std::uint64_t last_term) {
   const auto piece = [&](std::uint32_t place, SnapshotPiece is) {
-    return InstallSnapshot{Term(term), LogIndex(index), Term(last_term), place, {}, std::move(is)};
+    return InstallSnapshot{Term(term), RecordSeq(1), LogIndex(index), Term(last_term),
+                           place,      {},           std::move(is)};
   };
   const SnapshotPart first{"state", false, 0};
   SnapshotPart last{"", true, 0};
@@ -143,34 +188,76 @@ TEST_CASE("a snapshot that is not whole counts for nothing") {
   CHECK(recover(without).snapshot.index == LogIndex());
 }
 
-TEST_CASE("a member that lacks what is gone gets a snapshot, a piece at a time") {
+TEST_CASE("a member that lacks what is gone gets a snapshot, a window of pieces at a time") {
   Keeper server;
-  server.lead(3);
-  server.write_all();
-  server.down();
-  server.receive(MemberAnswer{f3, rejected(2, 5, 0, 0)});  // it has another folder, and nothing
-  CHECK(server.raft.progress()[1].sending == Sending::snapshot);
-  REQUIRE(server.raft.wants_snapshot(server.now));
-  Out out;
-  server.raft.begin_snapshot(server.now, out);
-  server.keep(out);
-  server.down();
-  CHECK_FALSE(server.raft.wants_part(server.now));  // it waits for the member
-  server.receive(MemberAnswer{f3, SnapshotTaken{Term(2), LogIndex(5), 1, {}}});
-  REQUIRE(server.raft.wants_part(server.now));
-  server.raft.add_part(server.now, "all", true, out);
-  server.keep(out);
-  std::vector<std::uint32_t> places;
-  for (const auto& effect : out) {
-    const auto* sent = std::get_if<Send<Message>>(&effect);
-    const auto* piece = sent ? std::get_if<InstallSnapshot>(&sent->message) : nullptr;
-    if (piece != nullptr) places.push_back(piece->place);
-  }
-  CHECK(places == std::vector<std::uint32_t>{0, 1});
-  server.down();
+  server.begin_for_receiver();
+  CHECK(places_in(server.add(80)).empty());  // not before it has the beginning
+  CHECK(places_in(server.taken(1)) == "1 ");
+  CHECK(places_in(server.add(80)) == "2 ");
+  CHECK(places_in(server.add(80)) == "3 ");
+  CHECK_FALSE(server.raft.wants_part());
+  CHECK(places_in(server.beat(milliseconds(50))) == "4? ");
+  CHECK(places_in(server.taken(2, true)) == "2 3 ");
+  CHECK(places_in(server.taken(2, true)).empty());  // the same loss
+  CHECK(places_in(server.add(0, true)) == "4 ");
+  CHECK(server.raft.released() == server.cut);  // though the one before was of the same entry
   server.receive(MemberAnswer{f3, accepted(2, 5)});
   CHECK(server.raft.progress()[1].sending == Sending::replicate);
   CHECK(server.raft.progress()[1].match == LogIndex(5));
+}
+
+TEST_CASE("a receiver that answers heartbeats and takes no piece holds nobody up") {
+  Keeper server;
+  server.begin_for_receiver();
+  server.add(200);
+  server.beat(milliseconds(599));
+  server.receive(MemberAnswer{f3, accepted(2, 0)});
+  CHECK_FALSE(server.raft.wants_part());
+  const Out out = server.beat(milliseconds(1));
+  CHECK(std::count(out.begin(), out.end(), notice(ReceiverDropped{n2})) == 1);
+  CHECK(places_in(out) == "0? ");
+  CHECK(places_in(server.add(0, true)).empty());
+  server.receive(MemberAnswer{f3, accepted(2, 0)});
+  CHECK_FALSE(server.raft.wants_snapshot(server.now));
+  server.taken(0);
+  CHECK(server.raft.wants_snapshot(server.now));
+}
+
+TEST_CASE("proposals wait where the log outruns the snapshot") {
+  Keeper server;
+  server.lead(3);
+  Out out;
+  server.raft.begin_snapshot(server.now, out);
+  server.keep(out);
+  const auto propose = [&] {
+    const Out said = server.step(Requested<Request>{RequestId(2), Propose{std::string(100, 'x')}});
+    server.down();
+    server.receive(MemberAnswer{f2, accepted(2, server.raft.log().last_index().value())});
+    return said.at(0);
+  };
+  CHECK(propose() == answer(2, Proposed{LogIndex(6), Term(2)}));
+  CHECK(propose() == answer(2, Proposed{LogIndex(7), Term(2)}));
+  CHECK(propose() == answer(2, Busy{}));
+  CHECK(server.raft.bytes_ahead_of_snapshot() == 232);
+  server.add(32);
+  CHECK(propose() == answer(2, Proposed{LogIndex(8), Term(2)}));
+}
+
+TEST_CASE("a full disk gets no part, unless somebody vouches for the room") {
+  Keeper server;
+  server.lead(3);
+  Out out;
+  server.raft.begin_snapshot(server.now, out);
+  server.keep(out);
+  Sampled full;
+  full.vitals.disk_full = true;
+  server.step(full);
+  server.down();
+  CHECK_FALSE(server.raft.wants_part());
+  server.step(Requested<Request>{RequestId(3), TakeSnapshot{}});
+  CHECK(server.raft.wants_part());
+  server.step(full);
+  CHECK_FALSE(server.raft.wants_part());
 }
 
 TEST_CASE("members that were never committed go with the log that named them") {
@@ -225,13 +312,20 @@ TEST_CASE("a follower takes a snapshot in place of its log") {
     CHECK(server.raft.log().last_index() == LogIndex(9));
   }
   SUBCASE("and asks for the beginning when it lacks a piece") {
-    CHECK(answers(server.receive(install(5, 9, 4)[1])) == "taken 0 ");
+    server.receive(install(5, 9, 4)[1]);
+    CHECK(answers(server.down()) == "taken 0 ");
     CHECK(server.raft.log().last_index() == LogIndex(4));
     return;
   }
+  SUBCASE("from its beginning, when another leader sends one of the same entry") {
+    server.receive(install(5, 9, 4)[0]);
+    server.receive(install(5, 9, 4)[1]);
+    server.down();
+    CHECK(take_all(install(6, 9, 4)) == "accepted 9 ");
+  }
   SUBCASE("unless it was damaged") {
     auto pieces = install(5, 9, 4);
-    std::get<SnapshotPart>(std::get<InstallSnapshot>(pieces[1]).piece).state = "other";
+    std::get<SnapshotPart>(*std::get<InstallSnapshot>(pieces[1]).piece).state = "other";
     CHECK(take_all(pieces).empty());
     CHECK(server.raft.log().last_index() == LogIndex(4));
     return;

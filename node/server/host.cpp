@@ -417,6 +417,12 @@ void Host::watch_election(const raft::Notice& notice) {
                    timings_.committed = std::min(timings_.committed, kept);
                    log_.info("dropped entries that were never committed", {{"from", e.from}});
                  },
+                 [&](const raft::ReceiverDropped& e) {
+                   log_.warning(
+                       "a member takes no more of its snapshot, and gets another when it can; look "
+                       "at its disk and its link",
+                       {{"peer", e.member}});
+                 },
                  [&](const raft::ConfigurationChanged& e) {
                    use_members();
                    if (e.index != raft::LogIndex())

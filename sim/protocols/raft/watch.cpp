@@ -91,7 +91,7 @@ void RaftWatch::stepped(Instant now, NodeId node, const kv::Replica& machine,
     rules_.told_durable(node, durable->upto);
   if (const auto* received = std::get_if<Received<raft::Message>>(&event)) {
     const auto* piece = std::get_if<raft::InstallSnapshot>(&received->message);
-    const auto* part = piece ? std::get_if<raft::SnapshotPart>(&piece->piece) : nullptr;
+    const auto* part = raft::part_in(received->message);
     snapshot_installed_ =
         snapshot_installed_ || (part && part->last && raft.snapshot_index() == piece->index);
   }
