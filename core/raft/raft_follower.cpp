@@ -103,7 +103,9 @@ void Raft::accept(Turn& turn, NodeId leader, const AppendEntries& message, LogIn
 void Raft::reject(Turn& turn, NodeId leader, const AppendEntries& message) {
   const LogIndex hint = log_.newest_not_above(message.prev_index, message.prev_term);
   const Term hint_term = hint == LogIndex{} ? Term{} : log_.term_at(hint);
-  send(turn, leader, AppendRejected{term_, message.prev_index, hint, hint_term, message.round});
+  // Rounds count within a term, and the sender of an older one may lead this one as well.
+  const ReadRound round = message.term == term_ ? message.round : ReadRound{};
+  send(turn, leader, AppendRejected{term_, message.prev_index, hint, hint_term, round});
 }
 
 }  // namespace lockstep::raft

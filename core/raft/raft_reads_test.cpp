@@ -94,3 +94,8 @@ TEST_CASE("reads of a leader that is deposed are sent away") {
   CHECK(effects[2] == answer(2, NotLeader{n4}));
   check_effects(server.receive(n2, accepted(1, 1, 1)), {});
 }
+
+TEST_CASE("the answer to an append of an older term confirms no round of this one") {
+  Server server(plain(), disk_of(3, nobody, {1}));
+  check_effects(server.receive(n2, append(1, 1, 1, {}, 0, 5)), {send(n2, rejected(3, 1, 1, 1, 0))});
+}
