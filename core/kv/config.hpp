@@ -13,12 +13,13 @@ namespace lockstep::kv {
 // How a leader answers a get.
 enum class Reads : std::uint8_t {
   read_index,  // after a majority confirmed its leadership (dissertation, section 6.4)
-  local        // at once, from what it applied. Unsafe: another may lead by then.
+  local,       // at once, from what it applied. Unsafe: another may lead by then.
+  lease  // at once while no other can be elected, as far as clocks keep time (raft::Config::leases)
 };
 constexpr std::string_view name_of(Reads reads) {
-  return reads == Reads::read_index ? "read_index" : "local";
+  return reads == Reads::read_index ? "read_index" : reads == Reads::local ? "local" : "lease";
 }
-constexpr std::size_t enumerator_count(Reads) { return 2; }
+constexpr std::size_t enumerator_count(Reads) { return 3; }
 
 // What a message between members carries, with room for what is around it.
 inline constexpr std::uint64_t largest_value = std::uint64_t{31} * 1024 * 1024;

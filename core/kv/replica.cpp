@@ -15,6 +15,12 @@ Limits limits_of(const Config& config) {
   return Limits{.sessions = config.max_sessions, .deduplicate = config.sessions};
 }
 
+raft::Config raft_config(const Config& config) {
+  raft::Config raft = config.raft;
+  raft.leases = config.reads == Reads::lease;
+  return raft;
+}
+
 void answer(Replica::Out& out, RequestId id, Reply reply) {
   out.emplace_back(Answer<Reply>{id, std::move(reply)});
 }
@@ -29,15 +35,15 @@ bool is_sane(const raft::Message& message) {
 
 Replica::Replica(NodeId self, std::vector<NodeId> members, Config config, std::uint64_t seed)
     : config_(config),
-      raft_(self, std::move(members), config.raft, seed),
+      raft_(self, std::move(members), raft_config(config), seed),
       store_(limits_of(config)) {}
 
 Replica::Replica(raft::Member self, Config config, std::uint64_t seed)
-    : config_(config), raft_(self, config.raft, seed), store_(limits_of(config)) {}
+    : config_(config), raft_(self, raft_config(config), seed), store_(limits_of(config)) {}
 
 Replica::Replica(raft::Member self, const std::vector<NodeId>& members, Config config,
                  std::uint64_t seed)
-    : config_(config), raft_(self, members, config.raft, seed), store_(limits_of(config)) {}
+    : config_(config), raft_(self, members, raft_config(config), seed), store_(limits_of(config)) {}
 
 void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
   Asker asker;

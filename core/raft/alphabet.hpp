@@ -39,6 +39,7 @@ struct Read {
 };
 // Stand for election at once, without a pre-vote; voters grant it although they hear a leader. A
 // leader stays leader. Answered at once with CampaignStarted; what came of it, notices tell.
+// Where a lease binds it the answer is NotLeader: that leader has to hand over.
 struct Campaign {
   static constexpr std::string_view name = "campaign";
   static constexpr void fields(auto&, auto&&) {}

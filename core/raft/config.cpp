@@ -14,6 +14,7 @@ std::string flaw_in(const Config& config) {
   if (config.max_entries_per_message == 0) return "max_entries_per_message is above 0";
   if (config.max_entries_in_flight == 0) return "max_entries_in_flight is above 0";
   if (config.max_bytes_in_flight == 0) return "max_bytes_in_flight is above 0";
+  if (config.lease_margin_percent >= 100) return "lease_margin_percent is below 100";
   return {};
 }
 

@@ -32,6 +32,11 @@ struct Config {
   // eighth of it stays in the log, for members that are a little behind. 0: none is due.
   std::uint64_t snapshot_bytes = 32 * 1024 * 1024;
 
+  // Reads by lease (raft_lease.cpp), where the log names the members. Safe while no voter's clock
+  // gains more than the margin on its leader's within an election timeout.
+  bool leases = false;
+  std::uint32_t lease_margin_percent = 10;  // < 100
+
   friend bool operator==(const Config&, const Config&) = default;
 };
 

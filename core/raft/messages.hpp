@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/base/describe.hpp"
+#include "core/base/time.hpp"
 #include "core/raft/configuration.hpp"
 #include "core/raft/snapshot.hpp"
 #include "core/raft/types.hpp"
@@ -183,19 +184,29 @@ struct SnapshotTaken {
 struct MemberAnswer {
   FolderId folder;
   std::variant<PreVoteGranted, VoteGranted, AppendAccepted, AppendRejected, SnapshotTaken> answer;
+  Duration silence = {};  // for so long after it heard its leader it helps to elect no other
   static constexpr std::string_view name = "member_answer";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("folder", self.folder);
     visit("answer", self.answer);
+    visit("silence", self.silence);
   }
   friend bool operator==(const MemberAnswer&, const MemberAnswer&) = default;
+};
+
+// Of a candidate that got TimeoutNow: its leader reads by no lease any more.
+struct SuccessorVoteRequest {
+  VoteRequest request;
+  static constexpr std::string_view name = "successor_vote_request";
+  static constexpr void fields(auto& self, auto&& visit) { visit("request", self.request); }
+  friend bool operator==(const SuccessorVoteRequest&, const SuccessorVoteRequest&) = default;
 };
 
 // On the wire an alternative is its place here: add at the end only.
 using Message =
     std::variant<PreVoteRequest, PreVoteGranted, PreVoteRefused, VoteRequest, VoteGranted,
                  VoteRefused, AppendEntries, AppendAccepted, AppendRejected, TimeoutNow,
-                 MemberAnswer, InstallSnapshot, SnapshotTaken>;
+                 MemberAnswer, InstallSnapshot, SnapshotTaken, SuccessorVoteRequest>;
 
 // The answer in it, whoever's word it is; null when it is another message.
 template <class Answer>

@@ -61,6 +61,7 @@ struct Progress {
   ReadRound since;           // answers to earlier rounds are from before a loss; 0: it lost nothing
   Receipt receipt;           // while sending is snapshot
   FolderId folder;           // whose progress this is: the member's latest answer said so
+  Instant silent_until = {};  // by the leader's clock, less the margin
 
   [[nodiscard]] std::uint64_t entries_in_flight() const { return next.value() - match.value() - 1; }
 
@@ -89,6 +90,7 @@ struct Progress {
     visit("since", self.since);
     visit("receipt", self.receipt);
     visit("folder", self.folder);
+    visit("silent_until", self.silent_until);
   }
   friend bool operator==(const Progress&, const Progress&) = default;
 };

@@ -87,6 +87,7 @@ void Raft::start(Instant now, const std::vector<Record>& records, Out& out) {
   }
   found_configurations(log_.base().next());
   durability_.started(log_.last_index());
+  started_ = followed_ = now;
   Turn turn{now, out};
   become_follower(turn, term_, nobody);
   reset_election_timer(turn);
@@ -101,7 +102,8 @@ void Raft::receive(Instant now, NodeId from, const Message& message, Out& out) {
       [&]<class Kind>(const Kind& m) {
         if constexpr (std::is_same_v<Kind, PreVoteRequest> || std::is_same_v<Kind, VoteRequest> ||
                       std::is_same_v<Kind, AppendEntries> || std::is_same_v<Kind, TimeoutNow> ||
-                      std::is_same_v<Kind, InstallSnapshot>) {
+                      std::is_same_v<Kind, InstallSnapshot> ||
+                      std::is_same_v<Kind, SuccessorVoteRequest>) {
           on(turn, from, m);
         } else if (place) {
           on(turn, *place, m);
@@ -242,12 +244,14 @@ void Raft::on(Turn& turn, RequestId id, const Propose& propose) {
 void Raft::on(Turn& turn, RequestId id, const Read&) {
   auto* leader = std::get_if<Leader>(&role_);
   if (!leader) return answer(turn, id, NotLeader{this->leader()});
+  if (config_.leases && has_lease(turn.now)) return answer(turn, id, ReadReady{commit_});
   leader->reads.add(id);
   if (leader->reads.wants_round()) begin_read_round(turn);
 }
 
 void Raft::on(Turn& turn, RequestId id, const Campaign&) {
   if (!may_stand()) return answer(turn, id, NobodyToLead{});
+  if (is_silent(turn.now)) return answer(turn, id, NotLeader{leader()});
   answer(turn, id, CampaignStarted{});
   if (!std::holds_alternative<Leader>(role_)) become_candidate(turn, true);
 }
@@ -265,6 +269,7 @@ void Raft::on(Turn& turn, RequestId id, const TransferLeadership& wish) {
 
 void Raft::on(Turn& turn, std::size_t from, const MemberAnswer& message) {
   turn.folder = message.folder;
+  turn.silence = message.silence;
   std::visit([&](const auto& said) { on(turn, from, said); }, message.answer);
 }
 

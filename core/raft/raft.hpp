@@ -133,6 +133,7 @@ class Raft {
     bool vote_changed = false;  // term or vote
     LogIndex log_from{};        // first index that changed; 0: none
     FolderId folder{};          // of the member that answers
+    Duration silence{};         // that it promises
     [[nodiscard]] bool changed() const { return vote_changed || log_from != LogIndex{}; }
   };
 
@@ -147,7 +148,7 @@ class Raft {
     sent.to = to;
     if constexpr (std::constructible_from<decltype(MemberAnswer::answer), Kind>) {
       if (folder_ != FolderId{}) {
-        sent.message = MemberAnswer{folder_, std::move(message)};
+        sent.message = MemberAnswer{folder_, std::move(message), silence()};
         return;
       }
     }
@@ -186,6 +187,7 @@ class Raft {
   void on(Turn& turn, std::size_t from, const PreVoteGranted& message);
   void on(Turn& turn, std::size_t from, const PreVoteRefused& message);
   void on(Turn& turn, NodeId from, const VoteRequest& message);
+  void vote_on(Turn& turn, NodeId from, const VoteRequest& message);
   void on(Turn& turn, std::size_t from, const VoteGranted& message);
   void on(Turn& turn, std::size_t from, const VoteRefused& message);
   void on(Turn& turn, NodeId from, const TimeoutNow& message);
@@ -219,6 +221,16 @@ class Raft {
   [[nodiscard]] bool has_lost(Progress& progress, const AppendRejected& message);
   void on(Turn& turn, std::size_t from, const AppendAccepted& message);
   void on(Turn& turn, std::size_t from, const AppendRejected& message);
+
+  // raft_lease.cpp
+  [[nodiscard]] Duration silence() const {
+    return config_.leases && was_named_ ? config_.election_timeout_low : Duration{};
+  }
+  [[nodiscard]] bool is_silent(Instant now) const;
+  [[nodiscard]] bool has_lease(Instant now) const;
+  void begin_lease_round(Instant now);
+  void extend_lease(Progress& member, ReadRound round, Duration promised) const;
+  void on(Turn& turn, NodeId from, const SuccessorVoteRequest& message);
 
   // raft_members.cpp
   void configure();
@@ -306,6 +318,9 @@ class Raft {
   Log log_;
   Role role_;
   ElectionTimer election_;
+  bool was_named_ = false;  // its log has named members, in this incarnation: it makes promises
+  Instant started_;
+  Instant followed_;      // when it last heard a leader, of any term, or started
   TimerEpoch heartbeat_;  // of the latest heartbeat alarm
   Durability durability_;
   bool disk_full_ = false;

@@ -91,8 +91,9 @@ void Raft::ask_for_votes(Turn& turn) {
     ask(turn, asking->votes, PreVoteRequest{term_.next(), log_.last_index(), log_.last_term()});
   } else if (const auto* standing = std::get_if<Candidate>(&role_);
              standing && standing->votes.granted_by(electorate_.own_place())) {
+    const VoteRequest request{term_, log_.last_index(), log_.last_term(), standing->forced};
     ask(turn, standing->votes,
-        VoteRequest{term_, log_.last_index(), log_.last_term(), standing->forced});
+        standing->succeeds ? SuccessorVoteRequest{request} : Message(request));
   }
 }
 
@@ -185,7 +186,7 @@ bool Raft::would_vote(NodeId candidate, Term term, LogIndex last, Term last_term
 
 void Raft::on(Turn& turn, NodeId from, const PreVoteRequest& message) {
   if (!is_sane(message.term)) return;
-  const bool sticks = config_.sticky && has_live_leader(turn.now);
+  const bool sticks = (config_.sticky && has_live_leader(turn.now)) || is_silent(turn.now);
   if (sticks || !would_vote(from, message.term, message.last_index, message.last_term))
     return send(turn, from, PreVoteRefused{term_});
   send(turn, from, PreVoteGranted{message.term});
@@ -204,6 +205,11 @@ void Raft::on(Turn& turn, std::size_t from, const PreVoteRefused& message) {
 }
 
 void Raft::on(Turn& turn, NodeId from, const VoteRequest& message) {
+  if (is_silent(turn.now)) return send(turn, from, VoteRefused{term_});
+  vote_on(turn, from, message);
+}
+
+void Raft::vote_on(Turn& turn, NodeId from, const VoteRequest& message) {
   if (!is_sane(message.term)) return;
   if (config_.sticky && !message.forced && has_live_leader(turn.now))
     return send(turn, from, VoteRefused{term_});
@@ -237,7 +243,9 @@ void Raft::on(Turn& turn, std::size_t from, const VoteRefused& message) {
 void Raft::on(Turn& turn, NodeId from, const TimeoutNow& message) {
   const auto* follower = std::get_if<Follower>(&role_);
   if (message.term != term_ || !follower || follower->leader != from) return;
-  if (!disk_is_stalled(turn.now) && may_stand()) become_candidate(turn, true);
+  if (disk_is_stalled(turn.now) || !may_stand()) return;
+  become_candidate(turn, true);
+  std::get<Candidate>(role_).succeeds = silence() != Duration{};
 }
 
 }  // namespace lockstep::raft

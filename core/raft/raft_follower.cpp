@@ -49,6 +49,7 @@ bool Raft::follow(Turn& turn, NodeId leader, Term term) {
   } else {
     follower->heard = turn.now;
   }
+  followed_ = turn.now;
   reset_election_timer(turn);
   return true;
 }

@@ -17,6 +17,7 @@ void Raft::on_heartbeat(Turn& turn) {
   if (config_.check_quorum && !quorum_is_fresh(turn.now))
     return step_down(turn, StepDown::lost_quorum);
   if (disk_is_stalled(turn.now)) return step_down(turn, StepDown::stalled_disk);
+  if (config_.leases) begin_lease_round(turn.now);
   send_heartbeats(turn);
   probe_receivers(turn);
   settle_snapshot(turn);
@@ -185,6 +186,7 @@ void Raft::continue_transfer(Turn& turn) {
   if (turn.now >= leader.transfer->until || !place) {
     leader.transfer.reset();
   } else if (leader.members[*place].match == log_.last_index()) {
+    leader.renounced = true;
     send(turn, leader.transfer->to, TimeoutNow{term_});
   }
 }
@@ -210,6 +212,7 @@ Progress* Raft::heard_from(Turn& turn, std::size_t from, Term term, ReadRound ro
 void Raft::on(Turn& turn, std::size_t from, const AppendAccepted& message) {
   Progress* progress = heard_from(turn, from, message.term, message.round);
   if (!progress || !log_.holds(message.match) || message.round < progress->since) return;
+  if (config_.leases) extend_lease(*progress, message.round, turn.silence);
   if (progress->sending == Sending::snapshot && message.match < log_.base()) return;
   const bool grew = message.match > progress->match;
   progress->accepted(message.match);

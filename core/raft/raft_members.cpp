@@ -37,6 +37,7 @@ std::vector<NodeId> nodes_of(const std::vector<Member>& members) {
 }  // namespace
 
 void Raft::configure() {
+  was_named_ = was_named_ || configured_at() != LogIndex{};
   electorate_ = Electorate(configuration(), self_, configured_at() == LogIndex{});
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -30,6 +31,7 @@ struct PreCandidate {
 struct Candidate {
   Votes votes;          // its own is among them once it is durable, and no other before that
   bool forced = false;  // VoteRequest::forced
+  bool succeeds = false;  // asks with SuccessorVoteRequest
   friend bool operator==(const Candidate&, const Candidate&) = default;
 };
 // A leader that is handing its office over, see TransferLeadership.
@@ -47,6 +49,8 @@ struct Leader {
   // Who has this has caught up: its first own entry, then its commit index at the latest heartbeat.
   LogIndex mark;
   bool changes = true;  // members may have to change: somebody waits to vote, or has a new folder
+  std::vector<std::pair<ReadRound, Instant>> begun;  // the rounds that may still give a lease
+  bool renounced = false;  // it sent a TimeoutNow, which may arrive at any time
   friend bool operator==(const Leader&, const Leader&) = default;
 };
 

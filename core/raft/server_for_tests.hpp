@@ -94,12 +94,17 @@ struct Shown {
   void show(const std::string& value) { text += '"' + value + '"'; }
   void show(const Bytes& value) { text += '"' + std::string(value.view()) + '"'; }
   void show(Instant value) { text += to_text(value); }
+  void show(Duration value) { text += to_text(value); }
   void show(bool value) { text += value ? "true" : "false"; }
   template <class T>
   void show(const std::vector<T>& values) {
     text += "[";
     for (const T& value : values) show(value), text += ", ";
     text += "]";
+  }
+  template <class T>
+  void show(const std::optional<T>& value) {
+    if (value) show(*value);
   }
   template <class Tag, class Rep>
   void show(Strong<Tag, Rep> value) {
@@ -122,6 +127,11 @@ class Server {
                   std::vector<NodeId> members = {n1, n2, n3, n4, n5}, NodeId self = n1)
       : raft(self, std::move(members), config, 7) {
     started = step(Started<Record>{records});
+  }
+
+  // Node 1 of a cluster whose log names these members.
+  Server(Config config, const Configuration& first) : raft({n1, f1}, config, 7) {
+    started = step(Started<Record>{{founding_record(first)}});
   }
 
   Out step(const Event<Alphabet>& event) {

@@ -25,6 +25,7 @@ StoreConfig server_config(const Scenario& scenario) {
   config.named = settings.named;
   config.raft = settings.raft;
   config.reads = settings.read_index ? kv::Reads::read_index : kv::Reads::local;
+  if (settings.raft.leases) config.reads = kv::Reads::lease;
   config.sessions = settings.sessions;
   // Small snapshots have several parts as well.
   config.snapshot_part_bytes = std::clamp<std::uint64_t>(settings.raft.snapshot_bytes / 4, 1,

@@ -125,7 +125,11 @@ RaftSettings read_raft_config(Reader& config, std::uint32_t nodes) {
   settings.raft.sticky = config.boolean("sticky", settings.raft.sticky);
   settings.raft.check_quorum = config.boolean("check_quorum", settings.raft.check_quorum);
   settings.raft.check_disk = config.boolean("check_disk", settings.raft.check_disk);
-  settings.read_index = config.choice("reads", {"read_index", "local"}, 0) == 0;
+  const auto reads = config.choice("reads", {"read_index", "local", "lease"}, 0);
+  settings.read_index = reads != 1;
+  settings.raft.leases = reads == 2;
+  settings.raft.lease_margin_percent = static_cast<std::uint32_t>(
+      config.integer("lease_margin_percent", settings.raft.lease_margin_percent, 0, 99));
   settings.sessions = config.boolean("sessions", settings.sessions);
   read_limits(config, settings.raft);
   if (nodes > 0 && config.has("members"))
@@ -134,6 +138,8 @@ RaftSettings read_raft_config(Reader& config, std::uint32_t nodes) {
   if (!settings.named && settings.members != 0 && settings.members != nodes)
     config.fail("named", "before the log names them all nodes are members; leave 'members' out");
   if (!settings.named) settings.members = nodes;
+  if (settings.raft.leases && settings.members == 0)
+    config.fail("reads", "leases need a log that names the members; say how many with 'members'");
   config.finish();
   return settings;
 }
@@ -204,8 +210,8 @@ ProtocolFormat raft_format() {
       .witnesses = with_those_of_the_world(
           {"leader_changed", "split_vote", "entries_overwritten", "stale_leader", "vote_refused",
            "pre_vote_refused", "leader_stepped_down", "leadership_transferred",
-           "leader_disk_stalled", "members_changed", "snapshot_installed", "append_rejected",
-           "client_retried", "duplicate_suppressed", "not_leader_answered"},
+           "leader_disk_stalled", "members_changed", "snapshot_installed", "read_by_lease",
+           "append_rejected", "client_retried", "duplicate_suppressed", "not_leader_answered"},
           true),
       .rules = {"election safety", "leader append-only", "log matching", "leader completeness",
                 "state machine safety", "term goes back", "commit goes back", "vote changed",

@@ -52,7 +52,7 @@ TEST_CASE("raft config: defaults and every key") {
   CHECK(says(raft_error_of(R"(, "config": {"election_timeout": "50..300 ms"})"),
              "config.election_timeout: the heartbeat, 50 ms, must be below"));
   CHECK(says(raft_error_of(R"(, "config": {"max_entries_per_message": 0})"), "out of bounds"));
-  CHECK(says(raft_error_of(R"(, "config": {"reads": "lease"})"), "'lease' is not known"));
+  CHECK(says(raft_error_of(R"(, "config": {"reads": "quick"})"), "'quick' is not known"));
 }
 
 TEST_CASE("raft setup: what is on the disks before the start") {

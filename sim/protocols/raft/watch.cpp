@@ -45,6 +45,7 @@ bool is_called(const raft::Raft& leader, std::uint32_t n) {
 RaftWatch::RaftWatch(const Scenario& scenario, const StoreConfig& config)
     : nodes_(scenario.nodes),
       named_(config.members > 0),
+      leases_(config.reads == kv::Reads::lease),
       members_(first_members(config.members, scenario.nodes)),
       rules_(scenario.nodes),
       roles_(scenario.nodes, raft::RoleName::follower),
@@ -162,7 +163,10 @@ void RaftWatch::look_at(const Event<Alphabet>& event, const Answer<kv::Reply>& a
   const auto* requested = std::get_if<Requested<kv::Request>>(&event);
   if (requested == nullptr || !std::holds_alternative<kv::Completed>(answer.reply)) return;
   const auto* request = std::get_if<kv::ClientRequest>(&requested->request);
-  if (request != nullptr && requested->id == answer.id && !kv::is_read(request->operation))
+  if (request == nullptr || requested->id != answer.id) return;
+  if (kv::is_read(request->operation))
+    read_by_lease_ = leases_;
+  else
     duplicate_ = true;
 }
 
@@ -226,7 +230,8 @@ void RaftWatch::add_witnesses(std::set<std::string>& witnesses) const {
       {stepped_down_, "leader_stepped_down"},   {rejected_, "append_rejected"},
       {duplicate_, "duplicate_suppressed"},     {not_leader_, "not_leader_answered"},
       {transferred_, "leadership_transferred"}, {disk_stalled_, "leader_disk_stalled"},
-      {members_changed_, "members_changed"},    {snapshot_installed_, "snapshot_installed"}};
+      {members_changed_, "members_changed"},    {snapshot_installed_, "snapshot_installed"},
+      {read_by_lease_, "read_by_lease"}};
   for (const auto& [was, name] : seen) {
     if (was) witnesses.insert(name);
   }

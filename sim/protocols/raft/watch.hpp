@@ -63,6 +63,7 @@ class RaftWatch {
 
   const std::uint32_t nodes_;
   const bool named_;             // the log names the members
+  const bool leases_;
   raft::Configuration members_;  // as the latest news had them
   std::string news_;
   RaftRules rules_;
@@ -88,7 +89,7 @@ class RaftWatch {
   bool leader_changed_ = false, split_vote_ = false, overwritten_ = false, two_leaders_ = false,
        vote_refused_ = false, pre_vote_refused_ = false, stepped_down_ = false, rejected_ = false,
        duplicate_ = false, not_leader_ = false, transferred_ = false, disk_stalled_ = false,
-       members_changed_ = false, snapshot_installed_ = false;
+       members_changed_ = false, snapshot_installed_ = false, read_by_lease_ = false;
 };
 
 }  // namespace lockstep::sim
