@@ -63,7 +63,10 @@ void Client::step(Instant now, const Event<Alphabet>& event, Out& out) {
 void Client::hear(Turn turn, NodeId from, const kv::Reply& reply) {
   std::visit(
       Overloaded{[&](const Completed& e) {
-                   if (Slot* slot = slot_of(e.serial)) close(turn, *slot, Finished{e.result});
+                   Slot* const slot = slot_of(e.serial);
+                   if (slot == nullptr) return;
+                   if (!is_read(slot->operation)) used_ = turn.now;
+                   close(turn, *slot, Finished{e.result});
                  },
                  [&](const SessionOpened& e) { opened(turn, e.session); },
                  [&](const NotLeader& e) {
@@ -142,6 +145,7 @@ void Client::rejected(Turn turn, NodeId from, const Rejected& word) {
 void Client::opened(Turn turn, SessionId session) {
   if (session_ != SessionId{} || session <= expired_) return;
   session_ = session;
+  used_ = turn.now;
   opening_ = Attempts{};
   for (std::size_t place = 0; place < window_.size(); ++place) {
     const Slot& slot = window_[place];
@@ -235,8 +239,19 @@ Duration Client::backoff(std::uint32_t refusals) {
 
 // Operations.
 
+// A write in a session that has ended would be Unknown. One that is under way stays in its session,
+// or it could take effect in both.
+void Client::leave_idle_session(Instant now) {
+  const Duration limit = config_.session_idle;
+  if (now - used_ < limit / 2 || limit == Duration{} || session_ == SessionId{}) return;
+  const auto writes = [](const Slot& slot) { return !slot.closed && !is_read(slot.operation); };
+  if (std::none_of(window_.begin(), window_.end(), writes))
+    expired_ = std::exchange(session_, SessionId{});
+}
+
 void Client::start_queued(Turn turn) {
   while (!queue_.empty() && started_ < config_.pipeline && window_.size() < widest_window) {
+    leave_idle_session(turn.now);
     Queued& next = queue_.front();
     window_.push_back({next.id, std::move(next.operation), next.deadline, {}});
     queue_.pop_front();

@@ -95,6 +95,7 @@ class Client {
   void fire(Turn turn);
   void wake_for_first_due(Turn turn);
   void start_queued(Turn turn);
+  void leave_idle_session(Instant now);
   void attempt(Turn turn, Serial serial);
   void attempt_after_timeout(Turn turn, Attempts& attempts, Serial serial);
   void give_up(Turn turn, const Attempts& attempts);
@@ -120,6 +121,7 @@ class Client {
   std::size_t target_ = 0;   // place in servers_
   SessionId session_;        // 0: none
   SessionId expired_;        // the newest that is known to be gone
+  Instant used_;             // when the session was opened, or a write in it completed
   Attempts opening_;         // idle unless a session is wanted
   Serial oldest_{1};         // of window_.front(), or the next one to be given
   std::deque<Slot> window_;  // serials are consecutive; the front one is not closed

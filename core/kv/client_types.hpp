@@ -18,6 +18,8 @@ struct ClientConfig {
   Duration backoff_high = milliseconds(500);
   std::uint32_t pipeline = 1;   // > 0
   bool learns_servers = false;  // asks the leader that it is told of, whether it was listed or not
+  // The servers' limit; after half of it without a write the next one opens a session. 0: none.
+  Duration session_idle = usual_session_idle;
   friend bool operator==(const ClientConfig&, const ClientConfig&) = default;
 };
 

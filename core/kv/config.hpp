@@ -35,6 +35,9 @@ struct Config {
   // Written together with what waits, which should not wait much longer for it. A part is larger
   // for a larger value, and up to 64 times while the log grows faster than the snapshot.
   std::uint64_t snapshot_part_bytes = 64 * 1024;
+  // Where the log names the members: what this server puts into a Tick when it leads.
+  Duration session_idle = usual_session_idle;
+  std::uint64_t max_answer_bytes = 64 * 1024 * 1024;
   friend bool operator==(const Config&, const Config&) = default;
 };
 

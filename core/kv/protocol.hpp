@@ -16,6 +16,8 @@
 
 namespace lockstep::kv {
 
+inline constexpr Duration usual_session_idle = seconds(3600);
+
 // Requests.
 
 struct ClientRequest {
@@ -60,8 +62,24 @@ using raft::TakeSnapshot;
 using Request = std::variant<ClientRequest, OpenSession, Campaign, TransferLeadership,
                              ChangeMembers, ListMembers, NameMembers, TakeSnapshot>;
 
-// What the log holds: the same alternatives at the same places, so a request is its own command.
-using Command = std::variant<ClientRequest, OpenSession>;
+// A leader's entry, at level 2: the log's time goes on. It carries the limits, so that it does the
+// same on every server, whatever each is configured with.
+struct Tick {
+  Duration elapsed;                // on this leader's clock, since its last one or its election
+  Duration session_idle;           // sessions that were not used for so long end; 0: none does
+  std::uint64_t answer_bytes = 0;  // kept answers beyond it are forgotten
+  static constexpr std::string_view name = "tick";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("elapsed", self.elapsed);
+    visit("session_idle", self.session_idle);
+    visit("answer_bytes", self.answer_bytes);
+  }
+  friend bool operator==(const Tick&, const Tick&) = default;
+};
+
+// What the log holds. The first two are at their places in Request, so such a request is its own
+// command.
+using Command = std::variant<ClientRequest, OpenSession, Tick>;
 
 // Replies. Each echoes the serial it answers; 0 where the request has none.
 

@@ -48,15 +48,17 @@ Replica::Replica(raft::Member self, const std::vector<NodeId>& members, Config c
 void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
   Asker asker;
   std::visit(
-      Overloaded{
-          [&](const Received<raft::Message>& e) {
-            if (is_sane(e.message)) raft_.receive(now, e.from, e.message, said_);
-          },
-          [&](const Persisted& e) { raft_.persisted(now, e.upto, said_); },
-          [&](const TimerFired<raft::Timer>& e) { raft_.fire(now, e.timer, e.epoch, said_); },
-          [&](const Requested<Request>& e) { asker = ask(now, e.id, e.request, out); },
-          [&](const Started<raft::Record>& e) { raft_.start(now, e.records, said_); },
-          [&](const Sampled& e) { raft_.disk_filled(now, e.vitals.disk_full, said_); }},
+      Overloaded{[&](const Received<raft::Message>& e) {
+                   if (is_sane(e.message)) raft_.receive(now, e.from, e.message, said_);
+                 },
+                 [&](const Persisted& e) { raft_.persisted(now, e.upto, said_); },
+                 [&](const TimerFired<raft::Timer>& e) {
+                   raft_.fire(now, e.timer, e.epoch, said_);
+                   tick(now);
+                 },
+                 [&](const Requested<Request>& e) { asker = ask(now, e.id, e.request, out); },
+                 [&](const Started<raft::Record>& e) { raft_.start(now, e.records, said_); },
+                 [&](const Sampled& e) { raft_.disk_filled(now, e.vitals.disk_full, said_); }},
       event);
   forward(asker, out);
   if (raft_.has_arrived()) take_snapshot();
@@ -259,6 +261,28 @@ void Replica::tend_snapshot(Instant now, Out& out) {
     if (part.empty()) store_.end_scan();
   }
   forward({}, out);
+}
+
+// The time between two leaders is counted by nobody: a session ends late, never early. A store
+// without sessions writes nothing.
+void Replica::tick(Instant now) {
+  if (raft_.role() != raft::RoleName::leader || raft_.level() < 2) return;
+  if (ticked_.term != raft_.term()) ticked_ = {raft_.term(), now, {}};
+  if (applied_ < ticked_.index || store_.session_count() == 0) return;
+  const Duration elapsed = now - ticked_.at, idle = config_.session_idle;
+  const bool is_time = idle > Duration{} && elapsed >= std::min(idle / 8, seconds(60));
+  if (!is_time && store_.answer_bytes() <= config_.max_answer_bytes) return;
+  raft::Propose propose;
+  wire::encode(Command(Tick{elapsed, idle, config_.max_answer_bytes}), propose.command);
+  raft::Raft::Out effects;
+  raft_.request(now, RequestId{}, std::move(propose), effects);
+  for (auto& effect : effects) {
+    const auto* const said = std::get_if<Answer<raft::Reply>>(&effect);
+    if (said == nullptr)
+      said_.push_back(std::move(effect));
+    else if (const auto* proposed = std::get_if<raft::Proposed>(&said->reply))
+      ticked_ = {proposed->term, now, proposed->index};
+  }
 }
 
 void Replica::leave_office(Out& out) {

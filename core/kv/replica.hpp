@@ -91,6 +91,7 @@ class Replica {
   void take_snapshot();
   void tend_snapshot(Instant now, Out& out);
   void answer_reads(Out& out);
+  void tick(Instant now);
 
   Config config_;
   raft::Raft raft_;
@@ -102,6 +103,13 @@ class Replica {
   std::vector<PendingWrite> writes_;  // indices ascend, all above applied_
   std::vector<PendingRead> reads_;    // rounds ascend
   RequestId last_round_;
+  struct Ticked {
+    raft::Term term;  // that it leads, or led
+    Instant at;
+    raft::LogIndex index;
+    friend bool operator==(const Ticked&, const Ticked&) = default;
+  };
+  Ticked ticked_;
   bool reads_ready_ = false;  // some read is ready or dropped; false between steps
   raft::Raft::Out said_;      // Raft's effects of this step; empty between steps
 };

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/describe.hpp"
+#include "core/base/time.hpp"
 #include "core/kv/ids.hpp"
 #include "core/kv/operation.hpp"
 #include "core/raft/types.hpp"
@@ -44,11 +45,13 @@ struct Session {
   Serial acknowledged_below;
   // Serials ascend. Acknowledged ones may linger at the front until they are the larger half.
   std::vector<KeptAnswer> answers;
+  std::optional<Duration> idle_since = {};  // the log's time at the first tick after its last use
   static constexpr std::string_view name = "session";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("last_used", self.last_used);
     visit("acknowledged_below", self.acknowledged_below);
     visit("answers", self.answers);
+    visit("idle_since", self.idle_since);
   }
   friend bool operator==(const Session&, const Session&) = default;
 };
@@ -88,6 +91,12 @@ struct SavedVersion {
   }
   friend bool operator==(const SavedVersion&, const SavedVersion&) = default;
 };
-using Saved = std::variant<SavedValue, SavedSession, SavedVersion>;
+struct SavedTime {
+  Duration time;  // the log's
+  static constexpr std::string_view name = "saved_time";
+  static constexpr void fields(auto& self, auto&& visit) { visit("time", self.time); }
+  friend bool operator==(const SavedTime&, const SavedTime&) = default;
+};
+using Saved = std::variant<SavedValue, SavedSession, SavedVersion, SavedTime>;
 
 }  // namespace lockstep::kv

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -9,6 +10,9 @@
 
 namespace lockstep::kv {
 namespace {
+
+// A leader whose clock leaps does not carry the sum out of its range.
+constexpr Duration longest_tick = seconds(24 * 3600);
 
 template <class Answers>
 auto place_of(Answers& answers, Serial serial) {
@@ -28,7 +32,50 @@ Store::Store(Limits limits) : limits_(limits) {
 
 Reply Store::apply(raft::LogIndex index, const Command& command) {
   if (const auto* request = std::get_if<ClientRequest>(&command)) return execute(index, *request);
-  return open(index);
+  const auto* const tick = std::get_if<Tick>(&command);
+  if (tick == nullptr) return open(index);
+  time_ = time_ + std::clamp(tick->elapsed, Duration{}, longest_tick);
+  end_idle_sessions(tick->session_idle);
+  trim_answers(tick->answer_bytes);
+  return Completed{Serial{}, Done{}};
+}
+
+void Store::end_idle_sessions(Duration limit) {
+  const auto has_ended = [&](const auto& one) {
+    return limit > Duration{} && time_ - *one.second.idle_since >= limit;
+  };
+  for (auto& one : sessions_) {
+    if (!one.second.idle_since) one.second.idle_since = time_;
+    if (has_ended(one)) forget(one.second.answers, one.second.answers.end());
+  }
+  sessions_.erase(std::remove_if(sessions_.begin(), sessions_.end(), has_ended), sessions_.end());
+}
+
+// To three quarters of the limit, so that the next write does not call for the next tick.
+void Store::trim_answers(std::uint64_t limit) {
+  if (answer_bytes() <= limit) return;
+  std::set<std::pair<std::uint64_t, SessionId>> by_weight;
+  const auto weigh = [&](SessionId id, const Session& session) {
+    std::uint64_t bytes = session.answers.size() * answer_share;
+    for (const KeptAnswer& answer : session.answers) {
+      if (const auto* sight = std::get_if<Sight>(&answer.result)) bytes += sight->size;
+    }
+    if (bytes > 0) by_weight.emplace(bytes, id);
+  };
+  for (const auto& [id, session] : sessions_) weigh(id, session);
+  while (answer_bytes() > limit - limit / 4 && !by_weight.empty()) {
+    const SessionId id = by_weight.extract(std::prev(by_weight.end())).value().second;
+    Session& session = *sessions_.find(id);
+    const std::size_t before = session.answers.size();
+    acknowledge(session, session.answers[(before - 1) / 2].serial.next());
+    // Nothing is above the highest serial there is: that session cannot go on.
+    if (session.answers.size() < before) {
+      weigh(id, session);
+    } else {
+      forget(session.answers, session.answers.end());
+      sessions_.erase(id);
+    }
+  }
 }
 
 Reply Store::open(raft::LogIndex index) {
@@ -51,6 +98,7 @@ Reply Store::execute(raft::LogIndex index, const ClientRequest& request) {
   Session* const session = sessions_.find(request.session);
   if (session == nullptr) return SessionExpired{request.serial, request.session};
   session->last_used = index;
+  session->idle_since.reset();
   if (auto answer = recall(*session, request.serial)) return std::move(*answer);
   acknowledge(*session, std::min(request.acknowledged_below, request.serial));
   Completed completed{request.serial, Done{}};
@@ -93,6 +141,7 @@ void Store::forget(Answers& answers, Answers::iterator end) {
   for (auto cached = answers.begin(); cached != end; ++cached) {
     if (const auto* sight = std::get_if<Sight>(&cached->result)) versions_.forget(*sight);
   }
+  answers_ -= static_cast<std::uint64_t>(end - answers.begin());
   answers.erase(answers.begin(), end);
 }
 
@@ -106,6 +155,7 @@ void Store::remember(Session& session, const ClientRequest& request, const Resul
   }
   session.answers.insert(place_of(session.answers, request.serial),
                          KeptAnswer{request.serial, kept});
+  ++answers_;
   if (session.answers.size() <= limits_.answers) return;
   const auto live = place_of(session.answers, session.acknowledged_below);
   if (static_cast<std::size_t>(session.answers.end() - live) > limits_.answers) {
@@ -135,6 +185,9 @@ void Store::change(const std::string& key) {
 void Store::begin_scan() {
   std::vector<Saved> others = versions_.saved();
   for (const auto& [id, session] : sessions_) others.emplace_back(SavedSession{id, session});
+  others.emplace_back(SavedTime{time_});
+  // Told from the back: in ascending order restore() appends each session, and moves none.
+  std::reverse(others.begin(), others.end());
   scan_.emplace(std::move(others));
 }
 
@@ -147,7 +200,11 @@ void Store::restore(std::vector<Saved>&& part) {
   for (Saved& saved : part) {
     std::visit(
         Overloaded{[&](SavedValue& value) { data_[std::move(value.key)] = std::move(value.value); },
-                   [&](SavedSession& one) { sessions_[one.id] = std::move(one.session); },
+                   [&](SavedSession& one) {
+                     answers_ += one.session.answers.size();
+                     sessions_[one.id] = std::move(one.session);
+                   },
+                   [&](SavedTime& time) { time_ = time.time; },
                    [&](SavedVersion& version) { versions_.restore(std::move(version)); }},
         saved);
   }

@@ -4,7 +4,8 @@
 // of a session takes effect at most once, however often it is applied. What bounds memory is part
 // of the state and decided by the log alone: of too many sessions the one used longest ago goes,
 // and later requests in it are refused; of too many unacknowledged answers in a session the oldest
-// goes, as if it were acknowledged.
+// goes, as if it were acknowledged. A Tick ends idle sessions, and takes the oldest answers of the
+// sessions that keep most until the rest is within its limit.
 #pragma once
 
 #include <cstddef>
@@ -53,6 +54,12 @@ class Store {
   [[nodiscard]] std::size_t cached_answers(SessionId id) const;
   // Of values that are replaced or removed, for answers that named them.
   [[nodiscard]] std::size_t kept_bytes() const { return versions_.kept_bytes(); }
+  // Those, and a share for each answer.
+  [[nodiscard]] std::uint64_t answer_bytes() const {
+    return kept_bytes() + answers_ * answer_share;
+  }
+  // The sum of what the ticks said.
+  [[nodiscard]] Duration time() const { return time_; }
 
   // The store as it is now, in parts of about so many bytes that restore() takes in their order;
   // none when all is told. It may go on meanwhile.
@@ -64,6 +71,10 @@ class Store {
   friend bool operator==(const Store&, const Store&) = default;
 
  private:
+  static constexpr std::uint64_t answer_share = 32;
+
+  void end_idle_sessions(Duration limit);
+  void trim_answers(std::uint64_t limit);
   Reply open(raft::LogIndex index);
   Reply execute(raft::LogIndex index, const ClientRequest& request);
   Result run(const Operation& operation);
@@ -78,6 +89,8 @@ class Store {
   Data data_;
   Versions versions_;
   FlatMap<SessionId, Session> sessions_;
+  std::uint64_t answers_ = 0;  // in all sessions
+  Duration time_;
   std::optional<Scan> scan_;
 };
 

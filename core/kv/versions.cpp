@@ -24,6 +24,7 @@ void Versions::forget(const Sight& sight) {
   check(found != versions_.end(), "a sight is forgotten once");
   if (--found->second.sights > 0) return;
   if (!found->second.text) present_.erase(found->second.key);
+  if (found->second.text) kept_ -= found->second.text->size();
   versions_.erase(found);
 }
 
@@ -41,13 +42,8 @@ void Versions::take(std::string_view key, std::string& value) {
   // What nobody saw of it is not kept.
   version.text =
       version.longest == value.size() ? std::move(value) : value.substr(0, version.longest);
+  kept_ += version.text->size();
   present_.erase(present);
-}
-
-std::size_t Versions::kept_bytes() const {
-  std::size_t bytes = 0;
-  for (const auto& [number, version] : versions_) bytes += version.text ? version.text->size() : 0;
-  return bytes;
 }
 
 std::vector<Saved> Versions::saved() const {
@@ -62,6 +58,7 @@ void Versions::restore(SavedVersion&& version) {
   last_ = std::max(last_, version.number);
   if (version.sights == 0) return;
   if (!version.text) present_.emplace(version.key, version.number);
+  if (version.text) kept_ += version.text->size();
   versions_[version.number] = {std::move(version.key), std::move(version.text), version.longest,
                                version.sights};
 }

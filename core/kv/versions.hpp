@@ -34,7 +34,7 @@ class Versions {
     if (!present_.empty()) take(key, value);
   }
 
-  [[nodiscard]] std::size_t kept_bytes() const;  // beside those in the store
+  [[nodiscard]] std::size_t kept_bytes() const { return kept_; }  // beside those in the store
 
   // All of it, for restore() to take one after another.
   [[nodiscard]] std::vector<Saved> saved() const;
@@ -57,6 +57,7 @@ class Versions {
   std::map<std::string, std::uint64_t, std::less<>>
       present_;  // of those whose text is in the store
   std::uint64_t last_ = 0;
+  std::size_t kept_ = 0;  // bytes of all texts
 };
 
 }  // namespace lockstep::kv

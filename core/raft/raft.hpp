@@ -76,6 +76,8 @@ class Raft {
   [[nodiscard]] const std::vector<NodeId>& members() const { return electorate_.nodes(); }
   [[nodiscard]] const Configuration& configuration() const { return configurations_.back().is; }
   [[nodiscard]] LogIndex configured_at() const { return configurations_.back().at; }  // 0: not yet
+  // What all members are known to understand: that of the committed configuration, or 1.
+  [[nodiscard]] std::uint32_t level() const;
   [[nodiscard]] FolderId folder() const { return folder_; }
   [[nodiscard]] const Config& config() const { return config_; }
   [[nodiscard]] Term term() const { return term_; }

@@ -41,6 +41,11 @@ const Raft::Configured& Raft::committed_configuration() const {
                        [this](const Configured& one) { return one.at <= commit_; });
 }
 
+std::uint32_t Raft::level() const {
+  const Configured& counts = committed_configuration();
+  return counts.at == LogIndex{} ? 1 : counts.is.level;
+}
+
 std::uint64_t Raft::bytes_between_snapshots() const {
   return std::max(config_.snapshot_bytes, snapshot_bytes_);
 }
@@ -61,16 +66,14 @@ bool Raft::outruns_snapshot() const {
 }
 
 void Raft::on(Turn& turn, RequestId id, const TakeSnapshot&) {
-  if (committed_configuration().at == LogIndex{})
-    return answer(turn, id, ChangeRefused{NoChange::unnamed});
+  if (level() < 2) return answer(turn, id, ChangeRefused{NoChange::unnamed});
   snapshot_asked_ = snapshot_ < commit_;
   answer(turn, id, ChangeBegun{commit_});
 }
 
 // Older versions read a log that names nobody yet, and no snapshots.
 bool Raft::wants_snapshot(Instant now) const {
-  if (writing_ || coming_ || !may_write_snapshot() || committed_configuration().at == LogIndex{})
-    return false;
+  if (writing_ || coming_ || !may_write_snapshot() || level() < 2) return false;
   if (snapshot_asked_) return true;
   if (config_.snapshot_bytes > 0 &&
       log_.bytes_between(snapshot_, commit_) >= bytes_between_snapshots())

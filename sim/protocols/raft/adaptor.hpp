@@ -83,7 +83,10 @@ struct RaftProtocol {
 
   static Client make_client(NodeId self, const std::vector<NodeId>& servers,
                             const Scenario& scenario, std::uint64_t seed) {
-    return Client(self, servers, client_config(scenario.workload), seed);
+    kv::ClientConfig config = client_config(scenario.workload);
+    const RaftSettings settings = raft_settings(scenario);
+    config.session_idle = settings.members > 0 ? settings.session_idle : Duration();
+    return Client(self, servers, config, seed);
   }
   static kv::Operation operation(const HistoryOperation& wish) { return operation_of(wish); }
   static kv::Request as_request(Client::Alphabet::Message&& message) {

@@ -27,6 +27,8 @@ StoreConfig server_config(const Scenario& scenario) {
   config.reads = settings.read_index ? kv::Reads::read_index : kv::Reads::local;
   if (settings.raft.leases) config.reads = kv::Reads::lease;
   config.sessions = settings.sessions;
+  config.session_idle = settings.session_idle;
+  config.max_answer_bytes = settings.max_answer_bytes;
   // Small snapshots have several parts as well.
   config.snapshot_part_bytes = std::clamp<std::uint64_t>(settings.raft.snapshot_bytes / 4, 1,
                                                          kv::Config{}.snapshot_part_bytes);

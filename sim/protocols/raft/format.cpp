@@ -131,6 +131,8 @@ RaftSettings read_raft_config(Reader& config, std::uint32_t nodes) {
   settings.raft.lease_margin_percent = static_cast<std::uint32_t>(
       config.integer("lease_margin_percent", settings.raft.lease_margin_percent, 0, 99));
   settings.sessions = config.boolean("sessions", settings.sessions);
+  settings.session_idle = config.positive_duration("session_idle", settings.session_idle);
+  settings.max_answer_bytes = config.size("max_answer_bytes", settings.max_answer_bytes);
   read_limits(config, settings.raft);
   if (nodes > 0 && config.has("members"))
     settings.members = static_cast<std::uint32_t>(config.integer("members", nodes, 1, nodes));
@@ -211,7 +213,8 @@ ProtocolFormat raft_format() {
           {"leader_changed", "split_vote", "entries_overwritten", "stale_leader", "vote_refused",
            "pre_vote_refused", "leader_stepped_down", "leadership_transferred",
            "leader_disk_stalled", "members_changed", "snapshot_installed", "read_by_lease",
-           "append_rejected", "client_retried", "duplicate_suppressed", "not_leader_answered"},
+           "session_ended", "append_rejected", "client_retried", "duplicate_suppressed",
+           "not_leader_answered"},
           true),
       .rules = {"election safety", "leader append-only", "log matching", "leader completeness",
                 "state machine safety", "term goes back", "commit goes back", "vote changed",

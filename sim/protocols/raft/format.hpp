@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "core/kv/config.hpp"
 #include "core/raft/config.hpp"
 #include "core/raft/configuration.hpp"
 #include "core/raft/types.hpp"
@@ -20,6 +21,8 @@ struct RaftSettings {
   // The log names the members: the first so many nodes at first. 0: all of them, for good.
   std::uint32_t members = 0;
   bool named = true;  // false: not before an order says so
+  Duration session_idle = kv::usual_session_idle;
+  std::uint64_t max_answer_bytes = kv::Config{}.max_answer_bytes;
 };
 
 // What each node finds on its disk when it starts for the first time: nothing, or one record with

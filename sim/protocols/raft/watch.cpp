@@ -86,8 +86,11 @@ void RaftWatch::stepped(Instant now, NodeId node, const kv::Replica& machine,
     role_changed(node, role, raft.role());
     role = raft.role();
   }
-  if (Grown& grown = grown_[node.value() - 1]; grown.commit != raft.commit())
-    grown = {raft.commit(), now};
+  if (Grown& grown = grown_[node.value() - 1]; grown.commit != raft.commit()) {
+    const std::size_t sessions = machine.store().session_count();
+    session_ended_ = session_ended_ || (grown.commit < raft.commit() && sessions < grown.sessions);
+    grown = {raft.commit(), now, sessions};
+  }
   if (const auto* durable = std::get_if<Persisted>(&event))
     rules_.told_durable(node, durable->upto);
   if (const auto* received = std::get_if<Received<raft::Message>>(&event)) {
@@ -231,7 +234,7 @@ void RaftWatch::add_witnesses(std::set<std::string>& witnesses) const {
       {duplicate_, "duplicate_suppressed"},     {not_leader_, "not_leader_answered"},
       {transferred_, "leadership_transferred"}, {disk_stalled_, "leader_disk_stalled"},
       {members_changed_, "members_changed"},    {snapshot_installed_, "snapshot_installed"},
-      {read_by_lease_, "read_by_lease"}};
+      {read_by_lease_, "read_by_lease"},        {session_ended_, "session_ended"}};
   for (const auto& [was, name] : seen) {
     if (was) witnesses.insert(name);
   }

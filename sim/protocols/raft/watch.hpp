@@ -83,13 +83,15 @@ class RaftWatch {
   struct Grown {
     raft::LogIndex commit;
     Instant at;  // when it last changed
+    std::size_t sessions = 0;  // in its store then
   };
   std::vector<Grown> grown_;  // of each node
 
   bool leader_changed_ = false, split_vote_ = false, overwritten_ = false, two_leaders_ = false,
        vote_refused_ = false, pre_vote_refused_ = false, stepped_down_ = false, rejected_ = false,
        duplicate_ = false, not_leader_ = false, transferred_ = false, disk_stalled_ = false,
-       members_changed_ = false, snapshot_installed_ = false, read_by_lease_ = false;
+       members_changed_ = false, snapshot_installed_ = false, read_by_lease_ = false,
+       session_ended_ = false;
 };
 
 }  // namespace lockstep::sim

@@ -98,7 +98,7 @@ struct RaftAndFloodProtocol {
   // Clients are Raft's.
   static Client make_client(NodeId self, const std::vector<NodeId>& servers,
                             const Scenario& scenario, std::uint64_t seed) {
-    return RaftProtocol::make_client(self, servers, scenario, seed);
+    return RaftProtocol::make_client(self, servers, side_of(scenario, "raft"), seed);
   }
   static kv::Operation operation(const HistoryOperation& wish) {
     return RaftProtocol::operation(wish);
