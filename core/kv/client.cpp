@@ -84,8 +84,8 @@ void Client::hear(Turn turn, NodeId from, const kv::Reply& reply) {
                  [&](const SessionExpired& e) { expired(turn, e.session); },
                  [&](const TooLarge& e) { too_large(turn, from, e.serial); },
                  [](const CampaignStarted&) {}, [](const TransferStarted&) {},
-                 [](const NobodyToLead&) {}, [](const ChangeBegun&) {},
-                 [](const ChangeRefused&) {}},
+                 [](const NobodyToLead&) {}, [](const ChangeBegun&) {}, [](const ChangeRefused&) {},
+                 [](const ReadReady&) {}, [](const BackupPart&) {}},
       reply);
 }
 

@@ -59,8 +59,32 @@ using raft::ChangeMembers;
 using raft::ListMembers;
 using raft::NameMembers;
 using raft::TakeSnapshot;
-using Request = std::variant<ClientRequest, OpenSession, Campaign, TransferLeadership,
-                             ChangeMembers, ListMembers, NameMembers, TakeSnapshot>;
+// Asks a leader up to where a state has to be applied to be as new as this request:
+// raft::ReadReady.
+struct AskReadIndex {
+  static constexpr std::string_view name = "ask_read_index";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(const AskReadIndex&, const AskReadIndex&) = default;
+};
+// The next part of a server's state as it was when part 0 was asked for; each is told once. Busy:
+// `after` is not applied yet, or another backup is read. Stale: this one was given up, since a
+// snapshot replaced the state or nobody asked for backup_patience.
+struct ReadBackup {
+  std::uint64_t backup = 0;  // the asker's name for it
+  std::uint64_t part = 0;
+  raft::LogIndex after;
+  static constexpr std::string_view name = "read_backup";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("backup", self.backup);
+    visit("part", self.part);
+    visit("after", self.after);
+  }
+  friend bool operator==(const ReadBackup&, const ReadBackup&) = default;
+};
+inline constexpr Duration backup_patience = seconds(10);
+using Request =
+    std::variant<ClientRequest, OpenSession, Campaign, TransferLeadership, ChangeMembers,
+                 ListMembers, NameMembers, TakeSnapshot, AskReadIndex, ReadBackup>;
 
 // A leader's entry, at level 2: the log's time goes on. It carries the limits, so that it does the
 // same on every server, whatever each is configured with.
@@ -167,11 +191,24 @@ struct TooLarge {
   static constexpr void fields(auto& self, auto&& visit) { visit("serial", self.serial); }
   friend bool operator==(const TooLarge&, const TooLarge&) = default;
 };
+struct BackupPart {
+  raft::LogIndex index;  // of the last entry in the state
+  raft::Term term;       // of the server when the backup began
+  Bytes state;           // as in a part of a snapshot; empty: all was told
+  static constexpr std::string_view name = "backup_part";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("index", self.index);
+    visit("term", self.term);
+    visit("state", self.state);
+  }
+  friend bool operator==(const BackupPart&, const BackupPart&) = default;
+};
 using raft::ChangeBegun;
 using raft::ChangeRefused;
+using raft::ReadReady;
 // On the wire an alternative is its place here: add at the end only, and say it to who knows it.
 using Reply = std::variant<Completed, SessionOpened, NotLeader, Busy, Stale, SessionExpired,
                            LeadershipLost, CampaignStarted, TransferStarted, NobodyToLead, TooLarge,
-                           ChangeBegun, ChangeRefused>;
+                           ChangeBegun, ChangeRefused, ReadReady, BackupPart>;
 
 }  // namespace lockstep::kv

@@ -47,6 +47,7 @@ Replica::Replica(raft::Member self, const std::vector<NodeId>& members, Config c
 
 void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
   Asker asker;
+  if (backup_ && now >= backup_->asked + backup_patience) end_backup();
   std::visit(
       Overloaded{[&](const Received<raft::Message>& e) {
                    if (is_sane(e.message)) raft_.receive(now, e.from, e.message, said_);
@@ -77,6 +78,11 @@ Replica::Asker Replica::ask(Instant now, RequestId id, const Request& request, O
       raft_.request(now, RequestId{}, raft::Campaign{}, said_);
     else if constexpr (std::is_same_v<Wish, TransferLeadership>)
       raft_.request(now, RequestId{}, raft::TransferLeadership{wish.to}, said_);
+    else if constexpr (std::is_same_v<Wish, ReadBackup>)
+      answer(out, id, read_backup(now, wish));
+    else if constexpr (std::is_same_v<Wish, AskReadIndex>)
+      raft_.request(now, reads_.emplace_back(PendingRead{++last_round_, id, {}, {}}).round,
+                    raft::Read{}, said_);
     else if constexpr (!is_client)
       raft_.request(now, RequestId{}, wish, said_);
     return !is_client;
@@ -238,6 +244,7 @@ void Replica::take_snapshot() {
     coming_->restore(*std::move(part));
   }
   if (!arrived.ends) return;
+  end_backup();
   store_ = *std::exchange(coming_, std::nullopt);
   applied_ = arrived.index;
 }
@@ -261,6 +268,29 @@ void Replica::tend_snapshot(Instant now, Out& out) {
     if (part.empty()) store_.end_scan();
   }
   forward({}, out);
+}
+
+Reply Replica::read_backup(Instant now, const ReadBackup& asked) {
+  if (asked.part == 0) {
+    if (backup_ || applied_ < asked.after) return Busy{};
+    backup_ = Backup{asked.backup, 0, applied_, raft_.term(), now};
+    store_.begin_scan(Store::for_backup);
+  }
+  if (!backup_ || backup_->name != asked.backup || backup_->parts != asked.part) return Stale{};
+  ++backup_->parts;
+  backup_->asked = now;
+  // Each costs its asker a round trip.
+  const auto part = store_.next_part(16 * config_.snapshot_part_bytes, Store::for_backup);
+  std::string bytes;
+  if (!part.empty()) wire::encode(part, bytes);
+  BackupPart told{backup_->index, backup_->term, std::move(bytes)};
+  if (part.empty()) end_backup();
+  return told;
+}
+
+void Replica::end_backup() {
+  backup_.reset();
+  store_.end_scan(Store::for_backup);
 }
 
 // The time between two leaders is counted by nobody: a session ends late, never early. A store
@@ -295,7 +325,9 @@ void Replica::leave_office(Out& out) {
 
 void Replica::answer_reads(Out& out) {
   for (const PendingRead& read : reads_) {
-    if (read.ready) answer(out, read.id, Completed{read.serial, store_.read(read.key)});
+    if (!read.ready) continue;
+    answer(out, read.id,
+           read.key ? Reply(Completed{read.serial, store_.read(*read.key)}) : ReadReady{applied_});
   }
   std::erase_if(reads_, [](const PendingRead& read) { return read.ready; });
   reads_ready_ = false;

@@ -66,7 +66,7 @@ class Replica {
         round;  // Raft knows it by this: unique and growing, where a driver's id may come twice
     RequestId id;
     Serial serial;
-    std::string key;
+    std::optional<std::string> key;  // none: the index is what was asked for
     bool ready = false;
     friend bool operator==(const PendingRead&, const PendingRead&) = default;
   };
@@ -92,6 +92,8 @@ class Replica {
   void tend_snapshot(Instant now, Out& out);
   void answer_reads(Out& out);
   void tick(Instant now);
+  [[nodiscard]] Reply read_backup(Instant now, const ReadBackup& asked);
+  void end_backup();
 
   Config config_;
   raft::Raft raft_;
@@ -110,6 +112,14 @@ class Replica {
     friend bool operator==(const Ticked&, const Ticked&) = default;
   };
   Ticked ticked_;
+  struct Backup {
+    std::uint64_t name = 0, parts = 0;
+    raft::LogIndex index;
+    raft::Term term;
+    Instant asked;
+    friend bool operator==(const Backup&, const Backup&) = default;
+  };
+  std::optional<Backup> backup_;  // that is being read
   bool reads_ready_ = false;  // some read is ready or dropped; false between steps
   raft::Raft::Out said_;      // Raft's effects of this step; empty between steps
 };

@@ -177,23 +177,25 @@ Result Store::read(std::string_view key) const {
 }
 
 void Store::change(const std::string& key) {
-  if (!scan_) return;
-  const auto found = data_.find(key);
-  scan_->leave(key, found == data_.end() ? nullptr : &found->second);
+  for (auto& scan : scans_) {
+    if (!scan) continue;
+    const auto found = data_.find(key);
+    scan->leave(key, found == data_.end() ? nullptr : &found->second);
+  }
 }
 
-void Store::begin_scan() {
+void Store::begin_scan(Purpose purpose) {
   std::vector<Saved> others = versions_.saved();
   for (const auto& [id, session] : sessions_) others.emplace_back(SavedSession{id, session});
   others.emplace_back(SavedTime{time_});
   // Told from the back: in ascending order restore() appends each session, and moves none.
   std::reverse(others.begin(), others.end());
-  scan_.emplace(std::move(others));
+  scans_[purpose].emplace(std::move(others));
 }
 
-std::vector<Saved> Store::next_part(std::size_t bytes) {
-  check(scan_.has_value(), "a scan has begun");
-  return scan_->next(data_, bytes);
+std::vector<Saved> Store::next_part(std::size_t bytes, Purpose purpose) {
+  check(scans_[purpose].has_value(), "a scan has begun");
+  return scans_[purpose]->next(data_, bytes);
 }
 
 void Store::restore(std::vector<Saved>&& part) {
@@ -211,7 +213,7 @@ void Store::restore(std::vector<Saved>&& part) {
 }
 
 Result Store::run(const Operation& operation) {
-  if (scan_ && !is_read(operation)) change(key_of(operation));
+  if (!is_read(operation)) change(key_of(operation));
   return std::visit(
       Overloaded{[&](const Put& put) -> Result {
                    std::string& value = data_[put.key];

@@ -8,6 +8,7 @@
 // sessions that keep most until the rest is within its limit.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -62,10 +63,11 @@ class Store {
   [[nodiscard]] Duration time() const { return time_; }
 
   // The store as it is now, in parts of about so many bytes that restore() takes in their order;
-  // none when all is told. It may go on meanwhile.
-  void begin_scan();
-  [[nodiscard]] std::vector<Saved> next_part(std::size_t bytes);
-  void end_scan() { scan_.reset(); }
+  // none when all is told. It may go on meanwhile. One scan at a time for each purpose.
+  enum Purpose : std::uint8_t { for_snapshot, for_backup };
+  void begin_scan(Purpose purpose = for_snapshot);
+  [[nodiscard]] std::vector<Saved> next_part(std::size_t bytes, Purpose purpose = for_snapshot);
+  void end_scan(Purpose purpose = for_snapshot) { scans_[purpose].reset(); }
   void restore(std::vector<Saved>&& part);
 
   friend bool operator==(const Store&, const Store&) = default;
@@ -91,7 +93,7 @@ class Store {
   FlatMap<SessionId, Session> sessions_;
   std::uint64_t answers_ = 0;  // in all sessions
   Duration time_;
-  std::optional<Scan> scan_;
+  std::array<std::optional<Scan>, 2> scans_;  // by Purpose
 };
 
 }  // namespace lockstep::kv

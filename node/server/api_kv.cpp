@@ -142,6 +142,15 @@ net::HttpResponse response_of(const kv::Reply& reply) {
                            "leads or is no member");
           },
           [](const kv::TooLarge&) { return too_large(); },
+          [](const kv::ReadReady& e) {
+            return net::HttpResponse{
+                200, "application/json", fmt::format(R"({{"index":{}}})", e.index.value()), {}};
+          },
+          [](const kv::BackupPart& e) {
+            net::HttpResponse response{200, "application/octet-stream", {}, {}};
+            wire::encode(e, response.body);
+            return response;
+          },
           [](const kv::ChangeBegun& e) {
             return net::HttpResponse{
                 202,
