@@ -61,11 +61,15 @@ struct TransferLeadership {
 struct ChangeMembers {
   std::vector<NodeId> add, remove;
   std::vector<Contact> contacts;  // of members, those added among them, that are reached elsewhere
+  bool learners = false;          // who is added stays a learner, until it is added without this
+  bool cancel = false;            // first take back what waits, with the learners that were to vote
   static constexpr std::string_view name = "change_members";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("add", self.add);
     visit("remove", self.remove);
     visit("contacts", self.contacts);
+    visit("learners", self.learners);
+    visit("cancel", self.cancel);
   }
   friend bool operator==(const ChangeMembers&, const ChangeMembers&) = default;
 };

@@ -41,11 +41,14 @@ void Configuration::learn(const std::vector<Contact>& news) {
         std::lower_bound(contacts.begin(), contacts.end(), one.node,
                          [](const Contact& contact, NodeId node) { return contact.node < node; });
     if (place != contacts.end() && place->node == one.node)
-      place->at = one.at;
+      *place = {one.node, one.at, one.key.empty() ? place->key : one.key};
     else
       contacts.insert(place, one);
   }
   std::erase_if(contacts, [&](const Contact& contact) { return !names(contact.node); });
+  for (Contact& contact : contacts) {
+    if (!raft::names(learners, contact.node)) contact.key.clear();
+  }
 }
 
 Configuration configuration_of(const std::vector<NodeId>& voters) {

@@ -42,10 +42,12 @@ struct Member {
 struct Contact {
   NodeId node;
   std::string at;
+  std::string key = {};  // by which they know a learner; gone once it votes
   static constexpr std::string_view name = "contact";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("node", self.node);
     visit("at", self.at);
+    visit("key", self.key);
   }
   friend bool operator==(const Contact&, const Contact&) = default;
 };
@@ -60,11 +62,13 @@ struct Configuration {
   std::vector<Contact> contacts;
   ClusterId cluster;  // the same for the life of the log
   std::uint32_t level = newest_level;
+  bool taken_back = false;  // the voters that were wanted last never came to be
 
   [[nodiscard]] bool is_joint() const { return !outgoing.empty(); }
   [[nodiscard]] bool counts(const Member& member) const;  // among voters or outgoing
   [[nodiscard]] bool names(NodeId node) const;            // in any list
-  // These instead of those of the same nodes, and none of a node that it does not name.
+  // These instead of those of the same nodes, and none of a node that it does not name. An empty
+  // key leaves the one that is there.
   void learn(const std::vector<Contact>& news);
 
   static constexpr std::string_view name = "configuration";
@@ -76,6 +80,7 @@ struct Configuration {
     visit("contacts", self.contacts);
     visit("cluster", self.cluster);
     visit("level", self.level);
+    visit("taken_back", self.taken_back);
   }
   friend bool operator==(const Configuration&, const Configuration&) = default;
 };

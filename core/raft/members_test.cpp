@@ -166,7 +166,9 @@ TEST_CASE("what a leader refuses, and why") {
   server.all_accept({{n2, f2}});
   CHECK(server.raft.configuration().wanted == std::vector<NodeId>{n1, n2, n4});
   CHECK(reply_in(server.ask({n3}, {n4})) == Reply(ChangeBegun{LogIndex(4)}));  // taken back
-  CHECK(server.raft.configuration() == three());
+  Configuration back = three();
+  back.taken_back = true;
+  CHECK(server.raft.configuration() == back);
 
   Server unnamed;
   unnamed.lead();
@@ -361,4 +363,29 @@ TEST_CASE("a log of a level that this version does not know is refused") {
   CHECK_FALSE(flaw_in(later).empty());
   later.level = newest_level;
   CHECK(flaw_in(later).empty());
+}
+
+TEST_CASE("a learner stays one until it is promoted, and its key goes then") {
+  NamedServer server;
+  server.lead();
+  const auto change = [&](ChangeMembers wish) {
+    server.step(Requested<Request>{RequestId(5), std::move(wish)});
+    for (int step = 0; step < 3; ++step) {
+      server.down();
+      server.all_accept({{n2, f2}, {n3, f3}, {n4, f4}});
+    }
+    return server.raft.configuration();
+  };
+  const std::vector<Member> learns{{n4, {}}};
+  CHECK(change({{n4}, {}, {{n4, "here", "key"}}, true}).learners == learns);
+  CHECK(change({{}, {}, {{n4, "there"}}}).contacts == std::vector<Contact>{{n4, "there", "key"}});
+  CHECK(change({{n5}, {n3}, {}}).wanted == std::vector<NodeId>{n1, n2, n5});
+  const Configuration back = change({{}, {}, {}, false, true});
+  CHECK(back.taken_back);
+  CHECK(back.learners == learns);
+  CHECK(back.voters == three().voters);
+  const Configuration promoted = change({{n4}, {n3}, {}});
+  CHECK_FALSE(promoted.taken_back);
+  CHECK(promoted.voters == std::vector<Member>{{n1, f1}, {n2, f2}, {n4, f4}});
+  CHECK(promoted.contacts == std::vector<Contact>{{n4, "there"}});
 }

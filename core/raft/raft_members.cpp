@@ -34,6 +34,19 @@ std::vector<NodeId> nodes_of(const std::vector<Member>& members) {
   return nodes;
 }
 
+// Sorted, each once.
+std::vector<NodeId> changed(std::vector<NodeId> nodes, const std::vector<NodeId>& add,
+                            const std::vector<NodeId>& remove) {
+  nodes.insert(nodes.end(), add.begin(), add.end());
+  std::erase_if(nodes, [&](NodeId node) {
+    return node == nobody || is_client(node) ||
+           std::find(remove.begin(), remove.end(), node) != remove.end();
+  });
+  std::sort(nodes.begin(), nodes.end());
+  nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
+  return nodes;
+}
+
 }  // namespace
 
 void Raft::configure() {
@@ -116,6 +129,7 @@ Configuration Raft::next_configuration(Instant now) const {
   std::erase_if(next.learners,
                 [&](const Member& member) { return lists(shall_vote, member.node); });
   next.outgoing = std::exchange(next.voters, std::move(voters));
+  next.learn({});
   return next;
 }
 
@@ -167,6 +181,7 @@ std::optional<NoChange> Raft::refusal(Instant now, const std::vector<NodeId>& wi
   if (wish.empty()) return NoChange::nobody_left;
   if (!may_change() || configuration().is_joint()) return NoChange::another_pending;
   const std::vector<NodeId> voting = nodes_of(configuration().voters);
+  if (wish == voting) return std::nullopt;  // learners and addresses move no majority
   std::size_t there = 0;
   for (const NodeId node : wish)
     there += !lists(voting, node) || has_caught_up(now, *electorate_.place_of(node)) ? 1 : 0;
@@ -178,25 +193,22 @@ void Raft::on(Turn& turn, RequestId id, const ChangeMembers& wish) {
   if (!std::holds_alternative<Leader>(role_)) return answer(turn, id, NotLeader{leader()});
   Configuration next = configuration();
   const std::vector<NodeId> voting = nodes_of(next.voters);
-  std::vector<NodeId> wanted = next.wanted.empty() ? voting : next.wanted;
-  wanted.insert(wanted.end(), wish.add.begin(), wish.add.end());
-  std::erase_if(wanted, [&](NodeId node) {
-    return node == nobody || is_client(node) ||
-           std::find(wish.remove.begin(), wish.remove.end(), node) != wish.remove.end();
-  });
-  std::sort(wanted.begin(), wanted.end());
-  wanted.erase(std::unique(wanted.begin(), wanted.end()), wanted.end());
+  const std::vector<NodeId> none;
+  std::vector<NodeId> wanted = changed(next.wanted.empty() || wish.cancel ? voting : next.wanted,
+                                       wish.learners ? none : wish.add, wish.remove);
+  const auto learning = changed(nodes_of(next.learners), none, wish.cancel ? next.wanted : none);
   if (const auto reason = refusal(turn.now, wanted))
     return answer(turn, id, ChangeRefused{*reason});
   next.wanted = wanted == voting ? std::vector<NodeId>{} : std::move(wanted);
   next.learners.clear();
-  for (const NodeId node : next.wanted) {
+  for (const NodeId node : changed(learning, wish.add, wish.remove)) {
     if (lists(voting, node)) continue;
     const auto place = electorate_.place_of(node);
     next.learners.push_back({node, place ? electorate_.folder_at(*place) : FolderId{}});
   }
   next.learn(wish.contacts);
   if (next == configuration()) return answer(turn, id, ChangeBegun{configured_at()});
+  next.taken_back = next.wanted.empty() && !configuration().wanted.empty();
   answer(turn, id, ChangeBegun{log_.last_index().next()});
   adopt(turn, std::move(next));
 }

@@ -24,8 +24,10 @@ FaultAction read_members(const Value& value, const ParseContext& context) {
   ChangeMembers change;
   if (const auto add = reader.take("add")) change.who = read_nodes(*add, context);
   if (const auto remove = reader.take("remove")) change.second = read_nodes(*remove, context);
+  change.learners = reader.boolean("learners", false);
+  change.cancel = reader.boolean("cancel", false);
   reader.finish();
-  if (change.who.empty() && change.second.empty())
+  if (change.who.empty() && change.second.empty() && !change.cancel)
     reader.fail("nobody comes or goes; say whom to 'add' or to 'remove'");
   return change;
 }
@@ -64,11 +66,18 @@ constinit const FaultSpec ChangeMembers::spec{
     .lasts = Lasts::no,
     .needs_disk = false,
     .strike =
-        [](const Fault&, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+        [](const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+          const auto& change = std::get<ChangeMembers>(fault.action);
           std::string verb = "change_members", text = "change the members:";
           for (const auto node : who[0]) verb += " +" + std::to_string(node + 1);
           for (const auto node : who[1]) verb += " -" + std::to_string(node + 1);
-          if (!who[0].empty()) text += " add " + faults.names({who[0]});
+          if (change.learners) verb += " learners";
+          if (change.cancel) {
+            verb += " cancel";
+            text += " take back what waits";
+          }
+          if (!who[0].empty())
+            text += (change.learners ? " add as learners " : " add ") + faults.names({who[0]});
           if (!who[1].empty()) text += " remove " + faults.names({who[1]});
           faults.tell("change_members", text, {});
           // Who does not rule says so, and nobody listens.

@@ -125,6 +125,8 @@ struct Measure {
 };  // what nodes find when they measure themselves, from then on
 struct ChangeMembers {
   std::vector<Target> who, second;  // who is to be a member, and who no longer
+  bool learners = false;            // those who come do not vote
+  bool cancel = false;              // what waits is taken back
   static const FaultSpec spec;
 };  // whoever rules the cluster is told to change it
 struct Tell {

@@ -45,6 +45,8 @@ kv::ClientConfig client_config(const Workload& load) {
 
 kv::ChangeMembers change_in(std::string_view verb) {
   kv::ChangeMembers change;
+  change.learners = verb.find(" learners") != std::string_view::npos;
+  change.cancel = verb.ends_with(" cancel");
   for (std::size_t at = verb.find_first_of("+-"); at != std::string_view::npos;
        at = verb.find_first_of("+-", at + 1)) {
     std::uint32_t node = 0;

@@ -21,7 +21,7 @@ struct StoreConfig : kv::Config {
 [[nodiscard]] StoreConfig server_config(const Scenario& scenario);
 [[nodiscard]] kv::ClientConfig client_config(const Workload& load);
 
-// "change_members +4 -2"
+// "change_members +4 -2 learners cancel"
 [[nodiscard]] kv::ChangeMembers change_in(std::string_view verb);
 
 [[nodiscard]] kv::Operation operation_of(const HistoryOperation& wish);
