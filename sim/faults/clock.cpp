@@ -113,6 +113,10 @@ Duration late_by_jump(const Scenario&, const Fault& fault) {
 Json draw_clock(Dice& dice, const Stage& stage) {
   Json clock = Json::object();
   clock["who"] = draw_nodes(dice, stage);
+  if (stage.clocks_keep_time) {
+    clock["drift"] = dice.pick({"50000 ppm", "-50000 ppm"});
+    return clock;
+  }
   const std::uint32_t shape = dice.below(4);
   if (shape != 0) {
     const std::string jump = dice.span(milliseconds(1), stage.beat * 8);

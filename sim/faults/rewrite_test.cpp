@@ -65,21 +65,24 @@ TEST_CASE("a message of one machine becomes another one of that machine, whoever
 
 TEST_CASE("messages and fields are listed by name") {
   CHECK(messages_of<Message>().front().name == "pre_vote_request");
-  CHECK(messages_of<Message>().back().name == "snapshot_taken");
-  CHECK(field_paths<Message>() == std::vector<std::string>{"answer.hint_index",
+  CHECK(messages_of<Message>().back().name == "successor_vote_request");
+  CHECK(field_paths<Message>() == std::vector<std::string>{"answer.cut",
+                                                           "answer.gap",
+                                                           "answer.hint_index",
                                                            "answer.hint_term",
-                                                           "answer.index",
                                                            "answer.match",
                                                            "answer.pieces",
                                                            "answer.prev_index",
                                                            "answer.round",
                                                            "answer.term",
                                                            "commit",
+                                                           "cut",
                                                            "entries.command",
                                                            "entries.kind",
                                                            "entries.term",
                                                            "folder",
                                                            "forced",
+                                                           "gap",
                                                            "hint_index",
                                                            "hint_term",
                                                            "index",
@@ -88,12 +91,14 @@ TEST_CASE("messages and fields are listed by name") {
                                                            "match",
                                                            "piece.configuration.cluster",
                                                            "piece.configuration.contacts.at",
+                                                           "piece.configuration.contacts.key",
                                                            "piece.configuration.contacts.node",
                                                            "piece.configuration.learners.folder",
                                                            "piece.configuration.learners.node",
                                                            "piece.configuration.level",
                                                            "piece.configuration.outgoing.folder",
                                                            "piece.configuration.outgoing.node",
+                                                           "piece.configuration.taken_back",
                                                            "piece.configuration.voters.folder",
                                                            "piece.configuration.voters.node",
                                                            "piece.configuration.wanted",
@@ -108,7 +113,12 @@ TEST_CASE("messages and fields are listed by name") {
                                                            "place",
                                                            "prev_index",
                                                            "prev_term",
+                                                           "request.forced",
+                                                           "request.last_index",
+                                                           "request.last_term",
+                                                           "request.term",
                                                            "round",
+                                                           "silence",
                                                            "term"});
 }
 

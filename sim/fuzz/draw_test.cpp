@@ -26,7 +26,7 @@ std::string digest_of_first(const char* protocol, std::uint64_t count) {
 }
 
 TEST_CASE("a seed gives the same scenario in every build") {
-  CHECK(digest_of_first("raft", 200) == "bae8f2555ba894a3");
+  CHECK(digest_of_first("raft", 200) == "4fa9447c52754a6c");
   CHECK(digest_of_first("bully", 200) == "f3eaa2dfede72b2d");
 }
 
@@ -137,6 +137,7 @@ TEST_CASE("a kind is off where the scenario leaves no place for it") {
   stage.fifo = true;
   stage.checksum = false;
   stage.members_change = stage.disks_are_named = stage.members_are_listed = true;
+  stage.takes_snapshots = true;
   for (const FaultKind& kind : protocol_named("raft").attacks->survives) {
     const std::string name = kind.name;
     CHECK(kind.on(stage) == (name != "reorder" && name != "corrupt"));

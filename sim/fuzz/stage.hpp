@@ -29,6 +29,8 @@ struct Stage {
   bool members_change = false;          // and are told to
   bool members_are_listed = false;      // until somebody is told to name them
   bool disks_are_named = false;         // who loses its disk comes back as another member
+  bool takes_snapshots = false;
+  bool clocks_keep_time = false;  // leases rest on them: no jumps, and 5 % of drift at most
 };
 
 [[nodiscard]] std::string node_name(std::uint32_t number);

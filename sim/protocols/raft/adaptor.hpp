@@ -77,6 +77,7 @@ struct RaftProtocol {
     if (verb == "campaign") return kv::Request(kv::Campaign{});
     if (verb == "transfer_leadership") return kv::Request(kv::TransferLeadership{nobody});
     if (verb == "name_members") return kv::Request(kv::NameMembers{});
+    if (verb == "snapshot") return kv::Request(kv::TakeSnapshot{});
     if (verb.starts_with("change_members")) return kv::Request(change_in(verb));
     return std::nullopt;
   }

@@ -117,6 +117,24 @@ void draw_load(Sketch& sketch, Json& load) {
   const Json config = sketch.scenario.value("config", Json::object());
   if (config.contains("max_uncommitted_bytes")) load.erase("value_bytes");
   if (dice.one_in(2)) load["mix"] = draw_mix(dice);
+  // Each read of a value that is appended to puts all of it into the history: gigabytes in a long
+  // run.
+  if (load.contains("mix") && load["mix"].contains("append")) load.erase("value_bytes");
+}
+
+// What needs a log that names the members.
+void draw_level_2(Sketch& sketch, Json& config) {
+  Dice& dice = sketch.dice;
+  sketch.stage.takes_snapshots = true;
+  if (!dice.one_in(3)) config["snapshot_bytes"] = dice.pick({"100 B", "400 B", "2 KiB"});
+  if (dice.one_in(3)) {
+    config["reads"] = "lease";
+    sketch.stage.clocks_keep_time = true;
+  }
+  // A write whose session ends has no known outcome, and a script may have no other.
+  if (!sketch.owes && dice.one_in(2))
+    config["session_idle"] = dice.span(sketch.stage.beat, sketch.stage.beat * 16);
+  if (!sketch.owes && dice.one_in(3)) config["max_answer_bytes"] = dice.pick({"64 B", "1 KiB"});
 }
 
 void draw_raft_settings(Sketch& sketch) {
@@ -163,8 +181,7 @@ void draw_raft_settings(Sketch& sketch) {
     if (dice.one_in(2)) sketch.stage.always_told = "name_members";
     sketch.stage.members_change = !sketch.owes;
   }
-  const bool named = config.contains("members") || config.contains("named");
-  if (named && !dice.one_in(3)) config["snapshot_bytes"] = dice.pick({"100 B", "400 B", "2 KiB"});
+  if (config.contains("members") || config.contains("named")) draw_level_2(sketch, config);
   if (!config.empty()) sketch.scenario["config"] = config;
 }
 
@@ -208,6 +225,8 @@ Json draw_new_members(Dice& dice, const Stage& stage) {
     if (!who.empty()) change[way] = who;
   }
   if (change.empty()) change["add"] = node_name(dice.between(1, stage.nodes));
+  if (dice.one_in(8)) change["learners"] = true;
+  if (dice.one_in(8)) change["cancel"] = true;
   return change;
 }
 
@@ -235,6 +254,9 @@ std::vector<FaultKind> raft_survives() {
                    true});
   kinds.push_back({"name_members", draw_all, Lasts::no, {}, 1, [](const Stage& stage) {
                      return stage.members_are_listed;
+                   }});
+  kinds.push_back({"snapshot", draw_nodes, Lasts::no, {}, 1, [](const Stage& stage) {
+                     return stage.takes_snapshots;
                    }});
   kinds.push_back(told("campaign"));
   kinds.push_back(told("transfer_leadership"));

@@ -206,7 +206,7 @@ ProtocolFormat raft_format() {
             return settings.members > 0 && settings.named;
           },
       .roles = {"leader", "follower", "candidate"},
-      .verbs = {"campaign", "transfer_leadership", "name_members"},
+      .verbs = {"campaign", "transfer_leadership", "name_members", "snapshot"},
       .messages = messages_of<raft::Message>(),
       .operations = {"put", "get", "delete", "append", "cas"},
       .witnesses = with_those_of_the_world(
@@ -216,12 +216,13 @@ ProtocolFormat raft_format() {
            "session_ended", "append_rejected", "client_retried", "duplicate_suppressed",
            "not_leader_answered"},
           true),
-      .rules = {"election safety", "leader append-only", "log matching", "leader completeness",
-                "state machine safety", "term goes back", "commit goes back", "vote changed",
-                "commit beyond log", "vote for older log", "leader without votes",
-                "commit without copies", "commit of older term", "said before durable",
-                "linearizability", "recovery", "steady leader", "follower left behind",
-                "internal check"}};
+      .rules = {"election safety",      "leader append-only",   "log matching",
+                "leader completeness",  "state machine safety", "term goes back",
+                "commit goes back",     "vote changed",         "commit beyond log",
+                "vote for older log",   "leader without votes", "commit without copies",
+                "commit of older term", "said before durable",  "configuration safety",
+                "stale lease",          "linearizability",      "recovery",
+                "steady leader",        "follower left behind", "internal check"}};
 }
 
 }  // namespace lockstep::sim

@@ -46,7 +46,9 @@ void RaftRules::changed(Instant now, NodeId node, const RaftView& view,
     ++server.records;
     check_vote(node, record);
     check_append_only(node, view, record);
+    const std::size_t configurations = server.configurations.size();
     const LogIndex changed = follow(node, record);
+    if (view.role == RoleName::leader) check_change(node, view, configurations);
     promises_.persisted(node, server.records, record, server.log, changed);
   }
   server.view = view;
@@ -117,11 +119,20 @@ LogIndex RaftRules::follow_snapshot(NodeId node, const raft::Record& record) {
   auto& snapshot = at(node).snapshot;
   if (const auto* begin = std::get_if<raft::SnapshotBegin>(&*piece)) {
     snapshot = *begin;
+    if (begin->own) check_own_snapshot(node, *begin);
   } else if (std::get<raft::SnapshotPart>(*piece).last && snapshot) {
     const raft::SnapshotBegin whole = *std::exchange(snapshot, std::nullopt);
     if (whole.own) return {};
+    const LogPrints& log = at(node).log;
+    const LogIndex last = log.last_index();
+    const bool agrees = whole.index <= last && log.term_at(whole.index) == whole.term;
     install(node, whole);
     append(node, std::span(record.entries).subspan(1));
+    // They may have been acknowledged (Raft, figure 13, step 6).
+    if (agrees && log.last_index() < last)
+      report(node, Rule::log_matching,
+             member_name(node) + " drops its entries up to index " + number(last) +
+                 " for a snapshot up to " + number(whole.index) + " that they agree with");
     return LogIndex(1);
   }
   return {};
@@ -142,6 +153,65 @@ void RaftRules::install(NodeId node, const raft::SnapshotBegin& snapshot) {
   }
   server.log.take(source->log, index);
   server.configurations = {{snapshot.configured, snapshot.configuration}};
+}
+
+// State machine safety: the same entries give the same state, applied or read from a snapshot.
+void RaftRules::has_state(Instant now, NodeId node, LogIndex index, std::uint64_t print) {
+  now_ = now;
+  if (states_.try_emplace(index, print).first->second != print)
+    report(node, Rule::state_machine_safety,
+           member_name(node) + " has another state after index " + number(index) +
+               " than a snapshot was begun of");
+}
+
+// Who reads by lease has no successor, and knows all that is committed (dissertation,
+// section 6.4.1).
+void RaftRules::reads_by_lease(Instant now, NodeId node) {
+  now_ = now;
+  const RaftView& view = at(node).view;
+  const Term newest = leaders_.empty() ? view.term : leaders_.back().first;
+  if (view.term < newest || view.commit.value() < committed_.size())
+    report(node, Rule::stale_lease,
+           member_name(node) + " reads by lease in term " + number(view.term) + " at index " +
+               number(view.commit) + ", when term " + number(newest) + " has a leader and " +
+               std::to_string(committed_.size()) + " is committed");
+}
+
+// Configuration safety: a server goes by the newest configuration in its log (section 6), …
+void RaftRules::goes_by(Instant now, NodeId node, LogIndex configured) {
+  now_ = now;
+  const auto& logged = at(node).configurations;
+  const LogIndex newest = logged.empty() ? LogIndex() : logged.back().first;
+  if (configured != newest)
+    report(node, Rule::configuration_safety,
+           member_name(node) + " goes by the members at index " + number(configured) +
+               ", and its log last names them at " + number(newest));
+}
+
+// … a snapshot holds the newest one among its entries, …
+void RaftRules::check_own_snapshot(NodeId node, const raft::SnapshotBegin& snapshot) {
+  const auto& logged = at(node).configurations;
+  const auto newest = std::find_if(logged.rbegin(), logged.rend(),
+                                   [&](const auto& one) { return one.first <= snapshot.index; });
+  if (newest == logged.rend() || *newest != std::pair(snapshot.configured, snapshot.configuration))
+    report(node, Rule::configuration_safety,
+           member_name(node) + " begins a snapshot up to index " + number(snapshot.index) +
+               " with other members than its log has there");
+}
+
+// … and each one that a leader adds to the `known` ones follows a committed one, whose voters still
+// decide.
+void RaftRules::check_change(NodeId node, const RaftView& view, std::size_t known) {
+  const auto& logged = at(node).configurations;
+  for (std::size_t i = std::max<std::size_t>(known, 1); i < logged.size(); ++i) {
+    const raft::Configuration &old = logged[i - 1].second, &next = logged[i].second;
+    const bool overlaps = old.voters == (next.is_joint() ? next.outgoing : next.voters);
+    if (!overlaps || view.commit < logged[i - 1].first)
+      report(node, Rule::configuration_safety,
+             member_name(node) + " changes the members at index " + number(logged[i].first) +
+                 (overlaps ? " before the last change is committed"
+                           : " without the voters before them"));
+  }
 }
 
 // The newest whole snapshot, and the log behind it; without one the log from its beginning.
@@ -378,10 +448,12 @@ void RaftRules::check_new_leader(NodeId node) {
 
 void RaftRules::report(NodeId node, Rule rule, const std::string& text) {
   static constexpr const char* names[] = {
-      "election safety",      "leader append-only", "log matching",         "leader completeness",
-      "state machine safety", "term goes back",     "commit goes back",     "vote changed",
-      "commit beyond log",    "vote for older log", "leader without votes", "commit without copies",
-      "commit of older term", "said before durable"};
+      "election safety",      "leader append-only",   "log matching",
+      "leader completeness",  "state machine safety", "term goes back",
+      "commit goes back",     "vote changed",         "commit beyond log",
+      "vote for older log",   "leader without votes", "commit without copies",
+      "commit of older term", "said before durable",  "configuration safety",
+      "stale lease"};
   const std::uint32_t bit = std::uint32_t{1} << static_cast<unsigned>(rule);
   if ((at(node).reported & bit) != 0) return;
   at(node).reported |= bit;

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -54,6 +55,13 @@ class RaftRules {
   // The server was told that its records up to this one, counted from 1 in each incarnation, are
   // durable.
   void told_durable(NodeId node, RecordSeq upto) { promises_.told_durable(node, upto); }
+  // After a step: the index of the configuration that it goes by.
+  void goes_by(Instant now, NodeId node, raft::LogIndex configured);
+  // A fingerprint of its state machine after the entry at `index`, where it begins a snapshot of
+  // that or has read one.
+  void has_state(Instant now, NodeId node, raft::LogIndex index, std::uint64_t print);
+  // It answers a read without having asked anybody.
+  void reads_by_lease(Instant now, NodeId node);
   // After a step: what it sends.
   void sent(Instant now, NodeId node, NodeId to, const raft::Message& message);
   // The end of the run: the server's whole log against what it persisted.
@@ -87,7 +95,9 @@ class RaftRules {
     leader_without_votes,
     commit_without_copies,
     commit_of_older_term,
-    said_before_durable
+    said_before_durable,
+    configuration_safety,
+    stale_lease
   };
   struct Server {
     RaftView view;
@@ -112,6 +122,8 @@ class RaftRules {
   void recover(NodeId node, const std::vector<raft::Record>& durable);
   void check_append_only(NodeId node, const RaftView& view, const raft::Record& record);
   void check_log(NodeId node);
+  void check_change(NodeId node, const RaftView& view, std::size_t known);
+  void check_own_snapshot(NodeId node, const raft::SnapshotBegin& snapshot);
   void check_term_and_vote(NodeId node, const RaftView& before);
   void check_commit(NodeId node, const RaftView& before);
   void check_new_leader(NodeId node);
@@ -149,6 +161,7 @@ class RaftRules {
   PrintRegistry registry_;
   std::vector<Committed> committed_;                    // by index, from 1
   std::vector<std::pair<raft::Term, NodeId>> leaders_;  // of every term that had one, by term
+  std::map<raft::LogIndex, std::uint64_t> states_;      // as they were first told
   std::vector<Violation> violations_;
 };
 

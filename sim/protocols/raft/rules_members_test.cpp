@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/protocols/raft/format.hpp"
 #include "sim/protocols/raft/rules.hpp"
 
 namespace lockstep::sim {
@@ -49,6 +50,59 @@ TEST_CASE("leader without votes: while members change both majorities are needed
   CHECK(elected({1, 2, 4}, 3) == "leader without votes");
   CHECK(elected({1, 4, 5}, 3) == "leader without votes");
   CHECK(elected({1, 3, 4}, 8) == "leader without votes");  // 3 has another disk than it had
+}
+
+// One server of three whose log begins with its members; what the rules say of its next step.
+struct Founded {
+  Founded() { rules.started({}, NodeId(1), {raft::founding_record(first)}, raft::FolderId(1)); }
+  std::string writes(raft::Record record, std::uint64_t commit, std::uint64_t last) {
+    const RaftView view{Term(1),          nobody,         raft::RoleName::leader,
+                        LogIndex(commit), LogIndex(last), Term(1)};
+    rules.stepped({}, NodeId(1), view, std::vector{std::move(record)});
+    return broken();
+  }
+  std::string adopts(const raft::Configuration& next, std::uint64_t commit) {
+    return writes({Term(1), nobody, LogIndex(2), {entry_of(Term(1), next)}}, commit, 2);
+  }
+  std::string keeps(const raft::SnapshotPiece& piece, std::uint64_t last = 1) {
+    return writes({Term(1), nobody, {}, {entry_of(Term(1), piece)}}, 1, last);
+  }
+  std::string broken() {
+    const auto found = rules.take();
+    return found.empty() ? "" : found.front().rule;
+  }
+  const raft::Configuration first = first_members(3, 3);
+  RaftRules rules{3, false};
+};
+
+TEST_CASE("configuration safety: a leap, a change too soon, old members, a snapshot of others") {
+  const raft::Configuration all = first_members(3, 3), one = first_members(1, 3);
+  raft::Configuration joint = one;
+  joint.outgoing = all.voters;
+  CHECK(Founded().adopts(one, 1) == "configuration safety");
+  CHECK(Founded().adopts(joint, 0) == "configuration safety");
+  Founded server;
+  CHECK(server.adopts(joint, 1).empty());
+  server.rules.goes_by({}, NodeId(1), LogIndex(2));
+  CHECK(server.broken().empty());
+  server.rules.goes_by({}, NodeId(1), LogIndex(1));
+  CHECK(server.broken() == "configuration safety");
+  CHECK(Founded().keeps(raft::SnapshotBegin{LogIndex(1), Term(1), LogIndex(1), all, true}).empty());
+  CHECK(Founded().keeps(raft::SnapshotBegin{LogIndex(1), Term(1), LogIndex(1), one, true}) ==
+        "configuration safety");
+}
+
+TEST_CASE("a snapshot changes no state, and drops no entries that agree with it") {
+  Founded server;
+  server.rules.has_state({}, NodeId(1), LogIndex(1), 5);
+  server.rules.has_state({}, NodeId(2), LogIndex(1), 5);
+  CHECK(server.broken().empty());
+  server.rules.has_state({}, NodeId(3), LogIndex(1), 6);
+  CHECK(server.broken() == "state machine safety");
+  CHECK(server.adopts(server.first, 1).empty());
+  CHECK(server.keeps(raft::SnapshotBegin{LogIndex(1), Term(1), LogIndex(1), server.first}, 2)
+            .empty());
+  CHECK(server.keeps(raft::SnapshotPart{"", true, 0}, 1) == "log matching");
 }
 
 }  // namespace

@@ -34,6 +34,16 @@ std::span<const raft::Record> written_by(const Effects<kv::Replica::Alphabet>& e
   return joined.empty() ? *first : joined;
 }
 
+// Not by a scan of it: that is what is checked.
+std::uint64_t print_of(const kv::Store& store) {
+  Digest digest;
+  for (const auto& item : store.data()) fold(digest, item);
+  digest.word(store.session_count());
+  digest.word(store.answer_bytes());
+  fold(digest, store.time());
+  return digest.value();
+}
+
 // Whom nobody calls hears no leader: who is no member, or no longer.
 bool is_called(const raft::Raft& leader, std::uint32_t n) {
   const auto& members = leader.members();
@@ -49,6 +59,7 @@ RaftWatch::RaftWatch(const Scenario& scenario, const StoreConfig& config)
       members_(first_members(config.members, scenario.nodes)),
       rules_(scenario.nodes),
       roles_(scenario.nodes, raft::RoleName::follower),
+      snapshots_(scenario.nodes),
       grown_(scenario.nodes) {}
 
 void RaftWatch::started(Instant now, NodeId node, const std::vector<raft::Record>& durable,
@@ -56,6 +67,7 @@ void RaftWatch::started(Instant now, NodeId node, const std::vector<raft::Record
   rules_.started(now, node, durable,
                  named_ ? raft_member(node, wiped, nodes_).folder : raft::FolderId());
   roles_[node.value() - 1] = raft::RoleName::follower;
+  snapshots_[node.value() - 1] = {};
 }
 
 void RaftWatch::role_changed(NodeId node, raft::RoleName before, raft::RoleName after) {
@@ -78,7 +90,7 @@ void RaftWatch::stepped(Instant now, NodeId node, const kv::Replica& machine,
     } else if (const auto* notify = std::get_if<Notify<raft::Notice>>(&effect)) {
       look_at(now, node, notify->notice);
     } else if (const auto* answer = std::get_if<Answer<kv::Reply>>(&effect)) {
-      look_at(event, *answer);
+      look_at(now, node, event, *answer);
     }
   }
   raft::RoleName& role = roles_[node.value() - 1];
@@ -101,11 +113,21 @@ void RaftWatch::stepped(Instant now, NodeId node, const kv::Replica& machine,
   }
   if (named_) look_at_members(raft);
   rules_.stepped(now, node, view_of(raft), persisted);
+  if (named_) look_at_state(now, node, machine);
   for (const auto& effect : effects) {
     if (const auto* send = std::get_if<Send<raft::Message>>(&effect))
       rules_.sent(now, node, send->to, send->message);
   }
   if (rules_.found()) violations_ = rules_.take();
+}
+
+void RaftWatch::look_at_state(Instant now, NodeId node, const kv::Replica& machine) {
+  const raft::Raft& raft = machine.raft();
+  rules_.goes_by(now, node, raft.configured_at());
+  const Snapshots is{raft.snapshot_index(), raft.writes_snapshot()};
+  const Snapshots was = std::exchange(snapshots_[node.value() - 1], is);
+  if ((is.writes && !was.writes) || (is.newest != was.newest && is.newest == machine.applied()))
+    rules_.has_state(now, node, machine.applied(), print_of(machine.store()));
 }
 
 void RaftWatch::look_at_members(const raft::Raft& raft) {
@@ -160,17 +182,20 @@ void RaftWatch::look_at(Instant now, NodeId node, const raft::Notice& notice) {
   }
 }
 
-void RaftWatch::look_at(const Event<Alphabet>& event, const Answer<kv::Reply>& answer) {
+void RaftWatch::look_at(Instant now, NodeId node, const Event<Alphabet>& event,
+                        const Answer<kv::Reply>& answer) {
   if (std::holds_alternative<kv::NotLeader>(answer.reply)) not_leader_ = true;
   // A write answered in the very step that brought it was done before.
   const auto* requested = std::get_if<Requested<kv::Request>>(&event);
   if (requested == nullptr || !std::holds_alternative<kv::Completed>(answer.reply)) return;
   const auto* request = std::get_if<kv::ClientRequest>(&requested->request);
   if (request == nullptr || requested->id != answer.id) return;
-  if (kv::is_read(request->operation))
-    read_by_lease_ = leases_;
-  else
+  if (!kv::is_read(request->operation)) {
     duplicate_ = true;
+  } else if (leases_) {
+    read_by_lease_ = true;
+    rules_.reads_by_lease(now, node);
+  }
 }
 
 void RaftWatch::crashed(Instant, NodeId node, const kv::Replica&) {

@@ -57,7 +57,9 @@ class RaftWatch {
  private:
   void look_at(const Send<raft::Message>& send);
   void look_at(Instant now, NodeId node, const raft::Notice& notice);
-  void look_at(const Event<Alphabet>& event, const Answer<kv::Reply>& answer);
+  void look_at(Instant now, NodeId node, const Event<Alphabet>& event,
+               const Answer<kv::Reply>& answer);
+  void look_at_state(Instant now, NodeId node, const kv::Replica& machine);
   void look_at_members(const raft::Raft& raft);
   void role_changed(NodeId node, raft::RoleName before, raft::RoleName after);
 
@@ -85,6 +87,11 @@ class RaftWatch {
     Instant at;  // when it last changed
     std::size_t sessions = 0;  // in its store then
   };
+  struct Snapshots {
+    raft::LogIndex newest;
+    bool writes = false;
+  };
+  std::vector<Snapshots> snapshots_;  // of each node, after its latest step
   std::vector<Grown> grown_;  // of each node
 
   bool leader_changed_ = false, split_vote_ = false, overwritten_ = false, two_leaders_ = false,
