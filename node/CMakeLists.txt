@@ -46,6 +46,7 @@ target_link_libraries(lockstep_node_dashboard PUBLIC lockstep_core)
 
 add_executable(lockstepd lockstepd.cpp)
 target_link_libraries(lockstepd PRIVATE lockstep_node_server lockstep_command_line)
+target_precompile_headers(lockstepd REUSE_FROM lockstep_node_config)
 room_sources(ctl ${CMAKE_CURRENT_SOURCE_DIR}/ctl)
 add_executable(lockstepctl ${ctl})
 target_link_libraries(lockstepctl PRIVATE lockstep_node_audit lockstep_node_client lockstep_node_config lockstep_node_keys lockstep_net_storage

@@ -7,7 +7,7 @@ target_link_libraries(lockstep_doctest PUBLIC lockstep_flags doctest::doctest)
 # Tests compile faster so, and run as fast as they need: what they test is compiled as ever. Those of machines
 # and worlds do much of the work themselves. What an assertion throws still fails its case.
 target_compile_options(lockstep_doctest INTERFACE
-  $<$<CONFIG:Release>:$<IF:$<IN_LIST:$<TARGET_PROPERTY:NAME>,core_tests$<SEMICOLON>sim_tests$<SEMICOLON>property_tests>,-O1,-O0>>)
+  $<$<CONFIG:Release>:$<IF:$<IN_LIST:$<TARGET_PROPERTY:NAME>,core_tests$<SEMICOLON>sim_tests$<SEMICOLON>property_tests>,-Og,-O0>>)
 target_compile_definitions(lockstep_doctest PUBLIC DOCTEST_CONFIG_NO_TRY_CATCH_IN_ASSERTS)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # More of GCC bug 105651, on literals that tests put together.
@@ -47,10 +47,10 @@ if(LOCKSTEP_NODE)
     if(sources)
       add_executable(${name}_tests ${sources})
       target_link_libraries(${name}_tests PRIVATE ${ARGN} lockstep_doctest)
-      compile_together(${name}_tests)
       add_test(NAME ${name} COMMAND ${name}_tests)
       set_tests_properties(${name} PROPERTIES WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
       add_dependencies(sanitized ${name}_tests)
+      set(room_test_targets ${room_test_targets} ${name}_tests PARENT_SCOPE)
     endif()
   endfunction()
   foreach(room driver http transport storage)
@@ -69,7 +69,17 @@ if(LOCKSTEP_NODE)
   target_sources(processes_tests PRIVATE ${CMAKE_SOURCE_DIR}/processes/bench/table.cpp ${zookeeper})
   add_dependencies(sanitized_threads net_driver_tests net_http_tests net_storage_tests net_transport_tests
                                      node_audit_tests node_config_tests node_client_tests node_guest_tests node_keys_tests lockstepd lockstepctl)
-  target_precompile_headers(net_transport_tests PRIVATE <doctest/doctest.h> ${CMAKE_SOURCE_DIR}/net/asio.hpp)
+  # Most of a small test's compilation is these headers: they are read once for net, and once for the rest.
+  set(headers <doctest/doctest.h> ${CMAKE_SOURCE_DIR}/net/asio.hpp)
+  target_precompile_headers(net_transport_tests PRIVATE ${headers})
+  foreach(name net_driver net_http node_guest)
+    target_precompile_headers(${name}_tests REUSE_FROM net_transport_tests)
+  endforeach()
+  target_precompile_headers(node_config_tests PRIVATE ${headers} <nlohmann/json.hpp> <fmt/format.h>)
+  foreach(name node_keys node_election node_messages node_membership node_client node_server processes)
+    target_precompile_headers(${name}_tests REUSE_FROM node_config_tests)
+  endforeach()
+  compile_together(${room_test_targets})
 endif()
 
 # Manners that no compiler checks; see tests/tidy/rules.py.
