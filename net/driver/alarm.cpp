@@ -1,20 +1,24 @@
 #include "net/driver/alarm.hpp"
 
 #include <chrono>
+#include <ctime>
 #include <utility>
 
 namespace lockstep::net {
 namespace {
 
-using Clock = std::chrono::steady_clock;
-const Clock::time_point started = Clock::now();
+// Not steady_clock: that stands while the machine is suspended, and a lease would outlast the
+// sleep.
+std::int64_t since_boot() {
+  timespec time{};
+  clock_gettime(CLOCK_BOOTTIME, &time);
+  return time.tv_sec * 1'000'000'000 + time.tv_nsec;
+}
+const std::int64_t started = since_boot();
 
 }  // namespace
 
-Instant now() {
-  return Instant(
-      std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - started).count());
-}
+Instant now() { return Instant(since_boot() - started); }
 
 Alarm::Alarm(asio::io_context& io, std::function<void(TimerEpoch)> ring)
     : timer_(io), ring_(std::move(ring)) {}
@@ -31,7 +35,7 @@ void Alarm::cancel() { set_ = false; }
 void Alarm::arm(Instant at) {
   armed_ = true;
   armed_for_ = at;
-  timer_.expires_at(started + std::chrono::nanoseconds(at.ns()));
+  timer_.expires_after(std::chrono::nanoseconds((at - now()).ns()));
   timer_.async_wait([this](const ErrorCode& error) {
     if (!error) woke();
   });

@@ -217,12 +217,20 @@ const std::vector<Key> table{
     switch_key("raft.sticky", of_raft(&raft::Config::sticky),
                "votes are refused while a leader is heard"),
     choice_key(
-        "raft.reads", {kv::Reads::read_index, kv::Reads::local},
+        "raft.reads", {kv::Reads::read_index, kv::Reads::local, kv::Reads::lease},
         [](auto& c) -> auto& { return c.kv.reads; },
-        "local: from the leader's own state at once; unsafe, for experiments"),
+        "lease: without asking others, as safe as the clocks; local: unsafe, for experiments"),
+    whole_key("raft.lease_margin_percent", 0, 99, of_raft(&raft::Config::lease_margin_percent),
+              "by so much a member's clock may gain on its leader's, with reads by lease"),
     switch_key(
         "raft.sessions", [](auto& c) -> auto& { return c.kv.sessions; },
         "false: a retried request is applied again; unsafe, for experiments"),
+    time_key(
+        "raft.session_idle", [](auto& c) -> auto& { return c.kv.session_idle; },
+        "a session without a write for so long ends; the same on every member"),
+    whole_key(
+        "raft.max_answer_bytes", mib, tib, [](auto& c) -> auto& { return c.kv.max_answer_bytes; },
+        "of answers kept for retries; beyond it the sessions that keep most lose their oldest"),
     whole_key("raft.max_entries_per_message", 1, many,
               of_raft(&raft::Config::max_entries_per_message), "of the log, to a follower"),
     whole_key("raft.max_bytes_per_message", 1, largest_message,

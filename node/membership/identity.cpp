@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
+#include <thread>
 #include <utility>
 
 #include "net/storage/folder.hpp"
@@ -41,15 +43,20 @@ bool is_of_older_copy(const Start& known, const Start& shown) {
 }
 
 Identity::Identity(net::Files& files, const std::string& folder, std::uint32_t log,
-                   bool has_records, net::Log& to)
+                   bool has_records, net::Log& to, Duration silence)
     : files_(files), folder_(folder) {
   try {
     state_ = read(log, has_records);
   } catch (const net::FileError& error) {
     throw failure(error);
   }
+  if (state_.silence > silence) {
+    to.info("waits until what it promised for leases is over", {{"for", to_text(state_.silence)}});
+    std::this_thread::sleep_for(std::chrono::nanoseconds(state_.silence.ns()));
+  }
   try {
     State counted = state_;
+    counted.silence = silence;
     ++counted.start.number;
     auto& marks = counted.start.marks;
     marks.insert(marks.begin(), static_cast<std::uint32_t>(true_random()));
@@ -79,6 +86,7 @@ Identity::State Identity::read(std::uint32_t log, bool has_records) const {
     if (state.start.folder != fresh.start.folder) return fresh;
     state.listed = json.at("listed").get<bool>();
     state.older = json.at("older").get<bool>();
+    state.silence = nanoseconds(json.value("silence_ns", std::int64_t{0}));
     for (const Json& peer : json.at("members"))
       state.peers.emplace(NodeId(peer.at("id").get<std::uint32_t>()), start_in(peer));
     return state;
@@ -94,6 +102,7 @@ std::string Identity::text_of(const State& state) {
   json.update(json_of(state.start));
   json["listed"] = state.listed;
   json["older"] = state.older;
+  json["silence_ns"] = state.silence.ns();
   json["members"] = Json::array();
   for (const auto& [id, start] : state.peers) {
     Json peer{{"id", id.value()}};

@@ -17,6 +17,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/time.hpp"
 #include "core/raft/configuration.hpp"
 #include "net/log/log.hpp"
 #include "net/storage/files.hpp"
@@ -47,10 +48,15 @@ class Identity {
   // `log`: its salt; `has_records`: it was not empty when it was opened. Counts a start; on a full
   // disk with a warning and not at all. Throws net::StorageFailed, and net::LogDamaged where the
   // file is none of ours.
+  //
+  // `silence`: what this start will promise for leases. Where the last one promised more, that is
+  // slept out here: the machine keeps only its own.
   Identity(net::Files& files, const std::string& folder, std::uint32_t log, bool has_records,
-           net::Log& to);
+           net::Log& to, Duration silence = {});
 
   [[nodiscard]] const Start& start() const { return state_.start; }
+  // The next start knows of so much: no more may be promised.
+  [[nodiscard]] Duration silence() const { return state_.silence; }
   // Until the log names the members, they are those of the configuration.
   [[nodiscard]] bool goes_by_list() const { return state_.listed; }
   // The log was begun by a version that has no identities, or together with members of one: who
@@ -69,6 +75,7 @@ class Identity {
   struct State {
     Start start;
     bool listed = false, older = false;
+    Duration silence;
     std::map<NodeId, Start> peers;  // one mark each
   };
 

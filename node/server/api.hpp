@@ -43,7 +43,6 @@ class Api final : public Streams {
   // What the calls of the node itself (calls.cpp) work with and do.
   [[nodiscard]] const Config& config() const { return config_; }
   [[nodiscard]] Host& host() { return host_; }
-  [[nodiscard]] Gateway& gateway() { return gateway_; }
   void operate(kv::Operation operation, Exchange& exchange);
   void write(Exchange& exchange);
   void run_batch(Exchange& exchange);
@@ -54,6 +53,7 @@ class Api final : public Streams {
   [[nodiscard]] std::string events_json(const net::HttpRequest& request) const;
   [[nodiscard]] net::HttpResponse ready(const net::HttpRequest& request) const;
   [[nodiscard]] std::string metrics_text() const;
+  void campaign(Exchange& exchange);
   void transfer(Exchange& exchange);
   [[nodiscard]] std::string members_json() const;
   void found(Exchange& exchange);

@@ -78,6 +78,16 @@ std::optional<net::HttpResponse> Api::refusal(const Request& request) const {
   return std::nullopt;
 }
 
+// A member that a lease binds asks its leader to hand over.
+void Api::campaign(Exchange& exchange) {
+  gateway_.ask_once(config_.id, kv::Campaign{}, [this](std::optional<kv::Reply>&& reply) {
+    const auto* bound = reply ? std::get_if<kv::NotLeader>(&*reply) : nullptr;
+    if (bound != nullptr && bound->leader != nobody)
+      gateway_.ask_once(bound->leader, kv::TransferLeadership{config_.id}, [](auto&&) {});
+  });
+  exchange.answer(response_of(kv::CampaignStarted{}));
+}
+
 // Any member passes the order on to the leader.
 void Api::transfer(Exchange& exchange) {
   const net::HttpAnswer& answer = exchange.answer;

@@ -75,11 +75,7 @@ constexpr Call table[] = {
      [](Api& api, Exchange& e) { e.answer(metrics(api.metrics_text())); }},
 
     {"POST", "/v1/admin/campaign", Caller::admin, no_body,
-     "this member stands for election at once",
-     [](Api& api, Exchange& e) {
-       api.gateway().ask_once(api.config().id, kv::Campaign{}, [](auto&&) {});
-       e.answer({202, "application/json", R"({"outcome":"started"})", {}});
-     }},
+     "this member stands for election at once", [](Api& api, Exchange& e) { api.campaign(e); }},
     {"POST", "/v1/admin/transfer", Caller::admin, no_body, "the leader hands its leadership over",
      [](Api& api, Exchange& e) { api.transfer(e); }},
     {"POST", "/v1/admin/bootstrap", Caller::admin, no_body,

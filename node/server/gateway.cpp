@@ -20,6 +20,7 @@ kv::ClientConfig client_config(const Config& config) {
   client.backoff_high = milliseconds(100);
   client.pipeline = kv::widest_window;
   client.learns_servers = true;
+  client.session_idle = config.kv.session_idle;
   return client;
 }
 

@@ -69,6 +69,16 @@ net::TransportOptions transport_options(const Config& config, net::Introductions
   return options;
 }
 
+Duration silence_of(const kv::Config& config) {
+  return config.reads == kv::Reads::lease ? config.raft.election_timeout_low : Duration();
+}
+
+// A full disk may not have taken the promise.
+kv::Config within_promise(kv::Config config, const Identity& identity) {
+  if (identity.silence() < silence_of(config)) config.reads = kv::Reads::read_index;
+  return config;
+}
+
 kv::Serial serial_of(const kv::Request& request) {
   const auto* asked = std::get_if<kv::ClientRequest>(&request);
   return asked == nullptr ? kv::Serial{} : asked->serial;
@@ -108,12 +118,13 @@ Host::Host(net::asio::io_context& io, const Config& config, net::LogStore& store
       log_(log),
       on_reply_(std::move(on_reply)),
       recovered_(records_of(store)),
-      identity_(net::real_files(), config.data, store.salt(), !recovered_.empty(), log),
+      identity_(net::real_files(), config.data, store.salt(), !recovered_.empty(), log,
+                silence_of(config.kv)),
       membership_(config_, identity_, log),
-      driver_(
-          io,
-          kv::Replica(raft::Member{config.id, identity_.start().folder}, config.kv, true_random()),
-          *this),
+      driver_(io,
+              kv::Replica(raft::Member{config.id, identity_.start().folder},
+                          within_promise(config.kv, identity_), true_random()),
+              *this),
       transport_(
           io, transport_options(config, introductions()),
           [this](NodeId from, std::string_view bytes) { return deliver(from, bytes); }, log),
