@@ -57,7 +57,7 @@ std::uint64_t Raft::bytes_ahead_of_snapshot() const {
 
 std::uint64_t Raft::bytes_for_snapshot() const {
   const std::uint64_t all = snapshot_bytes_ + log_.bytes_between(snapshot_, log_.last_index());
-  return all - (writes_snapshot() ? std::min(all, writing_->bytes) : 0);
+  return all - (writing_ ? std::min(all, writing_->bytes) : 0);
 }
 
 bool Raft::outruns_snapshot() const {
@@ -67,7 +67,7 @@ bool Raft::outruns_snapshot() const {
 
 void Raft::on(Turn& turn, RequestId id, const TakeSnapshot&) {
   if (level() < 2) return answer(turn, id, ChangeRefused{NoChange::unnamed});
-  snapshot_asked_ = snapshot_ < commit_;
+  snapshot_asked_ = writing_ ? !writing_->whole : snapshot_ < commit_;
   answer(turn, id, ChangeBegun{commit_});
 }
 

@@ -162,6 +162,18 @@ class LogStore::Impl {
     const std::lock_guard guard(mutex_);
     return shared_.total;
   }
+  std::uint64_t usable_bytes(std::uint64_t capacity) const {
+    const std::lock_guard guard(mutex_);
+    std::uint64_t needed = shared_.total;
+    const auto& used = shared_.segments;
+    for (std::size_t i = 1; i < used.size() && used[i].first <= shared_.released; ++i)
+      needed -= used[i - 1].size;
+    const std::uint64_t free = capacity - std::min(capacity, needed);
+    const std::uint64_t all = free - free % options_.segment_bytes + shared_.size - shared_.used +
+                              (shared_.spare ? shared_.spare.size() : 0);
+    return all -
+           std::min<std::uint64_t>(all, shared_.out + waiting_.size() + options_.reserve_bytes);
+  }
 
  private:
   // What write(), prepare() and the questions share; never held while the disk works.
@@ -194,6 +206,7 @@ class LogStore::Impl {
 
   // One at a time and oldest first, each durable: a crash leaves no gap.
   void delete_released() {
+    const std::lock_guard deleting(deleting_);
     for (;;) {
       storage::Used oldest;
       {
@@ -272,6 +285,7 @@ class LogStore::Impl {
       if (shared_.spare && !fits) shared_.total -= shared_.spare.size();
     }
     if (!fits) {
+      delete_released();  // their room may be needed
       adopt(storage::make_segment(files_, options_.folder, number,
                                   std::max(options_.segment_bytes, least), ""));
     }
@@ -306,6 +320,7 @@ class LogStore::Impl {
   OpenSegment current_;  // of the thread that writes
 
   std::mutex making_;  // held while a segment is made; before mutex_
+  std::mutex deleting_;  // held while segments are deleted; after making_, before mutex_
   mutable std::mutex mutex_;
   Shared shared_;
 };
@@ -327,5 +342,8 @@ void LogStore::prepare() { impl_->prepare(); }
 void LogStore::release(std::uint64_t below) { impl_->release(below); }
 std::vector<Duration> LogStore::take_sync_times() { return impl_->take_sync_times(); }
 std::uint64_t LogStore::bytes_on_disk() const { return impl_->bytes_on_disk(); }
+std::uint64_t LogStore::usable_bytes(std::uint64_t capacity) const {
+  return impl_->usable_bytes(capacity);
+}
 
 }  // namespace lockstep::net

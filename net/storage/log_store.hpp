@@ -106,6 +106,9 @@ class LogStore {
   // How long the writes and syncs took, newest last, since the last call; nanoseconds.
   [[nodiscard]] std::vector<Duration> take_sync_times();
   [[nodiscard]] std::uint64_t bytes_on_disk() const;
+  // How much can be appended, the reserve aside, if all segments together may have `capacity`
+  // bytes. What was released counts as free.
+  [[nodiscard]] std::uint64_t usable_bytes(std::uint64_t capacity) const;
 
  private:
   class Impl;

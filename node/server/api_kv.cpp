@@ -231,7 +231,7 @@ bool Api::is_removed(const Exchange& exchange) const {
 }
 
 // A full member passes writes on; the leader hands its office to one with room, if there is any.
-bool Api::lacks_room() const { return host_.leads() && store_.is_full(); }
+bool Api::lacks_room() const { return host_.leads() && host_.is_full(); }
 
 void Api::write(Exchange& exchange) {
   std::string key = std::move(exchange.name);

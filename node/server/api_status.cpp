@@ -129,7 +129,7 @@ std::string Api::status_json() const {
             {"disk",
              {{"sync_p50_ms", sync.quantile_ms(0.5)},
               {"sync_p99_ms", sync.quantile_ms(0.99)},
-              {"room", !store_.is_full()},
+              {"room", !host_.is_full()},
               {"delay_ms", host_.disk_delay().milliseconds()}}},
             {"members", std::move(members)},
             {"kv",
@@ -175,7 +175,7 @@ bool Api::is_left_behind() const { return host_.raft().is_left_behind(net::now()
 net::HttpResponse Api::ready(const Request& request) const {
   const std::string waits = host_.membership().waits_for(host_.raft());
   const bool leader = host_.raft().leader() != nobody && waits.empty();
-  const bool room = !store_.is_full();
+  const bool room = !host_.is_full();
   const bool behind = is_left_behind();
   const auto line = [](bool good, const char* what, const char* yes, const char* no) {
     return fmt::format("[{}] {}: {}\n", good ? '+' : '-', what, good ? yes : no);

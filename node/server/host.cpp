@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <thread>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "core/wire/codec.hpp"
 #include "node/guest/records.hpp"
 #include "node/guest/true_random.hpp"
+#include "node/server/disk_room.hpp"
 #include "node/server/host_memory.hpp"
 
 namespace lockstep::node {
@@ -223,18 +225,36 @@ void Host::ask(NodeId at, std::uint64_t number, kv::Request&& asked) {
   transport_.send(at, net::Channel::reliable, buffer_);
 }
 
+// A file system that does not tell is found full when a segment cannot be made.
+void Host::measure_disk() {
+  std::error_code untold;
+  const auto space = std::filesystem::space(config_.data, untold);
+  capacity_ = untold || space.capacity == 0 ? UINT64_MAX : space.available + store_.bytes_on_disk();
+}
+
 void Host::look_at_disk() {
-  if (store_.is_full() == disk_full_) return;
-  disk_full_ = !disk_full_;
-  if (disk_full_) {
-    log_.warning("the disk is full and takes no write; free some space",
-                 {{"folder", config_.data}});
-  } else {
-    log_.info("the disk has room again", {{"folder", config_.data}});
+  DiskRoom disk;
+  if (raft().level() >= 2 && config_.kv.raft.snapshot_bytes > 0) {
+    disk = {store_.usable_bytes(capacity_), raft().bytes_for_snapshot(),
+            raft().log().bytes_between(raft().snapshot_index(), raft().commit())};
   }
-  Vitals vitals;
-  vitals.disk_full = disk_full_;
-  driver_.sampled(vitals);
+  const Room is = store_.is_full()      ? Room::none
+                  : disk.takes_writes() ? Room::ample
+                                        : Room::for_snapshot;
+  if (const Room was = std::exchange(room_, is); was != is) {
+    if (is == Room::ample) {
+      log_.info("the disk has room again", {{"folder", config_.data}});
+    } else if (was == Room::ample) {
+      log_.warning("the disk is full and takes no write; free some space",
+                   {{"folder", config_.data}, {"bytes_kept_for_a_snapshot", disk.snapshot}});
+    }
+    Vitals vitals;
+    vitals.disk_full = is != Room::ample;
+    driver_.sampled(vitals);
+  }
+  if (is != Room::none && disk.calls_for_snapshot())
+    driver_.request(RequestId((std::uint64_t{config_.id.value()} << number_bits) | no_reply_wanted),
+                    kv::TakeSnapshot{});
 }
 
 void Host::lay_down() {
@@ -243,7 +263,7 @@ void Host::lay_down() {
 
 void Host::request(RequestId id, kv::Request&& request) {
   idle_guard_.touch();
-  if (leads() && !store_.has_room() && writes(request)) {
+  if (leads() && !has_room() && writes(request)) {
     answer(id, kv::Busy{serial_of(request)});
     return;
   }
@@ -300,7 +320,7 @@ void Host::hear(NodeId from, raft::Message&& message) {
   // Without room it is as if they were lost; heartbeats and votes still count.
   const bool needs_room = std::holds_alternative<raft::InstallSnapshot>(message) ||
                           (append != nullptr && !append->entries.empty());
-  if (needs_room && !store_.has_room()) return;
+  if (needs_room && !has_room()) return;
   const bool is_heartbeat = append != nullptr && append->entries.empty();
   if (is_heartbeat || raft::answer_in<raft::AppendAccepted>(message) != nullptr)
     links_[from].sign_of_life = message;

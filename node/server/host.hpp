@@ -4,6 +4,7 @@
 // hold before an answer may leave is written at the end of a burst, all of it with one sync.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -47,6 +48,10 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   [[nodiscard]] kv::NameMembers naming() const;
   // What was learnt of others goes to the disk. Any thread may call it. Throws net::StorageFailed.
   void save() { identity_.save(); }
+  // Asks the file system how much the log may take. Any thread may call it.
+  void measure_disk();
+  // No room, or for a snapshot only.
+  [[nodiscard]] bool is_full() const { return room_ != Room::ample || store_.is_full(); }
   [[nodiscard]] const Membership& membership() const { return membership_; }
   // Who there is, and where; `changed` is told when that is another.
   [[nodiscard]] const std::vector<Member>& members() const { return membership_.members(); }
@@ -97,6 +102,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void hear(NodeId from, raft::Message&& message);
   void hear_part(NodeId from);
   void look_at_disk();
+  [[nodiscard]] bool has_room() const { return room_ == Room::ample && store_.has_room(); }
   [[nodiscard]] net::Introductions introductions();
   void use_members();
   void go_by_list();
@@ -129,7 +135,9 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   Instant waiting_since_;  // of the first record that waits
   std::uint64_t waiting_ = 0;
   Duration disk_delay_;
-  bool disk_full_ = false;                                   // as the machine was told
+  std::atomic<std::uint64_t> capacity_ = UINT64_MAX;  // for all segments; unknown: no end
+  enum class Room : std::uint8_t { ample, for_snapshot, none };
+  Room room_ = Room::ample;                                  // as the machine was told
   std::deque<std::pair<raft::LogIndex, Instant>> proposed_;  // not committed yet; while it leads
   std::optional<Instant> standing_since_;
 };

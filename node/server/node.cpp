@@ -224,6 +224,7 @@ void Node::prepare_segments() {
     try {
       store_.prepare();
       host_.save();
+      host_.measure_disk();
       for (const auto& part : parts_) part->prepare();
     } catch (...) {
       net::asio::post(io_,
