@@ -45,7 +45,7 @@ constexpr const char* exit_codes = R"(Exit codes:
   75   data folder or address taken
   76   the log is damaged
   78   configuration, or too little memory for the log
-  129  after SIGHUP)";
+  129  its terminal was closed)";
 
 struct Flags {
   std::string file;
@@ -68,13 +68,16 @@ std::optional<quorum::Keyring> keyring_for(const node::Config& config) {
   return node::keyring_of(config);
 }
 
-// Until the node listens for it there is nothing to hand over. What nohup ignores stays ignored.
-void end_orderly_on_hang_up() {
-  if (signal(SIGHUP, SIG_IGN) != SIG_IGN) signal(SIGHUP, [](int) { _exit(exit_hung_up); });
+// SIG_BLOCK: a SIGHUP waits until the node listens for it.
+void mask_hang_up(int how) {
+  sigset_t hang_up;
+  sigemptyset(&hang_up);
+  sigaddset(&hang_up, SIGHUP);
+  pthread_sigmask(how, &hang_up, nullptr);
 }
 
-int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, bool bootstrap) {
-  end_orderly_on_hang_up();
+int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, const Flags& flags) {
+  mask_hang_up(SIG_BLOCK);
   node::Config config = loaded.config;
   const bool terminal = isatty(STDERR_FILENO) != 0;
   const bool json = config.log_format == "json" || (config.log_format == "auto" && !terminal);
@@ -100,7 +103,14 @@ int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, bo
     std::optional<node::Node> node;
     try {
       node.emplace(config, std::move(keyring), log);
-      if (bootstrap) node->found();
+      if (flags.bootstrap) node->found();
+      node->reads_configuration_by([&] {
+        auto read = node::load_config(flags.file, lockstep_environment(), flags.keys);
+        if (read.config.keep_awake == loaded.config.keep_awake)
+          read.config.keep_awake = config.keep_awake;
+        return read.config;
+      });
+      mask_hang_up(SIG_UNBLOCK);
       node->start();
     } catch (const net::StorageFailed&) {
       throw;
@@ -147,7 +157,7 @@ int run(const Flags& flags) {
         fmt::print(stderr, "warning: tls.certificate: {}\n", soon);
     }
     if (flags.print || flags.check) return 0;
-    return serve(loaded, std::move(keyring), flags.bootstrap);
+    return serve(loaded, std::move(keyring), flags);
   } catch (const node::ConfigError& error) {
     fmt::print(stderr, "{}\n", error.what());
     return exit_configuration;

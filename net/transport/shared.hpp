@@ -46,6 +46,8 @@ class Shared {
 
   [[nodiscard]] Member* find(NodeId id);  // null: not a member, or this node itself
   [[nodiscard]] std::unique_ptr<Stream> stream(asio::ip::tcp::socket socket);
+  // OpenSSL keeps the old context for as long as a stream uses it.
+  void renew_tls(const TlsFiles& files) { tls_ = std::make_unique<Tls>(files); }
 
   // A message came; the faults of its link decide when, and whether, deliver() follows. False where
   // it did, and said so.

@@ -70,6 +70,7 @@ class Transport::Impl {
     return member == nullptr ? 0 : member->status.protocol;
   }
   void on_part(OnPart heard) { shared_.on_part = std::move(heard); }
+  void renew_tls(const TlsFiles& files) { shared_.renew_tls(files); }
   LinkFaults& faults() { return shared_.links.faults; }
   [[nodiscard]] std::vector<PeerStatus> status() const {
     std::vector<PeerStatus> all;
@@ -158,6 +159,7 @@ Transport::~Transport() = default;
 void Transport::send(NodeId to, Channel channel, std::string_view message) {
   impl_->send(to, channel, message);
 }
+void Transport::renew_tls(const TlsFiles& files) { impl_->renew_tls(files); }
 void Transport::flush() { impl_->flush(); }
 void Transport::set_peers(const std::vector<Peer>& peers) { impl_->set_peers(peers); }
 std::uint32_t Transport::protocol_of(NodeId peer) const { return impl_->protocol_of(peer); }

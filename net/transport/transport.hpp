@@ -106,6 +106,9 @@ class Transport {
   // reached elsewhere is dialled there.
   void set_peers(const std::vector<Peer>& peers);
   [[nodiscard]] std::uint32_t protocol_of(NodeId peer) const;  // PeerStatus::protocol
+  // Connections from here on use what these files hold now; those that stand go on. Throws as the
+  // constructor, and nothing is changed then. REQUIRES: it was made with TLS.
+  void renew_tls(const TlsFiles& files);
   void flush();
   void on_part(OnPart heard);
 

@@ -178,7 +178,7 @@ AsyncLog::~AsyncLog() {
 }
 
 void AsyncLog::write(net::Level level, std::string_view message, std::vector<net::Field> fields) {
-  if (level < options_.least) return;
+  if (level < least_.load(std::memory_order_relaxed)) return;
   const std::size_t size = size_of(message, fields);
   LogRecord record{milliseconds_since_1970(),
                    level,

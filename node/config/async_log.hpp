@@ -42,6 +42,7 @@ class AsyncLog final : public net::Log {
 
   // The term that later records carry.
   void set_term(std::uint64_t term) { term_.store(term, std::memory_order_relaxed); }
+  void set_least(net::Level least) { least_.store(least, std::memory_order_relaxed); }
   [[nodiscard]] std::uint64_t lost() const;
 
   static constexpr Duration patience = seconds(1);
@@ -49,6 +50,7 @@ class AsyncLog final : public net::Log {
  private:
   struct State;
   Options options_;
+  std::atomic<net::Level> least_{options_.least};
   std::atomic<std::uint64_t> term_{0};
   std::shared_ptr<State> state_;  // shared with the thread, which may be stuck in the file
 };

@@ -1,7 +1,6 @@
 // The keys of the configuration: one record has all that is known of a key. What a file, a variable
 // or a flag may say, --print-config and --help come from these, and so do the rows in docs/node.md:
-// node_config_tests compares them, and with LOCKSTEP_REWRITE=1 writes them. None changes while the
-// node runs.
+// node_config_tests compares them, and with LOCKSTEP_REWRITE=1 writes them.
 #pragma once
 
 #include <functional>
@@ -28,6 +27,10 @@ struct Key {
 [[nodiscard]] const std::vector<Key>& keys();
 [[nodiscard]] const Key* find_key(std::string_view name);
 [[nodiscard]] std::vector<std::string> key_names();
+// Takes what may change while a node runs: admin.*, log.level, and tls.* where both have TLS.
+void take_reloadable(Config& running, const Config& read);
+// The keys in which two configurations differ.
+[[nodiscard]] std::vector<std::string> differences(const Config& one, const Config& other);
 // "raft.heartbeat" to "LOCKSTEP_RAFT_HEARTBEAT".
 [[nodiscard]] std::string variable_of(std::string_view key);
 

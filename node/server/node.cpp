@@ -1,5 +1,6 @@
 #include "node/server/node.hpp"
 
+#include <fmt/format.h>
 #include <signal.h>
 #include <unistd.h>
 
@@ -7,9 +8,11 @@
 #include <chrono>
 #include <ctime>
 #include <exception>
+#include <fstream>
 #include <utility>
 
 #include "net/address.hpp"
+#include "node/config/keys.hpp"
 #include "node/config/notify.hpp"
 #include "node/election/part.hpp"
 #include "node/files/part.hpp"
@@ -53,6 +56,9 @@ bool is_ignored(int signal) {
   struct sigaction now {};
   return sigaction(signal, nullptr, &now) == 0 && now.sa_handler == SIG_IGN;
 }
+
+// One that was closed is none any more, and nor is that of a shell that has ended.
+bool has_terminal() { return std::ifstream("/dev/tty").is_open(); }
 
 // Long against a sync, short against an election.
 Duration patience(const Config& config) {
@@ -115,7 +121,8 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
       signals_(io_, SIGTERM, SIGINT),
       last_call_(io_),
       certificate_watch_(io_) {
-  if (!is_ignored(SIGHUP)) signals_.add(SIGHUP);
+  had_terminal_ = !is_ignored(SIGHUP) && has_terminal();
+  signals_.add(SIGHUP);
   api_.use_counters([this] { return http_.counters(); });
   http_.on_stream([this](const net::HttpRequest& request) { return api_.accepts_stream(request); },
                   [this](const net::HttpRequest&, std::shared_ptr<net::HttpStream> stream) {
@@ -139,10 +146,7 @@ void Node::start() {
   for (const auto& part : parts_) part->start();
   for (const auto& [key, reason] : flaws_in_certificate(config_, std::time(nullptr)))
     log_.warning("TLS between members will fail", {{"key", key}, {"reason", reason}});
-  if (const auto end = certificate_end(config_)) {
-    api_.use_certificate_end(*end);
-    watch_certificate(*end);
-  }
+  look_at_certificate();
   log_.info("started", {{"version", version_text()},
                         {"api", net::address_text(config_.self().api.host, http_.port())},
                         {"peer_port", host_.transport().port()},
@@ -173,6 +177,37 @@ bool Node::end_of_burst() {
   return more;
 }
 
+// All of it or nothing.
+void Node::reload() {
+  try {
+    const Config read = read_();
+    Config next = config_;
+    take_reloadable(next, read);
+    if (const auto flaws = flaws_in_certificate(next, std::time(nullptr)); !flaws.empty())
+      throw ConfigError(flaws.front().key + ": " + flaws.front().reason);
+    if (next.tls) host_.transport().renew_tls(*next.tls);
+    const auto changed = differences(config_, next);
+    take_reloadable(config_, next);
+    log_.set_least(config_.log_level);
+    look_at_certificate();
+    if (const auto later = differences(next, read); !later.empty())
+      log_.warning("some keys change with the next start only",
+                   {{"keys", fmt::format("{}", fmt::join(later, ", "))}});
+    log_.info("read its configuration again",
+              {{"changed", fmt::format("{}", fmt::join(changed, ", "))}});
+  } catch (const std::runtime_error& error) {
+    log_.error("keeps the configuration that it has; mend the new one and send SIGHUP again",
+               {{"reason", error.what()}});
+  }
+}
+
+void Node::look_at_certificate() {
+  if (const auto end = certificate_end(config_)) {
+    api_.use_certificate_end(*end);
+    watch_certificate(*end);
+  }
+}
+
 // Of the one that this process has loaded, whatever the file holds by now.
 void Node::watch_certificate(std::time_t end) {
   const std::string soon = ending_soon(end, std::time(nullptr));
@@ -186,7 +221,10 @@ void Node::watch_certificate(std::time_t end) {
 void Node::await_signals() {
   signals_.async_wait([this](const net::ErrorCode& error, int signal) {
     if (error) return;
-    end_by(signal);
+    if (signal == SIGHUP && (!had_terminal_ || has_terminal()))
+      reload();
+    else
+      end_by(signal);
     await_signals();
   });
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <condition_variable>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -35,11 +36,13 @@ class Node {
 
   // A cluster is founded as soon as all members are there; before start().
   void found() { host_.found_when_all_are_there(); }
+  // At SIGHUP; it throws std::runtime_error where there is none to go by. Before start().
+  void reads_configuration_by(std::function<Config()> read) { read_ = std::move(read); }
   // Replays the log and tells the service manager that the node is ready. Once, before run().
   void start();
-  // Until SIGTERM, SIGINT or SIGHUP, and then until another member leads and what is under way is
-  // answered, at most `drain_time`. The signal that ended it.
-  // Throws net::StorageFailed when the disk fails.
+  // Until SIGTERM, SIGINT or the SIGHUP of its terminal, and then until another member leads and
+  // what is under way is answered, at most `drain_time`. The signal that ended it. Throws
+  // net::StorageFailed when the disk fails.
   int run();
 
   static constexpr Duration drain_time = seconds(4);
@@ -47,6 +50,8 @@ class Node {
  private:
   bool end_of_burst();
   void await_signals();
+  void reload();
+  void look_at_certificate();
   void watch_certificate(std::time_t end);
   void end_by(int signal);
   void shut_down();
@@ -55,7 +60,8 @@ class Node {
   [[nodiscard]] std::vector<std::unique_ptr<GuestPart>> make_parts(
       std::optional<quorum::Keyring> keyring);
 
-  const Config config_;
+  Config config_;
+  std::function<Config()> read_;
   AsyncLog& log_;
   std::optional<LongStart> starting_;
   net::asio::io_context io_;
@@ -71,6 +77,7 @@ class Node {
   net::asio::steady_timer last_call_;
   net::asio::steady_timer certificate_watch_;
   Duration pause_;
+  bool had_terminal_ = false;  // whose end is to be its own
   int ended_by_ = 0;      // a signal; 0: it runs
   bool drained_ = false;  // no client is left
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What node/deploy holds, and how a service manager sees a node: deployment.py BUILD_FOLDER."""
 
+import os
 import pathlib
 import re
 import resource
@@ -80,18 +81,22 @@ def check_notify(program, folder):
 
 
 def check_hang_up(program, folder):
-    """An orderly end that a service manager takes for a failure, and so starts the node again."""
+    """SIGHUP ends a node only where its terminal is gone."""
     manager = Manager(folder / "hang-up")
     peer, api = free_ports(2)
     words = ["--id", 1, "--members", f"1=127.0.0.1:{peer}/127.0.0.1:{api}", "--data", folder / "hung-up"]
-    node = start(program, manager, *words)
-    check(manager.hear() == "READY=1", "a node that is to be hung up is ready")
-    node.send_signal(signal.SIGHUP)
-    check(manager.hear() == "STOPPING=1" and ended(node) == 129, "SIGHUP ends it in order, with 129", node.returncode)
-    node = subprocess.Popen(["nohup", program, *map(str, words)], env=environment({"NOTIFY_SOCKET": manager.path}),
-                            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    check(manager.hear() == "READY=1", "it starts again")
-    node.send_signal(signal.SIGHUP)
+    for before in ([], ["nohup"]):
+        window, terminal = os.openpty()
+        node = subprocess.Popen(["setsid", "--ctty", *before, program, *map(str, words)],
+                                env=environment({"NOTIFY_SOCKET": manager.path}),
+                                stdin=terminal, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        os.close(terminal)
+        check(manager.hear() == "READY=1", "a node that is to be hung up is ready")
+        node.send_signal(signal.SIGHUP)
+        check(manager.hear(0.5) == "nothing" and node.poll() is None, "an operator's SIGHUP does not end it")
+        os.close(window)
+        if not before:
+            check(manager.hear() == "STOPPING=1" and ended(node) == 129, "its terminal's does, in order", node.returncode)
     check(manager.hear(1) == "nothing" and node.poll() is None, "under nohup it stays")
     node.send_signal(signal.SIGTERM)
     check(ended(node) == 0, "and ends with 0", node.returncode)
