@@ -71,7 +71,8 @@ void hand_on_others(Line& line) {
 
 // Of what nobody knows the first is told.
 void refuse_unknown(const Line& line) {
-  const bool lacks_word = !line.path.back()->words.empty();
+  const Word& last = *line.path.back();
+  const bool lacks_word = !last.words.empty() && !(last.stands_alone && line.arguments.empty());
   for (const GivenFlag& given : line.flags)
     if (given.flag == nullptr && !(lacks_word && given.place > 0))
       throw BadUsage(fmt::format("there is no flag {}{}", given.name, hint_for_flag(line, given)));

@@ -69,7 +69,8 @@ class Word {
   std::vector<Argument> arguments;
   std::vector<Flag> flags;
   std::vector<Word> words;
-  std::function<int()> run;  // returns the exit code; none where one of `words` follows
+  std::function<int()> run;   // returns the exit code; none where one of `words` follows
+  bool stands_alone = false;  // `run` where none of them does
 
   // Where they are set: the names of the flags on the line, and all that follows as it stands,
   // which then is not read.

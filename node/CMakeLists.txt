@@ -25,7 +25,7 @@ node_room(election lockstep_node_config lockstep_node_metrics lockstep_node_star
 node_room(messages lockstep_node_config lockstep_node_metrics lockstep_node_start lockstep_net_transport lockstep_net_storage lockstep_net_http lockstep_net_driver)
 node_room(files lockstep_node_config lockstep_node_metrics lockstep_node_start lockstep_net_transport lockstep_net_storage lockstep_net_http lockstep_net_driver
           OpenSSL::Crypto)
-node_room(membership lockstep_node_config lockstep_net_storage lockstep_net_transport)
+node_room(membership lockstep_node_config lockstep_net_http lockstep_net_storage lockstep_net_transport)
 node_room(client lockstep_node_config lockstep_net_http lockstep_net_driver)
 node_room(server lockstep_node_config lockstep_node_membership lockstep_node_election lockstep_node_messages lockstep_node_files lockstep_node_metrics lockstep_node_start lockstep_node_dashboard lockstep_net_transport lockstep_net_storage
           lockstep_net_http lockstep_net_driver)

@@ -20,6 +20,7 @@
 #include "node/config/processor_quota.hpp"
 #include "node/election/keyring.hpp"
 #include "node/keys/certificates.hpp"
+#include "node/membership/join.hpp"
 #include "node/server/node.hpp"
 #include "node/server/version.hpp"
 
@@ -42,7 +43,7 @@ constexpr const char* exit_codes = R"(Exit codes:
   64   the command is wrong
   70   internal error
   74   the disk failed
-  75   data folder or address taken
+  75   data folder or address taken, or nobody to join
   76   the log is damaged
   78   configuration, or too little memory for the log
   129  its terminal was closed)";
@@ -137,13 +138,28 @@ int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, co
   }
 }
 
-int run(const Flags& flags) {
+// What the cluster tells counts as if it had been given as flags.
+node::Loaded load_and_join(Flags& flags) {
+  node::Loaded loaded = node::load_config(flags.file, lockstep_environment(), flags.keys);
+  if (flags.print && access((loaded.config.data + "/identity").c_str(), F_OK) == 0)
+    loaded.origins["members"] +=
+        "; for the first start: the log knows them, see lockstepctl members";
+  if (!loaded.config.join || flags.check || flags.print) return loaded;
+  if (flags.bootstrap)
+    throw node::ConfigError("--bootstrap: who joins founds nothing; leave one of the two out");
+  const node::Joined joined = node::join(loaded.config);
+  flags.keys.emplace_back("cluster", joined.cluster);
+  flags.keys.emplace_back("members", joined.members);
+  return node::load_config(flags.file, lockstep_environment(), flags.keys);
+}
+
+int run(Flags flags) {
   if (flags.version) {
     fmt::print("lockstepd {} ({})\n", node::version_text(), node::commit_text());
     return 0;
   }
   try {
-    const node::Loaded loaded = node::load_config(flags.file, lockstep_environment(), flags.keys);
+    const node::Loaded loaded = load_and_join(flags);
     auto keyring = keyring_for(loaded.config);
     if (flags.check) {
       const auto flaws = node::flaws_in_certificate(loaded.config, std::time(nullptr));
@@ -161,6 +177,12 @@ int run(const Flags& flags) {
   } catch (const node::ConfigError& error) {
     fmt::print(stderr, "{}\n", error.what());
     return exit_configuration;
+  } catch (const node::NobodyToJoin& error) {
+    fmt::print(stderr, "{}\n", error.what());
+    return exit_taken;
+  } catch (const net::FileError& error) {
+    fmt::print(stderr, "{}: the data folder must be this user's, and have room\n", error.what());
+    return exit_disk;
   }
 }
 

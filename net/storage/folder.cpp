@@ -161,6 +161,19 @@ OpenSegment make_segment(Files& files, const std::string& folder, std::uint64_t 
   return OpenSegment(std::move(file), number, size, beginning.size());
 }
 
+void replace_file(Files& files, const std::string& folder, const std::string& name,
+                  const std::string& text) {
+  const std::string path = folder + "/" + name, temporary = path + std::string(unfinished);
+  if (files.exists(temporary)) files.remove(temporary);
+  {
+    const auto file = files.create(temporary);
+    file->write(0, text);
+    file->sync();
+  }
+  files.rename(temporary, path);
+  files.sync_folder(folder);
+}
+
 Opened open_folder(Files& files, const StorageOptions& options, Log& log) {
   Opened opened;
   const std::string& folder = options.folder;

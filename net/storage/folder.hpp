@@ -41,4 +41,8 @@ struct Opened {
 // space, or the process or the kernel is short of open files or memory.
 [[nodiscard]] bool may_pass(const FileError& error);
 
+// Durable when it returns; a crash leaves the old text or the new one. Throws FileError.
+void replace_file(Files& files, const std::string& folder, const std::string& name,
+                  const std::string& text);
+
 }  // namespace lockstep::net::storage

@@ -19,11 +19,6 @@ bool belongs_to_others(const std::string& name) {
   return name == "LOCKSTEP_SERVERS" || name == "LOCKSTEP_SYSTEM_PATH";
 }
 
-// "0.0.0.0", "::" and "0": every address of the machine that listens.
-bool stands_for_any(const std::string& host) {
-  return host.find_first_not_of("0.:") == std::string::npos;
-}
-
 // Takes values from each source in turn, then looks at them together.
 class Loader {
  public:
@@ -130,6 +125,7 @@ class Loader {
 
   void look_at_all() {
     for (const std::string key : {"id", "members", "data"}) {
+      if (key == "members" && loaded_.config.join) continue;
       if (loaded_.origins.at(key) == "default") {
         fail(key, fmt::format("is not set; write it into the file, or set {} or --{}",
                               variable_of(key), key));
@@ -140,6 +136,7 @@ class Loader {
     if (refused_.empty()) {
       look_at_raft();
       look_at_security();
+      look_at_joining();
       if (has_members && loaded_.config.election.mode) look_at_election();
       if (has_members && loaded_.config.messages.on) look_at_messages();
       if (has_members && loaded_.config.files.on) look_at_files();
@@ -241,6 +238,16 @@ class Loader {
       fail("files.mode", std::string(flaw));
   }
 
+  void look_at_joining() {
+    const Config& config = loaded_.config;
+    if (config.join_key.size() > 64)
+      fail("join_key", "is too long; give what lockstepctl members add printed");
+    if (config.join && (config.election.mode || config.messages.on || config.files.on))
+      fail("join",
+           "an election, messages and files need the same list on every member; give members in "
+           "its place");
+  }
+
   void look_at_security() {
     const Config& config = loaded_.config;
     if (config.datagrams && config.datagram_key.empty())
@@ -268,6 +275,10 @@ class Loader {
 };
 
 }  // namespace
+
+bool stands_for_any(const std::string& host) {
+  return host.find_first_not_of("0.:") == std::string::npos;
+}
 
 const Member& Config::self() const {
   const auto found = std::find_if(members.begin(), members.end(),

@@ -27,6 +27,9 @@ struct Address {
   friend bool operator==(const Address&, const Address&) = default;
 };
 
+// "0.0.0.0", "::" and "0": every address of the machine that listens.
+[[nodiscard]] bool stands_for_any(const std::string& host);
+
 struct Member {
   NodeId id;
   Address peer;  // where other nodes reach it
@@ -38,6 +41,8 @@ struct Config {
   std::string cluster = "lockstep";
   std::vector<Member> members;                     // this node among them; ids ascend
   std::string data;                                // folder
+  std::optional<Address> join;  // API of a member that tells `members` and `cluster`
+  std::string join_key;
   std::optional<Address> listen_peer, listen_api;  // where to bind; the member's own if absent
   std::vector<std::string> names;  // of members to clients, beside `members`; lower case; "*": any
   Advertised advertise;

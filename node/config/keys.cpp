@@ -92,6 +92,13 @@ Key listen_key(std::string_view name, std::optional<Address> Config::*field, Add
   return {name, "HOST:PORT", help, set, show};
 }
 
+Key join_key() {
+  return {
+      "join", "HOST:PORT", "the API of a member that tells members and cluster, in their place",
+      [](Config& c, const Value& v, Errors& e) { take(v, parse_address(v), c.join.emplace(), e); },
+      [](const Config& c) { return c.join ? to_text(*c.join) : "none"; }};
+}
+
 Key names_key() {
   return {"listen.names", "NAME,…",
           "further names by which clients ask the members, the same on every member; *: any",
@@ -199,6 +206,10 @@ const std::vector<Key> table{
     id_key(),
     cluster_key(),
     members_key(),
+    join_key(),
+    secret_key("join_key", '!', "expected what lockstepctl members add printed",
+               of_node(&Config::join_key),
+               "that lockstepctl members add printed; needed until this member votes"),
     data_key(),
     listen_key("listen.peer", &Config::listen_peer, &Member::peer, "where to bind for other nodes"),
     listen_key("listen.api", &Config::listen_api, &Member::api, "where to bind for clients"),

@@ -24,8 +24,8 @@ constexpr auto between_looks = std::chrono::milliseconds(100);
 
 struct MemberWords {
   std::vector<std::string> who;
-  std::string old;
-  bool even = false, finish = false;
+  std::string old, fresh;
+  bool even = false, learner = false, finish = false;
 };
 
 Json members_at(const Common& common, const Place& place) {
@@ -51,33 +51,40 @@ Json member_in(const std::string& word) {
           {"api", word.substr(slash + 1)}};
 }
 
-std::string list_text(const Json& members) {
-  std::string text;
-  for (const Json& member : members)
-    text += fmt::format("{}{}={}/{}", text.empty() ? "" : ",", member.value("id", 0U),
-                        member.value("peer", std::string()), member.value("api", std::string()));
-  return text;
+// The leader, who knows how far the others are; where there is none, anybody.
+Place best_informed(const Common& common) {
+  const auto all = discover(common);
+  std::vector<Question> questions;
+  for (const Known& known : all)
+    questions.push_back({.place = known.place, .target = "/v1/status"});
+  const auto answers = ask(questions, common.timeout, milliseconds(500));
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const auto status = parse_status(answers[i].body);
+    if (status && status->role == "leader") return all[i].place;
+  }
+  return anybody(common);
 }
 
 int show(const Common& common) {
-  const Json json = members_at(common, anybody(common));
+  const Json json = members_at(common, best_informed(common));
   if (common.json) {
     fmt::print("{}\n", json.dump());
     return exit_ok;
   }
-  std::vector<std::vector<std::string>> rows{{"ID", "PEER", "API", "ROLE"}};
+  std::vector<std::vector<std::string>> rows{{"ID", "PEER", "API", "BEHIND", "ROLE"}};
   for (const Json& member : json.value("members", Json::array()))
     rows.push_back({fmt::format("{}", member.value("id", 0U)), member.value("peer", std::string()),
                     member.value("api", std::string()),
+                    member.value("behind", Json()).is_number() ? member["behind"].dump() : "?",
                     member.value("role", std::string()) +
                         (member.value("counts", true) ? "" : ", learns after it lost its folder")});
   print_columns(rows);
-  if (json.value("changing", false)) {
-    std::string wanted;
-    for (const Json& id : json.value("wanted", Json::array()))
-      wanted += (wanted.empty() ? "" : ", ") + id.dump();
-    fmt::print("changing{}\n", wanted.empty() ? "" : "; the voters shall be " + wanted);
-  }
+  std::string wanted;
+  for (const Json& id : json.value("wanted", Json::array()))
+    wanted += (wanted.empty() ? "; the voters shall be " : ", ") + id.dump();
+  if (json.value("level", 0U) >= 2)
+    fmt::print("latest change: {}{}{}\n", node::one_line(json.value("change", std::string())),
+               json.value("committed", true) ? "" : ", not committed yet", wanted);
   if (const Json reason = json.value("waits_for", Json()); reason.is_string())
     fmt::print("waits: {}\n", node::one_line(reason.get<std::string>()));
   return exit_ok;
@@ -90,19 +97,23 @@ int change(const Common& common, const Json& body) {
   const auto end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(common.timeout.ns());
   Answer answer;
   for (;; std::this_thread::sleep_for(between_looks)) {
-    order.place = anybody(common);
+    order.place = best_informed(common);
     answer = give(common, order);
     const bool passes = answer.status == 0 || answer.status == 503;
     if (!passes || std::chrono::steady_clock::now() >= end) break;
   }
   expect_taken(order, answer);
-  if (!body.contains("add") || common.json) return print_outcome(common, "started", order.place);
-  const Json now = members_at(common, order.place);
-  for (const Json& member : body["add"])
-    fmt::print(
-        "started; member {} votes when it runs and has the log:\n"
-        "  lockstepd --id {} --data FOLDER --cluster NAME --members {}\n",
-        member["id"].dump(), member["id"].dump(), list_text(now.value("members", Json())));
+  const Json said = Json::parse(answer.body, nullptr, false);
+  if (!said.is_object())
+    throw Stop(exit_unknown, order.place.text() + " gives no answer of a member");
+  if (common.json) {
+    fmt::print("{}\n", said.dump());
+    return exit_ok;
+  }
+  fmt::print("begun at {}; lockstepctl members tells how it gets on\n", order.place.text());
+  for (const Json& member : said.value("join", Json::array()))
+    fmt::print("start member {} with this key, which is told once:\n  {}\n", member.value("id", 0U),
+               node::one_line(member.value("command", std::string())));
   return exit_ok;
 }
 
@@ -117,19 +128,16 @@ Json ids_in(const std::vector<std::string>& words) {
   return ids;
 }
 
-int add(const Common& common, const MemberWords& words) {
-  Json body{{"add", Json::array()}, {"even", words.even}};
-  for (const std::string& word : words.who) body["add"].push_back(member_in(word));
-  return change(common, body);
+Json members_in(const std::vector<std::string>& words) {
+  Json members = Json::array();
+  for (const std::string& word : words) members.push_back(member_in(word));
+  return members;
 }
 
-int remove(const Common& common, const MemberWords& words) {
-  return change(common, {{"remove", ids_in(words.who)}, {"even", words.even}});
-}
-
-int replace(const Common& common, const MemberWords& words) {
-  const Json one = member_in(words.who.front());
-  return change(common, {{"remove", ids_in({words.old})}, {"add", Json::array({one})}});
+Json replacement(const MemberWords& words) {
+  if (number_in(words.fresh))
+    return {{"remove", ids_in({words.old})}, {"promote", ids_in({words.fresh})}};
+  return {{"remove", ids_in({words.old})}, {"add", members_in({words.fresh})}};
 }
 
 int upgrade(const Common& common, bool finish) {
@@ -171,19 +179,44 @@ std::vector<Word> member_words(const Common& common) {
   Word members("members", "Who the members are, and changes of them");
   Word list("list", "Who they are, and what changes");
   asks_servers(list, common, [&] { return show(common); });
-  Word adds("add", "Add voters, which learn first; or tell where members are reached");
+  asks_servers(members, common, [&] { return show(common); });
+  members.stands_alone = true;
   auto& words = members.keep<MemberWords>();
+  Word adds("add", "Add voters, which learn first");
   adds.argument("ID=PEER/API…", words.who, "as in the configuration's members");
-  asks_servers(adds, common, [&] { return add(common, words); });
+  adds.flag("--learner", words.learner, "they vote only when they are promoted");
+  asks_servers(adds, common, [&] {
+    return change(
+        common, {{"add", members_in(words.who)}, {"learner", words.learner}, {"even", words.even}});
+  });
   Word removes("remove", "Remove members");
   removes.argument("ID…", words.who, "of members");
-  asks_servers(removes, common, [&] { return remove(common, words); });
+  asks_servers(removes, common, [&] {
+    return change(common, {{"remove", ids_in(words.who)}, {"even", words.even}});
+  });
   Word replaces("replace", "Put a new member in the place of one, which may be dead");
   replaces.argument("OLD", words.old, "its id");
-  replaces.argument("ID=PEER/API", words.who, "of the new one, as in the configuration's members");
-  asks_servers(replaces, common, [&] { return replace(common, words); });
-  members.words = {std::move(list), with_even(std::move(adds), words),
-                   with_even(std::move(removes), words), std::move(replaces)};
+  replaces.argument("NEW", words.fresh, "ID=PEER/API, or the id of a learner");
+  asks_servers(replaces, common, [&] { return change(common, replacement(words)); });
+  Word promotes("promote", "Let learners vote, as soon as they have caught up");
+  promotes.argument("ID…", words.who, "of learners");
+  asks_servers(promotes, common, [&] {
+    return change(common, {{"promote", ids_in(words.who)}, {"even", words.even}});
+  });
+  Word address("address", "Tell where members that moved are reached");
+  address.argument("ID=PEER/API…", words.who, "as in the configuration's members");
+  asks_servers(address, common, [&] {
+    return change(common, {{"address", members_in(words.who)}});
+  });
+  Word cancel("cancel", "Take back the change that waits for its learners, and remove those");
+  asks_servers(cancel, common, [&] { return change(common, {{"cancel", true}}); });
+  members.words = {std::move(list),
+                   with_even(std::move(adds), words),
+                   with_even(std::move(removes), words),
+                   std::move(replaces),
+                   with_even(std::move(promotes), words),
+                   std::move(address),
+                   std::move(cancel)};
 
   Word upgrades("upgrade", "What the members agreed to understand, after all run a new version");
   upgrades.flag("--finish", words.finish, "raise it; no member can go back then");

@@ -18,6 +18,7 @@ struct Card {
   bool waits = false;         // its log is empty, and it does not know whether there is a cluster
   std::uint64_t members = 0;  // a digest of the ids in its configuration file
   std::string at;             // "PEER/API", where it is reached
+  std::string key;            // that it was added with; empty: none
   static constexpr std::string_view name = "card";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("level", self.level);
@@ -27,6 +28,7 @@ struct Card {
     visit("waits", self.waits);
     visit("members", self.members);
     visit("at", self.at);
+    visit("key", self.key);
   }
   friend bool operator==(const Card&, const Card&) = default;
 };

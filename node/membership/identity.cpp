@@ -113,15 +113,7 @@ std::string Identity::text_of(const State& state) {
 }
 
 void Identity::write(const State& state) {
-  const std::string path = folder_ + "/identity", temporary = path + ".tmp";
-  if (files_.exists(temporary)) files_.remove(temporary);
-  {
-    const auto file = files_.create(temporary);
-    file->write(0, text_of(state));
-    file->sync();
-  }
-  files_.rename(temporary, path);
-  files_.sync_folder(folder_);
+  net::storage::replace_file(files_, folder_, "identity", text_of(state));
 }
 
 void Identity::go_by_list(bool older) {

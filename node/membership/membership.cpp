@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/digest.hpp"
+#include "core/base/sha256.hpp"
 #include "core/wire/codec.hpp"
 #include "net/asio.hpp"
 #include "node/config/parse.hpp"
@@ -32,7 +33,18 @@ std::string list_of(const std::vector<NodeId>& ids) {
   return text;
 }
 
+// A follower's log may be old, and its learner a voter long since.
+bool lacks_key(const raft::Raft& raft, NodeId from, const Card& card) {
+  if (raft.role() != raft::RoleName::leader && card.configured > raft.configured_at()) return false;
+  const auto& contacts = raft.configuration().contacts;
+  return std::any_of(contacts.begin(), contacts.end(), [&](const raft::Contact& one) {
+    return one.node == from && !one.key.empty() && one.key != hash_of_key(card.key);
+  });
+}
+
 }  // namespace
+
+std::string hash_of_key(const std::string& key) { return sha256(key).hex(); }
 
 std::string contact_text(const Member& member) {
   return to_text(member.peer) + "/" + to_text(member.api);
@@ -52,7 +64,8 @@ Membership::Membership(const Config& config, Identity& identity, net::Log& log)
     : config_(config),
       identity_(identity),
       log_(log),
-      implied_(std::all_of(config.members.begin(), config.members.end(),
+      implied_(!config.join && config.join_key.empty() &&
+               std::all_of(config.members.begin(), config.members.end(),
                            [](const Member& member) { return is_here(member.peer); })),
       digest_(digest_of(config.members)),
       members_(config.members) {}
@@ -62,9 +75,18 @@ std::vector<net::Peer> Membership::peers() const {
   const auto add = [&](const Member& member) {
     if (member.id != config_.id) peers.push_back({member.id, member.peer.host, member.peer.port});
   };
-  for (const Member& member : members_) add(member);
+  for (const Member& member : members_) {
+    const auto listed = std::find_if(config_.members.begin(), config_.members.end(),
+                                     [&](const Member& one) { return one.id == member.id; });
+    add(by_configuration_.contains(member.id) && listed != config_.members.end() ? *listed
+                                                                                 : member);
+  }
   for (const auto& [id, member] : newcomers_) add(member);
   return peers;
+}
+
+void Membership::try_other_address(NodeId peer) {
+  if (by_configuration_.erase(peer) == 0) by_configuration_.insert(peer);
 }
 
 void Membership::configured(const raft::Raft& raft) {
@@ -98,6 +120,7 @@ std::string Membership::own_card(const raft::Raft& raft) const {
   card.start = identity_.start();
   card.waits = waits(raft) && raft.log().last_index() == raft::LogIndex();
   card.members = digest_;
+  card.key = config_.join_key;
   card.at = contact_text(config_.self());
   std::string bytes;
   wire::encode(card, bytes);
@@ -122,6 +145,11 @@ std::optional<std::string> Membership::judge(const raft::Raft& raft, NodeId from
         "it belongs to another cluster of this name (id {:016x}, this one is {:016x}); the one "
         "that shall join the other starts with an empty folder",
         card->cluster.value(), ours.value());
+  if (lacks_key(raft, from, *card))
+    return fmt::format(
+        "node {} lacks the key that it was added with; start it with the --join_key that "
+        "lockstepctl members add printed, or add it again for another",
+        from.value());
   const Start* const known = identity_.latest_of(from);
   if (known != nullptr && is_of_older_copy(*known, card->start))
     return fmt::format(
@@ -226,6 +254,8 @@ bool Membership::begins(const raft::Raft& raft, Instant now) {
 std::string Membership::waits_for(const raft::Raft& raft) const {
   if (is_removed(raft)) return "this member was removed from its cluster; stop it";
   if (!waits(raft)) return "";
+  if (config_.join || !config_.join_key.empty())
+    return "no leader has taken this member yet; if it is refused, its log says why";
   const std::string reason = refusal_to_found();
   if (!reason.empty()) return reason;
   if (implied_ || asked_) {

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,9 @@ class Membership {
   [[nodiscard]] const std::vector<Member>& members() const { return members_; }
   // Those, and who introduced itself as a member of a newer configuration; without this one.
   [[nodiscard]] std::vector<net::Peer> peers() const;
+  // That peer does not answer where it is dialled. Where the log and the configuration differ,
+  // peers() has the other one's address next: after a move nobody may be able to tell the log.
+  void try_other_address(NodeId peer);
   // The machine goes by another configuration.
   void configured(const raft::Raft& raft);
 
@@ -81,10 +85,13 @@ class Membership {
   std::vector<Member> members_;
   std::map<NodeId, Member> newcomers_;                // of a configuration that this one lacks
   std::map<NodeId, std::optional<Card>> introduced_;  // none: of a version without cards
+  std::set<NodeId> by_configuration_;                 // dialled where that says
   bool asked_ = false;
   std::optional<Instant> since_;  // of the first look at whether it begins
 };
 
+// What the log keeps of the key that a learner has to show.
+[[nodiscard]] std::string hash_of_key(const std::string& key);
 // "PEER/API", and back; nothing where it is not that.
 [[nodiscard]] std::string contact_text(const Member& member);
 [[nodiscard]] std::optional<Member> member_at(NodeId id, const std::string& at);

@@ -93,7 +93,8 @@ const char* why_no_change(raft::NoChange reason) {
   switch (reason) {
     case raft::NoChange::nobody_left: return "no voter would be left";
     case raft::NoChange::unnamed:
-      return "the members of this cluster are those of its configuration";
+      return "the members of this cluster are those of its configuration; with all of them "
+             "running, say lockstepctl upgrade --finish first";
     case raft::NoChange::another_pending:
       return "another change is under way, or the leader is new; ask again in a moment";
     case raft::NoChange::no_majority:

@@ -27,6 +27,7 @@ constexpr std::uint64_t knows_too_large = std::uint64_t{1} << (number_bits - 1);
 // An answer that is not there after this long is not timed any more.
 constexpr Duration lost_after = seconds(1);
 constexpr auto between_looks = std::chrono::milliseconds(50);
+constexpr auto at_one_address = std::chrono::seconds(3);
 
 std::vector<raft::Record> records_of(net::LogStore& store) {
   auto records = decode_records<raft::Record>(store.take_recovered());
@@ -131,6 +132,7 @@ Host::Host(net::asio::io_context& io, const Config& config, net::LogStore& store
           io, transport_options(config, introductions()),
           [this](NodeId from, std::string_view bytes) { return deliver(from, bytes); }, log),
       look_again_(io),
+      dial_again_(io),
       idle_guard_(config.keep_awake) {
   keep_memory_for(config.body_bytes);
   transport_.on_part([this](NodeId from) { hear_part(from); });
@@ -149,6 +151,7 @@ void Host::start() {
   driver_.start(std::move(recovered_));
   use_members();
   if (identity_.goes_by_list()) go_by_list();
+  look_for_peers();
   look_for_cluster();
   timings_.committed = timings_.committed_at_start = raft().log().last_index().value();
 }
@@ -178,6 +181,18 @@ void Host::look_for_cluster() {
   look_again_.expires_after(between_looks);
   look_again_.async_wait([this](const net::ErrorCode& error) {
     if (!error) look_for_cluster();
+  });
+}
+
+void Host::look_for_peers() {
+  dial_again_.expires_after(at_one_address);
+  dial_again_.async_wait([this](const net::ErrorCode& error) {
+    if (error) return;
+    for (const net::PeerStatus& peer : transport_.status()) {
+      if (!peer.connected) membership_.try_other_address(peer.id);
+    }
+    transport_.set_peers(membership_.peers());
+    look_for_peers();
   });
 }
 

@@ -107,6 +107,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void use_members();
   void go_by_list();
   void look_for_cluster();
+  void look_for_peers();
   void name_members(Instant now);
   void time_append(NodeId to, const raft::Message& message);
   void time_answer(NodeId from, const raft::Message& message);
@@ -126,6 +127,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   std::map<Guest, Deliver> guests_;
   net::Transport transport_;
   net::asio::steady_timer look_again_;  // whether there is a cluster, while it knows none
+  net::asio::steady_timer dial_again_;  // elsewhere, whoever does not answer
   std::function<void()> members_changed_;
   std::string told_;                   // what it waits for, as the log has it
   std::optional<Instant> named_last_;  // when it last began to name the members in the log

@@ -7,6 +7,7 @@ import contextlib
 import http.server
 import json
 import os
+import re
 import resource
 import signal
 import socket
@@ -96,6 +97,7 @@ class Cluster:
         self.peer = {i + 1: f"{host}:{ports[2 * i + 1]}" for i in range(size)}
         self.members = ",".join(f"{i}={self.peer[i]}/{self.api[i]}" for i in self.api)
         self.processes = {}
+        self.joins = {}  # of a node that was added: its words in place of --members
 
     def data(self, node):
         return self.folder / f"data-{node}"
@@ -103,9 +105,20 @@ class Cluster:
     def start(self, node):
         with open(self.folder / f"log-{node}", "ab") as log:
             self.processes[node] = subprocess.Popen(
-                [self.program, "--id", str(node), "--members", self.members, "--data",
+                [self.program, "--id", str(node), *self.joins.get(node, ["--members", self.members]), "--data",
                  str(self.data(node)), "--admin.token", TOKEN, "--enable_faults", *PATIENCE, *self.words(node)],
                 env=environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=self.prepare)
+
+    def place(self, node):
+        """Fresh addresses for it, as ID=PEER/API."""
+        self.peer[node], self.api[node] = (f"127.0.0.1:{port}" for port in free_ports(2))
+        return f"{node}={self.peer[node]}/{self.api[node]}"
+
+    def join(self, said):
+        """Starts the members as lockstepctl members add told."""
+        for node, words in re.findall(r"lockstepd --id (\d+) (.*) --data FOLDER", said.out):
+            self.joins[int(node)] = words.split()
+            self.start(int(node))
 
     def log(self, node):
         return (self.folder / f"log-{node}").read_text(errors="replace")

@@ -5,15 +5,15 @@ What operators do to a cluster, on real nodes: no write that was acknowledged is
 """
 
 import pathlib
-import re
 import shutil
 import signal
 import sys
 import tempfile
 import threading
+import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
-from cluster import TOKEN, Cluster, Ctl, free_ports, until  # noqa: E402
+from cluster import TOKEN, Cluster, Ctl, until  # noqa: E402
 from node_test import ask, check, leader_of, report, settle, status  # noqa: E402
 
 BEARER = {"Authorization": f"Bearer {TOKEN}"}
@@ -53,7 +53,7 @@ def stop(cluster, node):
     process.wait(30)
 
 
-def check_emptied_folder(program, folder):
+def check_emptied_folder(program, _, folder):
     """Of the two that acknowledged a write one loses its folder, and the other is away."""
     with Cluster(program, folder) as cluster:
         settle(cluster)
@@ -77,7 +77,7 @@ def check_emptied_folder(program, folder):
         check(until(lambda: put(cluster, 2, "after")), "and its word counts")
 
 
-def check_older_copy(program, folder):
+def check_older_copy(program, _, folder):
     """A member's folder is restored from a copy, and it has forgotten what it promised since."""
     with Cluster(program, folder) as cluster:
         settle(cluster)
@@ -102,19 +102,21 @@ def check_older_copy(program, folder):
 
 
 class Writers:
-    """Clients that write all the time, each with one retry of its own, and count what failed."""
+    """200 writes a second, each with one retry at another of `nodes`; counts what failed, and the longest wait."""
 
     def __init__(self, cluster, nodes):
         self.cluster, self.nodes, self.failed, self.done, self.over = cluster, nodes, [], 0, threading.Event()
-        self.thread = threading.Thread(target=self.write)
+        self.thread, self.longest = threading.Thread(target=self.write), 0
 
     def write(self):
-        while not self.over.is_set():
-            key = f"load-{self.done % 50}"
+        due = time.monotonic()
+        while not self.over.wait(max(0, due - time.monotonic())):
+            key, begun = f"load-{self.done % 50}", time.monotonic()
             if any(put(self.cluster, node, key) for node in self.nodes[:2]):
                 self.done += 1
             else:
                 self.failed.append(key)
+            self.longest, due = max(self.longest, time.monotonic() - begun), due + 0.005
 
     def __enter__(self):
         self.thread.start()
@@ -125,43 +127,87 @@ class Writers:
         self.thread.join()
 
 
+def founded(cluster):
+    """Its leader, once the log names the members."""
+    settle(cluster)
+    check(until(lambda: all(is_settled(cluster, n, cluster.api) for n in cluster.api)), "the log names the members",
+          members(cluster, 1))
+    return settle(cluster)
+
+
 def check_changes(program, ctl_program, folder):
-    """Three grow to five, a dead one is replaced, and all shrink to one, while clients write."""
+    """Three grow to five, a dead one is replaced, all shrink to one and grow again. The longest wait of a write."""
     with Cluster(program, folder) as cluster:
-        settle(cluster)
-        check(until(lambda: is_settled(cluster, 1, [1, 2, 3])), "three members", members(cluster, 1))
-        ports = free_ports(6)
-        for place, node in enumerate((4, 5, 6)):
-            cluster.peer[node], cluster.api[node] = (f"127.0.0.1:{port}" for port in ports[2 * place:2 * place + 2])
-        word = {node: f"{node}={cluster.peer[node]}/{cluster.api[node]}" for node in cluster.api}
+        founded(cluster)
+        lead(cluster, 2)
         ctl = Ctl(ctl_program, [cluster.api[1]])
 
-        def change(*words):
-            return ctl("members", *words, "--token", TOKEN)
-        with Writers(cluster, [1, 2]) as writers:
-            one = change("add", word[4])
-            check(one.code == 3 and "no fewer than of 5" in one.err, "four voters bear no more than three", one)
-            said = change("add", word[4], word[5])
-            check(said.code == 0 and word[5] in said.out, "the new ones' command is told", said)
-            cluster.members = re.search(r"--id 4 .* --members (\S+)", said.out)[1]
-            check(roles(cluster, 1).get(4) == "learner", "who is not there yet does not vote", roles(cluster, 1))
-            cluster.start(4)
-            cluster.start(5)
-            check(until(lambda: is_settled(cluster, 5, [1, 2, 3, 4, 5])), "three grew to five", members(cluster, 1))
-            cluster.kill(3)
-            said = change("replace", 3, word[6])
-            check(said.code == 0, "a dead member is replaced", said)
-            cluster.members = re.search(r"--id 6 .* --members (\S+)", said.out)[1]
-            cluster.start(6)
-            check(until(lambda: is_settled(cluster, 6, [1, 2, 4, 5, 6])), "by one with another address",
+        def change(voters, *words):
+            said = ctl("members", *words, "--token", TOKEN)
+            check(said.code == 0, f"members {words[0]} begins", said)
+            cluster.join(said)
+            check(until(lambda: all(is_settled(cluster, n, voters) for n in voters)), f"the voters are {voters}",
                   members(cluster, 1))
-            for gone, left in (((4, 5), [1, 2, 6]), ((2, 6), [1])):
-                check(change("remove", *gone).code == 0, f"members {gone} are removed")
-                check(until(lambda: is_settled(cluster, 1, left)), f"{left} are left", members(cluster, 1))
-                writers.nodes = [1, 1]
+        with Writers(cluster, [1, 1]) as writers:
+            one = ctl("members", "add", cluster.place(4), "--token", TOKEN)
+            check(one.code == 3 and "no fewer than of 5" in one.err, "four voters bear no more than three", one)
+            change([1, 2, 3, 4, 5], "add", cluster.place(4), cluster.place(5))
+            cluster.kill(3)
+            change([1, 2, 4, 5, 6], "replace", 3, cluster.place(6))
+            change([1, 2, 6], "remove", 4, 5)
+            change([1], "remove", 2, 6)
+            change([1, 7, 8, 9, 10], "add", *map(cluster.place, (7, 8, 9, 10)))
         check(writers.done > 20 and not writers.failed, "no write failed meanwhile",
               f"{writers.done}, {writers.failed[:5]}")
-        check(get(cluster, 1, "load-0").body == b"v", "and all are there")
+        check(get(cluster, 10, "load-0").body == b"v", "and all are there")
+        return writers.longest
+
+
+def check_joining(program, ctl_program, folder):
+    """A learner needs its key, votes when it is told to, and starts again without the member that it joined at."""
+    with Cluster(program, folder, size=1, words=lambda node: ["--cluster", "ours"] * (node == 1)) as cluster:
+        founded(cluster)
+        put(cluster, 1, "secret")
+        ctl = Ctl(ctl_program, [cluster.api[1]])
+        cluster.joins[2] = ["--join", cluster.api[1], "--join_key", "guessed"]
+        cluster.start(2)
+        check(cluster.processes.pop(2).wait(30) == 78 and "has no member 2" in cluster.log(2), "nobody joins unasked",
+              cluster.log(2))
+        said = ctl("members", "add", "--learner", cluster.place(2), "--token", TOKEN)
+        cluster.start(2)
+        check(until(lambda: "lacks the key" in cluster.log(2)), "a wrong key is refused", cluster.log(2)[-500:])
+        check(status(cluster, 2)["log"]["last"] == 0, "and gets nothing")
+        stop(cluster, 2)
+        cluster.join(said)
+        check(until(lambda: status(cluster, 2).get("kv", {}).get("keys") == 1), "the right one gets the log")
+        check(cluster.joins[2][-1].encode() not in (cluster.data(1) / "segment-00000001").read_bytes(),
+              "which does not hold the key")
+        check(until(lambda: ctl("members").out.split()[-5:] == ["0", "learner", "latest", "change:", "done"]),
+              "it has caught up, and stays a learner", ctl("members"))
+        said = ctl("members", "replace", 1, 2, "--token", TOKEN)
+        check(until(lambda: is_settled(cluster, 2, [2])), "it takes the only voter's place", said)
+        for node in (1, 2):
+            stop(cluster, node)
+        cluster.start(2)
+        check(until(lambda: get(cluster, 2, "secret").body == b"v"), "and starts again alone", cluster.log(2)[-500:])
+
+
+def check_moves(program, ctl_program, folder):
+    """One member moves and the log is told; then all have moved, and only their configurations know."""
+    with Cluster(program, folder) as cluster:
+        founded(cluster)
+        lead(cluster, 1)
+        stop(cluster, 3)
+        said = Ctl(ctl_program, [cluster.api[1]])("members", "address", cluster.place(3), "--token", TOKEN)
+        cluster.joins[3] = ["--join", cluster.api[1]]
+        cluster.start(3)
+        check(until(lambda: put(cluster, 3, "moved")), "a member is reached where it has moved", said)
+        for node in cluster.api:
+            stop(cluster, node)
+        cluster.members, cluster.joins = ",".join(map(cluster.place, (1, 2, 3))), {}
+        for node in cluster.api:
+            cluster.start(node)
+        check(until(lambda: get(cluster, 2, "moved").body == b"v"), "all find one another", cluster.log(2)[-500:])
 
 
 def check_founding(program, ctl_program, folder):
@@ -175,17 +221,18 @@ def check_founding(program, ctl_program, folder):
         ctl = Ctl(ctl_program, cluster.api.values())
         stop(cluster, 3)
         cluster.start(3)
-        founded = until(lambda: ctl("bootstrap", "--token", TOKEN).code == 0)
-        check(founded, "the cluster is founded", ctl("bootstrap", "--token", TOKEN))
+        done = until(lambda: ctl("bootstrap", "--token", TOKEN).code == 0)
+        check(done, "the cluster is founded", ctl("bootstrap", "--token", TOKEN))
         settle(cluster)
         check(until(lambda: is_settled(cluster, 3, [1, 2, 3])), "its log names the members", members(cluster, 3))
         again = ctl("bootstrap", "--token", TOKEN)
         check(again.code == 3 and "there is a cluster already" in again.err, "and it is not founded twice", again)
         check(put(cluster, 1, "k"), "it takes writes")
-        for node in (1, 2):
+        for node in (1, 2, 3):
             stop(cluster, node)
-            shutil.rmtree(cluster.data(node))
         for node in (1, 2):
+            shutil.rmtree(cluster.data(node))
+        for node in (3, 1, 2):
             cluster.start(node)
         learns = "member 3 has a log already; this one learns from its cluster"
         check(until(lambda: learns in cluster.log(1) + cluster.log(2)), "two fresh ones found no other beside it",
@@ -229,25 +276,20 @@ def check_snapshots(program, ctl_program, folder):
               cluster.log(2)[-500:])
         stop(cluster, 2)
         shutil.rmtree(cluster.data(2))
-        cluster.start(1)
-        cluster.start(2)
+        cluster.join(said)
         check(until(lambda: is_settled(cluster, 2, [1, 2, 3])), "with empty folders they learn from it",
               members(cluster, 3))
         check(get(cluster, 1, "small-42").body == b"42", "and answer")
 
 
-def main():
+def run_all(*trials):
     build = pathlib.Path(sys.argv[1]).resolve()
-    program, ctl = build / "lockstepd", build / "lockstepctl"
-    for trial in (lambda folder: check_emptied_folder(program, folder),
-                  lambda folder: check_older_copy(program, folder),
-                  lambda folder: check_changes(program, ctl, folder), lambda folder: check_founding(program, ctl,
-                                               folder),
-                  lambda folder: check_snapshots(program, ctl, folder)):
+    for trial in trials:
         with tempfile.TemporaryDirectory(prefix="lockstep-members-") as name:
-            trial(pathlib.Path(name))
+            trial(build / "lockstepd", build / "lockstepctl", pathlib.Path(name))
     return report()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(run_all(check_emptied_folder, check_older_copy, check_changes, check_joining, check_moves, check_founding,
+                     check_snapshots))

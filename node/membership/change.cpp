@@ -1,0 +1,201 @@
+#include "node/membership/change.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "node/config/json.hpp"
+#include "node/config/parse.hpp"
+#include "node/membership/membership.hpp"
+
+namespace lockstep::node {
+namespace {
+
+constexpr std::uint32_t highest_id = 1000;
+
+std::optional<NodeId> id_in(const Json& json) {
+  if (!json.is_number_unsigned()) return std::nullopt;
+  const auto number = json.get<std::uint64_t>();
+  if (number == 0 || number > highest_id) return std::nullopt;
+  return NodeId(static_cast<std::uint32_t>(number));
+}
+
+std::string text_in(const Json& json, const char* key) {
+  const auto found = json.find(key);
+  return found != json.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
+// These three say what is wrong, or nothing.
+std::string read_into(const Json& json, bool& flag) {
+  if (!json.is_boolean()) return "is true or false";
+  flag = json.get<bool>();
+  return "";
+}
+
+std::string read_into(const Json& json, std::vector<NodeId>& ids) {
+  if (!json.is_array() || json.size() > highest_id) return "is a list of ids";
+  for (const Json& one : json) {
+    const auto id = id_in(one);
+    if (!id) return "an id is a number from 1 to 1000";
+    ids.push_back(*id);
+  }
+  return "";
+}
+
+std::string read_into(const Json& json, std::vector<Member>& members) {
+  if (!json.is_array()) return "is a list of members";
+  std::set<NodeId> seen;
+  for (const Json& one : json) {
+    const auto id = one.contains("id") ? id_in(one["id"]) : std::nullopt;
+    if (!id) return "an id is a number from 1 to 1000";
+    if (!seen.insert(*id).second) return fmt::format("{} stands there twice", id->value());
+    const auto member = member_at(*id, text_in(one, "peer") + "/" + text_in(one, "api"));
+    if (!member || stands_for_any(member->peer.host) || stands_for_any(member->api.host))
+      return fmt::format(R"({} needs "peer" and "api", each a HOST:PORT that others reach)",
+                         id->value());
+    members.push_back(*member);
+  }
+  return "";
+}
+
+std::set<NodeId> ids_of(const std::vector<raft::Member>& members) {
+  std::set<NodeId> ids;
+  for (const raft::Member& member : members) ids.insert(member.node);
+  return ids;
+}
+
+std::string objection_to_ids(const MemberChange& change, const raft::Configuration& is) {
+  const auto voters = ids_of(is.voters), learners = ids_of(is.learners);
+  for (const Member& member : change.add) {
+    if (voters.contains(member.id))
+      return fmt::format(
+          "{} votes already; choose another id, or say members address where it has moved",
+          member.id.value());
+  }
+  for (const NodeId id : change.promote) {
+    if (!learners.contains(id))
+      return fmt::format("{} is no learner; lockstepctl members lists them", id.value());
+  }
+  std::vector<NodeId> named = change.remove;
+  for (const Member& member : change.address) named.push_back(member.id);
+  for (const NodeId id : named) {
+    if (!is.names(id))
+      return fmt::format("{} is no member; lockstepctl members lists them", id.value());
+  }
+  if (change.cancel && is.wanted.empty())
+    return "no change waits; one that is joint or done is undone by its opposite";
+  return "";
+}
+
+std::string objection_to_addresses(const MemberChange& change, const std::vector<Member>& members) {
+  std::map<NodeId, Member> after;
+  for (const auto* list : {&members, &change.add, &change.address})
+    for (const Member& member : *list) after[member.id] = member;
+  for (const NodeId id : change.remove) after.erase(id);
+  std::map<std::string, NodeId> owners;
+  for (const auto& [id, member] : after) {
+    for (const Address& address : {member.peer, member.api}) {
+      const auto [owner, is_first] = owners.emplace(to_text(address), id);
+      if (!is_first)
+        return fmt::format("{} would be the address of {} and of {}; give each its own",
+                           owner->first, owner->second.value(), id.value());
+    }
+  }
+  return "";
+}
+
+// An address counts at once, so a wrong one could not be corrected.
+std::string objection_to_moves(const MemberChange& change, const raft::Configuration& is,
+                               std::vector<NodeId> reached) {
+  const auto voters = ids_of(is.voters);
+  std::erase_if(reached, [&](NodeId id) { return !voters.contains(id); });
+  std::size_t moved = 0;
+  for (const Member& member : change.address) moved += std::erase(reached, member.id);
+  if (moved == 0 || voters.size() <= 2 || reached.size() >= raft::majority(voters.size()))
+    return "";
+  return "were those addresses wrong, no majority would be left; move one member at a time, while "
+         "the others run";
+}
+
+// Of four voters three have to live, as of five: one of three that is down already would be one too
+// many.
+std::string objection_to_count(const MemberChange& change, const raft::Configuration& is) {
+  const auto voters = ids_of(is.voters);
+  auto after =
+      is.wanted.empty() || change.cancel ? voters : std::set(is.wanted.begin(), is.wanted.end());
+  const std::size_t before = after.size();
+  after.insert(change.promote.begin(), change.promote.end());
+  for (const Member& member : change.add) {
+    if (!change.learner) after.insert(member.id);
+  }
+  for (const NodeId id : change.remove) after.erase(id);
+  const std::size_t count = after.size();
+  if (change.even || count % 2 == 1 || count == before || count == 0 || after == voters) return "";
+  return fmt::format(
+      "that leaves {} voters, of which {} must live, no fewer than of {}; add or remove two at a "
+      "time, or replace one",
+      count, count / 2 + 1, count + 1);
+}
+
+}  // namespace
+
+std::variant<std::string, MemberChange> change_in(const std::string& body) {
+  const Json json = Json::parse(body, nullptr, false);
+  if (!json.is_object()) return "the body is one JSON object; see docs/node.md";
+  MemberChange change;
+  for (const auto& [key, value] : json.items()) {
+    std::string wrong = "is no key of a change";
+    if (key == "add") wrong = read_into(value, change.add);
+    if (key == "address") wrong = read_into(value, change.address);
+    if (key == "remove") wrong = read_into(value, change.remove);
+    if (key == "promote") wrong = read_into(value, change.promote);
+    if (key == "learner") wrong = read_into(value, change.learner);
+    if (key == "even") wrong = read_into(value, change.even);
+    if (key == "cancel") wrong = read_into(value, change.cancel);
+    if (!wrong.empty()) return fmt::format("{}: {}; see docs/node.md", key, wrong);
+  }
+  std::erase_if(change.add, [&](const Member& member) {
+    const bool stays = std::erase(change.remove, member.id) > 0;
+    if (stays) change.address.push_back(member);
+    return stays;
+  });
+  if (change.learner && !change.promote.empty())
+    return "learner and promote are two changes; make one after the other";
+  if (change.add.empty() && change.address.empty() && change.remove.empty() &&
+      change.promote.empty() && !change.cancel)
+    return "nobody comes or goes; say whom to add or to remove";
+  return change;
+}
+
+std::string objection_to(const MemberChange& change, const raft::Configuration& is,
+                         const std::vector<Member>& members, const std::vector<NodeId>& reached) {
+  for (const std::string& objection :
+       {objection_to_ids(change, is), objection_to_addresses(change, members),
+        objection_to_moves(change, is, reached), objection_to_count(change, is)}) {
+    if (!objection.empty()) return objection;
+  }
+  return "";
+}
+
+raft::ChangeMembers request_for(const MemberChange& change, const std::vector<std::string>& keys,
+                                const raft::Configuration& is, const std::vector<Member>& members) {
+  raft::ChangeMembers request{change.promote, change.remove, {}, change.learner, change.cancel};
+  for (const Member& member : members) {
+    if (std::none_of(is.contacts.begin(), is.contacts.end(),
+                     [&](const raft::Contact& one) { return one.node == member.id; }))
+      request.contacts.push_back({member.id, contact_text(member)});
+  }
+  for (const Member& member : change.address)
+    request.contacts.push_back({member.id, contact_text(member)});
+  for (std::size_t i = 0; i < change.add.size(); ++i) {
+    request.add.push_back(change.add[i].id);
+    request.contacts.push_back(
+        {change.add[i].id, contact_text(change.add[i]), hash_of_key(keys.at(i))});
+  }
+  return request;
+}
+
+}  // namespace lockstep::node

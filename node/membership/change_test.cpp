@@ -1,0 +1,71 @@
+#include "node/membership/change.hpp"
+
+#include <doctest/doctest.h>
+
+#include "node/membership/membership.hpp"
+
+namespace lockstep::node {
+namespace {
+
+// Voters 1 to 3, of which 3 is away, and learner 4, each on host "hN".
+struct ThreeAndLearner {
+  ThreeAndLearner() {
+    for (std::uint32_t n = 1; n <= 4; ++n) {
+      const std::string host = "h" + std::to_string(n);
+      members.push_back({NodeId(n), {host, 1}, {host, 2}});
+      (n < 4 ? is.voters : is.learners).push_back({NodeId(n), raft::FolderId(n)});
+      if (n > 1) is.contacts.push_back({NodeId(n), contact_text(members.back())});
+    }
+  }
+  [[nodiscard]] std::string says_to(const std::string& body) const {
+    const auto change = change_in(body);
+    if (const auto* wrong = std::get_if<std::string>(&change)) return *wrong;
+    const auto objection = objection_to(std::get<MemberChange>(change), is, members,
+                                        {NodeId(1), NodeId(2), NodeId(4)});
+    return objection.empty() ? "made" : objection;
+  }
+  raft::Configuration is;
+  std::vector<Member> members;
+};
+
+TEST_CASE("changes that are made, and those that look like mistakes") {
+  const std::pair<const char*, const char*> cases[] = {
+      {R"({"add":[{"id":5,"peer":"h5:1","api":"h5:2"}],"learner":true})", "made"},
+      {R"({"add":[{"id":5,"peer":"h3:1","api":"h3:2"}],"remove":[3]})", "made"},
+      {R"({"add":[{"id":3,"peer":"h5:1","api":"h5:2"}],"remove":[3]})", "made"},
+      {R"({"promote":[4],"remove":[3]})", "made"},
+      {R"({"promote":[4],"even":true})", "made"},
+      {R"({"remove":[4]})", "made"},
+      {R"({"promote":[4]})", "that leaves 4 voters"},
+      {R"({"promote":[2]})", "2 is no learner"},
+      {R"({"remove":[33]})", "33 is no member"},
+      {R"({"cancel":true})", "no change waits"},
+      {R"({"add":[{"id":2,"peer":"h5:1","api":"h5:2"}]})", "2 votes already"},
+      {R"({"add":[{"id":5,"peer":"h2:1","api":"h5:2"}]})",
+       "h2:1 would be the address of 2 and of 5"},
+      {R"({"address":[{"id":2,"peer":"h5:1","api":"h5:2"}]})", "were those addresses wrong"},
+      {R"({"add":[{"id":5,"peer":"0.0.0.0:1","api":"h5:2"}]})", "add: 5 needs"},
+      {R"({"add":[5]})", "add: an id is"},
+      {R"({"remove":[-1]})", "remove: an id is"},
+      {R"({"even":1})", "even: is true or false"},
+      {R"({"ad":[]})", "ad: is no key"},
+      {"{}", "nobody comes or goes"},
+      {"[", "the body is"}};
+  for (const auto& one : cases) {
+    const std::string said = ThreeAndLearner().says_to(one.first);
+    CHECK_MESSAGE(said.starts_with(one.second), std::string(one.first), ": ", said);
+  }
+}
+
+TEST_CASE("the log gets the hash of a key, and addresses that it lacks") {
+  const ThreeAndLearner cluster;
+  const auto change = change_in(R"({"add":[{"id":5,"peer":"h5:1","api":"h5:2"}],"promote":[4]})");
+  const std::string hash = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
+  CHECK(request_for(std::get<MemberChange>(change), {"abc"}, cluster.is, cluster.members) ==
+        raft::ChangeMembers{{NodeId(4), NodeId(5)},
+                            {},
+                            {{NodeId(1), "h1:1/h1:2"}, {NodeId(5), "h5:1/h5:2", hash}}});
+}
+
+}  // namespace
+}  // namespace lockstep::node

@@ -1,0 +1,28 @@
+// Joining: a member that is configured with `join` asks there who the members are.
+//
+// The answer is kept as `joined` in its data folder (docs/storage.md) and serves later starts at
+// which that address does not answer, or is another cluster's.
+#pragma once
+
+#include <stdexcept>
+#include <string>
+
+#include "node/config/config.hpp"
+
+namespace lockstep::node {
+
+// As the keys of these names take them.
+struct Joined {
+  std::string cluster, members;
+};
+
+// Nobody answers there, yet.
+struct NobodyToJoin : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+// Blocks for a few seconds at most. Throws NobodyToJoin, net::FileError, and ConfigError where that
+// cluster has no member of this id. REQUIRES: config.join.
+[[nodiscard]] Joined join(const Config& config);
+
+}  // namespace lockstep::node
