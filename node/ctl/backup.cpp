@@ -1,90 +1,145 @@
-// `lockstepctl backup`: a copy of a member's log, which may be running.
+// `lockstepctl backup` and `restore`: the store at one moment as a file, and a new cluster of that.
 #include <fmt/format.h>
 
 #include <chrono>
+#include <ctime>
 #include <filesystem>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <thread>
 #include <utility>
-#include <vector>
 
-#include "core/raft/recovery.hpp"
-#include "net/storage/inspect.hpp"
-#include "net/storage/log_store.hpp"
+#include "core/kv/protocol.hpp"
+#include "core/wire/codec.hpp"
 #include "node/ctl/cluster.hpp"
 #include "node/ctl/exit_codes.hpp"
-#include "node/ctl/quiet_log.hpp"
+#include "node/ctl/new_cluster.hpp"
+#include "node/ctl/order.hpp"
 #include "node/ctl/words.hpp"
-#include "node/guest/records.hpp"
+#include "node/guest/true_random.hpp"
 
 namespace lockstep::ctl {
 namespace {
 
-constexpr int most_attempts = 20;
-constexpr std::size_t bytes_a_write = 8 * 1024 * 1024;
-
 struct BackupWords {
-  std::string from, to;
+  std::string file, at, data;
+  std::uint32_t id = 1;
+  bool local = false;
 };
 
-// A node that writes, or deletes a segment, between the reading of two makes them look torn apart.
-net::storage::Contents read_running(const std::string& folder) {
-  for (int attempt = 1;; ++attempt) {
+// Asks again while the member says that it cannot yet.
+std::string insist(const Common& common, const Place& place, const std::string& target) {
+  Order order{.place = place, .target = target, .token = token_of(common)};
+  const auto end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(common.timeout.ns());
+  Answer answer = give(common, order);
+  while (answer.status == 503 && std::chrono::steady_clock::now() < end) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    answer = give(common, order);
+  }
+  expect_taken(order, answer);
+  return std::move(answer.body);
+}
+
+Stop no_member_at(const Place& place) {
+  return {exit_no_server,
+          place.text() + " does not answer as a member does; name another with --at"};
+}
+
+std::uint64_t read_index(const Common& common, const Place& place) {
+  const auto json =
+      nlohmann::json::parse(insist(common, place, "/v1/admin/read_index"), nullptr, false);
+  if (!json.contains("index") || !json["index"].is_number_unsigned()) throw no_member_at(place);
+  return json["index"].get<std::uint64_t>();
+}
+
+void print_summary(const Common& common, const std::string& file, const BackupSummary& is) {
+  if (common.json) {
+    const nlohmann::json json{{"cluster", is.origin.cluster},
+                              {"index", is.origin.index.value()},
+                              {"time", is.origin.time},
+                              {"keys", is.keys},
+                              {"bytes", is.bytes}};
+    fmt::print("{}\n", json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+  } else {
+    fmt::print("{} is whole: {} keys of cluster {} after entry {}, {} bytes\n", file, is.keys,
+               json_text(is.origin.cluster), is.origin.index.value(), is.bytes);
+  }
+}
+
+int backup(const Common& common, const BackupWords& words) {
+  BackupWriter writer(words.file);
+  const Place place = words.at.empty() ? anybody(common) : place_of(common, words.at);
+  const auto status =
+      parse_status(ask({.place = place, .target = "/v1/status"}, common.timeout).body);
+  if (!status) throw no_member_at(place);
+  const std::string target = fmt::format("/v1/admin/backup?name={}&after={}", node::true_random(),
+                                         words.local ? 0 : read_index(common, place));
+  for (std::uint64_t number = 0;; ++number) {
+    const auto part = wire::decode<kv::BackupPart>(
+        insist(common, place, fmt::format("{}&part={}", target, number)));
+    if (!part) throw no_member_at(place);
+    if (number == 0) writer.begin({status->cluster, part->index, part->term, std::time(nullptr)});
+    if (part->state.empty()) break;
+    writer.add(part->state.view());
+  }
+  print_summary(common, words.file, writer.finish());
+  return exit_ok;
+}
+
+void refuse_used_folder(const std::string& folder) {
+  std::error_code missing;  // it is made, or making it says what is wrong
+  for (const auto& entry : std::filesystem::directory_iterator(folder, missing)) {
+    if (entry.path().filename() != "lost+found")
+      throw Stop(exit_no, folder + " is not empty; move away what is in it, or name another");
+  }
+}
+
+int restore(const Common& common, const BackupWords& words) {
+  refuse_used_folder(words.data);
+  const BackupSummary summary = read_backup(words.file);
+  if (!words.data.empty()) {
     try {
-      return net::storage::contents(folder);
-    } catch (const std::runtime_error& error) {
-      if (attempt == most_attempts || !std::filesystem::is_directory(folder))
-        throw Stop(exit_no_input, error.what());
-      std::this_thread::sleep_for(std::chrono::milliseconds(50));
+      NewCluster cluster(words.data, NodeId(words.id), summary.origin);
+      read_backup(words.file, [&](std::vector<kv::Saved>&& part) { cluster.add(std::move(part)); });
+      cluster.finish();
+    } catch (const net::StorageFailed& error) {
+      throw Stop(exit_cannot_write,
+                 fmt::format("{}; but first empty {} and restore again", error.what(), words.data));
     }
   }
-}
-
-void write(const BackupWords& words, const net::storage::Contents& found) {
-  std::error_code error;
-  if (std::filesystem::exists(words.to, error) && !std::filesystem::is_empty(words.to, error))
-    throw Stop(exit_no, words.to + ": there is something already; name a folder that is not there");
-  net::StorageOptions options;
-  options.folder = words.to;
-  options.cluster = found.log.cluster;
-  options.node = NodeId(found.log.node);
-  QuietLog log;
-  try {
-    net::LogStore store(net::real_files(), options, log);
-    std::size_t waiting = 0;
-    for (const std::string& record : found.records) {
-      store.append(record);
-      waiting += record.size();
-      if (waiting < bytes_a_write) continue;
-      store.write(store.take());
-      waiting = 0;
-    }
-    if (store.has_waiting()) store.write(store.take());
-  } catch (const net::StorageFailed& failure) {
-    throw Stop(exit_cannot_write, failure.what());
+  print_summary(common, words.file, summary);
+  if (common.json) return exit_ok;
+  if (words.data.empty()) {
+    fmt::print("Nothing was restored; --data FOLDER says where to\n");
+  } else {
+    fmt::print(
+        "{} is member {} of a new cluster of that name. Start it, then add the others, each with "
+        "an empty folder: lockstepctl members add ID=PEER/API ID=PEER/API\n",
+        words.data, words.id);
   }
-}
-
-int backup(const BackupWords& words) {
-  const net::storage::Contents found = read_running(words.from);
-  const auto state = raft::recover(node::decode_records<raft::Record>(found.records));
-  if (!state.flaw.empty()) throw Stop(exit_no_input, words.from + ": " + state.flaw);
-  write(words, found);
-  const auto copy = net::storage::verify(words.to);
-  if (copy.kind != net::storage::Verdict::Kind::ok) throw Stop(exit_cannot_write, copy.text);
-  fmt::print("{} has the log of member {} up to entry {} of term {}\n", words.to, found.log.node,
-             state.log.last_index().value(), state.log.last_term().value());
   return exit_ok;
 }
 
 }  // namespace
 
-Word backup_word() {
-  Word word("backup", "Copy a member's log while it runs, for recover to make a cluster of");
+Word backup_word(const Common& common) {
+  Word word("backup", "Write the store as it is at one moment to a file");
   auto& words = word.keep<BackupWords>();
-  word.flag("--from FOLDER", words.from, "the data folder, on this machine").required = true;
-  word.argument("TO", words.to, "a folder that is made");
-  word.runs([&words] { return backup(words); });
+  word.argument("FILE", words.file, "that is made");
+  word.flag("--at SERVER", words.at, "whose state is read: its id, or HOST:PORT");
+  word.flag("--local", words.local, "as that member has it, without asking a leader");
+  asks_servers(word, common, [&] { return backup(common, words); });
+  return word;
+}
+
+Word restore_word(const Common& common) {
+  Word word("restore", "Check a backup, and make a new cluster of it");
+  auto& words = word.keep<BackupWords>();
+  word.argument("FILE", words.file, "that backup wrote");
+  word.flag("--data FOLDER", words.data,
+            "of the first member: empty, or not there; without it the file is only checked");
+  word.flag("--id N", command_line::within(words.id, 1, 1000), "of that member");
+  word.runs([&] { return restore(common, words); });
   return word;
 }
 

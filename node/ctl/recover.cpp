@@ -1,11 +1,13 @@
 // `lockstepctl recover`: a new cluster from what is left when a majority of the folders is lost.
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "core/kv/store.hpp"
 #include "core/raft/quorum.hpp"
 #include "core/raft/recovery.hpp"
 #include "core/wire/codec.hpp"
@@ -15,10 +17,9 @@
 #include "node/ctl/cluster.hpp"
 #include "node/ctl/everybody.hpp"
 #include "node/ctl/exit_codes.hpp"
-#include "node/ctl/quiet_log.hpp"
+#include "node/ctl/new_cluster.hpp"
 #include "node/ctl/words.hpp"
 #include "node/guest/records.hpp"
-#include "node/guest/true_random.hpp"
 
 namespace lockstep::ctl {
 namespace {
@@ -83,28 +84,41 @@ bool is_majority(const std::vector<Survivor>& all, const Survivor& newest) {
   return !voters.empty() && static_cast<std::size_t>(there) >= raft::majority(voters.size());
 }
 
-// Its log goes on with a configuration of this one member, under a new id.
-void found_anew(const Survivor& from) {
-  QuietLog log;
-  net::StorageOptions options;
-  options.folder = from.folder;
-  options.cluster = from.log.cluster;
-  options.node = NodeId(from.log.node);
-  options.releases = true;
-  net::LogStore store(net::real_files(), options, log);
-  raft::Configuration alone;
-  alone.voters = {from.member()};
-  alone.cluster = raft::ClusterId(node::true_random() | 1);
-  for (const raft::Contact& contact : from.members.contacts) {
-    if (contact.node == from.member().node) alone.contacts = {contact};
+// With every entry of its log, committed or not: any of them may have been acknowledged.
+kv::Store store_of(const Survivor& from) {
+  kv::Store store;
+  for (const Bytes& bytes : from.state.state) {
+    auto part = wire::decode<std::vector<kv::Saved>>(bytes.view());
+    if (!part)
+      throw Stop(exit_no_input,
+                 from.folder + ": its snapshot is of another version; recover with that one");
+    store.restore(*std::move(part));
   }
-  const raft::Term term = from.state.term.next();
-  const raft::Record record{
-      term, nobody, from.state.log.last_index().next(), {raft::entry_of(term, alone)}};
-  std::string bytes;
-  wire::encode(record, bytes);
-  store.append(bytes);
-  store.write(store.take());
+  const raft::Log& log = from.state.log;
+  for (raft::LogIndex i = log.base().next(); i <= log.last_index(); ++i) {
+    if (log.entry(i).kind != raft::EntryKind::command) continue;
+    const auto command = wire::decode<kv::Command>(log.entry(i).command.view());
+    if (!command)
+      throw Stop(exit_no_input,
+                 fmt::format("{}: entry {} is of another version; recover with that one",
+                             from.folder, i.value()));
+    store.apply(i, *command);
+  }
+  return store;
+}
+
+void found_anew(const Survivor& from) {
+  constexpr std::size_t part_bytes = 1 << 20;
+  struct stat folder {};  // changed when a segment was made, so before the last write
+  if (stat(from.folder.c_str(), &folder) != 0) throw Stop(exit_no_input, from.folder + " is gone");
+  kv::Store store = store_of(from);
+  NewCluster cluster(
+      from.folder, NodeId(from.log.node),
+      {from.log.cluster, from.state.log.last_index(), from.state.term, folder.st_mtime});
+  store.begin_scan();
+  for (auto part = store.next_part(part_bytes); !part.empty(); part = store.next_part(part_bytes))
+    cluster.add(std::move(part));
+  cluster.finish();
 }
 
 int recover(const RecoverWords& words) {

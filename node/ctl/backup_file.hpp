@@ -1,0 +1,66 @@
+// The file of a backup (docs/storage.md): a head, the parts of a store's state, and an end that
+// vouches for them.
+//
+// Both ways it takes the memory of one part. Everything here throws Stop.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/digest.hpp"
+#include "core/kv/saved.hpp"
+#include "net/storage/files.hpp"
+
+namespace lockstep::ctl {
+
+// Where a state is from.
+struct Origin {
+  std::string cluster;  // its name
+  raft::LogIndex index;
+  raft::Term term;
+  std::int64_t time = 0;  // when it was there, in seconds since 1970
+  static constexpr std::string_view name = "origin";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("cluster", self.cluster);
+    visit("index", self.index);
+    visit("term", self.term);
+    visit("time", self.time);
+  }
+};
+
+struct BackupSummary {
+  Origin origin;
+  std::uint64_t keys = 0, bytes = 0;
+};
+
+// Hands over each part. That the file is whole is known only when this returns.
+BackupSummary read_backup(const std::string& path,
+                          const std::function<void(std::vector<kv::Saved>&&)>& take = nullptr);
+
+// Writes PATH.partial, for its owner alone, and removes that unless it is finished.
+class BackupWriter {
+ public:
+  explicit BackupWriter(std::string path);
+  ~BackupWriter();
+  BackupWriter(const BackupWriter&) = delete;
+  BackupWriter& operator=(const BackupWriter&) = delete;
+
+  void begin(const Origin& origin);
+  void add(std::string_view part);  // not empty
+  // Syncs, reads everything back, and gives the file its name.
+  BackupSummary finish();
+
+ private:
+  void write(std::string_view bytes);
+
+  std::string path_, partial_;
+  std::unique_ptr<net::File> file_;
+  std::uint64_t size_ = 0;
+  Digest digest_;
+};
+
+}  // namespace lockstep::ctl

@@ -1,0 +1,37 @@
+// NewCluster: writes a cluster of one member into a data folder, with the values of an old one. For
+// restore and recover.
+//
+// It has a new id, so old members are refused, and no sessions, so old clients are. Its indexes and
+// terms are above any that the old one can have reached by now: an index names a session, and tells
+// a reader of the log where it was.
+//
+// Until finish() a folder that had a log is what it was, and one that had none starts no node.
+// Throws net::StorageFailed.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/raft/snapshot.hpp"
+#include "net/storage/log_store.hpp"
+#include "node/ctl/backup_file.hpp"
+#include "node/ctl/quiet_log.hpp"
+
+namespace lockstep::ctl {
+
+class NewCluster {
+ public:
+  NewCluster(const std::string& folder, NodeId member, const Origin& old);
+  void add(std::vector<kv::Saved>&& part);
+  void finish();
+
+ private:
+  void write(const raft::SnapshotPiece& piece);
+
+  QuietLog log_;
+  net::LogStore store_;
+  raft::Term term_;
+  std::uint64_t print_ = 0;
+};
+
+}  // namespace lockstep::ctl
