@@ -159,7 +159,8 @@ class Workshop:
         if not (self.build / "build.ninja").exists():
             subprocess.run(["cmake", "-S", str(self.tree), "-B", str(self.build), "-G", "Ninja",
                             "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_COMPILER=g++",
-                            "-DLOCKSTEP_TESTS=OFF", "-DLOCKSTEP_NODE=OFF", "-DLOCKSTEP_SIMGRID=OFF"],
+                            "-DLOCKSTEP_TESTS=OFF", "-DLOCKSTEP_NODE=OFF", "-DLOCKSTEP_SIMGRID=OFF",
+                            "-DLOCKSTEP_CORE_BY_FILE=ON"],
                            check=True, stdout=subprocess.DEVNULL)
         good, log = self._ninja()
         if not good:
