@@ -50,6 +50,14 @@ const electionNote = (text) => document.getElementById('election-notes').textCon
 const trailHas = (text) => document.getElementById('election-events').textContent.includes(text);
 const setCpu = (page, id, share) => page.getByRole('slider', {name: `CPU of node ${id}`}).fill(String(share));
 
+// Of the membership's panel.
+const rosterSays = (text) => document.getElementById('roster-headline').textContent.includes(text);
+const seatSays = ([id, text]) => document.querySelector(`#seats [data-key="${id}"]`)?.textContent.includes(text);
+const membersAre = (ids) => ['#seats', '#cards', '#ring .nodes'].every((all) => [...document.querySelectorAll(`${all} > *`)].map((one) => one.dataset.key).join() === ids.join());
+async function typePlace(page, {id, peer, api}) {
+  for (const [label, text] of [['Id', String(id)], ['Peer address', peer], ['API address', api]]) await page.locator('.place').last().getByLabel(label).fill(text);
+}
+
 // No element stands out of the page at the side.
 const overflow = () => document.documentElement.scrollWidth - document.documentElement.clientWidth;
 
@@ -62,4 +70,5 @@ async function run(test) {
   console.log(failures.length === 0 ? 'the dashboard is as it should be' : `${failures.length} claims do not hold`);
   process.exit(failures.length === 0 ? 0 : 1);
 }
-module.exports = {expect, becomes, openPage, giveToken, verdict, headline, roleOf, isStale, electionVerdict, electionNote, trailHas, setCpu, overflow, run};
+module.exports = {expect, becomes, openPage, giveToken, verdict, headline, roleOf, isStale, electionVerdict, electionNote, trailHas, setCpu,
+  rosterSays, seatSays, membersAre, typePlace, overflow, run};

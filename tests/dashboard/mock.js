@@ -6,13 +6,14 @@ const crypto = require('crypto');
 const fs = require('fs');
 const {Election} = require('./mock_election.js');
 const {MessageLog} = require('./mock_messages.js');
+const {Roster} = require('./mock_roster.js');
 const {Shares} = require('./mock_files.js');
 
 const adminToken = 'secret';
 
 class Node {
   constructor(cluster, id) {
-    Object.assign(this, {cluster, id, role: 'follower', term: 1, leader: null, vote: null, last: 1, commit: 1,
+    Object.assign(this, {cluster, id, role: 'follower', term: 1, leader: null, vote: null, first: cluster.first, last: cluster.first, commit: cluster.first,
       heard: Date.now(), reached: Date.now(), began: Date.now(), pausedUntil: 0, faults: new Map(), events: [], sockets: new Set(),
       contact: new Map(), match: new Map(), alive: true, connections: new Set()});
   }
@@ -34,10 +35,10 @@ class Node {
     const leads = this.role === 'leader';
     const {cluster} = this;
     return {id: this.id, cluster: cluster.name, version: '0.1.0', commit: 'mock', role: this.role, term: this.term, leader: leads ? this.id : this.leader, vote: this.vote,
-      log: {last: this.last, durable: this.last, commit: this.commit, applied: this.commit, bytes: this.last * 80},
+      log: {first: this.first, last: this.last, durable: this.last, commit: this.commit, applied: this.commit, bytes: this.last * 80},
       uptime_seconds: (Date.now() - this.began) / 1000, ready: this.leader !== null, time: new Date().toISOString(),
       faults_enabled: cluster.faultsEnabled, election: Boolean(cluster.election?.runs(this)), messages: Boolean(cluster.messages?.runs(this)), files: Boolean(cluster.files?.runs(this)), paused: this.paused, disk: {sync_p50_ms: 0.14, sync_p99_ms: 0.4, room: true},
-      members: cluster.nodes.map((peer) => ({id: peer.id, peer: `127.0.0.1:${peer.id + 7100}`, api: `127.0.0.1:${peer.port}`, self: peer === this,
+      members: cluster.roster.knownTo(this).members.map((seat) => [seat, cluster.node(seat.id)]).map(([seat, peer]) => ({id: peer.id, peer: seat.peer, api: seat.api, self: peer === this,
         ...(peer === this ? {} : {connected: cluster.reach(this, peer), match: leads ? this.match.get(peer.id) ?? 0 : null, next: leads ? (this.match.get(peer.id) ?? 0) + 1 : null,
           in_flight: leads ? 0 : null, last_contact_ms: this.contact.has(peer.id) ? Date.now() - this.contact.get(peer.id) : null,
           round_trip_ms: 0.2 + 0.1 * peer.id + 0.05 * Math.random(), queued_bytes: 0, dropped: 0,
@@ -49,15 +50,17 @@ class Node {
 }
 
 class Cluster {
-  constructor(page, {members = 3, rate = 40, faultsEnabled = true, stubborn = false, name = 'mock', webSockets = true, election = null, messages = null, files = null} = {}) {
-    Object.assign(this, {page, rate, faultsEnabled, stubborn, name, webSockets, nodes: [], values: new Map(), posts: []});
+  constructor(page, {members = 3, rate = 40, faultsEnabled = true, stubborn = false, name = 'mock', webSockets = true, election = null, messages = null, files = null, first = 1, roster = {}} = {}) {
+    Object.assign(this, {page, rate, faultsEnabled, stubborn, name, webSockets, first, nodes: [], values: new Map(), posts: []});
     for (let id = 1; id <= members; id++) this.nodes.push(new Node(this, id));
+    this.roster = new Roster(this, roster);
     this.election = election && new Election(this, election);
     this.messages = messages && new MessageLog(this, messages);
     this.files = files && new Shares(this, files);
   }
   async start(port = 0) {
     for (const node of this.nodes) await this.listen(node, port ? port + node.id - 1 : 0);
+    this.roster.start();
     this.timers = [setInterval(() => this.step(), 50), setInterval(() => {
       for (const node of this.nodes) {
         if (node.paused) continue;
@@ -86,12 +89,19 @@ class Cluster {
     this.timers.forEach(clearInterval);
     for (const node of this.nodes) this.kill(node.id);
   }
+  // A node with an empty folder that does not run. It holds its port, and hangs up on everybody until it is `alive`.
+  async spare(id) {
+    const node = Object.assign(new Node(this, id), {alive: false, first: 1, last: 0, commit: 0});
+    this.nodes.push(node);
+    await this.listen(node, 0);
+    node.server.on('connection', (socket) => { if (!node.alive) socket.destroy(); });
+    return {id, peer: `127.0.0.1:${id + 7100}`, api: `127.0.0.1:${node.port}`};
+  }
   node(id) { return this.nodes.find((node) => node.id === id); }
   address(id) { return `http://127.0.0.1:${this.node(id).port}/`; }
   leader() { return this.nodes.filter((n) => n.alive && n.role === 'leader').sort((a, b) => b.term - a.term)[0]; }
   kill(id) {
     const node = this.node(id);
-    if (!node.alive) return;
     node.alive = false;
     node.server.close();
     for (const socket of node.connections) socket.destroy();
@@ -107,30 +117,31 @@ class Cluster {
   }
   step() {
     const now = Date.now();
-    const running = this.nodes.filter((n) => n.alive && !n.paused);
-    const majority = Math.floor(this.nodes.length / 2) + 1;
+    const {roster} = this;
+    if (!roster.founded) return;
+    const running = this.nodes.filter((n) => n.alive && !n.paused && roster.seat(n.id));
     this.election?.step(now);
     for (const leader of running.filter((n) => n.role === 'leader').sort((a, b) => a.term - b.term)) {
       const peers = running.filter((n) => n !== leader && this.reach(leader, n));
       const newer = peers.find((n) => n.term > leader.term);
       if (newer) { leader.term = newer.term; leader.become('follower', newer.leader, 'higher_term'); leader.last = leader.commit; leader.heard = now; continue; }
-      if (peers.length + 1 >= majority) leader.reached = now;
+      if (roster.enough([leader, ...peers])) leader.reached = now;
       leader.last += Math.round(this.rate * 0.05 * 2 * Math.random());
       for (const peer of peers) {
         if (peer.term !== leader.term || peer.leader !== leader.id || peer.role !== 'follower') { peer.term = leader.term; peer.become('follower', leader.id, 'higher_term'); }
-        Object.assign(peer, {heard: now, last: leader.last});
+        Object.assign(peer, {heard: now}, peer.stalls ? {} : {first: leader.first, last: leader.last});
         leader.match.set(peer.id, peer.last);
         leader.contact.set(peer.id, now);
         peer.contact.set(leader.id, now);
       }
-      if (peers.length + 1 >= majority) { leader.commit = leader.last; for (const peer of peers) peer.commit = leader.commit; }
+      if (roster.enough([leader, ...peers])) { leader.commit = leader.last; for (const peer of peers) peer.commit = peer.last; }
       else if (!this.stubborn && now - leader.reached > 1200) leader.become('follower', null, 'lost_quorum');
     }
     for (const node of running) {
       if (node.role === 'leader' || now - node.heard < 250 + 80 * node.id) continue;
       if (node.leader !== null) { node.leader = null; node.become('pre_candidate', null); }
       const voters = running.filter((n) => n === node || (this.reach(node, n) && now - n.heard > 200 && n.role !== 'leader' && n.last <= node.last));
-      if (voters.length >= majority) this.elect(node.id, voters);
+      if (roster.seat(node.id).role !== 'learner' && roster.enough(voters)) this.elect(node.id, voters);
     }
   }
   elect(id, voters = this.nodes.filter((n) => n.alive)) {
@@ -156,6 +167,7 @@ class Cluster {
     const {method} = request;
     if (url.pathname === '/') return reply(200, fs.readFileSync(this.page), {'Content-Type': 'text/html; charset=utf-8'});
     if (url.pathname === '/v1/status') return reply(200, node.status(false));
+    if (url.pathname === '/v1/members' && !this.roster.older) return reply(200, this.roster.status(node));
     if (url.pathname === '/v1/events') return reply(200, {events: node.events.filter((e) => e.number > Number(url.searchParams.get('after'))), next: node.events.length + 1});
     if (url.pathname.startsWith('/v1/kv/')) return this.keyValue(method, decodeURIComponent(url.pathname.slice(7)), body, reply);
     if (this.election?.answers(node, method, url, body, reply)) return null;
@@ -167,6 +179,7 @@ class Cluster {
     this.posts.push({node: node.id, path: url.pathname, body: body.toString()});
     if (url.pathname.endsWith('campaign')) { this.elect(node.id); return reply(202, {outcome: 'started'}); }
     if (this.election?.obeys(node, url.pathname, body, reply)) return null;
+    if (this.roster.obeys(node, url, body, reply)) return null;
     const order = JSON.parse(body);
     if (order.clear) node.faults.clear();
     else if (order.pause_ms) node.pausedUntil = Date.now() + order.pause_ms;

@@ -80,4 +80,4 @@ class Nodes {
   }
   stop() { for (const child of this.processes.values()) child.kill('SIGKILL'); }
 }
-module.exports = {Nodes, adminToken, loopback};
+module.exports = {Nodes, adminToken, freePorts, loopback};

@@ -14,6 +14,7 @@ if [ $# -gt 0 ]; then
 else
   cmake -DFOLDER="$here/../../node/dashboard" -DPAGE="$folder/page.html" -P "$here/../../node/dashboard/embed.cmake"
   timeout 120 node "$here/mock_test.js" "$folder/page.html"
+  timeout 120 node "$here/mock_roster_test.js" "$folder/page.html"
   timeout 120 node "$here/mock_election_test.js" "$folder/page.html"
   timeout 120 node "$here/mock_messages_test.js" "$folder/page.html"
   timeout 120 node "$here/mock_files_test.js" "$folder/page.html"

@@ -5,8 +5,10 @@ const pollEvery = 1000;        // ms, of a member whose WebSocket does not speak
 const socketBackoff = 8000;    // ms between attempts, where plain requests work and the WebSocket does not
 const eventsKept = 1000;
 
-const members = new Map();     // id to Member, in the order of ids
-let home = null;             // the Member that this page came from
+const members = new Map();     // id to Member
+const former = new Map();      // the same, of those who left while the page was open: their events stay
+let home = null;               // the Member that this page came from, be it a former one
+let outside = false;           // the page was opened at an advertised address, and finds the others at theirs
 let sawNews = () => {};        // called with every status
 
 class Member {
@@ -27,6 +29,7 @@ class Member {
     this.asking = false;
     this.pausedUntil = -Infinity;   // by an order of this page; a paused node may say nothing of it
     this.rate = null;          // commits a second, from two of its statuses
+    this.roster = new RosterFacts(this);
     this.election = new ElectionFacts(this);
     this.lamport = new LamportFacts(this);
     this.files = new FilesFacts(this);
@@ -35,14 +38,19 @@ class Member {
   paused(now) { return now < this.pausedUntil || (this.fresh(now) && this.status.paused === true); }
   fresh(now) { return this.status !== null && this.age(now) <= staleAfter; }
 
+  // False, and nothing is taken, if it has left or another node answers at its address.
   take(status, now) {
+    if (this !== home && (former.has(this.id) || status.id !== this.id)) return false;
     const before = this.status;
     const restarted = before && status.uptime_seconds < before.uptime_seconds;
     if (restarted) this.cursor = 0;
-    if (before && !restarted && now > this.at) {
+    if (restarted || !this.fresh(now)) this.roster.older = false;
+    // What a snapshot brought was not committed in this moment.
+    const leapt = before && before.log.commit + 1 < status.log.first;
+    if (before && !restarted && !leapt && now > this.at) {
       const passed = (status.uptime_seconds - before.uptime_seconds) || (now - this.at) / 1000;
       if (passed > 0.2) this.rate = Math.max(0, (status.log.commit - before.log.commit) / passed);
-    } else if (restarted) {
+    } else if (restarted || leapt) {
       this.rate = null;
     }
     const changed = !before || restarted || before.term !== status.term || before.role !== status.role;
@@ -55,8 +63,11 @@ class Member {
       const offset = now - said;
       this.offset = this.offset === null || restarted ? offset : Math.min(offset, this.offset + 1);
     }
+    learn(status, now);
     sawNews(this, now);
+    if (changed || idsOf(before.members).join() !== idsOf(status.members).join()) this.roster.ask();
     if (changed && !this.live) this.askEvents();
+    return true;
   }
   takeEvent(event) {
     if (typeof event !== 'object' || event === null) return;
@@ -69,7 +80,7 @@ class Member {
 
   async get(path) {
     const answer = await fetch(this.base + path, {signal: AbortSignal.timeout(1500), cache: 'no-store'});
-    if (!answer.ok) throw new Error(`${path} answered ${answer.status}`);
+    if (!answer.ok) throw Object.assign(new Error(`${path} answered ${answer.status}`), {status: answer.status});
     return answer.json();
   }
   async askEvents() {
@@ -82,17 +93,16 @@ class Member {
     if (this.asking) return;
     this.asking = true;
     try {
-      this.take(await this.get('/v1/status'), Date.now());
-      learn(this.status);
+      if (!this.take(await this.get('/v1/status'), Date.now())) return;
       if (!this.live) await Promise.all([this.election.ask(), this.lamport.ask(), this.files.ask()]);
       // Answers, yet its WebSocket says nothing: that connection is lost, and nobody told the browser.
       if (this.live && Date.now() - this.socketSpoke > 5000) this.hangUp();
       if (!this.socket && Date.now() - this.socketTried > socketBackoff) this.listen();
       else if (!this.live) this.askEvents();
-    } catch { /* as above */ }
-    this.asking = false;
+    } catch { /* as above */ } finally { this.asking = false; }
   }
   listen() {
+    if (!watched().includes(this)) return;
     this.socketTried = Date.now();
     const address = new URL(this.base || location.origin);
     address.protocol = address.protocol === 'https:' ? 'wss:' : 'ws:';
@@ -104,7 +114,7 @@ class Member {
       this.socketSpoke = Date.now();
       let said;
       try { said = JSON.parse(message.data); } catch { return; }
-      if (said.status) { this.take(said.status, Date.now()); learn(said.status); }
+      if (said.status) this.take(said.status, Date.now());
       if (said.election) this.election.take(said.election, Date.now());
       if (said.election_event) this.election.takeEvent(said.election_event);
       if (said.lamport) this.lamport.take(said.lamport, Date.now());
@@ -128,33 +138,51 @@ class Member {
   }
 }
 
-// Which members there are, from the words of any of them.
-function learn(status) {
+// Which members there are, and where, by the words of the witness.
+function learn(status, now) {
   if (home.id === null) {
     home.id = status.id;
     members.set(status.id, home);
   }
-  // A page that was opened at an advertised address finds the others at theirs.
-  const outside = status.members.some((said) => said.id === home.id && said.advertise === location.origin);
-  for (const said of status.members) {
-    if (members.has(said.id)) continue;
-    const member = new Member(said.id, said.api);
-    if (said.api) member.base = outside ? said.advertise : `${location.protocol}//${said.api}`;
-    members.set(said.id, member);
-    member.ask();
+  outside ||= status.members.some((said) => said.id === home.id && said.advertise === location.origin);
+  const teller = witness(now);
+  for (const said of teller.status.members) meet(said);
+  for (const member of inOrder()) {
+    if (member !== teller && !viewOf(teller, member.id)) partWith(member);
   }
-  const self = status.members.find((said) => said.id === status.id);
-  const member = members.get(status.id);
-  if (self && member) member.api = self.api;
+}
+function meet({id, api, advertise}) {
+  const known = members.get(id);
+  const member = known ?? former.get(id) ?? new Member(id, api);
+  former.delete(id);
+  members.set(id, member);
+  member.api = api;
+  const base = (outside && advertise) || `${location.protocol}//${api}`;
+  if (member === home || (known && member.base === base)) return;
+  member.base = base;
+  member.hangUp();
+  member.ask();
+}
+// Its id may serve again, for a node that has said nothing yet.
+function partWith(member) {
+  members.delete(member.id);
+  former.set(member.id, member);
+  if (member === home) return;
+  member.hangUp();
+  Object.assign(member, {status: null, at: -Infinity, cursor: 0, rate: null, roster: new RosterFacts(member),
+    election: new ElectionFacts(member), lamport: new LamportFacts(member), files: new FilesFacts(member)});
 }
 const inOrder = () => [...members.values()].sort((a, b) => a.id - b.id);
+const watched = () => members.has(home.id) ? inOrder() : [...inOrder(), home];
+const everSeen = () => [...inOrder(), ...former.values()];
 
 function startAsking() {
   home = new Member(null, location.host);
   home.ask();
   setInterval(() => {
     const now = Date.now();
-    for (const member of members.size ? inOrder() : [home]) {
+    for (const member of watched()) {
+      if (member.fresh(now)) member.roster.ask();
       if (!member.live || now - member.socketSpoke > pollEvery * 1.5) member.ask();
     }
   }, pollEvery);

@@ -56,7 +56,6 @@ function holds(claim, isTrue, now) {
 }
 
 function verdictOn(all, fresh, leaders, now) {
-  const majority = majorityOf(all.length);
   if (!all.some((m) => m.status)) return {tone: 'wait', text: 'Waiting for the first word of the node this page came from'};
   if (fresh.length === 0) return {tone: 'bad', text: 'No member answers: everything below is last known'};
   const several = holds('several leaders', leaders.length > 1, now);
@@ -68,8 +67,12 @@ function verdictOn(all, fresh, leaders, now) {
     return {tone: 'odd', text: `${leaders.length === 2 ? 'Two members say' : leaders.length + ' members say'} they lead: ${say.slice(0, -1).join(', ')} and ${say.at(-1)}`};
   }
   if (leaders.length > 0) return {tone: 'good', text: `Node ${leaders[0].id} leads in term ${leaders[0].status.term}`};
-  if (fresh.length < majority) {
-    return {tone: 'bad', text: `No leader: ${fresh.length} of ${all.length} members ${fresh.length === 1 ? 'answers' : 'answer'}, and it takes ${majority} to elect one`};
+  if (unfounded(now)) return {tone: 'wait', text: 'No cluster is founded yet'};
+  const few = shortfall(idsOf(fresh), now);
+  if (few) {
+    const who = few.of === all.length && few.there === fresh.length ? 'members' : 'voters';
+    const does = who === 'members' ? ['answers', 'answer'] : ['answers and counts', 'answer and count'];
+    return {tone: 'bad', text: `No leader: ${few.there} of ${few.of} ${who} ${does[few.there === 1 ? 0 : 1]}, and it takes ${majorityOf(few.of)} to elect one`};
   }
   const candidates = fresh.filter((m) => standing(m.status.role));
   const term = Math.max(...fresh.map((m) => m.status.term));
@@ -80,13 +83,16 @@ function verdictOn(all, fresh, leaders, now) {
 function notesOn(all, fresh, leaders, now) {
   const notes = [];
   const top = leaders[0];
+  if (former.has(home.id)) notes.push(`Node ${home.id}, which this page came from, is no member any more, and the others may refuse this page: open that of a member.`);
   if (holds('several leaders', leaders.length > 1, now) && leaders.at(-1).status.term < top.status.term) {
     const old = leaders.filter((m) => m.status.term < top.status.term);
     notes.push(`Only the highest term counts. ${capital(nodes(idsOf(old)))} can commit nothing, because a majority listens to node ${top.id}, and ${verb(old, 'steps', 'step')} down on hearing of term ${top.status.term}.`);
-  } else if (top && lonely(top, all, now)) {
+  } else if (top && lonely(top, now)) {
     notes.push(`Node ${top.id} hears from too few members to commit anything, and will step down.`);
   }
-  const silent = all.filter((m) => !m.fresh(now) && !m.paused(now));
+  const unheard = all.filter((m) => !m.status);
+  if (unheard.length > 0) notes.push(`${capital(nodes(idsOf(unheard)))} ${verb(unheard, 'has', 'have')} not answered yet.`);
+  const silent = all.filter((m) => m.status && !m.fresh(now) && !m.paused(now));
   if (silent.length > 0 && fresh.length > 0) {
     notes.push(`${capital(nodes(idsOf(silent)))} ${verb(silent, 'does', 'do')} not answer: what is shown of ${verb(silent, 'it', 'them')} is last known.`);
   }
@@ -118,9 +124,9 @@ function notesOn(all, fresh, leaders, now) {
   return notes;
 }
 // A leader without fresh word from a majority.
-function lonely(leader, all, now) {
+function lonely(leader, now) {
   const heard = leader.status.members.filter(heardLately);
-  return holds('lonely ' + leader.id, heard.length + 1 < majorityOf(all.length), now);
+  return holds('lonely ' + leader.id, shortfall([leader.id, ...idsOf(heard)], now) !== null, now);
 }
 
 function story(now) {

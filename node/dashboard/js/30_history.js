@@ -54,7 +54,7 @@ function reigns(now) {
     return found.get(key);
   };
   for (const seen of led.values()) reign(seen.term, seen.leader).from = seen.seen;
-  for (const member of members.values()) readEvents(member, reign, stood);
+  for (const member of everSeen()) readEvents(member, reign, stood);
   const all = [...found.values()].filter((r) => r.from < Infinity).sort((a, b) => a.term - b.term || a.from - b.from);
   all.forEach((r, i) => finish(r, all.slice(i + 1).find((later) => later.term > r.term), now));
   const terms = new Set(all.map((r) => r.term));
@@ -108,5 +108,5 @@ function finish(reign, next, now) {
   }
   const last = led.get(reign.term + ' ' + reign.leader)?.until ?? next?.from ?? null;
   reign.to = last === null ? null : Math.max(reign.from, last);
-  reign.end = !answers ? 'its node has not answered since' : next ? `followed by term ${next.term}` : 'ended';
+  reign.end = !member ? 'its node is no member any more' : !answers ? 'its node has not answered since' : next ? `followed by term ${next.term}` : 'ended';
 }

@@ -54,7 +54,7 @@ const tint = (id) => colour('node-' + (Math.max(0, inOrder().findIndex((m) => m.
 // What a member is at this moment, as a class and a word.
 function stateOf(member, now) {
   if (!member.status) return {kind: 'unknown', word: 'no word yet'};
-  const role = member.status.role;
+  const role = member.status.role === 'follower' && isLearner(member.id, now) ? 'learner' : member.status.role;
   const kind = role === 'leader' ? 'leader' : standing(role) ? 'candidate' : 'follower';
   return {kind, word: member.paused(now) ? 'paused' : roleWord(role), stale: !member.fresh(now)};
 }

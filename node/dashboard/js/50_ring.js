@@ -19,16 +19,18 @@ function drawRing(now) {
   list(links, linksOf(all), (l) => `${l.a.id}-${l.b.id}`, () => make('g', {}, make('line'), make('path'), make('text')),
     (g, l) => drawLink(g, l, spots.get(l.a.id), spots.get(l.b.id), all.length, leader, now));
   list(dots, all, (m) => m.id, (m) => {
-    const g = make('g', {}, make('circle', {class: 'halo', r: size + 5}), make('circle', {class: 'disc', r: size}),
+    const g = make('g', {}, make('circle', {class: 'halo'}), make('circle', {class: 'disc'}),
       make('text', {class: 'name', y: -7}), make('text', {class: 'role', y: 8}), make('text', {class: 'when', y: 21}));
     say(g.children[2], String(m.id));
     return g;
   }, (g, m) => {
     const spot = spots.get(m.id);
     const state = stateOf(m, now);
-    put(g, 'transform', `translate(${spot.x.toFixed(1)} ${spot.y.toFixed(1)})`);
+    put(g.children[0], 'r', size + 5);
+    put(g.children[1], 'r', size);
+    put(g, 'transform', `translate(${spot.x.toFixed(1)} ${spot.y.toFixed(1)}) scale(${Math.min(1, 9 / all.length).toFixed(2)})`);
     put(g, 'class', `node ${state.kind}${state.kind === 'leader' && leader && m !== leader ? ' old' : ''}${state.stale ? ' stale' : ''}${state.word === 'paused' ? ' paused' : ''}`);
-    say(g.children[3], m.status ? state.word : '');
+    say(g.children[3], m.status ? state.word : isLearner(m.id, now) ? 'learner' : '');
     put(g.children[3], 'data-long', state.word.length > 10 ? 'yes' : null);
     say(g.children[4], m.status ? `term ${m.status.term}` : '');
   });

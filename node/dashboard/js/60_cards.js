@@ -18,11 +18,16 @@ function logOf(member, leader, now) {
   return {stored: own.last, committed: own.commit, astray, lag: leader ? Math.max(0, leader.status.log.last - own.last) : null};
 }
 
+// A log that ends before the other's begins. After a restore that may be by 10^15 entries, which never were.
+const needsSnapshot = (stored, other) => stored + 1 < other.status.log.first;
+
+// Such a log is left of the scale: with it, all others would look alike.
 function fitScale(logs, now) {
-  const known = logs.filter(Boolean);
+  const teller = witness(now);
+  const known = logs.filter((l) => l && !needsSnapshot(l.stored, teller));
   if (known.length === 0) return;
   const right = Math.max(...known.map((l) => l.stored), 1);
-  const left = Math.min(...known.map((l) => Math.min(l.committed, l.stored)));
+  const left = Math.max((teller.status.log.first ?? 1) - 1, Math.min(...known.map((l) => Math.min(l.committed, l.stored))));
   const needed = Math.max(20, (right - left) * 1.3);
   let round = 20;
   for (let i = 1; round < needed; i++) round = 20 * 10 ** Math.floor(i / 3) * [1, 2.5, 5][i % 3];
@@ -94,13 +99,14 @@ function updateCard(card, member, log, leader, now) {
   buttons.hidden = !faultsShown();
   for (const button of buttons.children) {
     const action = button.dataset.action;
-    const pointless = action === 'campaign' && state.kind === 'leader';
+    const pointless = action === 'campaign' && (state.kind === 'leader' || isLearner(member.id, now));
     button.disabled = busy || pointless || (!state.stale && action !== 'campaign' && status && !status.faults_enabled) || (state.stale && action !== 'heal' && action !== 'cut');
   }
 }
 function lagText(member, log, leader) {
   if (!log || log.lag === null) return '';
   if (member === leader) return '';
+  if (needsSnapshot(log.stored, leader)) return `needs a snapshot${log.astray ? ', not following' : ''}`;
   if (log.astray) return `${log.lag > 0 ? whole(log.lag) + ' behind, ' : ''}not following`;
   return log.lag > 0 ? `${whole(log.lag)} behind` : 'up to date';
 }

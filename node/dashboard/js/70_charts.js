@@ -128,7 +128,8 @@ function legend(element, chart, lines, now) {
 
 function drawLanes(all, now) {
   const canvas = byId('lanes');
-  const everyone = inOrder();
+  const ledLately = (m) => all.some((r) => r.leader === m.id && r.to > now - windowMs);
+  const everyone = everSeen().filter((m) => members.has(m.id) || ledLately(m));
   const lane = 20;
   const tall = `${margin.top + margin.bottom + lane * Math.max(3, everyone.length)}px`;
   if (canvas.style.height !== tall) canvas.style.height = tall;
@@ -140,7 +141,7 @@ function drawLanes(all, now) {
     const top = margin.top + i * lane;
     pen.textAlign = 'right';
     pen.fillStyle = colour('fg');
-    pen.fillText(`node ${m.id}`, margin.left - 5, top + 14);
+    pen.fillText(`node ${m.id}`, margin.left - 5, top + 14, margin.left - 5);
     pen.fillStyle = colour('grid');
     pen.fillRect(margin.left, top + 9, width - margin.left - margin.right, 2);
     for (const r of all.filter((one) => one.leader === m.id)) drawReign(pen, r, top, x, now, width);

@@ -66,12 +66,15 @@ function askToken(complaint) {
   });
 }
 class Refusal extends Error {}
+function sendOrder(member, path, body, timeout) {
+  return fetch(member.base + path, {method: 'POST', headers: {Authorization: `Bearer ${token}`, ...(body ? {'Content-Type': 'application/json'} : {})},
+    body: body && JSON.stringify(body), signal: AbortSignal.timeout(timeout)});
+}
 // Sends one order to one member: an empty text if it was done, else why not.
 async function order(member, path, body) {
   let answer;
   try {
-    answer = await fetch(member.base + path, {method: 'POST', headers: {Authorization: `Bearer ${token}`, ...(body ? {'Content-Type': 'application/json'} : {})},
-      body: body && JSON.stringify(body), signal: AbortSignal.timeout(4000)});
+    answer = await sendOrder(member, path, body, 4000);
   } catch {
     return member.fresh(Date.now()) ? `node ${member.id} takes no orders from this page; open its own page` : `node ${member.id} does not answer`;
   }
@@ -107,11 +110,11 @@ const orders = {
     const failure = await order(m, '/v1/admin/campaign');
     if (failure) return orderText(failure);
     const end = Date.now() + 1500;
-    while (Date.now() < end && m.status.role !== 'leader') {
+    while (Date.now() < end && m.status?.role !== 'leader') {
       await new Promise((resolve) => setTimeout(resolve, 150));
       await m.ask();
     }
-    if (m.status.role === 'leader') return `Node ${m.id} stood for election and leads in term ${m.status.term}.`;
+    if (m.status?.role === 'leader') return `Node ${m.id} stood for election and leads in term ${m.status.term}.`;
     return `Node ${m.id} stood for election and does not lead: too few members answered, or its log is behind theirs.`;
   },
   healAll: async () => {

@@ -41,7 +41,7 @@ function faultWords(event) {
 }
 eventWords.faults = faultWords;
 function drawEvents() {
-  const all = inOrder().flatMap((m) => [...m.events.values()].filter((e) => e.kind !== 'committed').map((event) => ({m, event, at: m.moment(event)})))
+  const all = everSeen().flatMap((m) => [...m.events.values()].filter((e) => e.kind !== 'committed').map((event) => ({m, event, at: m.moment(event)})))
     .sort((a, b) => a.at - b.at || a.event.number - b.event.number);
   // A member that is cut off asks again and again: that is one line.
   const lines = [];
@@ -68,6 +68,7 @@ function draw() {
   drawRing(now);
   drawLinks();
   drawCards(now);
+  drawRoster(now);
   drawElection(now);
   drawLamport(now);
   drawFiles(now);
@@ -83,6 +84,7 @@ function draw() {
 sawNews = noteLeader;
 watchPointer();
 listenToReader();
+listenToRoster();
 listenToElection();
 listenToMessages();
 listenToFiles();
