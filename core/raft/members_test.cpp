@@ -228,11 +228,17 @@ TEST_CASE("who is removed stands until that is committed: nobody else may have t
   settled.outgoing.clear();
   server.receive(n2, append(2, 1, 1, {entry_of(Term(2), without), entry_of(Term(2), settled)}, 2));
   REQUIRE(server.raft.configuration() == settled);
-  CHECK(reply_in(server.step(Requested<Request>{RequestId(9), Campaign{}})) ==
-        Reply(CampaignStarted{}));
-  server.receive(n2, append(9, 3, 2, {noop(9)}, 4));
+  const auto stands_in_time = [](NamedServer later) {
+    later.down();
+    later.now = later.now + seconds(1);
+    later.step(TimerFired<Timer>{Timer::election, TimerEpoch(1)});
+    return later.raft.role() == RoleName::candidate;
+  };
+  CHECK(stands_in_time(server));
   CHECK(reply_in(server.step(Requested<Request>{RequestId(9), Campaign{}})) ==
         Reply(NobodyToLead{}));
+  server.receive(n2, append(9, 3, 2, {noop(9)}, 4));
+  CHECK_FALSE(stands_in_time(server));
 }
 
 TEST_CASE("a read does not wait for somebody who has gone") {

@@ -250,7 +250,9 @@ void Raft::on(Turn& turn, RequestId id, const Read&) {
 }
 
 void Raft::on(Turn& turn, RequestId id, const Campaign&) {
-  if (!may_stand()) return answer(turn, id, NobodyToLead{});
+  // Who was removed may never hear that this is committed; forced, it would unseat a good leader.
+  if (!may_stand() || !electorate_.decides(electorate_.own_place()))
+    return answer(turn, id, NobodyToLead{});
   if (is_silent(turn.now)) return answer(turn, id, NotLeader{leader()});
   answer(turn, id, CampaignStarted{});
   if (!std::holds_alternative<Leader>(role_)) become_candidate(turn, true);
