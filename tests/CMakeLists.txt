@@ -156,7 +156,9 @@ if(LOCKSTEP_NODE)
   # Most of its time it waits for elections.
   add_test(NAME node.members COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/members_test.py
                                      $<TARGET_FILE_DIR:lockstepd>)
-  set_tests_properties(node.members PROPERTIES TIMEOUT 300)
+  add_test(NAME node.upkeep COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/upkeep_test.py
+                                    $<TARGET_FILE_DIR:lockstepd>)
+  set_tests_properties(node.members node.upkeep PROPERTIES TIMEOUT 300)
   # Needs ../shared beside the checkout.
   add_test(NAME node.released COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/released_test.py
                                       $<TARGET_FILE_DIR:lockstepd>)

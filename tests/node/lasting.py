@@ -19,8 +19,10 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import TOKEN, Cluster, Ctl, free_ports, until  # noqa: E402
-from members_test import get, is_settled, members, put, stop  # noqa: E402
+from members_test import (check_changes, check_emptied_folder, check_snapshots, founded, get,  # noqa: E402
+                          is_settled, members, put, stop)
 from node_test import ask, check, leader_of, report, settle, status  # noqa: E402
+from upkeep_test import check_paused_leader, check_restored  # noqa: E402
 
 RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released" / "f885ff7" / "lockstepd.xz"
 SMALL = ["--raft.snapshot_bytes", "200000", "--wal.segment_bytes", "1048576"]
@@ -121,7 +123,8 @@ def check_wrong_address(program, ctl_program, folder):
             check(said.code == 0, "two are added", said)
             check(until(lambda: members(cluster, 1).get("wanted") == [1, 2, 3, 4, 5]), "they are waited for",
                   members(cluster, 1))
-            check(until(lambda: ctl("members", "remove", 4, 5, "--token", TOKEN).code == 0), "and are taken back")
+            check(ctl("members", "cancel", "--token", TOKEN).code == 0, "and are taken back")
+            check("latest change: taken_back" in ctl("members").out, "which is the outcome", ctl("members"))
             check(until(lambda: is_settled(cluster, 1, [1, 2, 3])), "as if nothing had been", members(cluster, 1))
 
 
@@ -130,15 +133,12 @@ def check_removed_leader(program, ctl_program, folder):
     with Cluster(program, folder) as cluster:
         leader = settle(cluster)
         until(lambda: is_settled(cluster, 1, [1, 2, 3]))
-        peer, api = (f"127.0.0.1:{port}" for port in free_ports(2))
         ctl = Ctl(ctl_program, cluster.api.values())
         with Writer(cluster) as writer:
             time.sleep(0.5)
-            said = ctl("members", "replace", leader, f"4={peer}/{api}", "--token", TOKEN)
+            said = ctl("members", "replace", leader, cluster.place(4), "--token", TOKEN)
             check(said.code == 0, "it is replaced", said)
-            cluster.peer[4], cluster.api[4] = peer, api
-            cluster.members += f",4={peer}/{api}"
-            cluster.start(4)
+            cluster.join(said)
             left = sorted({1, 2, 3, 4} - {leader})
             check(until(lambda: is_settled(cluster, 4, left)), "the others go on", members(cluster, 4))
             stop(cluster, leader)
@@ -160,31 +160,22 @@ def check_reboots(program, _, folder):
         same_everywhere(cluster)
 
 
-def check_restored(program, ctl_program, folder):
-    """A copy of a follower's folder becomes a new cluster, when the old one is gone."""
-    with Cluster(program, folder, words=lambda node: SMALL) as cluster:
-        leader = settle(cluster)
-        until(lambda: is_settled(cluster, 1, [1, 2, 3]))
-        put(cluster, leader, "before", b"the copy")
-        same_everywhere(cluster)
-        copied = next(n for n in cluster.api if n != leader)
-        ctl = Ctl(ctl_program, [])
-        with Writer(cluster, 5000):
-            said = ctl("backup", "--from", cluster.data(copied), folder / "copy")
-            check(said.code == 0, "it is copied while it runs", said)
-        for n in range(100):
-            put(cluster, leader, f"after-{n}")
-        term = status(cluster, leader)["term"]
-        for node in list(cluster.processes):
-            stop(cluster, node)
-            shutil.rmtree(cluster.data(node))
-        shutil.move(folder / "copy", cluster.data(copied))
-        check(ctl("recover", "--from", cluster.data(copied), "--yes").code == 0, "the copy is restored")
-        cluster.start(copied)
-        check(until(lambda: get(cluster, copied, "before").body == b"the copy"), "what it had is there")
-        check(get(cluster, copied, "after-1").status == 404, "and nothing else")
-        check(status(cluster, copied)["term"] > term, "its terms go on above the old ones",
-              status(cluster, copied)["term"])
+def check_gibibyte(program, _, folder):
+    """A gibibyte is written over a thousand keys."""
+    with Cluster(program, folder) as cluster:
+        leader, most, taken = founded(cluster), 0, 0
+        for n in range(1 << 16):
+            taken += put(cluster, leader, f"key-{n % 1000}", b"v" * (1 << 14))
+            if n % 200 == 0:
+                most = max(most, *(status(cluster, node)["log"]["bytes_on_disk"] for node in cluster.api))
+        check(taken == 1 << 16 and most < 200 << 20, "no folder ever has 200 MiB", (taken, most))
+
+
+def check_grown_and_replaced(program, ctl, folder):
+    """Under 200 writes a second three grow to five, a dead one is replaced, they shrink to one and grow to five."""
+    longest = check_changes(program, ctl, folder)
+    print(f"  the longest wait of a write: {longest * 1000:.0f} ms")
+    check(longest < 0.5, "no write waits half a second", longest)
 
 
 def check_roll_back(program, _, folder):
@@ -213,18 +204,16 @@ def check_cut_swap(program, ctl_program, folder):
     with Cluster(program, folder) as cluster:
         settle(cluster)
         until(lambda: is_settled(cluster, 1, [1, 2, 3]))
-        peer, api = (f"127.0.0.1:{port}" for port in free_ports(2))
         ctl = Ctl(ctl_program, cluster.api.values())
 
         def cut(words):
             ask(cluster.api[2], "POST", "/v1/admin/faults", json.dumps(words), BEARER)
         with Writer(cluster):
-            check(ctl("members", "replace", 3, f"4={peer}/{api}", "--token", TOKEN).code == 0, "member 3 is replaced")
-            cluster.peer[4], cluster.api[4] = peer, api
-            cluster.members += f",4={peer}/{api}"
+            said = ctl("members", "replace", 3, cluster.place(4), "--token", TOKEN)
+            check(said.code == 0, "member 3 is replaced", said)
             for other in (1, 3):
                 cut({"peer": other, "direction": "both", "cut": True})
-            cluster.start(4)
+            cluster.join(said)
             time.sleep(3)
             cut({"clear": True})
             check(until(lambda: is_settled(cluster, 4, [1, 2, 4])), "it is done when the link is whole",
@@ -234,8 +223,9 @@ def check_cut_swap(program, ctl_program, folder):
 
 
 TRIALS = {trial.__name__.removeprefix("check_"): trial
-          for trial in (check_far_behind, check_killed_receiver, check_wrong_address, check_removed_leader,
-                        check_reboots, check_restored, check_roll_back, check_cut_swap)}
+          for trial in (check_gibibyte, check_far_behind, check_killed_receiver, check_grown_and_replaced,
+                        check_wrong_address, check_removed_leader, check_emptied_folder, check_reboots,
+                        check_paused_leader, check_snapshots, check_restored, check_roll_back, check_cut_swap)}
 
 
 def main():
