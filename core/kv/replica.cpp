@@ -238,9 +238,10 @@ void Replica::apply_committed(Out& out) {
 void Replica::take_snapshot() {
   raft::Raft::Arrived arrived = raft_.take_arrived();
   if (arrived.begins) coming_.emplace(limits_of(config_));
-  for (const Bytes& bytes : arrived.parts) {
+  for (Bytes& bytes : arrived.parts) {
     auto part = wire::decode<std::vector<Saved>>(bytes.view());
     check(part.has_value(), "a snapshot holds the state of a store");
+    bytes = {};  // at a start these are as large as the store
     coming_->restore(*std::move(part));
   }
   if (!arrived.ends) return;

@@ -15,8 +15,8 @@ template <class Record>
 [[nodiscard]] std::vector<Record> decode_records(std::vector<std::string> recovered) {
   std::vector<Record> records;
   records.reserve(recovered.size());
-  for (const std::string& bytes : recovered) {
-    auto record = wire::decode<Record>(bytes);
+  for (std::string& bytes : recovered) {
+    auto record = wire::decode<Record>(std::exchange(bytes, {}));  // its memory serves the next
     if (!record) {
       throw net::LogDamaged("record " + std::to_string(records.size() + 1) +
                             " of the log is none of this version; start the version that wrote it, "
