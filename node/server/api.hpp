@@ -59,6 +59,7 @@ class Api final : public Streams {
   void found(Exchange& exchange);
   void finish_upgrade(Exchange& exchange);
   void change_members(Exchange& exchange);
+  void take_snapshot(Exchange& exchange);
   void read_index(Exchange& exchange);
   void read_backup(Exchange& exchange);
   [[nodiscard]] net::HttpResponse set_faults(const net::HttpRequest& request);

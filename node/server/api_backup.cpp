@@ -1,4 +1,4 @@
-// Api, backups: this member's state at one moment, a part a call.
+// Api, this member's state at one moment: as a snapshot in its log, or as a backup, a part a call.
 #include <charconv>
 #include <optional>
 
@@ -27,6 +27,15 @@ net::HttpResponse backup_response(const std::optional<kv::Reply>& reply) {
 }
 
 }  // namespace
+
+void Api::take_snapshot(Exchange& exchange) {
+  const net::HttpAnswer& answer = exchange.answer;
+  if (host_.is_full())
+    return answer(refused(507, "the disk of this member is full; free some space"));
+  gateway_.ask_once(config_.id, kv::TakeSnapshot{}, [answer](std::optional<kv::Reply>&& reply) {
+    answer(reply ? response_of(*reply) : refused(504, "nothing is known of it yet; look at it"));
+  });
+}
 
 void Api::read_index(Exchange& exchange) {
   if (is_removed(exchange)) return;

@@ -124,6 +124,10 @@ std::string Api::metrics_text() const {
   out.value(static_cast<double>(store_.bytes_on_disk()));
   out.metric("lockstep_wal_has_room", "gauge", "0 while the disk is full and no write is taken.");
   out.value(host_.is_full() ? 0 : 1);
+  out.metric("lockstep_raft_snapshot_index", "gauge", "The last entry in the newest snapshot.");
+  out.value(static_cast<double>(host_.raft().snapshot_index().value()));
+  out.metric("lockstep_kv_answer_bytes", "gauge", "Bytes of answers that are kept for retries.");
+  out.value(static_cast<double>(host_.replica().store().answer_bytes()));
   out.metric("lockstep_kv_keys", "gauge", "Keys in the store.");
   out.value(static_cast<double>(host_.replica().store().data().size()));
   out.metric("lockstep_kv_sessions", "gauge", "Sessions in the store.");

@@ -116,6 +116,7 @@ std::string Api::status_json() const {
              {{"first", log.base().value() + 1},
               {"last", log.last_index().value()},
               {"snapshot", raft.snapshot_index().value()},
+              {"writes_snapshot", raft.writes_snapshot()},
               {"durable", raft.durable_index().value()},
               {"commit", raft.commit().value()},
               {"applied", host_.replica().applied().value()},

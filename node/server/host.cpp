@@ -199,7 +199,7 @@ void Host::look_for_peers() {
 // In a new cluster, as soon as all have been heard.
 void Host::name_members(Instant now) {
   if (!leads() || !membership_.names_by_itself(raft()) ||
-      (named_last_ && now < *named_last_ + lost_after))
+      (named_last_ && now < *named_last_ + config_.kv.raft.heartbeat))
     return;
   named_last_ = now;
   ask(config_.id, no_reply_wanted, naming());
