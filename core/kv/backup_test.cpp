@@ -27,7 +27,8 @@ TEST_CASE(
       }
     };
     write(60);
-    const Store then = server.replica.store();
+    Store then = server.replica.store();
+    then.end_scan();  // of a snapshot that may be under way
     const raft::LogIndex index = std::get<ReadReady>(server.ask(AskReadIndex{})).index;
     Store copy;
     for (std::uint64_t place = 0;; ++place) {
@@ -51,6 +52,30 @@ TEST_CASE("one backup is read at a time, each part once, and one that nobody rea
   server.pass(backup_patience);
   CHECK(server.ask(ReadBackup{7, 1, {}}) == Reply(Stale{}));
   CHECK(server.replica.store() == Store());
+}
+
+TEST_CASE("while clients write, each part of a snapshot goes down with an entry") {
+  Config config;
+  config.snapshot_part_bytes = 100;
+  LoneReplica server(config);
+  const SessionId session = server.open();
+  Serial serial;
+  const auto put = [&](std::size_t bytes) {
+    ++serial;
+    return ClientRequest{
+        session, serial, {}, Put{std::to_string(serial.value()), std::string(bytes, 'v')}};
+  };
+  for (int i = 0; i < 20; ++i) server.ask(put(100));
+  Replica::Out begins;
+  server.replica.step(server.now, Requested<Request>{RequestId(1), TakeSnapshot{}}, begins);
+  ++server.written;
+  server.ask(put(1));
+  const std::size_t records = server.disk.size();
+  server.ask(put(1));
+  CHECK(server.disk.size() == records + 2);
+  CHECK(server.replica.raft().writes_snapshot());
+  server.pass(config.raft.heartbeat);
+  CHECK_FALSE(server.replica.raft().writes_snapshot());
 }
 
 }  // namespace lockstep::kv::backup_tests

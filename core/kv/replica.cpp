@@ -250,6 +250,19 @@ void Replica::take_snapshot() {
   applied_ = arrived.index;
 }
 
+// While clients write, a part goes down together with an entry: on its own it would keep the next
+// one waiting for the disk. Unless a member waits for it, or the log runs ahead.
+bool Replica::leaves_disk_to_writes(Instant now) {
+  if (const auto last = raft_.log().last_index(); std::exchange(grown_to_, last) != last) {
+    grown_at_ = now;
+    return false;
+  }
+  const auto members = raft_.progress();
+  return now < grown_at_ + config_.raft.heartbeat / 10 && raft_.bytes_ahead_of_snapshot() == 0 &&
+         std::none_of(members.begin(), members.end(),
+                      [](const raft::Progress& member) { return member.receipt.takes; });
+}
+
 // One part a step, so that nobody waits for all of it.
 void Replica::tend_snapshot(Instant now, Out& out) {
   if (!raft_.receives_snapshot()) coming_.reset();
@@ -257,9 +270,10 @@ void Replica::tend_snapshot(Instant now, Out& out) {
     store_.end_scan();  // of one that gave way to a leader's
     if (!raft_.wants_snapshot(now)) return;
     store_.begin_scan();
+    grown_to_ = raft_.log().last_index();
     raft_.begin_snapshot(now, said_);
   } else {
-    if (!raft_.wants_part()) return;
+    if (leaves_disk_to_writes(now) || !raft_.wants_part()) return;
     const std::uint64_t least = config_.snapshot_part_bytes;
     const std::vector<Saved> part =
         store_.next_part(std::clamp(raft_.bytes_ahead_of_snapshot(), least, 64 * least));

@@ -89,6 +89,7 @@ class Replica {
   void apply_committed(Out& out);
   void leave_office(Out& out);
   void take_snapshot();
+  [[nodiscard]] bool leaves_disk_to_writes(Instant now);
   void tend_snapshot(Instant now, Out& out);
   void answer_reads(Out& out);
   void tick(Instant now);
@@ -112,6 +113,8 @@ class Replica {
     friend bool operator==(const Ticked&, const Ticked&) = default;
   };
   Ticked ticked_;
+  raft::LogIndex grown_to_;  // the end of the log while a snapshot is written, and since when
+  Instant grown_at_;
   struct Backup {
     std::uint64_t name = 0, parts = 0;
     raft::LogIndex index;

@@ -15,6 +15,7 @@ TEST_CASE(
   first.pass(seconds(6));
   first.ask(ClientRequest{busy, Serial(1), {}, Put{"k", "v"}});
   first.ask(TakeSnapshot{});
+  REQUIRE(first.replica.raft().snapshot_index() == first.replica.applied());
   LoneReplica next(config, first.disk, first.now + seconds(1000));
   CHECK(next.replica.store() == first.replica.store());
   next.pass(seconds(2));

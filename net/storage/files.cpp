@@ -152,6 +152,27 @@ class RealFiles : public Files {
     if (result != 0) throw FileError(error, "fsync", path);
   }
 
+  // A file system that tells its disk of freed blocks (mounted with `discard`) holds up every sync
+  // meanwhile, so they are freed in steps: once the name is gone for good, and if it was the only
+  // one.
+  void remove_durably(const std::string& folder, const std::string& name) override {
+    constexpr off_t step = 2 * 1024 * 1024;
+    const std::string path = folder + "/" + name;
+    // Both first: without descriptors to spare nothing has changed.
+    const int directory = descriptor(folder, O_RDONLY | O_DIRECTORY);
+    const RealFile closes_directory(directory, -1, folder);
+    const int number = descriptor(path, O_WRONLY);
+    RealFile file(number, -1, path);
+    remove(path);
+    if (::fsync(directory) != 0) fail("fsync", folder);
+    struct stat is {};
+    if (::fstat(number, &is) != 0) fail("fstat", path);
+    for (off_t size = is.st_size - step; is.st_nlink == 0 && size > 0; size -= step) {
+      if (retried([&] { return ::ftruncate(number, size); }) != 0) fail("ftruncate", path);
+      file.sync();
+    }
+  }
+
   std::unique_ptr<File> lock(const std::string& path) override {
     const int number = descriptor(path, O_RDWR | O_CREAT);
     auto file = std::make_unique<RealFile>(number, -1, path);

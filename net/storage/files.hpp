@@ -39,6 +39,11 @@ class Files {
   virtual void rename(const std::string& from, const std::string& to) = 0;
   virtual void remove(const std::string& path) = 0;
   virtual void sync_folder(const std::string& path) = 0;
+  // Both, for a large file, taking its time so that other writes do not wait for it.
+  virtual void remove_durably(const std::string& folder, const std::string& name) {
+    remove(folder + "/" + name);
+    sync_folder(folder);
+  }
   // Holds an exclusive lock while the result lives; nullptr when another one holds it.
   virtual std::unique_ptr<File> lock(const std::string& path) = 0;
 };

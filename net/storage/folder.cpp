@@ -14,7 +14,7 @@ namespace {
 // The first segment is small, so that a node starts at once.
 constexpr std::uint64_t first_segment_bytes = 4 * 1024 * 1024;
 // Zeros are synced in steps, so that records wait for one step at most.
-constexpr std::uint64_t fill_step = 1024 * 1024;
+constexpr std::uint64_t fill_step = 256 * 1024;
 constexpr std::string_view unfinished = ".tmp";
 
 // Without zero bytes, since a segment is full of those and they are searched for the salt.

@@ -20,6 +20,8 @@ namespace {
 
 constexpr std::size_t kept_sync_times = 4096;
 constexpr std::size_t kept_memory = 1024 * 1024;
+// Whoever deletes also makes the next segment, and is waited for when the node ends.
+constexpr std::uint64_t deleted_at_a_time = 128 * 1024 * 1024;
 // A first segment with so much in it is that of a node that works, not of one that idles.
 constexpr std::uint64_t in_use = 512 * 1024;
 
@@ -128,6 +130,11 @@ class LogStore::Impl {
     return shared_.full && !room_under_lock();
   }
 
+  bool wants_segment() const {
+    const std::lock_guard guard(mutex_);
+    return !shared_.spare && !shared_.full && wants_spare_under_lock();
+  }
+
   void release(std::uint64_t below) {
     if (below == 0) return;
     const std::lock_guard guard(mutex_);
@@ -207,7 +214,7 @@ class LogStore::Impl {
   // One at a time and oldest first, each durable: a crash leaves no gap.
   void delete_released() {
     const std::lock_guard deleting(deleting_);
-    for (;;) {
+    for (std::uint64_t deleted = 0; deleted < deleted_at_a_time;) {
       storage::Used oldest;
       {
         const std::lock_guard guard(mutex_);
@@ -215,10 +222,17 @@ class LogStore::Impl {
         if (used.size() < 2 || used[1].first > shared_.released) return;
         oldest = used.front();
       }
+      bool later = false;
       final_unless_done([&] {
-        files_.remove(options_.folder + "/" + storage::segment_name(oldest.segment));
-        files_.sync_folder(options_.folder);
+        try {
+          files_.remove_durably(options_.folder, storage::segment_name(oldest.segment));
+        } catch (const FileError& error) {
+          later = error.number == EMFILE || error.number == ENFILE;
+          if (!later) throw;
+        }
       });
+      if (later) return;
+      deleted += oldest.size;
       const std::lock_guard guard(mutex_);
       shared_.segments.erase(shared_.segments.begin());
       shared_.total -= oldest.size;
@@ -338,6 +352,7 @@ LogStore::Batch LogStore::take() { return impl_->take(); }
 void LogStore::write(const Batch& batch) { impl_->write(batch); }
 bool LogStore::has_room() const { return impl_->has_room(); }
 bool LogStore::is_full() const { return impl_->is_full(); }
+bool LogStore::wants_segment() const { return impl_->wants_segment(); }
 void LogStore::prepare() { impl_->prepare(); }
 void LogStore::release(std::uint64_t below) { impl_->release(below); }
 std::vector<Duration> LogStore::take_sync_times() { return impl_->take_sync_times(); }

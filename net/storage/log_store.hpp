@@ -93,11 +93,13 @@ class LogStore {
   // No room, and the disk has none for a further segment. Without room and not full, the next
   // segment is still being made: what is asked then may be tried again in a moment.
   [[nodiscard]] bool is_full() const;
-  // Deletes what was released, and makes the next segment ahead of need, if it is time. Blocks; may
-  // run on any thread, also while write() runs on another one. A full disk is no failure, is_full()
-  // tells; nor is a process or a kernel that is short of open files or memory. Throws
-  // StorageFailed.
+  // Deletes what was released, 128 MiB a call, and makes the next segment ahead of need, if it is
+  // time. Blocks; may run on any thread, also while write() runs on another one. A full disk is no
+  // failure, is_full() tells; nor is a process or a kernel that is short of open files or memory.
+  // Throws StorageFailed.
   void prepare();
+  // It is time for that, and the last attempt did not find the disk full.
+  [[nodiscard]] bool wants_segment() const;
 
   // Records below this one, as append() counts, are not needed again, and none of earlier openings;
   // 0: all are. prepare() deletes the segments that hold nothing else.

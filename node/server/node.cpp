@@ -169,6 +169,7 @@ bool Node::end_of_burst() {
   }
   log_.set_term(host_.raft().term().value());
   bool more = host_.end_of_burst(loop_);
+  if (store_.wants_segment()) wake_.notify_one();  // a snapshot fills one in less than a step
   for (const auto& part : parts_) {
     if (part->end_of_burst(loop_, host_.disk_delay())) more = true;
   }
@@ -270,7 +271,7 @@ void Node::prepare_segments() {
       return;
     }
     lock.lock();
-    wake_.wait_for(lock, housekeeping_step, [this] { return ended_; });
+    if (!ended_) wake_.wait_for(lock, housekeeping_step);
   }
 }
 

@@ -53,7 +53,7 @@ Folded fold(const std::string& protocol) {
 
 TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
   const std::map<std::string, Folded> expected{
-      {"raft", {"4fa9447c52754a6c", "b666ecc3b6ba0d76", "f46a649b9fc780dc", "871788562549101c"}},
+      {"raft", {"4fa9447c52754a6c", "b666ecc3b6ba0d76", "f46a649b9fc780dc", "f16cb9728cb331ef"}},
       {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "5eac367cbcc3ed95", "748b5e6a305b50a9"}},
       {"advanced_bully",
        {"bbfa90436a00cedd", "3d13ffd1d69f0441", "1d9e43a5e80e5051", "4acc25285bc7e9bc"}},
