@@ -6,13 +6,16 @@ Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupte
 """
 
 import argparse
+import concurrent.futures
+import http.client
 import json
-import os
 import pathlib
+import secrets
 import shutil
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import typing
 import urllib.error
@@ -21,7 +24,8 @@ import urllib.request
 from bench_files import Trouble, free_ports, until
 
 MEBIBYTE = 1 << 20
-WANTED_MIB, WANTED_RESTART, WANTED_RATIO = 200, 1.0, 2.0
+LARGE_VALUE, RATE, WRITERS, FILLERS = 4096, 1000, 8, 32
+TOKEN = secrets.token_hex()
 MEMBERS = (1, 2, 3)
 
 
@@ -38,8 +42,9 @@ def folder_bytes(folder: pathlib.Path) -> int:
 class Nodes:
     """Three members on this machine; each remembers the most that it ever took."""
 
-    def __init__(self, build: pathlib.Path, folder: pathlib.Path, words: typing.Sequence[str] = ()) -> None:
-        self.build, self.folder, self.words = build, folder, list(words)
+    def __init__(self, build: pathlib.Path, folder: pathlib.Path) -> None:
+        folder.mkdir()
+        self.build, self.folder = build, folder
         ports = free_ports(2 * len(MEMBERS))
         self.api = {n: f"127.0.0.1:{ports[2 * n - 2]}" for n in MEMBERS}
         self.members = ",".join(f"{n}=127.0.0.1:{ports[2 * n - 1]}/{self.api[n]}" for n in MEMBERS)
@@ -49,7 +54,8 @@ class Nodes:
     def start(self, node: int) -> None:
         with open(self.folder / f"log-{node}", "ab") as log:
             command = [str(self.build / "lockstepd"), "--id", str(node), "--members", self.members,
-                       "--data", str(self.folder / str(node)), "--raft.election_timeout", "600..1200 ms", *self.words]
+                       "--data", str(self.folder / str(node)), "--raft.election_timeout", "600..1200 ms",
+                       "--admin.token", TOKEN]
             self.processes[node] = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def stop(self, node: int) -> None:
@@ -67,20 +73,56 @@ class Nodes:
     def is_ready(self, node: int) -> bool:
         return self.status(node).get("ready") is True
 
-    def look(self) -> None:
-        for node, process in self.processes.items():
-            self.folder_mib = max(self.folder_mib, folder_bytes(self.folder / str(node)) / MEBIBYTE)
-            pages = pathlib.Path(f"/proc/{process.pid}/statm").read_text(encoding="ascii").split()[1]
-            self.memory_mib = max(self.memory_mib, int(pages) * os.sysconf("SC_PAGESIZE") / MEBIBYTE)
+    def log(self, node: int, field: str) -> int:
+        return int(self.status(node).get("log", {}).get(field, 0))
 
-    def bench(self, seconds: int, keys: int) -> dict[str, typing.Any]:
+    def leader(self) -> int:
+        until("a member leads", lambda: self.status(1).get("leader"))
+        return int(self.status(1)["leader"])
+
+    def memory(self, node: int, field: str = "VmRSS") -> float:
+        text = pathlib.Path(f"/proc/{self.processes[node].pid}/status").read_text(encoding="ascii")
+        return int(text.split(field + ":")[1].split()[0]) / 1024
+
+    def look(self) -> None:
+        for node in self.processes:
+            self.folder_mib = max(self.folder_mib, folder_bytes(self.folder / str(node)) / MEBIBYTE)
+            self.memory_mib = max(self.memory_mib, self.memory(node, "VmHWM"))
+
+    def rest(self) -> None:
+        """Until nobody writes a snapshot or deletes what one has replaced."""
+        def is_still() -> bool:
+            before = [self.log(n, "bytes_on_disk") for n in MEMBERS]
+            time.sleep(2.5)
+            return (before == [self.log(n, "bytes_on_disk") for n in MEMBERS]
+                    and not any(self.log(n, "writes_snapshot") for n in MEMBERS))
+        until("the members rest", is_still, 600)
+
+    def start_again(self, emptied: bool) -> float:
+        """Seconds until a follower has everything that its leader had a moment before."""
+        leader = self.leader()
+        follower = next(n for n in MEMBERS if n != leader)
+        self.stop(follower)
+        if emptied:
+            shutil.rmtree(self.folder / str(follower))
+        begun = time.monotonic()
+        self.start(follower)
+        until("a member catches up",
+              lambda: self.log(leader, "commit") <= self.log(follower, "durable") and self.is_ready(follower), 600)
+        return time.monotonic() - begun
+
+    def bench(self, seconds: int, keys: int) -> int:
+        """How many writes that made."""
         command = [str(self.build / "lockstepctl"), "--json", "--servers", ",".join(self.api.values()), "bench",
-                   "--clients", "256",
-                   "--for", f"{seconds}s", "--value-bytes", "256", "--keys", str(keys)]
-        run = subprocess.run(command, capture_output=True, text=True, check=False)
+                   "--clients", "256", "--for", f"{seconds}s", "--value-bytes", "256", "--keys", str(keys)]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as run:
+            while run.poll() is None:
+                self.look()
+                time.sleep(0.1)
+            out, err = run.communicate()
         if run.returncode != 0:
-            raise Trouble(f"lockstepctl bench: {run.stderr.strip()}")
-        return typing.cast(dict[str, typing.Any], json.loads(run.stdout))
+            raise Trouble(f"lockstepctl bench: {err.strip()}")
+        return int(json.loads(out)["operations"])
 
     def __enter__(self) -> "Nodes":
         for node in MEMBERS:
@@ -93,71 +135,147 @@ class Nodes:
             self.stop(node)
 
 
-def timed(what: str, holds: typing.Callable[[], bool]) -> float:
-    begun = time.monotonic()
-    until(what, holds, 600)
-    return time.monotonic() - begun
+class SteadyLoad:
+    """RATE writes a second. Each is timed from when it was due, so a stall counts for all that it holds up."""
+
+    def __init__(self, api: str) -> None:
+        self.api, self.over, self.failed = api, threading.Event(), 0
+        self.times: list[float] = []
+        self.threads = [threading.Thread(target=self.write, args=(n,)) for n in range(WRITERS)]
+
+    def write(self, number: int) -> None:
+        connection, due = http.client.HTTPConnection(self.api, timeout=30), time.monotonic() + number / RATE
+        while not self.over.wait(max(0.0, due - time.monotonic())):
+            try:
+                connection.request("PUT", f"/v1/kv/steady-{number}?forward=1", b"v" * 256)
+                with connection.getresponse() as answer:
+                    answer.read()
+                    self.failed += answer.status != 200
+            except (OSError, http.client.HTTPException):
+                connection.close()
+                self.failed += 1
+            self.times.append(time.monotonic() - due)
+            due += WRITERS / RATE
+        connection.close()
+
+    def take_p99_ms(self) -> float:
+        times, self.times = sorted(self.times), []
+        return 1000 * times[len(times) * 99 // 100]
+
+    def __enter__(self) -> "SteadyLoad":
+        for thread in self.threads:
+            thread.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.over.set()
+        for thread in self.threads:
+            thread.join()
 
 
-def measure(flags: argparse.Namespace, build: pathlib.Path, folder: pathlib.Path) -> dict[str, typing.Any]:
-    p99 = {}
-    settings: dict[str, list[str]] = {"without": ["--raft.snapshot_bytes", "0"], "with": []}
-    for name, words in settings.items():
-        place = folder / name
-        place.mkdir()
-        with Nodes(build, place, words) as nodes:
-            p99[name] = nodes.bench(flags.seconds, flags.keys)["p99_ms"]
-        shutil.rmtree(place)
-    place = folder / "lasting"
-    place.mkdir()
+def measure_long(nodes: Nodes, flags: argparse.Namespace) -> dict[str, float]:
     written = 0
-    with Nodes(build, place) as nodes:
-        while written < flags.writes:
-            written += nodes.bench(5, flags.keys)["operations"]
+    while written < flags.writes:
+        written += nodes.bench(10, flags.keys)
+    return {"writes": written, "folder_mib": nodes.folder_mib, "memory_mib": nodes.memory_mib,
+            "restart_s": nodes.start_again(emptied=False)}
+
+
+def measure_snapshot(nodes: Nodes, load: SteadyLoad) -> dict[str, float]:
+    leader = nodes.leader()
+    time.sleep(10)
+    before, memory = load.take_p99_ms(), [nodes.memory(leader)]
+    order = urllib.request.Request(f"http://{nodes.api[leader]}/v1/admin/snapshot", method="POST",
+                                   headers={"Authorization": f"Bearer {TOKEN}"})
+    begun = time.monotonic()
+    with urllib.request.urlopen(order, timeout=5) as answer:
+        index = int(json.load(answer)["index"])
+
+    def is_written() -> bool:
+        memory.append(nodes.memory(leader))
+        return nodes.log(leader, "snapshot") >= index and bool(load.times)
+    until("a snapshot is written", is_written, 600)
+    took, during = time.monotonic() - begun, load.take_p99_ms()
+    nodes.rest()
+    return {"snapshot_s": took, "p99_ms": before, "p99_ratio": during / before, "memory_ratio": max(memory) / memory[0],
+            "deleting_p99_ms": load.take_p99_ms()}
+
+
+def fill(api: str, keys: range) -> None:
+    connection = http.client.HTTPConnection(api, timeout=30)
+    for key in keys:
+        connection.request("PUT", f"/v1/kv/large-{key}?forward=1", b"v" * LARGE_VALUE)
+        with connection.getresponse() as answer:
+            said = answer.read()
+            if answer.status != 200:
+                raise Trouble(f"a write is answered {answer.status}: {said!r}")
+    connection.close()
+
+
+def measure_large(nodes: Nodes, flags: argparse.Namespace) -> dict[str, float]:
+    keys, api = range(flags.live_mib * MEBIBYTE // LARGE_VALUE), nodes.api[nodes.leader()]
+    with concurrent.futures.ThreadPoolExecutor(FILLERS) as pool:
+        shares = [pool.submit(fill, api, keys[n::FILLERS]) for n in range(FILLERS)]
+        while concurrent.futures.wait(shares, 0.1).not_done:
             nodes.look()
-        follower = next(n for n in MEMBERS if nodes.status(n).get("role") != "leader")
-        nodes.stop(follower)
-        nodes.start(follower)
-        restart = timed("a member starts again", lambda: nodes.is_ready(follower))
-        nodes.stop(follower)
-        shutil.rmtree(place / str(follower))
-        nodes.start(follower)
-        last: int = max(nodes.status(n)["log"]["commit"] for n in MEMBERS if n != follower)
-        fresh = timed("a member with an empty folder catches up",
-                      lambda: int(nodes.status(follower).get("log", {}).get("applied", 0)) >= last)
-        nodes.look()
-    return {"writes": written, "folder_mib": round(nodes.folder_mib, 1), "memory_mib": round(nodes.memory_mib, 1),
-            "restart_s": round(restart, 2), "fresh_s": round(fresh,
-                               2), "p99_ms": p99, "p99_ratio": round(p99["with"] / p99["without"], 2)}
+    for share in shares:
+        share.result()
+    nodes.rest()
+    with SteadyLoad(nodes.api[nodes.leader()]) as load:
+        result = measure_snapshot(nodes, load)
+        result |= {"large_restart_s": nodes.start_again(emptied=False), "fresh_s": nodes.start_again(emptied=True)}
+    return result | {"live_mib": flags.live_mib, "failed_writes": load.failed, "large_folder_mib": nodes.folder_mib,
+                     "large_memory_mib": nodes.memory_mib}
 
 
-def table(result: dict[str, typing.Any], flags: argparse.Namespace) -> str:
-    def line(name: str, value: float, unit: str, wanted: float | None = None) -> str:
-        judged = "" if wanted is None else f"target below {wanted:g}" + ("" if value < wanted else ": MISSED")
-        return f"  {name:<42} {value:>8g} {unit:<6} {judged}".rstrip()
+def measure(flags: argparse.Namespace, build: pathlib.Path, folder: pathlib.Path) -> dict[str, float]:
+    result: dict[str, float] = {}
+    for part, size in ((measure_long, flags.writes), (measure_large, flags.live_mib)):
+        if size > 0:
+            with Nodes(build, folder / part.__name__) as nodes:
+                result |= part(nodes, flags)
+    return {name: round(value, 2) for name, value in result.items()}
 
-    return "\n".join((
-        f"{result['writes']} writes of 256 bytes over {flags.keys} keys to three members on this machine",
-        line("folder of a member, at most", result["folder_mib"], "MiB", WANTED_MIB),
-        line("memory of a member, at most", result["memory_mib"], "MiB", WANTED_MIB),
-        line("a member starts again and is ready", result["restart_s"], "s", WANTED_RESTART),
-        line("one with an empty folder catches up", result["fresh_s"], "s"),
-        line("p99 of writes, to that without snapshots", result["p99_ratio"], "times", WANTED_RATIO)))
+
+# Name in the result, what it is, unit, and the target that it should be below.
+ROWS = (("writes", "writes of 256 bytes to three members", "", None),
+        ("folder_mib", "  folder of a member, at most", "MiB", 200),
+        ("memory_mib", "  memory of a member, at most", "MiB", 200),
+        ("restart_s", "  a member starts again and has caught up", "s", 1),
+        ("live_mib", f"values of 4 KiB, then {RATE} writes a second", "MiB", None),
+        ("large_folder_mib", "  folder of a member while it fills, at most", "MiB", None),
+        ("large_memory_mib", "  memory of a member while it fills, at most", "MiB", None),
+        ("p99_ms", "  p99 of a write", "ms", None),
+        ("snapshot_s", "  the leader writes a snapshot", "s", None),
+        ("p99_ratio", "  p99 meanwhile, to that before", "times", 2),
+        ("memory_ratio", "  its memory meanwhile, to that before", "times", 1.3),
+        ("deleting_p99_ms", "  p99 while it deletes the old segments", "ms", None),
+        ("large_restart_s", "  a member starts again and has caught up", "s", 15),
+        ("fresh_s", "  one with an empty folder has caught up", "s", 60),
+        ("failed_writes", "  writes that failed", "", 1))
+
+
+def table(result: dict[str, float]) -> str:
+    def line(name: str, text: str, unit: str, wanted: float | None) -> str:
+        judged = "" if wanted is None else f"target below {wanted:g}" + ("" if result[name] < wanted else ": MISSED")
+        return f"{text:<46} {result[name]:>9} {unit:<6} {judged}".rstrip()
+
+    return "\n".join(line(*row) for row in ROWS if row[0] in result)
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="lockstep bench lasting", description=(__doc__ or "").splitlines()[0])
     parser.add_argument("--json", action="store_true", help="print one JSON object")
-    parser.add_argument("--writes", type=int, default=20_000_000, help="at least so many")
+    parser.add_argument("--writes", type=int, default=20_000_000, help="at least so many; 0: that part is left out")
     parser.add_argument("--keys", type=int, default=1000, help="that are written")
-    parser.add_argument("--seconds", type=int, default=20, help="of each run whose p99 is compared")
+    parser.add_argument("--live-mib", type=int, default=1024, help="of values in the second part; 0: it is left out")
     parser.add_argument("--folder", help="where data lies: on the disk to be measured")
     try:
         flags = parser.parse_args()
     except SystemExit as end:
         return 64 if end.code else 0
-    if min(flags.writes, flags.keys, flags.seconds) < 1:
-        print("lockstep bench lasting: --writes, --keys and --seconds are 1 or more", file=sys.stderr)
+    if flags.keys < 1 or max(flags.writes, flags.live_mib) < 1:
+        print("lockstep bench lasting: --keys, and --writes or --live-mib, are 1 or more", file=sys.stderr)
         return 64
     build = pathlib.Path(__file__).resolve().parent.parent / "build"
     try:
@@ -168,7 +286,7 @@ def main() -> int:
         return 70
     except KeyboardInterrupt:
         return 130
-    print(json.dumps(result) if flags.json else table(result, flags))
+    print(json.dumps(result) if flags.json else table(result))
     return 0
 
 
