@@ -235,6 +235,10 @@ void Host::ask(NodeId at, std::uint64_t number, kv::Request&& asked) {
     request(RequestId((std::uint64_t{at.value()} << number_bits) | number), std::move(asked));
     return;
   }
+  // The gateway still knows those who were removed, and would wait out an attempt at each.
+  const auto is_it = [at](const Member& member) { return member.id == at; };
+  if (at != raft().leader() && std::none_of(members().begin(), members().end(), is_it))
+    return on_reply_(at, number, kv::NotLeader{serial_of(asked), raft().leader()});
   buffer_.clear();
   wire::encode(Envelope(Asked{number | knows_too_large, std::move(asked)}), buffer_);
   transport_.send(at, net::Channel::reliable, buffer_);

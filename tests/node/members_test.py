@@ -165,7 +165,8 @@ def check_changes(program, ctl_program, folder):
 
 def check_joining(program, ctl_program, folder):
     """A learner needs its key, votes when it is told to, and starts again without the member that it joined at."""
-    with Cluster(program, folder, size=1, words=lambda node: ["--cluster", "ours"] * (node == 1)) as cluster:
+    words = {1: ["--cluster", "ours"], 2: ["--request_timeout", "500 ms"]}
+    with Cluster(program, folder, size=1, words=words.get) as cluster:
         founded(cluster)
         put(cluster, 1, "secret")
         ctl = Ctl(ctl_program, [cluster.api[1]])
@@ -184,8 +185,10 @@ def check_joining(program, ctl_program, folder):
               "which does not hold the key")
         check(until(lambda: ctl("members").out.split()[-5:] == ["0", "learner", "latest", "change:", "done"]),
               "it has caught up, and stays a learner", ctl("members"))
+        check(until(lambda: put(cluster, 2, "passed-on")), "it passes writes on")
         said = ctl("members", "replace", 1, 2, "--token", TOKEN)
         check(until(lambda: is_settled(cluster, 2, [2])), "it takes the only voter's place", said)
+        check(get(cluster, 2, "secret").body == b"v", "and does not spend its one attempt on who has gone")
         for node in (1, 2):
             stop(cluster, node)
         cluster.start(2)
