@@ -82,9 +82,9 @@ Verdict looked_at(const std::string& folder, const Sink& sink) {
 Verdict verify(const std::string& folder) {
   const Sink nothing = [](const Place&, const Record&) {};
   Verdict verdict = looked_at(folder, nothing);
-  // A node that writes between the reading of two segments makes them look torn apart. Damage stays
-  // where it is.
-  for (int more = 0; more < 5 && verdict.kind == Verdict::Kind::damaged; ++more) {
+  // A node that writes between the reading of two segments makes them look torn apart, and it may
+  // delete one. Damage stays where it is.
+  for (int more = 0; more < 5 && verdict.kind >= Verdict::Kind::damaged; ++more) {
     Verdict again = looked_at(folder, nothing);
     const bool stays = again.text == verdict.text;
     verdict = std::move(again);
