@@ -119,11 +119,30 @@ def check_release(build, release, folder, programs, what):
         check_store(cluster, expected)
         check_guests(cluster, ctl, folder)
         if len(set(programs.values())) == 1:
+            said = ctl("backup", folder / "backup", "--json", "--token", TOKEN)
+            check(said.json().get("keys", 0) > len(expected["keys"]), "a backup is made before the upgrade is finished", said)
             check_upgrade(cluster, ctl)
         else:
             refused = ctl("upgrade", "--finish", "--token", TOKEN)
             check(refused.code != 0, "no upgrade is finished beside an older member", refused)
     check_folders(ctl, folder)
+
+
+def check_recovered(build, release, folder, programs):
+    """One folder of that version makes a new cluster, with keys and nothing else of the old one."""
+    with tarfile.open(release / "data.tar.xz") as archive:
+        archive.extractall(folder)
+    keys = json.loads((folder / "expected.json").read_text())["keys"]
+    said = Ctl(build / "lockstepctl", [])("recover", "--from", folder / "data-1", "--yes")
+    check(said.code == 0, "a released folder is recovered", said)
+    with Released(folder, programs) as cluster:
+        check(until(lambda: cluster.get(1, "/v1/status").json().get("role") == "leader"), "it leads", cluster.logs())
+        check(all(cluster.get(1, f"/v1/kv/{key.replace('/', '%2F')}").body == value.encode() for key, value in keys.items()),
+              "and has every key")
+        ctl = Ctl(build / "lockstepctl", [cluster.api[1]])
+        ctl("members", "add", *cluster.members.split(",")[1:], "--token", TOKEN)
+        check(until(lambda: "lacks the key" in (folder / "log-1").read_text()), "old members, which have no cluster id, are refused",
+              cluster.logs())
 
 
 def main():
@@ -137,6 +156,7 @@ def main():
             folder = pathlib.Path(name)
             ours = {n: str(build / "lockstepd") for n in MEMBERS}
             check_release(build, release, folder / "ours", ours, "all members of this version")
+            check_recovered(build, release, folder / "recovered", ours)
             packed = release / "lockstepd.xz"
             if platform.machine() != "x86_64" or not packed.exists():
                 print("skipped: the released program does not run here")
