@@ -244,7 +244,7 @@ void Raft::on(Turn& turn, RequestId id, const Propose& propose) {
 void Raft::on(Turn& turn, RequestId id, const Read&) {
   auto* leader = std::get_if<Leader>(&role_);
   if (!leader) return answer(turn, id, NotLeader{this->leader()});
-  if (config_.leases && has_lease(turn.now)) return answer(turn, id, ReadReady{commit_});
+  if (config_.leases && turn.now < lease_end()) return answer(turn, id, ReadReady{commit_});
   leader->reads.add(id);
   if (leader->reads.wants_round()) begin_read_round(turn);
 }

@@ -124,6 +124,8 @@ class Raft {
   // It follows, its leader has committed what it lacks, and for the longest election timeout it has
   // come no nearer to that: it is not well, though it answers.
   [[nodiscard]] bool is_left_behind(Instant now) const;
+  // Before this it answers a read without asking anybody; the zero instant: it has no lease.
+  [[nodiscard]] Instant lease_end() const;
 
   friend bool operator==(const Raft&, const Raft&) = default;
 
@@ -229,7 +231,6 @@ class Raft {
     return config_.leases && was_named_ ? config_.election_timeout_low : Duration{};
   }
   [[nodiscard]] bool is_silent(Instant now) const;
-  [[nodiscard]] bool has_lease(Instant now) const;
   void begin_lease_round(Instant now);
   void extend_lease(Progress& member, ReadRound round, Duration promised) const;
   void on(Turn& turn, NodeId from, const SuccessorVoteRequest& message);

@@ -9,6 +9,7 @@
 //
 // Without a lease a read takes a round of ReadIndex, so members may differ in all these settings.
 #include <algorithm>
+#include <cstdint>
 
 #include "core/raft/raft.hpp"
 
@@ -20,12 +21,13 @@ bool Raft::is_silent(Instant now) const {
   return now < (was_named_ ? followed_ : started_) + config_.election_timeout_low;
 }
 
-bool Raft::has_lease(Instant now) const {
+Instant Raft::lease_end() const {
+  if (!config_.leases || !std::holds_alternative<Leader>(role_)) return {};
   const auto& leader = std::get<Leader>(role_);
-  if (leader.renounced || commit_ < leader.term_start) return false;
+  if (leader.renounced || commit_ < leader.term_start) return {};
   return reached([&](std::size_t i) {
-           return i == electorate_.own_place() || now < leader.members[i].silent_until ? 1 : 0;
-         }) == 1;
+    return i == electorate_.own_place() ? Instant(INT64_MAX) : leader.members[i].silent_until;
+  });
 }
 
 void Raft::begin_lease_round(Instant now) {

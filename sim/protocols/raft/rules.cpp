@@ -172,9 +172,17 @@ void RaftRules::reads_by_lease(Instant now, NodeId node) {
   const Term newest = leaders_.empty() ? view.term : leaders_.back().first;
   if (view.term < newest || view.commit.value() < committed_.size())
     report(node, Rule::stale_lease,
-           member_name(node) + " reads by lease in term " + number(view.term) + " at index " +
+           member_name(node) + " has a lease in term " + number(view.term) + " at index " +
                number(view.commit) + ", when term " + number(newest) + " has a leader and " +
                std::to_string(committed_.size()) + " is committed");
+}
+
+void RaftRules::votes(Instant now, NodeId node, Instant silent_until) {
+  now_ = now;
+  if (now < silent_until)
+    report(node, Rule::stale_lease,
+           member_name(node) + " votes " + to_text(silent_until - now) +
+               " before the silence ends that a lease rests on");
 }
 
 // Configuration safety: a server goes by the newest configuration in its log (section 6), …

@@ -60,8 +60,10 @@ class RaftRules {
   // A fingerprint of its state machine after the entry at `index`, where it begins a snapshot of
   // that or has read one.
   void has_state(Instant now, NodeId node, raft::LogIndex index, std::uint64_t print);
-  // It answers a read without having asked anybody.
+  // It answers a read without having asked anybody, or would.
   void reads_by_lease(Instant now, NodeId node);
+  // It casts a vote, and has promised its leader to cast none before `silent_until`.
+  void votes(Instant now, NodeId node, Instant silent_until);
   // After a step: what it sends.
   void sent(Instant now, NodeId node, NodeId to, const raft::Message& message);
   // The end of the run: the server's whole log against what it persisted.

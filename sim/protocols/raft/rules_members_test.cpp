@@ -105,5 +105,17 @@ TEST_CASE("a snapshot changes no state, and drops no entries that agree with it"
   CHECK(server.keeps(raft::SnapshotPart{"", true, 0}, 1) == "log matching");
 }
 
+TEST_CASE("stale lease: a vote before the promised time, a read behind what is committed") {
+  Founded server;
+  server.rules.votes(Instant(5), NodeId(3), Instant(5));
+  CHECK(server.adopts(server.first, 1).empty());
+  server.rules.reads_by_lease({}, NodeId(1));
+  CHECK(server.broken().empty());
+  server.rules.votes(Instant(4), NodeId(3), Instant(5));
+  CHECK(server.broken() == "stale lease");
+  server.rules.reads_by_lease({}, NodeId(2));
+  CHECK(server.broken() == "stale lease");
+}
+
 }  // namespace
 }  // namespace lockstep::sim

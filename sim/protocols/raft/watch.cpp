@@ -56,6 +56,11 @@ RaftWatch::RaftWatch(const Scenario& scenario, const StoreConfig& config)
     : nodes_(scenario.nodes),
       named_(config.members > 0),
       leases_(config.reads == kv::Reads::lease),
+      true_clocks_(std::none_of(
+          scenario.faults.begin(), scenario.faults.end(),
+          [](const Fault& fault) { return std::holds_alternative<ClockFault>(fault.action); })),
+      silences_(scenario.nodes),
+      lease_ends_(scenario.nodes),
       members_(first_members(config.members, scenario.nodes)),
       rules_(scenario.nodes),
       roles_(scenario.nodes, raft::RoleName::follower),
@@ -114,11 +119,47 @@ void RaftWatch::stepped(Instant now, NodeId node, const kv::Replica& machine,
   if (named_) look_at_members(raft);
   rules_.stepped(now, node, view_of(raft), persisted);
   if (named_) look_at_state(now, node, machine);
+  if (leases_ && true_clocks_) {
+    look_at_leases(now, node, raft);
+    look_at_silence(now, node, raft, event, effects);
+  }
   for (const auto& effect : effects) {
     if (const auto* send = std::get_if<Send<raft::Message>>(&effect))
       rules_.sent(now, node, send->to, send->message);
   }
   if (rules_.found()) violations_ = rules_.take();
+}
+
+// As if everybody were asked for a read at each step of a leader: clients seldom hit the moment.
+void RaftWatch::look_at_leases(Instant now, NodeId node, const raft::Raft& raft) {
+  lease_ends_[node.value() - 1] = raft.lease_end();
+  if (raft.role() != raft::RoleName::leader) return;
+  for (std::uint32_t n = 0; n < nodes_; ++n) {
+    if (roles_[n] == raft::RoleName::leader && now < lease_ends_[n])
+      rules_.reads_by_lease(now, NodeId(n + 1));
+  }
+}
+
+void RaftWatch::look_at_silence(Instant now, NodeId node, const raft::Raft& raft,
+                                const Event<Alphabet>& event, const Effects<Alphabet>& effects) {
+  Silence& silence = silences_[node.value() - 1];
+  if (const auto* received = std::get_if<Received<raft::Message>>(&event)) {
+    const raft::Message& message = received->message;
+    const auto* append = std::get_if<raft::AppendEntries>(&message);
+    if (append != nullptr && append->term == raft.term()) silence.heard = now;
+    if (std::holds_alternative<raft::TimeoutNow>(message) ||
+        std::holds_alternative<raft::SuccessorVoteRequest>(message))
+      silence = {};
+  }
+  for (const auto& effect : effects) {
+    const auto* send = std::get_if<Send<raft::Message>>(&effect);
+    if (const auto* answer =
+            send != nullptr ? std::get_if<raft::MemberAnswer>(&send->message) : nullptr)
+      silence.until = std::max(silence.until, silence.heard + answer->silence);
+    const auto* notify = std::get_if<Notify<raft::Notice>>(&effect);
+    if (notify != nullptr && std::holds_alternative<raft::VoteCast>(notify->notice))
+      rules_.votes(now, node, silence.until);
+  }
 }
 
 void RaftWatch::look_at_state(Instant now, NodeId node, const kv::Replica& machine) {

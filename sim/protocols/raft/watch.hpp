@@ -59,6 +59,9 @@ class RaftWatch {
   void look_at(Instant now, NodeId node, const raft::Notice& notice);
   void look_at(Instant now, NodeId node, const Event<Alphabet>& event,
                const Answer<kv::Reply>& answer);
+  void look_at_leases(Instant now, NodeId node, const raft::Raft& raft);
+  void look_at_silence(Instant now, NodeId node, const raft::Raft& raft,
+                       const Event<Alphabet>& event, const Effects<Alphabet>& effects);
   void look_at_state(Instant now, NodeId node, const kv::Replica& machine);
   void look_at_members(const raft::Raft& raft);
   void role_changed(NodeId node, raft::RoleName before, raft::RoleName after);
@@ -66,6 +69,12 @@ class RaftWatch {
   const std::uint32_t nodes_;
   const bool named_;             // the log names the members
   const bool leases_;
+  const bool true_clocks_;           // the machines' instants are the world's
+  struct Silence {
+    Instant heard, until;  // its leader, last; and what it has promised since
+  };
+  std::vector<Silence> silences_;    // of each node, over its restarts
+  std::vector<Instant> lease_ends_;  // of each node, after its latest step
   raft::Configuration members_;  // as the latest news had them
   std::string news_;
   RaftRules rules_;
