@@ -56,6 +56,7 @@ struct TransferLeadership {
 };
 // An operator names those who shall be the voters of the cluster (raft::ChangeMembers).
 using raft::ChangeMembers;
+using raft::Consent;
 using raft::ListMembers;
 using raft::NameMembers;
 using raft::TakeSnapshot;
@@ -84,7 +85,7 @@ struct ReadBackup {
 inline constexpr Duration backup_patience = seconds(10);
 using Request =
     std::variant<ClientRequest, OpenSession, Campaign, TransferLeadership, ChangeMembers,
-                 ListMembers, NameMembers, TakeSnapshot, AskReadIndex, ReadBackup>;
+                 ListMembers, NameMembers, TakeSnapshot, AskReadIndex, ReadBackup, Consent>;
 
 // A leader's entry, at level 2: the log's time goes on. It carries the limits, so that it does the
 // same on every server, whatever each is configured with.

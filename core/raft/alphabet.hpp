@@ -100,8 +100,20 @@ struct TakeSnapshot {
   static constexpr void fields(auto&, auto&&) {}
   friend bool operator==(const TakeSnapshot&, const TakeSnapshot&) = default;
 };
+// The step that Raft::wants_consent() told of may be taken. Void where the next step is another one
+// by now. Answered at once.
+struct Consent {
+  LogIndex after;              // of the configuration that is left
+  std::vector<Member> voters;  // of the next one
+  static constexpr std::string_view name = "consent";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("after", self.after);
+    visit("voters", self.voters);
+  }
+  friend bool operator==(const Consent&, const Consent&) = default;
+};
 using Request = std::variant<Propose, Read, Campaign, TransferLeadership, ChangeMembers,
-                             ListMembers, NameMembers, TakeSnapshot>;
+                             ListMembers, NameMembers, TakeSnapshot, Consent>;
 
 // Replies.
 

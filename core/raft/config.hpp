@@ -37,6 +37,9 @@ struct Config {
   bool leases = false;
   std::uint32_t lease_margin_percent = 10;  // < 100
 
+  // The voters change only at a Consent: other machines go by the same list (core/base/roster.hpp).
+  bool asks_consent = false;
+
   friend bool operator==(const Config&, const Config&) = default;
 };
 

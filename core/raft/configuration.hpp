@@ -13,30 +13,21 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/roster.hpp"
 #include "core/base/strong.hpp"
 #include "core/raft/types.hpp"
 
 namespace lockstep::raft {
 
-// Drawn when the folder is made. 0: the members of this cluster are known by their nodes alone.
-using FolderId = Strong<struct FolderIdTag>;
+using lockstep::FolderId;
+using Member = Seat;
+
 // Drawn when the log first names members: two clusters may have the same name and addresses.
 using ClusterId = Strong<struct ClusterIdTag>;
 
 // What the members agreed to understand. 1 is a log that names nobody; at 2 it holds
 // configurations. A server refuses a log above the newest level it knows, and skips nothing.
 inline constexpr std::uint32_t newest_level = 2;
-
-struct Member {
-  NodeId node;
-  FolderId folder;  // 0 in a cluster that names folders: not heard of yet, and counts for nothing
-  static constexpr std::string_view name = "member";
-  static constexpr void fields(auto& self, auto&& visit) {
-    visit("node", self.node);
-    visit("folder", self.folder);
-  }
-  friend auto operator<=>(const Member&, const Member&) = default;
-};
 
 // Where a member is reached, in words of those who send the messages; Raft reads none of them.
 struct Contact {

@@ -78,6 +78,11 @@ class Raft {
   [[nodiscard]] LogIndex configured_at() const { return configurations_.back().at; }  // 0: not yet
   // What all members are known to understand: that of the committed configuration, or 1.
   [[nodiscard]] std::uint32_t level() const;
+  // The committed configuration, for machines that go by the same list, and its number alone.
+  [[nodiscard]] Roster roster() const;
+  [[nodiscard]] RosterNumber roster_number() const;
+  // It leads, and would change the voters now but for Config::asks_consent.
+  [[nodiscard]] std::optional<Consent> wants_consent(Instant now) const;
   [[nodiscard]] FolderId folder() const { return folder_; }
   [[nodiscard]] const Config& config() const { return config_; }
   [[nodiscard]] Term term() const { return term_; }
@@ -240,7 +245,9 @@ class Raft {
   void found_configurations(LogIndex from);
   void forget_configurations(LogIndex from);
   void reseat(Turn& turn);
-  void change_members(Turn& turn);
+  void change_members(Turn& turn, bool consented = false);
+  [[nodiscard]] bool needs_consent(const Configuration& next) const;
+  void on(Turn& turn, RequestId id, const Consent& consent);
   [[nodiscard]] bool may_change() const;
   [[nodiscard]] bool has_caught_up(Instant now, std::size_t place) const;
   [[nodiscard]] Configuration next_configuration(Instant now) const;

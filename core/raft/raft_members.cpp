@@ -142,7 +142,35 @@ void Raft::adopt(Turn& turn, Configuration next) {
   confirm_reads(turn);  // whoever's answer they wait for may decide no longer
 }
 
-void Raft::change_members(Turn& turn) {
+RosterNumber Raft::roster_number() const {
+  return RosterNumber(committed_configuration().at.value());
+}
+
+Roster Raft::roster() const {
+  const Configuration& is = committed_configuration().is;
+  return {roster_number(), is.voters, is.outgoing, nodes_of(is.learners)};
+}
+
+bool Raft::needs_consent(const Configuration& next) const {
+  return config_.asks_consent && next.is_joint() != configuration().is_joint();
+}
+
+std::optional<Consent> Raft::wants_consent(Instant now) const {
+  const auto* leader = std::get_if<Leader>(&role_);
+  if (!leader || !leader->changes || configured_at() == LogIndex{} || !may_change()) return {};
+  Configuration next = next_configuration(now);
+  if (!needs_consent(next)) return {};
+  return Consent{configured_at(), std::move(next.voters)};
+}
+
+void Raft::on(Turn& turn, RequestId id, const Consent& consent) {
+  if (wants_consent(turn.now) != consent)
+    return answer(turn, id, ChangeRefused{NoChange::another_pending});
+  change_members(turn, true);
+  answer(turn, id, ChangeBegun{configured_at()});
+}
+
+void Raft::change_members(Turn& turn, bool consented) {
   auto* leader = std::get_if<Leader>(&role_);
   if (!leader || !leader->changes || configured_at() == LogIndex{} || !may_change()) return;
   const Configuration next = next_configuration(turn.now);
@@ -155,6 +183,7 @@ void Raft::change_members(Turn& turn) {
     for (std::size_t i = 0; i < members().size(); ++i) leader->changes |= awaits(i);
     return;
   }
+  if (needs_consent(next) && !consented) return;
   if (!lists(nodes_of(next.voters), self_)) {
     // Who goes hands over first: the successor finds in the log what was begun. Where all are new,
     // one of them can lead once the old and the new decide together.
