@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "core/raft/snapshot.hpp"
+#include "core/kv/refounding.hpp"
 #include "net/storage/log_store.hpp"
 #include "node/ctl/backup_file.hpp"
 #include "node/ctl/quiet_log.hpp"
@@ -26,12 +26,11 @@ class NewCluster {
   void finish();
 
  private:
-  void write(const raft::SnapshotPiece& piece);
+  void write(const raft::Record& record);
 
   QuietLog log_;
   net::LogStore store_;
-  raft::Term term_;
-  std::uint64_t print_ = 0;
+  kv::Refounding records_;
 };
 
 }  // namespace lockstep::ctl

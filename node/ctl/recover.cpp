@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/kv/store.hpp"
+#include "core/kv/refounding.hpp"
 #include "core/raft/quorum.hpp"
 #include "core/raft/recovery.hpp"
 #include "core/wire/codec.hpp"
@@ -84,34 +84,15 @@ bool is_majority(const std::vector<Survivor>& all, const Survivor& newest) {
   return !voters.empty() && static_cast<std::size_t>(there) >= raft::majority(voters.size());
 }
 
-// With every entry of its log, committed or not: any of them may have been acknowledged.
-kv::Store store_of(const Survivor& from) {
-  kv::Store store;
-  for (const Bytes& bytes : from.state.state) {
-    auto part = wire::decode<std::vector<kv::Saved>>(bytes.view());
-    if (!part)
-      throw Stop(exit_no_input,
-                 from.folder + ": its snapshot is of another version; recover with that one");
-    store.restore(*std::move(part));
-  }
-  const raft::Log& log = from.state.log;
-  for (raft::LogIndex i = log.base().next(); i <= log.last_index(); ++i) {
-    if (log.entry(i).kind != raft::EntryKind::command) continue;
-    const auto command = wire::decode<kv::Command>(log.entry(i).command.view());
-    if (!command)
-      throw Stop(exit_no_input,
-                 fmt::format("{}: entry {} is of another version; recover with that one",
-                             from.folder, i.value()));
-    store.apply(i, *command);
-  }
-  return store;
-}
-
 void found_anew(const Survivor& from) {
   constexpr std::size_t part_bytes = 1 << 20;
   struct stat folder {};  // changed when a segment was made, so before the last write
   if (stat(from.folder.c_str(), &folder) != 0) throw Stop(exit_no_input, from.folder + " is gone");
-  kv::Store store = store_of(from);
+  auto read = kv::store_of(from.state);
+  if (const auto* what = std::get_if<std::string>(&read))
+    throw Stop(exit_no_input, fmt::format("{}: {} is of another version; recover with that one",
+                                          from.folder, *what));
+  auto& store = std::get<kv::Store>(read);
   NewCluster cluster(
       from.folder, NodeId(from.log.node),
       {from.log.cluster, from.state.log.last_index(), from.state.term, folder.st_mtime});

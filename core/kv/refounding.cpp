@@ -1,0 +1,57 @@
+#include "core/kv/refounding.hpp"
+
+#include <utility>
+
+#include "core/wire/codec.hpp"
+
+namespace lockstep::kv {
+
+std::variant<Store, std::string> store_of(const raft::Recovered& survivor) {
+  Store store;
+  for (const Bytes& bytes : survivor.state) {
+    auto part = wire::decode<std::vector<Saved>>(bytes.view());
+    if (!part) return "its snapshot";
+    store.restore(*std::move(part));
+  }
+  const raft::Log& log = survivor.log;
+  for (raft::LogIndex i = log.base().next(); i <= log.last_index(); ++i) {
+    if (log.entry(i).kind != raft::EntryKind::command) continue;
+    const auto command = wire::decode<Command>(log.entry(i).command.view());
+    if (!command) return "entry " + std::to_string(i.value());
+    store.apply(i, *command);
+  }
+  return store;
+}
+
+raft::Record Refounding::begin(raft::Member member, raft::ClusterId cluster) const {
+  raft::Configuration alone;
+  alone.voters = {member};
+  alone.cluster = cluster;
+  return record_of(raft::SnapshotBegin{index_, term_, index_, alone, true});
+}
+
+raft::Record Refounding::add(std::vector<Saved>&& part) {
+  std::erase_if(part, [](const Saved& saved) {
+    return std::holds_alternative<SavedSession>(saved) ||
+           std::holds_alternative<SavedVersion>(saved);
+  });
+  std::string state;
+  wire::encode(part, state);
+  const raft::SnapshotPart piece{std::move(state)};
+  print_ = raft::print_with(print_, piece);
+  return record_of(piece);
+}
+
+raft::Record Refounding::finish() const {
+  std::string nothing;
+  wire::encode(std::vector<Saved>(), nothing);
+  raft::SnapshotPart last{std::move(nothing), true};
+  last.print = raft::print_with(print_, last);
+  return record_of(last);
+}
+
+raft::Record Refounding::record_of(const raft::SnapshotPiece& piece) const {
+  return {term_, nobody, {}, {raft::entry_of(term_, piece)}};
+}
+
+}  // namespace lockstep::kv
