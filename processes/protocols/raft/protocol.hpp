@@ -14,6 +14,7 @@ class RaftProtocol final : public Protocol {
 
   // What is the node's default is left out.
   [[nodiscard]] Settings settings() const override;
+  [[nodiscard]] std::vector<Obstacle> obstacles() const override;
   [[nodiscard]] const Names& rules() const override;
   [[nodiscard]] const Names& unknowable() const override;
 
