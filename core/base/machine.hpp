@@ -10,7 +10,9 @@
 //
 // A machine whose records replace older ones says so: released() is the RecordSeq below which it
 // needs none again, and none of earlier incarnations; 0 while it needs all. The driver deletes them
-// when it likes, oldest first; a start with or without them comes to the same.
+// when it likes, oldest first; a start with or without them comes to the same. One that lets go
+// of records one by one has obsolete() in its place: how many it needs no more, counted from the
+// first that it was started with.
 //
 // A protocol names its alphabet once:
 //
@@ -37,6 +39,14 @@ struct Nothing {
   static constexpr std::string_view name = "nothing";
   static constexpr void fields(auto&, auto&&) {}
   friend bool operator==(Nothing, Nothing) = default;
+};
+
+// A request, of machines that have it: write down again what still counts, so that released() can
+// pass all earlier records. Not answered; void while one is under way.
+struct Checkpoint {
+  static constexpr std::string_view name = "checkpoint";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(Checkpoint, Checkpoint) = default;
 };
 
 // Local measurements, in fixed point: per mille of capacity, microseconds of disk latency.
