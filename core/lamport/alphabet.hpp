@@ -18,7 +18,38 @@ struct ClockBound {
   static constexpr void fields(auto& self, auto&& visit) { visit("bound", self.bound); }
   friend bool operator==(const ClockBound&, const ClockBound&) = default;
 };
-using Record = std::variant<ClockBound, Entry>;
+// So much was here at that instant.
+struct Dated {
+  Instant at;
+  Counts held;
+  static constexpr std::string_view name = "dated";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("at", self.at);
+    visit("held", self.held);
+  }
+  friend bool operator==(const Dated&, const Dated&) = default;
+};
+
+// All that is durable but the entries, under a roster that names folders. The newest one counts.
+struct Summary {
+  Roster roster;
+  NodeId stream;  // this folder's; nobody: it has none yet
+  LamportTime bound;
+  Counts dropped;            // entries up to here count for nothing, and their records may be gone
+  std::vector<Dated> dates;  // ascending
+  static constexpr std::string_view name = "summary";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("roster", self.roster);
+    visit("stream", self.stream);
+    visit("bound", self.bound);
+    visit("dropped", self.dropped);
+    visit("dates", self.dates);
+  }
+  friend bool operator==(const Summary&, const Summary&) = default;
+};
+
+// On disk an alternative is its place here: add at the end only.
+using Record = std::variant<ClockBound, Entry, Summary>;
 
 // This node gave a message its stamp.
 struct Stamped {

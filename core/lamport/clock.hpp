@@ -48,6 +48,7 @@ class LamportClock {
   }
   // It is durable. Bounds become durable in their order.
   void reserved(LamportTime bound) { durable_ = std::max(durable_, bound); }
+  [[nodiscard]] LamportTime bound() const { return asked_; }  // the latest to be written
   [[nodiscard]] bool may_tell() const { return time_ <= durable_; }
 
   friend bool operator==(const LamportClock&, const LamportClock&) = default;

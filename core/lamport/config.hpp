@@ -30,6 +30,11 @@ struct Config {
   std::uint32_t max_entries = 256;       // in one message between nodes, > 0
   std::uint32_t max_bytes = 256 * 1024;  // of texts in it; a longer text travels alone, > 0
   std::uint32_t max_in_flight = 4096;    // entries on their way to one node, > 0
+
+  // The oldest messages are dropped beyond so many bytes (log.hpp), and when they have been here
+  // for so long; 0: never. Under a roster that names folders only.
+  std::uint64_t keep_bytes = 0;
+  Duration keep_for;
   friend bool operator==(const Config&, const Config&) = default;
 };
 

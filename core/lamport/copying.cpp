@@ -6,19 +6,43 @@
 namespace lockstep::lamport {
 
 void Lamport::hear(NodeId from, const Holding& holding) {
+  if (roster_.names_folders()) return;  // whose folder holds that is not said
+  has_heard_ = true;
   peers_.heard(from, holding);
+  heard(from, {holding.time, holding.stamped}, holding.asks);
+}
+
+// Who has gone on to a later roster has handed over what it held: what it takes after that must not
+// count towards a majority of this one.
+void Lamport::hear(Instant now, NodeId from, const MemberHolding& holding) {
+  if (holding.roster > roster_.number) return;
+  has_heard_ = true;
+  peers_.heard(from, holding);
+  peers_[from].heard = now;
+  heard(from, holding.stream == nobody ? Promise() : Promise{holding.time, holding.stamped},
+        holding.asks);
+}
+
+void Lamport::heard(NodeId from, Promise promise, bool asks) {
   if (std::holds_alternative<Multicast>(mode_)) {
-    pass(from, holding.time, holding.stamped);
+    pass(peers_[from].stream, promise.time, promise.count);
   } else if (leads()) {
     commit();
   }
-  if (holding.asks) copy_to(from, nobody);
+  if (asks) copy_to(from, nobody);
 }
 
-void Lamport::take(NodeId from, const Copies& copies, Out& out) {
-  owed_[from.value() - 1] = true;
-  for (const Entry& entry : copies.entries) {
-    if (!fits(from, copies.time, entry)) continue;
+void Lamport::take(NodeId from, const MemberCopies& copies, Out& out) {
+  if (!roster_.names_folders() || !holds_copies()) return;
+  if (std::holds_alternative<Multicast>(mode_) && copies.roster != roster_.number) return;
+  pass_over(copies.dropped);
+  take(from, copies.time, copies.entries, out);
+}
+
+void Lamport::take(NodeId from, LamportTime told, const std::vector<Entry>& entries, Out& out) {
+  peers_[from].owed = true;
+  for (const Entry& entry : entries) {
+    if (!fits(told, entry)) continue;
     const NodeId stream = entry.stamp.node;
     const Place place{stream, entry.number};
     if (entry.number <= log_.last(stream) || parked_.contains(place)) continue;
@@ -41,10 +65,12 @@ void Lamport::take(NodeId from, const Copies& copies, Out& out) {
 }
 
 // What no node that keeps to the protocol says is left out.
-bool Lamport::fits(NodeId from, LamportTime told, const Entry& entry) const {
+bool Lamport::fits(LamportTime told, const Entry& entry) const {
   const NodeId stream = entry.stamp.node;
-  return (stream == from || is_peer(stream)) && entry.stamp.time <= told &&
-         entry.number > Number{} && entry.text.size() <= config_.max_text_bytes;
+  const bool is_anothers =
+      roster_.names_folders() ? stream != nobody && stream != stream_ : is_peer(stream);
+  return is_anothers && entry.stamp.time <= told && entry.number > Number{} &&
+         entry.text.size() <= config_.max_text_bytes;
 }
 
 void Lamport::accept(Entry entry) {
@@ -65,7 +91,7 @@ void Lamport::unpark(NodeId stream) {
 
 Stamp Lamport::last_stamp(NodeId stream) const {
   const Number last = log_.last(stream);
-  return last == Number{} ? Stamp{} : log_.at(stream, last).stamp;
+  return last == log_.dropped(stream) ? Stamp{} : log_.at(stream, last).stamp;
 }
 
 // Says what this node holds, to those that send to it or wait for its clock, and asks for what it
@@ -74,12 +100,12 @@ void Lamport::tick(Turn turn) {
   const NodeId asked = whom_to_ask();
   if (asked != nobody) turn.out.emplace_back(Notify<Notice>{AskedForGap{asked}});
   const bool all = leads() || std::holds_alternative<Multicast>(mode_);
-  for (NodeId peer(1); peer <= NodeId(count_); ++peer) {
-    if (peer == self_) continue;
-    if (all || peer == leader() || peer == asked || owed_[peer.value() - 1])
+  for (const NodeId peer : others_) {
+    if (leads() && rank_of(peer) == nobody) send(peer, Election{{}, bully::Heartbeat{}});
+    if (all || peer == leader() || peer == asked || peers_[peer].owed)
       say_holding(peer, peer == asked);
   }
-  last_at_tick_ = log_.lasts();
+  last_at_tick_ = log_.accepted();
   asked_ = false;
   retry_waiting(turn);
   turn.out.emplace_back(SetTimer<Timer>{Timer::sync, ++epoch_, turn.now + config_.sync});
@@ -89,47 +115,61 @@ void Lamport::tick(Turn turn) {
 // where nothing has come since the last tick: of each stream by itself, since what was lost of one
 // may be its last, while the others go on for ever.
 NodeId Lamport::whom_to_ask() {
-  const std::vector<Number> here = log_.lasts();
-  const std::vector<Number>& before = leads() ? here : last_at_tick_;
+  if (!holds_copies()) return nobody;
+  const Counts here = log_.accepted();
+  const Counts& before = leads() ? here : last_at_tick_;
   if (std::holds_alternative<Replicated>(mode_) && !leads()) {
     const auto stands = [&](const auto& parked) {
-      const std::size_t stream = parked.first.first.value() - 1;
-      return here[stream] == before[stream];
+      const NodeId stream = parked.first.first;
+      return count_of(here, stream) == count_of(before, stream);
     };
     const bool behind = leader() != nobody && (peers_.ahead(leader(), here, before) ||
                                                std::any_of(parked_.begin(), parked_.end(), stands));
     return behind ? leader() : nobody;
   }
-  for (std::uint32_t i = 0; i < count_; ++i) {
-    asked_last_ = asked_last_ >= NodeId(count_) ? NodeId(1) : asked_last_.next();
-    if (asked_last_ != self_ && peers_.ahead(asked_last_, here, before)) return asked_last_;
+  // In turn, from the one after the last.
+  const auto first = static_cast<std::size_t>(
+      std::upper_bound(others_.begin(), others_.end(), asked_last_) - others_.begin());
+  for (std::size_t i = 0; i < others_.size(); ++i) {
+    const NodeId peer = others_[(first + i) % others_.size()];
+    if (peers_.ahead(peer, here, before)) return asked_last_ = peer;
   }
   return nobody;
 }
 
 void Lamport::say_holding(NodeId to, bool asks) {
+  if (!is_bound()) return;  // everybody is told when it is
+  peers_[to].owed = false;
+  if (roster_.names_folders())
+    return send(to, MemberHolding{{}, roster_.number, folder_, stream_, log_.durable(), {}, asks});
   Holding holding;
-  for (NodeId node(1); node <= NodeId(count_); ++node)
+  for (NodeId node(1); node <= roster_.voters.back().node; ++node)
     holding.numbers.push_back(log_.durable(node));
   holding.asks = asks;
-  owed_[to.value() - 1] = false;
   send(to, std::move(holding));
 }
 
 // A leader sends on whatever it holds; in multicast everybody sends what it stamped itself.
 void Lamport::pump() {
   const bool multicast = std::holds_alternative<Multicast>(mode_);
-  if (!multicast && !leads()) return;
-  for (NodeId peer(1); peer <= NodeId(count_); ++peer) {
-    if (peer != self_) copy_to(peer, multicast ? self_ : nobody);
-  }
+  if (multicast ? stream_ == nobody : !leads()) return;
+  for (const NodeId peer : others_) copy_to(peer, multicast ? stream_ : nobody);
 }
 
 void Lamport::copy_to(NodeId peer, NodeId only) {
-  for (;;) {
+  const bool named = roster_.names_folders();
+  if (named && std::holds_alternative<Multicast>(mode_)) {
+    const bool takes_them =
+        peers_[peer].brought && is_among(roster_.voters, {peer, peers_[peer].folder});
+    if (!votes() || !takes_them) return;
+  }
+  for (Counts dropped = peers_.pass_over_dropped(peer, log_);; dropped.clear()) {
     std::vector<Entry> entries = peers_.next(peer, log_, only, limits());
-    if (entries.empty()) return;
-    send(peer, Copies{{}, std::move(entries)});
+    if (entries.empty() && dropped.empty()) return;
+    if (named)
+      send(peer, MemberCopies{{}, roster_.number, dropped, std::move(entries)});
+    else
+      send(peer, Copies{{}, std::move(entries)});
   }
 }
 

@@ -11,8 +11,8 @@ namespace lockstep::lamport {
 // At `time` the node had stamped `count` messages.
 void Lamport::pass(NodeId node, LamportTime time, Number count) {
   auto& multicast = std::get<Multicast>(mode_);
-  LamportTime& passed = multicast.passed[node.value() - 1];
-  Promise& promised = multicast.promised[node.value() - 1];
+  LamportTime& passed = multicast.passed[node];
+  Promise& promised = multicast.promised[node];
   const Number here = log_.durable(node);
   if (count <= here) {
     passed = std::max(passed, time);
@@ -25,14 +25,20 @@ void Lamport::pass(NodeId node, LamportTime time, Number count) {
 void Lamport::deliver(Out& out) {
   auto& multicast = std::get<Multicast>(mode_);
   if (multicast.unshown.empty()) return;
+  if (roster_.names_folders() ? !multicast.flushed : !votes()) return;
   LamportTime passed = clock_.time();
-  for (NodeId node(1); node <= NodeId(count_); ++node) {
-    if (node != self_) passed = std::min(passed, multicast.passed[node.value() - 1]);
+  const auto stream_of = [&](NodeId node) {
+    return roster_.names_folders() ? peers_[node].stream : node;
+  };
+  for (const Seat& voter : roster_.voters) {
+    if (voter.node == self_) continue;
+    if (held_by(voter) == nullptr) return;
+    passed = std::min(passed, multicast.passed[stream_of(voter.node)]);
   }
   const auto everybody_holds = [&](Place place) {
-    for (NodeId node(1); node <= NodeId(count_); ++node) {
-      const bool holds =
-          node == self_ || node == place.first || peers_.held(node, place.first) >= place.second;
+    for (const auto& [node, folder] : roster_.voters) {
+      const bool holds = node == self_ || stream_of(node) == place.first ||
+                         peers_.held(node, place.first) >= place.second;
       if (!holds) return false;
     }
     return true;

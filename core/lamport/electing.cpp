@@ -4,16 +4,54 @@
 
 namespace lockstep::lamport {
 
+// Other voters call for another election. They rank by their ids under every roster: two leaders
+// that took each other for the lower one would bully each other without end.
+void Lamport::rank(Turn turn) {
+  auto& replicated = std::get<Replicated>(mode_);
+  std::vector<NodeId> ranks;
+  for (const Seat& voter : roster_.voters) ranks.push_back(voter.node);
+  replicated.heard = is_peer(leader()) ? leader() : nobody;
+  if (ranks == replicated.ranks && votes() == replicated.bully.has_value()) return;
+  replicated.ranks = std::move(ranks);
+  replicated.bully.reset();
+  if (!votes()) return;
+  replicated.bully.emplace(rank_of(self_), static_cast<std::uint32_t>(replicated.ranks.size()),
+                           config_.election, 0);
+  elect(turn, lockstep::Started<Nothing>{});
+}
+
+void Lamport::hear(Turn turn, NodeId from, const bully::Message& word) {
+  auto* replicated = std::get_if<Replicated>(&mode_);
+  if (replicated == nullptr || replicated->bully)
+    return elect(turn, Received<bully::Message>{rank_of(from), word});
+  if (std::holds_alternative<bully::Heartbeat>(word) &&
+      std::exchange(replicated->heard, from) != from)
+    follow(turn);
+}
+
+NodeId Lamport::rank_of(NodeId node) const {
+  const auto* replicated = std::get_if<Replicated>(&mode_);
+  for (std::uint32_t i = 0; replicated != nullptr && i < replicated->ranks.size(); ++i) {
+    if (replicated->ranks[i] == node) return NodeId(i + 1);
+  }
+  return nobody;
+}
+
 void Lamport::elect(Turn turn, const Event<bully::Alphabet>& event) {
   auto* replicated = std::get_if<Replicated>(&mode_);
-  if (replicated == nullptr) return;  // nobody is elected in multicast
+  if (replicated == nullptr || !replicated->bully) return;  // nobody is elected in multicast
   const NodeId before = leader();
   Effects<bully::Alphabet> said;
-  replicated->bully.step(turn.now, event, said);
+  replicated->bully->step(turn.now, event, said);
   const auto own = [](bully::Timer timer) { return static_cast<Timer>(timer); };
+  const auto node_at = [&](NodeId rank) { return replicated->ranks[rank.value() - 1]; };
+  const auto by_node = [&](auto notice) -> bully::Notice {
+    if constexpr (requires { notice.id; }) notice.id = node_at(notice.id);
+    return notice;
+  };
   for (const auto& effect : said) {
     std::visit(Overloaded{[&](const Send<bully::Message>& e) {
-                            send(e.to, Election{{}, e.message});
+                            send(node_at(e.to), Election{{}, e.message});
                           },
                           [&](const SetTimer<bully::Timer>& e) {
                             turn.out.emplace_back(SetTimer<Timer>{own(e.timer), e.epoch, e.at});
@@ -22,7 +60,7 @@ void Lamport::elect(Turn turn, const Event<bully::Alphabet>& event) {
                             turn.out.emplace_back(CancelTimer<Timer>{own(e.timer)});
                           },
                           [&](const Notify<bully::Notice>& e) {
-                            turn.out.emplace_back(Notify<Notice>{e.notice});
+                            turn.out.emplace_back(Notify<Notice>{std::visit(by_node, e.notice)});
                           },
                           [](const Persist<Nothing>&) {}, [](const Answer<Nothing>&) {}},
                effect);
@@ -39,9 +77,7 @@ void Lamport::elect(Turn turn, const Event<bully::Alphabet>& event) {
 void Lamport::took_office(Turn turn) {
   auto& replicated = std::get<Replicated>(mode_);
   peers_.forget();
-  for (NodeId peer(1); peer <= NodeId(count_); ++peer) {
-    if (peer != self_) say_holding(peer, false);
-  }
+  for (const NodeId peer : others_) say_holding(peer, false);
   auto waiting = std::move(replicated.waiting);
   replicated.waiting.clear();
   for (const auto& [origin, post] : waiting) stamp({nobody, post.id, origin}, post.text, turn.out);

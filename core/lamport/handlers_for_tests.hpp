@@ -20,6 +20,15 @@ class Rig {
     persist();
   }
 
+  Rig(Seat self, Config config, const std::vector<Record>& records = {}) : machine(self, config) {
+    step(lockstep::Started<Record>{records});
+    persist();
+  }
+  void adopt(const Roster& roster) {
+    step(Requested<Request>{RequestId(), roster});
+    persist();
+  }
+
   Lamport machine;
   Lamport::Out out;  // of the latest step
   Instant now;

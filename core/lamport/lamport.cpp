@@ -15,38 +15,38 @@ LamportTime time_of(const Message& message) {
 
 }  // namespace
 
-Lamport::Lamport(NodeId self, std::uint32_t count, Config config, std::uint64_t seed)
-    : self_(self),
-      count_(count),
+Lamport::Lamport(Seat self, Config config)
+    : self_(self.node),
+      folder_(self.folder),
       config_(config),
       clock_(config.block),
-      log_(count),
-      peers_(count),
       mode_(Multicast{}),
-      owed_(count),
-      last_at_tick_(count) {
-  check(self >= NodeId(1) && self <= NodeId(count), "a node is one of 1..count");
-  check(count <= most_members, "the cluster is small");
+      retention_(config) {
+  check(self_ != nobody && node_of(self_) == self_, "the id of a node leaves room for a mark");
   check(refusal(config).empty(), "the configuration was refused before it got here");
-  if (config.mode == Mode::replicated) {
-    mode_ = Replicated{.bully = bully::Bully(self, count, config.election, seed),
-                       .waiting = {},
-                       .committed = std::vector<Number>(count)};
-  } else {
-    mode_ = Multicast{.passed = std::vector<LamportTime>(count),
-                      .promised = std::vector<Promise>(count),
-                      .unshown = {}};
-  }
+  if (config.mode == Mode::replicated) mode_ = Replicated{};
+}
+
+Lamport::Lamport(NodeId self, std::uint32_t count, Config config, std::uint64_t /*seed*/)
+    : Lamport(Seat{self, {}}, config) {
+  check(self <= NodeId(count), "a node is one of 1..count");
+  check(count <= most_members, "the cluster is small");
+  roster_ = roster_of(count);
+  log_ = Log(count);
 }
 
 std::string_view Lamport::role() const {
   const auto* replicated = std::get_if<Replicated>(&mode_);
-  return replicated == nullptr ? "member" : name_of(replicated->bully.role());
+  if (replicated == nullptr) return "member";
+  return name_of(replicated->bully ? replicated->bully->role() : bully::RoleName::follower);
 }
 
 NodeId Lamport::leader() const {
   const auto* replicated = std::get_if<Replicated>(&mode_);
-  return replicated == nullptr ? nobody : replicated->bully.coordinator();
+  if (replicated == nullptr) return nobody;
+  if (!replicated->bully) return replicated->heard;
+  const NodeId rank = replicated->bully->coordinator();
+  return rank == nobody ? nobody : replicated->ranks[rank.value() - 1];
 }
 
 std::size_t Lamport::waiting() const {
@@ -83,35 +83,44 @@ void Lamport::step(Instant now, const Event<Alphabet>& event, Out& out) {
 void Lamport::start(Turn turn, const std::vector<Record>& records) {
   check(epoch_ == TimerEpoch(), "Started is the first event and comes once");
   check(flaw_in(records).empty(), "who starts a machine has looked at its records");
+  Summary summary = summary_in(records);
+  clock_.restore(summary.bound);
+  stream_ = summary.stream;
+  retention_.restore(std::move(summary.dates));
+  for (const auto& [stream, upto] : summary.dropped) log_.drop(stream, upto);
   for (const Record& record : records) {
-    if (const auto* bound = std::get_if<ClockBound>(&record)) {
-      clock_.restore(bound->bound);
-      continue;
-    }
-    const Entry& entry = std::get<Entry>(record);
-    log_.accept(entry);
-    settle({entry.stamp.node, entry.number}, turn.out);
+    retention_.written(record);
+    if (const auto* bound = std::get_if<ClockBound>(&record)) clock_.restore(bound->bound);
+    const auto* entry = std::get_if<Entry>(&record);
+    if (entry == nullptr || entry->number <= log_.dropped(entry->stamp.node)) continue;
+    log_.accept(*entry);
+    settle({entry->stamp.node, entry->number}, turn.out);
   }
   seen_ = log_.highest();
   clock_.tick();
-  if (std::holds_alternative<Replicated>(mode_)) elect(turn, lockstep::Started<Nothing>{});
+  go_by(turn, summary.roster.follows(roster_) ? summary.roster : roster_);
   tick(turn);
 }
 
 void Lamport::receive(Turn turn, NodeId from, const Message& message) {
-  if (!is_peer(from) || time_of(message) > furthest_time) return;
+  const bool is_known = is_peer(from);
+  // Where members change, a stranger may be one by a roster that is on its way.
+  if ((!is_known && folder_ == FolderId()) || time_of(message) > furthest_time) return;
   clock_.receive(time_of(message));
+  if (!is_known) return;
   std::visit(Overloaded{
-                 [&](const Election& e) {
-                   elect(turn, Received<bully::Message>{from, e.word});
-                 },
+                 [&](const Election& e) { hear(turn, from, e.word); },
                  [&](const Forward& e) {
                    if (leads() && e.text.size() <= config_.max_text_bytes)
                      stamp({from, RequestId{}, e.origin}, e.text, turn.out);
                  },
                  [&](const Acknowledged& e) { acknowledged(e); },
-                 [&](const Copies& e) { take(from, e, turn.out); },
+                 [&](const Copies& e) {
+                   if (!roster_.names_folders()) take(from, e.time, e.entries, turn.out);
+                 },
                  [&](const Holding& e) { hear(from, e); },
+                 [&](const MemberCopies& e) { take(from, e, turn.out); },
+                 [&](const MemberHolding& e) { hear(turn.now, from, e); },
              },
              message);
 }
@@ -133,27 +142,35 @@ void Lamport::request(Turn turn, RequestId id, const Request& request) {
                    elect(turn, Requested<bully::Request>{id, e});
                    answer(id, ElectionWanted{});
                  },
+                 [&](const Roster& e) {
+                   clock_.tick();
+                   adopt(turn, e);
+                 },
              },
              request);
 }
 
 void Lamport::persisted(Turn turn, RecordSeq upto) {
+  const bool was_bound = is_bound();
+  last_durable_ = std::max(last_durable_, upto);
   bool others = false;
   while (!written_.empty() && written_.front().record <= upto) {
     const Written done = written_.front();
     written_.pop_front();
     if (done.bound != LamportTime{}) {
       clock_.reserved(done.bound);
+      obsolete_ = std::max(obsolete_, done.obsolete);
       continue;
     }
-    others = others || done.place.first != self_;
+    others = others || done.place.first != stream_;
     settle(done.place, turn.out);
   }
   if (leads()) commit();
-  if (!others) return;
-  const bool all = std::holds_alternative<Multicast>(mode_);  // each waits for every clock
-  for (NodeId peer(1); peer <= NodeId(count_); ++peer) {
-    if (peer != self_ && (all || owed_[peer.value() - 1])) say_holding(peer, false);
+  if (!others && was_bound) return;
+  // In multicast each waits for every clock.
+  const bool all = !was_bound || std::holds_alternative<Multicast>(mode_);
+  for (const NodeId peer : others_) {
+    if (all || peers_[peer].owed) say_holding(peer, false);
   }
 }
 
@@ -168,28 +185,33 @@ void Lamport::settle(Place place, Out& out) {
 }
 
 void Lamport::finish(Turn turn) {
+  if (roster_.names_folders()) join();
   if (std::holds_alternative<Multicast>(mode_)) deliver(turn.out);
   pump();
-  write(turn.out);
+  if (roster_.names_folders() && retention_.is_limited()) drop_oldest(turn.now);
+  if (!roster_.voters.empty()) write(turn.out);
   tell(turn.out);
 }
 
 void Lamport::write(Out& out) {
-  if (const auto bound = clock_.reserve()) {
-    // First, so that nothing is stamped later than the clock that is written.
-    records_.insert(records_.begin(), ClockBound{*bound});
-  }
+  const auto reserved = clock_.reserve();
+  // Before the entries, which may be of the stream that it names or follow those passed over.
+  if (due_ != Due::nothing)
+    records_.insert(records_.begin(),
+                    Summary{roster_, stream_, clock_.bound(), log_.dropped(), retention_.dates()});
+  // First, so that nothing is stamped later than the clock that is written.
+  if (reserved) records_.insert(records_.begin(), ClockBound{*reserved});
   if (records_.empty()) return;
   for (const Record& record : records_) {
     ++last_record_;
-    const auto* bound = std::get_if<ClockBound>(&record);
-    if (bound != nullptr) {
-      written_.push_back({last_record_, bound->bound, {}});
+    const std::uint64_t obsolete = retention_.written(record);
+    if (const auto* entry = std::get_if<Entry>(&record)) {
+      written_.push_back({last_record_, LamportTime{}, {entry->stamp.node, entry->number}});
     } else {
-      const Entry& entry = std::get<Entry>(record);
-      written_.push_back({last_record_, LamportTime{}, {entry.stamp.node, entry.number}});
+      written_.push_back({last_record_, clock_.bound(), {}, obsolete});
     }
   }
+  if (std::exchange(due_, Due::nothing) == Due::binding) binding_ = last_record_;
   out.emplace_back(Persist<Record>{std::move(records_)});
   records_.clear();
 }
@@ -206,6 +228,8 @@ void Lamport::tell(Out& out) {
     if (auto* sent = std::get_if<Send<Message>>(&effect)) {
       std::visit(seal, sent->message);
       if (auto* holding = std::get_if<Holding>(&sent->message)) holding->stamped = log_.last(self_);
+      if (auto* holding = std::get_if<MemberHolding>(&sent->message))
+        holding->stamped = log_.last(holding->stream);
     } else {
       std::visit(seal, std::get<Answer<Reply>>(effect).reply);
     }

@@ -1,5 +1,5 @@
 // A log of messages in the order of Lamport's clocks (Lamport, "Time, Clocks, and the Ordering of
-// Events in a Distributed System", 1978), on each of the nodes 1..count.
+// Events in a Distributed System", 1978), on each member of a cluster.
 //
 // Both modes: what a node stamps leaves it once it is durable there, numbered without a gap, so
 // that the others know what they miss and ask for it. A log is a set that only grows, sorted by
@@ -15,9 +15,13 @@
 // it and every clock has passed its stamp. What is shown is final, and nothing is shown while a
 // member is away. A node that restarts shows nothing until it has heard from everybody again.
 //
-// Refuses: liars, disks that forget, members that come and go. The log is not cut: it is memory.
+// Members are the nodes 1..count for good, or whom rosters name (members.cpp); then a limit may
+// drop the oldest messages (retention.hpp), and with them the memory that they were posted.
+//
+// Refuses: liars, and disks that forget a part. What is kept is in memory as well.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -33,6 +37,7 @@
 #include "core/lamport/config.hpp"
 #include "core/lamport/log.hpp"
 #include "core/lamport/peers.hpp"
+#include "core/lamport/retention.hpp"
 
 namespace lockstep::lamport {
 
@@ -43,10 +48,24 @@ class Lamport {
 
   // REQUIRES: 1 <= self <= count <= most_members, refusal(config) is empty.
   Lamport(NodeId self, std::uint32_t count, Config config, std::uint64_t seed);
+  // Says and writes nothing until it has a Roster, in its records or as a request. REQUIRES: ids
+  // below 2^node_bits.
+  Lamport(Seat self, Config config);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 
   [[nodiscard]] NodeId self() const { return self_; }
+  [[nodiscard]] const Roster& roster() const { return roster_; }
+  // That these be the voters of the next roster (core/base/roster.hpp).
+  [[nodiscard]] bool consents(Instant now, const Seats& next) const;
+  // It is a newcomer among them, and has been a member with this folder before.
+  [[nodiscard]] bool comes_back(const Seats& next) const {
+    return !votes() && is_among(next, {self_, folder_}) &&
+           (stream_ != nobody || !log_.durable().empty());
+  }
+  // Otherwise what it would have to stamp itself is answered Busy.
+  [[nodiscard]] bool may_stamp() const;
+  [[nodiscard]] std::uint64_t obsolete() const { return obsolete_; }
   [[nodiscard]] LamportTime time() const { return clock_.time(); }
   [[nodiscard]] const Log& log() const { return log_; }
   [[nodiscard]] std::string_view role() const;  // Bully's, or "member" in multicast
@@ -81,9 +100,11 @@ class Lamport {
     friend bool operator==(const Waiting&, const Waiting&) = default;
   };
   struct Replicated {
-    bully::Bully bully;
+    std::optional<bully::Bully> bully;  // knows the nodes by their places, from 1, in …
+    std::vector<NodeId> ranks;          // … this list of the voters
+    NodeId heard;                       // leads, for a node that is none of them and has no Bully
     std::map<Origin, Waiting> waiting;  // empty while leading
-    std::vector<Number> committed;      // [node - 1]: of its stream, held by a majority
+    Counts committed;                   // held by a majority
     friend bool operator==(const Replicated&, const Replicated&) = default;
   };
   // At `time` a node had stamped `count` messages.
@@ -93,15 +114,17 @@ class Lamport {
     friend bool operator==(const Promise&, const Promise&) = default;
   };
   struct Multicast {
-    std::vector<LamportTime> passed;  // [node - 1]: all it stamped up to here is durable here
-    std::vector<Promise> promised;    // [node - 1]: what will be passed once the count is here
+    FlatMap<NodeId, LamportTime> passed;  // by stream: all of it up to here is durable here
+    FlatMap<NodeId, Promise> promised;    // by stream: what will be passed once the count is here
     std::map<Stamp, Number> unshown;  // durable
+    bool flushed = false;             // what any voter brought to this roster is here
     friend bool operator==(const Multicast&, const Multicast&) = default;
   };
   struct Written {
     RecordSeq record;
     LamportTime bound;  // 0: an entry
     Place place;
+    std::uint64_t obsolete = 0;  // once it is durable
     friend bool operator==(const Written&, const Written&) = default;
   };
 
@@ -115,7 +138,26 @@ class Lamport {
   void write(Out& out);
   void tell(Out& out);
 
+  // members.cpp
+  void adopt(Turn turn, const Roster& roster);
+  void go_by(Turn turn, const Roster& roster);
+  void join();
+  void begin_stream();
+  [[nodiscard]] const Counts* held_by(const Seat& seat) const;
+  [[nodiscard]] const Counts* brought_by(const Seat& seat) const;
+  [[nodiscard]] bool is_heard(Instant now, const Seat& seat) const;
+  [[nodiscard]] bool is_handed_over(const Seat& from) const;
+  [[nodiscard]] bool may_join(Instant now, const Seat& newcomer) const;
+
+  // dropping.cpp
+  void drop_oldest(Instant now);
+  void pass_over(const Counts& dropped);
+  [[nodiscard]] bool is_needed(const Entry& entry) const;
+
   // electing.cpp
+  void rank(Turn turn);
+  void hear(Turn turn, NodeId from, const bully::Message& word);
+  [[nodiscard]] NodeId rank_of(NodeId node) const;
   void elect(Turn turn, const Event<bully::Alphabet>& event);
   void took_office(Turn turn);
   void follow(Turn turn);
@@ -128,14 +170,18 @@ class Lamport {
   void acknowledge(const Asker& asker, Stamp stamp);
   void acknowledged(const Acknowledged& message);
   void commit();
+  [[nodiscard]] Number held_by_majority(const Seats& of, NodeId stream) const;
   void answer_upto(NodeId stream, Number number);
   void retry_waiting(Turn turn);
   void read(RequestId id, const Read& read);
 
   // copying.cpp
   void hear(NodeId from, const Holding& holding);
-  void take(NodeId from, const Copies& copies, Out& out);
-  [[nodiscard]] bool fits(NodeId from, LamportTime told, const Entry& entry) const;
+  void hear(Instant now, NodeId from, const MemberHolding& holding);
+  void heard(NodeId from, Promise promise, bool asks);
+  void take(NodeId from, const MemberCopies& copies, Out& out);
+  void take(NodeId from, LamportTime told, const std::vector<Entry>& entries, Out& out);
+  [[nodiscard]] bool fits(LamportTime told, const Entry& entry) const;
   void accept(Entry entry);
   void unpark(NodeId stream);
   [[nodiscard]] Stamp last_stamp(NodeId stream) const;
@@ -151,8 +197,17 @@ class Lamport {
   void show(Place place, Out& out);
 
   [[nodiscard]] bool is_peer(NodeId node) const {
-    return nobody < node && node <= NodeId(count_) && node != self_;
+    return std::binary_search(others_.begin(), others_.end(), node);
   }
+  [[nodiscard]] bool votes() const {
+    return is_among(roster_.voters, roster_.named({self_, folder_}));
+  }
+  // In multicast only voters hold messages: another's might turn up after later ones were shown.
+  [[nodiscard]] bool holds_copies() const {
+    return std::holds_alternative<Replicated>(mode_) || votes();
+  }
+  // The roster, the stream and what was passed over are durable: others may hear of them.
+  [[nodiscard]] bool is_bound() const { return due_ != Due::binding && binding_ <= last_durable_; }
   [[nodiscard]] Limits limits() const {
     return {config_.max_entries, config_.max_bytes, config_.max_in_flight};
   }
@@ -164,7 +219,12 @@ class Lamport {
   }
 
   NodeId self_;
-  std::uint32_t count_;
+  FolderId folder_;
+  Roster roster_;
+  std::vector<NodeId> others_;     // that it names
+  NodeId stream_;                  // which this node stamps; nobody: none yet
+  std::optional<Counts> brought_;  // what was here when the roster was durable
+  bool has_heard_ = false;         // what somebody holds, since the start
   Config config_;
   LamportClock clock_;
   Log log_;
@@ -175,13 +235,17 @@ class Lamport {
   std::map<Place, Entry> parked_;                // arrived before what stands before them
   Stamp seen_;                                   // the highest that arrived or was made
   std::uint64_t violations_ = 0;
-  std::vector<bool> owed_;  // [node - 1]: it sent copies, and is told when they are durable
   NodeId asked_last_;       // for a gap
   bool asked_ = false;      // since the last tick
-  std::vector<Number> last_at_tick_;  // [node - 1]
+  Counts last_at_tick_;
   TimerEpoch epoch_;                  // of the latest sync timer
   RecordSeq last_record_;             // asked to be persisted
   std::deque<Written> written_;       // of these, what is not durable
+  RecordSeq last_durable_, binding_;  // see is_bound()
+  enum class Due : std::uint8_t { nothing, summary, binding };
+  Due due_ = Due::nothing;  // to be written in this step
+  Retention retention_;
+  std::uint64_t obsolete_ = 0;
   std::vector<Record> records_;       // of this step
   Out said_;                          // messages and answers of this step
   Out held_;                          // those that wait until the clock may tell its time

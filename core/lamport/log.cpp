@@ -7,15 +7,43 @@
 
 namespace lockstep::lamport {
 
+Log::Log(std::uint32_t members) {
+  for (std::uint32_t n = 1; n <= members; ++n) streams_.insert(NodeId(n), {});
+}
+
+Counts Log::accepted() const {
+  Counts counts;
+  for (const auto& [node, stream] : streams_) counts.insert(node, stream.last());
+  return counts;
+}
+
+Counts Log::dropped() const {
+  Counts counts;
+  for (const auto& [node, stream] : streams_) {
+    if (stream.dropped != Number()) counts.insert(node, stream.dropped);
+  }
+  return counts;
+}
+
+const Entry* Log::oldest() const {
+  const Entry* oldest = nullptr;
+  for (const auto& [node, stream] : streams_) {
+    if (!stream.entries.empty() &&
+        (oldest == nullptr || stream.entries.front().stamp < oldest->stamp))
+      oldest = &stream.entries.front();
+  }
+  return oldest;
+}
+
 std::vector<Number> Log::lasts() const {
   std::vector<Number> lasts;
-  for (const Stream& stream : streams_) lasts.emplace_back(stream.entries.size());
+  for (const auto& [node, stream] : streams_) lasts.push_back(stream.last());
   return lasts;
 }
 
 std::size_t Log::size() const {
   std::size_t sum = 0;
-  for (const Stream& stream : streams_) sum += stream.entries.size();
+  for (const auto& [node, stream] : streams_) sum += stream.entries.size();
   return sum;
 }
 
@@ -25,18 +53,34 @@ const Log::Place* Log::find(const Origin& origin) const {
 }
 
 void Log::accept(Entry entry) {
-  std::vector<Entry>& entries = of(entry.stamp.node).entries;
-  check(entry.number.value() == entries.size() + 1, "a stream has no gap");
+  Stream& stream = streams_[entry.stamp.node];
+  std::deque<Entry>& entries = stream.entries;
+  check(entry.number == stream.last().next(), "a stream has no gap");
   check(entries.empty() || entries.back().stamp < entry.stamp, "the stamps of a node ascend");
   highest_ = std::max(highest_, entry.stamp);
   places_.try_emplace(entry.origin, Place{entry.stamp, entry.number});
+  bytes_ += entry_bytes + entry.text.size();
   entries.push_back(std::move(entry));
+}
+
+void Log::drop(NodeId node, Number upto) {
+  Stream& stream = streams_[node];
+  for (; !stream.entries.empty() && stream.entries.front().number <= upto;
+       stream.entries.pop_front()) {
+    const Entry& entry = stream.entries.front();
+    const auto place = places_.find(entry.origin);
+    if (place != places_.end() && place->second.stamp == entry.stamp) places_.erase(place);
+    order_.erase(entry.stamp);
+    bytes_ -= entry_bytes + entry.text.size();
+  }
+  stream.dropped = std::max(stream.dropped, upto);
+  settle(node, std::max(durable(node), upto));
 }
 
 Log::Outcome Log::show(NodeId node, Number number) {
   check(number <= durable(node), "what is shown is durable");
   const Entry& entry = at(node, number);
-  Place& place = places_.at(entry.origin);
+  Place& place = places_[entry.origin];  // its other stamp may have been dropped
   const Place next{entry.stamp, number, true};
   if (!place.shown) {
     place = next;

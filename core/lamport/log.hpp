@@ -1,11 +1,12 @@
-// Log: what one node holds: for every node what that one stamped, without a gap, and the messages
-// it shows, in the order of their stamps, each message once.
+// Log: what one node holds: of every stream what was not dropped yet, without a gap, and the
+// messages it shows, in the order of their stamps, each message once.
 //
 // Where two nodes have stamped one message, the smaller stamp stays: whoever knew of either stamp
 // has a clock above the smaller one, so the order still extends happened-before. Which stamp stays
 // depends on nothing else, so that equal sets of entries make equal orders.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <vector>
@@ -16,17 +17,35 @@ namespace lockstep::lamport {
 
 class Log {
  public:
-  explicit Log(std::uint32_t members) : streams_(members) {}
+  // What an entry counts for beside its text.
+  static constexpr std::uint64_t entry_bytes = 64;
 
-  // Of one node; accepted, and the part of that which is durable.
-  [[nodiscard]] Number last(NodeId node) const { return Number(of(node).entries.size()); }
-  [[nodiscard]] std::vector<Number> lasts() const;  // [node - 1]
-  [[nodiscard]] Number durable(NodeId node) const { return of(node).durable; }
-  // REQUIRES: number in 1..last(node).
-  [[nodiscard]] const Entry& at(NodeId node, Number number) const {
-    return of(node).entries[number.value() - 1];
+  // With empty streams 1..members; others come with their first entries.
+  explicit Log(std::uint32_t members = 0);
+
+  // Of one stream; accepted, the part of that which is durable, and the part of that which is gone.
+  [[nodiscard]] Number last(NodeId node) const {
+    const Stream* const stream = streams_.find(node);
+    return stream == nullptr ? Number() : stream->last();
   }
-  [[nodiscard]] std::size_t size() const;                   // entries accepted
+  [[nodiscard]] Number durable(NodeId node) const { return count_of(durable_, node); }
+  [[nodiscard]] Number dropped(NodeId node) const {
+    const Stream* const stream = streams_.find(node);
+    return stream == nullptr ? Number() : stream->dropped;
+  }
+  // The same of all streams.
+  [[nodiscard]] Counts accepted() const;
+  [[nodiscard]] const Counts& durable() const { return durable_; }
+  [[nodiscard]] Counts dropped() const;
+  [[nodiscard]] std::vector<Number> lasts() const;  // in the order of the streams
+  // REQUIRES: dropped(node) < number <= last(node).
+  [[nodiscard]] const Entry& at(NodeId node, Number number) const {
+    const Stream& stream = *streams_.find(node);
+    return stream.entries[number.value() - stream.dropped.value() - 1];
+  }
+  [[nodiscard]] std::size_t size() const;                       // entries accepted and not dropped
+  [[nodiscard]] std::uint64_t bytes() const { return bytes_; }  // of those
+  [[nodiscard]] const Entry* oldest() const;  // of those, by stamp; null: there is none
   [[nodiscard]] Stamp highest() const { return highest_; }  // accepted
 
   // Where a message stands: the smallest stamp that is shown, else one that was accepted.
@@ -41,7 +60,9 @@ class Log {
   // REQUIRES: the next one of its node: numbered last + 1, with a later stamp than that.
   void accept(Entry entry);
   // REQUIRES: durable(node) < number <= last(node).
-  void settle(NodeId node, Number number) { of(node).durable = number; }
+  void settle(NodeId node, Number number) { durable_[node] = number; }
+  // Entries up to this one are gone, or will never come; they count as durable.
+  void drop(NodeId node, Number upto);
 
   // What showing an entry did: the stamp that is shown, and the one that is not, if there are two.
   struct Outcome {
@@ -57,14 +78,15 @@ class Log {
 
  private:
   struct Stream {
-    std::vector<Entry> entries;  // numbered from 1
-    Number durable;              // <= entries.size()
+    Number dropped;
+    std::deque<Entry> entries;  // numbered on from there
+    [[nodiscard]] Number last() const { return Number(dropped.value() + entries.size()); }
     friend bool operator==(const Stream&, const Stream&) = default;
   };
-  Stream& of(NodeId node) { return streams_[node.value() - 1]; }
-  [[nodiscard]] const Stream& of(NodeId node) const { return streams_[node.value() - 1]; }
 
-  std::vector<Stream> streams_;  // [node - 1]
+  FlatMap<NodeId, Stream> streams_;
+  Counts durable_;
+  std::uint64_t bytes_ = 0;
   std::map<Origin, Place> places_;
   std::map<Stamp, Number> order_;
   Stamp highest_;

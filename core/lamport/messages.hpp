@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/base/describe.hpp"
+#include "core/base/roster.hpp"
 #include "core/bully/messages.hpp"
 #include "core/lamport/stamp.hpp"
 
@@ -80,8 +81,52 @@ struct Holding {
   friend bool operator==(const Holding&, const Holding&) = default;
 };
 
+// In place of Copies and Holding, under a roster that names folders.
+struct MemberCopies {
+  LamportTime time;
+  RosterNumber roster;
+  Counts dropped;  // the sender has none up to here, and the receiver lacks some of them
+  std::vector<Entry> entries;
+  static constexpr std::string_view name = "member_copies";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("time", self.time);
+    visit("roster", self.roster);
+    visit("dropped", self.dropped);
+    visit("entries", self.entries);
+  }
+  friend bool operator==(const MemberCopies&, const MemberCopies&) = default;
+};
+
+struct MemberHolding {
+  LamportTime time;
+  RosterNumber roster;  // durable at the sender, as is all that it took before
+  FolderId folder;
+  NodeId stream;  // the sender's; nobody: it has none yet
+  Counts held;
+  Number stamped;
+  bool asks = false;
+  static constexpr std::string_view name = "member_holding";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("time", self.time);
+    visit("roster", self.roster);
+    visit("folder", self.folder);
+    visit("stream", self.stream);
+    visit("held", self.held);
+    visit("stamped", self.stamped);
+    visit("asks", self.asks);
+  }
+  friend bool operator==(const MemberHolding&, const MemberHolding&) = default;
+};
+
 // On the wire an alternative is its place here: add at the end only.
-using Message = std::variant<Election, Forward, Acknowledged, Copies, Holding>;
+using Message =
+    std::variant<Election, Forward, Acknowledged, Copies, Holding, MemberCopies, MemberHolding>;
+
+// A node with a full disk takes none of these.
+[[nodiscard]] inline bool needs_room(const Message& message) {
+  return std::holds_alternative<Copies>(message) || std::holds_alternative<MemberCopies>(message) ||
+         std::holds_alternative<Forward>(message);
+}
 
 // The next one says it again.
 [[nodiscard]] inline bool is_worthless_later(const Message& message) {

@@ -4,67 +4,98 @@
 
 namespace lockstep::lamport {
 
-Peers::Peers(std::uint32_t members) : peers_(members) {
-  for (Peer& peer : peers_) {
-    peer.held.resize(members);
-    peer.sent.resize(members);
-  }
+namespace {
+
+void note_held(Peers::Peer& peer, NodeId stream, Number number, bool asks) {
+  Number& held = peer.held[stream];
+  Number& sent = peer.sent[stream];
+  held = asks ? number : std::max(held, number);
+  sent = asks ? held : std::max(sent, held);
+}
+
+}  // namespace
+
+void Peers::go_by(const Roster& roster) {
+  FlatMap<NodeId, Peer> staying;
+  for (const NodeId node : roster.nodes()) (staying[node] = peers_[node]).brought.reset();
+  peers_ = std::move(staying);
+  roster_ = roster.number;
 }
 
 void Peers::heard(NodeId node, const Holding& holding) {
-  Peer& peer = peers_[node.value() - 1];
+  Peer& peer = (*this)[node];
   peer.known = true;
-  const std::size_t told = std::min(peer.held.size(), holding.numbers.size());
-  for (std::size_t i = 0; i < told; ++i) {
-    Number& held = peer.held[i];
-    Number& sent = peer.sent[i];
-    held = holding.asks ? holding.numbers[i] : std::max(held, holding.numbers[i]);
-    sent = holding.asks ? held : std::max(sent, held);
+  peer.stream = node;
+  for (const auto& [stream, its] : peers_) {
+    if (stream.value() <= holding.numbers.size())
+      note_held(peer, stream, holding.numbers[stream.value() - 1], holding.asks);
   }
 }
 
+void Peers::heard(NodeId node, const MemberHolding& holding) {
+  Peer& peer = (*this)[node];
+  if (peer.folder != holding.folder) peer = {};
+  peer.known = true;
+  peer.folder = holding.folder;
+  peer.stream = std::max(peer.stream, holding.stream);
+  if (holding.asks) peer.sent = peer.held;  // also of streams that it has nothing of
+  for (const auto& [stream, number] : holding.held) note_held(peer, stream, number, holding.asks);
+  if (!peer.brought && holding.roster == roster_) peer.brought = holding.held;
+}
+
+Counts Peers::pass_over_dropped(NodeId node, const Log& log) {
+  Peer& peer = (*this)[node];
+  Counts lacked;
+  for (const auto& [stream, durable] : log.durable()) {
+    if (peer.known && stream != peer.stream && count_of(peer.sent, stream) < log.dropped(stream))
+      lacked[stream] = peer.sent[stream] = log.dropped(stream);
+  }
+  return lacked;
+}
+
 void Peers::forget() {
-  for (Peer& peer : peers_) {
+  for (auto& [node, peer] : peers_) {
     peer.known = false;
     peer.sent = peer.held;
   }
 }
 
 std::vector<Entry> Peers::next(NodeId node, const Log& log, NodeId only, Limits limits) {
-  Peer& peer = peers_[node.value() - 1];
+  Peer& peer = (*this)[node];
   std::vector<Entry> entries;
   if (!peer.known) return entries;
-  std::uint64_t room =
-      std::uint64_t{limits.in_flight} - std::min<std::uint64_t>(limits.in_flight, in_flight(peer));
+  std::uint64_t room = std::uint64_t{limits.in_flight} -
+                       std::min<std::uint64_t>(limits.in_flight, in_flight(peer, log));
   room = std::min<std::uint64_t>(room, limits.entries);
   std::size_t bytes = 0;
-  for (std::uint32_t i = 0; i < peer.sent.size() && room > 0; ++i) {
-    const NodeId stream(i + 1);
-    if (stream == node || (only != nobody && stream != only)) continue;
-    for (; room > 0 && peer.sent[i] < log.durable(stream); --room) {
-      const Entry& entry = log.at(stream, peer.sent[i].next());
+  for (const auto& [stream, durable] : log.durable()) {
+    if (stream == peer.stream || (only != nobody && stream != only)) continue;
+    Number& sent = peer.sent[stream];
+    for (; room > 0 && sent < durable; --room) {
+      const Entry& entry = log.at(stream, sent.next());
       bytes += entry.text.size();
       if (bytes > limits.bytes && !entries.empty()) return entries;
       entries.push_back(entry);
-      ++peer.sent[i];
+      ++sent;
     }
   }
   return entries;
 }
 
-bool Peers::ahead(NodeId node, const std::vector<Number>& here,
-                  const std::vector<Number>& before) const {
-  const std::vector<Number>& held = peers_[node.value() - 1].held;
-  for (std::size_t i = 0; i < held.size(); ++i) {
-    if (held[i] > here[i] && here[i] == before[i]) return true;
+bool Peers::ahead(NodeId node, const Counts& here, const Counts& before) const {
+  for (const auto& [stream, held] : (*this)[node].held) {
+    const Number last = count_of(here, stream);
+    if (held > last && last == count_of(before, stream)) return true;
   }
   return false;
 }
 
-std::uint64_t Peers::in_flight(const Peer& peer) {
+std::uint64_t Peers::in_flight(const Peer& peer, const Log& log) {
   std::uint64_t sum = 0;
-  for (std::size_t i = 0; i < peer.sent.size(); ++i)
-    sum += peer.sent[i].value() - peer.held[i].value();
+  for (const auto& [stream, sent] : peer.sent) {
+    const Number over = std::max(count_of(peer.held, stream), log.dropped(stream));
+    sum += sent.value() - std::min(sent, over).value();
+  }
   return sum;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "core/lamport/log.hpp"
@@ -18,11 +19,29 @@ struct Limits {
 
 class Peers {
  public:
-  explicit Peers(std::uint32_t members);
+  struct Peer {
+    bool known = false;
+    FolderId folder;
+    NodeId stream;
+    Counts held;                    // durable there
+    Counts sent;                    // >= held
+    std::optional<Counts> brought;  // what it first said to hold under this node's roster
+    std::optional<Instant> heard;   // latest
+    bool owed = false;              // it sent copies, and is told when they are durable
+    friend bool operator==(const Peer&, const Peer&) = default;
+  };
+
+  explicit Peers(std::uint32_t members = 0) { go_by(roster_of(members)); }
+  // Of those that stay, what they hold is still known.
+  void go_by(const Roster& roster);
+  // REQUIRES, here and below: the roster names that node.
+  [[nodiscard]] Peer& operator[](NodeId node) { return *peers_.find(node); }
+  [[nodiscard]] const Peer& operator[](NodeId node) const { return *peers_.find(node); }
 
   // What the node said it holds. Nothing is sent to a node before. An older word that comes late
   // takes nothing back, unless it asks.
   void heard(NodeId peer, const Holding& holding);
+  void heard(NodeId peer, const MemberHolding& holding);
   // Nobody is known, nothing is under way: for a node that begins to send to others.
   void forget();
 
@@ -30,26 +49,23 @@ class Peers {
   // was not sent; empty when there are none, or enough is under way.
   [[nodiscard]] std::vector<Entry> next(NodeId peer, const Log& log, NodeId only, Limits limits);
 
+  // Before that: what the node lacks and the log has dropped. It counts as sent.
+  [[nodiscard]] Counts pass_over_dropped(NodeId peer, const Log& log);
+
   [[nodiscard]] Number held(NodeId peer, NodeId stream) const {
-    return peers_[peer.value() - 1].held[stream.value() - 1];
+    return count_of((*this)[peer].held, stream);
   }
   // Whether the node has said that it holds more of a stream than is here, and that is no more than
-  // was before. Both: [node - 1].
-  [[nodiscard]] bool ahead(NodeId peer, const std::vector<Number>& here,
-                           const std::vector<Number>& before) const;
+  // was before.
+  [[nodiscard]] bool ahead(NodeId peer, const Counts& here, const Counts& before) const;
 
   friend bool operator==(const Peers&, const Peers&) = default;
 
  private:
-  struct Peer {
-    bool known = false;
-    std::vector<Number> held;  // [node - 1], durable there
-    std::vector<Number> sent;  // >= held
-    friend bool operator==(const Peer&, const Peer&) = default;
-  };
-  [[nodiscard]] static std::uint64_t in_flight(const Peer& peer);
+  [[nodiscard]] static std::uint64_t in_flight(const Peer& peer, const Log& log);
 
-  std::vector<Peer> peers_;  // [node - 1]
+  RosterNumber roster_;
+  FlatMap<NodeId, Peer> peers_;
 };
 
 }  // namespace lockstep::lamport

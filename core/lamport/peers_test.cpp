@@ -78,14 +78,14 @@ TEST_CASE("what comes late takes nothing back; who holds more is ahead") {
   peers.heard(n3, holding(3, 2));
   peers.heard(n3, holding(1, 1));
   CHECK(peers.held(n3, n1) == Number(3));
-  const auto ahead = [&](const std::vector<Number>& before) {
-    return peers.ahead(n3, log.lasts(), before);
+  const auto ahead = [&](const Log& before) {
+    return peers.ahead(n3, log.accepted(), before.accepted());
   };
-  CHECK_FALSE(ahead(log.lasts()));
+  CHECK_FALSE(ahead(log));
   peers.heard(n3, holding(3, 3));
-  CHECK(ahead(log.lasts()));
-  CHECK(ahead({Number(1), Number(2), Number(0)}));        // only the other stream has moved
-  CHECK_FALSE(ahead({Number(3), Number(1), Number(0)}));  // the rest may be on its way
+  CHECK(ahead(log));
+  CHECK(ahead(log_of(1, 2)));                             // only the other stream has moved
+  CHECK_FALSE(ahead(log_of(3, 1)));                       // the rest may be on its way
   peers.heard(n3, {{}, {Number(1)}, {}, true});           // a peer may say less than it should
   CHECK(peers.held(n3, n1) == Number(1));
 }

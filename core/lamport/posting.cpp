@@ -32,19 +32,19 @@ void Lamport::forward(const Origin& origin, Waiting& waiting, Instant now) {
 void Lamport::stamp(const Asker& asker, const std::string& text, Out& out) {
   const Log::Place* known = log_.find(asker.origin);
   Place place = known != nullptr ? Place{known->stamp.node, known->number}
-                                 : Place{self_, log_.last(self_).next()};
+                                 : Place{stream_, log_.last(stream_).next()};
   const auto* replicated = std::get_if<Replicated>(&mode_);
   const bool safe =
       known != nullptr &&
       (replicated == nullptr ? known->shown
-                             : place.second <= replicated->committed[place.first.value() - 1]);
+                             : place.second <= count_of(replicated->committed, place.first));
   if (safe) return acknowledge(asker, known->stamp);
-  if (askers_ >= config_.max_waiting) {
+  if (askers_ >= config_.max_waiting || !may_stamp()) {
     if (asker.node == nobody) answer(asker.id, Busy{{}, asker.origin.sequence});
     return;
   }
   if (known == nullptr) {
-    const Stamp next{clock_.tick(), self_};
+    const Stamp next{clock_.tick(), stream_};
     out.emplace_back(Notify<Notice>{Stamped{next, asker.origin}});
     seen_ = std::max(seen_, next);
     accept({next, place.second, asker.origin, text});
@@ -72,16 +72,26 @@ void Lamport::acknowledged(const Acknowledged& message) {
   replicated->waiting.erase(found);
 }
 
-// Of each stream, what a majority holds durably.
+Number Lamport::held_by_majority(const Seats& of, NodeId stream) const {
+  std::vector<Number> held;
+  held.reserve(of.size());
+  for (const Seat& seat : of) {
+    const Counts* const counts = held_by(seat);
+    held.push_back(counts == nullptr ? Number() : count_of(*counts, stream));
+  }
+  std::sort(held.begin(), held.end(), std::greater<>());
+  return held[of.size() / 2];
+}
+
+// Of each stream, what a majority holds durably; of both lists while the voters change.
 void Lamport::commit() {
   auto& committed = std::get<Replicated>(mode_).committed;
-  std::vector<Number> held(count_);
-  for (NodeId stream(1); stream <= NodeId(count_); ++stream) {
-    for (NodeId node(1); node <= NodeId(count_); ++node)
-      held[node.value() - 1] = node == self_ ? log_.durable(stream) : peers_.held(node, stream);
-    std::sort(held.begin(), held.end(), std::greater<>());
-    const Number by_majority = std::min(held[count_ / 2], log_.durable(stream));
-    Number& before = committed[stream.value() - 1];
+  for (const auto& [stream, here] : log_.durable()) {
+    Number& before = committed[stream];
+    if (before == here) continue;
+    Number by_majority = std::min(held_by_majority(roster_.voters, stream), here);
+    if (roster_.is_joint())
+      by_majority = std::min(by_majority, held_by_majority(roster_.outgoing, stream));
     if (by_majority <= before) continue;
     before = by_majority;
     answer_upto(stream, before);
@@ -92,7 +102,11 @@ void Lamport::answer_upto(NodeId stream, Number number) {
   auto next = pending_.lower_bound({stream, Number{}});
   while (next != pending_.end() && next->first <= Place{stream, number}) {
     askers_ -= next->second.size();
-    for (const Asker& asker : next->second) acknowledge(asker, log_.find(asker.origin)->stamp);
+    for (const Asker& asker : next->second) {
+      const Log::Place* const place = log_.find(asker.origin);  // none: a smaller stamp was dropped
+      acknowledge(asker,
+                  place != nullptr ? place->stamp : log_.at(stream, next->first.second).stamp);
+    }
     next = pending_.erase(next);
   }
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/base/describe.hpp"
+#include "core/base/roster.hpp"
 #include "core/bully/messages.hpp"
 #include "core/lamport/stamp.hpp"
 
@@ -41,7 +42,8 @@ struct Read {
   friend bool operator==(const Read&, const Read&) = default;
 };
 using bully::StartElection;  // replicated only
-using Request = std::variant<Post, Read, StartElection>;
+// A Roster is not answered.
+using Request = std::variant<Post, Read, StartElection, Roster>;
 
 // The message is in the log for good. Replicated: a majority holds it, and it may still move to an
 // earlier stamp, where another leader had stamped an attempt of it. Multicast: every member holds

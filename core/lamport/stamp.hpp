@@ -7,7 +7,9 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 
+#include "core/base/flat_map.hpp"
 #include "core/base/strong.hpp"
 
 namespace lockstep::lamport {
@@ -19,15 +21,34 @@ using ClientId = Strong<struct ClientIdTag>;
 // Counts what a client posts, from 1.
 using Sequence = Strong<struct SequenceTag>;
 
+// A stream is what one folder of a node has stamped. It is named by the node's id and, where
+// rosters name folders, a mark in the bits above it: who lost its folder begins another stream, and
+// so gives out no stamp and no number again.
+inline constexpr std::uint32_t node_bits = 10, mark_bits = 20;
+[[nodiscard]] constexpr NodeId node_of(NodeId stream) {
+  return NodeId(stream.value() % (1U << node_bits));
+}
+
+// A number for each stream; 0 for those that it lacks.
+using Counts = FlatMap<NodeId, Number>;
+[[nodiscard]] inline Number count_of(const Counts& counts, NodeId stream) {
+  const Number* const found = counts.find(stream);
+  return found == nullptr ? Number() : *found;
+}
+
 struct Stamp {
   LamportTime time;
-  NodeId node;  // breaks ties
+  NodeId node;  // its stream; breaks ties
   static constexpr std::string_view name = "stamp";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("time", self.time);
     visit("node", self.node);
   }
-  friend auto operator<=>(const Stamp&, const Stamp&) = default;
+  friend bool operator==(const Stamp&, const Stamp&) = default;
+  friend std::strong_ordering operator<=>(const Stamp& a, const Stamp& b) {
+    if (a.time != b.time) return a.time <=> b.time;
+    return std::pair(node_of(a.node), a.node) <=> std::pair(node_of(b.node), b.node);
+  }
 };
 
 // A client's name for a message: in every attempt the same, so that it is in the log once.
