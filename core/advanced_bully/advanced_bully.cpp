@@ -8,16 +8,21 @@
 
 namespace lockstep::advanced_bully {
 
-AdvancedBully::AdvancedBully(quorum::Keyring keyring, std::uint32_t count, Config config,
+AdvancedBully::AdvancedBully(quorum::Keyring keyring, FolderId folder, Config config,
                              std::uint64_t seed)
     : keyring_(std::move(keyring)),
-      count_(count),
+      folder_(folder),
       config_(std::move(config)),
       seed_(seed),
-      base_(base_table(config_, count)),
-      resource_(config_.resource) {
+      lists_(config_, roster_),
+      resource_(config_.resource) {}
+
+AdvancedBully::AdvancedBully(quorum::Keyring keyring, std::uint32_t count, Config config,
+                             std::uint64_t seed)
+    : AdvancedBully(std::move(keyring), FolderId(), std::move(config), seed) {
   check(self() >= NodeId(1) && self() <= NodeId(count), "a node is one of 1..count");
   check(refusal(config_, count).empty(), "the configuration was refused before it got here");
+  go_by(roster_of(count));
 }
 
 NodeId AdvancedBully::leader() const {
@@ -79,6 +84,7 @@ void AdvancedBully::step(Instant now, const Event<Alphabet>& event, Out& out) {
 void AdvancedBully::start(Turn& turn, const std::vector<Record>& records) {
   check(epoch_ == TimerEpoch(), "Started is the first event and comes once");
   started_ = turn.now;
+  restarted_ = !records.empty();
   std::vector<fencing::Action> actions;
   std::vector<audit::Record> trail;
   for (const Record& record : records) {
@@ -92,12 +98,21 @@ void AdvancedBully::start(Turn& turn, const std::vector<Record>& records) {
                           [&](const audit::Event& r) { trail.emplace_back(r); },
                           [&](const audit::Snapshot& r) { trail.emplace_back(r); },
                           [&](const History& r) { history_ = r; },
-                          [&](const Weighed& r) { weights_ = r.weights; }},
+                          [&](const Weighed& r) { weights_ = r.weights; },
+                          [&](const Listed& r) {
+                            go_by(r.roster);
+                            moved_in_ = r.ruled;
+                          },
+                          [&](const Retained& r) { actions.push_back(r.action); }},
                record);
   }
-  if (!are_weights(base_, weights_)) weights_.clear();  // the configuration is another
+  if (!roster_.voters.empty()) go_by(roster_);  // the configuration may be another
+  assume_grants();
   std::sort(struck_.begin(), struck_.end(),
             [](const auto& a, const auto& b) { return a.voter < b.voter; });
+  struck_.erase(std::unique(struck_.begin(), struck_.end()), struck_.end());
+  std::stable_sort(actions.begin(), actions.end(),
+                   [](const auto& a, const auto& b) { return a.token < b.token; });
   check(resource_.restore(actions), "tokens that were written grow");
   auto restored = audit::restore(trail);
   check(std::holds_alternative<audit::Trail>(restored), "the trail is the one that was written");
@@ -108,7 +123,7 @@ void AdvancedBully::start(Turn& turn, const std::vector<Record>& records) {
 }
 
 void AdvancedBully::receive(Turn& turn, NodeId from, const Message& message) {
-  if (from == nobody || from > NodeId(count_) || from == self()) return;  // not one of us
+  if (!is_peer(from) || std::holds_alternative<Sealed>(message) != roster_.names_folders()) return;
   if (trail_.state().down.find(from) != nullptr) note(turn, audit::NodeRecovered{from});
   std::visit([&](const auto& m) { on(turn, from, m); }, message);
 }
@@ -132,7 +147,10 @@ void AdvancedBully::request(Turn& turn, RequestId id, const Request& request) {
                         [&](const SetClock& r) {
                           clock_ahead_ = r.ahead;
                           done();
-                        }},
+                        },
+                        [&](const SetKeys& r) { keyring_.keys = r.keys; },
+                        [&](const Roster& r) { adopt(turn, r); },
+                        [&](Checkpoint) { begin_checkpoint(turn); }},
              request);
 }
 
@@ -146,6 +164,7 @@ void AdvancedBully::persisted(Turn& turn, RecordSeq upto) {
   const std::vector<Owed> due(owed_.begin(), owed_.begin() + static_cast<std::ptrdiff_t>(paid));
   owed_.erase(owed_.begin(), owed_.begin() + static_cast<std::ptrdiff_t>(paid));
   for (const Owed& owed : due) pay(turn, owed.to, owed.message);
+  continue_checkpoint(turn);
 }
 
 void AdvancedBully::pay(Turn& turn, NodeId to, const Message& message) {
@@ -178,13 +197,18 @@ void AdvancedBully::finish(Turn& turn) {
 }
 
 void AdvancedBully::send(Turn& turn, NodeId to, Message message) const {
+  if (roster_.names_folders()) {
+    // Its id may be that of a voter whose folder is lost.
+    const bool binds =
+        !std::holds_alternative<WhoLeads>(message) && !std::holds_alternative<Moved>(message);
+    if (binds && !has_vote()) return;
+    seal(message, {roster_.number, lists_.name()});
+  }
   turn.out.emplace_back(Send<Message>{to, std::move(message)});
 }
 
 void AdvancedBully::send_to_others(Turn& turn, const Message& message) const {
-  for (NodeId node(1); node <= NodeId(count_); ++node) {
-    if (node != self()) send(turn, node, message);
-  }
+  for (const NodeId node : others_) send(turn, node, message);
 }
 
 RecordSeq AdvancedBully::persist(Turn& turn, Record record) {

@@ -13,11 +13,14 @@
 // Votes weigh what their voters are worth: by the configured table and by weights that leaders find
 // from how reliably the members answer (weighing.hpp). A leader needs a quorum by both.
 //
+// Members are the nodes 1..count for good, or whom rosters name (members.cpp).
+//
 // Where it differs from the textbook: ELECTION goes to everybody, since fitness is not known before
 // it is said, and asks for a vote in the same message; who is less fit votes, who is fitter says
 // ANSWER and stands in the next epoch.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -27,6 +30,7 @@
 
 #include "core/advanced_bully/alphabet.hpp"
 #include "core/advanced_bully/config.hpp"
+#include "core/advanced_bully/lists.hpp"
 #include "core/advanced_bully/peers.hpp"
 #include "core/advanced_bully/roles.hpp"
 #include "core/fencing/resource.hpp"
@@ -41,10 +45,16 @@ class AdvancedBully {
   // REQUIRES: 1 <= keyring.self <= count, the keyring has everybody's key, refusal(config, count)
   // is empty.
   AdvancedBully(quorum::Keyring keyring, std::uint32_t count, Config config, std::uint64_t seed);
+  // Says and writes nothing until it has a Roster, in its records or as a request.
+  AdvancedBully(quorum::Keyring keyring, FolderId folder, Config config, std::uint64_t seed);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 
   [[nodiscard]] NodeId self() const { return keyring_.self; }
+  [[nodiscard]] const Roster& roster() const { return roster_; }
+  // That these be the voters of the next roster (core/base/roster.hpp).
+  [[nodiscard]] bool consents(Instant now, const Seats& next) const;
+  [[nodiscard]] RecordSeq released() const { return released_; }
   [[nodiscard]] RoleName role() const { return static_cast<RoleName>(role_.index()); }
   // Whom this node takes for the leader; nobody while it does not know.
   [[nodiscard]] NodeId leader() const;
@@ -57,8 +67,10 @@ class AdvancedBully {
   // Until when the leader's lease is good, and when a follower heard its leader; nothing otherwise.
   [[nodiscard]] std::optional<Instant> lease_until() const;
   [[nodiscard]] std::optional<Instant> heard() const;
-  // By whom and how the next vote is counted.
-  [[nodiscard]] quorum::Table electorate() const { return table(newest(), struck_, weights_); }
+  // By whom and how the next vote is counted; of two lists, the new one.
+  [[nodiscard]] quorum::Table electorate() const {
+    return weighed(without(lists_.candidates(), struck_), weights_).in(newest());
+  }
   [[nodiscard]] const std::optional<Coordinator>& ruling() const { return ruling_; }
   [[nodiscard]] const fencing::Resource& resource() const { return resource_; }
   [[nodiscard]] const audit::Trail& trail() const { return trail_; }
@@ -103,6 +115,22 @@ class AdvancedBully {
     friend bool operator==(const Owed&, const Owed&) = default;
   };
 
+  struct Gathering {
+    struct Source {
+      std::string next;  // key
+      std::uint64_t told = 0;
+      friend bool operator==(const Source&, const Source&) = default;
+    };
+    FlatMap<NodeId, Source> sources;               // that have not told all
+    FlatMap<Hash, std::vector<NodeId>> witnesses;  // of each action, ascending
+    friend bool operator==(const Gathering&, const Gathering&) = default;
+  };
+  struct Checkpointing {
+    RecordSeq first, latest;
+    std::string key;  // the values from here on are to come
+    friend bool operator==(const Checkpointing&, const Checkpointing&) = default;
+  };
+
   // advanced_bully.cpp: events in, effects out
   void start(Turn& turn, const std::vector<Record>& records);
   void receive(Turn& turn, NodeId from, const Message& message);
@@ -123,6 +151,31 @@ class AdvancedBully {
   void count_beats(Turn& turn, std::uint32_t beats, std::uint32_t missed);
   void keep_history(Turn& turn);
 
+  // members.cpp: other lists
+  void adopt(Turn& turn, const Roster& roster);
+  bool go_by(const Roster& roster);
+  void assume_grants();
+  [[nodiscard]] bool waits_for_old_lease(Turn& turn);
+  void on(Turn& turn, NodeId from, const Moved& message);
+  void on(Turn& turn, NodeId from, const Sealed& message);
+  [[nodiscard]] bool may_lead() const;
+  [[nodiscard]] bool has_vote() const;
+  [[nodiscard]] bool is_moving() const { return moved_in_ == ruled_.epoch; }  // nobody led since
+  [[nodiscard]] bool is_peer(NodeId node) const {
+    return std::binary_search(others_.begin(), others_.end(), node);
+  }
+
+  // gathering.cpp: the guarded values of the old list
+  void begin_gathering();
+  void ask_for_values(Turn& turn, NodeId of);
+  [[nodiscard]] bool waits_for_values(Turn& turn);
+  void on(Turn& turn, NodeId from, const ValuesWanted& message);
+  void on(Turn& turn, NodeId from, const Values& message);
+
+  // checkpoint.cpp
+  void begin_checkpoint(Turn& turn);
+  void continue_checkpoint(Turn& turn);
+
   // election.cpp: standing and voting
   void hold_election(Turn& turn, bool again = false);
   void on(Turn& turn, NodeId from, const Election& message);
@@ -136,6 +189,7 @@ class AdvancedBully {
   [[nodiscard]] bool is_hopeless(const Electing& electing) const;
   [[nodiscard]] std::optional<quorum::Certificate> certificate(const Electing& electing) const;
   void conclude(Turn& turn);
+  [[nodiscard]] std::uint64_t threshold_of(const Electing& electing) const;
   void give_up(Turn& turn, bool again);
   void wait_for(Turn& turn, NodeId whom);
   void indulge(Turn& turn, const Election& election);
@@ -199,15 +253,18 @@ class AdvancedBully {
   void on(Turn& turn, NodeId from, const ActRefused& message);
 
   quorum::Keyring keyring_;
-  std::uint32_t count_;
+  FolderId folder_;
   Config config_;
   std::uint64_t seed_;
-  quorum::Table base_;
+  Roster roster_;  // durable where it names folders
+  Lists lists_;
+  std::vector<NodeId> others_;  // that it names
 
   // Durable.
   Epoch voted_;
   std::optional<quorum::Vote> vote_;  // in that epoch
   Ruled ruled_;
+  std::optional<Epoch> moved_in_;  // Listed::ruled
   Proofs struck_;
   fencing::Resource resource_;
   audit::Trail trail_;
@@ -222,13 +279,16 @@ class AdvancedBully {
   Duration clock_ahead_;
   Duration round_trip_;  // to the leader
   Instant started_;
+  bool restarted_ = false;      // it had records then
   Instant asked_;               // the leader to hand over, latest
   Epoch asked_of_;              // … and of which epoch
   std::uint32_t attempts_ = 0;  // to be elected, since somebody led
   Peers peers_;
+  Gathering gathering_;
   ActionId next_action_;
   Renewal newest_round_;  // of the lease
-  RecordSeq written_, durable_;
+  RecordSeq written_, durable_, released_;
+  std::optional<Checkpointing> checkpoint_;
   std::vector<Owed> owed_;
   TimerEpoch epoch_;    // of the latest SetTimer
   bool armed_ = false;  // timer() is pending

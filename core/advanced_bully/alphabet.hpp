@@ -45,7 +45,16 @@ struct SetClock {
   static constexpr void fields(auto& self, auto&& visit) { visit("ahead", self.ahead); }
   friend bool operator==(SetClock, SetClock) = default;
 };
-using Request = std::variant<StartElection, HandOver, Guard, SetHospital, SetClock>;
+// Everybody's, in place of those known: before a roster that names further nodes.
+struct SetKeys {
+  FlatMap<NodeId, quorum::PublicKey> keys;
+  static constexpr std::string_view name = "set_keys";
+  static constexpr void fields(auto& self, auto&& visit) { visit("keys", self.keys); }
+  friend bool operator==(const SetKeys&, const SetKeys&) = default;
+};
+// The last three are not answered.
+using Request = std::variant<StartElection, HandOver, Guard, SetHospital, SetClock, SetKeys, Roster,
+                             Checkpoint>;
 
 struct Done {
   static constexpr std::string_view name = "done";
@@ -105,9 +114,28 @@ struct Struck {
 };
 // What a node knows of its own reliability; a term that a crash ends has failed.
 using bully::History;
+// The roster from here on. With other lists, who was struck and what leaders weighed is void.
+struct Listed {
+  Roster roster;
+  Epoch ruled;  // that this node knew of when its lists became these
+  static constexpr std::string_view name = "listed";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("roster", self.roster);
+    visit("ruled", self.ruled);
+  }
+  friend bool operator==(const Listed&, const Listed&) = default;
+};
+// An action whose value the resource kept at a checkpoint, or took over. Of a key the highest token
+// counts.
+struct Retained {
+  fencing::Action action;
+  static constexpr std::string_view name = "retained";
+  static constexpr void fields(auto& self, auto&& visit) { visit("action", self.action); }
+  friend bool operator==(const Retained&, const Retained&) = default;
+};
 // On disk an alternative is its place here: add at the end only.
 using Record = std::variant<Voted, Ruled, Struck, fencing::Action, audit::Event, audit::Snapshot,
-                            History, Weighed>;
+                            History, Weighed, Listed, Retained>;
 
 // As the plain election has them. Electing: stands, and counts votes. Waiting: leaves it to
 // somebody fitter. Each timer belongs to one role, so at most one is pending.

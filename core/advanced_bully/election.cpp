@@ -15,22 +15,24 @@ bool remove(std::vector<NodeId>& nodes, NodeId node) { return std::erase(nodes, 
 void AdvancedBully::hold_election(Turn& turn, bool again) {
   const Epoch epoch = newest().next();
   // Who is struck can win nothing, and who resigned stands aside.
-  if (table(epoch, struck_).find(self()) == nullptr || peers_.stands_aside(turn.now, self()))
+  if (!may_lead() || !is_member(self(), struck_) || peers_.stands_aside(turn.now, self()))
     return wait_for(turn, nobody);
+  if (waits_for_values(turn) || waits_for_old_lease(turn))
+    return take_role(turn, Following{}, turn.now + config_.answer_timeout);
   const bully::Breakdown own = breakdown(turn.now);
   // By weights twice: where too little of what is alive is reliable, the configured table decides.
   const Weights weights = attempts_ < 2 ? weights_ : Weights{};
   Electing electing{
       .epoch = epoch,
       .claim = bully::claim(epoch, self(), own),
-      .box = quorum::BallotBox(config_.cluster, table(epoch, struck_, weights), config_.votes),
+      .box = quorum::BallotBox(lists_.name(), table(epoch, struck_, weights), config_.votes),
       .struck = struck_,
       .weights = weights,
       .awaited = {},
       .again = again};
   note(turn, audit::ElectionStarted{epoch, self()});
   check(electing.box.note_claim(electing.claim), "the first claim stands");
-  for (NodeId node(1); node <= NodeId(count_); ++node) {
+  for (const auto& [node, weight] : lists_.table().members) {
     if (node != self() && !peers_.is_passed_over(turn.now, node) && !is_silent(turn.now, node))
       electing.awaited.push_back(node);
   }
@@ -65,7 +67,7 @@ void AdvancedBully::wait_for(Turn& turn, NodeId whom) {
 // A node votes once an epoch, and the vote is durable before it counts anywhere.
 void AdvancedBully::vote_for(Turn& turn, const Election& election) {
   check(voted_ < election.epoch, "one vote an epoch");
-  vote_ = quorum::cast({.cluster = config_.cluster,
+  vote_ = quorum::cast({.cluster = lists_.name(),
                         .epoch = election.epoch,
                         .table = table(election.epoch, election.struck, election.weights).digest(),
                         .claim = election.claim,
@@ -78,13 +80,14 @@ void AdvancedBully::vote_for(Turn& turn, const Election& election) {
 }
 
 void AdvancedBully::on(Turn& turn, NodeId from, const Election& message) {
+  if (!has_vote() || waits_for_values(turn) || waits_for_old_lease(turn)) return;
   if (!reaches(turn.now, from, message.epoch)) return;
   if (message.claim.candidate != from ||
       !bully::supports(config_.score, message.epoch, message.breakdown, message.claim))
     return report(turn, message.epoch, {quorum::Offence::unsupported_score, from, {}});
   if (!are_proofs(message.struck))
     return report(turn, message.epoch, {quorum::Offence::bad_signature, from, {}});
-  if (!are_weights(base_, message.weights))
+  if (!are_weights(lists_.table(), message.weights))
     return report(turn, message.epoch, {quorum::Offence::wrong_table, from, {}});
   adopt_all(turn, message.struck);
   if (!teach(turn, from, message.struck)) return;
@@ -95,7 +98,7 @@ void AdvancedBully::on(Turn& turn, NodeId from, const Election& message) {
     return send(turn, from, VoteRefused{message.epoch, newest()});
   }
   if (peers_.is_passed_over(turn.now, from)) return indulge(turn, message);
-  const bool stands = !peers_.stands_aside(turn.now, self());
+  const bool stands = may_lead() && !peers_.stands_aside(turn.now, self());
   const bully::Fitness theirs{message.claim.score, from};
   const bully::Fitness own{bully::total(breakdown(turn.now)), self()};
   const auto* waiting = std::get_if<Waiting>(&role_);
@@ -108,7 +111,8 @@ void AdvancedBully::on(Turn& turn, NodeId from, const Election& message) {
     voted_ = std::max(voted_, message.epoch);  // in which its candidate has got a vote
     return hold_election(turn);
   }
-  if (vote_ && vote_->ballot.epoch == message.epoch && vote_->ballot.claim == message.claim)
+  if (vote_ && vote_->ballot.epoch == message.epoch && vote_->ballot.claim == message.claim &&
+      vote_->ballot.cluster == lists_.name())
     return owe(turn, from, VoteCast{*vote_});
   if (message.epoch <= newest()) {
     send(turn, from, VoteRefused{message.epoch, newest()});
@@ -148,7 +152,7 @@ void AdvancedBully::on(Turn& turn, NodeId from, const VoteCast& message) {
     return report(turn, ballot.epoch, {quorum::Offence::bad_signature, from, {}});
   const auto* electing = std::get_if<Electing>(&role_);
   if (electing == nullptr || ballot.epoch != electing->epoch) {
-    if (ballot.epoch <= newest() && ballot.cluster == config_.cluster &&
+    if (ballot.epoch <= newest() && ballot.cluster == lists_.name() &&
         authentic(message.vote, keyring_))
       witness(turn, message.vote);
     return;
@@ -206,13 +210,12 @@ bool AdvancedBully::is_hopeless(const Electing& electing) const {
   all.insert(all.end(), electing.awaited.begin(), electing.awaited.end());
   std::sort(all.begin(), all.end());
   all.erase(std::unique(all.begin(), all.end()), all.end());
-  return !electing.box.table().reaches(all) || !table(electing.epoch, electing.struck).reaches(all);
+  return !electing.box.table().reaches(all) || !lists_.is_quorum(all, electing.struck);
 }
 
 // By its weights and by the configured table (weighing.hpp).
 std::optional<quorum::Certificate> AdvancedBully::certificate(const Electing& electing) const {
-  const quorum::Table configured = table(electing.epoch, electing.struck);
-  if (!configured.reaches(electing.box.voters_for(self()))) return std::nullopt;
+  if (!lists_.is_quorum(electing.box.voters_for(self()), electing.struck)) return std::nullopt;
   return electing.box.certificate(self());
 }
 
@@ -229,11 +232,16 @@ void AdvancedBully::conclude(Turn& turn) {
   give_up(turn, armed_);
 }
 
+// For the trail; of two lists, that of the new one.
+std::uint64_t AdvancedBully::threshold_of(const Electing& electing) const {
+  return roster_.is_joint() ? electorate().threshold() : electing.box.table().threshold();
+}
+
 void AdvancedBully::give_up(Turn& turn, bool again) {
   const auto& electing = std::get<Electing>(role_);
   note(turn, audit::QuorumFailed{electing.epoch, self(),
                                  static_cast<std::uint32_t>(electing.box.weight_for(self())),
-                                 static_cast<std::uint32_t>(electing.box.table().threshold())});
+                                 static_cast<std::uint32_t>(threshold_of(electing))});
   voted_ = std::max(voted_, electing.outdone);  // or the next one is split as well
   hold_election(turn, again);
 }

@@ -29,7 +29,7 @@ bool has(const Proofs& proofs, NodeId culprit) {
 // True when it proves the guilt of somebody who was not known to be guilty.
 bool AdvancedBully::adopt(Turn& turn, const quorum::Evidence& evidence) {
   if (evidence.offence != quorum::Offence::double_vote || has(struck_, evidence.voter) ||
-      base_.find(evidence.voter) == nullptr || !verify(evidence, keyring_, config_.cluster))
+      lists_.table().find(evidence.voter) == nullptr || !verify(evidence, keyring_, lists_.name()))
     return false;
   struck_.insert(place_of(struck_, evidence.voter), evidence);
   persist(turn, Struck{evidence});

@@ -16,14 +16,14 @@ bool AdvancedBully::are_proofs(const Proofs& proofs) const {
            return std::any_of(struck_.begin(), struck_.end(),
                               [&](const auto& own) { return own == proof; }) ||
                   (proof.offence == quorum::Offence::double_vote &&
-                   verify(proof, keyring_, config_.cluster));
+                   verify(proof, keyring_, lists_.name()));
          });
 }
 
 void AdvancedBully::on(Turn& turn, NodeId from, const Coordinator& message) {
   const quorum::Certificate& certificate = message.certificate;
   const NodeId leader = certificate.candidate;
-  const bool proven = base_.mode != quorum::Mode::none;
+  const bool proven = config_.mode != quorum::Mode::none;
   const Ruled said{certificate.epoch, leader};
   if (said == ruled_ && ruling_) {
     if (from == leader && this->leader() != leader && !office_.resigned)
@@ -60,12 +60,12 @@ void AdvancedBully::on(Turn& turn, NodeId from, const Coordinator& message) {
 // A quorum by its weights, and of the configured table (weighing.hpp).
 std::optional<quorum::Offence> AdvancedBully::flaw_of(const Coordinator& ruling) const {
   const quorum::Certificate& certificate = ruling.certificate;
-  if (!are_weights(base_, ruling.weights)) return quorum::Offence::wrong_table;
+  if (!are_weights(lists_.table(), ruling.weights)) return quorum::Offence::wrong_table;
   const quorum::Table counted = table(certificate.epoch, ruling.struck, ruling.weights);
-  if (const auto flaw = verify(certificate, counted, keyring_, config_.cluster)) return flaw;
+  if (const auto flaw = verify(certificate, counted, keyring_, lists_.name())) return flaw;
   std::vector<NodeId> voters;
   for (const quorum::Vote& vote : certificate.votes) voters.push_back(vote.ballot.voter);
-  if (table(certificate.epoch, ruling.struck).reaches(voters)) return std::nullopt;
+  if (lists_.is_quorum(voters, ruling.struck)) return std::nullopt;
   return quorum::Offence::no_quorum;
 }
 
@@ -74,6 +74,7 @@ void AdvancedBully::follow(Turn& turn, Coordinator ruling) {
   const Ruled now{ruling.certificate.epoch, ruling.certificate.candidate};
   if (role() == RoleName::coordinator) step_down(turn);
   if (now != ruled_) {
+    if (is_moving()) peers_.forget_grants();  // a quorum has waited for them
     ruled_ = now;
     office_ = {};
     persist(turn, ruled_);
@@ -83,7 +84,10 @@ void AdvancedBully::follow(Turn& turn, Coordinator ruling) {
   attempts_ = 0;
   peers_.forget_patience();
   ruling_ = std::move(ruling);
-  if (now.leader == self()) return;  // of a life before this one, which ended the office
+  if (now.leader == self()) {  // of a life before this one, which ended the office
+    if (role() == RoleName::follower) role_ = Following{};
+    return;
+  }
   peers_[now.leader].passed_over.reset();
   office_.heard = turn.now;
   Following following{.leader = now.leader, .beat = {}, .predictor = {}};
@@ -114,6 +118,7 @@ void AdvancedBully::answer_beat(Turn& turn, HeartbeatAnswer answer) {
   const std::int64_t strained = strain();
   answer.score =
       strained > 0 ? unwilling + far_from_failure - strained : bully::total(breakdown(turn.now));
+  peers_[ruled_.leader].granted = turn.now;
   send(turn, ruled_.leader, answer);
 }
 
@@ -168,7 +173,7 @@ void AdvancedBully::watch(Turn& turn, Following& following, const Heartbeat& mes
 // A leader sends them once a round: one that sends more fills no disk.
 void AdvancedBully::on(Turn& turn, NodeId from, const Weighed& message) {
   if (!config_.adapts_weights || ruled_ != Ruled{message.epoch, from}) return;
-  if (!are_weights(base_, message.weights))
+  if (!are_weights(lists_.table(), message.weights))
     return report(turn, message.epoch, {quorum::Offence::wrong_table, from, {}});
   const Duration least = config_.heartbeat * Weighing::round / 2;
   if (office_.weighed && turn.now < *office_.weighed + least) return;
@@ -194,7 +199,8 @@ void AdvancedBully::on(Turn& turn, NodeId from, const Resigned& message) {
   office_.resigned = true;
   peers_[from].aside = turn.now + config_.cool_down;
   if (message.successor == self()) return hold_election(turn);
-  wait_for(turn, base_.find(message.successor) == nullptr ? nobody : message.successor);
+  wait_for(turn,
+           lists_.candidates().find(message.successor) == nullptr ? nobody : message.successor);
 }
 
 }  // namespace lockstep::advanced_bully

@@ -56,15 +56,14 @@ void AdvancedBully::accepted_by(Turn& turn, NodeId host, ActionId id) {
   const auto place = std::lower_bound(accepted.begin(), accepted.end(), host);
   if (place != accepted.end() && *place == host) return;
   accepted.insert(place, host);
-  if (table(ruled_.epoch, ruling_->struck).reaches(accepted))
-    end_action(turn, Guarded{leading->token});
+  if (lists_.is_quorum(accepted, ruling_->struck)) end_action(turn, Guarded{leading->token});
 }
 
 // A byzantine sender may name any token: one of an epoch whose leader is not proven is not looked
 // at, and one of an epoch that is, only from its leader.
 void AdvancedBully::on(Turn& turn, NodeId from, const Act& message) {
   const Epoch epoch = message.action.token.epoch;
-  if (base_.mode != quorum::Mode::none) {
+  if (config_.mode != quorum::Mode::none) {
     if (epoch > ruled_.epoch) return send(turn, from, WhoLeads{epoch});
     if (epoch == ruled_.epoch && from != ruled_.leader) return;
     // Whoever led that epoch, another leads by now: its first token was seen with its certificate.

@@ -47,18 +47,13 @@ bool AdvancedBully::is_silent(Instant now, NodeId node) const {
 
 quorum::Table AdvancedBully::table(Epoch epoch, const Proofs& struck,
                                    const Weights& weights) const {
-  quorum::Table table = base_;
-  for (const quorum::Evidence& evidence : struck) {
-    const quorum::Table without = table.strike(evidence.voter);
-    if (refusal(without).empty()) table = without;
-  }
-  return weighed(table, weights).in(epoch);
+  return weighed(without(lists_.table(), struck), weights).in(epoch);
 }
 
 // As the table without these has it. A thousand that stand ask a million times, mostly of nobody.
 bool AdvancedBully::is_member(NodeId node, const Proofs& struck) const {
-  if (struck.empty()) return base_.find(node) != nullptr;
-  return table(newest(), struck).find(node) != nullptr;
+  if (lists_.candidates().find(node) == nullptr) return false;
+  return struck.empty() || table(newest(), struck).find(node) != nullptr;
 }
 
 // A leader that lies may be heard by too few to be voted out, and by too many to be believed: where

@@ -10,12 +10,13 @@ void AdvancedBully::lead(Turn& turn, const quorum::Certificate& certificate) {
   const Epoch epoch = certificate.epoch;
   const NodeId before = ruled_.leader;
   ruling_ = Coordinator{certificate, std::move(electing.struck), std::move(electing.weights)};
+  if (is_moving()) peers_.forget_grants();
   ruled_ = {epoch, self()};
   office_ = {.beat = {}, .heard = turn.now};
   persist(turn, ruled_);
   note(turn, audit::QuorumReached{epoch, self(),
                                   static_cast<std::uint32_t>(electing.box.weight_for(self())),
-                                  static_cast<std::uint32_t>(electing.box.table().threshold())});
+                                  static_cast<std::uint32_t>(threshold_of(electing))});
   note(turn, audit::ElectionWon{epoch, self(), electing.claim.score});
   if (before != self()) note(turn, audit::LeaderChanged{epoch, before, self()});
   Leading leading{.since = turn.now,
@@ -62,8 +63,7 @@ void AdvancedBully::beat(Turn& turn) {
   remember_beat(turn);
   ++leading.beat;
   leading.beat_at = turn.now;
-  for (NodeId node(1); node <= NodeId(count_); ++node) {
-    if (node == self()) continue;
+  for (const NodeId node : others_) {
     const Report* report = leading.reports.find(node);
     send(turn, node,
          Heartbeat{.epoch = ruled_.epoch,
@@ -82,8 +82,9 @@ void AdvancedBully::remember_beat(Turn& turn) {
   auto& leading = std::get<Leading>(role_);
   if (leading.beat == BeatNumber{}) return;
   const bool reached =
-      count_ == 1 || std::any_of(leading.reports.begin(), leading.reports.end(),
-                                 [&](const auto& r) { return leading.beat_at <= r.second.heard; });
+      lists_.table().members.size() == 1 ||
+      std::any_of(leading.reports.begin(), leading.reports.end(),
+                  [&](const auto& r) { return leading.beat_at <= r.second.heard; });
   count_beats(turn, 1, reached ? 0 : 1);
   if (reached) leading.weighing.answered(self());
   weigh(turn);
@@ -91,8 +92,8 @@ void AdvancedBully::remember_beat(Turn& turn) {
 
 // For the elections after this one.
 void AdvancedBully::weigh(Turn& turn) {
-  if (!config_.adapts_weights || base_.mode != quorum::Mode::byzantine) return;
-  auto next = std::get<Leading>(role_).weighing.beat(base_, weights_);
+  if (!config_.adapts_weights || lists_.table().mode != quorum::Mode::byzantine) return;
+  auto next = std::get<Leading>(role_).weighing.beat(lists_.table(), weights_);
   if (!next) return;
   const Weighed said{ruled_.epoch, *std::move(next)};
   send_to_others(turn, said);
@@ -105,8 +106,8 @@ void AdvancedBully::weigh(Turn& turn) {
 void AdvancedBully::renew(Turn&, Renewal round, NodeId member) {
   auto& leading = std::get<Leading>(role_);
   if (member == self()) newest_round_ = round;
-  const quorum::Table table = this->table(ruled_.epoch, ruling_->struck);
-  (void)leading.lease.granted(round, member, [&](auto members) { return table.reaches(members); });
+  (void)leading.lease.granted(
+      round, member, [&](auto members) { return lists_.is_quorum(members, ruling_->struck); });
 }
 
 void AdvancedBully::step_down(Turn& turn) {
@@ -137,7 +138,7 @@ Duration AdvancedBully::usual_round_trip(Instant now) const {
 // The fittest of those that were heard within an election timeout and can win.
 std::optional<bully::Fitness> AdvancedBully::successor(Instant now) const {
   std::optional<bully::Fitness> best;
-  const quorum::Table table = this->table(newest(), struck_);
+  const quorum::Table table = without(lists_.candidates(), struck_);
   for (const auto& [node, report] : std::get<Leading>(role_).reports) {
     if (now >= report.heard + config_.election_timeout || peers_.is_passed_over(now, node))
       continue;

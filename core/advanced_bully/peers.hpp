@@ -33,6 +33,7 @@ struct Peer {
   std::optional<Instant> patience;     // it is waited for until then; until somebody leads
   std::optional<Instant> jumped;       // it named an epoch far ahead, latest
   std::optional<Standing> standing;    // though a leader is heard; until another leads
+  std::optional<Instant> granted;      // its heartbeat was answered, latest
   SeenVotes votes;
   Reported reported;
   std::optional<Epoch> refused;  // who ruled when its old token was noted, latest
@@ -52,6 +53,9 @@ class Peers {
   }
   void forget_patience() {
     for (auto& [node, peer] : peers_) peer.patience.reset();
+  }
+  void forget_grants() {
+    for (auto& [node, peer] : peers_) peer.granted.reset();
   }
   void forget_standing() {
     for (auto& [node, peer] : peers_) peer.standing.reset();

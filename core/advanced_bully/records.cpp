@@ -9,6 +9,8 @@ std::string flaw_in(const std::vector<Record>& records) {
   std::vector<audit::Record> trail;
   for (const Record& record : records) {
     if (const auto* action = std::get_if<fencing::Action>(&record)) actions.push_back(*action);
+    const auto* retained = std::get_if<Retained>(&record);
+    if (retained != nullptr && retained->action.token.none()) return "a value has no token";
     if (const auto* event = std::get_if<audit::Event>(&record)) trail.emplace_back(*event);
     if (const auto* snapshot = std::get_if<audit::Snapshot>(&record)) trail.emplace_back(*snapshot);
   }

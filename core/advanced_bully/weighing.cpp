@@ -20,7 +20,7 @@ quorum::Weight nearer(quorum::Weight weight, quorum::Weight to) {
 
 bool are_weights(const quorum::Table& configured, const Weights& weights) {
   if (weights.empty()) return true;
-  return weights.size() == configured.members.size() &&
+  return !configured.members.empty() && weights.size() == configured.members.back().node.value() &&
          quorum::refusal(with(configured, weights)).empty();
 }
 
@@ -36,6 +36,7 @@ std::optional<Weights> Weighing::beat(const quorum::Table& configured, const Wei
   Weights next;
   for (const quorum::Member& member : weighed(configured, known).members) {
     const std::uint32_t kept = std::min(answers_[member.node], round);
+    next.resize(member.node.value() - 1, quorum::plain);  // of ids that nobody has
     next.push_back(nearer(member.weight, quorum::weight_from_reliability(kept * 1000 / round)));
   }
   *this = {};

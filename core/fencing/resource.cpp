@@ -40,6 +40,14 @@ bool Resource::restore(std::span<const Action> records) {
   return true;
 }
 
+bool Resource::take_over(const Action& action) {
+  const Kept* const here = kept_.find(action.key);
+  if (action.token.none() || (here != nullptr && action.token <= here->token)) return false;
+  apply(action);
+  seen_ = std::max(seen_, durable_);
+  return true;
+}
+
 bool Resource::has_room_for(const std::string& key) const {
   if (kept_.contains(key)) return true;
   std::vector<std::string> coming;  // keys that are on their way to the disk for the first time
@@ -52,9 +60,21 @@ bool Resource::has_room_for(const std::string& key) const {
   return kept_.size() + coming.size() < limits_.keys;
 }
 
+std::vector<Action> Resource::piece(const std::string& from) const {
+  constexpr std::size_t piece_bytes = std::size_t{256} * 1024;
+  std::vector<Action> actions;
+  std::size_t bytes = 0;
+  for (auto next = kept_.lower_bound(from); next != kept_.end() && bytes < piece_bytes; ++next) {
+    actions.push_back({next->second.token, next->first, next->second.value});
+    bytes += next->first.size() + next->second.value.size();
+  }
+  return actions;
+}
+
 void Resource::apply(const Action& action) {
-  kept_[action.key] = {action.value, action.token};
-  durable_ = action.token;
+  if (Kept& kept = kept_[action.key]; kept.token <= action.token)
+    kept = {action.value, action.token};
+  durable_ = std::max(durable_, action.token);
 }
 
 }  // namespace lockstep::fencing

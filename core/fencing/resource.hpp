@@ -51,11 +51,17 @@ class Resource {
   // token goes back or is none: then this is not what a resource has written.
   [[nodiscard]] bool restore(std::span<const Action> records);
 
+  // What another resource has taken, if it is newer than that key's value here: true then, and the
+  // caller writes it down. It is shown at once, since it is durable there, and needs no room.
+  bool take_over(const Action& action);
+
   // The highest token accepted, durable or not; {} before the first.
   [[nodiscard]] const Token& seen() const { return seen_; }
   // Durable values only, and the highest token among everything durable.
   [[nodiscard]] const FlatMap<std::string, Kept>& kept() const { return kept_; }
   [[nodiscard]] const Token& durable() const { return durable_; }
+  // Some 256 KiB of those values, by key from that one on; empty behind the last.
+  [[nodiscard]] std::vector<Action> piece(const std::string& from) const;
 
   static constexpr std::string_view name = "resource";
   static constexpr void fields(auto& self, auto&& visit) {
@@ -76,7 +82,7 @@ class Resource {
 
   Limits limits_;
   Token seen_;     // >= durable_
-  Token durable_;  // of the last action in kept_
+  Token durable_;  // the highest in kept_
   FlatMap<std::string, Kept> kept_;
   std::vector<Write> writes_;  // on their way to the disk, ascending by record and token
 };
