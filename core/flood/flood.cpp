@@ -104,6 +104,7 @@ void Flood::serve(Instant now, RequestId id, const Request& request, Out& out) {
                  [&](const Share& share) { transfers_.share(id, share, out); },
                  [&](const Unshare& unshare) { transfers_.unshare(id, unshare, out); },
                  [&](const Fetch& fetch) { transfers_.fetch(now, id, fetch, out); },
+                 [&](Checkpoint) { transfers_.begin_checkpoint(out); },
              },
              request);
 }

@@ -35,6 +35,7 @@ class Flood {
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 
   [[nodiscard]] NodeId self() const { return self_; }
+  [[nodiscard]] RecordSeq released() const { return transfers_.released(); }
   [[nodiscard]] const Directory& directory() const { return directory_; }
   [[nodiscard]] const Searches& searches() const { return searches_; }
   [[nodiscard]] const Transfers& transfers() const { return transfers_; }

@@ -15,6 +15,7 @@ struct Past {
     Bits kept;
   };
   FlatMap<std::string, Fetch> begun;  // by name
+  bool may_begin_late = false;
 
   std::string read(const Begun& record) {
     if (auto flaw = flaw_of(record.title, record.manifest); !flaw.empty()) return flaw;
@@ -28,7 +29,7 @@ struct Past {
       fetch.kept.set(record.number);
       return {};
     }
-    return "a chunk is of no file that was begun";
+    return may_begin_late ? "" : "a chunk is of no file that was begun";
   }
   std::string read(const Offered& record) {
     if (auto flaw = flaw_of(record.title, record.manifest); !flaw.empty()) return flaw;
@@ -42,6 +43,7 @@ struct Past {
     begun.erase(record.title);
     return {};
   }
+  static std::string read(Checkpoint) { return {}; }
   static std::string flaw_of(const std::string& title, const Manifest& manifest) {
     if (const auto why = refusal_of_name(title); !why.empty()) return std::string(why);
     return sound(manifest) ? "" : "a manifest has not the chunks of its size";
@@ -52,6 +54,8 @@ struct Past {
 
 std::string flaw_in(const std::vector<Record>& records) {
   Past past;
+  for (const Record& record : records)
+    past.may_begin_late = past.may_begin_late || std::holds_alternative<Checkpoint>(record);
   for (const Record& record : records) {
     std::string flaw = std::visit([&](const auto& each) { return past.read(each); }, record);
     if (!flaw.empty()) return flaw;

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/machine.hpp"
 #include "core/flood/content.hpp"
 #include "core/flood/manifest.hpp"
 
@@ -53,7 +54,8 @@ struct Withdrawn {
   static constexpr void fields(auto& self, auto&& visit) { visit("title", self.title); }
   friend bool operator==(const Withdrawn&, const Withdrawn&) = default;
 };
-using Record = std::variant<Begun, Kept, Offered, Withdrawn>;
+// A log with a Checkpoint may begin in the middle of a fetch that has ended since.
+using Record = std::variant<Begun, Kept, Offered, Withdrawn, Checkpoint>;
 
 // Why no machine has written these records, oldest first, or nothing. A machine that starts with
 // others asserts.

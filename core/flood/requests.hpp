@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/machine.hpp"
 #include "core/base/strong.hpp"
 #include "core/flood/index.hpp"
 #include "core/flood/manifest.hpp"
@@ -72,7 +73,7 @@ struct Fetch {
   static constexpr void fields(auto& self, auto&& visit) { visit("title", self.title); }
   friend bool operator==(const Fetch&, const Fetch&) = default;
 };
-using Request = std::variant<LogIn, LogOut, Share, Unshare, Search, Fetch>;
+using Request = std::variant<LogIn, LogOut, Share, Unshare, Search, Fetch, Checkpoint>;
 
 struct Done {
   static constexpr std::string_view name = "done";

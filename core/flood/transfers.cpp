@@ -31,6 +31,7 @@ void Transfers::restore(const std::vector<Record>& records) {
                    },
                    [&](const Offered& offered) { offer(offered); },
                    [&](const Withdrawn& withdrawn) { withdraw(withdrawn.title); },
+                   [](Checkpoint) {},
                },
                record);
   }
@@ -60,6 +61,7 @@ void Transfers::persisted(Instant now, RecordSeq upto, Out& out) {
   writing_.erase(writing_.begin(), writing_.begin() + static_cast<std::ptrdiff_t>(down));
   for (const Writing& writing : settle) settled(now, writing, out);
   for (Fetching& fetching : fetching_) work(now, fetching, out);
+  continue_checkpoint(upto, out);
 }
 
 void Transfers::settled(Instant, const Writing& writing, Out& out) {
@@ -88,6 +90,7 @@ void Transfers::settled(Instant, const Writing& writing, Out& out) {
                      out.push_back(Answer<Reply>{.id = *request, .reply = Fetched{file}});
                  },
                  [&](const Withdrawn&) { answer(Done{}); },
+                 [](Checkpoint) {},
              },
              writing.record);
 }
@@ -132,6 +135,7 @@ void Transfers::withdraw(const std::string& title) {
 }
 
 void Transfers::forget(std::size_t place) {
+  if (checkpoint_) std::erase(checkpoint_->fetches, fetching_[place].title);
   fetching_.erase(fetching_.begin() + static_cast<std::ptrdiff_t>(place));
 }
 

@@ -34,6 +34,8 @@ class Transfers {
   void share(RequestId request, const Share& share, Out& out);
   void unshare(RequestId request, const Unshare& unshare, Out& out);
   void fetch(Instant now, RequestId request, const Fetch& fetch, Out& out);
+  void begin_checkpoint(Out& out);
+  [[nodiscard]] RecordSeq released() const { return released_; }
   // What a search for a fetch came to.
   void found(Instant now, const Searches::Sought& sought, Out& out);
   // The next file to search for, if its time has come; it counts as being searched for.
@@ -73,6 +75,14 @@ class Transfers {
     friend bool operator==(const Writing&, const Writing&) = default;
   };
 
+  struct Checkpointing {
+    RecordSeq first, latest;
+    std::string title;                 // the files from here on are to come
+    std::vector<std::string> fetches;  // that have records before the first, and go on
+    friend bool operator==(const Checkpointing&, const Checkpointing&) = default;
+  };
+
+  void continue_checkpoint(RecordSeq durable, Out& out);
   void write(Record record, std::optional<RequestId> request, Out& out);
   void settled(Instant now, const Writing& writing, Out& out);
   void kept(const Kept& kept, Out& out);
@@ -101,7 +111,8 @@ class Transfers {
   std::vector<Fetching> fetching_;     // at most max_fetches
   std::vector<Ban> banned_;            // the latest
   std::vector<Writing> writing_;       // in the order they were issued
-  RecordSeq issued_;
+  RecordSeq issued_, released_;
+  std::optional<Checkpointing> checkpoint_;
   std::optional<Instant> alarm_;
   TimerEpoch epoch_;
 };

@@ -106,6 +106,7 @@ std::string describe_files(std::string_view bytes) {
                                  return fmt::format("kept chunk {} of file {}", e.number,
                                                     e.file.hash.hex());
                                },
+                               [](Checkpoint) { return std::string("checkpoint"); },
                                [](const flood::Withdrawn& e) {
                                  return fmt::format("withdrawn {}", node::in_quotes(e.title));
                                }},

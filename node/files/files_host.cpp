@@ -218,6 +218,7 @@ FilesHost::WaveNumber FilesHost::wave_of(const Record& record) {
                                  next_.moves.push_back(move_of(e));
                                  return begun_ + 1;
                                },
+                               [](Checkpoint) -> WaveNumber { return 0; },
                                [&](const flood::Withdrawn& e) -> WaveNumber {
                                  on_their_way_.erase(e.title);
                                  served_ = {};

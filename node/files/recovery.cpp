@@ -22,6 +22,7 @@ std::map<flood::FileId, OnItsWay> begun_in(const std::vector<Record>& records, c
   std::map<std::string, const flood::Manifest*> open;
   for (const Record& record : records) {
     std::visit(Overloaded{[&](const flood::Begun& e) { open[e.title] = &e.manifest; },
+                          [](Checkpoint) {},
                           [](const flood::Kept&) {}, [&](const auto& e) { open.erase(e.title); }},
                record);
   }

@@ -102,6 +102,7 @@ void FloodFiles::lands(Disk& disk, const Record& record) {
                           disk.begun.erase(offered.title);
                           disk.offered[offered.title] = id_of(offered.manifest);
                         },
+                        [](Checkpoint) {},
                         [&](const Withdrawn& withdrawn) {
                           disk.begun.erase(withdrawn.title);
                           disk.offered.erase(withdrawn.title);
