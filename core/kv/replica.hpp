@@ -49,6 +49,8 @@ class Replica {
   [[nodiscard]] const raft::Raft& raft() const { return raft_; }
   [[nodiscard]] const Store& store() const { return store_; }
   [[nodiscard]] raft::LogIndex applied() const { return applied_; }  // == raft().commit()
+  // Of the backup that is being read; 0: none is.
+  [[nodiscard]] std::uint64_t backup_name() const { return backup_ ? backup_->name : 0; }
   [[nodiscard]] RecordSeq released() const { return raft_.released(); }
 
   friend bool operator==(const Replica&, const Replica&) = default;

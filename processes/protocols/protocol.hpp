@@ -34,6 +34,19 @@ struct Obstacle {
   std::string why;
 };
 
+// Each fault that tells a node another verb than these.
+[[nodiscard]] inline std::vector<Obstacle> verbs_beyond(const sim::Scenario& scenario,
+                                                        const Names& known) {
+  std::vector<Obstacle> found;
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
+    const auto* told = std::get_if<sim::Tell>(&scenario.faults[i].action);
+    if (told != nullptr && !known.contains(told->verb))
+      found.push_back({"faults[" + std::to_string(i) + "]." + told->verb,
+                       "only simulated nodes are told this"});
+  }
+  return found;
+}
+
 // Where a node lives, before its first start.
 struct Home {
   std::uint32_t place = 0;  // from 0

@@ -30,6 +30,14 @@ class Adversary {
 
   // What leaves to `to` in place of the message, in order; `out` is cleared first.
   void turn(NodeId to, Message&& message, Random& random, std::vector<Outgoing>& out, Done& done) {
+    // Where a protocol puts its words into an envelope, lies are told of the words.
+    if constexpr (requires { unseal(message); }) {
+      if (const auto envelope = unseal(message)) {
+        turn(to, std::move(message), random, out, done);
+        for (Outgoing& turned : out) seal(turned.message, *envelope);
+        return;
+      }
+    }
     out.clear();
     if (replays_) remember(message);
     out.push_back({self_, std::move(message)});

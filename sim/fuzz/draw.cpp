@@ -48,7 +48,7 @@ void claim(Sketch& sketch, const Attacks& attacks) {
   const Scenario parsed = parse_scenario(drawn, scenario.dump());
   const auto owed = sketch.owes ? owed_within(parsed) : std::nullopt;
   Json expect = Json::object();
-  if (attacks.linearizable) expect["linearizable"] = true;
+  if (attacks.linearizable) expect["linearizable"] = !sketch.loses_writes;
   Duration rest = beat * 8;
   if (owed) {
     const Duration whole(owed->ns() / 1'000'000 * 1'000'000 + 1'000'000);

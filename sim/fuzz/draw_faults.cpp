@@ -29,8 +29,10 @@ void choose_kinds(Sketch& sketch, const Attacks& attacks, Phase& phase) {
   Dice& dice = sketch.dice;
   while (phase.kinds.empty()) {
     for (const FaultKind& kind : attacks.survives) {
-      const bool rare = kind.undone_by.empty() && kind.ending == Lasts::no;
-      const bool on = dice.one_in(3);
+      const bool often =
+          sketch.stage.members_change_often && kind.name == std::string_view("change_members");
+      const bool rare = !often && kind.undone_by.empty() && kind.ending == Lasts::no;
+      const bool on = dice.one_in(3) || often;
       if (!on || !kind.on(sketch.stage)) continue;
       phase.kinds.push_back(kind);
       phase.weights.push_back(rare ? dice.pick({1u, 2u}) : dice.pick({1u, 2u, 6u}));
@@ -95,6 +97,7 @@ void draw_fault(Sketch& sketch, Phase& phase) {
                                : dice.span(milliseconds(1), sketch.stage.beat * 8);
   phase.remedies.insert(kind.undone_by.begin(), kind.undone_by.end());
   phase.spoils = phase.spoils || kind.spoils;
+  sketch.loses_writes = sketch.loses_writes || kind.loses_writes;
   phase.faults.push_back(fault);
 }
 

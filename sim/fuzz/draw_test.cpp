@@ -26,7 +26,7 @@ std::string digest_of_first(const char* protocol, std::uint64_t count) {
 }
 
 TEST_CASE("a seed gives the same scenario in every build") {
-  CHECK(digest_of_first("raft", 200) == "4fa9447c52754a6c");
+  CHECK(digest_of_first("raft", 200) == "d57e182bb32ae9cb");
   CHECK(digest_of_first("bully", 200) == "f3eaa2dfede72b2d");
 }
 
@@ -54,7 +54,8 @@ TEST_CASE("every drawn scenario is one; with a budget it owes progress in the ti
 TEST_CASE("without a budget nothing is claimed but safety") {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     const Json expect = draw_scenario("raft", seed, Budget::none)["expect"];
-    CHECK(expect.dump() == R"({"linearizable":true})");
+    CHECK(expect.size() == 1);
+    CHECK(expect.contains("linearizable"));
   }
 }
 
@@ -137,7 +138,7 @@ TEST_CASE("a kind is off where the scenario leaves no place for it") {
   stage.fifo = true;
   stage.checksum = false;
   stage.members_change = stage.disks_are_named = stage.members_are_listed = true;
-  stage.takes_snapshots = true;
+  stage.takes_snapshots = stage.may_refound = true;
   for (const FaultKind& kind : protocol_named("raft").attacks->survives) {
     const std::string name = kind.name;
     CHECK(kind.on(stage) == (name != "reorder" && name != "corrupt"));

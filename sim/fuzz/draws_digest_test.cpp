@@ -53,12 +53,12 @@ Folded fold(const std::string& protocol) {
 
 TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
   const std::map<std::string, Folded> expected{
-      {"raft", {"4fa9447c52754a6c", "b666ecc3b6ba0d76", "f46a649b9fc780dc", "f16cb9728cb331ef"}},
+      {"raft", {"d57e182bb32ae9cb", "33e0a3ecf97b9645", "3abb532e9b602289", "74300eac41912f88"}},
       {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "5eac367cbcc3ed95", "748b5e6a305b50a9"}},
       {"advanced_bully",
-       {"bbfa90436a00cedd", "3d13ffd1d69f0441", "1d9e43a5e80e5051", "4acc25285bc7e9bc"}},
-      {"lamport", {"6e6787bc58b48527", "f9c498d53a17f5b8", "a7409ed2ba862415", "b23ca969cc1a55b0"}},
-      {"flood", {"7ae7f6a2eac5c5d3", "fbbc673a5baacb06", "79dd3874c363ec2d", "a6c8764a8a45c71f"}},
+       {"af217ddf0a275859", "eba9277c71fd2d4e", "7e003e5052ceecfd", "fc4f4064a7708c6e"}},
+      {"lamport", {"52264e97195c2588", "a12a17e15d560e93", "192806d0f95ade4b", "378486c24c062a41"}},
+      {"flood", {"ff811b950e165032", "a705e37edcd386c3", "1ea624bc872b5248", "807d92e506ddbfb5"}},
   };
   for (const auto& [protocol, digests] : expected) {
     CAPTURE(protocol);

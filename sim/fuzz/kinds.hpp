@@ -25,6 +25,7 @@ struct FaultKind {
   bool (*fits)(const Stage&) = nullptr;  // where it is not for every scenario
   // It damages a disk for good: only a minority may be hit where progress is owed.
   bool spoils = false;
+  bool loses_writes = false;  // that were acknowledged, by intent
 
   [[nodiscard]] bool on(const Stage& stage) const {
     return stage.nodes >= least_nodes && (fits == nullptr || fits(stage));

@@ -19,6 +19,7 @@ struct Sketch {
   bool restless = false;  // in the end somebody is cut off halfway
   bool still = false;     // nothing at all disturbs it: what must be exact is judged
   bool noisy = false;     // the network loses, doubles or reorders
+  bool loses_writes = false;  // by some fault that was drawn: no history is claimed
   Json scenario = Json::object();
   Duration calm;  // when the last fault of the first phase is undone
 };

@@ -27,8 +27,10 @@ struct Stage {
   bool fifo = false;                    // no message overtakes another one
   bool checksum = true;                 // a damaged frame is known for it
   bool members_change = false;          // and are told to
+  bool members_change_often = false;    // whatever else is on
   bool members_are_listed = false;      // until somebody is told to name them
   bool disks_are_named = false;         // who loses its disk comes back as another member
+  bool may_refound = false;             // from a backup, or from one disk
   bool takes_snapshots = false;
   bool clocks_keep_time = false;  // leases rest on them: no jumps, and 5 % of drift at most
 };

@@ -132,4 +132,12 @@ struct Scenario {
   std::string effective;  // JSON text of the whole scenario after overrides, defaults left out
 };
 
+template <class Action>
+[[nodiscard]] bool has_fault(const Scenario& scenario) {
+  for (const Fault& fault : scenario.faults) {
+    if (std::holds_alternative<Action>(fault.action)) return true;
+  }
+  return false;
+}
+
 }  // namespace lockstep::sim

@@ -81,7 +81,7 @@ class NodeDisk {
   // REQUIRES, as for all below: crashed, or nothing written yet.
   void wipe() {
     log_ = {};
-    found_ = released_ = 0;
+    found_ = gone_ = released_ = 0;
     ++wiped_;
   }
   [[nodiscard]] std::uint32_t wiped() const { return wiped_; }  // how often
@@ -95,6 +95,7 @@ class NodeDisk {
     auto found = log_.recover();
     found_ = found.records.size();
     const auto gone = std::min(found_, released_ / segment * segment);
+    gone_ = gone;
     found.records.erase(found.records.begin(),
                         found.records.begin() + static_cast<std::ptrdiff_t>(gone));
     return found;
@@ -104,6 +105,8 @@ class NodeDisk {
   void release(RecordSeq below) {
     if (below != RecordSeq()) released_ = std::max(released_, found_ + below.value() - 1);
   }
+  // So many, from the first that the last start found.
+  void release_oldest(std::size_t count) { released_ = std::max(released_, gone_ + count); }
   [[nodiscard]] const std::string& bytes() { return log_.image().bytes(); }
 
   DiskFaults faults;
@@ -123,6 +126,7 @@ class NodeDisk {
   RecordLog<Record> log_;                    // what is down
   static constexpr std::size_t segment = 8;  // records
   std::size_t found_ = 0;                    // at the last start, those that are gone included
+  std::size_t gone_ = 0;                     // of those
   std::size_t released_ = 0;                 // of all records
   std::uint32_t wiped_ = 0;
   std::vector<Record> waiting_;

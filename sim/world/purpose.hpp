@@ -18,7 +18,8 @@ enum class Purpose : std::uint64_t {
   disk_faults,
   treason,
   topology,
-  files
+  files,
+  rosters
 };
 
 }  // namespace lockstep::sim

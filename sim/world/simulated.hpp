@@ -6,9 +6,11 @@
 // Besides, the world looks whether these are there:
 // - P::make(…, wiped), watch.started(…, wiped): how often the node has lost its disk;
 // - P::orders(config): requests that the scenario itself makes, each with its node and instant;
+// - P::Operator: who carries out verbs that are more than a request (console.hpp), and
+//   watch.refounded(node, records) where it founds a cluster anew;
 // - P::DiskContents: what of a node's disk its messages carry, put in as they leave;
 // - machine.released(): below which record, of those that it persisted since its start, none is
-//   needed again; then a later start may do without them;
+//   needed again; then a later start may do without them; or machine.obsolete();
 // - P::flaw_in(records): why a node must not start from these; empty: there is no reason;
 // - P::needs_room(message), busy(request), hears_full_disk: what a node with a full disk drops, how
 //   it answers, and that its machine is told;

@@ -27,6 +27,7 @@
 #include "sim/trace/step.hpp"
 #include "sim/world/alarms.hpp"
 #include "sim/world/channels.hpp"
+#include "sim/world/console.hpp"
 #include "sim/world/load.hpp"
 #include "sim/world/nodes.hpp"
 #include "sim/world/outcome.hpp"
@@ -63,7 +64,9 @@ struct DiskContentsOf<P> {
 };
 
 template <class P>
-class World final : public Stepper, private FaultableSimulation {
+class World final : public Stepper,
+                    private FaultableSimulation,
+                    private Console<typename P::Machine> {
  public:
   using Machine = typename P::Machine;
   using Alphabet = typename Machine::Alphabet;
@@ -181,7 +184,7 @@ class World final : public Stepper, private FaultableSimulation {
   void sync_ends(const SyncEnds& sync);
   void sync_claimed(const SyncClaimed& sync);
   void collect_violations();
-  void broke(Violation violation);
+  void broke(Violation violation) override;
   void deliver(const ForNode& item);
   void deliver(const ForClient& item);
   void drop(std::uint32_t endpoint, std::uint64_t message);
@@ -225,6 +228,21 @@ class World final : public Stepper, private FaultableSimulation {
   void refuse_start(std::uint32_t n, const std::string& flaw);
   bool finds_no_room(const ForNode& item);
 
+  // world_console.ipp: what an operator does
+  using Records = std::vector<typename Alphabet::Record>;
+  const Machine* machine(std::uint32_t n) const override {
+    return nodes_[n].machine ? &*nodes_[n].machine : nullptr;
+  }
+  Instant clock(std::uint32_t n) const override { return NodeClock(nodes_[n].clock).tell(now_); }
+  std::uint32_t wiped(std::uint32_t n) const override { return nodes_[n].disk.wiped(); }
+  bool is_cut(std::uint32_t from, std::uint32_t to) const override {
+    return channels_.is_cut(from, to);
+  }
+  void request(std::uint32_t n, typename Alphabet::Request asked) override;
+  std::optional<Records> read_disk(std::uint32_t n) const override;
+  void refound(std::uint32_t n, Records records) override;
+  void narrate(const char* witness, std::string text) override;
+
   // world_clients.ipp
   void start_load();
   void think(std::uint32_t c, Instant until);
@@ -267,6 +285,7 @@ class World final : public Stepper, private FaultableSimulation {
   Load load_;
   typename P::Watch watch_;
   typename DiskContentsOf<P>::type disk_contents_;
+  typename OperatorOf<P>::type operator_;
   Digest digest_;
   Instant now_;
   bool stop_ = false;
@@ -286,6 +305,7 @@ class World final : public Stepper, private FaultableSimulation {
 
   std::uint64_t next_request_ = 0;
   std::uint64_t next_message_ = 0;
+  std::uint64_t old_messages_ = 0;  // up to this number they were meant for an earlier cluster
   std::uint64_t steps_ = 0;
   std::uint64_t requests_ = 0;  // that clients sent, each attempt
   std::vector<Violation> violations_;
@@ -296,6 +316,7 @@ class World final : public Stepper, private FaultableSimulation {
 }  // namespace lockstep::sim
 
 #include "sim/world/world_clients.ipp"
+#include "sim/world/world_console.ipp"
 #include "sim/world/world_effects.ipp"
 #include "sim/world/world_faults.ipp"
 #include "sim/world/world_outcome.ipp"

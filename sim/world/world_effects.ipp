@@ -114,6 +114,8 @@ void World<P>::perform_node_effects(std::uint32_t n) {
   }
   if constexpr (requires { node.machine->released(); }) {
     if (node.machine) node.disk.release(node.machine->released());
+  } else if constexpr (requires { node.machine->obsolete(); }) {
+    if (node.machine) node.disk.release_oldest(node.machine->obsolete());
   }
 }
 
@@ -158,10 +160,10 @@ void World<P>::ask(std::uint32_t c, std::uint32_t to, typename Alphabet::Request
 
 template <class P>
 void World<P>::answer(std::uint32_t n, RequestId request, typename Alphabet::Reply&& reply) {
+  if (client_of(request) == nobody_asked) return operator_.hears(n, reply);
   if constexpr (P::has_clients) {
     using ClientMessage = typename ClientAlphabet::Message;
     const std::uint32_t client = client_of(request);
-    if (client >= clients_.size()) return;  // the scenario itself asked
     if (!nodes_.talk(n, endpoints_.nodes + client)) return;
     const auto for_client = [&] {
       if constexpr (std::constructible_from<ClientMessage, typename Alphabet::Reply>) {

@@ -42,12 +42,10 @@ bool World<P>::crash(std::uint32_t n, bool torn) {
 
 template <class P>
 void World<P>::order(std::uint32_t n, const std::string& verb) {
-  using Request = typename Alphabet::Request;
-  std::optional<Request> request = P::tell(verb);
-  check(request.has_value(), "the protocol knows its verbs");
-  plan(now_,
-       ForNode{n, n, 0,
-               NodeEvent(Requested<Request>{request_from(nobody_asked), std::move(*request)})});
+  if (operator_.takes(n, verb)) return;
+  std::optional<typename Alphabet::Request> asked = P::tell(verb);
+  check(asked.has_value(), "the protocol knows its verbs");
+  request(n, *std::move(asked));
 }
 
 template <class P>

@@ -23,7 +23,8 @@ World<P>::World(const Scenario& scenario, Fabric& fabric, const RunOptions& opti
       faults_(scenario, endpoints_, *this, channels_.links(), channels_.bursts(), options.listener),
       load_(scenario, endpoints_,
             mix_seed(scenario.seed, static_cast<std::uint64_t>(Purpose::workload))),
-      watch_(make_watch(scenario, config_)) {}
+      watch_(make_watch(scenario, config_)),
+      operator_(static_cast<Console<Machine>&>(*this), scenario, config_) {}
 
 template <class P>
 Outcome World<P>::run() {
@@ -34,6 +35,7 @@ Outcome World<P>::run() {
     if (std::find(down.begin(), down.end(), id(n)) == down.end()) plan(now_, Launches{n});
   }
   faults_.begin();
+  operator_.begin();
   if constexpr (P::has_clients) start_load();
   if constexpr (requires { P::orders(config_); }) {
     for (const auto& order : P::orders(config_)) {
@@ -115,7 +117,7 @@ void World<P>::deliver(const ForNode& item) {
   }
   // What waited in a paused node has arrived, whatever was cut since.
   const bool cut = item.from != to && !node.pause.kept(due_) && channels_.is_cut(item.from, to);
-  if (!node.machine || cut) {
+  if (!node.machine || cut || (item.message <= old_messages_ && item.message != 0)) {
     if (item.message != 0) drop(to, item.message);
     return;
   }

@@ -11,6 +11,7 @@
 #include "processes/node_process.hpp"
 #include "sim/protocols/advanced_bully/format.hpp"
 #include "sim/protocols/advanced_bully/rules.hpp"
+#include "sim/world/rosters.hpp"
 
 namespace lockstep::processes {
 namespace {
@@ -34,10 +35,19 @@ fencing::Token token_in(const nlohmann::json& object) {
   return {Epoch(number_in(*found, "epoch")), number_in(*found, "number")};
 }
 
+std::vector<Obstacle> obstacles_in(const sim::Scenario& scenario) {
+  std::vector<Obstacle> found = verbs_beyond(scenario, {"start_election", "hand_over", "act"});
+  if (const auto members = sim::roster_settings(scenario).members;
+      members != 0 && members != scenario.nodes)
+    found.push_back({"config.members", "all real nodes are members"});
+  return found;
+}
+
 }  // namespace
 
 AdvancedBullyProtocol::AdvancedBullyProtocol(const sim::Scenario& scenario)
-    : config_(sim::advanced_bully_settings(scenario)),
+    : obstacles_(obstacles_in(scenario)),
+      config_(sim::advanced_bully_settings(scenario)),
       everybody_(sim::electorate(sim::promised_table(scenario), {})),
       certified_(config_.mode == quorum::Mode::byzantine || config_.mode == quorum::Mode::majority),
       members_(scenario.nodes),

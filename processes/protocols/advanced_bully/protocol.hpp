@@ -20,6 +20,7 @@ class AdvancedBullyProtocol final : public Protocol {
 
   [[nodiscard]] Settings settings() const override;
   [[nodiscard]] std::string path_of(const std::string& key) const override;
+  [[nodiscard]] std::vector<Obstacle> obstacles() const override { return obstacles_; }
   [[nodiscard]] const Names& rules() const override;
   [[nodiscard]] const Names& unknowable() const override;
   [[nodiscard]] std::vector<std::string> differences() const override {
@@ -68,6 +69,7 @@ class AdvancedBullyProtocol final : public Protocol {
   };
   void act(NodeProcess& node);
 
+  const std::vector<Obstacle> obstacles_;
   const advanced_bully::Config config_;
   const sim::Electorate everybody_;
   bool acts_ = false;  // the scenario lets nodes act

@@ -64,6 +64,8 @@ std::vector<Obstacle> FloodProtocol::obstacles() const {
   if (!config_.rogues.empty()) found.push_back({"config.rogues", "a node keeps to its protocol"});
   for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
     const std::string key = sim::key_of(scenario_.faults[i].action);
+    if (key == "checkpoint")
+      found.push_back({fmt::format("faults[{}].{}", i, key), "a node writes one when it is due"});
     if (key == "log_out")
       found.push_back({fmt::format("faults[{}].{}", i, key), "a node that runs is logged in"});
   }

@@ -47,14 +47,7 @@ Settings RaftProtocol::settings() const {
 }
 
 std::vector<Obstacle> RaftProtocol::obstacles() const {
-  std::vector<Obstacle> found;
-  for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
-    const auto* told = std::get_if<sim::Tell>(&scenario_.faults[i].action);
-    if (told != nullptr && told->verb != "campaign" && told->verb != "transfer_leadership")
-      found.push_back(
-          {fmt::format("faults[{}].{}", i, told->verb), "only simulated nodes are told this"});
-  }
-  return found;
+  return verbs_beyond(scenario_, {"campaign", "transfer_leadership"});
 }
 
 const Names& RaftProtocol::rules() const {

@@ -6,6 +6,7 @@
 #include <numeric>
 #include <vector>
 
+#include "sim/fuzz/draw_members.hpp"
 #include "sim/fuzz/estimates.hpp"
 #include "sim/fuzz/sketch.hpp"
 #include "sim/protocols/advanced_bully/draw_treason.hpp"
@@ -58,8 +59,9 @@ void draw_advanced_bully_settings(Sketch& sketch) {
   if (!dice.one_in(4)) config["id_weight"] = 0;
   if (dice.one_in(2)) config["predicts"] = false;
   if (dice.one_in(4)) config["adapts_weights"] = false;
-  sketch.scenario["config"] = config;
   sketch.stage.beat = silence;
+  draw_rosters(sketch, config);
+  sketch.scenario["config"] = config;
   sketch.guarded = false;
   // Whoever leads acts as often as it may.
   if (dice.one_in(2)) sketch.stage.always_told = "act";
@@ -84,6 +86,8 @@ std::vector<FaultKind> advanced_bully_survives() {
   for (const char* verb : {"start_election", "hand_over", "act"}) kinds.push_back(told(verb));
   kinds.push_back({"traitor", draw_traitor, Lasts::may, {}, 4, has_culprits});
   kinds.push_back({"twins", draw_twins, Lasts::may, {}, 4, has_culprits});
+  kinds.push_back({"checkpoint", draw_nodes, Lasts::no, {}});
+  for (const FaultKind& kind : faults_of_members()) kinds.push_back(kind);
   return kinds;
 }
 
@@ -108,6 +112,9 @@ std::optional<Duration> owes_advanced_bully(const Scenario& scenario, const Harm
                      message * 4 + disk < usable(config.lease) - config.lease.renew_every;
   const bool late_copies = scenario.network.duplicate_by > Duration(0);
   if (!quick || late_copies || harms.one_way) return std::nullopt;
+  if (!rosters_go_on(scenario, harms)) return std::nullopt;
+  if (has_fault<Wipe>(scenario) && !elects_without(scenario, (scenario.nodes - 1) / 2))
+    return std::nullopt;
   const Duration round = config.answer_timeout + config.coordinator_timeout;
   return config.election_timeout * 2 + config.cool_down + config.lease.length + round * 6 +
          (message + disk) * 10 + harms.late;
@@ -118,7 +125,6 @@ std::optional<Duration> owes_advanced_bully(const Scenario& scenario, const Harm
 Attacks advanced_bully_attacks() {
   return {.survives = advanced_bully_survives(),
           .unreachable = {{"forged", "a sender's name is the transport's to prove"},
-                          {"wiped", "who forgot its votes may vote again"},
                           {"disk_full",
                            "what cannot be written is not said, and nothing is turned away"}},
           .roles = {"coordinator", "follower"},

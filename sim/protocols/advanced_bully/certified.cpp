@@ -33,7 +33,7 @@ bool Electorate::elects(const std::set<NodeId>& voters) const {
   for (const NodeId voter : voters) {
     if (const auto place = weights.find(voter); place != weights.end()) sum += place->second;
   }
-  return sum >= threshold;
+  return sum >= threshold && (also.empty() || also.front().elects(voters));
 }
 
 Electorate electorate(const quorum::Table& promised, const advanced_bully::Proofs& struck) {
@@ -55,6 +55,28 @@ Electorate electorate(const quorum::Table& promised, const advanced_bully::Proof
   electorate.threshold = threshold_of(promised.mode, total, faulty);
   electorate.holds = promised.mode != quorum::Mode::byzantine || total > 3 * faulty;
   return electorate;
+}
+
+quorum::Table table_for(const quorum::Table& promised, const Seats& seats) {
+  quorum::Table table = promised;
+  table.members.clear();
+  for (const Seat& seat : seats)
+    table.members.push_back(promised.members.at(seat.node.value() - 1));
+  while (table.f > 0 && !electorate(table, {}).holds) --table.f;
+  return table;
+}
+
+Electorate electorate(const quorum::Table& promised, const Roster& roster,
+                      const advanced_bully::Proofs& struck) {
+  if (!roster.names_folders()) return electorate(promised, struck);
+  Electorate both = electorate(table_for(promised, roster.voters), struck);
+  if (!roster.is_joint()) return both;
+  Electorate& old =
+      both.also.emplace_back(electorate(table_for(promised, roster.outgoing), struck));
+  for (const Seat& seat : roster.voters) {
+    if (!is_among(roster.outgoing, seat)) old.weights.erase(seat.node);
+  }
+  return both;
 }
 
 std::string flaw_of(const quorum::Evidence& evidence, const quorum::Keyring& keyring,

@@ -22,11 +22,18 @@ struct Electorate {
   std::uint64_t threshold = 0;
   bool holds = true;  // W > 3F, where there may be liars
 
+  std::vector<Electorate> also;  // has to elect as well: the old one of two lists
   [[nodiscard]] bool elects(const std::set<NodeId>& voters) const;
 };
 
 // Of a table without those whom proofs name; f shrinks with each. The last member stays.
 [[nodiscard]] Electorate electorate(const quorum::Table& promised,
+                                    const advanced_bully::Proofs& struck);
+
+// That part of the table, with as much of f as it bears.
+[[nodiscard]] quorum::Table table_for(const quorum::Table& promised, const Seats& seats);
+// Of both lists of a roster; of the whole table under number 0.
+[[nodiscard]] Electorate electorate(const quorum::Table& promised, const Roster& roster,
                                     const advanced_bully::Proofs& struck);
 
 // Why this is no proof that its voter voted twice, or nothing.

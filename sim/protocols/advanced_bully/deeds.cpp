@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/advanced_bully/lists.hpp"
 #include "core/text/to_text.hpp"
 
 namespace lockstep::sim {
@@ -51,8 +52,11 @@ void AdvancedBullyDeeds::started(NodeId node, const std::vector<advanced_bully::
 
 void AdvancedBullyDeeds::write(Node& state, const advanced_bully::Record& record) {
   ++state.written;
-  if (const auto* voted = std::get_if<advanced_bully::Voted>(&record))
-    state.votes[voted->vote.ballot.epoch] = {voted->vote.ballot.claim.candidate, state.written};
+  if (const auto* voted = std::get_if<advanced_bully::Voted>(&record)) {
+    auto& [whom, since] = state.votes[voted->vote.ballot.epoch];
+    const NodeId candidate = voted->vote.ballot.claim.candidate;
+    if (std::exchange(whom, candidate) != candidate) since = state.written;
+  }
   if (const auto* action = std::get_if<fencing::Action>(&record))
     state.actions.emplace(action->token, state.written);
 }
@@ -95,6 +99,11 @@ void AdvancedBullyDeeds::note_event(const Turn& turn) {
   state.heard_of[sender(turn.event)] = turn.told;
 }
 
+quorum::ClusterId AdvancedBullyDeeds::cluster_of(const Turn& turn) const {
+  return turn.view.roster == nullptr ? config_.cluster
+                                     : advanced_bully::Lists(config_, *turn.view.roster).name();
+}
+
 // Whom it follows, and why.
 void AdvancedBullyDeeds::note_ruling(const Turn& turn) {
   Node& state = at(turn.node);
@@ -113,14 +122,21 @@ void AdvancedBullyDeeds::note_ruling(const Turn& turn) {
     return report(turn, "leader without certificate",
                   "takes " + called(view.leader) + " for the leader of epoch " +
                       to_text(view.epoch) + " and has no certificate of that");
-  if (const std::string flaw = flaw_of(*ruling, promised_, keyring_, config_.cluster);
-      !flaw.empty())
+  const Roster roster = view.roster == nullptr ? Roster() : *view.roster;
+  const Electorate electors = electorate(promised_, roster, ruling->struck);
+  std::string flaw =
+      flaw_of(*ruling, roster.names_folders() ? table_for(promised_, roster.voters) : promised_,
+              keyring_, cluster_of(turn));
+  std::set<NodeId> voters;
+  for (const quorum::Vote& vote : ruling->certificate.votes) voters.insert(vote.ballot.voter);
+  if (flaw.empty() && !electors.elects(voters)) flaw = "the votes are no quorum of the old list";
+  if (!flaw.empty())
     report(turn, "leader without certificate",
            "takes " + called(view.leader) + " for the leader of epoch " + to_text(view.epoch) +
                ", and of the certificate " + flaw);
   if (view.leader != turn.node) return;
   state.heard_of.clear();
-  state.lease = SeenLease(turn.node, config_.lease, electorate(promised_, ruling->struck));
+  state.lease = SeenLease(turn.node, config_.lease, electors);
   const auto own = state.votes.find(view.epoch);
   if (promised_.mode != quorum::Mode::none &&
       (own == state.votes.end() || own->second.second > state.durable))
@@ -142,7 +158,7 @@ void AdvancedBullyDeeds::look_at(Turn& turn, const Effect<Alphabet>& effect) {
 void AdvancedBullyDeeds::wrote(const Turn& turn, const advanced_bully::Record& record) {
   if (const auto* struck = std::get_if<advanced_bully::Struck>(&record)) {
     const NodeId whom = struck->evidence.voter;
-    if (const std::string flaw = flaw_of(struck->evidence, keyring_, config_.cluster);
+    if (const std::string flaw = flaw_of(struck->evidence, keyring_, cluster_of(turn));
         !flaw.empty())
       report(turn, "struck without proof", "strikes " + called(whom) + ", and " + flaw);
     if (!forgiving_ && !at(whom).exempt)
@@ -152,6 +168,7 @@ void AdvancedBullyDeeds::wrote(const Turn& turn, const advanced_bully::Record& r
   const auto* voted = std::get_if<advanced_bully::Voted>(&record);
   if (voted == nullptr || voted->vote.ballot.claim.candidate == turn.node) return;
   const quorum::Ballot& ballot = voted->vote.ballot;
+  if (at(turn.node).votes.contains(ballot.epoch)) return;  // again, in a checkpoint
   const auto* election = received<advanced_bully::Election>(turn.event);
   const bool asked = election != nullptr && election->epoch == ballot.epoch &&
                      election->claim == ballot.claim &&

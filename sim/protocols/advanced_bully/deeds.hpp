@@ -28,6 +28,7 @@ struct ElectionView {
   Epoch epoch;    // of the newest leader known
   bool acts = false;
   const std::optional<advanced_bully::Coordinator>* ruling = nullptr;
+  const Roster* roster = nullptr;  // null: none that names folders
 };
 
 class AdvancedBullyDeeds {
@@ -78,6 +79,7 @@ class AdvancedBullyDeeds {
   Node& at(NodeId node) { return nodes_[node.value() - 1]; }
   void write(Node& state, const advanced_bully::Record& record);
   void note_ruling(const Turn& turn);
+  [[nodiscard]] quorum::ClusterId cluster_of(const Turn& turn) const;
   void note_event(const Turn& turn);
   void look_at(Turn& turn, const Effect<Alphabet>& effect);
   void said(Turn& turn, NodeId to, const advanced_bully::Message& message);

@@ -4,6 +4,7 @@
 
 #include "core/advanced_bully/messages.hpp"
 #include "sim/faults/described.hpp"
+#include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -50,6 +51,7 @@ Config read(Reader& reader, std::uint32_t nodes) {
   config.predicts = reader.boolean("predicts", config.predicts);
   config.score.weights.id = static_cast<std::uint32_t>(
       reader.integer("id_weight", config.score.weights.id, 0, bully::largest_score_weight));
+  (void)read_roster_settings(reader, nodes);
   reader.finish();
   if (const std::string why = refusal(config, nodes); !why.empty()) reader.fail(why);
   return config;
@@ -79,15 +81,21 @@ ProtocolFormat advanced_bully_format() {
       .has_clients = false,
       .has_records = true,
       .measures = true,
+      .changes_members = true,
+      .outlives_disks =
+          [](const Scenario& scenario) {
+            const RosterSettings settings = roster_settings(scenario);
+            return settings.members > 0 && settings.named;
+          },
       .roles = {"coordinator", "follower"},
-      .verbs = {"start_election", "hand_over", "act"},
-      .messages = messages_of<advanced_bully::Message>(),
+      .verbs = {"start_election", "hand_over", "act", "name_members", "checkpoint"},
+      .messages = messages_of<advanced_bully::Words<>>(),
       .operations = {},
-      .witnesses =
-          with_those_of_the_world({"coordinator_changed", "two_coordinators", "quorum_failed",
-                                   "handed_over", "failure_predicted", "offender_found",
-                                   "offender_struck", "action_taken", "token_refused"},
-                                  true),
+      .witnesses = with_those_of_the_world(
+          {"coordinator_changed", "two_coordinators", "quorum_failed", "handed_over",
+           "failure_predicted", "offender_found", "offender_struck", "action_taken",
+           "token_refused", "members_changed", "records_released"},
+          true),
       .rules = {"one leader an epoch",
                 "vote changed",
                 "epoch goes back",
@@ -106,6 +114,8 @@ ProtocolFormat advanced_bully_format() {
                 "vote for unsupported score",
                 "suspects too early",
                 "successor unheard",
+                "configuration safety",
+                "released too early",
                 "recovery",
                 "steady leader",
                 "internal check"}};

@@ -6,11 +6,13 @@
 
 #include "core/quorum/ideal_scheme.hpp"
 #include "sim/protocols/advanced_bully/attacks.hpp"
+#include "sim/protocols/advanced_bully/changes.hpp"
 #include "sim/protocols/advanced_bully/deeds.hpp"
 #include "sim/protocols/advanced_bully/format.hpp"
 #include "sim/protocols/advanced_bully/rules.hpp"
 #include "sim/protocols/protocol.hpp"
 #include "sim/world/no_client.hpp"
+#include "sim/world/roster_operator.hpp"
 #include "sim/world/world.hpp"
 
 namespace lockstep::sim {
@@ -26,7 +28,8 @@ class ElectionWatch {
       : rules_(scenario.nodes),
         deeds_(advanced_bully_settings(scenario), promised_table(scenario),
                quorum::ideal_keyring(scenario.seed, NodeId(1), scenario.nodes), scenario.nodes),
-        everybody_(electorate(promised_table(scenario), {})),
+        lists_(scenario),
+        promised_(promised_table(scenario)),
         hand_over_(longest_hand_over(advanced_bully_settings(scenario))),
         seen_(scenario.nodes) {
     for (const Fault& fault : scenario.faults) {
@@ -36,7 +39,9 @@ class ElectionWatch {
     }
   }
 
-  void started(Instant now, NodeId node, const std::vector<advanced_bully::Record>& durable) {
+  void started(Instant now, NodeId node, const std::vector<advanced_bully::Record>& durable,
+               std::uint32_t wiped = 0) {
+    if (lists_.started(node, durable, wiped)) rules_.replaced(node);
     rules_.started(now, node, durable);
     deeds_.started(node, durable);
     seen_[node.value() - 1] = {};
@@ -46,6 +51,21 @@ class ElectionWatch {
   void stepped(Instant now, NodeId node, const AdvancedBully& machine,
                const Event<advanced_bully::Alphabet>& event,
                const Effects<advanced_bully::Alphabet>& effects) {
+    if (!lists_.has_rosters()) return judge(now, node, machine, event, effects);
+    auto heard = event;
+    auto done = effects;
+    if (auto* received = std::get_if<Received<advanced_bully::Message>>(&heard))
+      unseal(received->message);
+    for (auto& effect : done) {
+      if (auto* send = std::get_if<Send<advanced_bully::Message>>(&effect)) unseal(send->message);
+    }
+    judge(now, node, machine, heard, done);
+  }
+  // Of a step whose messages have no seals.
+  void judge(Instant now, NodeId node, const AdvancedBully& machine,
+             const Event<advanced_bully::Alphabet>& event,
+             const Effects<advanced_bully::Alphabet>& effects) {
+    lists_.stepped(now, machine, event, effects, rules_.violations());
     if (const auto* durable = std::get_if<Persisted>(&event))
       rules_.told_durable(node, durable->upto);
     const auto resigned_before = resigned_;
@@ -54,7 +74,8 @@ class ElectionWatch {
     Seen& before = seen_[node.value() - 1];
     const Seen after{machine.role(), machine.leader(), machine.may_act(told_)};
     deeds_.stepped(now, told_, node, event, effects,
-                   {after.leader, machine.epoch(), after.acts, &machine.ruling()});
+                   {after.leader, machine.epoch(), after.acts, &machine.ruling(),
+                    machine.roster().names_folders() ? &machine.roster() : nullptr});
     for (auto& violation : deeds_.violations()) rules_.violations().push_back(std::move(violation));
     deeds_.violations().clear();
     if (after == before) return;
@@ -71,6 +92,7 @@ class ElectionWatch {
   }
 
   void crashed(Instant, NodeId node, const AdvancedBully& machine) {
+    lists_.crashed(node);
     coordinators_ -= machine.role() == RoleName::coordinator;
     seen_[node.value() - 1] = {};
     changed_ = true;
@@ -104,7 +126,7 @@ class ElectionWatch {
         {failed_ > 0, "quorum_failed"},        {resigned_.has_value(), "handed_over"},
         {predicted_ > 0, "failure_predicted"}, {offences_ > 0, "offender_found"},
         {struck_ > 0, "offender_struck"},      {actions_ > 0, "action_taken"},
-        {refused_ > 0, "token_refused"}};
+        {refused_ > 0, "token_refused"},       {lists_.has_released(), "records_released"}};
     for (const auto& [was, name] : seen) {
       if (was) witnesses.insert(name);
     }
@@ -134,6 +156,7 @@ class ElectionWatch {
       if (target.kind != Target::Kind::node) continue;
       rules_.exempt(target.id);
       deeds_.exempt(target.id);
+      lists_.exempt(target.id);
     }
   }
   static bool is_asked_to_hand_over(const Event<advanced_bully::Alphabet>& event) {
@@ -171,23 +194,30 @@ class ElectionWatch {
   [[nodiscard]] std::vector<ElectionGroup> groups(Instant,
                                                   const Cluster<AdvancedBully>& cluster) const {
     std::vector<ElectionGroup> groups;
+    const Roster& roster = lists_.roster();
+    const std::vector<NodeId> named = roster.nodes();
+    const Electorate everybody = electorate(promised_, roster, {});
     for (const EndpointSet& set : cluster.groups) {
       ElectionGroup& group = groups.emplace_back();
       std::set<NodeId> members;
       for (const auto n : set) {
         const AdvancedBully& machine = *cluster.machines[n];
         const Seen& seen = seen_[n];
+        if (!std::binary_search(named.begin(), named.end(), machine.self()) ||
+            roster.follows(machine.roster()))
+          continue;
         group.members.push_back({NodeId(n + 1), machine.leader(), seen.acts});
-        members.insert(NodeId(n + 1));
+        if (lists_.has_vote(machine.self(), roster)) members.insert(NodeId(n + 1));
       }
-      group.elects = everybody_.elects(members);
+      group.elects = !members.empty() && everybody.elects(members);
     }
     return groups;
   }
 
   AdvancedBullyRules rules_;
   AdvancedBullyDeeds deeds_;
-  Electorate everybody_;
+  AdvancedBullyChanges lists_;
+  quorum::Table promised_;
   Instant told_;  // by the clock of the node that takes a step
   Duration hand_over_;
   std::vector<Seen> seen_;
@@ -202,14 +232,19 @@ class ElectionWatch {
 
 struct AdvancedBullyProtocol : WithoutClients {
   using Machine = AdvancedBully;
-  using Config = advanced_bully::Config;
+  using Config = WithRosters<advanced_bully::Config>;
+  using Operator = RosterOperator<Machine>;
   using Watch = ElectionWatch;
 
-  static Config config(const Scenario& scenario) { return advanced_bully_settings(scenario); }
+  static Config config(const Scenario& scenario) {
+    return {advanced_bully_settings(scenario), roster_settings(scenario)};
+  }
   static Machine make(NodeId node, const Scenario& scenario, const Config& config,
-                      std::uint64_t seed) {
-    return Machine(quorum::ideal_keyring(scenario.seed, node, scenario.nodes), scenario.nodes,
-                   config, seed);
+                      std::uint64_t seed, std::uint32_t wiped = 0) {
+    auto keyring = quorum::ideal_keyring(scenario.seed, node, scenario.nodes);
+    if (config.rosters.members == 0)
+      return Machine(std::move(keyring), scenario.nodes, config, seed);
+    return Machine(std::move(keyring), seat_of(node, wiped, scenario.nodes).folder, config, seed);
   }
   static std::vector<std::vector<advanced_bully::Record>> initial_records(const Scenario&) {
     return {};
@@ -221,6 +256,7 @@ struct AdvancedBullyProtocol : WithoutClients {
   static std::optional<advanced_bully::Request> tell(std::string_view verb) {
     if (verb == "start_election") return advanced_bully::Request(advanced_bully::StartElection{});
     if (verb == "hand_over") return advanced_bully::Request(advanced_bully::HandOver{});
+    if (verb == "checkpoint") return advanced_bully::Request(Checkpoint{});
     if (verb == "act") return advanced_bully::Request(advanced_bully::Guard{"bed", "taken"});
     return std::nullopt;
   }

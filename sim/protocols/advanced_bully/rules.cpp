@@ -45,6 +45,14 @@ void AdvancedBullyRules::started(Instant now, NodeId node,
                           },
                           [&](const Ruled& r) { newest = std::max(newest, r.epoch); },
                           [&](const fencing::Action& r) { state.token = r.token; },
+                          [&](const advanced_bully::Retained& r) {
+                            state.token = std::max(state.token, r.action.token);
+                          },
+                          [&](const audit::Snapshot& r) {
+                            if (!std::exchange(first, false)) return;
+                            state.last = r.sequence;
+                            state.head = r.head;
+                          },
                           [&](const audit::Event& r) {
                             if (std::exchange(first, false)) {
                               state.last = r.sequence.previous();

@@ -43,6 +43,8 @@ class AdvancedBullyRules {
   void exempt(NodeId node) { at(node).exempt = true; }
 
   void started(Instant now, NodeId node, const std::vector<advanced_bully::Record>& durable);
+  // Before that, where it is another member with its empty disk.
+  void replaced(NodeId node) { at(node).newest = {}; }
   void persisted(Instant now, NodeId node, const advanced_bully::Record& record);
   void told_durable(NodeId node, RecordSeq upto);
   void elected(Instant now, NodeId node, Epoch epoch);

@@ -34,6 +34,8 @@ class SeenLease {
   }
   // The margin is rounded to the leader's favour.
   [[nodiscard]] bool holds(Instant now) {
+    // Who is alone sends nothing.
+    if (electorate_.weights.size() == 1 && electorate_.elects({leader_})) return true;
     const Duration margin(config_.length.ns() / config_.drift.denominator *
                           config_.drift.numerator);
     const Duration usable = config_.length - margin;

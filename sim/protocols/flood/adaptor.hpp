@@ -76,6 +76,7 @@ struct FloodProtocol : WithoutClients {
   static std::string state_text(const Machine& machine) { return to_text(machine.peer()); }
   static std::optional<flood::Request> tell(std::string_view verb) {
     if (verb == "log_out") return flood::Request(flood::LogOut{});
+    if (verb == "checkpoint") return flood::Request(Checkpoint{});
     if (verb == "log_in") return flood::Request(flood::LogIn{});
     return std::nullopt;
   }

@@ -147,6 +147,7 @@ std::vector<FaultKind> flood_survives() {
                       "slow_disk", "stall_disk", "fail_sync", "flip",    "misdirect", "crash",
                       "pause",     "clock",      "heal",      "restart"});
   for (const char* verb : {"log_out", "log_in"}) kinds.push_back(told(verb, {"log_in"}));
+  kinds.push_back({"checkpoint", draw_nodes, Lasts::no, {}});
   return kinds;
 }
 

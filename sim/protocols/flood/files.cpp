@@ -19,10 +19,14 @@ void FloodFiles::broke(Instant now, NodeId node, const char* rule, std::string t
 }
 
 void FloodFiles::started(NodeId node, const std::vector<Record>& durable) {
-  disks_.erase(node);
+  const auto before = disks_.extract(node);
   if (durable.empty()) return;
   Disk& disk = disks_[node];
   for (const Record& record : durable) lands(disk, record);
+  for (const auto& [title, file] : disk.offered) {
+    const bool was_released = before && disk.kept[file].size() == 0;
+    if (was_released) disk.kept[file] = before.mapped().kept[file];
+  }
   for (const auto& [title, file] : disk.begun) resumed_ = resumed_ || disk.kept[file].count() > 0;
   disk.written = disk.kept;
 }
@@ -62,6 +66,17 @@ void FloodFiles::stepped(Instant now, NodeId node, const Index& index, const Eve
   if (compares && !has_none) compare(now, node, disks_[node], index);
 }
 
+void FloodFiles::released(Instant now, NodeId node, RecordSeq below) {
+  if (below == RecordSeq()) return;
+  const Disk& disk = disks_[node];
+  for (const auto* files : {&disk.offered, &disk.begun}) {
+    for (const auto& [title, file] : *files) {
+      if (disk.after.at(title) < below)
+        broke(now, node, "index differs from disk", "the record of " + title + " is released");
+    }
+  }
+}
+
 void FloodFiles::persists(Instant now, NodeId node, Disk& disk, const Record& record) {
   if (const auto* kept = std::get_if<Kept>(&record)) {
     const auto source = sources_.find(kept->file);
@@ -84,13 +99,22 @@ void FloodFiles::persists(Instant now, NodeId node, Disk& disk, const Record& re
   if (const auto* begun = std::get_if<Begun>(&record))
     disk.written[id_of(begun->manifest)] = Bits(chunks_of(begun->manifest.size));
   // It is offered no more from here on; that it is durable comes later.
-  if (const auto* withdrawn = std::get_if<Withdrawn>(&record)) disk.offered.erase(withdrawn->title);
+  if (const auto* withdrawn = std::get_if<Withdrawn>(&record)) {
+    disk.offered.erase(withdrawn->title);
+    disk.begun.erase(withdrawn->title);
+    // Nor by a checkpoint's record that is still on its way.
+    for (Record& waiting : disk.waiting) {
+      const auto* again = std::get_if<Offered>(&waiting);
+      if (again != nullptr && again->title == withdrawn->title) waiting = *withdrawn;
+    }
+  }
   disk.waiting.push_back(record);
 }
 
 void FloodFiles::lands(Disk& disk, const Record& record) {
   std::visit(Overloaded{[&](const Begun& begun) {
                           disk.begun[begun.title] = id_of(begun.manifest);
+                          disk.after[begun.title] = disk.down;
                           Bits& kept = disk.kept[id_of(begun.manifest)];
                           kept = Bits(chunks_of(begun.manifest.size));
                         },
@@ -100,6 +124,7 @@ void FloodFiles::lands(Disk& disk, const Record& record) {
                         },
                         [&](const Offered& offered) {
                           disk.begun.erase(offered.title);
+                          disk.after[offered.title] = disk.down;
                           disk.offered[offered.title] = id_of(offered.manifest);
                         },
                         [](Checkpoint) {},

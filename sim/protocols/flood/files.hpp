@@ -28,6 +28,8 @@ class FloodFiles {
   void stepped(Instant now, NodeId node, const flood::Index& index, const Event& event,
                const flood::Out& effects);
 
+  // After a step: nothing that is offered or on its way has its record below this one.
+  void released(Instant now, NodeId node, RecordSeq below);
   [[nodiscard]] std::uint64_t finished() const { return finished_; }
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }  // of chunks that were kept
   [[nodiscard]] bool resumed() const { return resumed_; }
@@ -40,6 +42,7 @@ class FloodFiles {
     std::map<std::string, flood::FileId> begun;
     std::vector<flood::Record> waiting;  // contents left out
     RecordSeq down;
+    std::map<std::string, RecordSeq> after;  // of both: what was down before its record
   };
 
   void persists(Instant now, NodeId node, Disk& disk, const flood::Record& record);

@@ -218,7 +218,7 @@ ProtocolFormat flood_format() {
       .has_clients = false,
       .has_records = true,
       .roles = {},
-      .verbs = {"log_out", "log_in"},
+      .verbs = {"log_out", "log_in", "checkpoint"},
       .messages = messages_of<flood::Message>(),
       .operations = {},
       .witnesses = with_those_of_the_world(

@@ -20,6 +20,7 @@ class Rogue {
     peer_.step(now, event, out);
     if (does_ != nullptr) misbehave(event, before, out);
   }
+  [[nodiscard]] RecordSeq released() const { return peer_.released(); }
   [[nodiscard]] const flood::Flood& peer() const { return peer_; }
 
   friend bool operator==(const Rogue&, const Rogue&) = default;

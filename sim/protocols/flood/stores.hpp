@@ -17,7 +17,12 @@ class FloodStores {
  public:
   // What is durable at a start; what was not is lost.
   void started(std::uint32_t node, const std::vector<flood::Record>& records) {
-    disks_.erase(node);
+    // The bytes of a file stay when a checkpoint has released the records that brought them.
+    const auto disk = disks_.extract(node);
+    for (const auto& record : records) {
+      if (disk && std::holds_alternative<Checkpoint>(record))
+        disks_[node].chunks.merge(disk.mapped().chunks);
+    }
     for (const auto& record : records) take(disks_[node], record);
   }
   void persists(std::uint32_t node, const std::vector<flood::Record>& records) {

@@ -92,6 +92,7 @@ void FloodWatch::stepped(Instant now, NodeId node, const Rogue& machine,
                          const Event<Alphabet>& event, const Effects<Alphabet>& effects) {
   queries_.stepped(now, node, machine.peer(), event, effects);
   files_.stepped(now, node, machine.peer().index(), event, effects);
+  files_.released(now, node, machine.released());
   if (const auto* asked = std::get_if<Requested<flood::Request>>(&event)) ask(now, node, *asked);
   const auto* in = std::get_if<Received<flood::Message>>(&event);
   const auto* chunk = in == nullptr ? nullptr : std::get_if<flood::Chunk>(&in->message);
@@ -118,6 +119,7 @@ void FloodWatch::collect() {
 }
 
 void FloodWatch::ask(Instant now, NodeId node, const Requested<flood::Request>& asked) {
+  if (std::holds_alternative<Checkpoint>(asked.request)) return;  // it has no answer
   std::uint32_t& load = load_[node];
   open_[{node, asked.id}] = {now, load, asked.request};
   load += std::holds_alternative<flood::Fetch>(asked.request)

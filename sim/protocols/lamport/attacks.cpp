@@ -3,9 +3,11 @@
 
 #include <algorithm>
 
+#include "sim/fuzz/draw_members.hpp"
 #include "sim/fuzz/estimates.hpp"
 #include "sim/fuzz/sketch.hpp"
 #include "sim/protocols/lamport/format.hpp"
+#include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -51,8 +53,13 @@ void draw_lamport_settings(Sketch& sketch) {
     timing = draw_election(sketch, config);
   }
   draw_limits(sketch, config);
-  if (!config.empty()) sketch.scenario["config"] = config;
   sketch.stage.beat = timing.silence;
+  draw_rosters(sketch, config);
+  if (config.contains("members") && dice.one_in(4))
+    config["keep_bytes"] = dice.pick({"300 B", "2 KiB"});
+  if (config.contains("members") && dice.one_in(6))
+    config["keep_for"] = dice.span(timing.silence, timing.silence * 8);
+  if (!config.empty()) sketch.scenario["config"] = config;
   sketch.guarded = false;
   // A round trip in time, each message perhaps after a write.
   const Duration room = std::min(timing.answer, timing.silence - timing.heartbeat) * 9 / 20;
@@ -100,6 +107,7 @@ std::vector<FaultKind> lamport_survives() {
                       "slow_disk", "stall_disk", "full_disk", "fail_sync", "flip",      "misdirect",
                       "crash",     "pause",      "clock",     "heal",      "restart"});
   kinds.push_back(told("start_election"));
+  for (const FaultKind& kind : faults_of_members()) kinds.push_back(kind);
   return kinds;
 }
 
@@ -116,8 +124,11 @@ std::optional<Duration> owes_lamport(const Scenario& scenario, const Harms& harm
   const Duration way = longest_message(scenario, false) + longest_of(scenario.disk.latency);
   const bool late_copies = scenario.network.duplicate_by > Duration(0);
   const auto clients = clients_need(scenario, harms);
-  if (late_copies || harms.one_way || !clients) return std::nullopt;
-  const Duration copying = config.sync * 20 + way * 20 + harms.late + *clients;
+  if (late_copies || harms.one_way || !clients || !rosters_go_on(scenario, harms))
+    return std::nullopt;
+  // Clients go on asking those who are no members.
+  const std::int64_t rounds = roster_settings(scenario).members == 0 ? 1 : 3;
+  const Duration copying = (config.sync * 20 + way * 20 + *clients) * rounds + harms.late;
   if (config.mode == lamport::Mode::multicast) return copying;
   const bool quick = way * 2 < bully.answer_timeout &&
                      bully.answer_timeout + way * 2 < bully.coordinator_timeout &&
@@ -134,7 +145,6 @@ Attacks lamport_attacks() {
                           {"equivocated", "it survives nobody who says different things"},
                           {"forged", "it survives no forged sender"},
                           {"twins", "it survives no two under one name"},
-                          {"wiped", "who forgot what it stamped would number anew"},
                           {"kept_silent", "Bully counts on those that are up to answer"},
                           {"replayed", "Bully's messages have no age"}},
           .roles = {"coordinator", "follower"},

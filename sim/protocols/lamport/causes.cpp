@@ -52,6 +52,11 @@ void Causes::outlives(std::uint32_t process, const std::shared_ptr<const Clock>&
   if ((*known)[process] > (*lasts)[process]) lasts = known;
 }
 
+void Causes::replaced(std::uint32_t process) {
+  processes_[process].lasts = std::make_shared<Clock>(processes_.size());
+  crashed(process);
+}
+
 void Causes::crashed(std::uint32_t process) {
   auto& [clock, lasts, stamps] = processes_[process];
   while (!stamps.empty() && stamps.back().event > (*lasts)[process]) stamps.pop_back();

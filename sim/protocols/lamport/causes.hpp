@@ -38,6 +38,8 @@ class Causes {
   void outlives(std::uint32_t process, const std::shared_ptr<const Clock>& known);
   // A crash: what it knew and stamped beyond that did not happen.
   void crashed(std::uint32_t process);
+  // Another one takes its place, and knows nothing.
+  void replaced(std::uint32_t process);
 
   [[nodiscard]] const Clock& clock(std::uint32_t process) const {
     return *processes_[process].clock;

@@ -4,6 +4,7 @@
 
 #include "core/lamport/messages.hpp"
 #include "sim/faults/described.hpp"
+#include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -53,6 +54,12 @@ lamport::Config read_lamport_config(Reader& config, std::uint32_t nodes) {
   lamport.sync = config.positive_duration("sync", lamport.sync);
   lamport.patience = config.positive_duration("patience", lamport.patience);
   read_limits(config, lamport);
+  lamport.keep_bytes = config.size("keep_bytes", 0);
+  lamport.keep_for = config.duration("keep_for", {});
+  if (read_roster_settings(config, nodes).members == 0 &&
+      (config.has("keep_bytes") || config.has("keep_for")))
+    config.fail(
+        "messages are dropped only where the members are named; say how many with 'members'");
   if (nodes > lamport::most_members)
     config.fail("a node knows what each other one holds: at most " +
                 std::to_string(lamport::most_members) + " nodes");
@@ -80,14 +87,21 @@ ProtocolFormat lamport_format() {
       .read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); },
       .has_clients = true,
       .has_records = true,
+      .changes_members = true,
+      .outlives_disks =
+          [](const Scenario& scenario) {
+            const RosterSettings settings = roster_settings(scenario);
+            return settings.members > 0 && settings.named;
+          },
       .roles = {"coordinator", "follower"},
-      .verbs = {"start_election"},
+      .verbs = {"start_election", "name_members"},
       .messages = messages_of<lamport::Message>(),
       .operations = {"post"},
-      .witnesses = with_those_of_the_world(
-          {"coordinator_changed", "two_coordinators", "causality_violation", "logs_merged",
-           "gap_asked_for", "delivery_waited", "client_retried"},
-          true),
+      .witnesses =
+          with_those_of_the_world({"coordinator_changed", "two_coordinators", "causality_violation",
+                                   "logs_merged", "gap_asked_for", "delivery_waited",
+                                   "members_changed", "messages_dropped", "client_retried"},
+                                  true),
       .rules = {"clock goes back", "clock behind what it heard", "happened-before",
                 "stamp used twice", "said before durable", "acknowledged too early",
                 "order differs", "message lost", "message twice", "logs differ", "recovery",

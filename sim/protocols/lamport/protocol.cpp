@@ -8,6 +8,7 @@
 #include "sim/protocols/lamport/format.hpp"
 #include "sim/protocols/lamport/watch.hpp"
 #include "sim/protocols/protocol.hpp"
+#include "sim/world/roster_operator.hpp"
 #include "sim/world/world.hpp"
 
 namespace lockstep::sim {
@@ -16,24 +17,25 @@ namespace {
 struct LamportProtocol {
   using Machine = lamport::Lamport;
   using Client = lamport::Client;
-  using Config = lamport::Config;
+  using Config = WithRosters<lamport::Config>;
+  using Operator = RosterOperator<Machine>;
   using Watch = LamportWatch;
   static constexpr bool has_clients = true;
   static constexpr bool has_registers = false;  // a log is no set of registers
 
-  static Config config(const Scenario& scenario) { return lamport_settings(scenario); }
+  static Config config(const Scenario& scenario) {
+    return {lamport_settings(scenario), roster_settings(scenario)};
+  }
   static Machine make(NodeId node, const Scenario& scenario, const Config& config,
-                      std::uint64_t seed) {
+                      std::uint64_t seed, std::uint32_t wiped = 0) {
+    if (config.rosters.members > 0) return Machine(seat_of(node, wiped, scenario.nodes), config);
     return Machine(node, scenario.nodes, config, seed);
   }
   static std::vector<std::vector<lamport::Record>> initial_records(const Scenario&) { return {}; }
   static std::string flaw_in(const std::vector<lamport::Record>& records) {
     return lamport::flaw_in(records);
   }
-  static bool needs_room(const lamport::Message& message) {
-    return std::holds_alternative<lamport::Copies>(message) ||
-           std::holds_alternative<lamport::Forward>(message);
-  }
+  static bool needs_room(const lamport::Message& message) { return lamport::needs_room(message); }
   static std::optional<lamport::Reply> busy(const lamport::Request& request) {
     const auto* post = std::get_if<lamport::Post>(&request);
     if (post == nullptr) return std::nullopt;

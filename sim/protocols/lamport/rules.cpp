@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/lamport/records.hpp"
 #include "core/text/to_text.hpp"
 
 namespace lockstep::sim {
@@ -13,33 +14,48 @@ using lamport::Number;
 using lamport::Origin;
 using lamport::Stamp;
 
+namespace {
+
+void raise(lamport::Counts& counts, NodeId stream, Number to) {
+  counts[stream] = std::max(counts[stream], to);
+}
+
+}  // namespace
+
 LamportRules::LamportRules(std::uint32_t nodes, std::uint32_t clients, Mode mode)
     : mode_(mode), causes_(nodes + clients), nodes_(nodes) {
-  for (Node& node : nodes_) node.durable.resize(nodes);
+  rosters_[{}] = roster_of(nodes);
 }
 
 void LamportRules::broke(const char* rule, std::string text, NodeId node, Instant now) {
   if (broken_.insert(rule).second) violations_.push_back({rule, std::move(text), node, now});
 }
 
-void LamportRules::started(NodeId id, const std::vector<lamport::Record>& durable) {
+void LamportRules::started(NodeId id, const std::vector<lamport::Record>& durable,
+                           FolderId folder) {
   Node& node = at(id);
+  if (node.folder != folder) {
+    lost_[{id, std::exchange(node.folder, folder)}] = node.durable;
+    node.told = {};
+    node.shown = 0;
+    causes_.replaced(id.value() - 1);
+  }
   node.issued = RecordSeq{};
   const auto lost = std::exchange(node.writes, {});
   node.delivered = 0;
   causes_.crashed(id.value() - 1);
-  std::fill(node.durable.begin(), node.durable.end(), Number{});
+  node.durable = lamport::summary_in(durable).dropped;
   for (const auto& record : durable) {
     if (const auto* entry = std::get_if<lamport::Entry>(&record))
-      node.durable[entry->stamp.node.value() - 1] = entry->number;
+      raise(node.durable, entry->stamp.node, entry->number);
   }
   // What it stamped and neither kept nor sent was nobody's.
   for (const Write& write : lost) {
-    const auto stamp = write.stream == id && write.number > node.durable[id.value() - 1]
+    const auto stamp = write.first && write.number > node.durable[write.stream]
                            ? stamps_.find(write.stamp)
                            : stamps_.end();
     if (stamp == stamps_.end()) continue;
-    std::erase(places_[stamp->second.first], std::pair(id, write.number));
+    std::erase(places_[stamp->second.first], std::pair(write.stream, write.number));
     stamps_.erase(stamp);
   }
 }
@@ -50,7 +66,7 @@ void LamportRules::told_durable(NodeId id, RecordSeq upto) {
     const Write write = node.writes.front();
     node.writes.pop_front();
     causes_.outlives(id.value() - 1, write.known);
-    if (write.stream != nobody) node.durable[write.stream.value() - 1] = write.number;
+    if (write.stream != nobody) raise(node.durable, write.stream, write.number);
   }
 }
 
@@ -59,11 +75,18 @@ void LamportRules::persisted(Instant now, NodeId id, const lamport::Record& reco
   ++node.issued;
   const auto* entry = std::get_if<lamport::Entry>(&record);
   const auto causes = causes_.known(id.value() - 1);
+  if (const auto* summary = std::get_if<lamport::Summary>(&record)) {
+    for (const auto& [stream, upto] : summary->dropped) {
+      node.writes.push_back({node.issued, stream, upto, {}, causes});
+      raise(dropped_, stream, upto);
+    }
+  }
   if (entry == nullptr) return node.writes.push_back({node.issued, nobody, {}, {}, causes});
   node.writes.push_back({node.issued, entry->stamp.node, entry->number, entry->stamp, causes});
   const std::pair named(entry->origin, entry->number);
   const auto [known, fresh] = stamps_.emplace(entry->stamp, named);
   if (fresh) {
+    node.writes.back().first = true;
     places_[entry->origin].emplace_back(entry->stamp.node, entry->number);
   } else if (known->second != named) {
     broke("stamp used twice",
@@ -85,17 +108,25 @@ void LamportRules::said(Instant now, NodeId id, LamportTime time) {
 void LamportRules::said(Instant now, NodeId id, LamportTime time, const lamport::Message& message) {
   said(now, id, time);
   Node& node = at(id);
-  if (const auto* holding = std::get_if<lamport::Holding>(&message)) {
-    for (std::size_t i = 0; i < holding->numbers.size(); ++i) {
-      if (holding->numbers[i] > node.durable[i])
-        broke("said before durable", "it says it holds " + to_text(*holding), id, now);
-    }
-  } else if (const auto* copies = std::get_if<lamport::Copies>(&message)) {
-    for (const lamport::Entry& entry : copies->entries) {
-      if (entry.number > node.durable[entry.stamp.node.value() - 1])
+  const auto held = [&](NodeId stream, Number number) {
+    if (number > lamport::count_of(node.durable, stream))
+      broke("said before durable", "it says it holds " + to_text(message), id, now);
+  };
+  const auto sent = [&](const std::vector<lamport::Entry>& entries) {
+    for (const lamport::Entry& entry : entries) {
+      if (entry.number > lamport::count_of(node.durable, entry.stamp.node))
         broke("said before durable", "a copy of " + to_text(entry.stamp) + " leaves", id, now);
     }
+  };
+  if (const auto* holding = std::get_if<lamport::Holding>(&message)) {
+    for (std::uint32_t i = 0; i < holding->numbers.size(); ++i)
+      held(NodeId(i + 1), holding->numbers[i]);
   }
+  if (const auto* holding = std::get_if<lamport::MemberHolding>(&message)) {
+    for (const auto& [stream, number] : holding->held) held(stream, number);
+  }
+  if (const auto* copies = std::get_if<lamport::Copies>(&message)) sent(copies->entries);
+  if (const auto* copies = std::get_if<lamport::MemberCopies>(&message)) sent(copies->entries);
 }
 
 void LamportRules::step_ends(NodeId id) {
@@ -111,7 +142,7 @@ void LamportRules::heard(Instant now, NodeId id, LamportTime told, LamportTime a
 }
 
 void LamportRules::stamped(Instant now, NodeId id, Stamp stamp) {
-  if (stamp.time <= at(id).told || stamp.node != id) {
+  if (stamp.time <= at(id).told || lamport::node_of(stamp.node) != id) {
     broke("clock goes back", "the stamp " + to_text(stamp) + ", after time " + to_text(at(id).told),
           id, now);
   }
@@ -124,6 +155,13 @@ void LamportRules::stamped(Instant now, NodeId id, Stamp stamp) {
 void LamportRules::shown(Instant now, NodeId id, Stamp stamp) {
   if (mode_ != Mode::multicast) return;
   std::size_t& place = at(id).delivered;
+  while (has_dropped() && place < delivered_.size() && delivered_[place] < stamp &&
+         holds(dropped_, stamps_.at(delivered_[place]).first))
+    ++place;
+  // Its first stamp may have been dropped here, so that a later one is shown.
+  if (has_dropped() && places_.at(stamps_.at(stamp).first).size() > 1 &&
+      holds(dropped_, stamps_.at(stamp).first))
+    return;
   if (place == delivered_.size()) delivered_.push_back(stamp);
   const std::string what =
       "it delivers " + to_text(stamp) + " as number " + std::to_string(place + 1);
@@ -136,19 +174,47 @@ void LamportRules::shown(Instant now, NodeId id, Stamp stamp) {
   ++place;
 }
 
-bool LamportRules::holds(const Node& node, Origin origin) const {
+bool LamportRules::holds(const lamport::Counts& counts, Origin origin) const {
   const auto found = places_.find(origin);
   if (found == places_.end()) return false;
   return std::any_of(found->second.begin(), found->second.end(), [&](const auto& place) {
-    return node.durable[place.first.value() - 1] >= place.second;
+    return lamport::count_of(counts, place.first) >= place.second;
   });
 }
 
+std::size_t LamportRules::copies(const Seats& of, Origin origin) const {
+  return static_cast<std::size_t>(std::count_if(of.begin(), of.end(), [&](const Seat& seat) {
+    const Node& node = nodes_[seat.node.value() - 1];
+    if (seat.folder == FolderId() || seat.folder == node.folder) return holds(node.durable, origin);
+    return lost_.contains(seat) && holds(lost_.at(seat), origin);
+  }));
+}
+
+void LamportRules::told(Instant now, NodeId id, const Roster& told) {
+  if (!rosters_.emplace(told.number, told).second || told != roster() || told.is_joint()) return;
+  for (const Origin& origin : acknowledged_) {
+    if (copies(told.voters, origin) <= told.voters.size() / 2 && !holds(dropped_, origin))
+      broke("message lost", to_text(origin) + " was not handed over to " + to_text(told), id, now);
+  }
+}
+
+bool LamportRules::takes_part(NodeId id) const {
+  const Seat seat = roster().named({id, nodes_[id.value() - 1].folder});
+  if (mode_ == Mode::multicast) return is_among(roster().voters, seat);
+  const std::vector<NodeId> all = roster().nodes();
+  return std::binary_search(all.begin(), all.end(), id);
+}
+
+// Replicated: by the newest roster, whichever its leader goes by. Multicast: by all of any.
 void LamportRules::acknowledged(Instant now, NodeId id, Origin origin) {
-  const auto copies = static_cast<std::size_t>(std::count_if(
-      nodes_.begin(), nodes_.end(), [&](const Node& node) { return holds(node, origin); }));
-  const std::size_t wanted = mode_ == Mode::multicast ? nodes_.size() : nodes_.size() / 2 + 1;
-  if (copies < wanted) {
+  const bool all = mode_ == Mode::multicast;
+  const Seats* of = roster().is_joint() ? &roster().outgoing : &roster().voters;
+  for (const auto& [number, any] : rosters_) {
+    if (all && this->copies(any.voters, origin) == any.voters.size()) of = &any.voters;
+  }
+  const std::size_t copies = this->copies(*of, origin);
+  const std::size_t wanted = all ? of->size() : of->size() / 2 + 1;
+  if (copies < wanted && !holds(dropped_, origin)) {
     broke("acknowledged too early",
           to_text(origin) + " is held by " + std::to_string(copies) + ", not by " +
               std::to_string(wanted),
@@ -161,7 +227,7 @@ void LamportRules::judge_shown(Instant now, NodeId id, const lamport::Log& log) 
   if (mode_ == Mode::multicast) return;
   std::size_t& shown = at(id).shown;
   const std::size_t is = log.order().size();
-  if (is < shown) {
+  if (is < shown && !has_dropped()) {
     broke("message lost",
           "it showed " + std::to_string(shown) + " messages, and shows " + std::to_string(is), id,
           now);
@@ -188,11 +254,16 @@ void LamportRules::judge_quiet(Instant now, const std::vector<Group>& groups, Du
   }
   if (now - quiet_->at < patience) return;
   for (std::size_t g = 0; g < groups.size(); ++g) {
-    const std::size_t size = groups[g].logs.size();
+    const Seats& voters = roster().voters;
+    std::size_t size = 0;
+    for (const auto& [node, log] : groups[g].logs)
+      size += is_among(voters, roster().named({node, at(node).folder})) ? 1 : 0;
+    // Who is cut off from most is not told the roster, and so whom to talk to.
+    if (roster().names_folders() && (size <= voters.size() / 2 || roster().is_joint())) continue;
     // In multicast a part shows nothing more, and each may have got further than the others.
-    if (mode_ == Mode::multicast && size < nodes_.size()) continue;
+    if (mode_ == Mode::multicast && size < voters.size()) continue;
     std::set<Origin> expected = quiet_->shown[g];
-    if (size > nodes_.size() / 2)
+    if (size > voters.size() / 2)
       expected.insert(quiet_->acknowledged.begin(), quiet_->acknowledged.end());
     judge_group(now, groups[g], expected);
   }
@@ -209,6 +280,7 @@ void LamportRules::judge_group(Instant now, const Group& group, const std::set<O
         broke("message twice", to_text(origin) + " is shown twice", node, now);
     }
     for (const Origin& origin : expected) {
+      if (holds(dropped_, origin)) continue;
       const auto found = shown.find(origin);
       if (found == shown.end()) {
         const bool safe = acknowledged_.contains(origin);

@@ -30,7 +30,12 @@ class LamportRules {
 
   Causes& causes() { return causes_; }
 
-  void started(NodeId node, const std::vector<lamport::Record>& durable);
+  void started(NodeId node, const std::vector<lamport::Record>& durable, FolderId folder = {});
+  // Some node is told it. What was acknowledged has to be with its voters by then.
+  void told(Instant now, NodeId node, const Roster& roster);
+  // Whether that node is to show what the others do.
+  [[nodiscard]] bool takes_part(NodeId node) const;
+  [[nodiscard]] bool has_dropped() const { return !dropped_.empty(); }
   void told_durable(NodeId node, RecordSeq upto);
   void persisted(Instant now, NodeId node, const lamport::Record& record);
   // What a node says in one step, each with the time it says it at.
@@ -62,13 +67,15 @@ class LamportRules {
     lamport::Number number;
     lamport::Stamp stamp;
     std::shared_ptr<const Causes::Clock> known;  // by the node, when it wrote
+    bool first = false;                          // of all nodes
   };
   struct Node {
     lamport::LamportTime told;       // the latest time it said
     lamport::LamportTime this_step;  // 0: nothing said
     RecordSeq issued;
     std::deque<Write> writes;              // not known to be durable
-    std::vector<lamport::Number> durable;  // [stream - 1]
+    FolderId folder;
+    lamport::Counts durable;               // or passed over
     std::size_t delivered = 0;             // multicast: in this life
     std::size_t shown = 0;                 // replicated: ever
   };
@@ -79,7 +86,9 @@ class LamportRules {
   };
 
   Node& at(NodeId node) { return nodes_[node.value() - 1]; }
-  [[nodiscard]] bool holds(const Node& node, lamport::Origin origin) const;
+  [[nodiscard]] bool holds(const lamport::Counts& counts, lamport::Origin origin) const;
+  [[nodiscard]] std::size_t copies(const Seats& of, lamport::Origin origin) const;
+  [[nodiscard]] const Roster& roster() const { return rosters_.rbegin()->second; }
   [[nodiscard]] Quiet look(Instant now, const std::vector<Group>& groups) const;
   void judge_group(Instant now, const Group& group, const std::set<lamport::Origin>& expected);
   void broke(const char* rule, std::string text, NodeId node, Instant now);
@@ -87,6 +96,9 @@ class LamportRules {
   lamport::Mode mode_;
   Causes causes_;
   std::vector<Node> nodes_;
+  std::map<RosterNumber, Roster> rosters_;
+  std::map<Seat, lamport::Counts> lost_;  // what folders held that are gone
+  lamport::Counts dropped_;               // by anybody
   std::map<lamport::Stamp, std::pair<lamport::Origin, lamport::Number>> stamps_;
   std::map<lamport::Origin, std::vector<std::pair<NodeId, lamport::Number>>> places_;
   std::vector<lamport::Stamp> delivered_;  // multicast: by whoever was first

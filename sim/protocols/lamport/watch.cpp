@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/protocols/lamport/format.hpp"
+#include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -15,10 +16,13 @@ constexpr Duration long_wait = seconds(1);
 LamportWatch::LamportWatch(const Scenario& scenario)
     : rules_(scenario.nodes, scenario.workload.clients, lamport_settings(scenario).mode),
       patience_(lamport_patience(lamport_settings(scenario))),
+      named_(roster_settings(scenario).members > 0),
       leads_(scenario.nodes) {}
 
-void LamportWatch::started(Instant, NodeId node, const std::vector<lamport::Record>& durable) {
-  rules_.started(node, durable);
+void LamportWatch::started(Instant, NodeId node, const std::vector<lamport::Record>& durable,
+                           std::uint32_t wiped) {
+  const Seat seat = seat_of(node, wiped, static_cast<std::uint32_t>(leads_.size()));
+  rules_.started(node, durable, named_ ? seat.folder : FolderId());
 }
 
 void LamportWatch::stepped(Instant now, NodeId node, const lamport::Lamport& machine,
@@ -56,6 +60,8 @@ void LamportWatch::look_at(Instant now, NodeId node, const Event<Alphabet>& even
     const auto told = std::visit([](const auto& any) { return any.time; }, received->message);
     rules_.heard(now, node, told, machine.time());
   } else if (const auto* requested = std::get_if<Requested<lamport::Request>>(&event)) {
+    if (const auto* roster = std::get_if<Roster>(&requested->request))
+      rules_.told(now, node, *roster);
     if (const auto* post = std::get_if<lamport::Post>(&requested->request)) {
       rules_.heard(now, node, post->time, machine.time());
       asked_[requested->id] = post->origin;
@@ -104,7 +110,9 @@ void LamportWatch::look_at(Instant now, NodeId node, const lamport::Notice& noti
 }
 
 bool LamportWatch::settled(const Cluster<lamport::Lamport>& cluster) const {
-  return std::all_of(cluster.groups.begin(), cluster.groups.end(), [&](const EndpointSet& group) {
+  return std::all_of(cluster.groups.begin(), cluster.groups.end(), [&](EndpointSet group) {
+    std::erase_if(group, [&](auto n) { return !rules_.takes_part(NodeId(n + 1)); });
+    if (group.empty()) return true;
     const auto one = cluster.machines[*group.begin()]->leader();
     const bool elects = cluster.machines[*group.begin()]->role() != "member";
     const bool in_group =
@@ -118,7 +126,10 @@ void LamportWatch::judge_quiet(Instant now, const Cluster<lamport::Lamport>& clu
   std::vector<LamportRules::Group> groups;
   for (const EndpointSet& set : cluster.groups) {
     auto& group = groups.emplace_back();
-    for (const auto n : set) group.logs.emplace_back(NodeId(n + 1), &cluster.machines[n]->log());
+    for (const auto n : set) {
+      if (rules_.takes_part(NodeId(n + 1)))
+        group.logs.emplace_back(NodeId(n + 1), &cluster.machines[n]->log());
+    }
   }
   rules_.judge_quiet(now, groups, patience_);
 }
@@ -129,6 +140,7 @@ void LamportWatch::add_witnesses(std::set<std::string>& witnesses) const {
                                                {causality_ > 0, "causality_violation"},
                                                {merged_ > 0, "logs_merged"},
                                                {gaps_ > 0, "gap_asked_for"},
+                                               {rules_.has_dropped(), "messages_dropped"},
                                                {longest_wait_ > long_wait, "delivery_waited"}};
   for (const auto& [was, name] : seen) {
     if (was) witnesses.insert(name);

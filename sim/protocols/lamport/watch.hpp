@@ -20,7 +20,8 @@ class LamportWatch {
   using Alphabet = lamport::Alphabet;
 
   explicit LamportWatch(const Scenario& scenario);
-  void started(Instant now, NodeId node, const std::vector<lamport::Record>& durable);
+  void started(Instant now, NodeId node, const std::vector<lamport::Record>& durable,
+               std::uint32_t wiped = 0);
   void stepped(Instant now, NodeId node, const lamport::Lamport& machine,
                const Event<Alphabet>& event, const Effects<Alphabet>& effects);
   void crashed(Instant now, NodeId node, const lamport::Lamport& machine);
@@ -49,6 +50,7 @@ class LamportWatch {
 
   LamportRules rules_;
   Duration patience_;  // what all logs may take to become equal
+  bool named_;         // rosters name the members
   std::vector<bool> leads_;
   std::map<RequestId, lamport::Origin> asked_;  // posts, by request
   std::map<lamport::Stamp, Instant> unshown_;   // stamped here and not shown here

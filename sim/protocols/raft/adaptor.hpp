@@ -12,6 +12,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/protocols/raft/clients.hpp"
 #include "sim/protocols/raft/format.hpp"
+#include "sim/protocols/raft/operator.hpp"
 #include "sim/protocols/raft/watch.hpp"
 #include "sim/world/world.hpp"
 
@@ -22,13 +23,15 @@ struct RaftProtocol {
   using Client = kv::Client;
   using Config = StoreConfig;
   using Watch = RaftWatch;
+  using Operator = RaftOperator;
   static constexpr bool has_clients = true;
 
   static Config config(const Scenario& scenario) { return server_config(scenario); }
   static Machine make(NodeId node, const Scenario& scenario, const Config& config,
                       std::uint64_t seed, std::uint32_t wiped = 0) {
     const raft::Member self = raft_member(node, wiped, scenario.nodes);
-    if (config.members > 0 && config.named) return Machine(self, config, seed);
+    if (config.members > 0 && (config.named || (config.refounds && wiped > 0)))
+      return Machine(self, config, seed);
     std::vector<NodeId> members;
     for (std::uint32_t n = 1; n <= scenario.nodes; ++n) members.push_back(NodeId(n));
     if (config.members > 0) return Machine(self, members, config, seed);

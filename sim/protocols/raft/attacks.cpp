@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/fuzz/draw_members.hpp"
 #include "sim/fuzz/estimates.hpp"
 #include "sim/fuzz/sketch.hpp"
 #include "sim/protocols/raft/draw_past.hpp"
@@ -135,6 +136,11 @@ void draw_level_2(Sketch& sketch, Json& config) {
   if (!sketch.owes && dice.one_in(2))
     config["session_idle"] = dice.span(sketch.stage.beat, sketch.stage.beat * 16);
   if (!sketch.owes && dice.one_in(3)) config["max_answer_bytes"] = dice.pick({"64 B", "1 KiB"});
+  sketch.stage.may_refound = config.contains("members") && dice.one_in(2);
+  if (sketch.stage.may_refound && dice.one_in(6)) sketch.stage.always_told = "backup";
+  if (sketch.owes) return;
+  if (dice.one_in(3))
+    config["consent_every"] = dice.span(sketch.stage.beat / 4, sketch.stage.beat * 4);
 }
 
 void draw_raft_settings(Sketch& sketch) {
@@ -216,20 +222,6 @@ Json draw_silent_traitor(Dice& dice, const Stage& stage) {
   return traitor;
 }
 
-Json draw_new_members(Dice& dice, const Stage& stage) {
-  Json change = Json::object();
-  for (const char* way : {"add", "remove"}) {
-    Json who = Json::array();
-    for (std::uint32_t n = 1; n <= stage.nodes; ++n)
-      if (dice.one_in(3)) who.push_back(node_name(n));
-    if (!who.empty()) change[way] = who;
-  }
-  if (change.empty()) change["add"] = node_name(dice.between(1, stage.nodes));
-  if (dice.one_in(8)) change["learners"] = true;
-  if (dice.one_in(8)) change["cancel"] = true;
-  return change;
-}
-
 // Left out is what Raft does not survive: twins, traitors that speak, damaged frames without a
 // checksum, and where members are known by their nodes alone, a wipe.
 std::vector<FaultKind> raft_survives() {
@@ -238,46 +230,33 @@ std::vector<FaultKind> raft_survives() {
                       "slow_disk", "stall_disk", "full_disk", "fail_sync", "flip",      "misdirect",
                       "crash",     "pause",      "clock"});
   kinds.push_back({"traitor", draw_silent_traitor, Lasts::must, {}, 2});
-  kinds.push_back({"wipe",
-                   draw_node,
-                   Lasts::must,
-                   {"restart"},
-                   1,
-                   [](const Stage& stage) { return stage.disks_are_named; },
-                   true});
-  kinds.push_back({"change_members",
-                   draw_new_members,
-                   Lasts::no,
-                   {},
-                   1,
-                   [](const Stage& stage) { return stage.members_change; },
-                   true});
-  kinds.push_back({"name_members", draw_all, Lasts::no, {}, 1, [](const Stage& stage) {
-                     return stage.members_are_listed;
-                   }});
+  for (const FaultKind& kind : faults_of_members()) kinds.push_back(kind);
   kinds.push_back({"snapshot", draw_nodes, Lasts::no, {}, 1, [](const Stage& stage) {
                      return stage.takes_snapshots;
                    }});
+  kinds.push_back({"backup", draw_nodes, Lasts::no, {}, 1, [](const Stage& stage) {
+                     return stage.takes_snapshots;
+                   }});
+  for (const char* verb : {"restore", "recover"}) {
+    FaultKind& kind = kinds.emplace_back(told(verb));
+    kind.fits = [](const Stage& stage) { return stage.may_refound; };
+    kind.loses_writes = true;
+  }
   kinds.push_back(told("campaign"));
   kinds.push_back(told("transfer_leadership"));
   for (const FaultKind& kind : usual({"heal", "restart"})) kinds.push_back(kind);
   return kinds;
 }
 
-bool changes_members(const Scenario& scenario) {
-  return std::any_of(scenario.faults.begin(), scenario.faults.end(), [](const Fault& fault) {
-    return std::holds_alternative<ChangeMembers>(fault.action);
-  });
-}
-
 std::optional<Duration> owes_raft(const Scenario& scenario, const Harms& harms) {
   const RaftSettings settings = raft_settings(scenario);
   if (settings.members != 0 && settings.members != scenario.nodes) return std::nullopt;
+  if (std::any_of(scenario.faults.begin(), scenario.faults.end(), refounds)) return std::nullopt;
   const bool all_are_there = harms.nodes.empty() && harms.somebody == 0 && harms.spoilt == 0;
-  if (changes_members(scenario) && !all_are_there) return std::nullopt;
+  if (has_fault<ChangeMembers>(scenario) && !all_are_there) return std::nullopt;
   const raft::Config& raft = settings.raft;
   // Who was removed and does not know it stands again and again.
-  if (changes_members(scenario) && !raft.pre_vote && !raft.sticky) return std::nullopt;
+  if (has_fault<ChangeMembers>(scenario) && !raft.pre_vote && !raft.sticky) return std::nullopt;
   const Duration message = longest_message(scenario, harms.calm);
   const Duration disk = longest_of(scenario.disk.latency);
   const Duration spread = raft.election_timeout_high - raft.election_timeout_low;

@@ -1,11 +1,11 @@
 #include "sim/protocols/raft/clients.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/protocols/raft/format.hpp"
+#include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -23,6 +23,8 @@ StoreConfig server_config(const Scenario& scenario) {
   StoreConfig config;
   config.members = settings.members;
   config.named = settings.named;
+  config.consent_every = settings.consent_every;
+  config.refounds = std::any_of(scenario.faults.begin(), scenario.faults.end(), refounds);
   config.raft = settings.raft;
   config.reads = settings.read_index ? kv::Reads::read_index : kv::Reads::local;
   if (settings.raft.leases) config.reads = kv::Reads::lease;
@@ -44,16 +46,8 @@ kv::ClientConfig client_config(const Workload& load) {
 }
 
 kv::ChangeMembers change_in(std::string_view verb) {
-  kv::ChangeMembers change;
-  change.learners = verb.find(" learners") != std::string_view::npos;
-  change.cancel = verb.ends_with(" cancel");
-  for (std::size_t at = verb.find_first_of("+-"); at != std::string_view::npos;
-       at = verb.find_first_of("+-", at + 1)) {
-    std::uint32_t node = 0;
-    std::from_chars(verb.data() + at + 1, verb.data() + verb.size(), node);
-    (verb[at] == '+' ? change.add : change.remove).push_back(NodeId(node));
-  }
-  return change;
+  const MemberWish wish = wish_in(verb);
+  return {wish.add, wish.remove, {}, wish.learners, wish.cancel};
 }
 
 kv::Operation operation_of(const HistoryOperation& wish) {

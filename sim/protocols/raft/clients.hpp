@@ -16,6 +16,8 @@ namespace lockstep::sim {
 struct StoreConfig : kv::Config {
   std::uint32_t members = 0;  // RaftSettings::members
   bool named = true;          // RaftSettings::named
+  bool refounds = false;      // some fault of the scenario does
+  Duration consent_every;     // RaftSettings::consent_every
 };
 // REQUIRES: a scenario of the protocol raft.
 [[nodiscard]] StoreConfig server_config(const Scenario& scenario);

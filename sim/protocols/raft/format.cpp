@@ -9,6 +9,7 @@
 #include "core/raft/messages.hpp"
 #include "sim/faults/described.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -136,6 +137,9 @@ RaftSettings read_raft_config(Reader& config, std::uint32_t nodes) {
   read_limits(config, settings.raft);
   if (nodes > 0 && config.has("members"))
     settings.members = static_cast<std::uint32_t>(config.integer("members", nodes, 1, nodes));
+  settings.raft.asks_consent = nodes > 0 && config.has("consent_every");
+  if (settings.raft.asks_consent)
+    settings.consent_every = config.positive_duration("consent_every", seconds(1));
   settings.named = config.boolean("named", true);
   if (!settings.named && settings.members != 0 && settings.members != nodes)
     config.fail("named", "before the log names them all nodes are members; leave 'members' out");
@@ -154,12 +158,17 @@ RaftSetup read_raft_setup(Reader& reader, std::uint32_t nodes) {
   return setup;
 }
 
+bool refounds(const Fault& fault) {
+  const auto* told = std::get_if<Tell>(&fault.action);
+  return told != nullptr && (told->verb == "restore" || told->verb == "recover");
+}
+
 RaftSettings raft_settings(const Scenario& scenario) {
   const Document document = Document::from_text(scenario.file, scenario.config);
   Reader config(document);
   RaftSettings settings = read_raft_config(config, scenario.nodes);
   const auto changes = [](const Fault& fault) {
-    return std::holds_alternative<ChangeMembers>(fault.action);
+    return std::holds_alternative<ChangeMembers>(fault.action) || refounds(fault);
   };
   if (settings.members == 0 && std::any_of(scenario.faults.begin(), scenario.faults.end(), changes))
     settings.members = scenario.nodes;
@@ -173,8 +182,7 @@ RaftSetup raft_setup(const Scenario& scenario) {
 }
 
 raft::Member raft_member(NodeId node, std::uint32_t wiped, std::uint32_t nodes) {
-  const std::uint64_t folder = node.value() + std::uint64_t{wiped} * nodes;
-  return {node, raft::FolderId(folder)};
+  return seat_of(node, wiped, nodes);
 }
 
 raft::Configuration first_members(std::uint32_t members, std::uint32_t nodes) {
@@ -206,15 +214,16 @@ ProtocolFormat raft_format() {
             return settings.members > 0 && settings.named;
           },
       .roles = {"leader", "follower", "candidate"},
-      .verbs = {"campaign", "transfer_leadership", "name_members", "snapshot"},
+      .verbs = {"campaign", "transfer_leadership", "name_members", "snapshot", "backup", "restore",
+                "recover"},
       .messages = messages_of<raft::Message>(),
       .operations = {"put", "get", "delete", "append", "cas"},
       .witnesses = with_those_of_the_world(
           {"leader_changed", "split_vote", "entries_overwritten", "stale_leader", "vote_refused",
            "pre_vote_refused", "leader_stepped_down", "leadership_transferred",
            "leader_disk_stalled", "members_changed", "snapshot_installed", "read_by_lease",
-           "session_ended", "append_rejected", "client_retried", "duplicate_suppressed",
-           "not_leader_answered"},
+           "session_ended", "backed_up", "refounded", "append_rejected", "client_retried",
+           "duplicate_suppressed", "not_leader_answered"},
           true),
       .rules = {"election safety",      "leader append-only",   "log matching",
                 "leader completeness",  "state machine safety", "term goes back",

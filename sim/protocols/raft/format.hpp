@@ -21,6 +21,7 @@ struct RaftSettings {
   // The log names the members: the first so many nodes at first. 0: all of them, for good.
   std::uint32_t members = 0;
   bool named = true;  // false: not before an order says so
+  Duration consent_every;  // where raft.asks_consent
   Duration session_idle = kv::usual_session_idle;
   std::uint64_t max_answer_bytes = kv::Config{}.max_answer_bytes;
 };
@@ -36,6 +37,9 @@ struct RaftSetup {
 // With `nodes` above 0 members may change among so many.
 [[nodiscard]] RaftSettings read_raft_config(Reader& config, std::uint32_t nodes = 0);
 [[nodiscard]] RaftSetup read_raft_setup(Reader& setup, std::uint32_t nodes);
+
+// It makes a new cluster, which may lack what the old one acknowledged.
+[[nodiscard]] bool refounds(const Fault& fault);
 
 // From the texts a Scenario keeps.
 [[nodiscard]] RaftSettings raft_settings(const Scenario& scenario);

@@ -20,6 +20,15 @@ RaftRules::RaftRules(std::uint32_t servers, bool told)
   for (std::uint32_t n = 1; n <= servers; ++n) everybody_.voters.push_back({NodeId(n), {}});
 }
 
+void RaftRules::founded(NodeId node, LogIndex index, Term term) {
+  LogPrints& log = at(node).log;
+  while (log.last_index() < index) {
+    append(node, {{{term, raft::EntryKind::noop, {}}}});
+    committed_.push_back({log.print_at(log.last_index()), term});
+  }
+  led_to_ = index;
+}
+
 void RaftRules::started(Instant now, NodeId node, const std::vector<raft::Record>& durable,
                         raft::FolderId folder) {
   now_ = now;

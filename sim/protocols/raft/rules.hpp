@@ -41,6 +41,8 @@ class RaftRules {
   // what became durable.
   explicit RaftRules(std::uint32_t servers, bool told = true);
 
+  // Before anything else: the cluster begins with a snapshot of this server up to that entry.
+  void founded(NodeId node, raft::LogIndex index, raft::Term term);
   // A new incarnation, and what it has on its disk; before its first step. `folder`: what the log
   // may name it by.
   void started(Instant now, NodeId node, const std::vector<raft::Record>& durable,
@@ -158,7 +160,7 @@ class RaftRules {
   std::vector<Server> servers_;
   RaftPromises promises_;
   raft::Configuration everybody_;  // decides where no log says who does
-  const bool told_;
+  bool told_;
   raft::LogIndex led_to_;  // the highest commit index a leader has had
   PrintRegistry registry_;
   std::vector<Committed> committed_;                    // by index, from 1

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "core/raft/recovery.hpp"
 #include "sim/protocols/raft/format.hpp"
 
 namespace lockstep::sim {
@@ -73,6 +74,15 @@ void RaftWatch::started(Instant now, NodeId node, const std::vector<raft::Record
                  named_ ? raft_member(node, wiped, nodes_).folder : raft::FolderId());
   roles_[node.value() - 1] = raft::RoleName::follower;
   snapshots_[node.value() - 1] = {};
+}
+
+void RaftWatch::refounded(NodeId founder, const std::vector<raft::Record>& records) {
+  const raft::SnapshotBegin first = raft::recover(records).snapshot;
+  rules_ = RaftRules(nodes_);
+  rules_.founded(founder, first.index, first.term);
+  members_ = first.configuration;
+  newest_term_ = first.term;
+  silences_.assign(nodes_, {});
 }
 
 void RaftWatch::role_changed(NodeId node, raft::RoleName before, raft::RoleName after) {

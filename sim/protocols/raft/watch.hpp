@@ -25,6 +25,8 @@ class RaftWatch {
                std::uint32_t wiped = 0);
   void stepped(Instant now, NodeId node, const kv::Replica& machine, const Event<Alphabet>& event,
                const Effects<Alphabet>& effects);
+  // What the old cluster promised binds nobody.
+  void refounded(NodeId founder, const std::vector<raft::Record>& records);
   void crashed(Instant now, NodeId node, const kv::Replica& machine);
   [[nodiscard]] bool take_change() { return std::exchange(changed_, false); }
   // Who the members are, when a leader has committed others.

@@ -47,6 +47,8 @@ ProtocolFormat raft_and_flood_format() {
   both.name = "raft_and_flood";
   both.read_config = [](Reader& config, std::uint32_t nodes) {
     read_sides(config, nodes, raft_format().read_config, flood_format().read_config);
+    if (const auto value = config.object("raft").take("consent_every"))
+      value->fail_at_key("only the protocol raft has this; leave it out");
   };
   both.read_setup = [](Reader& setup, std::uint32_t nodes) {
     read_sides(setup, nodes, raft_format().read_setup, flood_format().read_setup);
@@ -55,6 +57,7 @@ ProtocolFormat raft_and_flood_format() {
     flood_format().judge_parts(config.object().object("flood").value(),
                                setup.object().object("flood").value(), nodes);
   };
+  for (const char* verb : {"backup", "restore", "recover"}) std::erase(both.verbs, verb);
   both.verbs = united(both.verbs, flood.verbs);
   both.messages = united(both.messages, flood.messages);
   both.witnesses = united(both.witnesses, flood.witnesses);
