@@ -42,7 +42,9 @@ class FaultyFiles : public Files {
 
   void make_folder(const std::string&) override {}
   std::vector<std::string> list(const std::string& path) override;
-  bool exists(const std::string& path) override { return names.contains(path); }
+  bool exists(const std::string& path) override {
+    return names.contains(path) || !list(path).empty();
+  }
   std::unique_ptr<File> open(const std::string& path) override;
   std::unique_ptr<File> create(const std::string& path) override;
   void rename(const std::string& from, const std::string& to) override;

@@ -126,6 +126,8 @@ void adopt(Files& files, const StorageOptions& options, const Scan& found, Opene
   files.sync_folder(options.folder);
   opened.log = found.log;
   opened.next_number = found.next_number;
+  opened.position = found.position;
+  opened.format_2_from = found.format_2_from;
   opened.chain = found.chain;
   opened.total = found.total;
   opened.used = found.used;

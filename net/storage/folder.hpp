@@ -20,6 +20,7 @@ struct Opened {
   OpenSegment current;
   OpenSegment spare;  // without a file if there is none
   std::uint64_t next_number = 1;
+  std::uint64_t position = 0, format_2_from = 0;  // as in Scan
   std::uint32_t chain = 0;
   std::uint64_t total = 0;  // bytes of all segments
   std::vector<Used> used;

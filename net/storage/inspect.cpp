@@ -1,5 +1,7 @@
 #include "net/storage/inspect.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
@@ -7,6 +9,7 @@
 #include <system_error>
 #include <vector>
 
+#include "core/wire/codec.hpp"
 #include "net/storage/files.hpp"
 #include "net/storage/scan.hpp"
 
@@ -37,8 +40,14 @@ std::vector<std::string> segments_in(const std::string& folder) {
 Verdict looked_at(const std::string& folder, const Sink& sink) {
   using Kind = Verdict::Kind;
   Verdict verdict;
+  std::optional<std::uint64_t> tail;
   const auto count = [&](const Place& place, const Record& record) {
     ++verdict.records;
+    const auto tagged = read_tagged(place.format, record.number, record.bytes);
+    if (const auto said = tagged && tagged->machine == log_itself
+                              ? wire::decode<Needed>(tagged->bytes)
+                              : std::nullopt)
+      tail = said->tail;
     sink(place, record);
   };
   const auto says = [&](Kind kind, const std::string& text) {
@@ -56,7 +65,9 @@ Verdict looked_at(const std::string& folder, const Sink& sink) {
     const std::string whose = "node " + std::to_string(found.log.node) + " of cluster \"" +
                               found.log.cluster + "\", " + std::to_string(verdict.records) +
                               " records";
-    if (!found.torn) {
+    if (tail && *tail < found.log.first) {
+      says(Kind::damaged, folder + ": the first segments of the log are missing: " + whose);
+    } else if (!found.torn) {
       says(Kind::ok, folder + ": ok: " + whose);
     } else {
       const Torn& torn = *found.torn;
@@ -100,17 +111,32 @@ Contents contents(const std::string& folder) {
     throw StorageFailed(folder + ": there is no such folder");
   const std::vector<std::string> names = segments_in(folder);
   if (names.empty()) throw StorageFailed(folder + ": no segment of a log in this folder");
-  found.log = scan(folder, names, load, [&](const Place&, const Record& record) {
-                found.records.emplace_back(record.bytes);
-              }).log;
+  const Scan all = scan(folder, names, load, [&](const Place&, const Record& record) {
+    found.records.emplace_back(record.bytes);
+  });
+  found.log = all.log;
+  found.records = SortedRecords(folder, std::move(found.records), all.log.first, all.format_2_from)
+                      .take(first_machine);
   return found;
 }
 
+bool has_segments(const std::string& folder) {
+  return ::access((folder + "/.").c_str(), R_OK) == 0 && !segments_in(folder).empty();
+}
+
 Verdict dump(const std::string& folder, const Describe& describe, const Line& line) {
+  return dump_shared(
+      folder, [&](const Tagged& record, std::uint32_t) { return describe(record.bytes); }, line);
+}
+
+Verdict dump_shared(const std::string& folder, const DescribeTagged& describe, const Line& line) {
   const Verdict shown = looked_at(folder, [&](const Place& place, const Record& record) {
+    const auto tagged = read_tagged(place.format, record.number, record.bytes);
+    const auto text = tagged ? describe(*tagged, place.format) : "names no machine";
+    if (!text) return;
     line(place.file + " offset " + std::to_string(place.offset) + " record " +
          std::to_string(record.number) + " size " + std::to_string(record.bytes.size()) + " " +
-         describe(record.bytes));
+         *text);
   });
   return shown.kind == Verdict::Kind::damaged ? verify(folder) : shown;
 }

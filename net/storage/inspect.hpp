@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "net/storage/format_2.hpp"
 #include "net/storage/segment.hpp"
 
 namespace lockstep::net::storage {
@@ -24,7 +25,7 @@ struct Verdict {
 // writing may look torn: its last write is under way.
 [[nodiscard]] Verdict verify(const std::string& folder);
 
-// All of it. Throws what opening the log would, and nothing is changed.
+// What the first machine needs of it. Throws what opening the log would, and nothing is changed.
 struct Contents {
   Header log;
   std::vector<std::string> records;
@@ -37,5 +38,10 @@ using Line = std::function<void(std::string_view line)>;
 //   segment-00000001 offset 75 record 1 size 12 DESCRIPTION
 // size: of the record itself, in bytes. The verdict holds what verify() says.
 Verdict dump(const std::string& folder, const Describe& describe, const Line& line);
+// The same of a log that several machines share. Nothing: that record gets no line.
+using DescribeTagged =
+    std::function<std::optional<std::string>(const Tagged& record, std::uint32_t format)>;
+Verdict dump_shared(const std::string& folder, const DescribeTagged& describe, const Line& line);
+[[nodiscard]] bool has_segments(const std::string& folder);
 
 }  // namespace lockstep::net::storage

@@ -1,6 +1,7 @@
 #include "net/storage/log_store.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <mutex>
@@ -66,6 +67,8 @@ class LogStore::Impl {
     before_ = opened.next_number - 1;
     next_ = opened.next_number;
     chain_ = opened.chain;
+    position_ = opened.position;
+    format_2_from_ = opened.format_2_from;
     shared_.spare = std::move(opened.spare);
     shared_.total = opened.total;
     shared_.segments = std::move(opened.used);
@@ -82,6 +85,7 @@ class LogStore::Impl {
 
   std::uint64_t append(std::string_view record) {
     check(record.size() <= wire::largest_payload - wire::log_record_head, "a record fits a frame");
+    if (record == storage::format_2_begins && format_2_from_ == 0) format_2_from_ = next_;
     if (waiting_.empty()) batch_ = next_;
     const auto place = static_cast<std::uint32_t>(next_ - batch_);
     chain_ = wire::append_log_record({log_.salt, next_, place, chain_, record}, scratch_, waiting_);
@@ -104,12 +108,13 @@ class LogStore::Impl {
     const auto start = std::chrono::steady_clock::now();
     final_unless_done([&] {
       for (std::string_view rest = batch.bytes; !rest.empty();) {
-        const std::size_t part = storage::fitting(rest, current_.left());
+        std::size_t part = storage::fitting(rest, current_.left());
         if (part > 0)
           put(rest.substr(0, part));
         else
-          rest.remove_prefix(roll(rest));
+          part = roll(rest);
         rest.remove_prefix(part);
+        position_ += part;
       }
     });
     const std::chrono::nanoseconds took = std::chrono::steady_clock::now() - start;
@@ -135,10 +140,44 @@ class LogStore::Impl {
     return !shared_.spare && !shared_.full && wants_spare_under_lock();
   }
 
-  void release(std::uint64_t below) {
-    if (below == 0) return;
+  std::uint64_t earlier_records() const { return before_; }
+  std::uint64_t format_2_from() const { return format_2_from_; }
+
+  void release_number(std::uint64_t below) {
     const std::lock_guard guard(mutex_);
-    shared_.released = std::max(shared_.released, before_ + below);
+    shared_.released = std::max(shared_.released, below);
+  }
+
+  std::uint64_t segment_begin(std::uint64_t number) const {
+    const std::lock_guard guard(mutex_);
+    const auto& used = shared_.segments;
+    const auto is_before = [&](const storage::Used& one) { return one.first <= number; };
+    return std::prev(std::partition_point(used.begin() + 1, used.end(), is_before))->first;
+  }
+
+  std::optional<std::string> read(std::uint64_t position, std::uint64_t bytes) {
+    std::unique_lock guard(mutex_);
+    const std::vector<storage::Used> used = shared_.segments;
+    guard.unlock();
+    std::optional<std::string> frames = "";
+    final_unless_done([&] {
+      try {
+        for (std::size_t i = 0; i < used.size(); ++i) {
+          const std::uint64_t from = std::max(position, used[i].position);
+          const std::uint64_t to =
+              std::min(position + bytes, i + 1 < used.size() ? used[i + 1].position : position_);
+          if (from >= to) continue;
+          const auto file =
+              files_.open(options_.folder + "/" + storage::segment_name(used[i].segment));
+          *frames +=
+              file->read(storage::header_size(log_.cluster) + from - used[i].position, to - from);
+        }
+      } catch (const FileError& error) {
+        if (!storage::may_pass(error)) throw;
+        frames.reset();
+      }
+    });
+    return frames;
   }
 
   void prepare() {
@@ -169,11 +208,12 @@ class LogStore::Impl {
     const std::lock_guard guard(mutex_);
     return shared_.total;
   }
-  std::uint64_t usable_bytes(std::uint64_t capacity) const {
+  std::uint64_t usable_bytes(std::uint64_t capacity, std::uint64_t soon) const {
     const std::lock_guard guard(mutex_);
     std::uint64_t needed = shared_.total;
     const auto& used = shared_.segments;
-    for (std::size_t i = 1; i < used.size() && used[i].first <= shared_.released; ++i)
+    for (std::size_t i = 1; i < used.size() && used[i].first <= std::max(shared_.released, soon);
+         ++i)
       needed -= used[i - 1].size;
     const std::uint64_t free = capacity - std::min(capacity, needed);
     const std::uint64_t all = free - free % options_.segment_bytes + shared_.size - shared_.used +
@@ -277,12 +317,13 @@ class LogStore::Impl {
     header.size = current_.size();
     header.first = first.number;
     header.chain = first.chain;
+    header.version = format_2_from_ != 0 && format_2_from_ <= first.number ? 2 : 1;
     std::string beginning;
     storage::append_header(header, beginning);
     const std::size_t part = storage::fitting(frames, current_.size() - beginning.size());
     {
       const std::lock_guard guard(mutex_);
-      shared_.segments.push_back({header.segment, header.first, header.size});
+      shared_.segments.push_back({header.segment, header.first, header.size, position_});
     }
     // In one write, since a crash may keep one of two.
     put(beginning + std::string(frames.substr(0, part)));
@@ -332,6 +373,8 @@ class LogStore::Impl {
   std::string waiting_, scratch_;
 
   OpenSegment current_;  // of the thread that writes
+  std::uint64_t position_ = 0;  // likewise: bytes of all record frames
+  std::atomic<std::uint64_t> format_2_from_ = 0;
 
   std::mutex making_;  // held while a segment is made; before mutex_
   std::mutex deleting_;  // held while segments are deleted; after making_, before mutex_
@@ -354,11 +397,22 @@ bool LogStore::has_room() const { return impl_->has_room(); }
 bool LogStore::is_full() const { return impl_->is_full(); }
 bool LogStore::wants_segment() const { return impl_->wants_segment(); }
 void LogStore::prepare() { impl_->prepare(); }
-void LogStore::release(std::uint64_t below) { impl_->release(below); }
+void LogStore::release(std::uint64_t below) {
+  if (below != 0) release_number(earlier_records() + below);
+}
+std::uint64_t LogStore::earlier_records() const { return impl_->earlier_records(); }
+void LogStore::release_number(std::uint64_t below) { impl_->release_number(below); }
+std::uint64_t LogStore::segment_begin(std::uint64_t number) const {
+  return impl_->segment_begin(number);
+}
+std::uint64_t LogStore::format_2_from() const { return impl_->format_2_from(); }
+std::optional<std::string> LogStore::read(std::uint64_t position, std::uint64_t bytes) {
+  return impl_->read(position, bytes);
+}
 std::vector<Duration> LogStore::take_sync_times() { return impl_->take_sync_times(); }
 std::uint64_t LogStore::bytes_on_disk() const { return impl_->bytes_on_disk(); }
-std::uint64_t LogStore::usable_bytes(std::uint64_t capacity) const {
-  return impl_->usable_bytes(capacity);
+std::uint64_t LogStore::usable_bytes(std::uint64_t capacity, std::uint64_t soon) const {
+  return impl_->usable_bytes(capacity, soon);
 }
 
 }  // namespace lockstep::net

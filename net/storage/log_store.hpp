@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -105,12 +106,23 @@ class LogStore {
   // 0: all are. prepare() deletes the segments that hold nothing else.
   void release(std::uint64_t below);
 
+  // For SharedLog. Numbers here count over the life of the log: those of append() and this many.
+  [[nodiscard]] std::uint64_t earlier_records() const;
+  void release_number(std::uint64_t below);
+  // The first record of the segment in which that one is, or would be.
+  [[nodiscard]] std::uint64_t segment_begin(std::uint64_t number) const;
+  [[nodiscard]] std::uint64_t format_2_from() const;  // 0: the log is of format 1
+  // Frames of records that are written and not released; positions count the bytes of frames, from
+  // the first that was recovered. As write(), and not beside it. Nothing while the process is short
+  // of open files. Throws StorageFailed.
+  [[nodiscard]] std::optional<std::string> read(std::uint64_t position, std::uint64_t bytes);
+
   // How long the writes and syncs took, newest last, since the last call; nanoseconds.
   [[nodiscard]] std::vector<Duration> take_sync_times();
   [[nodiscard]] std::uint64_t bytes_on_disk() const;
   // How much can be appended, the reserve aside, if all segments together may have `capacity`
-  // bytes. What was released counts as free.
-  [[nodiscard]] std::uint64_t usable_bytes(std::uint64_t capacity) const;
+  // bytes. What was released counts as free, as does what lies below record number `soon`.
+  [[nodiscard]] std::uint64_t usable_bytes(std::uint64_t capacity, std::uint64_t soon = 0) const;
 
  private:
   class Impl;

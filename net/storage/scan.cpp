@@ -62,9 +62,9 @@ class Scanner {
       return 0;
     }
     const Header& found = good->value;
-    if (found.version != segment_version) {
+    if (found.version == 0 || found.version > newest_format) {
       throw LogForeign(folder_ + "/" + file_ + ": format " + std::to_string(found.version) +
-                       ", this program knows " + std::to_string(segment_version) +
+                       ", this program knows " + std::to_string(newest_format) +
                        ": start the version that wrote it");
     }
     if (seen_ == first_) {
@@ -79,7 +79,8 @@ class Scanner {
                                                         " are missing");
     }
     if (!continues(found)) damaged({file_, 0}, "the segment does not continue the one before it");
-    scan_.used.push_back({seen_, found.first, bytes_.size()});
+    scan_.used.push_back({seen_, found.first, bytes_.size(), scan_.position});
+    if (found.version == 2 && scan_.format_2_from == 0) scan_.format_2_from = found.first;
     scan_.newest = seen_;
     scan_.size = std::max<std::uint64_t>(found.size, bytes_.size());
     return good->size;
@@ -104,10 +105,14 @@ class Scanner {
   }
 
   void records(std::size_t offset) {
-    const auto end = wire::scan_log(bytes_, {offset, scan_.log.salt, next(), scan_.chain},
-                                    [&](std::size_t at, const Record& record) {
-                                      sink_({file_, at}, record);
-                                    });
+    const auto end =
+        wire::scan_log(bytes_, {offset, scan_.log.salt, next(), scan_.chain},
+                       [&](std::size_t at, const Record& record) {
+                         if (scan_.format_2_from == 0 && record.bytes == format_2_begins)
+                           scan_.format_2_from = record.number;
+                         scan_.position += record_size(record.bytes.size());
+                         sink_({file_, at, scan_.format_2_from == 0 ? 1U : 2U}, record);
+                       });
     scan_.next_number = end.number;
     scan_.chain = end.chain;
     scan_.end = end.offset;

@@ -21,6 +21,7 @@ namespace lockstep::net::storage {
 struct Place {
   std::string file;  // its name in the folder
   std::uint64_t offset = 0;
+  std::uint32_t format = 1;  // of the record there
 };
 
 struct Torn {
@@ -32,12 +33,16 @@ struct Torn {
 // A segment that is in use, and its first record.
 struct Used {
   std::uint64_t segment = 0, first = 0, size = 0;
+  std::uint64_t position =
+      0;  // bytes of the record frames before it, from the first that was found
 };
 
 struct Scan {
   Header log;                     // of the first segment: who the log belongs to
   std::vector<Used> used;         // ascending; the first is not segment 1 where some were released
   std::uint64_t next_number = 1;  // of the record that comes next
+  std::uint64_t position = 0;     // of that one
+  std::uint64_t format_2_from = 0;  // number of the first record in that format; 0: none is
   std::uint32_t chain = 0;        // checksum of the last record
   std::uint64_t newest = 0;       // number of the newest segment in use
   std::uint64_t end = 0;          // where the next record goes in it

@@ -13,7 +13,11 @@
 
 namespace lockstep::net::storage {
 
-inline constexpr std::uint32_t segment_version = 1;
+// Of the first record in it. A log goes on in format 2 (format_2.hpp) behind this record, which no
+// machine of any version can read.
+inline constexpr std::uint32_t segment_version = 1, newest_format = 2;
+inline constexpr std::string_view format_2_begins =
+    "\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xfflockstep log 2";
 using wire::sector_bytes;
 
 struct Header {
