@@ -62,11 +62,11 @@ void AuditDatabase::prepare(const AuditOwner& owner, const Options& options) {
   if (found != owner)
     throw AuditRefused(file_, "it is of node " + std::to_string(found.node.value()) +
                                   " of cluster \"" + found.cluster + "\"");
-  // A reader never waits for the writer so, nor the writer for a reader. An append is synced when
-  // the log is taken over into the file: what a power cut takes, the node's records bring back.
+  // A reader never waits for the writer so, nor the writer for a reader. Each append is synced,
+  // since the node releases the records of what the file has.
   if (database_.text("PRAGMA journal_mode = WAL") != "wal")
     throw AuditRefused(file_, "its file system has no write-ahead log for SQLite");
-  database_.run("PRAGMA synchronous = NORMAL; PRAGMA journal_size_limit = 4194304");
+  database_.run("PRAGMA synchronous = FULL; PRAGMA journal_size_limit = 4194304");
   if (options.most_bytes > 0) {
     const auto pages =
         std::max<std::int64_t>(1, static_cast<std::int64_t>(options.most_bytes) / page_bytes);
@@ -78,7 +78,7 @@ void AuditDatabase::prepare(const AuditOwner& owner, const Options& options) {
 void AuditDatabase::load() {
   Transaction reading(database_, "BEGIN");
   Statement last = database_.prepare("SELECT body FROM snapshots ORDER BY sequence DESC LIMIT 1");
-  audit::Trail from;
+  audit::Trail from(beginning_of(database_));
   if (last.next()) {
     auto snapshot = wire::decode<audit::Snapshot>(last.bytes(0));
     if (!snapshot) throw AuditRefused(file_, "it is damaged: its last snapshot cannot be read");
@@ -125,6 +125,51 @@ void AuditDatabase::append(std::span<const audit::Event> events) {
   store_state(after.snapshot());
   all.commit();
   trail_ = std::move(after);
+}
+
+void AuditDatabase::begin_after(const audit::Snapshot& base) {
+  check(trail_.last() == audit::Sequence(), "a trail begins in a file without events");
+  Transaction all(database_, "BEGIN IMMEDIATE");
+  set_beginning(base);
+  store_state(base);
+  all.commit();
+  trail_ = audit::Trail(base);
+}
+
+bool AuditDatabase::drop_oldest(Limits limits, Instant now) {
+  if (limits.bytes == 0 && limits.age == Duration()) return false;
+  Transaction all(database_, "BEGIN IMMEDIATE");
+  const std::int64_t pages =
+      database_.number("PRAGMA page_count") - database_.number("PRAGMA freelist_count");
+  const bool is_large =
+      limits.bytes > 0 && static_cast<std::uint64_t>(pages * page_bytes) > limits.bytes;
+  audit::Trail gone(beginning_of(database_));
+  const audit::Sequence before = gone.last();
+  for (Statement rows = database_.prepare("SELECT body FROM events ORDER BY sequence LIMIT 100");
+       rows.next();) {
+    const auto event = wire::decode<audit::Event>(rows.bytes(0));
+    // What was tampered with stays, for verify to find.
+    if (!event || !gone.followed_by(*event))
+      throw SqliteError(SQLITE_CORRUPT,
+                        "its oldest events are damaged; see lockstepctl audit verify");
+    if (!is_large && (limits.age == Duration() || now < event->at + limits.age)) break;
+    gone.take(*event);
+  }
+  if (gone.last() == before) return false;
+  set_beginning(gone.snapshot());
+  all.commit();
+  return true;
+}
+
+void AuditDatabase::set_beginning(const audit::Snapshot& base) {
+  const std::string upto = std::to_string(base.sequence.value()), body = on_the_wire(base);
+  const std::string clear =
+      "CREATE TABLE IF NOT EXISTS beginning(body BLOB NOT NULL) STRICT; DELETE FROM beginning; "
+      "DELETE FROM events WHERE sequence <= " +
+      upto + "; DELETE FROM snapshots WHERE sequence <= " + upto +
+      "; PRAGMA user_version = " + std::to_string(shortened_audit_format);
+  database_.run(clear.c_str());
+  database_.prepare("INSERT INTO beginning VALUES(?)").with(Statement::blob(body)).run();
 }
 
 void AuditDatabase::insert(const audit::Event& event) {

@@ -1,10 +1,10 @@
 // AuditDatabase: a node's audit trail as an SQLite file, for whoever writes it. Other processes
 // read it meanwhile, with lockstepctl or any SQLite (docs/audit.md).
 //
-// Promises: the file always holds the events 1..n of one trail, whole, with the state they come to;
-// an append is there for every reader or not at all, whatever kills the process. A power cut may
-// take the latest appends, which the node's own records then bring back.
-// Refuses: a file that is damaged, is something else, or is another node's.
+// Promises: the file always holds the events of one trail from its beginning on, whole, with the
+// state they come to; an append is there for every reader or not at all, whatever kills the
+// process, and durable when it returns. Refuses: a file that is damaged, is something else, or is
+// another node's.
 #pragma once
 
 #include <cstdint>
@@ -37,7 +37,17 @@ class AuditDatabase {
   // nothing has changed. REQUIRES: they follow the trail.
   void append(std::span<const audit::Event> events);
 
+  // Of a file without events: the trail goes on from there. Throws SqliteError, as the next does.
+  void begin_after(const audit::Snapshot& base);
+  struct Limits {
+    std::uint64_t bytes = 0;  // of the pages in use; 0: none
+    Duration age;             // of an event, by the node's clock; 0: none
+  };
+  // Some of the oldest events that are beyond them, in one transaction; false when there is none.
+  bool drop_oldest(Limits limits, Instant now);
+
  private:
+  void set_beginning(const audit::Snapshot& base);
   void prepare(const AuditOwner& owner, const Options& options);
   void load();
   void insert(const audit::Event& event);

@@ -37,6 +37,30 @@ void expect_whole(const std::string& file, std::uint64_t last) {
   CHECK(verdict.last == audit::Sequence(last));
 }
 
+TEST_CASE("beyond a limit the oldest events go, and the rest is checked from where they ended") {
+  AuditFolder folder;
+  audit::Trail trail;
+  std::vector<audit::Event> events;
+  for (const audit::Event& any : events_for_tests(2500))
+    events.push_back(trail.append(Instant() + seconds(std::ssize(events)), any.what));
+  const auto dropped = [&](AuditDatabase::Limits limits, Instant now) {
+    AuditDatabase database(folder.file(), test_owner);
+    database.append(std::span(events).subspan(database.trail().last().value()));
+    while (database.drop_oldest(limits, now)) continue;
+    const AuditVerdict verdict = AuditReader(folder.file()).verify(hash_of(events.back()), true);
+    CHECK_MESSAGE(verdict.wrong.empty(), verdict.sentence);
+    return verdict.dropped.value();
+  };
+  const Duration age = seconds(100);
+  CHECK(dropped({}, events.back().at + age) == 0);
+  CHECK(dropped({0, age}, events[1233].at + age) == 1234);
+  CHECK(AuditReader(folder.file()).verify(std::nullopt).wrong == "dropped");
+  const std::uint64_t left = events.size() - dropped({100'000, {}}, {});
+  CHECK((200 < left && left < 700));
+  CHECK(dropped({0, age}, events.back().at + age) == 2500);
+  CHECK(AuditDatabase(folder.file(), test_owner).trail().head() == hash_of(events.back()));
+}
+
 TEST_CASE("what was appended is there when the file is opened again") {
   AuditFolder folder;
   const auto events = events_for_tests(2500);
@@ -110,8 +134,8 @@ TEST_CASE("a file that is no audit trail of this node is refused, and stays as i
   check_refused(own, "it is of node 3 of cluster \"rooms\"", {"rooms", NodeId(4)});
   check_refused(own, "it is of node 3 of cluster \"rooms\"", {"other", NodeId(3)});
   CHECK(reason_of_refusal(own) == "");
-  Sqlite(own, Sqlite::Access::write, seconds(1)).run("PRAGMA user_version = 2");
-  check_refused(own, "its format is 2, and this version knows 1");
+  Sqlite(own, Sqlite::Access::write, seconds(1)).run("PRAGMA user_version = 3");
+  check_refused(own, "its format is 3, and this version knows 2");
 }
 
 TEST_CASE("a cluster without a name has a trail as well") {

@@ -21,10 +21,16 @@ std::string_view view_of(const Hash& hash) {
 
 }  // namespace
 
-AuditVerdict Inspection::verdict() {
+AuditVerdict Inspection::verdict(bool shortened) {
   try {
     Transaction reading(database_, "BEGIN");
     look_at_pages();
+    verifier_ = audit::Verifier(audit::Trail(beginning_of(database_)), noted_head_);
+    verdict_.dropped = verifier_.trail().last();
+    if (verdict_.dropped != audit::Sequence() && !shortened)
+      found("dropped", audit::Sequence(1),
+            "all up to " + event_text(verdict_.dropped) +
+                " are gone; if a limit of the node dropped them, say --shortened");
     look_at_events();
     if (verdict_.wrong.empty())
       if (const auto flaw = verifier_.flaw())

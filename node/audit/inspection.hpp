@@ -12,9 +12,9 @@ namespace lockstep::node {
 class Inspection {
  public:
   Inspection(Sqlite& database, const AuditOwner& owner, std::optional<Hash> noted_head)
-      : database_(database), owner_(owner), verifier_({}, noted_head) {}
+      : database_(database), owner_(owner), noted_head_(noted_head) {}
 
-  [[nodiscard]] AuditVerdict verdict();
+  [[nodiscard]] AuditVerdict verdict(bool shortened);
 
  private:
   void look_at_pages();
@@ -26,6 +26,7 @@ class Inspection {
 
   Sqlite& database_;
   const AuditOwner& owner_;
+  std::optional<Hash> noted_head_;
   audit::Verifier verifier_;
   std::optional<Statement> snapshots_;  // at the next one that was not looked at, or past the last
   bool more_snapshots_ = false;

@@ -56,8 +56,8 @@ void AuditReader::events(audit::Sequence from,
   }
 }
 
-AuditVerdict AuditReader::verify(std::optional<Hash> noted_head) {
-  return Inspection(database_, owner_, noted_head).verdict();
+AuditVerdict AuditReader::verify(std::optional<Hash> noted_head, bool shortened) {
+  return Inspection(database_, owner_, noted_head).verdict(shortened);
 }
 
 }  // namespace lockstep::node

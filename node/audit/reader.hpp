@@ -17,6 +17,7 @@ struct AuditVerdict {
   std::string wrong;     // empty: nothing; a name of audit::Wrong, or "other_state", "damaged"
   std::string sentence;  // what is wrong, for a person
   audit::Sequence at;    // the first event that it is about; 0 where it is about none
+  audit::Sequence dropped;  // up to this one the file says that it has none
   audit::Sequence last;  // of the events that hold
   Hash head;             // of that one
   std::optional<audit::Sequence> noted;  // the event with the noted head
@@ -35,7 +36,8 @@ class AuditReader {
 
   // Everything: SQLite's own check, each event's body, hash and columns, the chain, the snapshots
   // and the state (core/audit/verify.hpp).
-  [[nodiscard]] AuditVerdict verify(std::optional<Hash> noted_head);
+  // Unless it may be `shortened`, a file whose first events were dropped is found wrong.
+  [[nodiscard]] AuditVerdict verify(std::optional<Hash> noted_head, bool shortened = false);
 
  private:
   std::string file_;

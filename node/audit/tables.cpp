@@ -1,6 +1,7 @@
 #include "node/audit/tables.hpp"
 
 #include "core/text/to_text.hpp"
+#include "core/wire/codec.hpp"
 #include "node/config/json.hpp"
 
 namespace lockstep::node {
@@ -54,9 +55,9 @@ std::string foreign_because(Sqlite& database) {
   if (database.number("PRAGMA application_id") != audit_application_id)
     return "it is an SQLite database, but no audit trail";
   const std::int64_t format = database.number("PRAGMA user_version");
-  if (format != audit_format)
+  if (format != audit_format && format != shortened_audit_format)
     return "its format is " + std::to_string(format) + ", and this version knows " +
-           std::to_string(audit_format);
+           std::to_string(shortened_audit_format);
   return {};
 }
 
@@ -64,6 +65,14 @@ AuditOwner owner_of(Sqlite& database) {
   return {database.text("SELECT value FROM state WHERE key = 'cluster'"),
           NodeId(static_cast<std::uint32_t>(
               database.number("SELECT value FROM state WHERE key = 'node'")))};
+}
+
+audit::Snapshot beginning_of(Sqlite& database) {
+  if (database.number("PRAGMA user_version") != shortened_audit_format) return {};
+  Statement row = database.prepare("SELECT body FROM beginning");
+  auto snapshot = row.next() ? wire::decode<audit::Snapshot>(row.bytes(0)) : std::nullopt;
+  if (!snapshot) throw SqliteError(SQLITE_CORRUPT, "its table `beginning` cannot be read");
+  return *std::move(snapshot);
 }
 
 EventColumns columns_of(const audit::Event& event) {

@@ -31,12 +31,18 @@ struct AuditOwner {
 inline constexpr std::int64_t audit_application_id = 0x4C53'4155;  // "LSAU"
 inline constexpr std::int64_t audit_format = 1;                    // PRAGMA user_version
 
+// Of a file whose first events were dropped: its table `beginning` has the state after them.
+inline constexpr std::int64_t shortened_audit_format = 2;
+
 void make_audit_tables(Sqlite& database, const AuditOwner& owner);
 // Nothing in it yet: no tables, and nobody else's mark.
 [[nodiscard]] bool is_blank(Sqlite& database);
 // Why it is no audit database of this format, or empty.
 [[nodiscard]] std::string foreign_because(Sqlite& database);
 [[nodiscard]] AuditOwner owner_of(Sqlite& database);
+
+// What its first event follows; sequence 0 where none was dropped. Throws SqliteError.
+[[nodiscard]] audit::Snapshot beginning_of(Sqlite& database);
 
 // The columns of an event in their order, without body, hash and written_ms.
 struct EventColumns {

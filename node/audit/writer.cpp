@@ -11,6 +11,8 @@
 #include <thread>
 #include <utility>
 
+#include "node/guest/wall_clock.hpp"
+
 namespace lockstep::node {
 namespace {
 
@@ -44,7 +46,7 @@ struct AuditWriter::Work {
   }
 
   void run();
-  bool write(const std::vector<audit::Event>& batch);
+  bool write(const std::vector<audit::Event>& batch, AuditDatabase::Limits within);
   void say(std::string_view sentence);
   void push(const audit::Event& event) {
     end.take(event);
@@ -66,6 +68,8 @@ struct AuditWriter::Work {
   std::uint64_t dropped = 0;
   bool behind = false;
   std::string problem;
+  AuditDatabase::Limits limits;
+  bool may_drop = false;  // there may be more beyond them
   bool stopping = false;
   bool done = false;
 };
@@ -78,17 +82,20 @@ void AuditWriter::Work::say(std::string_view sentence) {
 void AuditWriter::Work::run() {
   std::unique_lock lock(mutex);
   for (;;) {
-    some.wait(lock, [&] { return stopping || !queue.empty(); });
-    if (queue.empty()) break;
+    some.wait_for(lock, std::chrono::hours(1),
+                  [&] { return stopping || may_drop || !queue.empty(); });
+    if (queue.empty() && stopping) break;
+    may_drop = false;
+    const AuditDatabase::Limits within = limits;
     const auto size = static_cast<std::ptrdiff_t>(std::min(queue.size(), most_at_once));
     const std::vector<audit::Event> batch(queue.begin(), queue.begin() + size);
     const bool last_attempt = stopping;
     lock.unlock();
-    const bool good = write(batch);
+    const bool good = write(batch, within);
     lock.lock();
     if (good) {
       queue.erase(queue.begin(), queue.begin() + size);
-      written = batch.back().sequence;
+      written = database->trail().last();
     } else if (last_attempt) {
       break;
     } else {
@@ -102,21 +109,26 @@ void AuditWriter::Work::run() {
   ended.notify_all();
 }
 
-bool AuditWriter::Work::write(const std::vector<audit::Event>& batch) {
+bool AuditWriter::Work::write(const std::vector<audit::Event>& batch,
+                              AuditDatabase::Limits within) {
   std::string reason;
+  bool appended = false, dropped_some = false;
   try {
     database->append(batch);
+    appended = true;
+    dropped_some = database->drop_oldest(within, wall_clock());
   } catch (const std::exception& error) {
     reason = error.what();
   }
   std::unique_lock lock(mutex);
   const bool other = problem != reason;
   problem = reason;
+  may_drop = may_drop || dropped_some;
   lock.unlock();
   if (other)
     say(reason.empty() ? "the audit database is written again"
                        : "the audit database cannot be written: " + reason);
-  return reason.empty();
+  return appended;
 }
 
 AuditWriter::AuditWriter(AuditDatabase database, Options options, Tell tell)
@@ -153,7 +165,15 @@ void AuditWriter::record(const audit::Event& event) {
              " on, until it catches up from the node's records");
 }
 
-std::string AuditWriter::catch_up(const std::vector<audit::Event>& events) {
+void AuditWriter::limit(AuditDatabase::Limits limits) {
+  const std::lock_guard lock(work_->mutex);
+  work_->limits = limits;
+  work_->may_drop = true;
+  work_->some.notify_one();
+}
+
+std::string AuditWriter::catch_up(const std::vector<audit::Event>& events,
+                                  const audit::Snapshot* base) {
   const std::lock_guard lock(work_->mutex);
   const audit::Trail& end = work_->end;
   const auto later = [](audit::Sequence sequence, const audit::Event& event) {
@@ -161,7 +181,7 @@ std::string AuditWriter::catch_up(const std::vector<audit::Event>& events) {
   };
   auto from = std::upper_bound(events.begin(), events.end(), end.last(), later);
   const std::string last = std::to_string(end.last().value());
-  if (end.last() != audit::Sequence()) {
+  if (end.last() != audit::Sequence() && (base == nullptr || *base != end.snapshot())) {
     if (from == events.begin() || std::prev(from)->sequence != end.last())
       return "the file ends with event " + last + ", which the node's records do not have";
     if (hash_of(*std::prev(from)) != end.head())

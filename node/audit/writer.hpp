@@ -52,7 +52,11 @@ class AuditWriter {
   void record(const audit::Event& event);
   // The events of the node's records, in order: from the first one on, or from any up to the last
   // one before next(). Why they do not continue the file, and then it is left as it is; or empty.
-  [[nodiscard]] std::string catch_up(const std::vector<audit::Event>& events);
+  // `base`: what they follow, where earlier records were released.
+  [[nodiscard]] std::string catch_up(const std::vector<audit::Event>& events,
+                                     const audit::Snapshot* base = nullptr);
+  // From here on what is beyond them is dropped: at once, after each write, and once an hour.
+  void limit(AuditDatabase::Limits limits);
   // The first event that is neither in the file nor in the queue.
   [[nodiscard]] audit::Sequence next() const;
 

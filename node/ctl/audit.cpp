@@ -18,6 +18,7 @@ struct AuditWords {
   std::string file;
   std::string head;        // that somebody noted, in hexadecimal digits; empty: none
   std::uint64_t from = 1;  // the first event to show
+  bool shortened = false;
 };
 
 using node::AuditReader;
@@ -67,6 +68,7 @@ void print_json(const AuditReader& reader, const AuditVerdict& verdict) {
   line["cluster"] = reader.owner().cluster;
   line["node"] = reader.owner().node.value();
   line["events"] = verdict.last.value();
+  if (verdict.dropped != audit::Sequence()) line["dropped"] = verdict.dropped.value();
   line["head"] = verdict.head.hex();
   if (verdict.noted) line["noted"] = verdict.noted->value();
   line["text"] = verdict.sentence;
@@ -80,6 +82,8 @@ void print_text(const AuditReader& reader, const AuditWords& words, const AuditV
   }
   fmt::print("ok: {} events of node {} of cluster {}\nhead {}\n", verdict.last.value(),
              reader.owner().node.value(), json_text(reader.owner().cluster), verdict.head.hex());
+  if (verdict.dropped != audit::Sequence())
+    fmt::print("the first {} were dropped\n", verdict.dropped.value());
   if (verdict.noted)
     fmt::print("noted head: that of event {}; {} follow it\n", verdict.noted->value(),
                verdict.last.value() - verdict.noted->value());
@@ -93,7 +97,7 @@ int audit_verify(const Common& common, const AuditWords& words) {
   }
   try {
     AuditReader reader(words.file);
-    const AuditVerdict verdict = reader.verify(head);
+    const AuditVerdict verdict = reader.verify(head, words.shortened);
     common.json ? print_json(reader, verdict) : print_text(reader, words, verdict);
     return verdict.wrong.empty() ? exit_ok : exit_no;
   } catch (const AuditRefused& refused) {
@@ -125,10 +129,13 @@ Word audit_word(const Common& common) {
     Word word(name, what);
     auto& words = word.keep<AuditWords>();
     word.argument("FILE", words.file, "the SQLite database of a node");
-    if (look == audit_verify)
+    if (look == audit_verify) {
       word.flag("--head HASH", words.head, "a hash noted earlier: it must be of one of its events");
-    else
+      word.flag("--shortened", words.shortened,
+                "its node drops old events: check those that are left");
+    } else {
       word.flag("--from N", words.from, "the first event to show");
+    }
     word.runs([&common, &words, look] { return look(common, words); });
     return word;
   };

@@ -53,7 +53,7 @@ LOCKSTEPCTL = [
     ("files fetch", "name", AT),
     ("wal dump", "x", {}),
     ("wal verify", "x", {}),
-    ("audit verify", "x", {"--head": One("x")}),
+    ("audit verify", "x", {"--head": One("x"), "--shortened": SWITCH}),
     ("audit show", "x", {"--from": One("3", "x")}),
     ("keygen", "", {"--node": One("3", "0", "1001"), "--out": One("x"), "--show": One("x")}),
 ]
