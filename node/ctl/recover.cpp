@@ -26,6 +26,7 @@ namespace {
 
 struct RecoverWords {
   std::vector<std::string> folders;
+  std::uint64_t committed = 0;  // as somebody has noted it; 0: nobody
   bool yes = false;
 };
 
@@ -121,10 +122,15 @@ int recover(const RecoverWords& words) {
         "These are a majority: every write that was acknowledged is among them. Start the "
         "members as they are; nothing has to be recovered\n");
     if (!words.yes) return exit_ok;
+  } else if (words.committed > 0) {
+    fmt::print(
+        "Member {} has the newest log that is left, up to entry {}: at least {} of the {} "
+        "committed entries are missing\n",
+        newest.log.node, last, words.committed - std::min(words.committed, last), words.committed);
   } else {
     fmt::print(
         "Member {} has the newest log that is left, up to entry {}. What was acknowledged "
-        "after that is gone; how much, only the lost folders could tell\n",
+        "after that is gone; how much, only the lost folders could tell, or --committed\n",
         newest.log.node, last);
   }
   if (!words.yes) {
@@ -152,6 +158,9 @@ Word recover_word() {
   Word word("recover", "A new cluster from what is left of one that lost most of its folders");
   auto& words = word.keep<RecoverWords>();
   word.flag("--from FOLDER", words.folders, "a data folder that is left; its member is stopped");
+  word.flag(
+      "--committed INDEX", words.committed,
+      "the highest commit index that your monitoring saw: tells how many entries are missing");
   word.flag("--yes", words.yes, "do it; otherwise it only says what there is");
   word.runs([&words] { return recover(words); });
   return word;
