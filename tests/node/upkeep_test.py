@@ -13,7 +13,7 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import TOKEN, Cluster, Ctl, environment, until  # noqa: E402
-from members_test import BEARER, founded, get, members, put, run_all, stop  # noqa: E402
+from members_test import BEARER, founded, get, lead, members, put, run_all, stop  # noqa: E402
 from node_test import ask, check, leader_of, status  # noqa: E402
 
 MAKE_CERTIFICATES = pathlib.Path(__file__).resolve().parents[2] / "node/deploy/make-certificates.sh"
@@ -90,6 +90,8 @@ def check_paused_leader(program, _, folder):
         check(until(lambda: put(cluster, old, "k", b"old")), "a first value")
 
         def reads_alone():
+            lead(cluster, old)  # an attempt that failed has cost it its lease, or its office
+            put(cluster, old, "k", b"old")
             for peer in set(cluster.api) - {old}:
                 cut(cluster, old, peer=peer, direction="in", cut=True)
             found = ask(cluster.api[old], "GET", "/v1/kv/k", timeout=0.2).body
