@@ -158,7 +158,9 @@ if(LOCKSTEP_NODE)
                                      $<TARGET_FILE_DIR:lockstepd>)
   add_test(NAME node.upkeep COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/upkeep_test.py
                                     $<TARGET_FILE_DIR:lockstepd>)
-  set_tests_properties(node.members node.upkeep PROPERTIES TIMEOUT 300)
+  add_test(NAME node.guests COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/guests_test.py
+                                    $<TARGET_FILE_DIR:lockstepd>)
+  set_tests_properties(node.guests node.members node.upkeep PROPERTIES TIMEOUT 300)
   # Needs ../shared beside the checkout.
   add_test(NAME node.released COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/released_test.py
                                       $<TARGET_FILE_DIR:lockstepd>)

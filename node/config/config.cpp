@@ -207,10 +207,20 @@ class Loader {
   void look_at_election() {
     const Config& config = loaded_.config;
     const auto count = static_cast<std::uint32_t>(config.members.size());
-    if (config.members.back().id != NodeId(count))
-      return fail("members", "with an election the ids are 1, 2, … without a gap; change them");
-    const std::string flaw =
-        advanced_bully::refusal(machine_config(config.election, config.cluster), count);
+    advanced_bully::Config machine = machine_config(config.election, config.cluster);
+    const std::uint32_t highest = config.members.back().id.value();
+    // They go by id, and only those of members count.
+    if (const auto by_id = std::exchange(machine.weights, {}); by_id.size() >= highest) {
+      for (const Member& member : config.members)
+        machine.weights.push_back(by_id[member.id.value() - 1]);
+    } else if (!by_id.empty()) {
+      return fail("election.quorum",
+                  fmt::format("weights must name one for each node, or none; the ids go up to {}",
+                              highest));
+    }
+    // A cluster that is joined may be on its way to that many.
+    if (config.join) machine.f = 0;
+    const std::string flaw = advanced_bully::refusal(machine, count);
     if (!flaw.empty()) fail("election.quorum", flaw);
     for (const auto& [key, path] : {std::pair{"election.keys", config.election.keys},
                                     std::pair{"election.secret", config.election.secret}}) {
@@ -221,8 +231,6 @@ class Loader {
   void look_at_messages() {
     const Config& config = loaded_.config;
     const auto count = static_cast<std::uint32_t>(config.members.size());
-    if (config.members.back().id != NodeId(count))
-      return fail("members", "with messages the ids are 1, 2, … without a gap; change them");
     if (count > lamport::most_members)
       return fail("members", fmt::format("with messages there are at most {}; run fewer",
                                          lamport::most_members));
@@ -232,8 +240,6 @@ class Loader {
 
   void look_at_files() {
     const Config& config = loaded_.config;
-    if (config.members.back().id != NodeId(static_cast<std::uint32_t>(config.members.size())))
-      return fail("members", "with files the ids are 1, 2, … without a gap; change them");
     if (const auto flaw = flood::refusal(config.files.machine); !flaw.empty())
       fail("files.mode", std::string(flaw));
   }
@@ -242,10 +248,6 @@ class Loader {
     const Config& config = loaded_.config;
     if (config.join_key.size() > 64)
       fail("join_key", "is too long; give what lockstepctl members add printed");
-    if (config.join && (config.election.mode || config.messages.on || config.files.on))
-      fail("join",
-           "an election, messages and files need the same list on every member; give members in "
-           "its place");
   }
 
   void look_at_security() {

@@ -320,7 +320,8 @@ TEST_CASE("an election") {
   says({}, "none");
   says({{"election.quorum", "raft"}}, "expected one of off, none, majority, byzantine, degraded");
   says({{"election.quorum", "byzantine"}}, "--election.quorum: election.quorum: ");
-  says({{"members", "2=b:1/b:2,3=a:1/a:2"}}, "the ids are 1, 2, … without a gap");
+  says({{"members", "2=b:1/b:2,3=a:1/a:2"}}, "none");
+  says({{"members", "2=b:1/b:2,3=a:1/a:2"}, {"election.weights", "1.0, 1.0"}}, "go up to 3");
   says({{"election.weights", "1.0, 1"}}, "a weight of 0.1 to 2.0 for each member");
   says({{"election.weights", "1.0, 2.1"}}, "a weight of 0.1 to 2.0 for each member");
   says({{"election.weights", ""}}, "a weight of 0.1 to 2.0 for each member");
@@ -345,7 +346,7 @@ TEST_CASE("files") {
   says({{"files.ttl", "8"}}, "--files.ttl: files.ttl: ");
   says({{"files.window", "65"}}, "a whole number from 1 to 64");
   says({{"files.max_fetches", "0"}}, "--files.max_fetches: files.max_fetches: ");
-  says({{"members", "2=b:1/b:2,3=a:1/a:2"}}, "with files the ids are 1, 2, … without a gap");
+  says({{"members", "2=b:1/b:2,3=a:1/a:2"}}, "none");
 }
 
 TEST_CASE("messages") {
@@ -360,7 +361,7 @@ TEST_CASE("messages") {
   says({{"messages.sync", "0 s"}}, "expected a time above 0");
   says({{"messages.heartbeat", "1 s"}}, "heartbeat_timeout must be above heartbeat");
   says({{"messages.heartbeat", "1 s"}, {"messages.mode", "multicast"}}, "none");
-  says({{"members", "2=b:1/b:2,3=a:1/a:2"}}, "with messages the ids are 1, 2, … without a gap");
+  says({{"members", "2=b:1/b:2,3=a:1/a:2"}}, "none");
   std::string many = "1=h:1/h:2";
   for (int id = 2; id <= 101; ++id) many += fmt::format(",{0}=h:{1}/h:{2}", id, 2 * id, 2 * id + 1);
   says({{"members", many}}, "at most 100");

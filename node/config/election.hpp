@@ -19,6 +19,8 @@ struct ElectionConfig {
   std::string keys;                     // folder of everybody's public keys
   std::string secret;                   // file of this node's own
   bool predicts = true;
+  std::uint64_t audit_bytes = 0;  // what the audit database keeps; 0: all
+  std::uint32_t audit_days = 0;
   // In place of the profile's.
   std::optional<Duration> heartbeat, timeout, answer_timeout, coordinator_timeout;
   std::optional<Duration> lease, lease_renewal, min_office, cool_down;

@@ -264,6 +264,9 @@ const std::vector<Key> table{
     whole_key("limits.connections", 1, many, of_node(&Config::connections), "of clients at a time"),
     whole_key("wal.segment_bytes", mib, 1024 * mib, of_node(&Config::segment_bytes),
               "of a file of the write-ahead log"),
+    whole_key("wal.checkpoint_bytes", 4096, tib, of_node(&Config::checkpoint_bytes),
+              "written by the election or by files since their last checkpoint, or as much as that "
+              "has: the next one replaces their records"),
     tls_key("tls.certificate", &net::TlsFiles::certificate,
             "PEM; its name is node-ID; all three files or none"),
     tls_key("tls.key", &net::TlsFiles::key, "PEM; of the certificate"),
@@ -305,6 +308,10 @@ const std::vector<Key> table{
              "folder of every member's public key"),
     text_key("election.secret", of_election(&ElectionConfig::secret),
              "file of this member's own secret"),
+    whole_key("election.audit_bytes", 0, tib, of_election(&ElectionConfig::audit_bytes),
+              "beyond it the audit database drops its oldest events; 0: none"),
+    whole_key("election.audit_days", 0, 36500, of_election(&ElectionConfig::audit_days),
+              "older events are dropped from it; 0: none"),
     switch_key("election.predicts", of_election(&ElectionConfig::predicts),
                "members ask a leader that they expect to fail to hand over"),
     profile_time_key(
@@ -358,6 +365,11 @@ const std::vector<Key> table{
              "between two words of what a member holds, by which others learn of gaps"),
     time_key("messages.patience", of_messages(&lamport::Config::patience),
              "after which a post is answered 504"),
+    whole_key("messages.keep_bytes", 0, tib, of_messages(&lamport::Config::keep_bytes),
+              "of texts, and 64 for each: beyond it the oldest messages are dropped; 0: none"),
+    whole_key(
+        "messages.keep_days", 0, 36500, [](auto& c) -> auto& { return c.messages.keep_days; },
+        "messages that have been here for longer are dropped; 0: none"),
     time_key("messages.heartbeat", of_bully(&bully::Config::heartbeat),
              "between two heartbeats of a leader"),
     time_key("messages.heartbeat_timeout", of_bully(&bully::Config::heartbeat_timeout),

@@ -8,6 +8,7 @@ namespace lockstep::node {
 struct MessagesConfig {
   bool on = false;
   lamport::Config machine;
+  std::uint32_t keep_days = 0;  // in place of its keep_for
 };
 
 }  // namespace lockstep::node

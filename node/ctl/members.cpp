@@ -85,8 +85,10 @@ int show(const Common& common) {
   if (json.value("level", 0U) >= 2)
     fmt::print("latest change: {}{}{}\n", node::one_line(json.value("change", std::string())),
                json.value("committed", true) ? "" : ", not committed yet", wanted);
-  if (const Json reason = json.value("waits_for", Json()); reason.is_string())
-    fmt::print("waits: {}\n", node::one_line(reason.get<std::string>()));
+  for (const char* key : {"change_waits_for", "waits_for"}) {
+    if (const Json reason = json.value(key, Json()); reason.is_string())
+      fmt::print("waits: {}\n", node::one_line(reason.get<std::string>()));
+  }
   return exit_ok;
 }
 

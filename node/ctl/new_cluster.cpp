@@ -24,12 +24,11 @@ kv::Refounding above(const Origin& old) {
 }  // namespace
 
 NewCluster::NewCluster(const std::string& folder, NodeId member, const Origin& old)
-    : store_(net::real_files(),
-             {.folder = folder, .cluster = old.cluster, .node = member, .releases = true}, log_),
+    : disk_(net::real_files(), {.folder = folder, .cluster = old.cluster, .node = member}, log_),
       records_(above(old)) {
   if (store_.take_recovered().empty()) write(records_.bar());
-  write(
-      records_.begin({member, FolderId(store_.salt())}, raft::ClusterId(node::true_random() | 1)));
+  write(records_.begin({member, FolderId(disk_.segments().salt())},
+                       raft::ClusterId(node::true_random() | 1)));
 }
 
 void NewCluster::add(std::vector<kv::Saved>&& part) { write(records_.add(std::move(part))); }
@@ -40,7 +39,9 @@ void NewCluster::write(const raft::Record& record) {
   std::string bytes;
   wire::encode(record, bytes);
   store_.append(bytes);
-  store_.write(store_.take());
+  auto batch = disk_.take();
+  disk_.write(batch);
+  disk_.written(batch);
 }
 
 }  // namespace lockstep::ctl

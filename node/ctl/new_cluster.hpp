@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/kv/refounding.hpp"
-#include "net/storage/log_store.hpp"
+#include "net/storage/shared_log.hpp"
 #include "node/ctl/backup_file.hpp"
 #include "node/ctl/quiet_log.hpp"
 
@@ -29,7 +29,8 @@ class NewCluster {
   void write(const raft::Record& record);
 
   QuietLog log_;
-  net::LogStore store_;
+  net::SharedLog disk_;
+  net::MachineLog& store_ = disk_.open();
   kv::Refounding records_;
 };
 

@@ -1,6 +1,8 @@
 // `lockstepctl wal dump|verify`: the log of a node that need not run.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <filesystem>
 
 #include "core/advanced_bully/alphabet.hpp"
@@ -88,7 +90,7 @@ std::string describe_messages(std::string_view bytes) {
   if (entry == nullptr) return to_text(*record);
   const auto& [stamp, number, origin, text] = *entry;
   return fmt::format("message {}.{} number {} origin {}.{} {}", stamp.time.value(),
-                     stamp.node.value(), number.value(), origin.client.value(),
+                     lamport::node_of(stamp.node).value(), number.value(), origin.client.value(),
                      origin.sequence.value(), node::in_quotes(text));
 }
 
@@ -113,13 +115,60 @@ std::string describe_files(std::string_view bytes) {
                     *record);
 }
 
-// A node keeps the logs of guests in folders of their names (docs/storage.md).
-std::string (*describer_of(const std::string& folder))(std::string_view) {
-  const auto path = std::filesystem::absolute(folder + "/.").lexically_normal();
-  const auto name = path.parent_path().filename();
-  if (name == node::name_of(node::Guest::election)) return describe_election;
-  if (name == node::name_of(node::Guest::files)) return describe_files;
-  return name == node::name_of(node::Guest::messages) ? describe_messages : describe;
+// By their ids, from the first.
+struct LoggedMachine {
+  std::string_view name;
+  std::string (*describe)(std::string_view);
+};
+constexpr std::array<LoggedMachine, 4> logged_machines{
+    {{"store", describe},
+     {name_of(node::Guest::election), describe_election},
+     {name_of(node::Guest::messages), describe_messages},
+     {name_of(node::Guest::files), describe_files}}};
+
+// In format 2 with whose it is: "term 3 vote n2 (store 17)".
+std::string describe_any(const net::storage::Tagged& record, std::uint32_t format) {
+  if (record.machine == net::storage::log_itself) {
+    const auto needed = wire::decode<net::storage::Needed>(record.bytes);
+    return needed                 ? to_text(*needed)
+           : record.bytes.empty() ? "format 2 begins"
+                                  : "is of another version";
+  }
+  if (record.machine > logged_machines.size()) return "is of a machine of another version";
+  const LoggedMachine& machine = logged_machines[record.machine - 1];
+  const std::string text = machine.describe(record.bytes);
+  return format == 1 ? text : fmt::format("{} ({} {})", text, machine.name, record.number);
+}
+
+// A guest's name below a data folder stands for its records: those of format 1 there, and those in
+// the node's log. Without `line` they are only counted.
+Verdict look_at_log(const std::string& folder, const net::storage::Line& line) {
+  using namespace net::storage;
+  const auto path = std::filesystem::absolute(folder + "/.").lexically_normal().parent_path();
+  const auto* const guest =
+      std::find_if(logged_machines.begin() + 1, logged_machines.end(),
+                   [&](const LoggedMachine& one) { return path.filename() == one.name; });
+  if (guest == logged_machines.end())
+    return line ? dump_shared(folder, describe_any, line) : verify(folder);
+  const std::string data = path.parent_path();
+  Verdict own;
+  if (has_segments(folder) || !has_segments(data)) {
+    own = line ? dump(folder, guest->describe, line) : verify(folder);
+    if (own.kind != Verdict::Kind::ok || !has_segments(data)) return own;
+  }
+  std::uint64_t records = own.records;
+  const auto of_guest = [&](const Tagged& record,
+                            std::uint32_t format) -> std::optional<std::string> {
+    if (record.machine != guest - logged_machines.begin() + 1) return std::nullopt;
+    ++records;
+    return line ? std::optional(describe_any(record, format)) : std::nullopt;
+  };
+  Verdict shared = dump_shared(data, of_guest, line);
+  if (shared.kind > Verdict::Kind::torn_tail) return shared;
+  if (records == own.records && has_segments(folder)) return own;
+  shared.records = records;
+  shared.text += fmt::format("; {} has {}", guest->name, records);
+  return shared;
 }
 
 const char* word_of(Verdict::Kind kind) {
@@ -151,11 +200,11 @@ int wal_dump(const Common& common, const std::string& folder) {
     common.json ? fmt::print("{{\"record\":{}}}\n", json_text(std::string(text)))
                 : fmt::print("{}\n", text);
   };
-  return print_verdict(common, net::storage::dump(folder, describer_of(folder), line), true);
+  return print_verdict(common, look_at_log(folder, line), true);
 }
 
 int wal_verify(const Common& common, const std::string& folder) {
-  return print_verdict(common, net::storage::verify(folder), false);
+  return print_verdict(common, look_at_log(folder, {}), false);
 }
 
 }  // namespace

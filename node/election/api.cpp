@@ -55,7 +55,7 @@ net::HttpResponse ElectionApi::response_of(const advanced_bully::Reply& reply,
 }
 
 net::HttpResponse ElectionApi::elsewhere(NodeId leader, const std::string& target) const {
-  for (const Member& member : config_.members) {
+  for (const Member& member : members_) {
     if (member.id != leader || leader == config_.id) continue;
     auto response = answers::json(307, {{"outcome", "elsewhere"}, {"leader", leader.value()}});
     response.headers.emplace_back("Location", api_url(config_, member) + net::origin_form(target));

@@ -17,7 +17,8 @@ class ElectionApi {
  public:
   using Respond = std::function<void(net::HttpResponse)>;
 
-  ElectionApi(const Config& config, Election& election) : config_(config), election_(election) {}
+  ElectionApi(const Config& config, const std::vector<Member>& members, Election& election)
+      : config_(config), members_(members), election_(election) {}
 
   [[nodiscard]] std::string status_json() const;
   [[nodiscard]] std::string events_json(const net::HttpRequest& request) const;
@@ -39,6 +40,7 @@ class ElectionApi {
                                               const std::string& target) const;
 
   const Config& config_;
+  const std::vector<Member>& members_;
   Election& election_;
 };
 

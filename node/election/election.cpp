@@ -1,13 +1,18 @@
 #include "node/election/election.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <stdexcept>
 #include <utility>
 
 #include "core/advanced_bully/records.hpp"
+#include "core/base/digest.hpp"
 #include "core/text/to_text.hpp"
 #include "node/guest/true_random.hpp"
+#include "node/guest/wall_clock.hpp"
+#include "node/keys/key_files.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -15,16 +20,11 @@ namespace {
 using advanced_bully::AdvancedBully;
 using advanced_bully::Record;
 
-std::vector<Record> records_of(net::LogStore& store) {
+std::vector<Record> records_of(net::MachineLog& store) {
   auto records = decode_records<Record>(store.take_recovered());
   if (const std::string flaw = advanced_bully::flaw_in(records); !flaw.empty())
     throw net::LogDamaged("the log of the election is not one: " + flaw);
   return records;
-}
-
-Instant wall_clock() {
-  const auto wall = std::chrono::system_clock::now().time_since_epoch();
-  return Instant(std::chrono::duration_cast<std::chrono::nanoseconds>(wall).count());
 }
 
 // Often enough for every heartbeat, and not so often that it shows in what it measures.
@@ -32,21 +32,22 @@ Duration sampling_step(const advanced_bully::Config& config) {
   return std::clamp(config.heartbeat / 2, milliseconds(100), seconds(2));
 }
 
-AdvancedBully machine_of(const Config& config, quorum::Keyring keyring) {
-  return AdvancedBully(std::move(keyring), static_cast<std::uint32_t>(config.members.size()),
-                       machine_config(config.election, config.cluster), true_random());
+AdvancedBully machine_of(const Config& config, quorum::Keyring keyring, FolderId folder) {
+  return AdvancedBully(std::move(keyring), folder, machine_config(config.election, config.cluster),
+                       true_random());
 }
 
 }  // namespace
 
 Election::Election(net::asio::io_context& io, const Config& config, quorum::Keyring keyring,
-                   net::LogStore& store, net::Log& log, Carry carry)
-    : GuestHost(io, machine_of(config, std::move(keyring)), store, wall_clock() - net::now(),
+                   FolderId folder, net::MachineLog& store, net::Log& log, Carry carry)
+    : GuestHost(io, machine_of(config, keyring, folder), store, wall_clock() - net::now(),
                 std::move(carry)),
       config_(config),
       machine_config_(node::machine_config(config.election, config.cluster)),
       log_(log),
       recovered_(records_of(store)),
+      keys_(std::move(keyring.keys)),
       sampler_(net::now()),
       sampling_(io) {
   open_audit(recovered_);
@@ -56,7 +57,9 @@ void Election::open_audit(const std::vector<Record>& records) {
   const auto refuse = [&](const std::string& why) {
     audit_.reset();
     audit_problem_ = why;
-    log_.error("the election runs without its audit database", {{"reason", why}});
+    log_.error(
+        "the election runs without its audit database",
+        {{"reason", why}, {"advice", "its log grows until the file is mended or moved away"}});
   };
   std::vector<audit::Event> events;
   for (const Record& record : records) {
@@ -64,11 +67,20 @@ void Election::open_audit(const std::vector<Record>& records) {
   }
   try {
     AuditDatabase database(config_.data + "/audit.db", {config_.cluster, config_.id});
+    // Records that begin with a checkpoint bring back only what came after it.
+    const auto* const base =
+        store_.begins_late() ? std::get_if<audit::Snapshot>(&records.at(0)) : nullptr;
+    if (base != nullptr && database.trail().last() == audit::Sequence() &&
+        base->sequence != audit::Sequence()) {
+      log_.warning("the audit database is new, and the log no longer has the earlier events",
+                   {{"begins_after", base->sequence}});
+      database.begin_after(*base);
+    }
     audit_ = std::make_unique<AuditWriter>(
         std::move(database), AuditWriter::Options{}, [this](std::string_view sentence) {
           log_.warning("audit database", {{"state", std::string(sentence)}});
         });
-    if (const std::string why = audit_->catch_up(events); !why.empty()) refuse(why);
+    if (const std::string why = audit_->catch_up(events, base); !why.empty()) refuse(why);
   } catch (const std::runtime_error& error) {
     refuse(error.what());
   }
@@ -77,6 +89,67 @@ void Election::open_audit(const std::vector<Record>& records) {
 void Election::start() {
   sample();
   begin(std::move(recovered_));
+}
+
+// What the database lacks, only the records can bring back.
+void Election::end_of_burst(Duration sync) {
+  synced(sync);
+  tend_checkpoints(config_.checkpoint_bytes);
+  if (!release_ && released_ != machine().released())
+    release_.emplace(machine().released(), machine().trail().last());
+  if (!release_ || !audit_ || audit_->status().written < release_->second) return;
+  released_ = std::exchange(release_, std::nullopt)->first;
+  store_.release(released_.value());
+}
+
+bool Election::fills_disk(const advanced_bully::Message& message) const {
+  const auto* sealed = std::get_if<advanced_bully::Sealed>(&message);
+  return sealed == nullptr || std::holds_alternative<advanced_bully::Act>(sealed->word);
+}
+
+std::string Election::read_keys(const Seats& of) {
+  Errors errors;
+  const auto ring = read_keyring(config_.election.keys, config_.election.secret, errors);
+  if (!ring) return errors.text();
+  const auto before = keys_;
+  // Those of leaving members may be taken away early, and its own secret changes with a start only.
+  for (const auto& [node, key] : ring->keys) {
+    if (node != config_.id) keys_[node] = key;
+  }
+  if (keys_ != before) order(advanced_bully::SetKeys{keys_});
+  for (const Seat& seat : of) {
+    if (!keys_.contains(seat.node))
+      return fmt::format("there is no key of member {0}; copy its node-{0}.pub to {1}",
+                         seat.node.value(), config_.election.keys);
+  }
+  return "";
+}
+
+void Election::follow(const Roster& roster) {
+  order(roster);
+  if (!roster.names_folders()) return;
+  const std::string lacks = read_keys(machine().roster().voters);
+  lacks_keys_ = !lacks.empty();
+  if (lacks_keys_) log_.error("the election cannot check every vote", {{"reason", lacks}});
+  const std::uint32_t f = machine().electorate().f;
+  if (machine_config_.mode == quorum::Mode::byzantine &&
+      f + machine().struck().size() < machine_config_.f)
+    log_.warning("the election has too few voters for election.f; add some", {{"bears", f}});
+  if (audit_) audit_->limit({config_.election.audit_bytes, days(config_.election.audit_days)});
+}
+
+Opinion Election::opinion(RosterNumber roster, const Seats& next) {
+  Opinion said{Guest::election,
+               machine().roster().number == roster && machine().consents(now(), next), 0,
+               read_keys(next)};
+  Digest settings;
+  fold(settings, advanced_bully::Lists(machine_config_, {{}, next, {}, {}}).table());
+  fold(settings, machine_config_.score.weights.id);
+  for (const Seat& seat : next) {
+    if (const auto* key = keys_.find(seat.node)) fold(settings, *key);
+  }
+  said.settings = settings.value();
+  return said;
 }
 
 // A clock that is a little off is set little by little, which needs no word.
@@ -94,6 +167,7 @@ void Election::sample() {
   sampling_.async_wait([this](const net::ErrorCode& error) {
     if (error) return;
     follow_clock();
+    if (lacks_keys_) lacks_keys_ = !read_keys(machine().roster().voters).empty();
     sample();
   });
 }

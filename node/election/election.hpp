@@ -17,6 +17,7 @@
 #include "node/audit/writer.hpp"
 #include "node/config/config.hpp"
 #include "node/guest/guest.hpp"
+#include "node/guest/opinion.hpp"
 #include "node/vitals/overrides.hpp"
 #include "node/vitals/sampler.hpp"
 
@@ -29,9 +30,13 @@ class Election final : public GuestHost<advanced_bully::AdvancedBully> {
 
   // REQUIRES: config.election has a mode. Throws net::LogDamaged.
   Election(net::asio::io_context& io, const Config& config, quorum::Keyring keyring,
-           net::LogStore& store, net::Log& log, Carry carry);
+           FolderId folder, net::MachineLog& store, net::Log& log, Carry carry);
 
   void start();
+  void end_of_burst(Duration sync);
+  // Both read the folder of keys again.
+  void follow(const Roster& roster);
+  [[nodiscard]] Opinion opinion(RosterNumber roster, const Seats& next);
   // A leader resigns, if another one can lead.
   void lay_down();
 
@@ -48,6 +53,10 @@ class Election final : public GuestHost<advanced_bully::AdvancedBully> {
 
  private:
   void written(const advanced_bully::Record& record) override;
+  // Who hears nobody stands for election again and again, which writes more.
+  [[nodiscard]] bool fills_disk(const advanced_bully::Message& message) const override;
+  // Why that of some of these is not there; empty: all are.
+  [[nodiscard]] std::string read_keys(const Seats& of);
   void open_audit(const std::vector<advanced_bully::Record>& records);
   void tell(const audit::What& what);
   void sample();
@@ -59,6 +68,11 @@ class Election final : public GuestHost<advanced_bully::AdvancedBully> {
   std::vector<advanced_bully::Record> recovered_;
   std::unique_ptr<AuditWriter> audit_;  // none where the database was refused
   std::string audit_problem_;
+  std::optional<std::pair<RecordSeq, audit::Sequence>>
+      release_;  // once the database has that event
+  RecordSeq released_;
+  FlatMap<NodeId, quorum::PublicKey> keys_;
+  bool lacks_keys_ = false;
   std::deque<audit::Event> events_;
   std::map<audit::Kind, std::uint64_t> counts_;
   Watcher watcher_;

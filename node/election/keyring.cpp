@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "node/keys/key_files.hpp"
 
 namespace lockstep::node {
@@ -24,13 +22,6 @@ quorum::Keyring keyring_of(const Config& config) {
         errors.add(election.keys, "election.keys",
                    fmt::format("there is no key of member {0}; copy its node-{0}.pub here",
                                member.id.value()));
-    }
-    for (const auto& [node, key] : ring->keys) {
-      if (std::none_of(members.begin(), members.end(),
-                       [id = node](const Member& member) { return member.id == id; }))
-        errors.add(election.keys, "election.keys",
-                   fmt::format("there is a key of node {}, which is no member; take it away",
-                               node.value()));
     }
   }
   if (errors.count() > 0) throw ConfigError(errors.text());

@@ -7,7 +7,7 @@
 namespace lockstep::node {
 
 // REQUIRES: config.election has a mode. Throws ConfigError: a file is refused, the secret is of
-// another node, a member has no key, or a key is of somebody who is no member.
+// another node, or a member has no key. Keys of others, who were or will be members, do no harm.
 [[nodiscard]] quorum::Keyring keyring_of(const Config& config);
 
 }  // namespace lockstep::node

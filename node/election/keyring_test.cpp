@@ -37,7 +37,7 @@ TEST_CASE("the keys of all members and the node's own secret make a keyring") {
   CHECK(ring.verify(NodeId(2), "text", ring.sign("text")));
 }
 
-TEST_CASE("a member without a key, a key without a member, and another node's secret are refused") {
+TEST_CASE("a member without a key and another node's secret are refused; a further key is not") {
   {
     const Folder folder;
     const std::string said = refusal_of(config_of(folder, {2}));
@@ -46,8 +46,7 @@ TEST_CASE("a member without a key, a key without a member, and another node's se
   }
   {
     const Folder folder;
-    CHECK(holds(refusal_of(config_of(folder, {1, 2, 3, 4})),
-                "there is a key of node 4, which is no member; take it away"));
+    CHECK(refusal_of(config_of(folder, {1, 2, 3, 4})) == "none");
   }
   const Folder folder;
   Config config = config_of(folder, {1, 2, 3});

@@ -11,11 +11,11 @@ constexpr std::uint64_t largest_segment = 4 * 1024 * 1024;
 
 }  // namespace
 
-ElectionPart::ElectionPart(net::asio::io_context& io, const Config& config, quorum::Keyring keyring,
-                           net::Log& log, Carry carry)
-    : store_(net::real_files(), guest_store_options(config, Guest::election, largest_segment), log),
-      election_(io, config, std::move(keyring), store_, log, std::move(carry)),
-      api_(config, election_) {}
+ElectionPart::ElectionPart(const Setting& node, quorum::Keyring keyring, Carry carry)
+    : election_(node.io, node.config, std::move(keyring), node.folder(),
+                open_guest_log(node.disk, node.config, kind, largest_segment), node.log,
+                std::move(carry)),
+      api_(node.config, node.members, election_) {}
 
 std::string ElectionPart::stream_text() { return R"({"election":)" + api_.status_json() + "}"; }
 

@@ -20,14 +20,17 @@ std::string time_text(Instant at) {
 
 Json id_or_null(NodeId id) { return id == nobody ? Json() : Json(id.value()); }
 
-Json members_json(const Config& config, const advanced_bully::AdvancedBully& machine) {
+Json members_json(const std::vector<Member>& all, const advanced_bully::AdvancedBully& machine) {
   const quorum::Table table = machine.electorate();
   Json members = Json::array();
-  for (const Member& member : config.members) {
+  for (const Member& member : all) {
     const auto* voter = table.find(member.id);
+    const auto& proofs = machine.struck();
+    const bool guilty = std::any_of(proofs.begin(), proofs.end(),
+                                    [&](const auto& proof) { return proof.voter == member.id; });
     members.push_back({{"id", member.id.value()},
                        {"weight", voter == nullptr ? 0 : voter->weight.value()},
-                       {"struck", voter == nullptr}});
+                       {"struck", guilty && voter == nullptr}});
   }
   return members;
 }
@@ -87,7 +90,7 @@ std::string ElectionApi::status_json() const {
                  {"f", table.f},
                  {"threshold", table.threshold()},
                  {"total", table.total()},
-                 {"members", members_json(config_, machine)},
+                 {"members", members_json(members_, machine)},
                  {"token", leads ? described_json(machine.token()) : Json()},
                  {"may_act", machine.may_act(now)},
                  {"lease_ms", until ? Json(std::max((*until - now).milliseconds(), 0.0)) : Json()},

@@ -42,8 +42,9 @@ Json source_json(const flood::Source& source, NodeId self) {
 
 }  // namespace
 
-FilesApi::FilesApi(net::asio::io_context& io, const Config& config, FilesHost& host, net::Log& log)
-    : config_(config), host_(host), log_(log), indexer_(io, host, log) {
+FilesApi::FilesApi(net::asio::io_context& io, const Config& config,
+                   const std::vector<Member>& members, FilesHost& host, net::Log& log)
+    : config_(config), members_(members), host_(host), log_(log), indexer_(io, host, log) {
   host_.on_change([this](const std::string& name) { indexer_.again(name); });
 }
 
@@ -65,8 +66,8 @@ void FilesApi::log_in(const net::HttpRequest& request, const Respond& answer) {
   NodeId peer = nobody;
   if (const auto* text = request.parameter("peer")) {
     const auto number = whole(*text);
-    if (!number || *number == 0 || *number > config_.members.size() ||
-        *number == config_.id.value())
+    const auto is_it = [&](const Member& member) { return number == member.id.value(); };
+    if (std::none_of(members_.begin(), members_.end(), is_it) || *number == config_.id.value())
       return answer(refused(400, "peer is the id of another member"));
     peer = NodeId(static_cast<std::uint32_t>(*number));
   }

@@ -21,7 +21,8 @@ class FilesApi {
  public:
   using Respond = std::function<void(net::HttpResponse)>;
 
-  FilesApi(net::asio::io_context& io, const Config& config, FilesHost& host, net::Log& log);
+  FilesApi(net::asio::io_context& io, const Config& config, const std::vector<Member>& members,
+           FilesHost& host, net::Log& log);
 
   // What is there is offered, what was on its way goes on.
   void start();
@@ -60,6 +61,7 @@ class FilesApi {
   static constexpr std::size_t most_ended = 64;
 
   const Config& config_;
+  const std::vector<Member>& members_;
   FilesHost& host_;
   net::Log& log_;
   Indexer indexer_;

@@ -26,12 +26,20 @@ flood::Flood machine_of(const Config& config) {
   for (const Member& member : config.members) {
     if (member.id != config.id) others.push_back(member.id);
   }
-  return {config.id, static_cast<std::uint32_t>(config.members.size()), config.files.machine,
-          others, true_random()};
+  // Any id may become a member; whose messages arrive, the transport decides.
+  return {config.id, client_base - 1, config.files.machine, others, true_random()};
 }
 
 std::string folder_of(const Config& config) {
   return config.files.shared.empty() ? config.data + "/files/shared" : config.files.shared;
+}
+
+std::string own_folder(const Config& config) try {
+  net::real_files().make_folder(config.data + "/files");
+  return config.data + "/files";
+} catch (const net::FileError& error) {
+  throw net::StorageFailed(std::string(error.what()) +
+                           ": the data folder must be this user's, and have room");
 }
 
 std::uint64_t place_of(std::uint32_t number) { return std::uint64_t{number} * flood::chunk_size; }
@@ -47,13 +55,14 @@ bool copy(const Descriptor& from, const Descriptor& to, std::uint64_t size) {
 
 }  // namespace
 
-FilesHost::FilesHost(net::asio::io_context& io, const Config& config, net::LogStore& store,
+FilesHost::FilesHost(net::asio::io_context& io, const Config& config, net::MachineLog& store,
                      net::Log& log, Carry carry, Hurry hurry)
     : GuestHost(io, machine_of(config), store, Duration(), std::move(carry)),
       log_(log),
+      checkpoint_every_(config.checkpoint_bytes),
       hurry_(std::move(hurry)),
       shelf_(folder_of(config)),
-      hashed_(config.data + "/files/hashed"),
+      hashed_(own_folder(config) + "/hashed"),
       recovered_(recover_files(store, shelf_)),
       on_their_way_(recovered_.on_their_way),
       wave_timer_(io),
@@ -68,6 +77,18 @@ void FilesHost::start() {
     log_.info("goes on with files on their way",
               {{"files", on_their_way_.size()}, {"chunks", recovered_.kept}});
   begin(std::move(recovered_.records));
+}
+
+void FilesHost::end_of_burst(Duration sync) {
+  synced(sync);
+  tend_checkpoints(checkpoint_every_);
+  store_.release(machine().released().value());
+}
+
+void FilesHost::follow(const Roster& roster) {
+  for (const NodeId node : roster.nodes()) {
+    if (node != machine().self()) order(flood::LogIn{node});
+  }
 }
 
 void FilesHost::reopen() {

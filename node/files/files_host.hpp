@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/roster.hpp"
 #include "core/flood/flood.hpp"
 #include "net/log/log.hpp"
 #include "node/config/config.hpp"
@@ -43,10 +44,13 @@ class FilesHost final : public GuestHost<flood::Flood> {
   using Hurry = std::function<void()>;
 
   // REQUIRES: config.files.on. Throws net::StorageFailed.
-  FilesHost(net::asio::io_context& io, const Config& config, net::LogStore& store, net::Log& log,
+  FilesHost(net::asio::io_context& io, const Config& config, net::MachineLog& store, net::Log& log,
             Carry carry, Hurry hurry);
 
   void start();
+  void end_of_burst(Duration sync);
+  // Logs in at those who are new. Who was removed is lost, as anybody who falls silent.
+  void follow(const Roster& roster);
   // False: that is no message of this machine.
   bool deliver(NodeId from, std::string_view bytes);
 
@@ -110,6 +114,7 @@ class FilesHost final : public GuestHost<flood::Flood> {
   void do_wave(Wave& wave) const;
 
   net::Log& log_;
+  const std::uint64_t checkpoint_every_;
   Hurry hurry_;
   std::uint64_t asked_chunks_ = 0;
   Shelf shelf_;

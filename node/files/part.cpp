@@ -55,12 +55,11 @@ Json told(NodeId to, const flood::Message& message) {
 
 }  // namespace
 
-FilesPart::FilesPart(net::asio::io_context& io, const Config& config, net::Log& log, Carry carry,
-                     FilesHost::Hurry hurry)
-    : store_(net::real_files(), guest_store_options(config, Guest::files, config.segment_bytes),
-             log),
-      host_(io, config, store_, log, std::move(carry), std::move(hurry)),
-      api_(io, config, host_, log) {}
+FilesPart::FilesPart(const Setting& node, Carry carry, FilesHost::Hurry hurry)
+    : host_(node.io, node.config,
+            open_guest_log(node.disk, node.config, kind, node.config.segment_bytes), node.log,
+            std::move(carry), std::move(hurry)),
+      api_(node.io, node.config, node.members, host_, node.log) {}
 
 std::string FilesPart::stream_text() {
   streamed_ = 0;

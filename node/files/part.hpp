@@ -1,7 +1,6 @@
 // FilesPart: the flooding search and the exchange of files beside the store (docs/files.md).
 #pragma once
 
-#include "net/storage/log_store.hpp"
 #include "node/files/api.hpp"
 #include "node/files/files_host.hpp"
 #include "node/guest/part.hpp"
@@ -11,8 +10,7 @@ namespace lockstep::node {
 class FilesPart final : public GuestPart {
  public:
   // Throws net::StorageFailed.
-  FilesPart(net::asio::io_context& io, const Config& config, net::Log& log, Carry carry,
-            FilesHost::Hurry hurry);
+  FilesPart(const Setting& node, Carry carry, FilesHost::Hurry hurry);
 
   static constexpr Guest kind = Guest::files;
   [[nodiscard]] Guest guest() const override { return kind; }
@@ -25,10 +23,8 @@ class FilesPart final : public GuestPart {
   bool deliver(NodeId from, std::string_view message) override {
     return host_.deliver(from, message);
   }
-  bool end_of_burst(net::EventLoop& loop, Duration delay) override {
-    return host_.end_of_burst(loop, delay);
-  }
-  void prepare() override { store_.prepare(); }
+  void end_of_burst(Duration sync) override { host_.end_of_burst(sync); }
+  void follow(const Roster& roster) override { host_.follow(roster); }
 
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;
@@ -38,7 +34,6 @@ class FilesPart final : public GuestPart {
   // Queries and hits between two statuses; a browser that draws more than that does nothing else.
   static constexpr int most_streamed = 200;
 
-  net::LogStore store_;
   FilesHost host_;
   FilesApi api_;
   int streamed_ = 0;

@@ -22,8 +22,8 @@ std::map<flood::FileId, OnItsWay> begun_in(const std::vector<Record>& records, c
   std::map<std::string, const flood::Manifest*> open;
   for (const Record& record : records) {
     std::visit(Overloaded{[&](const flood::Begun& e) { open[e.title] = &e.manifest; },
-                          [](Checkpoint) {},
-                          [](const flood::Kept&) {}, [&](const auto& e) { open.erase(e.title); }},
+                          [](const flood::Kept&) {}, [](Checkpoint) {},
+                          [&](const auto& e) { open.erase(e.title); }},
                record);
   }
   std::map<flood::FileId, OnItsWay> begun;
@@ -45,7 +45,7 @@ bool is_there(const OnItsWay& fetch, std::uint32_t number, std::string& chunk) {
 
 }  // namespace
 
-RecoveredFiles recover_files(net::LogStore& store, const Shelf& shelf) {
+RecoveredFiles recover_files(net::MachineLog& store, const Shelf& shelf) {
   auto records = decode_records<Record>(store.take_recovered());
   if (const std::string flaw = flood::flaw_in(records); !flaw.empty())
     throw net::LogDamaged("the log of files is not one: " + flaw);

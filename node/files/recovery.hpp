@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/flood/records.hpp"
-#include "net/storage/log_store.hpp"
+#include "net/storage/shared_log.hpp"
 #include "node/files/shelf.hpp"
 
 namespace lockstep::node {
@@ -20,6 +20,6 @@ struct RecoveredFiles {
 
 // Of files on their way every chunk is hashed again, and one that is not on the disk as the log
 // says is fetched anew. Throws net::LogDamaged.
-[[nodiscard]] RecoveredFiles recover_files(net::LogStore& store, const Shelf& shelf);
+[[nodiscard]] RecoveredFiles recover_files(net::MachineLog& store, const Shelf& shelf);
 
 }  // namespace lockstep::node

@@ -1,10 +1,11 @@
-// GuestHost: one machine beside the store, with a disk log of its own, on the node's transport.
+// GuestHost: one machine beside the store, on the node's log and transport.
 //
 // Turns what arrives into events and performs the effects; the machine decides. What is written
 // goes down at the end of a burst, with one sync. While the disk has no room, what would fill it is
 // as if it were lost. Used by one thread at a time: that of `io`.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -14,15 +15,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <utility>
 #include <vector>
 
 #include "core/base/check.hpp"
 #include "core/wire/codec.hpp"
 #include "net/driver/driver.hpp"
-#include "net/driver/event_loop.hpp"
-#include "net/storage/log_store.hpp"
+#include "net/storage/shared_log.hpp"
 #include "net/transport/transport.hpp"
 #include "node/guest/records.hpp"
 
@@ -41,7 +40,8 @@ class GuestHost : public net::Outside<typename M::Alphabet> {
   using OnReply = std::function<void(std::optional<Reply>&&)>;
 
   // The machine's instants are `ahead` of this process's time.
-  GuestHost(net::asio::io_context& io, M machine, net::LogStore& store, Duration ahead, Carry carry)
+  GuestHost(net::asio::io_context& io, M machine, net::MachineLog& store, Duration ahead,
+            Carry carry)
       : io_(io),
         store_(store),
         carry_(std::move(carry)),
@@ -76,21 +76,32 @@ class GuestHost : public net::Outside<typename M::Alphabet> {
     driver_.request(id, std::move(request));
   }
 
-  // Writes what must be durable, away from work; true when more came up. `delay` is a fault: the
-  // write takes so much longer.
-  bool end_of_burst(net::EventLoop& loop, Duration delay) {
-    if (loop.is_away() || !store_.has_waiting()) return false;
-    const auto batch = store_.take();
-    const Instant begun = net::now();
-    loop.away([&] {
-      if (delay != Duration()) std::this_thread::sleep_for(std::chrono::nanoseconds(delay.ns()));
-      store_.write(batch);
-    });
-    sync_time_ = net::now() - begun;
-    for (; !unwritten_.empty() && unwritten_.front().first <= batch.last; unwritten_.pop_front())
+  // A request that has no reply, and whose records the reserve of a full disk takes.
+  void order(Request request) { driver_.request(RequestId(++asked_), std::move(request)); }
+
+  // Tells the machine what the log has made durable since; the latest sync took so long.
+  void synced(Duration sync) {
+    const std::uint64_t upto = store_.durable();
+    if (unwritten_.empty() || upto < unwritten_.front().first) return;
+    sync_time_ = sync;
+    for (; !unwritten_.empty() && unwritten_.front().first <= upto; unwritten_.pop_front())
       written(unwritten_.front().second);
-    driver_.persisted(RecordSeq(batch.last));
-    return store_.has_waiting();
+    driver_.persisted(RecordSeq(upto));
+  }
+
+  // Of a machine that has them: one is due when `every` bytes were written since the last one
+  // ended, or as many as while that went on. Often.
+  void tend_checkpoints(std::uint64_t every) {
+    const std::uint64_t bytes = store_.bytes_so_far();
+    if (std::exchange(released_, machine().released()) != machine().released()) {
+      checkpoint_bytes_ = bytes - std::exchange(checkpoint_began_, std::nullopt).value();
+      checkpoint_ended_ = bytes;
+    }
+    if (checkpoint_began_ || bytes - checkpoint_ended_ < std::max(every, checkpoint_bytes_) ||
+        !store_.releases() || !has_room())
+      return;
+    checkpoint_began_ = bytes;
+    order(Checkpoint{});
   }
 
   // Outside.
@@ -124,7 +135,7 @@ class GuestHost : public net::Outside<typename M::Alphabet> {
   [[nodiscard]] Duration latest_sync() const { return sync_time_; }
 
   net::asio::io_context& io_;
-  net::LogStore& store_;
+  net::MachineLog& store_;
 
  private:
   struct Open {
@@ -142,6 +153,9 @@ class GuestHost : public net::Outside<typename M::Alphabet> {
   std::uint64_t asked_ = 0;
   std::deque<std::pair<std::uint64_t, Record>> unwritten_;  // with its number in the store
   Duration sync_time_;
+  RecordSeq released_;
+  std::optional<std::uint64_t> checkpoint_began_;  // in bytes_so_far(), as is the next
+  std::uint64_t checkpoint_ended_ = 0, checkpoint_bytes_ = 0;
   std::string buffer_;
 };
 

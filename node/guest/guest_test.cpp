@@ -92,7 +92,8 @@ struct Desk {
 
 class Office final : public GuestHost<Clerk> {
  public:
-  Office(Desk& desk, net::LogStore& store)
+  Office(Desk& desk, net::SharedLog& log) : Office(desk, log.open()) {}
+  Office(Desk& desk, net::MachineLog& store)
       : GuestHost(
             desk.io, Clerk{}, store, seconds(1000),
             [&desk](NodeId to, net::Channel channel, std::string_view message) {
@@ -123,7 +124,7 @@ GuestHost<Clerk>::OnReply into(Lines& replies) {
 
 TEST_CASE("messages reach the machine, and what is none is said to be none") {
   Desk desk;
-  net::LogStore store(net::real_files(), desk.options(), desk.log);
+  net::SharedLog store(net::real_files(), desk.options(), desk.log);
   Office office(desk, store);
   CHECK(office.deliver(NodeId(3), encoded("hello")));
   CHECK_FALSE(office.deliver(NodeId(3), encoded("hello") + "x"));
@@ -135,7 +136,7 @@ TEST_CASE("messages reach the machine, and what is none is said to be none") {
 
 TEST_CASE("what is worth nothing later may be lost on its way, and nothing else") {
   Desk desk;
-  net::LogStore store(net::real_files(), desk.options(), desk.log);
+  net::SharedLog store(net::real_files(), desk.options(), desk.log);
   Office office(desk, store);
   Lines replies;
   office.ask({"beat"}, seconds(1), into(replies));
@@ -145,7 +146,7 @@ TEST_CASE("what is worth nothing later may be lost on its way, and nothing else"
 
 TEST_CASE("a request is answered once, with a reply or with nothing when its time is over") {
   Desk desk;
-  net::LogStore store(net::real_files(), desk.options(), desk.log);
+  net::SharedLog store(net::real_files(), desk.options(), desk.log);
   Office office(desk, store);
   Lines replies;
   office.ask({"reply"}, seconds(3600), into(replies));
@@ -164,32 +165,27 @@ TEST_CASE(
   Desk desk;
   Lines replies;
   {
-    net::LogStore store(net::real_files(), desk.options(), desk.log);
+    net::SharedLog store(net::real_files(), desk.options(), desk.log);
     Office office(desk, store);
-    net::EventLoop* self = nullptr;
-    net::EventLoop loop(desk.io, milliseconds(20), [&] {
-      const bool more = office.end_of_burst(*self, Duration());
-      if (!replies.empty()) self->stop();
-      return more;
-    });
-    self = &loop;
-    net::asio::post(desk.io, [&] {
-      office.ask({"keep"}, seconds(5), into(replies));
-      CHECK(office.durable.empty());
-    });
-    loop.run();
+    office.ask({"keep"}, seconds(5), into(replies));
+    auto batch = store.take();
+    store.write(batch);
+    office.synced({});
+    CHECK(office.durable.empty());
+    store.written(batch);
+    office.synced({});
     CHECK(office.durable == Lines{"one", "two"});
     CHECK(office.machine().heard == Lines{"persisted 2"});
     CHECK(replies == Lines{"kept"});
   }
-  net::LogStore store(net::real_files(), desk.options(), desk.log);
+  net::SharedLog store(net::real_files(), desk.options(), desk.log);
   const Office office(desk, store);
   CHECK(office.machine().heard == Lines{"had one", "had two"});
 }
 
 TEST_CASE("without room nothing arrives") {
   Desk desk;
-  net::LogStore store(net::real_files(), desk.options(64 * 1024), desk.log);
+  net::SharedLog store(net::real_files(), desk.options(64 * 1024), desk.log);
   Office office(desk, store);
   REQUIRE_FALSE(office.has_room());
   CHECK(office.deliver(NodeId(3), encoded("hello")));

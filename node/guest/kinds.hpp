@@ -27,6 +27,8 @@ constexpr std::size_t enumerator_count(Guest) { return std::size(guests::kinds);
 constexpr const GuestKind& kind_of(Guest guest) {
   return guests::kinds[static_cast<std::size_t>(guest)];
 }
+// In the node's log, behind the store.
+constexpr std::uint32_t machine_id(Guest guest) { return static_cast<std::uint32_t>(guest) + 2; }
 constexpr std::string_view name_of(Guest guest) { return kind_of(guest).name; }
 
 }  // namespace lockstep::node

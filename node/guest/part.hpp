@@ -1,18 +1,20 @@
 // GuestPart: a machine beside the store with all that a node needs of it: its log, what travels to
 // it, and what it tells of itself. What is asked of it over HTTP stands in node/server/calls.cpp.
 //
-// Used by one thread at a time: that of `io`; prepare() by the housekeeper beside it.
+// Used by one thread at a time: that of `io`.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
-#include "core/base/strong.hpp"
+#include "core/base/roster.hpp"
 #include "core/base/time.hpp"
-#include "net/driver/event_loop.hpp"
+#include "net/storage/shared_log.hpp"
 #include "net/transport/transport.hpp"
-#include "node/guest/kinds.hpp"
+#include "node/config/config.hpp"
+#include "node/guest/opinion.hpp"
 #include "node/metrics/exposition.hpp"
 
 namespace lockstep::node {
@@ -29,19 +31,32 @@ class GuestPart {
  public:
   using Carry = std::function<void(NodeId to, net::Channel channel, std::string_view message)>;
 
+  // What a node gives each. All of it outlives the part.
+  struct Setting {
+    net::asio::io_context& io;
+    const Config& config;
+    const std::vector<Member>& members;  // as they are at any time
+    net::SharedLog& disk;
+    net::Log& log;
+    [[nodiscard]] FolderId folder() const { return FolderId(disk.segments().salt()); }
+  };
+
   virtual ~GuestPart() = default;
   [[nodiscard]] virtual Guest guest() const = 0;
 
   virtual void start() = 0;
   // False: that is no message of this machine.
   virtual bool deliver(NodeId from, std::string_view message) = 0;
-  // Writes what must be durable, away from work; true when more came up. `delay` is a fault: the
-  // write takes so much longer.
-  virtual bool end_of_burst(net::EventLoop& loop, Duration delay) = 0;
+  // After the log was written, if there was anything; the latest sync took so long.
+  virtual void end_of_burst(Duration sync) = 0;
+  virtual void follow(const Roster& roster) = 0;
+  // On leaving that roster for these voters. Nothing: it has no quorums, and goes along with any.
+  [[nodiscard]] virtual std::optional<Opinion> opinion(RosterNumber /*roster*/,
+                                                       const Seats& /*next*/) {
+    return std::nullopt;
+  }
   // The node ends: an office is handed over.
   virtual void lay_down() {}
-  // Makes the next segment of its log ready.
-  virtual void prepare() = 0;
 
   virtual void add_metrics(Exposition& out) const = 0;
   // What the streams hear twice a second: {"NAME":{…}}.

@@ -13,7 +13,7 @@ namespace lockstep::node {
 namespace {
 
 using answers::failed, answers::refused, answers::unknown;
-using lamport::LamportTime, lamport::Origin, lamport::Stamp;
+using lamport::LamportTime, lamport::node_of, lamport::Origin, lamport::Stamp;
 
 constexpr std::uint64_t furthest_jump = std::uint64_t{1} << 32;  // of a clock, by one client
 constexpr std::uint64_t usual_limit = 100, largest_limit = 1000;
@@ -92,7 +92,8 @@ void MessagesApi::post(const net::HttpRequest& request, const Respond& answer) {
 
 void MessagesApi::go_on() {
   while (!held_.empty()) {
-    const bool room = host_.has_room();
+    // In multicast a post waits for the cluster to be founded, as it does for any member.
+    const bool room = host_.has_room() && !host_.machine().roster().voters.empty();
     const bool late = net::now() - held_.front().begun > config_.messages.machine.patience;
     if (!room && !host_.is_full() && !late) return;
     Held held = std::move(held_.front());
@@ -130,7 +131,7 @@ net::HttpResponse MessagesApi::response_of(const lamport::Reply& reply, const Or
       Overloaded{[&](const lamport::Posted& e) {
                    std::string text = fmt::format(
                        R"({{"outcome":"done","stamp":{{"time":{},"node":{}}},"origin":"{}.{}"}})",
-                       e.stamp.time.value(), e.stamp.node.value(), origin.client.value(),
+                       e.stamp.time.value(), node_of(e.stamp.node).value(), origin.client.value(),
                        origin.sequence.value());
                    return counted(Outcome::done, {200, "application/json", std::move(text), {}});
                  },
@@ -159,8 +160,10 @@ net::HttpResponse MessagesApi::read(const net::HttpRequest& request) const {
     return refused(400, "after is the stamp of a message, TIME.NODE");
   const bool tail = *last > 0;
   const std::uint64_t most = std::min(tail ? *last : *limit, largest_limit);
-  auto begin = order.upper_bound(
-      Stamp{LamportTime(from->first), NodeId(static_cast<std::uint32_t>(from->second))});
+  auto begin = order.lower_bound(Stamp{LamportTime(from->first), nobody});
+  while (begin != order.end() && begin->first.time.value() == from->first &&
+         node_of(begin->first.node).value() <= from->second)
+    ++begin;
   if (tail) {
     begin = order.end();
     for (std::uint64_t left = most; left > 0 && begin != order.begin(); --left) --begin;
@@ -190,7 +193,7 @@ std::string MessagesApi::message_json(Stamp stamp) const {
   const lamport::Entry& entry = log.at(stamp.node, log.order().at(stamp));
   return fmt::format(
       R"({{"stamp":{{"time":{},"node":{}}},"origin":"{}.{}","text":{},"violation":{}}})",
-      stamp.time.value(), stamp.node.value(), entry.origin.client.value(),
+      stamp.time.value(), node_of(stamp.node).value(), entry.origin.client.value(),
       entry.origin.sequence.value(), dumped(entry.text), host_.is_violation(stamp));
 }
 

@@ -1,6 +1,7 @@
 // MessagesHost: the Lamport log of this member, on its disk and its peers.
 //
-// The machine's time is this process's: nothing of it is told to others.
+// The machine's time is the wall clock as it was at the start, and from there on this process's
+// time: messages are dated by it, and nothing of it is told to others.
 #pragma once
 
 #include <cstdint>
@@ -28,10 +29,11 @@ class MessagesHost final : public GuestHost<lamport::Lamport> {
   };
 
   // REQUIRES: config.messages.on. Throws net::LogDamaged, net::LogForeign.
-  MessagesHost(net::asio::io_context& io, const Config& config, net::LogStore& store, net::Log& log,
-               Carry carry);
+  MessagesHost(net::asio::io_context& io, const Config& config, FolderId folder,
+               net::MachineLog& store, net::Log& log, Carry carry);
 
   void start();
+  void end_of_burst(Duration sync);
 
   // Of each message that is shown.
   void watch(Watcher watcher) { watcher_ = std::move(watcher); }
@@ -49,8 +51,7 @@ class MessagesHost final : public GuestHost<lamport::Lamport> {
   void written(const lamport::Record& record) override;
   // A leader that is heard is not to be taken for dead because a disk is full.
   [[nodiscard]] bool fills_disk(const lamport::Message& message) const override {
-    return std::holds_alternative<lamport::Copies>(message) ||
-           std::holds_alternative<lamport::Forward>(message);
+    return lamport::needs_room(message);
   }
   void hear(const bully::Notice& notice);
 

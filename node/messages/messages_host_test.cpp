@@ -62,8 +62,13 @@ struct Desk {
     for (const auto& record : records) store.append(encoded(record));
     store.write(store.take());
   }
-  MessagesHost host(net::LogStore& store) {
-    return {io, config, store, log, [this](NodeId, net::Channel, std::string_view bytes) {
+  MessagesHost host(net::SharedLog& store) {
+    return {io,
+            config,
+            FolderId(7),
+            store.open(),
+            log,
+            [this](NodeId, net::Channel, std::string_view bytes) {
               carried.push_back(wire::decode<lamport::Message>(bytes).value());
             }};
   }
@@ -76,14 +81,14 @@ TEST_CASE(
   Desk desk;
   SUBCASE("a gap") {
     desk.write({bound, entry(5, 2, 2)});
-    net::LogStore store(net::real_files(), desk.options(), desk.log);
+    net::SharedLog store(net::real_files(), desk.options(), desk.log);
     CHECK_THROWS_WITH_AS((void)desk.host(store),
                          doctest::Contains("a message is missing before one of the same node"),
                          net::LogDamaged);
   }
   SUBCASE("a member that is not there") {
     desk.write({bound, entry(5, 4, 1)});
-    net::LogStore store(net::real_files(), desk.options(), desk.log);
+    net::SharedLog store(net::real_files(), desk.options(), desk.log);
     CHECK_THROWS_WITH_AS((void)desk.host(store),
                          doctest::Contains("has one of member 4, and there are 3"),
                          net::LogForeign);
@@ -93,11 +98,12 @@ TEST_CASE(
 TEST_CASE("what was durable is shown from the start, and counts as nothing that happened since") {
   Desk desk;
   desk.write({bound, entry(5, 2, 1), entry(7, 2, 2)});
-  net::LogStore store(net::real_files(), desk.options(), desk.log);
+  net::SharedLog store(net::real_files(), desk.options(), desk.log);
   MessagesHost host = desk.host(store);
   int watched = 0;
   host.watch([&](Stamp) { ++watched; });
   host.start();
+  host.order(roster_of(3));
   CHECK(host.machine().log().order().size() == 2);
   CHECK(host.counts().shown == 0);
   CHECK(watched == 0);
@@ -105,9 +111,10 @@ TEST_CASE("what was durable is shown from the start, and counts as nothing that 
 
 TEST_CASE("what arrives after one with a later stamp is remembered as that") {
   Desk desk;
-  net::LogStore store(net::real_files(), desk.options(), desk.log);
+  net::SharedLog store(net::real_files(), desk.options(), desk.log);
   MessagesHost host = desk.host(store);
   host.start();
+  host.order(roster_of(3));
   const auto copies = [](std::vector<Entry> entries) {
     return encoded(lamport::Message(Copies{lamport::LamportTime(50), std::move(entries)}));
   };
@@ -120,9 +127,10 @@ TEST_CASE("what arrives after one with a later stamp is remembered as that") {
 
 TEST_CASE("without room messages are lost, and a leader is still heard") {
   Desk desk;
-  net::LogStore store(net::real_files(), desk.options(64 * 1024), desk.log);
+  net::SharedLog store(net::real_files(), desk.options(64 * 1024), desk.log);
   MessagesHost host = desk.host(store);
   host.start();
+  host.order(roster_of(3));
   REQUIRE_FALSE(host.has_room());
   const lamport::LamportTime time(50);
   CHECK(host.deliver(NodeId(3), encoded(lamport::Message(Copies{time, {entry(9, 3, 1)}}))));

@@ -1,17 +1,36 @@
 #include "node/messages/part.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "node/guest/store_options.hpp"
 
 namespace lockstep::node {
 
-MessagesPart::MessagesPart(net::asio::io_context& io, const Config& config, net::Log& log,
-                           Carry carry)
-    : store_(net::real_files(), guest_store_options(config, Guest::messages, config.segment_bytes),
-             log),
-      host_(io, config, store_, log, std::move(carry)),
-      api_(config, host_) {}
+MessagesPart::MessagesPart(const Setting& node, Carry carry)
+    : mode_(node.config.messages.machine.mode),
+      host_(node.io, node.config, node.folder(),
+            open_guest_log(node.disk, node.config, kind, node.config.segment_bytes), node.log,
+            std::move(carry)),
+      api_(node.config, host_) {}
+
+std::optional<Opinion> MessagesPart::opinion(RosterNumber roster, const Seats& next) {
+  const lamport::Lamport& machine = host_.machine();
+  Opinion said{kind, false, static_cast<std::uint64_t>(mode_), ""};
+  if (machine.roster().number != roster) return said;
+  said.consents = machine.consents(host_.now(), next);
+  if (next.size() > lamport::most_members)
+    said.lacks =
+        "messages are for " + std::to_string(lamport::most_members) + " members at most; add fewer";
+  if (mode_ != lamport::Mode::multicast) return said;
+  const Seats& voters = machine.roster().voters;
+  if (std::find_first_of(next.begin(), next.end(), voters.begin(), voters.end()) == next.end())
+    said.lacks = "in multicast one of the voters has to stay; cancel, and change in two steps";
+  if (machine.comes_back(next))
+    said.lacks =
+        "it has been a voter before, and in multicast comes back with an empty folder only";
+  return said;
+}
 
 std::string MessagesPart::stream_text() {
   streamed_ = 0;

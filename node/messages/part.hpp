@@ -1,7 +1,6 @@
 // MessagesPart: the message log beside the store (docs/messages.md).
 #pragma once
 
-#include "net/storage/log_store.hpp"
 #include "node/guest/part.hpp"
 #include "node/messages/api.hpp"
 #include "node/messages/messages_host.hpp"
@@ -11,7 +10,7 @@ namespace lockstep::node {
 class MessagesPart final : public GuestPart {
  public:
   // Throws net::StorageFailed.
-  MessagesPart(net::asio::io_context& io, const Config& config, net::Log& log, Carry carry);
+  MessagesPart(const Setting& node, Carry carry);
 
   static constexpr Guest kind = Guest::messages;
   [[nodiscard]] Guest guest() const override { return kind; }
@@ -21,11 +20,12 @@ class MessagesPart final : public GuestPart {
   bool deliver(NodeId from, std::string_view message) override {
     return host_.deliver(from, message);
   }
-  bool end_of_burst(net::EventLoop& loop, Duration delay) override {
+  void end_of_burst(Duration sync) override {
+    host_.end_of_burst(sync);
     api_.go_on();
-    return host_.end_of_burst(loop, delay);
   }
-  void prepare() override { store_.prepare(); }
+  void follow(const Roster& roster) override { host_.order(roster); }
+  [[nodiscard]] std::optional<Opinion> opinion(RosterNumber roster, const Seats& next) override;
 
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;
@@ -35,7 +35,7 @@ class MessagesPart final : public GuestPart {
   // Between two statuses; a browser that draws more than that does nothing else.
   static constexpr int most_streamed = 100;
 
-  net::LogStore store_;
+  const lamport::Mode mode_;
   MessagesHost host_;
   MessagesApi api_;
   int streamed_ = 0;

@@ -8,10 +8,16 @@ namespace {
 
 Json id_or_null(NodeId id) { return id == nobody ? Json() : Json(id.value()); }
 
+std::uint64_t dropped_of(const lamport::Log& log) {
+  std::uint64_t sum = 0;
+  for (const auto& [stream, upto] : log.dropped()) sum += upto.value();
+  return sum;
+}
+
 Json last_of(const lamport::Log& log) {
   if (log.order().empty()) return {};
   const lamport::Stamp last = log.order().rbegin()->first;
-  return {{"time", last.time.value()}, {"node", last.node.value()}};
+  return {{"time", last.time.value()}, {"node", lamport::node_of(last.node).value()}};
 }
 
 }  // namespace
@@ -32,6 +38,7 @@ std::string MessagesApi::status_json() {
        {"log",
         {{"messages", machine.log().order().size()},
          {"entries", machine.log().size()},
+         {"dropped", dropped_of(machine.log())},
          {"bytes_on_disk", host_.bytes_on_disk()},
          {"last", last_of(machine.log())}}},
        {"waiting", machine.waiting()},

@@ -51,13 +51,13 @@ net::HttpResponse wrong_method(const Call& call, const std::string& path) {
 }  // namespace
 
 Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway,
-         Events& events, net::LogStore& store, const Parts& parts, Pause pause)
+         Events& events, const net::LogStore& store, const Guests& guests, Pause pause)
     : config_(config),
       host_(host),
       gateway_(gateway),
       events_(events),
       store_(store),
-      parts_(parts),
+      guests_(guests),
       access_(config, look_up_with(io)),
       pause_(std::move(pause)),
       started_(net::now()),

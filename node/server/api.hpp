@@ -16,6 +16,7 @@
 #include "node/server/calls.hpp"
 #include "node/server/events.hpp"
 #include "node/server/gateway.hpp"
+#include "node/server/guests.hpp"
 #include "node/server/host.hpp"
 
 namespace lockstep::node {
@@ -24,10 +25,9 @@ class Api final : public Streams {
  public:
   // Stops the whole node for that long; asked for by an operator.
   using Pause = std::function<void(Duration)>;
-  using Parts = std::vector<std::unique_ptr<GuestPart>>;
 
   Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway, Events& events,
-      net::LogStore& store, const Parts& parts, Pause pause);
+      const net::LogStore& store, const Guests& guests, Pause pause);
 
   void handle(net::HttpRequest&& request, net::HttpAnswer answer);
   [[nodiscard]] bool accepts_stream(const net::HttpRequest& request);
@@ -99,8 +99,9 @@ class Api final : public Streams {
   Host& host_;
   Gateway& gateway_;
   Events& events_;
-  net::LogStore& store_;
-  const Parts& parts_;
+  const net::LogStore& store_;
+  const Guests& guests_;
+  const Guests::Parts& parts_ = guests_.parts();
   Access access_;
   Pause pause_;
   std::function<net::HttpCounters()> counters_;

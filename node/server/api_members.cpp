@@ -61,16 +61,18 @@ std::string Api::members_json() const {
   Json wanted = Json::array();
   for (const NodeId id : is.wanted) wanted.push_back(id.value());
   const std::string reason = host_.membership().waits_for(raft);
-  return dumped({{"cluster", config_.cluster},
-                 {"cluster_id", named ? Json(fmt::format("{:016x}", is.cluster.value())) : Json()},
-                 {"level", named ? is.level : 1},
-                 {"index", raft.configured_at().value()},
-                 {"committed", raft.commit() >= raft.configured_at()},
-                 {"changing", is.is_joint() || !is.wanted.empty()},
-                 {"change", step_of(is)},
-                 {"wanted", std::move(wanted)},
-                 {"waits_for", reason.empty() ? Json() : Json(reason)},
-                 {"members", std::move(members)}});
+  return dumped(
+      {{"cluster", config_.cluster},
+       {"cluster_id", named ? Json(fmt::format("{:016x}", is.cluster.value())) : Json()},
+       {"level", named ? is.level : 1},
+       {"index", raft.configured_at().value()},
+       {"committed", raft.commit() >= raft.configured_at()},
+       {"changing", is.is_joint() || !is.wanted.empty()},
+       {"change", step_of(is)},
+       {"wanted", std::move(wanted)},
+       {"waits_for", reason.empty() ? Json() : Json(reason)},
+       {"change_waits_for", guests_.obstacle().empty() ? Json() : Json(guests_.obstacle())},
+       {"members", std::move(members)}});
 }
 
 void Api::found(Exchange& exchange) {

@@ -13,7 +13,7 @@
 #include "core/raft/messages.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/source.hpp"
-#include "node/guest/kinds.hpp"
+#include "node/guest/opinion.hpp"
 
 namespace lockstep::node {
 
@@ -50,8 +50,20 @@ struct Parcel {
   friend bool operator==(const Parcel&, const Parcel&) = default;
 };
 
+// A leader asks what the machines beside the store say to a step, and is told.
+struct Poll {
+  raft::Consent step;
+  std::optional<std::vector<Opinion>> opinions;  // none: the question
+  static constexpr std::string_view name = "poll";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("step", self.step);
+    visit("opinions", self.opinions);
+  }
+  friend bool operator==(const Poll&, const Poll&) = default;
+};
+
 // On the wire an alternative is its place here: add at the end only.
-using Envelope = std::variant<raft::Message, Asked, Replied, Parcel>;
+using Envelope = std::variant<raft::Message, Asked, Replied, Parcel, Poll>;
 
 // A parcel without a copy of its message, which may be large.
 struct ParcelView {

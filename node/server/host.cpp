@@ -29,7 +29,7 @@ constexpr Duration lost_after = seconds(1);
 constexpr auto between_looks = std::chrono::milliseconds(50);
 constexpr auto at_one_address = std::chrono::seconds(3);
 
-std::vector<raft::Record> records_of(net::LogStore& store) {
+std::vector<raft::Record> records_of(net::MachineLog& store) {
   auto records = decode_records<raft::Record>(store.take_recovered());
   const raft::Recovered found = raft::recover(records);
   if (!found.flaw.empty())
@@ -44,13 +44,6 @@ std::vector<raft::Record> records_of(net::LogStore& store) {
 // In words that a member knows whose version has no folders.
 raft::Message without_folder(const raft::MemberAnswer& message) {
   return std::visit([](const auto& answer) { return raft::Message(answer); }, message.answer);
-}
-
-std::string list_of(const std::vector<Member>& members) {
-  std::string text;
-  for (const Member& member : members)
-    text += (text.empty() ? "" : ", ") + std::to_string(member.id.value());
-  return text;
 }
 
 net::TransportOptions transport_options(const Config& config, net::Introductions introductions) {
@@ -76,8 +69,9 @@ Duration silence_of(const kv::Config& config) {
   return config.reads == kv::Reads::lease ? config.raft.election_timeout_low : Duration();
 }
 
-// A full disk may not have taken the promise.
-kv::Config within_promise(kv::Config config, const Identity& identity) {
+kv::Config replica_config(kv::Config config, const Identity& identity) {
+  config.raft.asks_consent = true;
+  // A full disk may not have taken the promise.
   if (identity.silence() < silence_of(config)) config.reads = kv::Reads::read_index;
   return config;
 }
@@ -113,20 +107,21 @@ bool writes(const kv::Request& request) {
 
 }  // namespace
 
-Host::Host(net::asio::io_context& io, const Config& config, net::LogStore& store, Events& events,
+Host::Host(net::asio::io_context& io, const Config& config, net::SharedLog& disk, Events& events,
            net::Log& log, OnReply on_reply)
     : config_(config),
-      store_(store),
+      disk_(disk),
+      store_(disk.open()),
       events_(events),
       log_(log),
       on_reply_(std::move(on_reply)),
-      recovered_(records_of(store)),
-      identity_(net::real_files(), config.data, store.salt(), !recovered_.empty(), log,
+      recovered_(records_of(store_)),
+      identity_(net::real_files(), config.data, disk.segments().salt(), !recovered_.empty(), log,
                 silence_of(config.kv)),
       membership_(config_, identity_, log),
       driver_(io,
               kv::Replica(raft::Member{config.id, identity_.start().folder},
-                          within_promise(config.kv, identity_), true_random()),
+                          replica_config(config.kv, identity_), true_random()),
               *this),
       transport_(
           io, transport_options(config, introductions()),
@@ -209,25 +204,28 @@ kv::NameMembers Host::naming() const {
   return {raft::ClusterId(true_random() | 1), membership_.contacts()};
 }
 
-bool Host::end_of_burst(net::EventLoop& loop) {
+void Host::end_of_burst(net::EventLoop& loop) {
   look_at_disk();
   transport_.flush();
-  if (loop.is_away() || !store_.has_waiting()) return false;
-  const auto batch = store_.take();
+  if (loop.is_away() || !disk_.has_work()) return;
+  auto batch = disk_.take();
   const Instant begun = net::now();
-  timings_.queue.add(begun - waiting_since_);
-  timings_.batch.add(microseconds(static_cast<std::int64_t>(waiting_)));
-  waiting_ = 0;
-  idle_guard_.touch();
+  const bool has_own = waiting_ > 0;
+  if (has_own) {
+    timings_.queue.add(begun - waiting_since_);
+    timings_.batch.add(microseconds(static_cast<std::int64_t>(std::exchange(waiting_, 0))));
+    idle_guard_.touch();
+  }
   loop.away([&, delay = disk_delay_] {
     if (delay != Duration()) std::this_thread::sleep_for(std::chrono::nanoseconds(delay.ns()));
-    store_.write(batch);
+    disk_.write(batch);
   });
-  timings_.sync.add(net::now() - begun);
-  driver_.persisted(RecordSeq(batch.last));
+  latest_sync_ = net::now() - begun;
+  disk_.written(batch);
+  if (!has_own) return;
+  timings_.sync.add(latest_sync_);
+  driver_.persisted(RecordSeq(store_.durable()));
   store_.release(replica().released().value());
-  transport_.flush();
-  return store_.has_waiting();
 }
 
 void Host::ask(NodeId at, std::uint64_t number, kv::Request&& asked) {
@@ -248,18 +246,19 @@ void Host::ask(NodeId at, std::uint64_t number, kv::Request&& asked) {
 void Host::measure_disk() {
   std::error_code untold;
   const auto space = std::filesystem::space(config_.data, untold);
-  capacity_ = untold || space.capacity == 0 ? UINT64_MAX : space.available + store_.bytes_on_disk();
+  capacity_ = untold || space.capacity == 0 ? UINT64_MAX
+                                            : space.available + disk_.segments().bytes_on_disk();
 }
 
 void Host::look_at_disk() {
   DiskRoom disk;
   if (raft().level() >= 2 && config_.kv.raft.snapshot_bytes > 0) {
-    disk = {store_.usable_bytes(capacity_), raft().bytes_for_snapshot(),
+    disk = {disk_.usable_bytes(capacity_), raft().bytes_for_snapshot(),
             raft().log().bytes_between(raft().snapshot_index(), raft().commit())};
   }
-  const Room is = store_.is_full()      ? Room::none
-                  : disk.takes_writes() ? Room::ample
-                                        : Room::for_snapshot;
+  const Room is = disk_.segments().is_full() ? Room::none
+                  : disk.takes_writes()      ? Room::ample
+                                             : Room::for_snapshot;
   if (const Room was = std::exchange(room_, is); was != is) {
     if (is == Room::ample) {
       log_.info("the disk has room again", {{"folder", config_.data}});
@@ -267,6 +266,7 @@ void Host::look_at_disk() {
       log_.warning("the disk is full and takes no write; free some space",
                    {{"folder", config_.data}, {"bytes_kept_for_a_snapshot", disk.snapshot}});
     }
+    disk_.set_short_of_room(is != Room::ample);
     Vitals vitals;
     vitals.disk_full = is != Room::ample;
     driver_.sampled(vitals);
@@ -315,7 +315,7 @@ bool Host::deliver(NodeId from, std::string_view bytes) {
                           on_reply_(from, replied.number & ~knows_too_large,
                                     std::move(replied.reply));
                         },
-                        [](const Parcel&) {}},
+                        [&](Poll& poll) { on_poll_(from, std::move(poll)); }, [](const Parcel&) {}},
              *envelope);
   return true;
 }
@@ -330,6 +330,14 @@ void Host::carry(Guest guest, NodeId to, net::Channel channel, std::string_view 
   append_parcel(guest, message, buffer_);
   transport_.send(to, channel, buffer_);
 }
+
+void Host::send(NodeId to, Poll&& poll) {
+  buffer_.clear();
+  wire::encode(Envelope(std::move(poll)), buffer_);
+  transport_.send(to, net::Channel::reliable, buffer_);
+}
+
+void Host::consent(raft::Consent step) { ask(config_.id, no_reply_wanted, std::move(step)); }
 
 void Host::hear(NodeId from, raft::Message&& message) {
   const auto* answer = std::get_if<raft::MemberAnswer>(&message);
@@ -397,7 +405,7 @@ void Host::send(NodeId to, raft::Message&& message) {
 }
 
 void Host::persist(std::vector<raft::Record>&& records) {
-  if (!store_.has_waiting()) waiting_since_ = net::now();
+  if (waiting_ == 0) waiting_since_ = net::now();
   for (const raft::Record& record : records) {
     buffer_.clear();
     wire::encode(record, buffer_);
@@ -416,70 +424,6 @@ void Host::answer(RequestId id, kv::Reply&& reply) {
   buffer_.clear();
   wire::encode(Envelope(Replied{number, for_asker(std::move(reply), number)}), buffer_);
   transport_.send(asker, net::Channel::reliable, buffer_);
-}
-
-void Host::notify(raft::Notice&& notice) {
-  events_.add(raft().term(), notice);
-  if (const auto* committed = std::get_if<raft::Committed>(&notice)) {
-    const Instant now = net::now();
-    timings_.committed = std::max(timings_.committed_at_start, committed->index.value());
-    for (; !proposed_.empty() && proposed_.front().first <= committed->index; proposed_.pop_front())
-      timings_.commit.add(now - proposed_.front().second);
-    name_members(now);
-    return;
-  }
-  watch_election(notice);
-}
-
-void Host::watch_election(const raft::Notice& notice) {
-  const auto over = [this] {
-    if (standing_since_) timings_.election.add(net::now() - *standing_since_);
-    standing_since_.reset();
-  };
-  const auto stands = [this] {
-    if (!standing_since_) standing_since_ = net::now();
-  };
-  std::visit(
-      Overloaded{[&](const raft::BecamePreCandidate&) { stands(); },
-                 [&](const raft::BecameCandidate& e) {
-                   stands();
-                   ++timings_.elections;
-                   log_.info("stands for election", {{"term", e.term}});
-                 },
-                 [&](const raft::BecameLeader& e) {
-                   over();
-                   log_.info("leads", {{"term", e.term}});
-                 },
-                 [&](const raft::BecameFollower& e) {
-                   if (e.leader != nobody) over();
-                   log_.info("follows", {{"term", e.term}, {"leader", e.leader}});
-                 },
-                 [&](const raft::SteppedDown& e) {
-                   proposed_.clear();
-                   log_.warning("stepped down", {{"term", e.term}, {"reason", name_of(e.reason)}});
-                 },
-                 [&](const raft::TransferBegan& e) {
-                   log_.info("hands its leadership over", {{"term", e.term}, {"to", e.to}});
-                 },
-                 [&](const raft::LogTruncated& e) {
-                   const std::uint64_t kept = e.from.value() - 1;
-                   timings_.committed_at_start = std::min(timings_.committed_at_start, kept);
-                   timings_.committed = std::min(timings_.committed, kept);
-                   log_.info("dropped entries that were never committed", {{"from", e.from}});
-                 },
-                 [&](const raft::ReceiverDropped& e) {
-                   log_.warning(
-                       "a member takes no more of its snapshot, and gets another when it can; look "
-                       "at its disk and its link",
-                       {{"peer", e.member}});
-                 },
-                 [&](const raft::ConfigurationChanged& e) {
-                   use_members();
-                   if (e.index != raft::LogIndex())
-                     log_.info("the members are", {{"members", list_of(members())}});
-                 },
-                 [](const auto&) {}},
-      notice);
 }
 
 }  // namespace lockstep::node

@@ -18,7 +18,7 @@
 #include "net/driver/driver.hpp"
 #include "net/driver/event_loop.hpp"
 #include "net/driver/idle_guard.hpp"
-#include "net/storage/log_store.hpp"
+#include "net/storage/shared_log.hpp"
 #include "net/transport/transport.hpp"
 #include "node/config/config.hpp"
 #include "node/membership/membership.hpp"
@@ -34,12 +34,13 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   using OnReply = std::function<void(NodeId from, std::uint64_t number, kv::Reply&&)>;
 
   // Throws net::LogDamaged, and what Transport throws.
-  Host(net::asio::io_context& io, const Config& config, net::LogStore& store, Events& events,
+  Host(net::asio::io_context& io, const Config& config, net::SharedLog& disk, Events& events,
        net::Log& log, OnReply on_reply);
 
   void start();
-  // Sends what waits and writes what must be durable, away from work; true when more came up.
-  bool end_of_burst(net::EventLoop& loop);
+  // Sends what waits and writes what must be durable, of all machines, away from work.
+  void end_of_burst(net::EventLoop& loop);
+  [[nodiscard]] Duration latest_sync() const { return latest_sync_; }
   // A cluster is founded with the members of the configuration: at once, or as soon as all are
   // there. A sentence where it cannot be.
   [[nodiscard]] std::string found() { return membership_.found(raft()); }
@@ -51,7 +52,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   // Asks the file system how much the log may take. Any thread may call it.
   void measure_disk();
   // No room, or for a snapshot only.
-  [[nodiscard]] bool is_full() const { return room_ != Room::ample || store_.is_full(); }
+  [[nodiscard]] bool is_full() const { return store_.is_full(); }
   [[nodiscard]] const Membership& membership() const { return membership_; }
   // Who there is, and where; `changed` is told when that is another.
   [[nodiscard]] const std::vector<Member>& members() const { return membership_.members(); }
@@ -65,6 +66,10 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   using Deliver = std::function<bool(NodeId from, std::string_view message)>;
   void take_in(Guest guest, Deliver deliver) { guests_[guest] = std::move(deliver); }
   void carry(Guest guest, NodeId to, net::Channel channel, std::string_view message);
+  // The voters change only when those machines were asked.
+  void on_poll(std::function<void(NodeId from, Poll&&)> hear) { on_poll_ = std::move(hear); }
+  void send(NodeId to, Poll&& poll);
+  void consent(raft::Consent step);
 
   [[nodiscard]] const kv::Replica& replica() const { return driver_.machine(); }
   [[nodiscard]] const raft::Raft& raft() const { return replica().raft(); }
@@ -102,7 +107,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void hear(NodeId from, raft::Message&& message);
   void hear_part(NodeId from);
   void look_at_disk();
-  [[nodiscard]] bool has_room() const { return room_ == Room::ample && store_.has_room(); }
+  [[nodiscard]] bool has_room() const { return store_.has_room(); }
   [[nodiscard]] net::Introductions introductions();
   void use_members();
   void go_by_list();
@@ -115,7 +120,8 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void watch_election(const raft::Notice& notice);
 
   Config config_;
-  net::LogStore& store_;
+  net::SharedLog& disk_;
+  net::MachineLog& store_;
   Events& events_;
   net::Log& log_;
   OnReply on_reply_;
@@ -125,6 +131,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   net::Driver<kv::Replica> driver_;
   std::map<NodeId, Link> links_;
   std::map<Guest, Deliver> guests_;
+  std::function<void(NodeId from, Poll&&)> on_poll_;
   net::Transport transport_;
   net::asio::steady_timer look_again_;  // whether there is a cluster, while it knows none
   net::asio::steady_timer dial_again_;  // elsewhere, whoever does not answer
@@ -136,7 +143,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   std::string buffer_;
   Instant waiting_since_;  // of the first record that waits
   std::uint64_t waiting_ = 0;
-  Duration disk_delay_;
+  Duration disk_delay_, latest_sync_;
   std::atomic<std::uint64_t> capacity_ = UINT64_MAX;  // for all segments; unknown: no end
   enum class Room : std::uint8_t { ample, for_snapshot, none };
   Room room_ = Room::ample;                                  // as the machine was told

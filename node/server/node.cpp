@@ -14,10 +14,7 @@
 #include "net/address.hpp"
 #include "node/config/keys.hpp"
 #include "node/config/notify.hpp"
-#include "node/election/part.hpp"
-#include "node/files/part.hpp"
 #include "node/keys/certificates.hpp"
-#include "node/messages/part.hpp"
 #include "node/server/version.hpp"
 #include "node/start/free_memory.hpp"
 
@@ -36,7 +33,6 @@ net::StorageOptions storage_options(const Config& config) {
   options.segment_bytes = config.segment_bytes;
   // Where only this is left no write is taken; one that was taken before is still written.
   options.reserve_bytes = 2 * config.body_bytes + 1024 * 1024;
-  options.releases = true;
   options.memory_bytes = free_memory();
   return options;
 }
@@ -67,32 +63,6 @@ Duration patience(const Config& config) {
 
 }  // namespace
 
-std::vector<std::unique_ptr<GuestPart>> Node::make_parts(std::optional<quorum::Keyring> keyring) {
-  const auto carry_for = [this](Guest guest) -> GuestPart::Carry {
-    return [this, guest](NodeId to, net::Channel channel, std::string_view message) {
-      host_.carry(guest, to, channel, message);
-    };
-  };
-  std::vector<std::unique_ptr<GuestPart>> parts;
-  if (keyring) {
-    parts.push_back(std::make_unique<ElectionPart>(io_, config_, *std::move(keyring), log_,
-                                                   carry_for(Guest::election)));
-  }
-  if (config_.messages.on) {
-    parts.push_back(std::make_unique<MessagesPart>(io_, config_, log_, carry_for(Guest::messages)));
-  }
-  if (config_.files.on) {
-    parts.push_back(std::make_unique<FilesPart>(io_, config_, log_, carry_for(Guest::files),
-                                                [this] { host_.transport().flush(); }));
-  }
-  for (const auto& part : parts) {
-    host_.take_in(part->guest(), [&part = *part](NodeId from, std::string_view message) {
-      return part.deliver(from, message);
-    });
-  }
-  return parts;
-}
-
 Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLog& log)
     : config_(config),
       log_(log),
@@ -109,8 +79,8 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
             [this](NodeId from, std::uint64_t number, kv::Reply&& reply) {
               gateway_->heard(from, number, std::move(reply));
             }),
-      parts_(make_parts(std::move(keyring))),
-      api_(io_, config_, host_, *gateway_, events_, store_, parts_,
+      guests_({io_, config_, host_.members(), store_, log}, std::move(keyring), host_),
+      api_(io_, config_, host_, *gateway_, events_, store_.segments(), guests_,
            [this](Duration time) { pause_ = time; }),
       http_(
           io_, http_options(config),
@@ -143,7 +113,7 @@ void Node::start() {
   await_signals();
   housekeeper_ = std::thread([this] { prepare_segments(); });
   host_.start();
-  for (const auto& part : parts_) part->start();
+  guests_.start();
   for (const auto& [key, reason] : flaws_in_certificate(config_, std::time(nullptr)))
     log_.warning("TLS between members will fail", {{"key", key}, {"reason", reason}});
   look_at_certificate();
@@ -168,12 +138,12 @@ bool Node::end_of_burst() {
     std::this_thread::sleep_for(std::chrono::nanoseconds(std::exchange(pause_, {}).ns()));
   }
   log_.set_term(host_.raft().term().value());
-  bool more = host_.end_of_burst(loop_);
-  if (store_.wants_segment()) wake_.notify_one();  // a snapshot fills one in less than a step
-  for (const auto& part : parts_) {
-    if (part->end_of_burst(loop_, host_.disk_delay())) more = true;
-  }
-  if (!parts_.empty()) host_.transport().flush();
+  host_.end_of_burst(loop_);
+  guests_.end_of_burst();
+  host_.transport().flush();
+  if (store_.segments().wants_segment())
+    wake_.notify_one();  // a snapshot fills one in less than a step
+  const bool more = !loop_.is_away() && store_.has_work();
   if (drained_ && host_.raft().successor() == nobody && !more) loop_.stop();
   return more;
 }
@@ -245,7 +215,7 @@ void Node::shut_down() {
   tell_systemd("STOPPING=1");
   api_.retire();
   host_.lay_down();
-  for (const auto& part : parts_) part->lay_down();
+  for (const auto& part : guests_.parts()) part->lay_down();
   http_.drain([this] { drained_ = true; });
   last_call_.expires_after(std::chrono::nanoseconds(drain_time.ns()));
   last_call_.async_wait([this](const net::ErrorCode& error) {
@@ -264,7 +234,6 @@ void Node::prepare_segments() {
       store_.prepare();
       host_.save();
       host_.measure_disk();
-      for (const auto& part : parts_) part->prepare();
     } catch (...) {
       net::asio::post(io_,
                       [failure = std::current_exception()] { std::rethrow_exception(failure); });

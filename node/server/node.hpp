@@ -12,14 +12,14 @@
 #include "net/asio.hpp"
 #include "net/driver/event_loop.hpp"
 #include "net/http/server.hpp"
-#include "net/storage/log_store.hpp"
+#include "net/storage/shared_log.hpp"
 #include "node/config/async_log.hpp"
 #include "node/config/config.hpp"
 #include "node/election/keyring.hpp"
-#include "node/guest/part.hpp"
 #include "node/server/api.hpp"
 #include "node/server/events.hpp"
 #include "node/server/gateway.hpp"
+#include "node/server/guests.hpp"
 #include "node/server/host.hpp"
 #include "node/start/long_start.hpp"
 
@@ -57,9 +57,6 @@ class Node {
   void shut_down();
   void prepare_segments();
 
-  [[nodiscard]] std::vector<std::unique_ptr<GuestPart>> make_parts(
-      std::optional<quorum::Keyring> keyring);
-
   Config config_;
   std::function<Config()> read_;
   AsyncLog& log_;
@@ -67,10 +64,10 @@ class Node {
   net::asio::io_context io_;
   net::EventLoop loop_;
   Events events_;
-  net::LogStore store_;
+  net::SharedLog store_;
   std::unique_ptr<Gateway> gateway_;
   Host host_;
-  const std::vector<std::unique_ptr<GuestPart>> parts_;
+  Guests guests_;
   Api api_;
   net::HttpServer http_;
   net::asio::signal_set signals_;

@@ -217,7 +217,7 @@ def check_start_errors(program, cluster, folder):
     said = start(down, "--election.keys", str(few))
     check(said.returncode == 78 and "more.pub" in said.stderr, "a secret among the keys", said)
 
-    first = min((cluster.data(down) / "election").glob("segment-*"))
+    first = min(cluster.data(down).glob("segment-*"))
     whole = first.read_bytes()
     first.write_bytes(whole[:200] + bytes([whole[200] ^ 1]) + whole[201:])
     said = start(down)

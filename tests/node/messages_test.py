@@ -322,7 +322,7 @@ def check_ctl(build, cluster):
 def check_damaged(program, cluster):
     down = 2
     cluster.kill(down)
-    first = min((cluster.data(down) / "messages").glob("segment-*"))
+    first = min(cluster.data(down).glob("segment-*"))
     whole = first.read_bytes()
 
     def start():

@@ -125,7 +125,13 @@ def check_release(build, release, folder, programs, what):
         else:
             refused = ctl("upgrade", "--finish", "--token", TOKEN)
             check(refused.code != 0, "no upgrade is finished beside an older member", refused)
+        check(until(lambda: ctl("messages", "post", "one more").code == 0), "a further message is posted")
     check_folders(ctl, folder)
+    # Before the upgrade is finished all can go back; after it the guests' records lie in two logs.
+    with Released(folder, dict.fromkeys(MEMBERS, programs[1])) as cluster:
+        ctl = Ctl(build / "lockstepctl", cluster.api.values())
+        check_guests(cluster, ctl, folder)
+        check(until(lambda: "one more" in ctl("messages", "read").out), "and is there after a restart", cluster.logs())
 
 
 def check_recovered(build, release, folder, programs):

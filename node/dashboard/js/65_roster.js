@@ -20,6 +20,7 @@ function rosterVerdict(roster, now) {
 function rosterNotes(roster, now) {
   const notes = [];
   if (!roster.committed) notes.push('This list is not committed yet.');
+  if (typeof roster.change_waits_for === 'string') notes.push(`The change waits: ${roster.change_waits_for}.`);
   if (roster.change === 'taken_back') notes.push('The last change was taken back.');
   if (roster.level === 1 && !unfounded(now)) notes.push('At level 1 the log does not name its members: they can be changed when the upgrade is finished.');
   const fresh = watched().filter((m) => m.fresh(now));

@@ -1,0 +1,70 @@
+#include "node/membership/consent.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace lockstep::node {
+namespace {
+
+using Said = std::map<NodeId, const Opinion*>;  // by those who run one machine
+
+// A joint roster cannot be taken back, so all this is asked before it.
+std::string unreadiness(Guest guest, const Roster& roster, const Seats& next, const Opinions& all,
+                        const Said& said) {
+  for (const Seat& seat : next) {
+    if (is_among(roster.voters, seat) || said.contains(seat.node)) continue;
+    if (!all.contains(seat.node))
+      return fmt::format("member {} has not answered yet", seat.node.value());
+    return fmt::format("member {0} runs no {1}; start it with the {1}.* keys of the others",
+                       seat.node.value(), name_of(guest));
+  }
+  for (const auto& [node, opinion] : said) {
+    if (!opinion->lacks.empty())
+      return fmt::format("at member {}: {}", node.value(), opinion->lacks);
+  }
+  const auto& [first, its] = *said.begin();
+  for (const auto& [node, opinion] : said) {
+    if (opinion->settings != its->settings)
+      return fmt::format(
+          "members {} and {} differ in {}; give both the same", first.value(), node.value(),
+          guest == Guest::election ? "election.quorum, f, weights, id_weight or a public key"
+                                   : "messages.mode");
+  }
+  return "";
+}
+
+std::string obstacle_of(Guest guest, const Roster& roster, const Seats& next, const Opinions& all) {
+  Said said;
+  for (const auto& [node, opinions] : all) {
+    for (const Opinion& opinion : opinions) {
+      if (opinion.guest == guest) said[node] = &opinion;
+    }
+  }
+  const Seats& old = roster.is_joint() ? roster.outgoing : roster.voters;
+  const auto may_run_it = [&](const Seat& seat) {
+    return said.contains(seat.node) || !all.contains(seat.node);
+  };
+  if (static_cast<std::size_t>(std::count_if(old.begin(), old.end(), may_run_it)) <= old.size() / 2)
+    return "";
+  if (said.empty()) return "most voters have not answered yet";
+  if (!roster.is_joint()) {
+    if (std::string why = unreadiness(guest, roster, next, all, said); !why.empty()) return why;
+  }
+  if (std::any_of(said.begin(), said.end(), [](const auto& one) { return one.second->consents; }))
+    return "";
+  if (guest == Guest::election)
+    return "the election needs a quorum of the old voters and of the new, and a dead leader's "
+           "lease to run out; see lockstepctl election status";
+  return "the messages are copied to the new voters, which needs most of them and of the old; see "
+         "lockstepctl messages status";
+}
+
+}  // namespace
+
+std::string obstacle_to_step(const Roster& roster, const Seats& next, const Opinions& opinions) {
+  const std::string why = obstacle_of(Guest::election, roster, next, opinions);
+  return why.empty() ? obstacle_of(Guest::messages, roster, next, opinions) : why;
+}
+
+}  // namespace lockstep::node

@@ -1,0 +1,22 @@
+// Whether the machines beside the store let a change of members take its next step.
+//
+// One that no majority of the old voters runs has promised nothing, and is not waited for.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/base/roster.hpp"
+#include "node/guest/opinion.hpp"
+
+namespace lockstep::node {
+
+// Of each member that has answered: one for each such machine that it runs.
+using Opinions = std::map<NodeId, std::vector<Opinion>>;
+
+// What the step from that roster to these voters waits for, and what to do; empty: nothing.
+[[nodiscard]] std::string obstacle_to_step(const Roster& roster, const Seats& next,
+                                           const Opinions& opinions);
+
+}  // namespace lockstep::node

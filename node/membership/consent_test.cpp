@@ -1,0 +1,61 @@
+#include "node/membership/consent.hpp"
+
+#include <doctest/doctest.h>
+
+namespace lockstep::node {
+namespace {
+
+// Member 3 is dead, and 4 takes its place.
+struct Step {
+  Roster roster = roster_of(3);
+  Seats next{{NodeId(1), {}}, {NodeId(2), {}}, {NodeId(4), {}}};
+  Opinions opinions;
+
+  Opinion& runs(std::uint32_t node) {
+    return opinions[NodeId(node)].emplace_back(Opinion{Guest::messages, false, 0, ""});
+  }
+  void runs_nothing(std::uint32_t node) { opinions[NodeId(node)] = {}; }
+  [[nodiscard]] std::string obstacle() const { return obstacle_to_step(roster, next, opinions); }
+};
+
+TEST_CASE("a leader that runs nothing beside the store asks until no majority can") {
+  Step step;
+  step.runs_nothing(1);
+  step.runs_nothing(4);
+  CHECK(step.obstacle() == "most voters have not answered yet");
+  step.runs_nothing(2);
+  CHECK(step.obstacle().empty());
+  step.runs(3);
+  CHECK(step.obstacle().empty());
+}
+
+TEST_CASE("before a joint roster every newcomer runs the same, and one member consents") {
+  Step step;
+  step.runs(1);
+  Opinion& second = step.runs(2);
+  CHECK(step.obstacle() == "member 4 has not answered yet");
+  step.runs_nothing(4);
+  CHECK(step.obstacle().starts_with("member 4 runs no messages"));
+  Opinion& newcomer = step.runs(4);
+  newcomer.lacks = "something";
+  CHECK(step.obstacle() == "at member 4: something");
+  newcomer = {Guest::messages, false, 1, ""};
+  CHECK(step.obstacle() == "members 1 and 4 differ in messages.mode; give both the same");
+  newcomer.settings = 0;
+  CHECK(step.obstacle().starts_with("the messages are copied"));
+  second.consents = true;
+  CHECK(step.obstacle().empty());
+}
+
+TEST_CASE("a joint roster waits for the consent alone") {
+  Step step;
+  step.roster.outgoing = std::exchange(step.roster.voters, step.next);
+  step.runs(1).lacks = "something";
+  Opinion& second = step.runs(2);
+  CHECK(step.obstacle().starts_with("the messages are copied"));
+  second.consents = true;
+  CHECK(step.obstacle().empty());
+}
+
+}  // namespace
+}  // namespace lockstep::node
