@@ -107,13 +107,13 @@ void SharedLog::release(MachineLog& machine, std::uint64_t first) {
   plan();
 }
 
-void SharedLog::set_short_of_room(bool is) {
-  if (std::exchange(short_of_room_, is) != is) plan();
+void SharedLog::set_eager(bool is) {
+  if (std::exchange(eager_, is) != is) plan();
 }
 
 void SharedLog::plan() {
   if (!format_2_) return;
-  plan_ = usage_.plan(needed_.first, short_of_room_ ? 16 : 1);
+  plan_ = usage_.plan(needed_.first, eager_ ? 16 : 1);
   move_tail();
 }
 
@@ -128,8 +128,9 @@ void SharedLog::move_tail() {
   }
 }
 
+// Faster than segments are made, it would leave the machines without room.
 bool SharedLog::copies() const {
-  return needed_.tail < goal_ && !short_of_files_ && store_.has_room();
+  return needed_.tail < goal_ && !short_of_files_ && store_.has_room() && !store_.wants_segment();
 }
 
 bool SharedLog::has_work() const {

@@ -103,9 +103,10 @@ class SharedLog {
 
   // As LogStore's, less the room for what has to be copied.
   [[nodiscard]] std::uint64_t usable_bytes(std::uint64_t capacity) const;
-  // What is left is kept for making the log shorter: other machines than the first find it full,
-  // and more is copied to free a byte.
-  void set_short_of_room(bool is);
+  // What is left is kept for making the log shorter: machines find it full.
+  void set_short_of_room(bool is) { short_of_room_ = is; }
+  // Before it comes to that: more is copied to free a byte.
+  void set_eager(bool is);
 
  private:
   friend class MachineLog;
@@ -130,7 +131,7 @@ class SharedLog {
   std::uint64_t goal_ = 0;   // for the tail: the beginning of the segment in which the plan ends
   bool needed_due_ = false;  // to be written
   bool reading_ = false;     // the oldest stretches, by the batch that is out
-  bool short_of_room_ = false;
+  bool short_of_room_ = false, eager_ = false;
   std::atomic<bool> short_of_files_ = false;  // until the next prepare()
   std::uint64_t fresh_bytes_ = 0;             // that machines appended since the last take()
   std::string buffer_;

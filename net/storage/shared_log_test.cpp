@@ -112,6 +112,25 @@ TEST_CASE("what a quiet machine needs is copied forward, and the log stays withi
   }
 }
 
+TEST_CASE("copying leaves half a segment to the machines while the next one is being made") {
+  FaultyFiles files;
+  Shared shared(files);
+  shared.log.begin_format_2();
+  for (int i = 0; i < 200; ++i) shared.of[1]->append(std::string(100, 'q'));
+  shared.churn(50);
+  const std::uint64_t before = files.used();
+  shared.log.set_eager(true);
+  while (shared.log.has_work()) {
+    auto batch = shared.log.take();
+    shared.log.write(batch);
+    shared.log.written(batch);
+    REQUIRE(shared.of[0]->has_room());
+  }
+  shared.log.prepare();
+  shared.rest();
+  CHECK(files.used() < before);
+}
+
 // The naive twin of a machine's log: all that it ever appended.
 struct Appended {
   Records all;

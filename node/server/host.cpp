@@ -259,6 +259,8 @@ void Host::look_at_disk() {
   const Room is = disk_.segments().is_full() ? Room::none
                   : disk.takes_writes()      ? Room::ample
                                              : Room::for_snapshot;
+  disk_.set_eager(is != Room::ample || disk_.segments().usable_bytes(capacity_) <
+                                           disk.snapshot + 3 * config_.segment_bytes);
   if (const Room was = std::exchange(room_, is); was != is) {
     if (is == Room::ample) {
       log_.info("the disk has room again", {{"folder", config_.data}});
