@@ -104,7 +104,8 @@ void Election::end_of_burst(Duration sync) {
 
 bool Election::fills_disk(const advanced_bully::Message& message) const {
   const auto* sealed = std::get_if<advanced_bully::Sealed>(&message);
-  return sealed == nullptr || std::holds_alternative<advanced_bully::Act>(sealed->word);
+  return sealed == nullptr || std::holds_alternative<advanced_bully::Act>(sealed->word) ||
+         std::holds_alternative<advanced_bully::Values>(sealed->word);
 }
 
 std::string Election::read_keys(const Seats& of) {
