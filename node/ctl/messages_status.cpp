@@ -23,6 +23,7 @@ struct LogOpinion {
   std::optional<std::uint32_t> leader;
   std::uint64_t clock = 0, messages = 0, waiting = 0, violations = 0;
   double shown = 0, p99 = 0;
+  std::uint64_t ever = 0;  // those that it has dropped included
 };
 
 LogOpinion read_log_opinion(const nlohmann::json& json) {
@@ -36,6 +37,9 @@ LogOpinion read_log_opinion(const nlohmann::json& json) {
                      .violations = json.at("violations").get<std::uint64_t>(),
                      .shown = json.at("per_s").at("shown").get<double>(),
                      .p99 = json.at("posts").at("p99_ms").get<double>()};
+  const auto dropped = json.at("log").value("dropped", std::uint64_t{0});
+  opinion.ever =
+      dropped == 0 ? opinion.messages : dropped + json.at("log").at("entries").get<std::uint64_t>();
   if (!json.at("leader").is_null()) opinion.leader = json.at("leader").get<std::uint32_t>();
   return opinion;
 }
@@ -77,7 +81,7 @@ std::vector<std::string> log_quarrels(const std::vector<LogVoice>& voices) {
     const LogOpinion& said = *voice.opinion;
     modes.insert(said.mode);
     leaders.insert(said.leader.value_or(0));
-    lengths.insert(said.messages);
+    lengths.insert(said.ever);
     views.push_back(fmt::format("node {} says {}", said.node,
                                 said.leader ? fmt::format("{}", *said.leader) : "none"));
     logs.push_back(fmt::format("node {} shows {}", said.node, said.messages));

@@ -22,7 +22,7 @@ class LamportFacts {
     this.status = status;
     this.at = now;
     // Not every message comes by itself: many at once do not, and the order of two may change.
-    if (status.log.messages !== this.known) this.askMessages();
+    if (everShown(status.log) !== this.known) this.askMessages();
   }
   takeMessage(message) {
     const before = this.messages.get(message.origin);
@@ -41,16 +41,18 @@ class LamportFacts {
   async askMessages() {
     if (!this.runs() || this.asking) return;
     this.asking = true;
-    const told = this.status?.log.messages ?? null;
+    const told = this.status ? everShown(this.status.log) : null;
     try {
       const page = await this.member.get('/v1/messages?last=' + messagesKept);
       this.messages = new Map(page.messages.map((one) => [one.origin, one]));
-      this.known = page.more ? told : page.messages.length;
+      this.known = page.more || this.status?.log.dropped ? told : page.messages.length;
     } catch { /* as above */ }
     this.asking = false;
   }
 }
 
+// Under a limit each member drops for itself, and what it shows stops growing.
+function everShown(log) { return log.dropped ? log.entries + log.dropped : log.messages; }
 const keepers = () => inOrder().filter((m) => m.lamport.status);
 // The latest messages that any member shows, the last one first: {stamp, text, shown: members, late: members}.
 function messagesNow() {

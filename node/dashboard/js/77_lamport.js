@@ -19,10 +19,10 @@ function lamportVerdict(now) {
 function lamportNotes(now) {
   const notes = [];
   const fresh = keepers().filter((m) => m.lamport.fresh(now));
-  const most = Math.max(0, ...fresh.map((m) => m.lamport.status.log.messages));
+  const most = Math.max(0, ...fresh.map((m) => everShown(m.lamport.status.log)));
   for (const m of fresh) {
     const {log, gaps, room} = m.lamport.status;
-    if (holds('messages behind ' + m.id, log.messages < most, now)) notes.push(`Node ${m.id} shows ${whole(log.messages)} of ${whole(most)} messages.`);
+    if (holds('messages behind ' + m.id, everShown(log) < most, now)) notes.push(`Node ${m.id} shows ${whole(everShown(log))} of ${whole(most)} messages.`);
     if (holds('messages parked ' + m.id, gaps.parked > 0, now)) notes.push(`At node ${m.id} ${whole(gaps.parked)} messages wait for what stands before them.`);
     if (!room) notes.push(`The disk of node ${m.id} is full: it takes no messages.`);
   }
