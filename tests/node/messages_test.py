@@ -335,9 +335,13 @@ def check_damaged(program, cluster):
     first.write_bytes(whole)
     # The log of the store, which is none of messages.
     store = min(cluster.data(down).glob("segment-*"))
-    for segment in (cluster.data(down) / "messages").glob("segment-*"):
-        segment.unlink()
+    (cluster.data(down) / "messages").mkdir()
     shutil.copy(store, cluster.data(down) / "messages" / store.name)
+    said = start()
+    check(said.returncode == 76 and "has its record 1 where" in said.stderr, "numbers that do not go on are refused", said)
+    for path in cluster.data(down).iterdir():
+        if path.is_file():
+            path.unlink()
     said = start()
     check(said.returncode == 76 and "of the log is none of this version" in said.stderr, "records of something else are refused", said)
 
