@@ -263,6 +263,10 @@ def check_snapshots(program, ctl_program, folder):
             shutil.rmtree(cluster.data(node))
         said = ctl("recover", "--from", cluster.data(3))
         check(said.code == 0 and "Nothing was changed" in said.out, "it says what is left", said)
+        last = int(said.out.split("up to entry ")[1].split(".")[0])
+        for committed, missing in ((last + 7, 7), (last - 1, 0)):
+            said = ctl("recover", "--from", cluster.data(3), "--committed", committed)
+            check(f"at least {missing} of the {committed} committed" in said.out, "and what is missing", said)
         said = ctl("recover", "--from", cluster.data(3), "--yes")
         check(said.code == 0 and "is a cluster of its own" in said.out, "one folder makes a new cluster", said)
         check(ctl("wal", "verify", cluster.data(3)).code == 0, "its log is whole")
