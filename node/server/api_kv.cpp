@@ -226,8 +226,8 @@ bool Api::go_elsewhere(const Exchange& exchange) const {
 
 // The others do not hear it, and its clients would wait for nothing.
 bool Api::is_removed(const Exchange& exchange) const {
-  if (!host_.membership().is_removed(host_.raft())) return false;
-  exchange.answer(refused(503, host_.membership().waits_for(host_.raft())));
+  if (!host_.is_shut_out()) return false;
+  exchange.answer(refused(503, "this member leaves its cluster, or has left it; ask another one"));
   return true;
 }
 

@@ -1,6 +1,7 @@
 #include "node/server/gateway.hpp"
 
 #include <chrono>
+#include <utility>
 #include <vector>
 
 #include "core/base/check.hpp"
@@ -48,7 +49,7 @@ Gateway::Gateway(net::asio::io_context& io, const Config& config, std::uint64_t 
 
 void Gateway::run(kv::Operation operation, Done done) {
   const std::uint64_t number = ++last_;
-  running_.emplace(number, std::move(done));
+  running_.emplace(number, Running{std::move(done), kv::is_read(operation)});
   client_.request(RequestId(number), std::move(operation));
 }
 
@@ -59,9 +60,10 @@ void Gateway::send(NodeId to, kv::Client::Alphabet::Message&& message) {
 }
 
 void Gateway::answer(RequestId id, kv::ClientReply&& reply) {
+  if (id.value() <= given_up_) return;
   const auto running = running_.find(id.value());
   check(running != running_.end(), "an operation is answered once");
-  const Done done = std::move(running->second);
+  const Done done = std::move(running->second.done);
   running_.erase(running);
   done(reply);
 }
@@ -84,6 +86,16 @@ void Gateway::heard(NodeId from, std::uint64_t number, kv::Reply&& reply) {
   const DoneOnce done = std::move(once->second);
   once_.erase(once);
   done(std::move(reply));
+}
+
+void Gateway::give_up() {
+  constexpr auto reason = kv::Reason::timed_out;
+  while (open() > 0) {  // an answer may start the next operation of a batch
+    given_up_ = last_;
+    for (const auto& [number, one] : std::exchange(running_, {}))
+      one.done(one.reads ? kv::ClientReply(kv::Failed{reason}) : kv::Unknown{reason});
+    for (const auto& [number, done] : std::exchange(once_, {})) done(std::nullopt);
+  }
 }
 
 void Gateway::expire() {

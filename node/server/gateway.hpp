@@ -30,6 +30,8 @@ class Gateway final : public net::Outside<kv::Client::Alphabet> {
   void ask_once(NodeId at, kv::Request request, DoneOnce done);
   // A reply to what `ask` was given.
   void heard(NodeId from, std::uint64_t number, kv::Reply&& reply);
+  // Whoever waits is answered as if the time were over; a write may still take effect.
+  void give_up();
   [[nodiscard]] std::size_t open() const { return running_.size() + once_.size(); }
 
   // Outside.
@@ -39,17 +41,23 @@ class Gateway final : public net::Outside<kv::Client::Alphabet> {
   void notify(Nothing&&) override {}
 
  private:
+  struct Running {
+    Done done;
+    bool reads = false;
+  };
+
   void expire();
 
   Ask ask_;
   Duration timeout_;
   net::Driver<kv::Client> client_;
-  std::unordered_map<std::uint64_t, Done> running_;
+  std::unordered_map<std::uint64_t, Running> running_;
   std::unordered_map<std::uint64_t, DoneOnce> once_;
   std::deque<std::pair<Instant, std::uint64_t>> deadlines_;  // of once_, ascending
   net::asio::steady_timer expiry_;
   bool expiring_ = false;
   std::uint64_t last_ = 0;
+  std::uint64_t given_up_ = 0;  // up to this number
 };
 
 }  // namespace lockstep::node

@@ -242,6 +242,21 @@ void Host::ask(NodeId at, std::uint64_t number, kv::Request&& asked) {
   transport_.send(at, net::Channel::reliable, buffer_);
 }
 
+// The entry that removes a member is not sent to it: the joint one is the last that it sees.
+bool Host::is_shut_out() const {
+  if (membership_.is_removed(raft())) return true;
+  const raft::Configuration& is = raft().configuration();
+  const auto has_self = [this](const std::vector<raft::Member>& list) {
+    return std::any_of(list.begin(), list.end(),
+                       [this](const raft::Member& one) { return one.node == config_.id; });
+  };
+  if (leads() || !has_self(is.outgoing) || has_self(is.voters)) return false;
+  const auto peers = transport_.status();
+  return std::none_of(peers.begin(), peers.end(), [this](const net::PeerStatus& peer) {
+    return peer.id == raft().leader() && peer.connected;
+  });
+}
+
 // A file system that does not tell is found full when a segment cannot be made.
 void Host::measure_disk() {
   std::error_code untold;

@@ -74,6 +74,8 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   [[nodiscard]] const kv::Replica& replica() const { return driver_.machine(); }
   [[nodiscard]] const raft::Raft& raft() const { return replica().raft(); }
   [[nodiscard]] bool leads() const { return raft().role() == raft::RoleName::leader; }
+  // Removed, or about to be and without a way to a leader: what clients ask here gets no answer.
+  [[nodiscard]] bool is_shut_out() const;
   // Hands the leadership over, if this member leads and another one can.
   void lay_down();
   // A fault: every write takes this much longer.

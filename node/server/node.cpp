@@ -140,6 +140,7 @@ bool Node::end_of_burst() {
   log_.set_term(host_.raft().term().value());
   host_.end_of_burst(loop_);
   guests_.end_of_burst();
+  if (!host_.leads() && host_.is_shut_out()) gateway_->give_up();
   host_.transport().flush();
   if (store_.segments().wants_segment())
     wake_.notify_one();  // a snapshot fills one in less than a step

@@ -141,6 +141,7 @@ def check_removed_leader(program, ctl_program, folder):
             cluster.join(said)
             left = sorted({1, 2, 3, 4} - {leader})
             check(until(lambda: is_settled(cluster, 4, left)), "the others go on", members(cluster, 4))
+            check(until(lambda: b"ask another one" in get(cluster, leader, "any").body), "it sends its clients away")
             stop(cluster, leader)
             time.sleep(0.5)
         check(writer.longest < 0.6, "writes pause for less than an election", writer.longest)
