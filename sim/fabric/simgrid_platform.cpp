@@ -79,7 +79,7 @@ std::vector<sg::Host*> named_hosts(const std::vector<sg::Host*>& hosts,
 SimGridPlatform place(const Scenario& scenario, const Endpoints& endpoints) {
   std::vector<sg::Host*> hosts = load_hosts(scenario.network.platform);
   const Json::json_pointer names("/network/hosts");
-  const Json text = Json::parse(scenario.effective);
+  const Json text = Json::parse(scenario.resolved);
   if (text.contains(names)) hosts = named_hosts(hosts, text[names].get<std::vector<std::string>>());
   if (hosts.size() < endpoints.nodes) {
     refuse(std::to_string(hosts.size()) + " hosts for " + std::to_string(endpoints.nodes) +

@@ -99,10 +99,10 @@ std::optional<std::vector<std::string>> segments_of(std::string_view path) {
   return segments;
 }
 
-Marks marks_of(const Json& json, Position key, Position value) {
-  Marks marks{key, value, true, {}};
+Marks marks_of(const Json& json, Position key, const Marks& near) {
+  Marks marks{key, near.value, true, {}, near.file};
   if (json.is_structured()) {
-    for (const auto& member : json) marks.children.push_back(marks_of(member, value, value));
+    for (const auto& member : json) marks.children.push_back(marks_of(member, near.value, near));
   }
   return marks;
 }
@@ -149,7 +149,8 @@ Document Document::from_utf8(std::string name, std::string_view text) {
 
 void Document::set(const std::string& path, const std::string& value) {
   const auto fail = [&](const Marks& where, const std::string& message) {
-    throw ScenarioError(name_, where.value, path, message + " (set by --set)");
+    throw ScenarioError(where.file ? *where.file : name_, where.value, path,
+                        message + " (set by --set)");
   };
   const auto segments = segments_of(path);
   if (!segments) fail(marks_, "not a path; write it as config.heartbeat or faults[0].at");
@@ -176,7 +177,7 @@ void Document::set(const std::string& path, const std::string& value) {
       const auto index = static_cast<std::size_t>(std::distance(json->begin(), it));
       if (it == json->end()) {
         (*json)[segment] = nullptr;
-        marks->children.push_back(Marks{marks->value, marks->value, true, {}});
+        marks->children.push_back(Marks{marks->value, marks->value, true, {}, marks->file});
       }
       json = &(*json)[segment];
       marks = &marks->children[index];
@@ -185,14 +186,26 @@ void Document::set(const std::string& path, const std::string& value) {
     }
   }
   *json = json_or_text(value);
-  *marks = marks_of(*json, marks->key, marks->value);
+  *marks = marks_of(*json, marks->key, *marks);
 }
 
-void Document::erase(const std::string& key) {
-  const auto it = json_.find(key);
-  if (it == json_.end()) return;
-  marks_.children.erase(marks_.children.begin() + std::distance(json_.begin(), it));
-  json_.erase(it);
+bool Document::erase(const std::string& path) {
+  const auto segments = segments_of(path).value_or(std::vector<std::string>());
+  Json* json = &json_;
+  Marks* marks = &marks_;
+  for (const std::string& key : segments) {
+    const auto it = json->find(key);
+    if (it == json->end()) return false;
+    const auto its_marks = marks->children.begin() + std::distance(json->begin(), it);
+    if (&key == &segments.back()) {
+      marks->children.erase(its_marks);
+      json->erase(it);
+      return true;
+    }
+    json = &*it;
+    marks = &*its_marks;
+  }
+  return false;
 }
 
 std::string in_quotes(std::string_view text) {

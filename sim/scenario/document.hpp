@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 #include <string>
@@ -35,6 +36,7 @@ struct Marks {
   Position value;
   bool overridden = false;  // the value came from --set; the positions are the nearest in the file
   std::vector<Marks> children;
+  std::shared_ptr<const std::string> file = nullptr;  // where it is of one that is extended
 };
 
 inline constexpr std::size_t max_file_bytes = 16 * 1024 * 1024;
@@ -44,6 +46,11 @@ inline constexpr std::size_t max_keys = 4096;  // in one object
 
 class Document {
  public:
+  Document() = default;
+  // REQUIRES: the marks have the shape of the JSON.
+  Document(std::string name, Json json, Marks marks)
+      : name_(std::move(name)), json_(std::move(json)), marks_(std::move(marks)) {}
+
   // Never reads more than max_file_bytes + 1, whatever the path names.
   [[nodiscard]] static Document load(const std::string& path);
   [[nodiscard]] static Document from_text(std::string name, std::string_view text);
@@ -56,7 +63,7 @@ class Document {
   // parses as JSON, else a string. Objects on the way are made; an index must exist. Whether the
   // path means anything is for the reader to say.
   void set(const std::string& path, const std::string& value);
-  void erase(const std::string& key);  // of the top level; nothing happens when it is not there
+  bool erase(const std::string& path);  // a key, by a path as above; false when it is not there
 
  private:
   [[nodiscard]] static Document from_utf8(std::string name, std::string_view text);

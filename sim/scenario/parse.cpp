@@ -6,7 +6,9 @@
 #include <set>
 
 #include "sim/protocols/registry.hpp"
+#include "sim/scenario/extends.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/shared_values.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::sim {
@@ -70,7 +72,7 @@ void read_protocol_parts(Reader& top, const ProtocolFormat& format, Scenario& sc
     format.judge_parts(config.value(), setup.value(), scenario.nodes);
 }
 
-Scenario read_scenario(const Document& document) {
+Scenario read_resolved(const Document& document) {
   Reader top(document);
   Scenario scenario;
   scenario.file = document.name();
@@ -98,8 +100,20 @@ Scenario read_scenario(const Document& document) {
   if (const auto faults = top.take("faults")) scenario.faults = read_faults(*faults, context);
   scenario.expect = read_expect(top.object("expect"), context);
   scenario.sweep = read_sweep(top.object("sweep"));
+  (void)top.take("values");  // they are put in by now, but suggested for a misspelt key
+  for (const char* key : {"extends", "without"}) {
+    if (const auto left = top.take(key))
+      left->fail_at_key("is for a file that itself says what it 'extends'; leave it out");
+  }
   top.finish();
-  scenario.effective = document.json().dump(2);
+  scenario.resolved = document.json().dump(2);
+  return scenario;
+}
+
+Scenario read_scenario(const Document& document) {
+  const bool shares = document.json().contains("values");
+  Scenario scenario = shares ? read_resolved(with_values(document)) : read_resolved(document);
+  scenario.effective = shares ? document.json().dump(2) : scenario.resolved;
   return scenario;
 }
 
@@ -146,8 +160,10 @@ void check_points(const Document& document, const Scenario& scenario) {
 }
 
 Scenario read_whole(Document document, const Overrides& overrides) {
+  document = extended(std::move(document));
   set_all(document, overrides);
   Scenario scenario = read_scenario(document);
+  refuse_idle_values(document);
   check_points(document, scenario);
   return scenario;
 }

@@ -58,9 +58,7 @@ bool names_a_file(std::string_view tag, std::string_view attribute) {
 
 // The file at a dotted key; nothing where there is none.
 std::optional<std::string> name_at(const Json& scenario, const std::string& key) {
-  std::string pointer = "/" + key;
-  std::replace(pointer.begin(), pointer.end(), '.', '/');
-  const Json::json_pointer at(pointer);
+  const Json::json_pointer at = pointer_to(key);
   if (!scenario.contains(at)) return std::nullopt;
   if (key.ends_with("topology.path") && scenario[at.parent_pointer()].value("shape", "") != "file")
     return std::nullopt;
@@ -96,6 +94,11 @@ void keep_platform(std::vector<ReadFile>& files, std::string name, const std::st
 
 }  // namespace
 
+Json::json_pointer pointer_to(std::string dotted) {
+  std::replace(dotted.begin(), dotted.end(), '.', '/');
+  return Json::json_pointer("/" + dotted);
+}
+
 std::optional<std::string> found_from(const std::string& wanted, const std::string& file) {
   const fs::path folder = fs::path(file).parent_path();
   for (const fs::path& place :
@@ -121,8 +124,7 @@ std::vector<NamedFile> files_named_by(const Scenario& scenario) {
   std::vector<NamedFile> files;
   const auto add = [&](const std::string& text) {
     const Json json = Json::parse(text);
-    for (const char* key : {"network.regions", "network.platform", "config.topology.path",
-                            "config.flood.topology.path"}) {
+    for (const char* key : keys_of_files) {
       const auto written = name_at(json, key);
       if (!written) continue;
       const auto found = found_from(*written, scenario.file);
@@ -134,10 +136,10 @@ std::vector<NamedFile> files_named_by(const Scenario& scenario) {
       if (std::find(files.begin(), files.end(), file) == files.end()) files.push_back(file);
     }
   };
-  add(scenario.effective);
+  add(scenario.resolved);
   if (scenario.sweep.axes.empty()) return files;
   for (const Overrides& point : sweep_points(scenario.sweep))
-    add(scenario_at(scenario, point).effective);
+    add(scenario_at(scenario, point).resolved);
   return files;
 }
 

@@ -14,6 +14,10 @@
 
 namespace lockstep::sim {
 
+inline constexpr const char* keys_of_files[] = {
+    "network.regions", "network.platform", "config.topology.path", "config.flood.topology.path"};
+[[nodiscard]] Json::json_pointer pointer_to(std::string dotted);
+
 // Refused where it is in none of these places.
 [[nodiscard]] std::string find_file(const Value& name);
 // The same for the scenario in `file`; nothing when it is in none of them.

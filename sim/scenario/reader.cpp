@@ -69,12 +69,12 @@ Value::Value(const Document& document)
     : Value(&document.name(), &document.json(), &document.marks(), "") {}
 
 void Value::fail(const std::string& message) const {
-  throw ScenarioError(*file_, marks_->value, path_,
+  throw ScenarioError(marks_->file ? *marks_->file : *file_, marks_->value, path_,
                       message + (marks_->overridden ? " (set by --set)" : ""));
 }
 
 void Value::fail_at_key(const std::string& message) const {
-  throw ScenarioError(*file_, marks_->key, path_,
+  throw ScenarioError(marks_->file ? *marks_->file : *file_, marks_->key, path_,
                       message + (marks_->overridden ? " (set by --set)" : ""));
 }
 

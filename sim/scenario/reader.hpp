@@ -33,6 +33,7 @@ class Value {
   [[noreturn]] void fail_at_key(const std::string& message) const;
 
   [[nodiscard]] const Json& json() const { return *json_; }
+  [[nodiscard]] const Marks& marks() const { return *marks_; }
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] const std::string& file() const { return *file_; }
 

@@ -130,6 +130,7 @@ struct Scenario {
                        // without error
   std::string setup;   // JSON text of "setup"
   std::string effective;  // JSON text of the whole scenario after overrides, defaults left out
+  std::string resolved;   // the same with its shared values put in
 };
 
 template <class Action>

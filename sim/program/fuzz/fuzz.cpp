@@ -70,7 +70,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
                           "is " + base.protocol + "; call lockstep fuzz " + base.protocol);
     }
     require_loop(base);
-    plan.written = Json::parse(base.effective);
+    plan.written = Json::parse(base.resolved);
     plan.base = anchored(plan.written, flags.from);
   }
   if (flags.seeds.empty()) {

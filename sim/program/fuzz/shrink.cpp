@@ -203,7 +203,7 @@ void write(const fs::path& path, const Json& scenario) {
 int shrink_file(const ShrinkFlags& flags) {
   const Scenario loaded = load_named(flags.file);
   require_loop(loaded);
-  const Json scenario = Json::parse(loaded.effective);
+  const Json scenario = Json::parse(loaded.resolved);
   Laboratory laboratory(flags);
   const auto start = Clock::now();
   Json plain = anchored(scenario, loaded.file);

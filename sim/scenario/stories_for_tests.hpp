@@ -1,0 +1,34 @@
+// A scenario from the keys that a test cares about, what is wrong with it, and its run.
+#pragma once
+
+#include <string>
+
+#include "sim/fabric/fabric.hpp"
+#include "sim/protocols/registry.hpp"
+#include "sim/scenario/parse.hpp"
+#include "sim/scenario/says_for_tests.hpp"
+
+namespace lockstep::sim {
+
+inline Scenario story_with(const std::string& keys, const Overrides& overrides = {}) {
+  const std::string head = R"({"format": 1, "title": "t", "protocol": "raft", "duration": "3 s",)";
+  return parse_scenario("story", head + "\n" + keys + "}", overrides);
+}
+
+// Empty where it is read.
+inline std::string flaw_of_story(const std::string& keys, const Overrides& overrides = {}) {
+  try {
+    (void)story_with(keys, overrides);
+  } catch (const ScenarioError& error) {
+    return error.what();
+  }
+  return "";
+}
+
+inline auto outcome_of_story(const std::string& keys, const Overrides& overrides = {},
+                             const RunOptions& options = {}) {
+  const Scenario scenario = story_with(keys, overrides);
+  return runner_of(scenario.protocol)(scenario, *make_loop_fabric(scenario), options);
+}
+
+}  // namespace lockstep::sim
