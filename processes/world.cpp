@@ -102,6 +102,7 @@ sim::Outcome ProcessWorld::judge() {
   outcome.figures.emplace_back("recovery_ms", sim::recovery_ms(recovery_));
   outcome.figures.insert(outcome.figures.end(), seen.figures.begin(), seen.figures.end());
   if (endpoints_.clients > 0) sim::add_client_figures(history, ended_, outcome.figures);
+  sim::name_instants(scenario_, outcome);
   outcome.steps = seen.steps.size();
   outcome.witnesses.assign(witnesses.begin(), witnesses.end());
   outcome.history = history;

@@ -95,7 +95,7 @@ std::string FaultInjector::names(const std::vector<EndpointSet>& groups) const {
 void FaultInjector::note(const std::string& kind, const std::vector<NodeView>& before,
                          const std::vector<EndpointSet>& who) {
   const bool led = std::any_of(before.begin(), before.end(), [](const NodeView& node) {
-    return node.up && (node.role == "leader" || node.role == "coordinator");
+    return node.up && plays(node.role, "leader");
   });
   const auto count = [&](std::string_view role, bool writing) {
     ++met_[{kind, role, !led ? "no leader" : writing ? "writing" : "idle"}];

@@ -1,6 +1,14 @@
 #include "sim/scenario/formats.hpp"
 
+#include <algorithm>
+
 namespace lockstep::sim {
+
+bool has_role(const ProtocolFormat& format, std::string_view role) {
+  const auto is_it = [&](const std::string& own) { return plays(own, role); };
+  return std::any_of(format.roles.begin(), format.roles.end(), is_it) ||
+         std::any_of(format.other_roles.begin(), format.other_roles.end(), is_it);
+}
 
 std::vector<std::string> with_those_of_the_world(std::vector<std::string> own, bool has_records) {
   for (const char* witness :

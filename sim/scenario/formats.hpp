@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/scenario/figures.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace lockstep::sim {
@@ -39,7 +40,12 @@ struct ProtocolFormat {
   std::vector<std::string> operations;  // workload mix and script: "put"
   std::vector<std::string> witnesses;   // expect.sometimes
   std::vector<std::string> rules;       // expect.violates
+  std::vector<std::string> other_roles = {};  // that nodes can have, besides the targets
+  FigureSpecs figures = {};                   // what its watch adds, in that order
 };
+
+// By that word or by one of its own (`plays`).
+[[nodiscard]] bool has_role(const ProtocolFormat& format, std::string_view role);
 
 // The witnesses of a protocol, with those of the world that a protocol of its kind can meet.
 [[nodiscard]] std::vector<std::string> with_those_of_the_world(std::vector<std::string> own,

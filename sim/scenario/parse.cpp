@@ -42,10 +42,7 @@ Until read_until(Reader reader, const ProtocolFormat& format) {
   Until until;
   if (const auto value = reader.take("leader_stable_for")) {
     until.leader_stable_for = value->positive_duration();
-    const auto has = [&](const char* role) {
-      return std::find(format.roles.begin(), format.roles.end(), role) != format.roles.end();
-    };
-    if (!has("leader") && !has("coordinator"))
+    if (!has_role(format, "leader"))
       value->fail("the protocol " + format.name + " has no leader; leave the key out");
   }
   if (const auto value = reader.take("recovered_for"))
@@ -81,6 +78,7 @@ Scenario read_resolved(const Document& document) {
     version.fail("format " + version.json().dump() + " is not known; write 1");
   const ProtocolFormat& format = read_protocol(top);
   scenario.protocol = format.name;
+  scenario.format = &format;
   scenario.title = top.need("title").string();
   scenario.why = top.string("why", "");
   scenario.source = top.string("source", "");

@@ -24,10 +24,6 @@ constexpr Word words[] = {
     {"clients", Kind::clients, false},
 };
 
-bool has_role(const ProtocolFormat& format, const std::string& role) {
-  return std::find(format.roles.begin(), format.roles.end(), role) != format.roles.end();
-}
-
 // "n3" as 3 where the letter is 'n'; 0 when it is not of that form.
 std::uint32_t number_after(char letter, const std::string& name) {
   if (name.size() < 2 || name[0] != letter || name[1] < '1' || name[1] > '9') return 0;

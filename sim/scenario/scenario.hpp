@@ -111,9 +111,12 @@ struct Sweep {
   std::uint32_t repeat = 1;     // runs a point, with seeds seed, seed+1, …
 };
 
+struct ProtocolFormat;
+
 struct Scenario {
   std::string file;
   std::string title, why, source, protocol;
+  const ProtocolFormat* format = nullptr;  // of the protocol; none where it was read from no text
   std::uint32_t nodes = 3;   // 1..1'000'000
   std::vector<NodeId> down;  // not started at time 0
   std::uint64_t seed = 1;

@@ -2,10 +2,17 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 #include "core/base/strong.hpp"
 
 namespace lockstep::sim {
+
+// Whether who has `role` in its protocol's words is meant by `word`: all understand Raft's.
+[[nodiscard]] constexpr bool plays(std::string_view role, std::string_view word) {
+  return role == word || (word == "leader" && role == "coordinator") ||
+         (word == "candidate" && role == "electing");
+}
 
 // Whom a fault hits, resolved when it strikes. Within one fault nobody is hit twice.
 struct Target {

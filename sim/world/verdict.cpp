@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "sim/check/linearizable.hpp"
+#include "sim/scenario/formats.hpp"
 #include "sim/stats/quantiles.hpp"
 #include "sim/world/served.hpp"
 
@@ -88,6 +89,13 @@ void settle_verdict(const Expect& expect, const std::vector<Violation>& violatio
 double recovery_ms(const Recovery& recovery) {
   return recovery.recovered ? (*recovery.recovered - recovery.calm_since).milliseconds()
                             : std::nan("");
+}
+
+void name_instants(const Scenario& scenario, Outcome& outcome) {
+  if (scenario.format == nullptr) return;
+  for (const FigureSpec& own : scenario.format->figures) {
+    if (!own.same_as.empty()) outcome.figures.emplace_back(own.same_as, outcome.figure(own.name));
+  }
 }
 
 void add_client_figures(const std::vector<HistoryOperation>& history, Instant ended,

@@ -33,6 +33,8 @@ void settle_verdict(const Expect& expect, const std::vector<Violation>& violatio
 
 using Figures = std::vector<std::pair<std::string, double>>;
 [[nodiscard]] double recovery_ms(const Recovery& recovery);  // NaN: none
+// Adds each figure that has a second name under that as well (FigureSpec::same_as).
+void name_instants(const Scenario& scenario, Outcome& outcome);
 // Latencies are those of operations that ended ok, from the request to the answer.
 void add_client_figures(const std::vector<HistoryOperation>& history, Instant ended,
                         Figures& figures);

@@ -23,6 +23,7 @@
 #include "sim/faults/conditions.hpp"
 #include "sim/faults/injector.hpp"
 #include "sim/faults/targets.hpp"
+#include "sim/scenario/formats.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/trace/step.hpp"
 #include "sim/world/alarms.hpp"
@@ -35,6 +36,7 @@
 #include "sim/world/purpose.hpp"
 #include "sim/world/recovery.hpp"
 #include "sim/world/simulated.hpp"
+#include "sim/world/vacancies.hpp"
 
 namespace lockstep::sim {
 
@@ -311,6 +313,7 @@ class World final : public Stepper,
   std::vector<Violation> violations_;
   std::set<std::string> witnesses_;
   Recovery recovery_;
+  Vacancies vacancies_{endpoints_.nodes};
 };
 
 }  // namespace lockstep::sim

@@ -37,6 +37,7 @@ bool World<P>::crash(std::uint32_t n, bool torn) {
     items_.release(slot);
   }
   look_ = watch_.take_change() || look_;
+  vacancies_.note(now_, n, false);
   return lost;
 }
 

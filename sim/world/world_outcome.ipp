@@ -101,8 +101,10 @@ void World<P>::add_figures(Outcome& outcome) {
   channels_.add_figures(figures);
   figures.emplace_back("recovery_ms", recovery_ms(recovery_));
   watch_.add_figures(figures);
-  if (endpoints_.clients == 0) return;
-  add_client_figures(load_.history(), now_, figures);
+  if (endpoints_.clients > 0) add_client_figures(load_.history(), now_, figures);
+  if (scenario_.format != nullptr && has_role(*scenario_.format, "leader"))
+    vacancies_.add_figures(now_, figures);
+  name_instants(scenario_, outcome);
 }
 
 }  // namespace lockstep::sim

@@ -37,7 +37,9 @@ void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t 
   perform_node_effects(n);
   if (options_.listener) options_.listener(std::move(traced_));
   if (!watch_.violations().empty()) collect_violations();
-  look_ = watch_.take_change() || look_;
+  if (!watch_.take_change()) return;
+  look_ = true;
+  if (!nodes_.is_copy(n)) vacancies_.note(now_, n, plays(P::role(*node.machine).role, "leader"));
 }
 
 template <class P>

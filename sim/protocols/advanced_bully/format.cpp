@@ -74,6 +74,7 @@ quorum::Table promised_table(const Scenario& scenario) {
 }
 
 ProtocolFormat advanced_bully_format() {
+  using enum FigureSpec::Kind;
   return ProtocolFormat{
       .name = "advanced_bully",
       .read_config = [](Reader& config, std::uint32_t nodes) { (void)read(config, nodes); },
@@ -118,7 +119,21 @@ ProtocolFormat advanced_bully_format() {
                 "released too early",
                 "recovery",
                 "steady leader",
-                "internal check"}};
+                "internal check"},
+      .other_roles = {"electing", "waiting"},
+      .figures =
+          {{"elections", count, "that some node began"},
+           {"coordinator_changes", count, "how often another node than before became coordinator"},
+           {"quorums_failed", count, "how often a node noted that it lacked a quorum"},
+           {"failures_predicted", count, "how often a follower foresaw that its leader would fail"},
+           {"asked_hand_overs", count, "how often a leader resigned because it was asked to"},
+           {"offences", count, "lies that were found out, counted at each node that did"},
+           {"actions_taken", count,
+            "writes of the guarded resource, counted at each node that kept one"},
+           {"tokens_refused", count, "how often a resource turned an older token away"},
+           {"last_coordinator", number, "the id of the latest coordinator; 0 without any"},
+           {"last_coordinator_ms", instant, "when the latest coordinator became it; 0 without any",
+            "last_coordinator_at_ms"}}};
 }
 
 }  // namespace lockstep::sim

@@ -36,6 +36,7 @@ bully::Config bully_settings(const Scenario& scenario) {
 }
 
 ProtocolFormat bully_format() {
+  using enum FigureSpec::Kind;
   return ProtocolFormat{
       .name = "bully",
       .read_config = [](Reader& config, std::uint32_t) { (void)read_bully_config(config); },
@@ -49,7 +50,15 @@ ProtocolFormat bully_format() {
       .witnesses = with_those_of_the_world(
           {"coordinator_changed", "two_coordinators", "election_restarted"}, false),
       .rules = {"one coordinator", "highest coordinator", "everyone knows", "recovery",
-                "internal check"}};
+                "internal check"},
+      .other_roles = {"electing", "waiting"},
+      .figures = {{"elections", count, "that some node began"},
+                  {"election_messages", count, "all that nodes sent but heartbeats"},
+                  {"coordinator_changes", count,
+                   "how often another node than before became coordinator"},
+                  {"last_coordinator_ms", instant,
+                   "when the latest coordinator became it; 0 without any",
+                   "last_coordinator_at_ms"}}};
 }
 
 }  // namespace lockstep::sim

@@ -209,6 +209,7 @@ std::string content_of(const FloodFile& file, std::uint64_t seed) {
 }
 
 ProtocolFormat flood_format() {
+  using enum FigureSpec::Kind;
   return ProtocolFormat{
       .name = "flood",
       .read_config = [](Reader& config,
@@ -230,7 +231,23 @@ ProtocolFormat flood_format() {
       .rules = {"passed on twice", "echoed", "ttl not counted down", "reach", "flood miscounted",
                 "hit without file", "hit off the way", "hit lost", "stormed through",
                 "file differs", "kept before durable", "kept twice", "index differs from disk",
-                "search unanswered", "fetch failed", "recovery", "internal check"}};
+                "search unanswered", "fetch failed", "recovery", "internal check"},
+      .other_roles = {"peer", "away"},
+      .figures = {{"searches", count, "that were answered"},
+                  {"searches_with_hits", count, "that found at least one source"},
+                  {"queries", count, "that went out; an expanding ring makes several a search"},
+                  {"query_messages", count, "that carried a query one hop"},
+                  {"query_messages_repeated", count,
+                   "that reached a peer which had heard the query"},
+                  {"most_reached_by_a_query", count,
+                   "peers that the widest query reached, its asker among them"},
+                  {"most_messages_of_a_query", count, "what the dearest query took"},
+                  {"hits_come_home", count, "hits that reached the asker"},
+                  {"queries_dropped", count, "by the rate limit, or for a full memory"},
+                  {"files_fetched", count, "fetches that were answered with the whole file"},
+                  {"files_finished", count, "files that became whole on a disk"},
+                  {"chunk_bytes_kept", bytes, "of fetched chunks that were written"},
+                  {"sources_dropped", count, "peers that a fetch gave up"}}};
 }
 
 }  // namespace lockstep::sim

@@ -80,6 +80,7 @@ Duration lamport_patience(const lamport::Config& config) {
 }
 
 ProtocolFormat lamport_format() {
+  using enum FigureSpec::Kind;
   return ProtocolFormat{
       .name = "lamport",
       .read_config = [](Reader& config,
@@ -105,7 +106,17 @@ ProtocolFormat lamport_format() {
       .rules = {"clock goes back", "clock behind what it heard", "happened-before",
                 "stamp used twice", "said before durable", "acknowledged too early",
                 "order differs", "message lost", "message twice", "logs differ", "recovery",
-                "internal check"}};
+                "internal check"},
+      .other_roles = {"electing", "waiting", "member"},
+      .figures =
+          {{"elections", count, "that some node began"},
+           {"coordinator_changes", count, "how often another node than before became coordinator"},
+           {"messages_stamped", count, "stamps given to posts; a post that is retried may get two"},
+           {"messages_in_longest_log", count, "the most posts that one node showed"},
+           {"causality_violations", count, "how often a post arrived after one with a later stamp"},
+           {"stamps_merged", count, "how often two stamps of one post met"},
+           {"gaps_asked_for", count, "how often a node asked for what it lacked"},
+           {"longest_wait_ms", duration, "the longest from a post's stamp until it was shown"}}};
 }
 
 }  // namespace lockstep::sim

@@ -193,6 +193,7 @@ raft::Configuration first_members(std::uint32_t members, std::uint32_t nodes) {
 }
 
 ProtocolFormat raft_format() {
+  using enum FigureSpec::Kind;
   return ProtocolFormat{
       .name = "raft",
       .read_config = [](Reader& config,
@@ -231,7 +232,19 @@ ProtocolFormat raft_format() {
                 "vote for older log",   "leader without votes", "commit without copies",
                 "commit of older term", "said before durable",  "configuration safety",
                 "stale lease",          "linearizability",      "recovery",
-                "steady leader",        "follower left behind", "internal check"}};
+                "steady leader",        "follower left behind", "internal check"},
+      .other_roles = {"pre_candidate"},
+      .figures = {{"candidacies", count,
+                   "how often some node stood in a further term; pre-votes do not count"},
+                  {"leaders_elected", count, "elections that were won"},
+                  {"highest_term", number, "in which a leader was elected"},
+                  {"first_leader_ms", instant, "when the first leader was elected",
+                   "first_leader_at_ms"},
+                  {"stable_leader_ms", instant,
+                   "when the latest leader was elected; none unless it leads in the end",
+                   "stable_leader_at_ms"},
+                  {"entries_committed", count,
+                   "the highest commit index: no-ops, sessions and configurations count"}}};
 }
 
 }  // namespace lockstep::sim

@@ -62,6 +62,7 @@ ProtocolFormat raft_and_flood_format() {
   both.messages = united(both.messages, flood.messages);
   both.witnesses = united(both.witnesses, flood.witnesses);
   both.rules = united(both.rules, flood.rules);
+  add_missing(both.figures, flood.figures);
   return both;
 }
 
