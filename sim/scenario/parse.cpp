@@ -125,6 +125,19 @@ void set_all(Document& document, const Overrides& overrides) {
   for (const auto& [path, value] : overrides) document.set(path, value);
 }
 
+// Cases come first, so that one which sets a whole object leaves the axes within it their say.
+void set_point(Document& document, const Sweep& sweep, Overrides point) {
+  for (const SweepAxis& axis : sweep.axes) {
+    for (std::size_t i = 0; i < axis.cases.size(); ++i) {
+      if (std::erase(point, std::pair(axis.path, axis.values[i])) == 0) continue;
+      for (const auto& [path, value] : axis.cases[i]) {
+        if (value != "null" || !document.erase(path)) document.set(path, value);
+      }
+    }
+  }
+  set_all(document, point);
+}
+
 std::string describe(const Overrides& point) {
   std::string text;
   for (const auto& [path, value] : point) text += (text.empty() ? "" : ", ") + path + " = " + value;
@@ -138,7 +151,7 @@ void check_points(const Document& document, const Scenario& scenario) {
   const Value where = top.need("sweep");
   std::size_t count = 1;
   for (const SweepAxis& axis : scenario.sweep.axes) {
-    count *= axis.values.size();
+    if (!axis.follows) count *= axis.values.size();
     if (count > most_points)
       where.fail("more than " + std::to_string(most_points) + " points; split the sweep");
   }
@@ -149,7 +162,7 @@ void check_points(const Document& document, const Scenario& scenario) {
   for (const Overrides& point : sweep_points(scenario.sweep)) {
     try {
       Document at_point = base;
-      set_all(at_point, point);
+      set_point(at_point, scenario.sweep, point);
       (void)read_scenario(at_point);
     } catch (const ScenarioError& error) {
       where.fail("at the point " + describe(point) + ": " + error.what());
@@ -193,16 +206,18 @@ Scenario parse_scenario(const std::string& name, std::string_view text,
 }
 
 std::vector<Overrides> sweep_points(const Sweep& sweep) {
-  std::vector<Overrides> points{Overrides{}};
-  for (const SweepAxis& axis : sweep.axes) {
-    std::vector<Overrides> longer;
-    for (const Overrides& point : points) {
-      for (const std::string& value : axis.values) {
-        longer.push_back(point);
-        longer.back().emplace_back(axis.path, value);
-      }
-    }
-    points = std::move(longer);
+  std::size_t count = 1;
+  std::vector<std::size_t> strides(sweep.axes.size());
+  for (std::size_t a = sweep.axes.size(); a-- > 0;) {
+    strides[a] = count;
+    if (!sweep.axes[a].follows) count *= sweep.axes[a].values.size();
+  }
+  std::vector<Overrides> points(count);
+  for (std::size_t a = 0; a < sweep.axes.size(); ++a) {
+    const SweepAxis& axis = sweep.axes[a];
+    const std::size_t stride = strides[axis.follows.value_or(a)];
+    for (std::size_t p = 0; p < count; ++p)
+      points[p].emplace_back(axis.path, axis.values[p / stride % axis.values.size()]);
   }
   return points;
 }
@@ -210,7 +225,7 @@ std::vector<Overrides> sweep_points(const Sweep& sweep) {
 Scenario scenario_at(const Scenario& scenario, const Overrides& point) {
   Document document = Document::from_text(scenario.file, scenario.effective);
   document.erase("sweep");
-  set_all(document, point);
+  set_point(document, scenario.sweep, point);
   return read_scenario(document);
 }
 

@@ -13,8 +13,6 @@
 
 namespace lockstep::sim {
 
-// Path and value, as --set path=value gives them; see Document::set.
-using Overrides = std::vector<std::pair<std::string, std::string>>;
 // From the texts "path=value" of the command line.
 [[nodiscard]] Overrides overrides_from(const std::string& file,
                                        const std::vector<std::string>& settings,
@@ -26,7 +24,7 @@ using Overrides = std::vector<std::pair<std::string, std::string>>;
 [[nodiscard]] Scenario parse_scenario(const std::string& name, std::string_view text,
                                       const Overrides& overrides = {});
 
-// The product of a sweep's axes, the last one fastest; one empty point when there is no axis.
+// Each point has a value for each axis; one empty point when there is no axis.
 [[nodiscard]] std::vector<Overrides> sweep_points(const Sweep& sweep);
 // The scenario at one point: the overrides are applied to the effective text, the sweep is left
 // out.

@@ -1,24 +1,74 @@
+#include <algorithm>
+
 #include "sim/scenario/parse_parts.hpp"
 
 namespace lockstep::sim {
+namespace {
+
+void refuse_sweep_of_itself(const std::string& path, const Value& value) {
+  if (path == "sweep" || path.starts_with("sweep.") || path.starts_with("sweep["))
+    value.fail_at_key("a sweep cannot sweep itself; remove it");
+}
+
+void read_cases(const Value& cases, SweepAxis& axis) {
+  for (const char* column : {"run", "point", "seed", "verdict", "broke", "digest"}) {
+    if (axis.path == column)
+      cases.fail_at_key("runs.csv has such a column; name the axis otherwise");
+  }
+  for (const auto& [name, settings] : cases.members()) {
+    axis.values.push_back(Json(name).dump());
+    Overrides& sets = axis.cases.emplace_back();
+    if (axis.path == "protocol") sets.emplace_back(axis.path, axis.values.back());
+    for (const auto& [path, value] : settings.members()) {
+      refuse_sweep_of_itself(path, value);
+      sets.emplace_back(path, value.json().dump());
+    }
+  }
+}
+
+SweepAxis read_axis(const std::string& path, const Value& value) {
+  refuse_sweep_of_itself(path, value);
+  SweepAxis axis{path, {}};
+  if (value.json().is_object()) {
+    read_cases(value, axis);
+  } else {
+    for (const Value& item : value.items()) axis.values.push_back(item.json().dump());
+  }
+  if (axis.values.empty()) value.fail("is empty; list the values to run");
+  return axis;
+}
+
+void read_pairs(const Value& paired, std::vector<SweepAxis>& axes) {
+  std::vector<std::string> paths;
+  for (const SweepAxis& axis : axes) paths.push_back(axis.path);
+  std::vector<bool> taken(axes.size());
+  for (const Value& group : paired.items()) {
+    std::vector<std::size_t> places;
+    for (const Value& name : group.items()) {
+      const std::size_t place = places.emplace_back(name.choice(paths));
+      if (taken[place]) name.fail("is paired twice; name all that advance together in one list");
+      taken[place] = true;
+      const SweepAxis& other = axes[places.front()];
+      if (axes[place].values.size() != other.values.size())
+        name.fail("has another number of values than " + in_quotes(other.path) + "; give it " +
+                  std::to_string(other.values.size()));
+    }
+    if (places.size() < 2) group.fail("a pair has two axes, or more; name them");
+    std::sort(places.begin(), places.end());
+    for (std::size_t i = 1; i < places.size(); ++i) axes[places[i]].follows = places.front();
+  }
+}
+
+}  // namespace
 
 // Whether the paths mean anything shows when the points are read, in parse.cpp.
 Sweep read_sweep(Reader reader) {
   Sweep sweep;
+  sweep.repeat = static_cast<std::uint32_t>(reader.integer("repeat", 1, 1, 100'000'000));
   for (const auto& [path, value] : reader.value().members()) {
-    const auto taken = reader.take(path);
-    if (path == "repeat") {
-      sweep.repeat = static_cast<std::uint32_t>(value.integer(1, 100'000'000));
-      continue;
-    }
-    if (path == "sweep" || path.rfind("sweep.", 0) == 0 || path.rfind("sweep[", 0) == 0)
-      value.fail_at_key("a sweep cannot sweep itself; remove it");
-    SweepAxis axis{path, {}};
-    for (const Value& item : value.items()) axis.values.push_back(item.json().dump());
-    if (axis.values.empty()) value.fail("is empty; list the values to run");
-    sweep.axes.push_back(std::move(axis));
+    if (path != "repeat" && path != "paired") sweep.axes.push_back(read_axis(path, value));
   }
-  reader.finish();
+  if (const auto paired = reader.take("paired")) read_pairs(*paired, sweep.axes);
   return sweep;
 }
 

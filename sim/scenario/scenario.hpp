@@ -101,13 +101,20 @@ struct Until {
                                           // since there was progress after the last one
 };
 
+// Path and value, as --set path=value gives them; see Document::set.
+using Overrides = std::vector<std::pair<std::string, std::string>>;
+
 struct SweepAxis {
   std::string path;                 // "config.election_timeout"
   std::vector<std::string> values;  // JSON text of each value
+  // Where the values are names of cases: what each of them sets, or with null removes.
+  std::vector<Overrides> cases = {};
+  std::optional<std::size_t> follows = {};  // an earlier axis, with which this one advances
 };
 
 struct Sweep {
-  std::vector<SweepAxis> axes;  // their product is the points, the last axis fastest
+  std::vector<SweepAxis>
+      axes;  // the points: the product of those that follow none, the last fastest
   std::uint32_t repeat = 1;     // runs a point, with seeds seed, seed+1, …
 };
 

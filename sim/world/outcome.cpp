@@ -10,11 +10,16 @@ namespace lockstep::sim {
 
 std::string digest_text(std::uint64_t digest) { return fmt::format("{:016x}", digest); }
 
-double Outcome::figure(std::string_view name) const {
+std::optional<double> Outcome::find_figure(std::string_view name) const {
   const auto found = std::find_if(figures.begin(), figures.end(),
                                   [&](const auto& known) { return known.first == name; });
-  check(found != figures.end(), "a run of this protocol has this figure");
-  return found->second;
+  return found == figures.end() ? std::nullopt : std::optional(found->second);
+}
+
+double Outcome::figure(std::string_view name) const {
+  const auto found = find_figure(name);
+  check(found.has_value(), "a run of this protocol has this figure");
+  return *found;
 }
 
 }  // namespace lockstep::sim

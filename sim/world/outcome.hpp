@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -49,6 +50,7 @@ struct Outcome {
   std::vector<HistoryOperation> history;
   Instant ended;
 
+  [[nodiscard]] std::optional<double> find_figure(std::string_view name) const;
   [[nodiscard]] double figure(std::string_view name) const;  // asserts that there is one
 };
 

@@ -18,6 +18,7 @@
 #include "sim/program/run/stamps.hpp"
 #include "sim/program/version.hpp"
 #include "sim/report/report.hpp"
+#include "sim/scenario/figures.hpp"
 #include "sim/trace/json_text.hpp"
 #include "sim/trace/ndjson.hpp"
 
@@ -151,6 +152,7 @@ nlohmann::ordered_json manifest_json(const RunRecord& record) {
       {"steps_total", record.recording->steps_total()},
       {"trace_complete", record.recording->complete()},
       {"effective_scenario", nlohmann::ordered_json::parse(record.scenario->effective)}};
+  manifest["figures"] = figures_json(figures_of(*record.scenario));
   if (record.more.is_object()) manifest.update(record.more);
   return manifest;
 }

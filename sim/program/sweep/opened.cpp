@@ -38,7 +38,8 @@ ManifestJson manifest_of_sweep(const AskedSweep& asked) {
           {"seed", scenario.seed},
           {"fabric", name_of(asked.work.fabric)},
           {"runs", sweep_size(scenario)},
-          {"effective_scenario", ManifestJson::parse(scenario.effective)}};
+          {"effective_scenario", ManifestJson::parse(scenario.effective)},
+          {"figures", figures_json(asked.work.figures)}};
 }
 
 // A commit with changes on top, or none, does not say what was built: then the program itself does.

@@ -77,7 +77,7 @@ std::string summary_row(std::uint64_t point, const std::string& figure,
 
 std::uint64_t sweep_size(const Scenario& scenario) {
   std::uint64_t points = 1;
-  for (const SweepAxis& axis : scenario.sweep.axes) points *= axis.values.size();
+  for (const SweepAxis& axis : scenario.sweep.axes) points *= axis.follows ? 1 : axis.values.size();
   return points * scenario.sweep.repeat;
 }
 

@@ -3,14 +3,34 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "sim/program/sweep/rows.hpp"
 
 namespace lockstep::sim {
+namespace {
+
+// All rows of a table have the same columns.
+void fit_columns(const SweepWork& work, Outcome& outcome) {
+  if (work.mixed) {
+    decltype(outcome.figures) all;
+    for (const FigureSpec& figure : work.figures)
+      all.emplace_back(figure.name, outcome.find_figure(figure.name).value_or(std::nan("")));
+    outcome.figures = std::move(all);
+  }
+}
+
+}  // namespace
 
 SweepWork::SweepWork(Scenario of, FabricKind on)
     : scenario(std::move(of)), fabric(on), points(sweep_points(scenario.sweep)) {
   for (const Overrides& point : points) at_point.push_back(scenario_at(scenario, point));
+  figures = figures_of(at_point.front());
+  for (const Scenario& one : at_point) {
+    const FigureSpecs own = figures_of(one);
+    mixed = mixed || own != figures || one.protocol != at_point.front().protocol;
+    add_missing(figures, own);
+  }
 }
 
 Scenario scenario_of_run(const SweepWork& work, std::uint64_t number) {
@@ -36,7 +56,8 @@ Jobs jobs_of(const SweepWork& work, std::vector<std::uint64_t> runs, unsigned pr
     const SweepRun run = sweep_run(work.scenario, number);
     RunOptions options;
     options.keep_history = false;
-    const Outcome outcome = execute(scenario_of_run(work, number), work.fabric, options);
+    Outcome outcome = execute(scenario_of_run(work, number), work.fabric, options);
+    fit_columns(work, outcome);
     return runs_header(work.scenario, outcome) +
            runs_row(work.scenario, run, work.points[run.point], outcome);
   };

@@ -10,6 +10,7 @@
 #include "sim/program/run/execute.hpp"
 #include "sim/program/sweep/shards.hpp"
 #include "sim/program/worker_pool.hpp"
+#include "sim/scenario/figures.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::sim {
@@ -19,6 +20,8 @@ struct SweepWork {
   FabricKind fabric = FabricKind::loop;
   std::vector<Overrides> points;
   std::vector<Scenario> at_point;  // a scenario for each of them
+  FigureSpecs figures;             // that some point has
+  bool mixed = false;              // not all points have the same
 
   SweepWork(Scenario of, FabricKind on);  // throws ScenarioError
 };
