@@ -41,6 +41,8 @@ void look_at_network(const sim::Network& network, const Refusal& refuse) {
 void look_at_faults(const sim::Scenario& scenario, const Refusal& refuse) {
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const sim::FaultAction& action = scenario.faults[i].action;
+    if (scenario.faults[i].when == sim::Fault::When::event)
+      refuse(fmt::format("faults[{}]", i), "nobody sees their steps; give it a time with 'at'");
     if (const std::string why = real_fault(action).why_not; !why.empty())
       refuse(fmt::format("faults[{}].{}", i, sim::key_of(action)), why + "; leave it out");
   }

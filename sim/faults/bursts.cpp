@@ -1,5 +1,7 @@
 #include "sim/faults/bursts.hpp"
 
+#include <algorithm>
+
 #include "sim/faults/draw.hpp"
 #include "sim/faults/injector.hpp"
 #include "sim/fuzz/estimates.hpp"
@@ -15,7 +17,9 @@ std::vector<bool> Bursts::members(const EndpointSet& set) const {
 }
 
 Bursts::RuleId Bursts::add(const Burst& burst, const EndpointSet& from, const EndpointSet& to) {
-  rules_.push_back({++last_, burst.kind, burst.ratio, burst.by, members(from), members(to)});
+  rules_.push_back(
+      {++last_, burst.kind, burst.ratio, burst.by, members(from), members(to), burst.messages});
+  wants_kinds_ = wants_kinds_ || !burst.messages.empty();
   return last_;
 }
 
@@ -23,11 +27,18 @@ bool Bursts::undo(RuleId rule) {
   return std::erase_if(rules_, [rule](const Rule& r) { return r.id == rule; }) > 0;
 }
 
+bool Bursts::fits(const Rule& rule, std::uint32_t from, std::uint32_t to) const {
+  if (!rule.from[from] || !rule.to[to]) return false;
+  return rule.messages.empty() ||
+         (from < endpoints_.nodes && to < endpoints_.nodes &&
+          std::any_of(rule.messages.begin(), rule.messages.end(),
+                      [&](const std::string& kind) { return next_.is(kind); }));
+}
+
 bool Bursts::hits(Burst::Kind kind, std::uint32_t from, std::uint32_t to, Random& random) const {
   bool hit = false;
   for (const Rule& rule : rules_) {
-    if (rule.kind == kind && rule.from[from] && rule.to[to] && random.chance(rule.ratio))
-      hit = true;
+    if (rule.kind == kind && fits(rule, from, to) && random.chance(rule.ratio)) hit = true;
   }
   return hit;
 }
@@ -36,7 +47,7 @@ Duration Bursts::late(std::uint32_t from, std::uint32_t to, Random& random) {
   Duration late;
   for (const Rule& rule : rules_) {
     const bool delays = rule.kind == Burst::Kind::delay || rule.kind == Burst::Kind::reorder;
-    if (delays && rule.from[from] && rule.to[to] && random.chance(rule.ratio))
+    if (delays && fits(rule, from, to) && random.chance(rule.ratio))
       late = late + draw_latency(rule.by, random);
   }
   delayed_ = delayed_ || late > Duration(0);
@@ -61,7 +72,7 @@ std::string text_of(const Latency& by) {
   return "?";
 }
 
-// The links: from whom, to whom, both left out or not.
+// Which messages: from whom, to whom, of which kinds; each may be left out.
 void read_some_ends(Reader& reader, const ParseContext& context, Burst& burst) {
   NoneTwice none_twice;
   const auto read = [&](const char* key, std::vector<Target>& targets) {
@@ -72,6 +83,11 @@ void read_some_ends(Reader& reader, const ParseContext& context, Burst& burst) {
   };
   read("from", burst.from);
   read("to", burst.to);
+  const auto kinds = reader.take("messages");
+  if (!kinds) return;
+  for (const Value& kind : kinds->json().is_array() ? kinds->items() : std::vector{*kinds})
+    require_message(burst.messages.emplace_back(kind.string()), kind, context.format);
+  if (burst.messages.empty()) kinds->fail("is empty; name a kind, or leave the key out for all");
 }
 
 Ratio read_some(const Value& value) {
@@ -129,8 +145,9 @@ Hold begin_burst(const Fault& fault, FaultInjector& faults, const std::vector<En
                  const std::string& what) {
   const Burst& burst = std::get<Burst>(fault.action);
   const Hold hold{.rule = faults.bursts().add(burst, who[0], who[1])};
-  const std::string some =
+  std::string some =
       burst.kind == Burst::Kind::delay ? "messages" : text_of(burst.ratio) + " of the messages";
+  for (const std::string& kind : burst.messages) some += " " + kind;
   const std::string from = who[0].empty() ? "" : " from " + faults.names({who[0]});
   const std::string to = who[1].empty() ? "" : " to " + faults.names({who[1]});
   faults.tell(spec_of(fault.action).key, some + from + to + what, {});

@@ -9,6 +9,7 @@
 
 #include "core/base/random.hpp"
 #include "sim/faults/links.hpp"
+#include "sim/faults/message_kind.hpp"
 #include "sim/scenario/faults.hpp"
 
 namespace lockstep::sim {
@@ -24,6 +25,10 @@ class Bursts {
   void clear() { rules_.clear(); }
 
   [[nodiscard]] bool none() const { return rules_.empty(); }
+  // Where some rule has asked for it, the kind of each message between nodes is told before the
+  // questions below.
+  [[nodiscard]] bool wants_kinds() const { return wants_kinds_; }
+  void next_is(MessageKind kind) { next_ = kind; }
   // Whether a message of this link is hit by a burst of this kind.
   [[nodiscard]] bool hits(Burst::Kind kind, std::uint32_t from, std::uint32_t to,
                           Random& random) const;
@@ -39,13 +44,17 @@ class Bursts {
     Ratio ratio;
     Latency by;
     std::vector<bool> from, to;  // by endpoint
+    std::vector<std::string> messages;
   };
+  [[nodiscard]] bool fits(const Rule& rule, std::uint32_t from, std::uint32_t to) const;
   [[nodiscard]] std::vector<bool> members(const EndpointSet& set) const;
 
   Endpoints endpoints_;
   std::vector<Rule> rules_;
   RuleId last_ = 0;
   bool delayed_ = false;
+  bool wants_kinds_ = false;
+  MessageKind next_;
 };
 
 }  // namespace lockstep::sim

@@ -39,12 +39,27 @@ void FaultInjector::begin() {
   }
 }
 
-void FaultInjector::strike(const Fault& fault) {
+void FaultInjector::changed(const NodeChange& change) {
+  for (const Fault* fault : triggers_.changed(world_.now(), change))
+    set_off(*fault, endpoints_.id(change.node));
+}
+
+void FaultInjector::set_off(const Fault& fault, NodeId it) {
+  at(world_.now() + fault.trigger.after, [this, &fault, it] { strike(fault, it); });
+}
+
+void FaultInjector::strike(const Fault& fault, NodeId it) {
   const FaultAction& action = fault.action;
   const std::vector<NodeView> before = world_.views();
   Targets targets(endpoints_, before, random_);
   std::string missing;
-  const auto who = targets.resolve(target_lists(action), missing);
+  auto lists = target_lists(action);
+  for (auto& list : lists) {
+    if (it != nobody)
+      std::replace(list.begin(), list.end(), Target{Target::Kind::it, nobody},
+                   Target{Target::Kind::node, it});
+  }
+  const auto who = targets.resolve(lists, missing);
   if (!who) return tell("skipped", "no " + missing + " to hit at this instant", {});
   if (scenario_.spare_majority && takes_majority(action, *who)) {
     return tell("skipped",
@@ -57,6 +72,10 @@ void FaultInjector::strike(const Fault& fault) {
   if (hold.rule != 0) world_.links_changed(false);
   const bool holds = hold.rule != 0 || hold.condition != nullptr;
   if (fault.lasts && holds) end_after(*fault.lasts, spec.end, std::move(hold));
+  if (const Fault* next = triggers_.struck(world_.now(), fault)) {
+    const bool hit = !who->empty() && !who->front().empty() && is_node(who->front().front());
+    set_off(*next, hit ? endpoints_.id(who->front().front()) : it);
+  }
 }
 
 void FaultInjector::strike_again() {

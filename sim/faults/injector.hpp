@@ -19,6 +19,7 @@
 #include "sim/faults/faultable.hpp"
 #include "sim/faults/links.hpp"
 #include "sim/faults/spec.hpp"
+#include "sim/faults/triggers.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/trace/step.hpp"
 
@@ -35,7 +36,9 @@ class FaultInjector {
                 Links& links, Bursts& bursts, const Listener& listener);
 
   void begin();  // plans every strike
-  [[nodiscard]] bool none_ahead() const { return ahead_ == 0; }
+  [[nodiscard]] bool none_ahead() const { return ahead_ == 0 && !triggers_.may_fire(world_.now()); }
+  [[nodiscard]] const Triggers& triggers() const { return triggers_; }
+  void changed(const NodeChange& change);  // plans the strikes that wait for it
 
   // What the world tells of a node: it is about to start, which comes to nothing where this is
   // true; it did start; its disk was to fail a sync, which ends now.
@@ -98,7 +101,8 @@ class FaultInjector {
     std::uint64_t strike;  // the latest that brought it
   };
 
-  void strike(const Fault& fault);
+  void set_off(const Fault& fault, NodeId it);
+  void strike(const Fault& fault, NodeId it = nobody);
   void note(const std::string& kind, const std::vector<NodeView>& before,
             const std::vector<EndpointSet>& who);
   [[nodiscard]] bool is_lost(std::uint32_t node) const;
@@ -113,6 +117,7 @@ class FaultInjector {
   Bursts& bursts_;
   const Listener& listener_;
   Random random_;
+  Triggers triggers_{scenario_};
   std::map<std::pair<std::uint32_t, std::string_view>, Held> conditions_;  // by node and name
   std::map<std::uint32_t, std::function<void()>> at_start_, at_sync_;      // by node
   std::uint64_t strikes_ = 0;

@@ -102,8 +102,10 @@ constinit const FaultSpec Tell::spec{
     .needs_disk = false,
     .strike =
         [](const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
-          const std::string& verb = std::get<Tell>(fault.action).verb;
-          faults.tell("tell", verb + " " + faults.names({who[0]}), who[0]);
+          std::string verb = std::get<Tell>(fault.action).verb;
+          const std::string to = who[1].empty() ? "" : " to " + faults.names({who[1]});
+          faults.tell("tell", verb + " " + faults.names({who[0]}) + to, who[0]);
+          for (const auto node : who[1]) verb += " " + std::to_string(node + 1);
           for (const auto node : who[0]) faults.world().order(node, verb);
           return Hold{};
         },

@@ -15,6 +15,7 @@ std::vector<Strike> lay_out(const Scenario& scenario, Random& random) {
     if (fault.from > end) continue;
     switch (fault.when) {
       case Fault::When::at: strikes.push_back({fault.from, i}); break;
+      case Fault::When::event: break;  // sim/faults/triggers.hpp
       case Fault::When::every:
         check(fault.period > Duration(0), "a period is longer than nothing");
         for (Instant at = fault.from; at <= last; at = at + fault.period)

@@ -82,6 +82,7 @@ bool Targets::add(const Target& target, EndpointSet& set, std::string& missing) 
     case Target::Kind::clients:
       for (std::uint32_t e = endpoints_.nodes; e < endpoints_.size(); ++e) take(e, set);
       return true;
+    case Target::Kind::it: missing = "node of the event"; return false;
     case Target::Kind::rest: return true;  // resolved last
   }
   return true;

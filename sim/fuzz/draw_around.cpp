@@ -60,9 +60,10 @@ Json changed_faults(Dice& dice, const Json& faults, const Scenario& base) {
   Json changed = Json::array();
   for (const Json& fault : faults) {
     if (dice.one_in(8)) continue;
+    if (changed.empty() && fault.contains("after") && !fault.contains("when")) continue;
     changed.push_back(fault);
     // A longer run is not a longer phase of faults.
-    if (fault.contains("every") && !fault.contains("until"))
+    if (!fault.contains("at") && !fault.contains("random") && !fault.contains("until"))
       changed.back()["until"] = to_text(base.duration);
     if (fault.contains("random") && !fault["random"].contains("until"))
       changed.back()["random"]["until"] = to_text(base.duration);

@@ -24,7 +24,7 @@ Reach reach_of(const std::vector<Target>& targets, std::uint32_t nodes) {
 
 std::int64_t strikes_of(const Fault& fault) {
   if (fault.when == Fault::When::at) return 1;
-  if (fault.when == Fault::When::random) return fault.times;
+  if (fault.when != Fault::When::every) return fault.times;
   return (fault.until - fault.from).ns() / fault.period.ns() + 1;
 }
 

@@ -9,7 +9,7 @@ namespace lockstep::sim {
 namespace {
 
 Instant last_strike(const Fault& fault) {
-  return fault.when == Fault::When::at ? fault.from : fault.until;
+  return fault.when == Fault::When::at ? fault.from : fault.until + fault.trigger.after;
 }
 
 // Its end has nothing to undo.
@@ -94,7 +94,14 @@ class Damage {
       if (undone) return;
       if (ends_in_time(at + *fault.lasts, harms)) return;
     }
-    if (!undone) leave(i, remedy, at, harms);
+    if (undone) return;
+    // Each strike may find another node in a role.
+    const std::int64_t strikes = std::min<std::int64_t>(strikes_of(fault), scenario_.nodes);
+    for (std::int64_t k = 0; k < strikes && harms.somebody < scenario_.nodes; ++k) {
+      const auto before = harms.somebody;
+      leave(i, remedy, at, harms);
+      if (harms.somebody == before) break;
+    }
   }
 
   // Whether what ends then ends within the run.

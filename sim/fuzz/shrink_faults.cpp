@@ -81,7 +81,7 @@ void plainer_targets(const Json& fault, const Json::json_pointer& place, std::ui
 // The key of what happens, beside those that say when.
 std::string action_of(const Json& fault) {
   for (const auto& [key, value] : fault.items()) {
-    const auto when = {"at", "every", "from", "until", "random", "for"};
+    const auto when = {"at", "every", "from", "until", "random", "for", "when", "after", "times"};
     if (std::find(when.begin(), when.end(), key) == when.end()) return key;
   }
   return "";
@@ -98,7 +98,7 @@ void unwrap(Json& fault, const std::string& action) {
 
 // Without one of the things that it may leave unsaid.
 void without_options(const Json& fault, const std::string& action, Candidates& out) {
-  for (const char* key : {"for", "from", "until"}) {
+  for (const char* key : {"for", "from", "until", "times"}) {
     if (!fault.contains(key)) continue;
     out.push_back(fault);
     out.back().erase(key);

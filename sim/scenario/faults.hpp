@@ -55,6 +55,7 @@ struct Burst {
   std::vector<Target> from, to;
   Ratio ratio;  // delay: all
   Latency by;   // reorder, delay: what is added to the latency
+  std::vector<std::string> messages = {};  // the kinds that it hits; none named: all
   static const FaultSpec specs[5];
 };
 struct SlowLink {
@@ -132,6 +133,7 @@ struct ChangeMembers {
 struct Tell {
   std::vector<Target> who;
   std::string verb;
+  std::vector<Target> second = {};  // in whose favour, of a verb that can say so
   static const FaultSpec spec;
 };  // a protocol's own verb, as {"campaign": "n1"}
 
@@ -145,9 +147,23 @@ using FaultAction = std::variant<Partition, Cut, Isolate, Swizzle, Heal, Clog, B
 // Whom it names, list by list: `who`, `from` and `to`, `who` and `second`, or `groups`.
 [[nodiscard]] std::vector<std::vector<Target>> target_lists(const FaultAction& action);
 
+// What a node does that sets a fault off.
+struct Trigger {
+  // struck: it is the first whom the fault before this one in the list hits.
+  enum class Kind : std::uint8_t { becomes, sends, receives, commits, starts, struck };
+  Kind kind = Kind::struck;
+  NodeId node;              // nobody: whichever …
+  std::string role;         // … has this role, unless it is empty
+  std::string word;         // the role it comes to have, the kind of message
+  std::uint64_t index = 0;  // that its commit index reaches
+  Duration after;
+  std::string text;  // for people
+};
+
 struct Fault {
   // at: once. every: at from + k * period. times: that many instants, uniform in [from, until].
-  enum class When : std::uint8_t { at, every, random };
+  // event: each of the first `times` that the trigger happens in [from, until].
+  enum class When : std::uint8_t { at, every, random, event };
   When when = When::at;
   Instant from;     // at: the instant; every: the first one (default: the period); random: start of
                     // the window
@@ -157,6 +173,7 @@ struct Fault {
   std::optional<Duration>
       lasts;  // "for": undone after this long (a crash restarts, a pause resumes, a cut heals)
   FaultAction action;
+  Trigger trigger = {};
 };
 
 }  // namespace lockstep::sim

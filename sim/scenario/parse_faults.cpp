@@ -1,6 +1,7 @@
 #include <string>
 
 #include "sim/faults/spec.hpp"
+#include "sim/fuzz/estimates.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -14,6 +15,19 @@ std::vector<std::string> action_names(const ProtocolFormat& format) {
   for (const FaultSpec* spec : fault_specs()) names.emplace_back(spec->key);
   names.insert(names.end(), format.verbs.begin(), format.verbs.end());
   return names;
+}
+
+Tell read_tell(const std::string& verb, const Value& value, const ParseContext& context) {
+  if (verb != context.format.verb_with_to || !value.json().is_object())
+    return {read_nodes(value, context), verb};
+  Reader reader = value.object();
+  const auto who = reader.take("who");
+  Tell tell{who ? read_nodes(*who, context) : std::vector{Target{Target::Kind::leader, nobody}},
+            verb, read_nodes(reader.need("to"), context)};
+  if (reach_of(tell.second, context.nodes).size() != 1)
+    reader.fail("to", "wants one node; name it");
+  reader.finish();
+  return tell;
 }
 
 // Reads the one action of the fault; returns its key.
@@ -32,8 +46,7 @@ std::string read_action(Reader& reader, const ParseContext& context, Fault& faul
       value->fail_at_key("nothing of the protocol " + context.format.name +
                          " is durable; leave it out");
     }
-    fault.action =
-        spec != nullptr ? spec->read(*value, context) : Tell{read_nodes(*value, context), key};
+    fault.action = spec != nullptr ? spec->read(*value, context) : read_tell(key, *value, context);
   }
   if (!found.empty()) return found;
   reader.finish();
@@ -86,12 +99,22 @@ void read_random(const Value& random, const ParseContext& context, Fault& fault)
   reader.finish();
 }
 
+void read_event(Reader& reader, const ParseContext& context, Fault& fault) {
+  fault.when = Fault::When::event;
+  fault.trigger.text = "the fault before it strikes";
+  if (const auto when = reader.take("when")) fault.trigger = read_trigger(*when, context);
+  fault.trigger.after = reader.duration("after", Duration());
+  fault.times = static_cast<std::uint32_t>(reader.integer("times", 1, 1, most_strikes));
+  read_window(reader, context, Instant(), fault);
+}
+
 void read_when(Reader& reader, const ParseContext& context, Fault& fault) {
   const auto at = reader.take("at");
   const auto every = reader.take("every");
   const auto random = reader.take("random");
-  if (at.has_value() + every.has_value() + random.has_value() > 1)
-    reader.fail("two times in one fault; keep one of 'at', 'every' and 'random'");
+  if (at.has_value() + every.has_value() + random.has_value() + context.has_event > 1)
+    reader.fail(
+        "two times in one fault; keep one of 'at', 'every', 'random', and 'when' with 'after'");
   if (at) {
     fault.when = Fault::When::at;
     fault.from = read_within(*at, context.duration);
@@ -100,17 +123,20 @@ void read_when(Reader& reader, const ParseContext& context, Fault& fault) {
     read_every(reader, *every, context, fault);
   } else if (random) {
     read_random(*random, context, fault);
+  } else if (context.has_event) {
+    read_event(reader, context, fault);
   }
 }
 
-Fault read_fault(Reader reader, const ParseContext& context) {
+Fault read_fault(Reader reader, ParseContext context) {
+  context.has_event = reader.take("when") || reader.take("after");
   Fault fault;
   read_when(reader, context, fault);
   const auto lasts = reader.take("for");
   const std::string action = read_action(reader, context, fault);
   reader.finish();
-  if (!reader.has("at") && !reader.has("every") && !reader.has("random"))
-    reader.fail("it has no time; add 'at', 'every' or 'random'");
+  if (!reader.has("at") && !reader.has("every") && !reader.has("random") && !context.has_event)
+    reader.fail("it has no time; add 'at', 'every', 'random' or 'when'");
   const FaultSpec& spec = spec_of(fault.action);
   if (lasts) {
     if (spec.lasts == Lasts::no)
@@ -130,7 +156,14 @@ Fault read_fault(Reader reader, const ParseContext& context) {
 
 std::vector<Fault> read_faults(const Value& value, const ParseContext& context) {
   std::vector<Fault> faults;
-  for (const Value& item : value.items()) faults.push_back(read_fault(item.object(), context));
+  for (const Value& item : value.items()) {
+    Fault& fault = faults.emplace_back(read_fault(item.object(), context));
+    if (fault.when != Fault::When::event || fault.trigger.kind != Trigger::Kind::struck) continue;
+    if (faults.size() == 1)
+      item.fail("'after' alone counts from the fault before it, and there is none; add 'when'");
+    if (!item.json().contains("times"))
+      fault.times = static_cast<std::uint32_t>(strikes_of(faults[faults.size() - 2]));
+  }
   return faults;
 }
 

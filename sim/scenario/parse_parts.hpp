@@ -17,6 +17,7 @@ struct ParseContext {
   std::uint32_t clients;
   Duration duration;
   const Network* network = nullptr;  // once it is read
+  bool has_event = false;            // of a fault: there is an "it"
 };
 
 [[nodiscard]] Network read_network(Reader network, const ParseContext& context);
@@ -25,6 +26,15 @@ struct ParseContext {
 [[nodiscard]] std::vector<Fault> read_faults(const Value& faults, const ParseContext& context);
 [[nodiscard]] Expect read_expect(Reader expect, const ParseContext& context);
 [[nodiscard]] Sweep read_sweep(Reader sweep);
+
+// "n2 becomes leader"
+[[nodiscard]] Trigger read_trigger(const Value& value, const ParseContext& context);
+
+// Words within the text at `place`, or of its key; each refuses what the protocol does not know.
+[[nodiscard]] std::vector<std::string> words_of(const std::string& text);
+[[nodiscard]] NodeId node_named(const std::string& name, const Value& place, std::uint32_t nodes);
+void require_role(const std::string& role, const Value& place, const ProtocolFormat& format);
+void require_message(const std::string& kind, const Value& place, const ProtocolFormat& format);
 
 // "n3" as a node of this scenario.
 [[nodiscard]] NodeId read_node(const Value& value, std::uint32_t nodes);

@@ -52,6 +52,9 @@ Target read_target(const Value& value, const ParseContext& context) {
   if (looks_numbered(name, 'n')) return Target{Kind::node, read_node(value, context.nodes)};
   if (looks_numbered(name, 'c'))
     return Target{Kind::client, NodeId(client_base + read_client(value, context))};
+  if (name == "it" && !context.has_event)
+    value.fail("'it' is the node of an event; give the fault 'when' or 'after'");
+  if (name == "it") return Target{Kind::it, nobody};
   for (const Word& word : words) {
     if (name != word.name) continue;
     if (word.role && !has_role(context.format, name)) {
@@ -64,6 +67,39 @@ Target read_target(const Value& value, const ParseContext& context) {
   }
   value.fail(in_quotes(name) + " is not a target; " +
              suggestion(name, known_targets(context.format)));
+}
+
+// Those who stand in a region are known before the run.
+void add_targets(const Value& value, const ParseContext& context, std::uint32_t clients,
+                 std::vector<Target>& targets) {
+  constexpr std::string_view prefix = "region ";
+  if (!value.string().starts_with(prefix)) return targets.push_back(read_target(value, context));
+  if (context.network == nullptr || !context.network->regions)
+    value.fail("there are no regions; name a file in network.regions");
+  const Regions& regions = *context.network->regions;
+  const std::string name = value.string().substr(prefix.size());
+  if (std::find(regions.names.begin(), regions.names.end(), name) == regions.names.end())
+    value.fail(in_quotes(name) + " is no region; " + suggestion(name, regions.names));
+  const std::size_t before = targets.size();
+  const auto add = [&](Kind kind, std::uint32_t base, std::uint32_t count) {
+    for (std::uint32_t i = 0; i < count; ++i) {
+      if (regions.names[regions.placement[i % regions.placement.size()]] == name)
+        targets.push_back({kind, NodeId(base + i + 1)});
+    }
+  };
+  add(Kind::node, 0, context.nodes);
+  add(Kind::client, client_base, clients);
+  if (targets.size() == before) value.fail("nobody stands there; see network.placement");
+}
+
+// `clients`: how many of them regions have a share of.
+std::vector<Target> read_list(const Value& value, const ParseContext& context,
+                              std::uint32_t clients) {
+  std::vector<Target> targets;
+  for (const Value& item : value.json().is_array() ? value.items() : std::vector{value})
+    add_targets(item, context, clients, targets);
+  if (targets.empty()) value.fail("is empty; name whom it hits");
+  return targets;
 }
 
 // One that means the same node or nodes wherever it stands.
@@ -102,10 +138,13 @@ std::pair<std::vector<Target>, std::vector<Target>> read_ends(Reader& reader,
 }
 
 NodeId read_node(const Value& value, std::uint32_t nodes) {
-  const std::string name = value.string();
+  return node_named(value.string(), value, nodes);
+}
+
+NodeId node_named(const std::string& name, const Value& place, std::uint32_t nodes) {
   const std::uint32_t number = number_after('n', name);
   if (number == 0 || number > nodes) {
-    value.fail(in_quotes(name) + " is not a node here; write n1" +
+    place.fail(in_quotes(name) + " is not a node here; write n1" +
                (nodes > 1 ? " to n" + std::to_string(nodes) : ""));
   }
   return NodeId(number);
@@ -123,15 +162,11 @@ std::uint32_t read_client(const Value& value, const ParseContext& context) {
 }
 
 std::vector<Target> read_targets(const Value& value, const ParseContext& context) {
-  if (!value.json().is_array()) return {read_target(value, context)};
-  std::vector<Target> targets;
-  for (const Value& item : value.items()) targets.push_back(read_target(item, context));
-  if (targets.empty()) value.fail("is empty; name whom it hits");
-  return targets;
+  return read_list(value, context, context.clients);
 }
 
 std::vector<Target> read_nodes(const Value& value, const ParseContext& context) {
-  std::vector<Target> targets = read_targets(value, context);
+  std::vector<Target> targets = read_list(value, context, 0);
   for (const Target& target : targets) {
     if (target.kind == Kind::client || target.kind == Kind::clients)
       value.fail("this can happen to nodes only, not to clients; name nodes");

@@ -29,7 +29,8 @@ struct Target {
     minority,  // random sets of nodes
     rest,      // every node (and every client) not named elsewhere in this fault
     all,       // every node
-    clients    // every client
+    clients,   // every client
+    it         // the node of the event that set the fault off
   };
   Kind kind = Kind::node;
   NodeId id;  // node, client

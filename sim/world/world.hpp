@@ -169,6 +169,7 @@ class World final : public Stepper,
   void launch(std::uint32_t n);
   void step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t message);
   void begin_trace(std::uint32_t n, const NodeEvent& event, std::uint64_t message);
+  void observe(std::uint32_t n, const NodeEvent* event);  // null: it crashed
   void step_client(std::uint32_t c, const ClientEvent& event, std::uint64_t message);
   void perform_node_effects(std::uint32_t n);
   void perform_client_effects(std::uint32_t c);
@@ -313,6 +314,7 @@ class World final : public Stepper,
   std::vector<Violation> violations_;
   std::set<std::string> witnesses_;
   Recovery recovery_;
+  const bool observed_ = !faults_.triggers().none();
   Vacancies vacancies_{endpoints_.nodes};
 };
 

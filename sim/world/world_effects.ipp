@@ -124,6 +124,7 @@ void World<P>::send(std::uint32_t n, NodeId as, std::uint32_t to,
                     typename Alphabet::Message&& message) {
   using Message = typename Alphabet::Message;
   const std::uint32_t from = nodes_.endpoint_of(n);
+  if (channels_.bursts().wants_kinds()) channels_.bursts().next_is(kind_of_message(message));
   const auto send_to = [&](std::uint32_t copy, Message&& what) {
     transmit(from, to, std::move(what), [&](Item& item, Message&& arrived, std::uint64_t number) {
       item = ForNode{copy, from, number, Received<Message>{as, std::move(arrived)}};

@@ -82,6 +82,7 @@ void World<P>::judge(Outcome& outcome) {
 
   settle_verdict(expect, violations_, witnesses_, outcome);
   add_figures(outcome);
+  for (std::string& line : faults_.triggers().unfired()) outcome.reasons.push_back(std::move(line));
   outcome.digest = digest_.value();
   outcome.steps = steps_;
   outcome.delivered = channels_.counts.delivered;

@@ -34,12 +34,31 @@ void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t 
     for (const auto& effect : effects_) traced_.effects.push_back(to_text(effect));
     if constexpr (requires { watch_.take_news(); }) traced_.news = watch_.take_news();
   }
+  if (observed_ && !nodes_.is_copy(n)) observe(n, &event);
   perform_node_effects(n);
   if (options_.listener) options_.listener(std::move(traced_));
   if (!watch_.violations().empty()) collect_violations();
   if (!watch_.take_change()) return;
   look_ = true;
   if (!nodes_.is_copy(n)) vacancies_.note(now_, n, plays(P::role(*node.machine).role, "leader"));
+}
+
+// Before the effects are performed: a fault that the step sets off comes before its write ends.
+template <class P>
+void World<P>::observe(std::uint32_t n, const NodeEvent* event) {
+  using Message = typename Alphabet::Message;
+  NodeChange change{.node = n};
+  if (event != nullptr) {
+    const RoleView view = P::role(*nodes_[n].machine);
+    change = {n, view.role, view.commit, std::holds_alternative<Started<typename Alphabet::Record>>(*event)};
+    if (const auto* received = std::get_if<Received<Message>>(event))
+      change.received = kind_of_message(received->message);
+    for (const auto& effect : effects_) {
+      if (const auto* sent = std::get_if<Send<Message>>(&effect))
+        change.sent.push_back(kind_of_message(sent->message));
+    }
+  }
+  faults_.changed(change);
 }
 
 template <class P>

@@ -93,11 +93,13 @@ NodeEvent RaftProtocol::read_event(const nlohmann::json& event) const {
 }
 
 bool RaftProtocol::order(NodeProcess& node, const std::string& verb) {
-  const char* const target = verb == "campaign"              ? "/v1/admin/campaign"
-                             : verb == "transfer_leadership" ? "/v1/admin/transfer"
-                                                             : nullptr;
-  if (target != nullptr) node.command(target, "", [](bool) {});
-  return target != nullptr;
+  const bool transfers = verb.starts_with("transfer_leadership");
+  if (!transfers && verb != "campaign") return false;
+  std::string target = transfers ? "/v1/admin/transfer" : "/v1/admin/campaign";
+  if (const auto blank = verb.find(' '); blank != std::string::npos)
+    target += "?to=" + verb.substr(blank + 1);
+  node.command(target, "", [](bool) {});
+  return true;
 }
 
 bool RaftProtocol::agreed(const std::vector<sim::EndpointSet>& groups) const {

@@ -78,7 +78,7 @@ struct RaftProtocol {
   }
   static std::optional<kv::Request> tell(std::string_view verb) {
     if (verb == "campaign") return kv::Request(kv::Campaign{});
-    if (verb == "transfer_leadership") return kv::Request(kv::TransferLeadership{nobody});
+    if (verb.starts_with("transfer_leadership")) return kv::Request(transfer_in(verb));
     if (verb == "name_members") return kv::Request(kv::NameMembers{});
     if (verb == "snapshot") return kv::Request(kv::TakeSnapshot{});
     if (verb.starts_with("change_members")) return kv::Request(change_in(verb));

@@ -50,6 +50,12 @@ kv::ChangeMembers change_in(std::string_view verb) {
   return {wish.add, wish.remove, {}, wish.learners, wish.cancel};
 }
 
+kv::TransferLeadership transfer_in(std::string_view verb) {
+  const std::size_t blank = verb.find(' ');
+  if (blank == std::string_view::npos) return {nobody};
+  return {NodeId(static_cast<std::uint32_t>(std::stoul(std::string(verb.substr(blank)))))};
+}
+
 kv::Operation operation_of(const HistoryOperation& wish) {
   if (wish.verb == "put") return kv::Put{wish.key, wish.value};
   if (wish.verb == "get") return kv::Get{wish.key};

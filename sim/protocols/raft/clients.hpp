@@ -25,6 +25,8 @@ struct StoreConfig : kv::Config {
 
 // "change_members +4 -2 learners cancel"
 [[nodiscard]] kv::ChangeMembers change_in(std::string_view verb);
+// "transfer_leadership", or "transfer_leadership 3".
+[[nodiscard]] kv::TransferLeadership transfer_in(std::string_view verb);
 
 [[nodiscard]] kv::Operation operation_of(const HistoryOperation& wish);
 // Fills in what the client was told.

@@ -234,6 +234,7 @@ ProtocolFormat raft_format() {
                 "stale lease",          "linearizability",      "recovery",
                 "steady leader",        "follower left behind", "internal check"},
       .other_roles = {"pre_candidate"},
+      .verb_with_to = "transfer_leadership",
       .figures = {{"candidacies", count,
                    "how often some node stood in a further term; pre-votes do not count"},
                   {"leaders_elected", count, "elections that were won"},

@@ -1,0 +1,63 @@
+#include <algorithm>
+#include <charconv>
+#include <sstream>
+
+#include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/suggest.hpp"
+#include "sim/scenario/units.hpp"
+
+namespace lockstep::sim {
+
+std::vector<std::string> words_of(const std::string& text) {
+  std::vector<std::string> found;
+  std::istringstream stream(text);
+  for (std::string word; stream >> word;) found.push_back(word);
+  return found;
+}
+
+void require_role(const std::string& role, const Value& place, const ProtocolFormat& format) {
+  if (role == "down" || has_role(format, role)) return;
+  std::vector<std::string> known = format.roles;
+  known.insert(known.end(), format.other_roles.begin(), format.other_roles.end());
+  known.emplace_back("down");
+  place.fail(in_quotes(role) + " is no role of " + format.name + "; " + suggestion(role, known));
+}
+
+void require_message(const std::string& kind, const Value& place, const ProtocolFormat& format) {
+  std::vector<std::string> known;
+  for (const MessageFormat& message : format.messages) known.push_back(message.name);
+  if (std::find(known.begin(), known.end(), kind) == known.end())
+    place.fail(in_quotes(kind) + " is no message of " + format.name + "; " +
+               suggestion(kind, known));
+}
+
+Trigger read_trigger(const Value& value, const ParseContext& context) {
+  using enum Trigger::Kind;
+  const std::vector<std::string> verbs{"becomes", "sends", "receives", "commits", "starts"};
+  Trigger trigger;
+  trigger.text = value.string();
+  const std::vector<std::string> said = words_of(trigger.text);
+  const auto verb = said.size() < 2 ? verbs.end() : std::find(verbs.begin(), verbs.end(), said[1]);
+  if (verb == verbs.end() || said.size() != (*verb == "starts" ? 2U : 3U))
+    value.fail(in_quotes(trigger.text) +
+               " is no event; write a node, a role or 'any', then 'becomes ROLE', 'sends MESSAGE', "
+               "'receives MESSAGE', 'commits INDEX' or 'starts'");
+  trigger.kind = static_cast<Trigger::Kind>(verb - verbs.begin());
+  trigger.word = said.back();
+  if (is_digit(said[0].back())) {
+    trigger.node = node_named(said[0], value, context.nodes);
+  } else if (said[0] != "any") {
+    require_role(said[0], value, context.format);
+    trigger.role = said[0];
+  }
+  if (trigger.kind == becomes) require_role(trigger.word, value, context.format);
+  if (trigger.kind == sends || trigger.kind == receives)
+    require_message(trigger.word, value, context.format);
+  if (trigger.kind != commits) return trigger;
+  const char* const end = trigger.word.data() + trigger.word.size();
+  if (std::from_chars(trigger.word.data(), end, trigger.index).ptr != end || trigger.index == 0)
+    value.fail(in_quotes(trigger.word) + " is no index; write a number from 1");
+  return trigger;
+}
+
+}  // namespace lockstep::sim
