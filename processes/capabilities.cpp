@@ -89,6 +89,9 @@ void require_possible(const sim::Scenario& scenario) {
     refuse("disk.lies", "the disk is this machine's, and a killed process loses nothing of it");
   if (scenario.spare_majority)
     refuse("budget", "nobody counts here whom faults take away; leave it out");
+  if (!scenario.servers.empty()) refuse("servers", "all nodes are started alike; leave it out");
+  if (scenario.ties != sim::Ties::planned)
+    refuse("ties", "the order of their steps is this machine's; leave it out");
   look_at_network(scenario.network, refuse);
   look_at_faults(scenario, refuse);
   look_at_config(*protocol, refuse);

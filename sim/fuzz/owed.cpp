@@ -70,6 +70,7 @@ bool leaves_enough(const Scenario& scenario) { return enough(scenario, harms_of(
 std::optional<Duration> owed_within(const Scenario& scenario) {
   const auto& attacks = protocol_named(scenario.protocol).attacks;
   if (!attacks || attacks->owes == nullptr) return std::nullopt;
+  if (!scenario.servers.empty()) return std::nullopt;  // the estimates know one config
   const Harms harms = harms_of(scenario);
   const bool lossy = !scenario.network.loss.never() && !harms.calm;
   if (!enough(scenario, harms)) return std::nullopt;

@@ -42,6 +42,7 @@ struct ProtocolFormat {
   std::vector<std::string> rules;       // expect.violates
   std::vector<std::string> other_roles = {};  // that nodes can have, besides the targets
   std::string verb_with_to = {};  // may name a second node, and then is told as "verb 3"
+  std::vector<std::string> server_keys = {};  // of config, in which nodes may differ
   FigureSpecs figures = {};                   // what its watch adds, in that order
 };
 

@@ -93,6 +93,8 @@ Scenario read_resolved(const Document& document) {
   context.network = &scenario.network;
   scenario.disk = read_disk(top.object("disk"));
   read_protocol_parts(top, format, scenario);
+  scenario.servers = read_servers(top, context);
+  scenario.ties = static_cast<Ties>(top.choice("ties", {"planned", "reversed", "shuffled"}, 0));
   scenario.workload = read_workload(top.object("workload"), context);
   scenario.spare_majority = top.choice("budget", {"none", "majority"}, 0) == 1;
   if (const auto faults = top.take("faults")) scenario.faults = read_faults(*faults, context);

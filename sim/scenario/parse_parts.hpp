@@ -22,6 +22,8 @@ struct ParseContext {
 
 [[nodiscard]] Network read_network(Reader network, const ParseContext& context);
 [[nodiscard]] Disk read_disk(Reader disk);
+[[nodiscard]] std::map<NodeId, ServerSettings> read_servers(Reader& top,
+                                                            const ParseContext& context);
 [[nodiscard]] Workload read_workload(Reader workload, const ParseContext& context);
 [[nodiscard]] std::vector<Fault> read_faults(const Value& faults, const ParseContext& context);
 [[nodiscard]] Expect read_expect(Reader expect, const ParseContext& context);

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
@@ -118,6 +120,15 @@ struct Sweep {
   std::uint32_t repeat = 1;     // runs a point, with seeds seed, seed+1, …
 };
 
+// In what one node differs from the others.
+struct ServerSettings {
+  std::string config;  // JSON text of all of its config; empty: the scenario's
+  std::optional<Latency> disk;
+};
+
+// The order of messages, timers and syncs that are due at one instant.
+enum class Ties : std::uint8_t { planned, reversed, shuffled };
+
 struct ProtocolFormat;
 
 struct Scenario {
@@ -131,6 +142,8 @@ struct Scenario {
   Until until;
   Network network;
   Disk disk;
+  std::map<NodeId, ServerSettings> servers;
+  Ties ties = Ties::planned;
   bool spare_majority = false;  // "budget": "majority": faults that would take one away are skipped
   Workload workload;
   std::vector<Fault> faults;
@@ -142,6 +155,10 @@ struct Scenario {
   std::string effective;  // JSON text of the whole scenario after overrides, defaults left out
   std::string resolved;   // the same with its shared values put in
 };
+
+// The scenario as a node sees it that has a config of its own.
+[[nodiscard]] std::shared_ptr<const Scenario> with_config(const Scenario& scenario,
+                                                          std::string config);
 
 template <class Action>
 [[nodiscard]] bool has_fault(const Scenario& scenario) {

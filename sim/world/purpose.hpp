@@ -19,7 +19,8 @@ enum class Purpose : std::uint64_t {
   treason,
   topology,
   files,
-  rosters
+  rosters,
+  ties
 };
 
 }  // namespace lockstep::sim

@@ -7,11 +7,12 @@
 // (sim/faults/injector.hpp). The world lets what is due reach them, in order.
 //
 // One seed gives one run: every stream of chance is seeded from (seed, purpose, node, incarnation),
-// things that are due at the same instant happen in the order they were planned, and the digest
-// folds every (time, endpoint, event, effects).
+// things that are due at the same instant happen in the order they were planned (or that of
+// ties.hpp), and the digest folds every (time, endpoint, event, effects).
 #pragma once
 
 #include <functional>
+#include <map>
 #include <set>
 #include <variant>
 
@@ -36,6 +37,7 @@
 #include "sim/world/purpose.hpp"
 #include "sim/world/recovery.hpp"
 #include "sim/world/simulated.hpp"
+#include "sim/world/ties.hpp"
 #include "sim/world/vacancies.hpp"
 
 namespace lockstep::sim {
@@ -167,6 +169,8 @@ class World final : public Stepper,
   }
   bool waits(std::uint32_t node);  // what is being performed, for a paused node
   void launch(std::uint32_t n);
+  void leave_instant();
+  const typename P::Config& config_of(NodeId node);
   void step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t message);
   void begin_trace(std::uint32_t n, const NodeEvent& event, std::uint64_t message);
   void observe(std::uint32_t n, const NodeEvent* event);  // null: it crashed
@@ -276,6 +280,7 @@ class World final : public Stepper,
   const Endpoints endpoints_;
   const Instant end_;
   const typename P::Config config_;
+  std::map<NodeId, typename P::Config> own_configs_;
   Agenda agenda_;
   Pool<Item> items_;
   Nodes<Machine> nodes_;
@@ -284,6 +289,7 @@ class World final : public Stepper,
   Random disk_fault_random_;
   Random treason_random_;
   Random disk_random_;
+  Random ties_random_{mix_seed(scenario_.seed, static_cast<std::uint64_t>(Purpose::ties))};
   FaultInjector faults_;
   Load load_;
   typename P::Watch watch_;
@@ -314,7 +320,7 @@ class World final : public Stepper,
   std::vector<Violation> violations_;
   std::set<std::string> witnesses_;
   Recovery recovery_;
-  const bool observed_ = !faults_.triggers().none();
+  const bool observed_ = !faults_.triggers().none() || scenario_.ties != Ties::planned;
   Vacancies vacancies_{endpoints_.nodes};
 };
 

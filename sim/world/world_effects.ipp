@@ -216,9 +216,12 @@ void World<P>::perform_client_effects(std::uint32_t c) {
 template <class P>
 void World<P>::begin_sync(std::uint32_t n) {
   Node& node = nodes_[n];
+  const auto own = scenario_.servers.find(id(nodes_.endpoint_of(n)));
+  const bool differs = own != scenario_.servers.end() && own->second.disk;
+  const Latency& usual = differs ? *own->second.disk : scenario_.disk.latency;
   const Duration latency = node.disk.faults.latency
                                ? *node.disk.faults.latency
-                               : draw_latency(scenario_.disk.latency, disk_random_);
+                               : draw_latency(usual, disk_random_);
   plan(now_ + latency, SyncEnds{n, node.incarnation, node.disk.issued()});
 }
 

@@ -67,8 +67,20 @@ bool World<P>::waits(std::uint32_t node) {
   return keep_slot_ = nodes_[node].pause.keeps(due_, agenda_);
 }
 
+// What the scenario itself does keeps the order of its file.
+template <class P>
+void World<P>::leave_instant() {
+  if (scenario_.ties == Ties::planned) return;
+  break_ties(agenda_, scenario_.ties, ties_random_, [this](Slot slot) {
+    const Item& item = items_[slot];
+    if (const auto* for_node = std::get_if<ForNode>(&item)) return for_node->message != 0;
+    return !std::holds_alternative<Fault>(item) && !std::holds_alternative<Scripted>(item);
+  });
+}
+
 template <class P>
 void World<P>::perform() {
+  if (observed_ && agenda_.next().at > now_) leave_instant();
   due_ = agenda_.pop();
   if (look_ && due_.at > now_)
     look_for_recovery();  // once an instant, however many nodes changed in it
@@ -146,6 +158,15 @@ void World<P>::deliver(const ForClient& item) {
 }
 
 template <class P>
+const typename P::Config& World<P>::config_of(NodeId node) {
+  const auto own = scenario_.servers.find(node);
+  if (own == scenario_.servers.end() || own->second.config.empty()) return config_;
+  if (!own_configs_.contains(node))
+    own_configs_.emplace(node, P::config(*with_config(scenario_, own->second.config)));
+  return own_configs_.at(node);
+}
+
+template <class P>
 void World<P>::launch(std::uint32_t n) {
   Node& node = nodes_[n];
   if (node.machine) return;
@@ -165,10 +186,10 @@ void World<P>::launch(std::uint32_t n) {
                                       n + 1, node.incarnation.value());
   const NodeId self = id(nodes_.endpoint_of(n));
   if constexpr (requires { P::make(self, scenario_, config_, seed, node.disk.wiped()); }) {
-    node.machine.emplace(P::make(self, scenario_, config_, seed, node.disk.wiped()));
+    node.machine.emplace(P::make(self, scenario_, config_of(self), seed, node.disk.wiped()));
     if (!nodes_.is_copy(n)) watch_.started(now_, self, found.records, node.disk.wiped());
   } else {
-    node.machine.emplace(P::make(self, scenario_, config_, seed));
+    node.machine.emplace(P::make(self, scenario_, config_of(self), seed));
     if (!nodes_.is_copy(n)) watch_.started(now_, self, found.records);
   }
   disk_contents_.started(n, found.records);

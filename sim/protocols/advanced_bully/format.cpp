@@ -121,6 +121,7 @@ ProtocolFormat advanced_bully_format() {
                 "steady leader",
                 "internal check"},
       .other_roles = {"electing", "waiting"},
+      .server_keys = {"predicts", "hysteresis", "min_office"},
       .figures =
           {{"elections", count, "that some node began"},
            {"coordinator_changes", count, "how often another node than before became coordinator"},

@@ -52,6 +52,7 @@ ProtocolFormat bully_format() {
       .rules = {"one coordinator", "highest coordinator", "everyone knows", "recovery",
                 "internal check"},
       .other_roles = {"electing", "waiting"},
+      .server_keys = {"heartbeat", "heartbeat_timeout", "answer_timeout", "coordinator_timeout"},
       .figures = {{"elections", count, "that some node began"},
                   {"election_messages", count, "all that nodes sent but heartbeats"},
                   {"coordinator_changes", count,

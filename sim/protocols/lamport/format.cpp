@@ -108,6 +108,8 @@ ProtocolFormat lamport_format() {
                 "order differs", "message lost", "message twice", "logs differ", "recovery",
                 "internal check"},
       .other_roles = {"electing", "waiting", "member"},
+      .server_keys = {"heartbeat", "heartbeat_timeout", "answer_timeout", "coordinator_timeout",
+                      "max_entries", "max_in_flight"},
       .figures =
           {{"elections", count, "that some node began"},
            {"coordinator_changes", count, "how often another node than before became coordinator"},

@@ -63,6 +63,7 @@ ProtocolFormat raft_and_flood_format() {
   both.witnesses = united(both.witnesses, flood.witnesses);
   both.rules = united(both.rules, flood.rules);
   add_missing(both.figures, flood.figures);
+  both.server_keys.clear();
   return both;
 }
 
