@@ -68,6 +68,12 @@ void look_at_claims(const sim::Expect& expect, const Protocol& protocol, const R
   if (!of_the_world.contains(expect.violates) && !protocol.rules().contains(expect.violates))
     refuse("expect.violates",
            "'" + expect.violates + "' cannot be seen from outside a node; it wants the simulator");
+  const sim::RunClaims& claims = expect.claims;
+  if (!claims.states.empty() || !claims.messages.empty() || !claims.answers.empty() ||
+      !claims.unseen.empty() || claims.recovers_each_within)
+    refuse("expect",
+           "states, never, messages, answers and recovers_each_within are judged in the simulator; "
+           "leave them out");
   if (expect.steady)
     refuse("expect.steady", "whether a leader stays is judged in the simulator; leave it out");
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "sim/claims/run_check.hpp"
+#include "sim/scenario/figures.hpp"
 #include "sim/world/verdict.hpp"
 
 namespace lockstep::processes {
@@ -93,16 +95,18 @@ sim::Outcome ProcessWorld::judge() {
   if (!stopped_early_)
     sim::judge_recovery(scenario_.expect, recovery_, ended_, violations, outcome);
   sim::judge_history(scenario_.expect, history, ended_, violations, outcome);
-  sim::settle_verdict(scenario_.expect, violations, witnesses, outcome, protocol_->unknowable());
-
-  // What the nodes sent one another is not counted; the names are the simulator's.
-  for (const char* name : {"messages_sent", "messages_delivered", "messages_lost",
-                           "messages_duplicated", "bytes_sent"})
-    outcome.figures.emplace_back(name, std::nan(""));
   outcome.figures.emplace_back("recovery_ms", sim::recovery_ms(recovery_));
   outcome.figures.insert(outcome.figures.end(), seen.figures.begin(), seen.figures.end());
   if (endpoints_.clients > 0) sim::add_client_figures(history, ended_, outcome.figures);
   sim::name_instants(scenario_, outcome);
+  sim::judge_claims(scenario_.expect.claims, history, witnesses, ended_, violations, outcome);
+  sim::settle_verdict(scenario_.expect, violations, witnesses, outcome, protocol_->unknowable());
+  // What the nodes sent one another is not counted; the names are the simulator's.
+  auto place = outcome.figures.begin();
+  for (const sim::FigureSpec& figure : sim::world_figures()) {
+    if (!outcome.find_figure(figure.name))
+      place = outcome.figures.emplace(place, figure.name, std::nan("")) + 1;
+  }
   outcome.steps = seen.steps.size();
   outcome.witnesses.assign(witnesses.begin(), witnesses.end());
   outcome.history = history;

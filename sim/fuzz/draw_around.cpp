@@ -79,6 +79,7 @@ Json changed_faults(Dice& dice, const Json& faults, const Scenario& base) {
 Json claims_of(const Json& scenario, Budget budget) {
   Json expect = scenario.value("expect", Json::object());
   for (const char* key : {"sometimes", "violates", "recovers_within", "steady"}) expect.erase(key);
+  for (const char* key : keys_of_run_claims) expect.erase(key);
   if (budget == Budget::none) return expect;
   Json plain = scenario;
   plain.erase("expect");

@@ -4,6 +4,7 @@
 #include <array>
 #include <string>
 
+#include "sim/claims/run_check.hpp"
 #include "sim/fuzz/shrink_care.hpp"
 #include "sim/fuzz/shrink_edits.hpp"
 
@@ -237,6 +238,7 @@ Json stripped(Json scenario, const RunEnd& end) {
   if ((rests_on_recovery(end.rule) || steady) && before.contains("recovers_within"))
     expect["recovers_within"] = before["recovers_within"];
   if (steady) expect["steady"] = true;
+  if (is_of_claim(end.rule)) expect.update(claim_told_of(before, end.rule, end.text));
   scenario.erase("expect");
   if (!expect.empty()) scenario["expect"] = expect;
   return scenario;
@@ -256,7 +258,7 @@ Json told(Json scenario, const RunEnd& end) {
   }
   Json expect = scenario.value("expect", Json::object());
   if (expect.value("linearizable", true) == false) expect.erase("linearizable");
-  if (rule) expect["violates"] = end.rule;
+  if (rule && !is_of_claim(end.rule)) expect["violates"] = end.rule;
   if (!expect.empty()) out["expect"] = expect;
   return out;
 }

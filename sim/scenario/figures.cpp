@@ -6,19 +6,19 @@
 
 namespace lockstep::sim {
 
-std::string_view name_of(FigureSpec::Kind kind) {
+std::string_view name_of(FigureKind kind) {
   constexpr std::string_view names[] = {"count", "bytes", "duration", "instant",
                                         "share", "rate",  "number"};
   return names[static_cast<std::size_t>(kind)];
 }
 
-std::string_view unit_of(FigureSpec::Kind kind) {
+std::string_view unit_of(FigureKind kind) {
   constexpr std::string_view units[] = {"", "B", "ms", "ms", "", "/s", ""};
   return units[static_cast<std::size_t>(kind)];
 }
 
 const FigureSpecs& world_figures() {
-  using enum FigureSpec::Kind;
+  using enum FigureKind;
   static const FigureSpecs figures{
       {"messages_sent", count, "by nodes and clients, heartbeats and lost ones included"},
       {"messages_delivered", count, "that a node or client received, second copies included"},
@@ -34,7 +34,7 @@ const FigureSpecs& world_figures() {
 }
 
 const FigureSpecs& client_figures() {
-  using enum FigureSpec::Kind;
+  using enum FigureKind;
   static const FigureSpecs figures{
       {"operations_ok", count, "that got their answer, however late"},
       {"operations_failed", count, "that are known to have had no effect"},
@@ -53,7 +53,7 @@ const FigureSpecs& client_figures() {
 }
 
 const FigureSpecs& leader_figures() {
-  using enum FigureSpec::Kind;
+  using enum FigureKind;
   static const FigureSpecs figures{
       {"failover_ms", duration,
        "the longest from when the only leader crashed or stepped down until somebody led; none "

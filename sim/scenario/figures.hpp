@@ -13,10 +13,11 @@ namespace lockstep::sim {
 
 struct Scenario;
 
+enum class FigureKind : std::uint8_t { count, bytes, duration, instant, share, rate, number };
+
 struct FigureSpec {
-  enum class Kind : std::uint8_t { count, bytes, duration, instant, share, rate, number };
   std::string_view name;
-  Kind kind = Kind::count;
+  FigureKind kind = FigureKind::count;
   std::string_view meaning;
   // Of an instant whose name does not say so: a run has it under this name as well.
   std::string_view same_as = {};
@@ -25,8 +26,8 @@ struct FigureSpec {
 };
 using FigureSpecs = std::vector<FigureSpec>;
 
-[[nodiscard]] std::string_view name_of(FigureSpec::Kind kind);
-[[nodiscard]] std::string_view unit_of(FigureSpec::Kind kind);  // empty where it has none
+[[nodiscard]] std::string_view name_of(FigureKind kind);
+[[nodiscard]] std::string_view unit_of(FigureKind kind);  // empty where it has none
 
 // Of every run; of one with clients; of a protocol that has a leader.
 [[nodiscard]] const FigureSpecs& world_figures();

@@ -21,7 +21,7 @@ TEST_CASE("a run has the figures that its protocol lists, and their names tell t
     for (const FigureSpec& figure : figures_of(story_with(keys, which))) {
       listed.emplace_back(figure.name);
       const std::string_view name = figure.same_as.empty() ? figure.name : figure.same_as;
-      CHECK(name.ends_with("_at_ms") == (figure.kind == FigureSpec::Kind::instant));
+      CHECK(name.ends_with("_at_ms") == (figure.kind == FigureKind::instant));
       CHECK(name.ends_with("_ms") == (unit_of(figure.kind) == "ms"));
     }
     for (const auto& figure : outcome_of_story(keys, which).figures) found.push_back(figure.first);

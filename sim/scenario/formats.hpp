@@ -20,6 +20,14 @@ struct MessageFormat {
   friend bool operator==(const MessageFormat&, const MessageFormat&) = default;
 };
 
+// Of a node's state, for claims. "term" and "commit" are those of its RoleView; the others come
+// from P::field(machine, name), as "7", "n1 n2" or "none"; a table is asked for "name.key".
+struct StateField {
+  enum class Kind : std::uint8_t { number, nodes, text, table };
+  std::string name;
+  Kind kind = Kind::number;
+};
+
 struct ProtocolFormat {
   std::string name;
   // Read the object, refuse what is wrong in it and call finish(). What they read is read again,
@@ -43,6 +51,7 @@ struct ProtocolFormat {
   std::vector<std::string> other_roles = {};  // that nodes can have, besides the targets
   std::string verb_with_to = {};  // may name a second node, and then is told as "verb 3"
   std::vector<std::string> server_keys = {};  // of config, in which nodes may differ
+  std::vector<StateField> state = {};         // besides the role
   FigureSpecs figures = {};                   // what its watch adds, in that order
 };
 

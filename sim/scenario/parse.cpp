@@ -98,7 +98,7 @@ Scenario read_resolved(const Document& document) {
   scenario.workload = read_workload(top.object("workload"), context);
   scenario.spare_majority = top.choice("budget", {"none", "majority"}, 0) == 1;
   if (const auto faults = top.take("faults")) scenario.faults = read_faults(*faults, context);
-  scenario.expect = read_expect(top.object("expect"), context);
+  scenario.expect = read_expect(top.object("expect"), scenario, context);
   scenario.sweep = read_sweep(top.object("sweep"));
   (void)top.take("values");  // they are put in by now, but suggested for a misspelt key
   for (const char* key : {"extends", "without"}) {

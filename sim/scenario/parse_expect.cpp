@@ -1,10 +1,11 @@
 #include <algorithm>
 
+#include "sim/claims/parse.hpp"
 #include "sim/scenario/parse_parts.hpp"
 
 namespace lockstep::sim {
 
-Expect read_expect(Reader reader, const ParseContext& context) {
+Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& context) {
   Expect expect;
   const auto& rules = context.format.rules;
   if (const auto linearizable = reader.take("linearizable")) {
@@ -46,6 +47,11 @@ Expect read_expect(Reader reader, const ParseContext& context) {
         expect.violates == "steady leader" || expect.violates == "follower left behind";
     if (quiet && !expect.steady) violates->fail("that is checked only with 'steady'; add it");
   }
+  if (const auto allowed = reader.take("may_violate")) {
+    for (const Value& item : allowed->items())
+      expect.may_violate.push_back(rules[item.choice(rules)]);
+  }
+  expect.claims = read_run_claims(reader, scenario, context);
   reader.finish();
   return expect;
 }

@@ -26,7 +26,8 @@ struct ParseContext {
                                                             const ParseContext& context);
 [[nodiscard]] Workload read_workload(Reader workload, const ParseContext& context);
 [[nodiscard]] std::vector<Fault> read_faults(const Value& faults, const ParseContext& context);
-[[nodiscard]] Expect read_expect(Reader expect, const ParseContext& context);
+[[nodiscard]] Expect read_expect(Reader expect, const Scenario& scenario,
+                                 const ParseContext& context);
 [[nodiscard]] Sweep read_sweep(Reader sweep);
 
 // "n2 becomes leader"

@@ -15,6 +15,7 @@
 #include "core/base/ratio.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "sim/claims/claims.hpp"
 #include "sim/scenario/faults.hpp"
 #include "sim/scenario/latency.hpp"
 
@@ -95,6 +96,8 @@ struct Expect {
   bool steady = false;                 // … and from there on the leader stays
   std::vector<std::string> sometimes;  // witnesses that must have been seen
   std::string violates;                // rule that must be broken; empty: none may be
+  std::vector<std::string> may_violate = {};  // rules whose breaking is a result, and no failure
+  RunClaims claims = {};
 };
 
 struct Until {

@@ -11,6 +11,8 @@
 // - P::DiskContents: what of a node's disk its messages carry, put in as they leave;
 // - machine.released(): below which record, of those that it persisted since its start, none is
 //   needed again; then a later start may do without them; or machine.obsolete();
+// - P::field(machine, name): what a scenario may claim of it (StateField,
+// sim/scenario/formats.hpp);
 // - P::flaw_in(records): why a node must not start from these; empty: there is no reason;
 // - P::needs_room(message), busy(request), hears_full_disk: what a node with a full disk drops, how
 //   it answers, and that its machine is told;

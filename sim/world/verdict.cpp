@@ -62,12 +62,15 @@ void settle_verdict(const Expect& expect, const std::vector<Violation>& violatio
   const bool expected_seen =
       std::any_of(violations.begin(), violations.end(),
                   [&](const Violation& v) { return v.rule == expect.violates; });
+  bool excused = expected_seen;
   if (expected_seen) {
     outcome.verdict = RunVerdict::pass;
     outcome.reasons.clear();
   }
   for (const Violation& violation : violations) {
-    if (expected_seen) break;
+    const auto& allowed = expect.may_violate;
+    excused = excused || std::count(allowed.begin(), allowed.end(), violation.rule) > 0;
+    if (excused && !is_of_claim(violation.rule)) continue;
     outcome.verdict = RunVerdict::violated;
     outcome.reasons.push_back(violation.rule + ": " + violation.text);
   }

@@ -20,6 +20,7 @@
 #include "core/base/machine.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/check/history.hpp"
+#include "sim/claims/run_check.hpp"
 #include "sim/fabric/fabric.hpp"
 #include "sim/faults/conditions.hpp"
 #include "sim/faults/injector.hpp"
@@ -261,6 +262,7 @@ class World final : public Stepper,
   void look_for_recovery();
   void look_for_elections();
   void look_for_stragglers();
+  std::string field(std::uint32_t n, const std::string& name) const;
   void judge(Outcome& outcome);
   void add_figures(Outcome& outcome);
 
@@ -320,7 +322,11 @@ class World final : public Stepper,
   std::vector<Violation> violations_;
   std::set<std::string> witnesses_;
   Recovery recovery_;
-  const bool observed_ = !faults_.triggers().none() || scenario_.ties != Ties::planned;
+  RunCheck claims_{scenario_,
+                   [this](std::uint32_t n, const std::string& name) { return field(n, name); }};
+  // Most scenarios ask for none of this, and do not pay for it.
+  const bool observed_ =
+      claims_.follows_steps() || !faults_.triggers().none() || scenario_.ties != Ties::planned;
   Vacancies vacancies_{endpoints_.nodes};
 };
 

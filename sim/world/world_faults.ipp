@@ -21,6 +21,8 @@ std::vector<NodeView> World<P>::views() const {
 
 template <class P>
 void World<P>::disturbed() {
+  claims_.disturbed(now_, recovery_);
+  if (scenario_.expect.claims.recovers_each_within) collect_violations();
   recovery_.disturbed(now_);
   look_ = true;
   if constexpr (requires { watch_.disturbed(); }) watch_.disturbed();

@@ -12,6 +12,8 @@ namespace lockstep::sim {
 template <class P>
 void World<P>::look_for_recovery() {
   look_ = false;
+  if (scenario_.expect.claims.recovers_each_within)
+    claims_.connected(nodes_.cluster(channels_.links()).groups);
   if constexpr (requires { watch_.elected(); }) look_for_elections();
   const bool by_agreement = !recovery_.waiting_since && !recovery_.recovered && !recovery_.agreed;
   const auto& bound = scenario_.expect.recovers_within;
@@ -59,12 +61,26 @@ void World<P>::look_for_stragglers() {
 }
 
 template <class P>
+std::string World<P>::field(std::uint32_t n, const std::string& name) const {
+  if (!nodes_[n].machine) return "down";
+  const Machine& machine = *nodes_[n].machine;
+  if (name == "role") return std::string(P::role(machine).role);
+  if (name == "term") return std::to_string(P::role(machine).term);
+  if constexpr (requires { P::field(machine, name); }) {
+    if (name != "commit") return P::field(machine, name);
+  }
+  check(name == "commit", "a protocol that lists further fields has P::field");
+  return std::to_string(P::role(machine).commit);
+}
+
+template <class P>
 void World<P>::judge(Outcome& outcome) {
   const Expect& expect = scenario_.expect;
   look_for_recovery();
   load_.end(now_);
   watch_.finished(now_, nodes_.cluster(channels_.links()));
   if constexpr (requires { watch_.note_quiet(now_); }) look_for_stragglers();
+  claims_.ends(now_, recovery_);
   collect_violations();
   recovery_.finished();
   if (!stop_) judge_recovery(expect, recovery_, now_, violations_, outcome);
@@ -80,8 +96,10 @@ void World<P>::judge(Outcome& outcome) {
   }
   if (requests_ > load_.history().size()) witnesses_.insert("client_retried");
 
-  settle_verdict(expect, violations_, witnesses_, outcome);
   add_figures(outcome);
+  judge_claims(expect.claims, load_.history(), witnesses_, now_, violations_, outcome);
+  settle_verdict(expect, violations_, witnesses_, outcome);
+  claims_.doubt(now_, outcome);
   for (std::string& line : faults_.triggers().unfired()) outcome.reasons.push_back(std::move(line));
   outcome.digest = digest_.value();
   outcome.steps = steps_;

@@ -67,10 +67,12 @@ bool World<P>::waits(std::uint32_t node) {
   return keep_slot_ = nodes_[node].pause.keeps(due_, agenda_);
 }
 
-// What the scenario itself does keeps the order of its file.
 template <class P>
 void World<P>::leave_instant() {
+  claims_.advances(agenda_.next().at);
+  collect_violations();
   if (scenario_.ties == Ties::planned) return;
+  // What the scenario itself does keeps the order of its file.
   break_ties(agenda_, scenario_.ties, ties_random_, [this](Slot slot) {
     const Item& item = items_[slot];
     if (const auto* for_node = std::get_if<ForNode>(&item)) return for_node->message != 0;

@@ -37,7 +37,7 @@ void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t 
   if (observed_ && !nodes_.is_copy(n)) observe(n, &event);
   perform_node_effects(n);
   if (options_.listener) options_.listener(std::move(traced_));
-  if (!watch_.violations().empty()) collect_violations();
+  if (observed_ || !watch_.violations().empty()) collect_violations();
   if (!watch_.take_change()) return;
   look_ = true;
   if (!nodes_.is_copy(n)) vacancies_.note(now_, n, plays(P::role(*node.machine).role, "leader"));
@@ -50,7 +50,8 @@ void World<P>::observe(std::uint32_t n, const NodeEvent* event) {
   NodeChange change{.node = n};
   if (event != nullptr) {
     const RoleView view = P::role(*nodes_[n].machine);
-    change = {n, view.role, view.commit, std::holds_alternative<Started<typename Alphabet::Record>>(*event)};
+    change = {n, view.role, view.commit,
+              std::holds_alternative<Started<typename Alphabet::Record>>(*event)};
     if (const auto* received = std::get_if<Received<Message>>(event))
       change.received = kind_of_message(received->message);
     for (const auto& effect : effects_) {
@@ -59,6 +60,7 @@ void World<P>::observe(std::uint32_t n, const NodeEvent* event) {
     }
   }
   faults_.changed(change);
+  claims_.changed(now_, change);
 }
 
 template <class P>
@@ -129,6 +131,7 @@ template <class P>
 void World<P>::collect_violations() {
   for (auto& violation : watch_.violations()) broke(std::move(violation));
   watch_.violations().clear();
+  for (auto& violation : claims_.take()) broke(std::move(violation));
 }
 
 }  // namespace lockstep::sim

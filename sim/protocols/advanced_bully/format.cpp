@@ -74,7 +74,7 @@ quorum::Table promised_table(const Scenario& scenario) {
 }
 
 ProtocolFormat advanced_bully_format() {
-  using enum FigureSpec::Kind;
+  using enum FigureKind;
   return ProtocolFormat{
       .name = "advanced_bully",
       .read_config = [](Reader& config, std::uint32_t nodes) { (void)read(config, nodes); },
@@ -122,6 +122,7 @@ ProtocolFormat advanced_bully_format() {
                 "internal check"},
       .other_roles = {"electing", "waiting"},
       .server_keys = {"predicts", "hysteresis", "min_office"},
+      .state = {{"term"}, {"leader", StateField::Kind::nodes}},
       .figures =
           {{"elections", count, "that some node began"},
            {"coordinator_changes", count, "how often another node than before became coordinator"},

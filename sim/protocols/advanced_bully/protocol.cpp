@@ -252,6 +252,9 @@ struct AdvancedBullyProtocol : WithoutClients {
   static RoleView role(const Machine& machine) {
     return {name_of(machine.role()), machine.newest().value(), 0};
   }
+  static std::string field(const Machine& machine, const std::string& /*leader*/) {
+    return nodes_field({machine.leader()});
+  }
   static std::string state_text(const Machine& machine) { return to_text(machine); }
   static std::optional<advanced_bully::Request> tell(std::string_view verb) {
     if (verb == "start_election") return advanced_bully::Request(advanced_bully::StartElection{});

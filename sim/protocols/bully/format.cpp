@@ -36,7 +36,7 @@ bully::Config bully_settings(const Scenario& scenario) {
 }
 
 ProtocolFormat bully_format() {
-  using enum FigureSpec::Kind;
+  using enum FigureKind;
   return ProtocolFormat{
       .name = "bully",
       .read_config = [](Reader& config, std::uint32_t) { (void)read_bully_config(config); },
@@ -53,6 +53,7 @@ ProtocolFormat bully_format() {
                 "internal check"},
       .other_roles = {"electing", "waiting"},
       .server_keys = {"heartbeat", "heartbeat_timeout", "answer_timeout", "coordinator_timeout"},
+      .state = {{"leader", StateField::Kind::nodes}},
       .figures = {{"elections", count, "that some node began"},
                   {"election_messages", count, "all that nodes sent but heartbeats"},
                   {"coordinator_changes", count,

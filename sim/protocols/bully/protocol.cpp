@@ -132,6 +132,9 @@ struct BullyProtocol : WithoutClients {
   }
   static std::vector<std::vector<Nothing>> initial_records(const Scenario&) { return {}; }
   static RoleView role(const Machine& machine) { return {name_of(machine.role()), 0, 0}; }
+  static std::string field(const Machine& machine, const std::string& /*leader*/) {
+    return nodes_field({machine.coordinator()});
+  }
   static std::string state_text(const Machine& machine) { return to_text(machine); }
   static std::optional<bully::Request> tell(std::string_view verb) {
     if (verb == "start_election") return bully::Request(bully::StartElection{});

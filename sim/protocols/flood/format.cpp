@@ -209,7 +209,7 @@ std::string content_of(const FloodFile& file, std::uint64_t seed) {
 }
 
 ProtocolFormat flood_format() {
-  using enum FigureSpec::Kind;
+  using enum FigureKind;
   return ProtocolFormat{
       .name = "flood",
       .read_config = [](Reader& config,

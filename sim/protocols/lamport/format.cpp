@@ -80,7 +80,7 @@ Duration lamport_patience(const lamport::Config& config) {
 }
 
 ProtocolFormat lamport_format() {
-  using enum FigureSpec::Kind;
+  using enum FigureKind;
   return ProtocolFormat{
       .name = "lamport",
       .read_config = [](Reader& config,
@@ -110,6 +110,7 @@ ProtocolFormat lamport_format() {
       .other_roles = {"electing", "waiting", "member"},
       .server_keys = {"heartbeat", "heartbeat_timeout", "answer_timeout", "coordinator_timeout",
                       "max_entries", "max_in_flight"},
+      .state = {{"commit"}, {"leader", StateField::Kind::nodes}},
       .figures =
           {{"elections", count, "that some node began"},
            {"coordinator_changes", count, "how often another node than before became coordinator"},

@@ -44,6 +44,9 @@ struct LamportProtocol {
   static RoleView role(const Machine& machine) {
     return {machine.role(), 0, machine.log().order().size()};
   }
+  static std::string field(const Machine& machine, const std::string& /*leader*/) {
+    return nodes_field({machine.leader()});
+  }
   static std::string state_text(const Machine& machine) {
     std::string text = std::string(machine.role()) + " time=" + to_text(machine.time()) +
                        " leader=" + to_text(machine.leader()) +

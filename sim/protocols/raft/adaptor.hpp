@@ -11,6 +11,7 @@
 #include "core/kv/replica.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/protocols/raft/clients.hpp"
+#include "sim/protocols/raft/fields.hpp"
 #include "sim/protocols/raft/format.hpp"
 #include "sim/protocols/raft/operator.hpp"
 #include "sim/protocols/raft/watch.hpp"
@@ -68,6 +69,9 @@ struct RaftProtocol {
   static RoleView role(const Machine& machine) {
     const raft::Raft& raft = machine.raft();
     return {name_of(raft.role()), raft.term().value(), raft.commit().value()};
+  }
+  static std::string field(const Machine& machine, const std::string& name) {
+    return raft_field(machine, name);
   }
   static std::string state_text(const Machine& machine) {
     const raft::Raft& raft = machine.raft();

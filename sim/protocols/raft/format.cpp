@@ -193,7 +193,7 @@ raft::Configuration first_members(std::uint32_t members, std::uint32_t nodes) {
 }
 
 ProtocolFormat raft_format() {
-  using enum FigureSpec::Kind;
+  using enum FigureKind;
   return ProtocolFormat{
       .name = "raft",
       .read_config = [](Reader& config,
@@ -239,6 +239,19 @@ ProtocolFormat raft_format() {
                       "check_disk", "snapshot_bytes", "max_entries_per_message",
                       "max_bytes_per_message", "max_entries_in_flight", "max_bytes_in_flight",
                       "max_uncommitted_bytes"},
+      .state = {{"term"},
+                {"commit"},
+                {"applied"},
+                {"last_index"},
+                {"last_term"},
+                {"snapshot_index"},
+                {"vote", StateField::Kind::nodes},
+                {"leader", StateField::Kind::nodes},
+                {"voters", StateField::Kind::nodes},
+                {"outgoing", StateField::Kind::nodes},
+                {"learners", StateField::Kind::nodes},
+                {"log", StateField::Kind::text},
+                {"store", StateField::Kind::table}},
       .figures = {{"candidacies", count,
                    "how often some node stood in a further term; pre-votes do not count"},
                   {"leaders_elected", count, "elections that were won"},

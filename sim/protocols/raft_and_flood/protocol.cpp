@@ -85,6 +85,9 @@ struct RaftAndFloodProtocol {
   }
   static std::optional<Alphabet::Reply> busy(const Alphabet::Request&) { return std::nullopt; }
   static RoleView role(const Machine& machine) { return RaftProtocol::role(machine.first()); }
+  static std::string field(const Machine& machine, const std::string& name) {
+    return raft_field(machine.first(), name);
+  }
   static std::string state_text(const Machine& machine) {
     return RaftProtocol::state_text(machine.first()) + " | " +
            FloodProtocol::state_text(machine.second());

@@ -153,20 +153,19 @@ sim::Attacks attacks() {
 namespace lockstep::sim {
 
 Protocol ring_election_protocol() {
-  return {.format = {
-              .name = "ring_election",
-              .read_config = [](Reader& config,
-                                std::uint32_t) { (void)ring_election::read_config(config); },
-              .read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); },
-              .roles = {"leader", "follower", "candidate"},
-              .verbs = {},
-              .messages = messages_of<ring_election::Message>(),
-              .operations = {},
-              .witnesses = with_those_of_the_world({"leader_changed"}, false),
-              .rules = {"greatest leads", "recovery", "internal check"},
-              .figures = {{"leader_changes", FigureSpec::Kind::count,
-                           "how often another node came to lead"},
-                          {"election_messages", FigureSpec::Kind::count, "that elections took"}}},
+  return {.format = {.name = "ring_election",
+                     .read_config = [](Reader& config,
+                                       std::uint32_t) { (void)ring_election::read_config(config); },
+                     .read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); },
+                     .roles = {"leader", "follower", "candidate"},
+                     .verbs = {},
+                     .messages = messages_of<ring_election::Message>(),
+                     .operations = {},
+                     .witnesses = with_those_of_the_world({"leader_changed"}, false),
+                     .rules = {"greatest leads", "recovery", "internal check"},
+                     .figures = {{"leader_changes", FigureKind::count,
+                                  "how often another node came to lead"},
+                                 {"election_messages", FigureKind::count, "that elections took"}}},
           .run = run_in_world<ring_election::Simulated>,
           .attacks = ring_election::attacks()};
 }
