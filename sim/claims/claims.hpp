@@ -57,6 +57,19 @@ struct RunClaims {
   std::optional<Duration> recovers_each_within;
 };
 
+// A statistic over the runs of each of these points, or over all of them together.
+struct SweepClaim {
+  std::string column;              // of runs.csv; each run gives its number there, or
+  std::optional<Limit> counts;     // 1 where this admits it and 0 elsewhere, or
+  std::string rule;                // 1 where this broke
+  std::optional<double> quantile;  // none: the mean
+  Limit is;
+  std::vector<std::size_t> points;
+  bool pooled = false;
+  std::string text;
+};
+inline constexpr std::string_view witness_column = "saw_";  // and its name
+
 // The keys of "expect" that these are read from.
 inline constexpr const char* keys_of_run_claims[] = {"figures", "messages", "states",
                                                      "never",   "answers",  "recovers_each_within"};

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 
+#include "sim/claims/parse.hpp"
 #include "sim/protocols/registry.hpp"
 #include "sim/scenario/extends.hpp"
 #include "sim/scenario/parse_parts.hpp"
@@ -147,8 +148,8 @@ std::string describe(const Overrides& point) {
 }
 
 // Every point of the sweep must be a scenario; an error names the point it is at.
-void check_points(const Document& document, const Scenario& scenario) {
-  if (scenario.sweep.axes.empty()) return;
+std::vector<PointFormat> read_points(const Document& document, const Scenario& scenario) {
+  if (scenario.sweep.axes.empty()) return {{{}, scenario.format, figures_of(scenario)}};
   Reader top(document);
   const Value where = top.need("sweep");
   std::size_t count = 1;
@@ -161,15 +162,21 @@ void check_points(const Document& document, const Scenario& scenario) {
     where.fail("too many points for so large a scenario; split the sweep");
   Document base = document;
   base.erase("sweep");
+  base.erase("expect.sweep");
+  std::vector<PointFormat> points;
   for (const Overrides& point : sweep_points(scenario.sweep)) {
     try {
       Document at_point = base;
       set_point(at_point, scenario.sweep, point);
-      (void)read_scenario(at_point);
+      if (const auto own = Reader(at_point).object("expect").take("sweep"))
+        own->fail_at_key("belongs to the whole sweep; say it there, with 'where'");
+      const Scenario one = read_scenario(at_point);
+      points.push_back({point, one.format, figures_of(one)});
     } catch (const ScenarioError& error) {
       where.fail("at the point " + describe(point) + ": " + error.what());
     }
   }
+  return points;
 }
 
 Scenario read_whole(Document document, const Overrides& overrides) {
@@ -177,7 +184,10 @@ Scenario read_whole(Document document, const Overrides& overrides) {
   set_all(document, overrides);
   Scenario scenario = read_scenario(document);
   refuse_idle_values(document);
-  check_points(document, scenario);
+  const auto points = read_points(document, scenario);
+  if (document.json().contains("values")) document = with_values(document);
+  if (const auto claims = Reader(document).object("expect").take("sweep"))
+    scenario.sweep.claims = read_sweep_claims(*claims, scenario.sweep, points);
   return scenario;
 }
 
@@ -227,6 +237,7 @@ std::vector<Overrides> sweep_points(const Sweep& sweep) {
 Scenario scenario_at(const Scenario& scenario, const Overrides& point) {
   Document document = Document::from_text(scenario.file, scenario.effective);
   document.erase("sweep");
+  document.erase("expect.sweep");
   set_point(document, scenario.sweep, point);
   return read_scenario(document);
 }

@@ -52,6 +52,7 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
       expect.may_violate.push_back(rules[item.choice(rules)]);
   }
   expect.claims = read_run_claims(reader, scenario, context);
+  (void)reader.take("sweep");  // read when the points are known
   reader.finish();
   return expect;
 }

@@ -121,6 +121,7 @@ struct Sweep {
   std::vector<SweepAxis>
       axes;  // the points: the product of those that follow none, the last fastest
   std::uint32_t repeat = 1;     // runs a point, with seeds seed, seed+1, …
+  std::vector<SweepClaim> claims = {};  // "expect.sweep"
 };
 
 // In what one node differs from the others.

@@ -156,6 +156,7 @@ int run(const RunFlags& flags) {
     }
   }
   for (const auto& reason : outcome.reasons) fmt::print("{}\n", reason);
+  if (!scenario.sweep.claims.empty()) fmt::print("expect.sweep is judged by lockstep sweep\n");
   if (!scenario.expect.violates.empty() && outcome.verdict == RunVerdict::pass) {
     fmt::print("broken as expected: {}\n", scenario.expect.violates);
   }

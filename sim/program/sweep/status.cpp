@@ -6,6 +6,7 @@
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/run/results.hpp"
 #include "sim/program/sweep/engines.hpp"
+#include "sim/program/sweep/judged.hpp"
 #include "sim/program/sweep/whole.hpp"
 #include "sim/program/whole_files.hpp"
 
@@ -23,6 +24,7 @@ std::string seeds_text(const OpenedSweep& sweep) {
 int tell_finished(const SweepFlags& flags, const OpenedSweep& sweep) {
   const auto path = sweep.folder / "runs.csv";
   std::istringstream lines(read_whole(path, "run the sweep again"));
+  const JudgedSweep judged = judge_sweep(sweep.work.scenario, lines.str());
   std::uint64_t runs = 0, not_passed = 0;
   std::string line;
   std::getline(lines, line);
@@ -32,12 +34,14 @@ int tell_finished(const SweepFlags& flags, const OpenedSweep& sweep) {
                                               {"runs", runs},
                                               {"runs_done", runs},
                                               {"not_passed", not_passed},
-                                              {"path", path.string()}}
+                                              {"path", path.string()},
+                                              {"claims_broken", judged.broken}}
                            .dump());
   } else {
+    print_judged(judged, false);
     fmt::print("finished: {} runs, {} not passed: {}\n", runs, not_passed, path.string());
   }
-  return not_passed == 0 ? exit_pass : exit_violated;
+  return not_passed == 0 && judged.broken.empty() ? exit_pass : exit_violated;
 }
 
 void tell_in_json(const OpenedSweep& sweep, const ShardSurvey& found, const std::string& job) {
@@ -87,7 +91,9 @@ int sweep_status(const SweepFlags& flags) {
   const std::string job = slurm_job_text(shards);
   flags.json ? tell_in_json(sweep, found, job) : tell_in_words(sweep, found, job);
   if (!found.missing.empty()) return exit_undecided;
-  return found.not_passed == 0 ? exit_pass : exit_violated;
+  const JudgedSweep judged = judge_sweep(sweep.work.scenario, shards.merged());
+  if (!flags.json) print_judged(judged, false);
+  return found.not_passed == 0 && judged.broken.empty() ? exit_pass : exit_violated;
 }
 
 }  // namespace lockstep::sim

@@ -54,6 +54,9 @@ int sweep_part(const SweepFlags& flags) {
     return exit_interrupted;
   }
   if (!results.errors.empty()) return exit_internal;
+  if (!sweep.work.scenario.sweep.claims.empty())
+    fmt::print(stderr,
+               "lockstep: expect.sweep is not judged of a part; leave --shard away for that\n");
   return not_passed == 0 ? exit_pass : exit_violated;
 }
 
@@ -116,7 +119,7 @@ Word sweep_word() {
   Word word(
       "sweep",
       "Run a scenario over its sweep: runs.csv, points.csv; one that was interrupted goes on. "
-      "Exit 1 if any run did not pass.");
+      "Exit 1 if any run did not pass, or a claim about the sweep does not hold.");
   auto& flags = word.keep<SweepFlags>();
   word.given = &flags.given;
   flags.scenario.add_to(word, "loop", "the scenario, or the folder of a sweep");

@@ -12,6 +12,7 @@
 #include "sim/program/stats/csv_text.hpp"
 #include "sim/program/sweep/engines.hpp"
 #include "sim/program/sweep/home.hpp"
+#include "sim/program/sweep/judged.hpp"
 #include "sim/program/sweep/rows.hpp"
 #include "sim/program/terminal.hpp"
 #include "sim/program/whole_files.hpp"
@@ -118,10 +119,23 @@ int leave_incomplete(const OpenedSweep& sweep, const ShardSurvey& survey, Perfor
   return code;
 }
 
+void tell_first_not_passed(const std::string& runs, const fs::path& folder) {
+  const auto lines = csv_lines(runs);
+  const auto names = csv_fields(lines.front());
+  const auto row = std::find_if_not(lines.begin() + 1, lines.end(), row_passed);
+  if (row == lines.end()) return;
+  const auto cells = csv_fields(*row);
+  fmt::print("the first that did not pass ({}): lockstep replay {} --run {}\n",
+             *(cells.begin() + (std::find(names.begin(), names.end(), "broke") - names.begin())),
+             folder.string(), cells.front());
+}
+
 int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_passed,
            std::chrono::steady_clock::time_point start) {
   const SweepShards shards = sweep.shards();
   const std::string runs = shards.merged(), points = points_table(runs);
+  const JudgedSweep judged = judge_sweep(sweep.work.scenario, runs);
+  if (judged.rows > 0) write_whole(sweep.folder / "claims.csv", judged.table);
   write_whole(sweep.folder / "runs.csv", runs);
   write_whole(sweep.folder / "points.csv", points);
   write_whole(sweep.folder / "manifest.json", sweep.plan.manifest.dump(2) + "\n");
@@ -130,11 +144,13 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
   std::error_code ignored;  // it was not there
   fs::remove(sweep.folder / incomplete_table, ignored);
   if (!flags.quiet) print_points(points);
+  if (!flags.quiet && not_passed > 0) tell_first_not_passed(runs, sweep.folder);
+  print_judged(judged, flags.quiet);
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;
   fmt::print("{} runs of {} in {:.1f} s on {}, {} not passed: {}\n", sweep.plan.runs,
              sweep.plan.runs, wall.count(), name_of(sweep.work.fabric), not_passed,
              (sweep.folder / "runs.csv").string());
-  return not_passed == 0 ? exit_pass : exit_violated;
+  return not_passed == 0 && judged.broken.empty() ? exit_pass : exit_violated;
 }
 
 int perform_one_shard(const SweepFlags& flags, std::uint64_t shard, std::uint64_t of) {

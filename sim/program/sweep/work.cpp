@@ -18,6 +18,13 @@ void fit_columns(const SweepWork& work, Outcome& outcome) {
       all.emplace_back(figure.name, outcome.find_figure(figure.name).value_or(std::nan("")));
     outcome.figures = std::move(all);
   }
+  for (const SweepClaim& claim : work.scenario.sweep.claims) {
+    if (!claim.column.starts_with(witness_column) || outcome.find_figure(claim.column)) continue;
+    const auto& seen = outcome.witnesses;
+    outcome.figures.emplace_back(
+        claim.column,
+        std::count(seen.begin(), seen.end(), claim.column.substr(witness_column.size())));
+  }
 }
 
 }  // namespace
