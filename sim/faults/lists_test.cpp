@@ -91,7 +91,9 @@ TEST_CASE("the schema has each, knows it for an action, and which of them last")
   };
   Keys properties;
   for (const auto& [key, value] : fault["properties"].items()) properties.insert(key);
-  for (const char* when : {"at", "every", "random", "from", "until", "for"}) properties.erase(when);
+  for (const char* when :
+       {"at", "every", "random", "from", "until", "for", "when", "after", "times"})
+    properties.erase(when);
   const Keys actions = together(all_keys(), verbs());
   CHECK(properties == actions);
   CHECK(required(fault["allOf"][1]["oneOf"]) == actions);

@@ -8,7 +8,7 @@ broken/          both refuse; the first line, "// expect: TEXT", is in the progr
 broken_meaning/  the schema accepts and the program refuses: rules over several keys, values too
                  large and the like
 and the stories in scenarios/ are accepted by both. Every key and word of the schema stands in
-docs/scenarios.md. Exit 0 when all agree, 77 (skipped) without python3-jsonschema.
+docs/scenarios.md or claims.md. Exit 0 when all agree, 77 (skipped) without python3-jsonschema.
 """
 
 import json
@@ -100,7 +100,8 @@ def words_of(schema):
 
 
 def undocumented(schema):
-    code = re.findall(r"`[^`]*`", PAGE.read_text(encoding="utf-8").replace("\n", " "))
+    text = "".join(page.read_text(encoding="utf-8") for page in (PAGE, PAGE.with_name("claims.md")))
+    code = re.findall(r"`[^`]*`", text.replace("\n", " "))
     known = set(span.strip("`") for span in code) | set(re.findall(r"\w+", " ".join(code)))
     return [f"{PAGE}: {word!r} is not explained" for word in sorted(words_of(schema) - known)]
 
