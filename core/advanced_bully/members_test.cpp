@@ -66,6 +66,21 @@ TEST_CASE("nobody votes by other lists while a lease holds that it has renewed")
   CHECK(votes_under(room, named_rooms()));
 }
 
+TEST_CASE("who has just started may have renewed anybody's lease") {
+  Room before(1);
+  (void)before.take(from(4, ruling_of(4, 1)));
+  Roster moved = named_rooms();
+  moved.voters[0].folder = FolderId(9);
+  Room room(1);
+  room.machine = AdvancedBully(key_of(1), FolderId(9), room_config(), 7);
+  (void)room.take(Started<Record>{before.written});
+  (void)room.take(asked(1, moved));
+  room.now = room.now + room_config().lease.length - Duration(1);
+  CHECK_FALSE(votes_under(room, moved));
+  room.now = room.now + Duration(1);
+  CHECK(votes_under(room, moved));
+}
+
 TEST_CASE("a new voter waits for the values of a quorum of the old, and believes no single one") {
   Roster joint = named_rooms();
   joint.outgoing = joint.voters;

@@ -34,6 +34,7 @@ bool AdvancedBullyChanges::started(NodeId node, const std::vector<advanced_bully
   if (named_) state.folder = seat_of(node, wiped, static_cast<std::uint32_t>(nodes_.size())).folder;
   if (checkpoints_) state.records = durable;
   state.found = durable.size();
+  if (state.folder != before) grants_.erase(node);
   return state.folder != before;
 }
 
@@ -52,8 +53,15 @@ void AdvancedBullyChanges::stepped(Instant now, const advanced_bully::AdvancedBu
   };
   Node& state = nodes_[node.value() - 1];
   if (machine.roster().follows(state.roster)) state.roster = machine.roster();
+  furthest_[node] = std::max(furthest_[node], state.roster.number);
   if (state.roster.follows(newest_)) newest_ = state.roster;
   if (!exempt_.contains(node)) state.lease = machine.lease_until();
+  if (const auto* received = std::get_if<Received<advanced_bully::Message>>(&event)) {
+    // Whoever is heard once it has moved may have said so.
+    const auto grant = grants_[node].find(received->from);
+    if (grant != grants_[node].end() && grant->second.under.number < furthest_[received->from])
+      grants_[node].erase(grant);
+  }
   for (const auto& effect : effects) {
     if (const auto* persist = std::get_if<Persist<advanced_bully::Record>>(&effect);
         persist != nullptr && checkpoints_)
@@ -63,6 +71,10 @@ void AdvancedBullyChanges::stepped(Instant now, const advanced_bully::AdvancedBu
         (std::holds_alternative<advanced_bully::VoteCast>(send->message) ||
          std::holds_alternative<advanced_bully::HeartbeatAnswer>(send->message)))
       report("configuration safety", "gives its word, and its disk is none that the roster names");
+    if (send != nullptr && std::holds_alternative<advanced_bully::HeartbeatAnswer>(send->message))
+      grants_[node][send->to] = {now + config_.lease.length, state.roster};
+    if (send != nullptr && std::holds_alternative<advanced_bully::VoteCast>(send->message))
+      report("configuration safety", flaw_of_vote(now, node));
     const auto* answer = std::get_if<Answer<advanced_bully::Reply>>(&effect);
     if (const auto* done =
             answer == nullptr ? nullptr : std::get_if<advanced_bully::Guarded>(&answer->reply))
@@ -99,6 +111,20 @@ std::string AdvancedBullyChanges::flaw_of_election(Instant now, const Roster& ro
       return "wins epoch " + to_text(epoch) + ", and the old list had epoch " + to_text(other);
   }
   elections_[epoch] = roster;
+  return "";
+}
+
+std::string AdvancedBullyChanges::flaw_of_vote(Instant now, NodeId voter) const {
+  if (!true_clocks_ || !exempt_.empty() || !grants_.contains(voter)) return "";
+  for (const auto& [holder, grant] : grants_.at(voter)) {
+    if (grant.until <= now || !has_earlier_lists(grant.under, nodes_[voter.value() - 1].roster))
+      continue;
+    const RosterNumber under = grant.under.number;
+    const auto is_later = [&](const auto& election) { return under < election.second.number; };
+    if (std::none_of(elections_.begin(), elections_.end(), is_later))
+      return "votes by other lists " + to_text(grant.until - now) +
+             " before the lease ends that it gave " + member_name(holder);
+  }
   return "";
 }
 

@@ -2,8 +2,9 @@
 //
 // Configuration safety: only a folder that the roster names votes; the epochs of later lists are
 // higher; who is elected by two lists has what was acknowledged before, where nobody lies; and
-// nobody is elected while a lease of earlier lists holds, where clocks keep time. Released too
-// early: a start without the released records comes to the same as one with them.
+// where clocks keep time nobody is elected while a lease of earlier lists holds, nor votes while it
+// may for all that the voter knows. Released too early: a start without the released records comes
+// to the same as one with them.
 #pragma once
 
 #include <cstdint>
@@ -49,12 +50,19 @@ class AdvancedBullyChanges {
     RecordSeq released;
   };
   [[nodiscard]] std::string flaw_of_election(Instant now, const Roster& roster, Epoch epoch);
+  [[nodiscard]] std::string flaw_of_vote(Instant now, NodeId voter) const;
   [[nodiscard]] bool starts_alike(NodeId node, RecordSeq durable) const;
 
   advanced_bully::Config config_;
   bool named_, true_clocks_, checkpoints_ = false, released_ = false;
   std::vector<Node> nodes_;
   std::set<NodeId> exempt_;
+  struct Grant {
+    Instant until;
+    Roster under;
+  };
+  std::map<NodeId, std::map<NodeId, Grant>> grants_;  // by voter, over its restarts, and holder
+  std::map<NodeId, RosterNumber> furthest_;           // that each ever went by
   Roster newest_;
   FlatMap<RosterNumber, fencing::Token> acknowledged_;  // the highest under each
   std::map<Epoch, Roster> elections_;                   // by which each was won
