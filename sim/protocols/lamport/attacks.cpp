@@ -81,7 +81,11 @@ void draw_lamport_workload(Sketch& sketch) {
   Json load = Json::object();
   load["clients"] = sketch.stage.clients;
   const std::uint32_t pipeline = dice.one_in(3) ? dice.pick({2u, 4u, 16u}) : 1;
-  if (dice.one_in(2)) {
+  if (dice.one_in(4)) {
+    // Never two words of what a node holds without a post between them: no lull mends a gap.
+    sketch.scenario["config"]["sync"] = to_text(beat);
+    load["think"] = to_text(beat / 2);
+  } else if (dice.one_in(2)) {
     const std::uint32_t a_beat = dice.pick({1u, 3u, 12u, 40u});
     const std::int64_t a_second = std::max<std::int64_t>(1, a_beat * 1'000'000'000 / beat.ns());
     load["rate"] = std::to_string(a_second) + " /s";
