@@ -157,9 +157,11 @@ std::optional<std::size_t> Raft::fittest_member(Instant now) const {
   return fittest;
 }
 
+// Asking again does not put its end off: writes wait for that.
 void Raft::begin_transfer(Turn& turn, std::size_t to) {
-  std::get<Leader>(role_).transfer =
-      Transfer{members()[to], turn.now + config_.election_timeout_low};
+  auto& transfer = std::get<Leader>(role_).transfer;
+  if (!transfer || transfer->to != members()[to] || turn.now >= transfer->until)
+    transfer = Transfer{members()[to], turn.now + config_.election_timeout_low};
   notify(turn, TransferBegan{term_, members()[to]});
 }
 
