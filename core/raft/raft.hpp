@@ -249,6 +249,7 @@ class Raft {
   [[nodiscard]] bool needs_consent(const Configuration& next) const;
   void on(Turn& turn, RequestId id, const Consent& consent);
   [[nodiscard]] bool may_change() const;
+  [[nodiscard]] bool is_there(Instant now, std::size_t place) const;
   [[nodiscard]] bool has_caught_up(Instant now, std::size_t place) const;
   [[nodiscard]] Configuration next_configuration(Instant now) const;
   [[nodiscard]] std::optional<std::size_t> fittest_of(Instant now,

@@ -93,12 +93,21 @@ bool Raft::may_change() const {
   return commit_ >= configured_at() && !leader.transfer && !disk_full_;
 }
 
+// Also while it lacks an entry because one message overtook another.
+bool Raft::is_there(Instant now, std::size_t place) const {
+  const Progress& progress = std::get<Leader>(role_).members[place];
+  if (place == electorate_.own_place()) return true;
+  const bool has_answered = progress.sending == Sending::replicate || progress.match != LogIndex{};
+  return progress.folder != FolderId{} && has_answered &&
+         now < progress.heard + config_.election_timeout_low;
+}
+
 bool Raft::has_caught_up(Instant now, std::size_t place) const {
   const auto& leader = std::get<Leader>(role_);
   const Progress& progress = leader.members[place];
   if (place == electorate_.own_place()) return true;
-  return progress.folder != FolderId{} && progress.sending == Sending::replicate &&
-         progress.match >= leader.mark && now < progress.heard + config_.election_timeout_low;
+  return is_there(now, place) && progress.sending == Sending::replicate &&
+         progress.match >= leader.mark;
 }
 
 Configuration Raft::next_configuration(Instant now) const {
@@ -213,7 +222,7 @@ std::optional<NoChange> Raft::refusal(Instant now, const std::vector<NodeId>& wi
   if (wish == voting) return std::nullopt;  // learners and addresses move no majority
   std::size_t there = 0;
   for (const NodeId node : wish)
-    there += !lists(voting, node) || has_caught_up(now, *electorate_.place_of(node)) ? 1 : 0;
+    there += !lists(voting, node) || is_there(now, *electorate_.place_of(node)) ? 1 : 0;
   if (there < majority(wish.size())) return NoChange::no_majority;
   return std::nullopt;
 }

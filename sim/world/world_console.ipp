@@ -37,7 +37,7 @@ void World<P>::refound(std::uint32_t n, Records records) {
 
 template <class P>
 void World<P>::narrate(const char* witness, std::string text) {
-  witnesses_.insert(witness);
+  if (witness != nullptr) witnesses_.insert(witness);
   faults_.tell("tell", std::move(text), {});
 }
 

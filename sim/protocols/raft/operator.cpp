@@ -37,6 +37,9 @@ bool RaftOperator::takes(std::uint32_t node, std::string_view verb) {
 
 // A part a heartbeat, so that writes and snapshots come between them.
 void RaftOperator::hears(std::uint32_t node, const kv::Reply& reply) {
+  if (const auto* refused = std::get_if<raft::ChangeRefused>(&reply))
+    console_.narrate(nullptr, member_name(NodeId(node + 1)) +
+                                  " refuses: " + std::string(name_of(refused->reason)));
   const auto* const told = std::get_if<kv::BackupPart>(&reply);
   if (told == nullptr) return;
   if (told->state.view().empty()) return finish_backup(node);
