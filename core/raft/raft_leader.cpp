@@ -220,7 +220,7 @@ void Raft::on(Turn& turn, std::size_t from, const AppendAccepted& message) {
   progress->accepted(message.match);
   if (grew) {
     progress->learnt = std::get<Leader>(role_).reads.newest();
-    advance_commit(turn);
+    if (commit_ < log_.last_index()) advance_commit(turn);
   }
   replicate_to(turn, from);
   if (!grew) return;

@@ -19,7 +19,8 @@ class Source {
   [[nodiscard]] const char* place() const { return at_; }
 
   // At most `most`; anything else, or a form longer than needed, is refused.
-  std::uint64_t varint(std::uint64_t most = std::numeric_limits<std::uint64_t>::max()) {
+  [[gnu::always_inline]] std::uint64_t varint(
+      std::uint64_t most = std::numeric_limits<std::uint64_t>::max()) {
     std::uint64_t value = 0;
     if (at_ != end_ && static_cast<unsigned char>(*at_) < 0x80) [[likely]] {
       value = static_cast<unsigned char>(*at_++);
@@ -58,7 +59,8 @@ class Source {
   }
 
  private:
-  std::uint64_t long_varint() {
+  // Out of line, so that the short way is small enough to be inlined.
+  [[gnu::noinline]] std::uint64_t long_varint() {
     std::uint64_t value = 0;
     for (unsigned shift = 0; shift < 64 && at_ != end_; shift += 7) {
       const auto byte = static_cast<unsigned char>(*at_++);

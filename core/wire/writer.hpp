@@ -133,7 +133,7 @@ class Writer {
     if (static_cast<std::size_t>(end() - at_) < longest_varint) [[unlikely]]
       flush();
   }
-  void flush() {
+  [[gnu::noinline]] void flush() {
     out_.append(buffer_.data(), static_cast<std::size_t>(at_ - buffer_.data()));
     at_ = buffer_.data();
   }

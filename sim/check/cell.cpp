@@ -44,7 +44,11 @@ std::uint32_t Cell::number(std::optional<std::string_view> text) {
     for (const char c : *text) {
       const std::uint64_t digit = static_cast<unsigned char>(c) + std::uint64_t{1};
       fresh.hash[which] = add(multiply(fresh.hash[which], bases[which]), digit);
-      fresh.power[which] = multiply(fresh.power[which], bases[which]);
+    }
+    std::uint64_t square = bases[which];
+    for (std::size_t left = fresh.size; left > 0; left /= 2) {
+      if (left % 2 == 1) fresh.power[which] = multiply(fresh.power[which], square);
+      if (left > 1) square = multiply(square, square);
     }
   }
   return intern(fresh);

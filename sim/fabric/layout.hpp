@@ -19,6 +19,7 @@ class Layout {
   [[nodiscard]] const Endpoints& endpoints() const { return endpoints_; }
   [[nodiscard]] std::size_t regions() const { return one_way_.size(); }
   [[nodiscard]] std::size_t region(std::uint32_t endpoint) const {
+    if (placement_.size() == 1) return placement_[0];  // spares each message two divisions
     return placement_[(endpoint < endpoints_.nodes ? endpoint : endpoint - endpoints_.nodes) %
                       placement_.size()];
   }

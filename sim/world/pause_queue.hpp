@@ -31,7 +31,16 @@ class PauseQueue {
 
   // Whether what is due now, in this slot and with this order on the agenda, has to wait. It is
   // kept.
-  bool keeps(const Agenda::Due& due, Agenda& agenda) {
+  [[gnu::always_inline]] bool keeps(const Agenda::Due& due, Agenda& agenda) {
+    return (on_ || due.at == resumed_at_) && puts_aside(due, agenda);
+  }
+  // Whether it had to.
+  [[nodiscard]] bool kept(const Agenda::Due& due) const {
+    return due.at == resumed_at_ && due.order >= first_replay_ && due.order < after_replays_;
+  }
+
+ private:
+  [[gnu::noinline]] bool puts_aside(const Agenda::Due& due, Agenda& agenda) {
     if (due.at == resumed_at_ && due.order < first_replay_) {
       agenda.add(due.at, due.slot);  // what waited comes first
     } else if (on_) {
@@ -41,12 +50,7 @@ class PauseQueue {
     }
     return true;
   }
-  // Whether it had to.
-  [[nodiscard]] bool kept(const Agenda::Due& due) const {
-    return due.at == resumed_at_ && due.order >= first_replay_ && due.order < after_replays_;
-  }
 
- private:
   bool on_ = false;
   std::vector<Slot> waiting_;  // in order
   // What waited is on the agenda again, in these places.

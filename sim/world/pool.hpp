@@ -4,32 +4,43 @@
 
 #include <cstddef>
 #include <memory>
+#include <type_traits>
 #include <vector>
 
 #include "sim/fabric/agenda.hpp"
 
 namespace lockstep::sim {
 
+// Becomes what `make` returns where that is to lie: each move of nested variants costs two visits.
+template <class Make>
+struct MadeInPlace {
+  explicit MadeInPlace(Make how) : make(how) {}
+  operator std::invoke_result_t<Make>() const { return make(); }
+  Make make;
+};
+
 template <class T>
 class Pool {
  public:
   [[nodiscard]] Slot take() {
-    if (!free_.empty()) {
-      const Slot slot = free_.back();
-      free_.pop_back();
-      return slot;
-    }
-    if (used_ == chunks_.size() * chunk) chunks_.push_back(std::make_unique<T[]>(chunk));
-    return static_cast<Slot>(used_++);
+    if (left_ == 0) [[unlikely]]
+      grow();
+    return free_[--left_];
   }
   [[nodiscard]] T& operator[](Slot slot) { return chunks_[slot / chunk][slot % chunk]; }
-  void release(Slot slot) { free_.push_back(slot); }
+  void release(Slot slot) { free_[left_++] = slot; }
 
  private:
-  static constexpr std::size_t chunk = 1024;
+  [[gnu::noinline]] void grow() {
+    chunks_.push_back(std::make_unique<T[]>(chunk));
+    free_.resize(chunks_.size() * chunk);
+    for (; left_ < chunk; ++left_) free_[left_] = static_cast<Slot>(free_.size() - 1 - left_);
+  }
+
+  static constexpr std::size_t chunk = 128;
   std::vector<std::unique_ptr<T[]>> chunks_;
-  std::vector<Slot> free_;
-  std::size_t used_ = 0;
+  std::vector<Slot> free_;  // has room for all, so that a release never allocates
+  std::size_t left_ = 0;    // so many of them are free
 };
 
 }  // namespace lockstep::sim

@@ -96,6 +96,12 @@ class World final : public Stepper,
   struct ForNode {
     ForNode(std::uint32_t to, std::uint32_t sender, std::uint64_t number, NodeEvent&& what)
         : node(to), from(sender), message(number), event(std::move(what)) {}
+    template <class Make>
+    ForNode(std::uint32_t to, std::uint32_t sender, std::uint64_t number, MadeInPlace<Make> what)
+        : node(to),
+          from(sender),
+          message(number),
+          event(std::in_place_type<decltype(what.make())>, what) {}
     std::uint32_t node;  // or the second copy of one
     std::uint32_t from;  // endpoint it comes from, whatever it says; the node itself: no link
     std::uint64_t message;
@@ -104,6 +110,9 @@ class World final : public Stepper,
   struct ForClient {
     ForClient(std::uint32_t to, std::uint64_t number, ClientEvent&& what)
         : client(to), message(number), event(std::move(what)) {}
+    template <class Make>
+    ForClient(std::uint32_t to, std::uint64_t number, MadeInPlace<Make> what)
+        : client(to), message(number), event(std::in_place_type<decltype(what.make())>, what) {}
     std::uint32_t client;
     std::uint64_t message;
     ClientEvent event;
@@ -162,7 +171,8 @@ class World final : public Stepper,
   }
 
   // world_run.ipp, world_steps.ipp, world_effects.ipp
-  void plan(Instant at, Item item);
+  template <class What>
+  void plan(Instant at, What what);
   bool recovered_long_ago() const {
     const auto& long_ago = scenario_.until.recovered_for;
     const auto& recovered = recovery_.recovered;

@@ -127,7 +127,8 @@ void World<P>::send(std::uint32_t n, NodeId as, std::uint32_t to,
   if (channels_.bursts().wants_kinds()) channels_.bursts().next_is(kind_of_message(message));
   const auto send_to = [&](std::uint32_t copy, Message&& what) {
     transmit(from, to, std::move(what), [&](Item& item, Message&& arrived, std::uint64_t number) {
-      item = ForNode{copy, from, number, Received<Message>{as, std::move(arrived)}};
+      const MadeInPlace event([&] { return Received<Message>{as, std::move(arrived)}; });
+      item.template emplace<ForNode>(copy, from, number, event);
     });
   };
   if (!nodes_.have_copies()) return send_to(to, std::move(message));
@@ -151,7 +152,8 @@ void World<P>::ask(std::uint32_t c, std::uint32_t to, typename Alphabet::Request
   const RequestId number = request_from(c);
   const auto ask_of = [&](std::uint32_t copy, Request&& what) {
     transmit(from, to, std::move(what), [&](Item& item, Request&& arrived, std::uint64_t message) {
-      item = ForNode{copy, from, message, Requested<Request>{number, std::move(arrived)}};
+      const MadeInPlace event([&] { return Requested<Request>{number, std::move(arrived)}; });
+      item.template emplace<ForNode>(copy, from, message, event);
     });
   };
   const std::uint32_t second = nodes_[to].copy;
@@ -175,9 +177,10 @@ void World<P>::answer(std::uint32_t n, RequestId request, typename Alphabet::Rep
     };
     transmit(nodes_.endpoint_of(n), endpoints_.nodes + client, for_client(),
              [&](Item& item, ClientMessage&& message, std::uint64_t number) {
-               item = ForClient{
-                   client, number,
-                   Received<ClientMessage>{id(nodes_.endpoint_of(n)), std::move(message)}};
+               const MadeInPlace event([&] {
+                 return Received<ClientMessage>{id(nodes_.endpoint_of(n)), std::move(message)};
+               });
+               item.template emplace<ForClient>(client, number, event);
              });
   }
 }

@@ -56,14 +56,15 @@ Outcome World<P>::run() {
 }
 
 template <class P>
-void World<P>::plan(Instant at, Item item) {
+template <class What>
+void World<P>::plan(Instant at, What what) {
   const Slot slot = items_.take();
-  items_[slot] = std::move(item);
+  items_[slot].template emplace<What>(std::move(what));
   agenda_.add(at, slot);
 }
 
 template <class P>
-bool World<P>::waits(std::uint32_t node) {
+[[gnu::always_inline]] inline bool World<P>::waits(std::uint32_t node) {
   return keep_slot_ = nodes_[node].pause.keeps(due_, agenda_);
 }
 
