@@ -22,7 +22,7 @@ def perform(command, words):
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return 0
     except ImportError as error:
-        if not (error.name or "").startswith(("matplotlib", "numpy", "pandas")):
+        if not (error.name or "").startswith(("matplotlib", "numpy", "pandas", "scipy")):
             raise
         print(f"lockstep: {error.name} is missing for {sys.executable}; ./lockstep installs Debian's "
               "(tools/packages.txt, group plot)", file=sys.stderr)
@@ -30,4 +30,3 @@ def perform(command, words):
     except MemoryError:
         print("lockstep: not enough memory for these results; plot a shard of them", file=sys.stderr)
         return INTERNAL
-

@@ -9,7 +9,7 @@ import re
 
 import numpy as np
 
-from . import run_folder, tables, units
+from . import results, run_folder, units
 from .errors import BadSpec
 from .spec import parse_json
 
@@ -20,7 +20,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 def of(path):
     """None where the path is none of these."""
     path = pathlib.Path(path)
-    if (path / "manifest.json").is_file() and not (path / "runs.csv").is_file():
+    if results.run_at(path):
         return of_run(run_folder.RunFolder(path))
     if path.suffix != ".json":
         return None
@@ -28,16 +28,6 @@ def of(path):
     if isinstance(content, dict) and "coverage" in content:
         return of_campaign(path, content)
     return of_regions(path, content)
-
-
-def axes_of(file, axes):
-    """Rows and columns of a sweep's heat map, as a spec has them: the two axes with most values."""
-    values = {axis: tables.read([file], [axis]).frame[axis].nunique() for axis in axes}
-    several = sorted((axis for axis in axes if values[axis] > 1), key=lambda axis: -values[axis])[:2]
-    if len(several) < 2:
-        raise BadSpec(f"{file}: a heat map has two axes, and {len(several)} of this sweep's varies; name another --kind")
-    return {key: {"column": axis, "label": axis}
-            for key, axis in zip(("rows", "columns"), sorted(several, key=axes.index))}
 
 
 def of_regions(path, content):
@@ -92,7 +82,7 @@ def placement(run):
     network = run.scenario.get("network", {})
     regions = network.get("placement")
     if regions is None and "regions" in network:
-        for folder in (ROOT / pathlib.Path(run.manifest["scenario_file"]).parent, ROOT / "scenarios"):
+        for folder in (run.path / "inputs", ROOT / pathlib.Path(run.manifest["scenario_file"]).parent, ROOT / "scenarios"):
             if (folder / network["regions"]).is_file():
                 regions = parse_json(folder / network["regions"])["regions"]
                 break

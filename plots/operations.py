@@ -21,6 +21,7 @@ class Operations:
     ended: np.ndarray    # s; NaN: no outcome was told
     took: np.ndarray     # ms; infinite: no good answer; NaN: cut short by the end
     outcome: np.ndarray  # "ok", "fail" or "unknown"
+    client: np.ndarray
 
 
 def of(run):
@@ -44,7 +45,8 @@ def of(run):
     until = np.array([ended.get(key, np.nan) for key in order], dtype=float) / NANOSECONDS
     told = np.array([outcome.get(key, "unknown") for key in order], dtype=object)
     lost = np.array([outcome.get(key) == "fail" or key in given_up for key in order], dtype=bool)
-    return Operations(begun, until, waits(run.end - begun, until - begun, told == "ok", lost), told)
+    return Operations(begun, until, waits(run.end - begun, until - begun, told == "ok", lost), told,
+                      np.array([client for client, _ in order], dtype=str))
 
 
 def waits(so_far, took, ok, lost):

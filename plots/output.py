@@ -5,19 +5,26 @@ The same input gives the same bytes: no dates, no chance. What the caption says 
 
 import os
 import pathlib
+import re
 import shlex
 import textwrap
 
 import matplotlib
 import matplotlib.figure
+import pandas as pd
+from matplotlib import ticker
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 
 from . import style
 from .errors import CannotWrite, why
+from .kinds import Drawn, common
+from .spec import Spec
 
 FORMATS = ("svg", "pdf", "png")
 MM = 1 / 25.4
 CAPTION_SIZE, LINE_INCHES = 6, 0.115
+LATEX = {**{sign: "\\" + sign for sign in "&%$#_{}"}, "\\": r"\textbackslash{}", "^": r"\^{}", "~": r"\~{}",
+         "<": "$<$", ">": "$>$", "|": "$|$", "\u202f": r"\,"}
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 
 
@@ -25,15 +32,21 @@ def figure(spec, drawn, module):
     style.use()
     width = (style.COLUMN_MM if spec["size"] == "column" else style.PAGE_MM) * MM
     letters = int(width * 72 / (CAPTION_SIZE * 0.56))
-    caption = textwrap.wrap(caption_of(spec, drawn), letters)
-    title = textwrap.wrap(spec.title, int(width * 72 / (9 * 0.6)))
-    below, above = LINE_INCHES * len(caption) + 0.05, (0.17 * len(title) + 0.06) if title else 0.04
-    body = getattr(module, "height", lambda spec, drawn, width: width * 0.62)(spec, drawn, width)
-    height = body + below + above
-    made = matplotlib.figure.Figure((width, height), layout="constrained")
-    made.get_layout_engine().set(rect=(0, below / height, 1, 1 - (below + above) / height),
-                                 w_pad=0.04, h_pad=0.04)
+    caption = textwrap.wrap(caption_of(spec, drawn).replace(" %", "\u00a0%"), letters) if spec["caption"] else []
+    title = textwrap.wrap(spec.title, int(width * 72 / (9 * 0.6))) if spec["caption"] else []
+    below = LINE_INCHES * len(caption) + 0.05 if caption else 0
+    above = (0.17 * len(title) + 0.06) if title else 0.02
+    body = getattr(module, "height", common.height)(spec, drawn, width)
+    made = matplotlib.figure.Figure((width, body), layout="constrained")
     module.draw(made, spec, drawn)
+    renderer = FigureCanvasAgg(made).get_renderer()
+    legend = sum(own.get_window_extent(renderer).height for own in made.legends) / made.dpi
+    body += fit_names(made)
+    height = round(body + below + above + legend, 3)
+    made.set_figheight(height)
+    made.get_layout_engine().set(rect=(0, below / height, 1, body / height), w_pad=0.04, h_pad=0.04)
+    for own in made.legends:
+        own.set_bbox_to_anchor((0.5, 1 - above / height))
     fit_labels(made)
     if title:
         made.text(0.06 / width, 1 - 0.05 / height, "\n".join(title), ha="left", va="top", fontsize=9,
@@ -41,6 +54,26 @@ def figure(spec, drawn, module):
     made.text(0.06 / width, 0.03 / height, "\n".join(caption), ha="left", va="bottom",
               fontsize=CAPTION_SIZE, color=style.QUIET, linespacing=1.25)
     return made
+
+
+def fit_names(made: matplotlib.figure.Figure) -> float:
+    """Names along x that would touch are broken into lines, or else slanted. Returns the inches this takes."""
+    first, renderer = made.axes[0], FigureCanvasAgg(made).get_renderer()
+    if not isinstance(first.xaxis.get_major_locator(), ticker.FixedLocator) or first.images:
+        return 0
+    down, across = first.get_gridspec().get_geometry()
+    names = [label.get_text() for label in first.get_xticklabels()]
+    room = (made.get_figwidth() / across - 0.65) / len(names)  # the y axis takes the rest
+    slant = {"rotation": 40, "ha": "right", "rotation_mode": "anchor"} if room > 0.17 else {"rotation": 90}
+    for texts, look in ((names, {}), ([textwrap.fill(name, max(1, int(room * 16)), break_long_words=False)
+                                       for name in names], {}),
+                        ([re.sub(r"(?<=–)|[ _]", "\n", name, count=2) for name in names], {}),
+                        ([name if len(name) <= 26 else f"{name[:12]}…{name[-12:]}" for name in names], slant)):
+        for axes in made.axes:
+            boxes = [label.get_window_extent(renderer) for label in axes.set_xticklabels(texts, **look)]
+        if max(box.width for box in boxes) / made.dpi <= room - 0.03:
+            break
+    return down * max(0, max(box.height for box in boxes) / made.dpi - 0.11)
 
 
 def fit_labels(made):
@@ -52,7 +85,9 @@ def fit_labels(made):
             length, room = (getattr(box, side) for box in (label.get_window_extent(renderer), axes.bbox))
             if length > room:
                 letters = int(len(label.get_text()) * room / length)
-                label.set_text(textwrap.fill(label.get_text(), max(letters, 10)))
+                name, bracket, unit = label.get_text().partition(" (")
+                whole = name + bracket + unit.replace(" ", "\0")  # a unit stays in one line
+                label.set_text(textwrap.fill(whole, max(letters, 10), break_long_words=False).replace("\0", " "))
     settle(made)
 
 
@@ -66,7 +101,17 @@ def settle(made):
 
 
 def caption_of(spec, drawn):
-    return drawn.caption + (f". {spec['note']}" if spec["note"] else "") + "."
+    pooled = f". Pooled over {' and '.join(drawn.pooled)}" if drawn.pooled else ""
+    return drawn.caption + pooled + (f". {spec['note']}" if spec["note"] else "") + "."
+
+
+def latex(spec: Spec, drawn: Drawn, name: str) -> str:
+    """A float for a figure without title and caption, which says both."""
+    title = spec.title + ("" if not spec.title else " " if spec.title[-1] in ".?!" else ". ")
+    caption = (title + caption_of(spec, drawn)).translate(str.maketrans(LATEX))
+    kind = "figure" if spec["size"] == "column" else "figure*"
+    return (f"\\begin{{{kind}}}\n  \\centering\n  \\includegraphics[width=\\linewidth]{{{name}}}\n"
+            f"  \\caption{{{caption}}}\n  \\label{{fig:{name}}}\n\\end{{{kind}}}\n")
 
 
 def metadata(kind, spec, drawn, command):
@@ -89,13 +134,19 @@ def write(made, spec, drawn, stem, formats, command):
             data = metadata(kind, spec, drawn, command)
             paths.append(_whole(beside(stem, kind), lambda path, kind=kind, data=data: made.savefig(
                 path, format=kind, metadata=data)))
-        paths.append(_whole(beside(stem, "csv"), lambda path: drawn.table.to_csv(
-            path, index=False, lineterminator="\n", float_format="%.10g")))
+        paths.append(write_csv(drawn.table, beside(stem, "csv")))
         paths.append(_whole(beside(stem, "cmd"), lambda path: path.write_text(command + "\n")))
+        if not spec["caption"]:
+            paths.append(_whole(beside(stem, "tex"), lambda path: path.write_text(
+                latex(spec, drawn, stem.name), encoding="utf-8")))
     except OSError as error:
         raise CannotWrite(f"{error.filename or stem}: cannot be written: {why(error)}; "
                           "name another place with --out") from None
     return paths
+
+
+def write_csv(table: pd.DataFrame, path: pathlib.Path) -> pathlib.Path:
+    return _whole(path, lambda partial: table.to_csv(partial, index=False, lineterminator="\n", float_format="%.10g"))
 
 
 def beside(stem, suffix):

@@ -4,9 +4,13 @@ import argparse
 import pathlib
 import sys
 import time
+from typing import Any
 
-from . import choose, kinds, output, spec
+from . import choose, first_look, kinds, output, results, spec, tables
 from .errors import USAGE, BadSpec, NoInput, UserError
+from .kinds import common
+
+WITHOUT_SPEC = ("kind", "value", "broke", "x", "by", "panels")  # flags for what a spec says itself
 
 
 class Parser(argparse.ArgumentParser):
@@ -23,70 +27,136 @@ def formats(text):
     return wanted
 
 
+def assignment(text: str) -> str:
+    if "=" not in text[1:]:
+        raise argparse.ArgumentTypeError(f"'{text}' gives no value; write it as in nodes=5")
+    return text
+
+
+def add_looks(made: Parser) -> None:
+    made.add_argument("--size", choices=spec.SIZES, help="88 or 180 mm wide")
+    made.add_argument("--no-caption", action="store_true",
+                      help="no title and caption in the picture; NAME.tex has them, for LaTeX")
+
+
+def looks(options: argparse.Namespace) -> dict[str, Any]:
+    """The flags of add_looks() as keys of a spec."""
+    return ({"size": options.size} if options.size else {}) | ({"caption": False} if options.no_caption else {})
+
+
+def words_of_looks(options: argparse.Namespace) -> list[str]:
+    return (["--size", options.size] if options.size else []) + (["--no-caption"] if options.no_caption else [])
+
+
 def parser():
     made = Parser(prog="lockstep plot", allow_abbrev=False, description=(
-        "Draw a figure: of a plot spec (docs/experiments.md), or of results as they are: a sweep's "
+        "Draw a figure: of a plot spec (docs/plots.md), or of results as they are: a sweep's "
         "folder or runs.csv, a run's folder, a file of regions, a campaign of fuzz --json. Beside it: NAME.csv with what is "
         "drawn, NAME.cmd with the command that remakes it."))
-    made.add_argument("inputs", nargs="+", metavar="SPEC|RESULTS",
-                      help="a plot spec first, then the results it is drawn of (default: those it names)")
+    made.add_argument("inputs", nargs="+", type=results.of_word, metavar="SPEC|RESULTS",
+                      help="a plot spec first, then the results it is drawn of (default: those it names); "
+                      "NAME=RESULTS gives a sweep its name in the figure")
     made.add_argument("--format", type=formats, default=["svg"], metavar="svg,pdf,png",
                       help="one or several; default svg")
     made.add_argument("--out", default="results/figures", metavar="FOLDER",
                       help="default results/figures")
     made.add_argument("--name", help="of the files, without its ending")
     made.add_argument("--kind", choices=tuple(spec.KEYS), help="of figure, without a spec")
-    made.add_argument("--value", metavar="COLUMN", help="what is drawn, without a spec")
+    drawn = made.add_mutually_exclusive_group()
+    drawn.add_argument("--value", metavar="COLUMN",
+                       help="what is drawn, without a spec; broke: the share of runs that broke any rule")
+    drawn.add_argument("--broke", metavar="RULE", help="draw the share of runs that broke it, without a spec")
+    made.add_argument("--x", metavar="COLUMN", help="along the x axis, without a spec")
+    made.add_argument("--by", metavar="COLUMN", help="a line or box for each of its values, without a spec")
+    made.add_argument("--panels", metavar="COLUMN", help="a panel for each of its values, without a spec")
+    made.add_argument("--where", type=assignment, action="append", default=[], metavar="COLUMN=VALUE",
+                      help="only these runs; may be repeated")
+    add_looks(made)
     made.add_argument("--time", action="store_true", help="say how long reading and drawing took")
     return made
 
 
-def chosen(options):
-    """(name, spec, results)"""
-    first, rest = options.inputs[0], options.inputs[1:]
+def asked_by(options: argparse.Namespace) -> dict[str, Any]:
+    """The flags as keys of a spec."""
+    asked = {flag: getattr(options, flag) for flag in WITHOUT_SPEC if getattr(options, flag)}
+    if options.broke:
+        asked["value"] = {"broke": asked.pop("broke")}
+    for column, _, value in (text.partition("=") for text in options.where):
+        asked.setdefault("where", {}).setdefault(column, []).append(value)
+    return asked | looks(options)
+
+
+def of_spec(file: str, given: list[results.Result], asked: dict[str, Any]) -> tuple[spec.Spec, list[results.Result]]:
+    written = spec.parse_json(file)
+    where = spec.read(file, written)["where"] | asked.get("where", {})
+    found = spec.read(file, written | asked | {"where": where})
+    sources = given or [results.Result(pathlib.Path(file).parent / path, name) for name, path in found["data"]]
+    if not sources:
+        raise NoInput(f"{file}: data: names no results; add it, or name them after the spec")
+    if len(sources) == len(found["data"]):
+        sources = [results.Result(own.path, own.name or name) for own, (name, _) in zip(sources, found["data"])]
+    # Who names sweeps wants to tell them apart.
+    free = [key for key in ("by", "panels") if key in found.fields and found[key] is None]
+    if free and len({source.name for source in sources}) > 1 and tables.SWEEP not in found.axes():
+        if tables.varies_within(common.load(found, sources).frame, tables.SWEEP, found.axes()):
+            found = found.changed(**{free[0]: spec.Series(tables.SWEEP, {})})
+    return found, sources
+
+
+def chosen(inputs, asked):
+    """(name, spec, results); the keys `asked` take the place of those that a spec has, or that would be chosen."""
+    first, rest = inputs[0], inputs[1:]
     what = choose.what_is(first)
     if what == "spec":
-        for flag in ("kind", "value"):
-            if getattr(options, flag):
-                raise UserError(f"--{flag} is for results without a spec; {first} says its own")
-        found = spec.read(first, spec.parse_json(first))
-        beside = [pathlib.Path(first).parent / path for path in found["data"]]
-        if not rest and not beside:
-            raise NoInput(f"{first}: data: names no results; add it, or name them after the spec")
-        return pathlib.Path(first).stem.removesuffix(".plot"), found, rest or beside
+        return pathlib.Path(first).stem.removesuffix(".plot"), *of_spec(str(first), rest, asked)
     for path in rest:
         if choose.what_is(path) == "spec":
             raise UserError(f"{path}: a plot spec comes first, then its results")
+    if what == "table":
+        name, made = first_look.of(inputs, asked)
+        return name, spec.read(str(first), made), inputs
+    for key in ("x", "by", "panels", "where"):
+        if key in asked:
+            raise UserError(f"--{key} is for sweeps, and {first} is none; leave it out")
     if what == "matrix":
         name, made = choose.for_matrix(first)
-    elif what == "run":
+    else:
         if rest:
             raise BadSpec(f"{rest[0]}: one run at a time; ./lockstep compare shows two")
-        name, made = choose.for_run(first, options.kind)
-    else:
-        name, made = choose.for_tables(options.inputs, options.kind, options.value)
-    return name, spec.read("", made), options.inputs
+        name, made = choose.for_run(first, asked.get("kind"))
+    return name, spec.read(str(first), made | {key: asked[key] for key in asked if key not in WITHOUT_SPEC}), inputs
+
+
+def words_of(inputs: list[results.Result]) -> list[str]:
+    return [f"{own.name}{'=' if own.name else ''}{output.shown(own.path)}" for own in inputs]
 
 
 def command_of(options):
-    words = [output.shown(path) for path in options.inputs]
+    words = words_of(options.inputs)
     words += ["--format", ",".join(options.format), "--out", output.shown(options.out)]
-    for flag in ("name", "kind", "value"):
+    for flag in ("name", *WITHOUT_SPEC):
         if getattr(options, flag):
             words += [f"--{flag}", getattr(options, flag)]
-    return output.command_line(words)
+    words += [word for text in options.where for word in ("--where", text)]
+    return output.command_line(words + words_of_looks(options))
 
 
 def main(words):
     options = parser().parse_args(words)
     start = time.monotonic()
-    name, found, sources = chosen(options)
+    for flag in WITHOUT_SPEC:
+        if getattr(options, flag) and choose.what_is(options.inputs[0]) == "spec":
+            raise UserError(f"--{flag} is for results without a spec; {options.inputs[0]} says its own")
+    name, found, sources = chosen(options.inputs, asked_by(options))
     module = kinds.module(found.kind)
     drawn = module.data(found, sources)
     read = time.monotonic()
     made = output.figure(found, drawn, module)
     paths = output.write(made, found, drawn, pathlib.Path(options.out) / (options.name or name),
                          options.format, command_of(options))
+    if drawn.pooled:
+        print(f"lockstep: pooled over {' and '.join(drawn.pooled)}; --where COLUMN=VALUE picks one value",
+              file=sys.stderr)
     if options.time:
         print(f"read in {read - start:.1f} s, drawn in {time.monotonic() - read:.1f} s")
     print(" ".join(map(str, paths)))

@@ -1,21 +1,27 @@
 """lockstep reproduce: the sweeps behind published figures, the figures, and published against ours."""
 
+import argparse
 import csv
 import dataclasses
 import importlib
+import os
 import pathlib
+import shlex
 import shutil
 import subprocess
 import sys
 import time
+import types
+from typing import Any
 
-from . import kinds, output, papers, run_folder, spec, tables
-from .errors import INTERNAL, CannotWrite, NoInput, UserError, why
-from .plot import Parser, formats
+from . import kinds, output, papers, run_folder, spec, tables, variation
+from .errors import BAD_SPEC, INTERNAL, USAGE, BadSpec, CannotWrite, NoInput, UserError, why
+from .plot import Parser, add_looks, assignment, formats, looks, words_of_looks
 
 ROOT = output.ROOT
 SPECS = ROOT / "plots/papers"
 DIFFERENT = 1  # exit code: something is outside of its limit
+NOT_PASSED = (1, 2)  # exit codes of the program: violated, undecided
 HEAD = """# Published, and ours
 
 Written by `./lockstep reproduce`; what is changed here by hand is lost. Each part is made by the command under
@@ -29,8 +35,11 @@ def parser():
         "Run the sweeps and runs behind published figures, draw them into results/paper/NAME, and compare the "
         "published numbers with ours in results/paper/README.md. Exit 1 if one is outside of its limit."))
     made.add_argument("names", nargs="*", metavar="NAME", help=f"of {', '.join(papers.NAMES)}; default all")
-    made.add_argument("--out", default=str(ROOT / "results/paper"), metavar="FOLDER",
-                      help="default results/paper")
+    made.add_argument("--set", type=assignment, action="append", default=[], metavar="PATH=VALUE",
+                      help="draw the figure beside the same with this change to its scenario; no limits are judged; "
+                      "may be repeated")
+    made.add_argument("--out", metavar="FOLDER",
+                      help="default results/paper; with --set, --size or --no-caption results/figures")
     made.add_argument("--sweeps", default=str(ROOT / "results/sweeps/paper"), metavar="FOLDER",
                       help="gets the tables of runs; default results/sweeps/paper")
     made.add_argument("--data", default=str(ROOT.parent / "shared/data"), metavar="FOLDER",
@@ -42,17 +51,19 @@ def parser():
                       "the limits are for all of them")
     made.add_argument("--format", type=formats, default=["svg"], metavar="svg,pdf,png",
                       help="default svg")
+    add_looks(made)
     return made
 
 
-def perform(paper, folder, options):
+def perform(paper, folder, options, changes=()):
     """{name: folder of a sweep, or folders of the runs of one story, a seed each}; what does not pass makes
-    the numbers worthless, and is an error."""
+    the numbers worthless, and is an error, unless `changes` were made to see what happens."""
     found = {}
     for name, overrides in getattr(paper, "SWEEPS", {}).items():
         repeat = (f"sweep.repeat={options.repeat}",) if options.repeat else ()
         # Afresh: what another build was interrupted in is no obstacle.
-        call("sweep", paper, folder / name, overrides + repeat, options, "--jobs", str(options.jobs), "--afresh")
+        call("sweep", paper, folder / name, overrides + repeat, changes, options, "--jobs", str(options.jobs),
+             "--afresh")
         found[name] = next((folder / name).glob("*/runs.csv")).parent
     for name, overrides in getattr(paper, "RUNS", {}).items():
         for old in {file.parent.resolve() for file in (folder / name).glob("*/*/*/manifest.json")}:
@@ -60,20 +71,24 @@ def perform(paper, folder, options):
         found[name] = []
         for seed in range(1, (options.repeat or paper.SEEDS) + 1):
             out = folder / name / f"seed{seed}"
-            call("run", paper, out, overrides, options, "--fabric", "loop", "--seed", str(seed))
+            call("run", paper, out, overrides, changes, options, "--fabric", "loop", "--seed", str(seed))
             found[name].append(next(out.glob("*/latest")).resolve())
     return found
 
 
-def call(word, paper, out, overrides, options, *more):
-    words = [options.program, word, paper.SCENARIO, "--quiet", "--out", str(out), *more]
-    for override in overrides:
+def call(word, paper, out, overrides, changes, options, *more):
+    words = [options.program, word, paper.SCENARIO, "--quiet", "--out", os.path.abspath(out), *more]
+    for override in (*overrides, *changes):
         words += ["--set", override.replace("$DATA", options.data)]
     try:
-        done = subprocess.run(words, cwd=ROOT, stdout=subprocess.PIPE, text=True)
+        done = subprocess.run(words, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE if changes else None,
+                              text=True)
     except OSError as error:
         raise UserError(f"{options.program}: {why(error)}; ./lockstep builds it") from None
-    if done.returncode:
+    if changes and done.returncode in (USAGE, BAD_SPEC):
+        raise BadSpec(done.stderr.strip().removeprefix("lockstep: "))
+    sys.stderr.write(done.stderr or "")
+    if done.returncode and not (changes and done.returncode in NOT_PASSED):
         raise Failed(f"{paper.SCENARIO}: the {word} ended with exit code {done.returncode}: "
                      f"{done.stdout.strip()}")
 
@@ -92,16 +107,26 @@ class NotHere(NoInput):
     """Data of others."""
 
 
-def draw(paper, found, out, formats, command):
+def figures(paper: types.ModuleType, found: dict[str, Any]) -> list[variation.Figure]:
     """Of all sweeps; a figure that names some, or one story of RUNS, is drawn of these or of its first seed."""
+    made = []
     for file in paper.FIGURES:
         file, names = (file, list(found)) if isinstance(file, str) else file
         sources = [found[name][0] if isinstance(found[name], list) else found[name] for name in names]
         path = SPECS / file
-        read = spec.read(str(path), spec.parse_json(path))
-        module = kinds.module(read.kind)
+        made.append((path.stem, spec.read(str(path), spec.parse_json(path)), sources))
+    return made
+
+
+def draw(name, wanted, out, options):
+    words = [name, *(word for change in options.set for word in ("--set", change)), *words_of_looks(options)]
+    command = "./lockstep reproduce " + shlex.join(words + (["--repeat", str(options.repeat)] if options.repeat else []))
+    paths = []
+    for stem, read, sources in wanted:
+        read, module = read.changed(**looks(options)), kinds.module(read.kind)
         drawn = module.data(read, sources)
-        output.write(output.figure(read, drawn, module), read, drawn, out / path.stem, formats, command)
+        paths += output.write(output.figure(read, drawn, module), read, drawn, out / stem, options.format, command)
+    return paths
 
 
 def figures_of(paper):
@@ -161,21 +186,42 @@ def write_page(out):
     (out / "README.md").write_text("\n".join([HEAD, *parts]), encoding="utf-8")
 
 
+def opened(folders: dict[str, Any]) -> dict[str, Any]:
+    return {key: [run_folder.RunFolder(run) for run in folder] if isinstance(folder, list)
+            else tables.read_whole(folder / "runs.csv") for key, folder in folders.items()}
+
+
+def vary(name: str, paper: types.ModuleType, options: argparse.Namespace) -> None:
+    """With --set. The changed scenario runs first, so that a mistake in it is told at once."""
+    variation.refuse_axes(name, paper, options.set)
+    own = variation.folder_name(name, options.set)
+    sweeps, out = pathlib.Path(options.sweeps) / own, pathlib.Path(options.out or "results/figures") / own
+    changed = perform(paper, sweeps / "changed", options, options.set)
+    unchanged = perform(paper, sweeps / "unchanged", options)
+    paths = draw(name, variation.side_by_side(figures(paper, unchanged), figures(paper, changed), options.set), out,
+                 options)
+    table = variation.compared(name, paper, opened(unchanged), opened(changed))
+    print(table.to_string(index=False, float_format=number, na_rep="none"))
+    print(*paths, variation.write(table, out / "table.csv"), sep="\n")
+
+
 def reproduce(name, options):
     paper = importlib.import_module(f"{papers.__name__}.{name}")
     if missing := missing_data(paper, options):
         raise NotHere(f"{missing}: is not there; {paper.DATA[missing.name]}, and name its folder with --data")
+    if options.set:
+        vary(name, paper, options)
+        return True
     start = time.monotonic()
     folders = perform(paper, pathlib.Path(options.sweeps) / name, options)
     swept = time.monotonic() - start
-    found = {key: [run_folder.RunFolder(run) for run in folder] if isinstance(folder, list)
-             else tables.read_whole(folder / "runs.csv") for key, folder in folders.items()}
+    found = opened(folders)
     rows = paper.rows(found)
     remark = paper.remark(found) if hasattr(paper, "remark") else ""
-    out = pathlib.Path(options.out)
+    out = pathlib.Path(options.out or ("results/figures" if looks(options) else ROOT / "results/paper"))
     try:
         (out / name).mkdir(parents=True, exist_ok=True)
-        draw(paper, folders, out / name, options.format, f"./lockstep reproduce {name}")
+        draw(name, figures(paper, folders), out / name, options)
         write_table(out / name / "table.csv", rows)
         (out / name / "section.md").write_text(section(name, paper, rows, remark), encoding="utf-8")
         write_page(out)
@@ -198,6 +244,8 @@ def main(words):
         if name not in papers.NAMES:
             raise UserError(f"no reproduction is called '{name}'{spec.meant(name, papers.NAMES)}; "
                             f"there are {', '.join(papers.NAMES)}")
+    if options.set and not options.names:
+        raise UserError(f"--set changes the scenario of a reproduction; name one of {', '.join(papers.NAMES)}")
     done = []
     for name in options.names or papers.NAMES:
         try:

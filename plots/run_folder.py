@@ -3,9 +3,11 @@
 import json
 import pathlib
 import re
+from typing import Any, Iterator
 
 import numpy as np
 
+from . import results
 from .errors import BadSpec, NoInput, why
 
 NANOSECONDS = 1e9
@@ -20,10 +22,11 @@ AT_ONCE = {"clock", "tell", "flip", "misdirect", "wipe", "fail_sync", "change_me
 
 class RunFolder:
     def __init__(self, path):
-        self.path = pathlib.Path(path)
+        self.path = results.run_at(path) or pathlib.Path(path)
         try:
             self.manifest = json.loads((self.path / "manifest.json").read_bytes())
             summary = json.loads((self.path / "summary.json").read_bytes())
+            self.summary = summary
             self.scenario = self.manifest["effective_scenario"]
             self.seed, self.verdict = summary["seed"], summary["verdict"]
             self.violations = len(summary["violations"])
@@ -53,6 +56,14 @@ class RunFolder:
         """What clients asked and were told, as it stands in the file."""
         for number, line in enumerate(self._lines("history.ndjson", "the run had no clients"), 1):
             yield self._record("history.ndjson", number, line)
+
+    def trace(self) -> Iterator[dict[str, Any]]:
+        for number, line in enumerate(self._lines("trace.ndjson", "the run was made without a trace"), 1):
+            yield self._record("trace.ndjson", number, line)
+
+    def messages(self) -> list[tuple[float, str]]:
+        """When each was sent, in s, and its kind."""
+        return [(step["t"] / NANOSECONDS, sent["name"]) for step in self.trace() for sent in step.get("sent", ())]
 
     def operations(self):
         """(when each ended in s, how long it took in ms, whether it succeeded), of those that were told."""

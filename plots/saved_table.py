@@ -14,7 +14,7 @@ from .errors import BadSpec, NoInput, why
 
 SEPARATORS = (",", ";", "\t")
 # A line of blanks, quotes and separators alone.
-BARE = re.compile(rb'(?:\A|\n)[ \t",]+\r?(?:\n|\Z)')
+BARE = re.compile(rb'\n[ \t",]+\r?(?:\n|\Z)')
 
 
 @dataclasses.dataclass
@@ -24,14 +24,10 @@ class Saved:
     decimal_comma: bool = False
 
 
-def header_of(path):
-    return plain_header(contents(path, 1 << 16)) or read(path).header
-
-
-def contents(path, most=-1):
+def contents(path):
     try:
         with open(path, "rb") as file:
-            return file.read(most)
+            return file.read()
     except OSError as error:
         raise NoInput(f"{path}: cannot be read: {why(error)}") from None
 
@@ -71,6 +67,8 @@ def plain_header(data):
 
 def is_even(data, columns):
     """Whether each line has as many fields, and nothing in it that pandas reads otherwise than we do."""
+    if BARE.match(b"\n" + data[:data.find(b"\n") + 1]):
+        return False
     if not is_utf8(data) or b"\0" in data or data.count(b"\r") != data.count(b"\r\n") or BARE.search(data) or b', "' in data:
         return False
     if b'"' not in data:

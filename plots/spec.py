@@ -1,4 +1,4 @@
-"""A plot spec: a small JSON file that says what to draw. docs/experiments.md has every key.
+"""A plot spec: a small JSON file that says what to draw. docs/plots.md has every key.
 
 Every error names the file and the key, and says what to do; unknown keys are refused.
 """
@@ -8,6 +8,7 @@ import difflib
 import json
 import math
 import re
+from typing import Any
 
 from . import closed_forms, saved_table, units
 from .errors import BadSpec
@@ -23,11 +24,16 @@ class Quantity:
     subtract: float = 0.0
     divide: float = 1.0
     above: float | None = None
-    label: str = ""
-    unit: str = ""
+    label: str | None = None   # None: labels.complete() finds one
+    unit: str | None = None
     log: bool = False
     low: float | None = None   # ends of the axis
     high: float | None = None
+    broke: tuple[str, ...] | None = None  # 1 where a run broke one of these rules; (): any
+    names: dict[str, str] = dataclasses.field(default_factory=dict)  # of the places along x
+
+    def is_yes_or_no(self) -> bool:
+        return self.above is not None or self.broke is not None
 
     def axis_label(self):
         return f"{self.label} ({self.unit})" if self.unit else self.label
@@ -39,7 +45,7 @@ class Series:
 
     column: str
     names: dict
-    label: str = ""
+    label: str | None = None
 
     def name(self, value):
         return self.names.get(str(value), str(value))
@@ -54,6 +60,13 @@ class Spec:
 
     def __getitem__(self, key):
         return self.fields[key]
+
+    def changed(self, **fields: Any) -> "Spec":
+        return dataclasses.replace(self, fields=self.fields | fields)
+
+    def axes(self) -> list[str]:
+        """The columns by which it tells rows apart."""
+        return [self[key].column for key in ("x", "by", "panels", "rows", "columns") if self.fields.get(key)]
 
 
 class Reader:
@@ -71,7 +84,7 @@ class Reader:
 
     def take(self, key, default=None, required=False):
         self.known.append(key)
-        if key not in self.left:
+        if key not in self.left or required and self.left[key] is None:
             if required:
                 self.fail(key, "is missing; add it")
             return default
@@ -79,6 +92,8 @@ class Reader:
 
     def text(self, key, default="", required=False, among=None):
         value = self.take(key, default, required)
+        if value is None and default is None:
+            return None
         if not isinstance(value, str):
             self.fail(key, f"expected a text, not {json.dumps(value)}")
         if among is not None and value not in among:
@@ -97,7 +112,7 @@ class Reader:
 
     def boolean(self, key, default=False):
         value = self.take(key, default)
-        if not isinstance(value, bool):
+        if value is not default and not isinstance(value, bool):
             self.fail(key, f"expected true or false, not {json.dumps(value)}")
         return value
 
@@ -140,18 +155,41 @@ def of_column(reader, key, value):
     return reader.below(key, value)
 
 
+def broken_rules(reader: Reader) -> tuple[str, ...] | None:
+    value = reader.take("broke", True if reader.left.get("column") == "broke" else None)
+    if value is None or value is True:
+        return () if value else None
+    rules = value if isinstance(value, list) else [value]
+    if not rules or not all(isinstance(rule, str) for rule in rules):
+        reader.fail("broke", 'expected true, a rule, or a list of rules, as in "election safety"')
+    return tuple(rules)
+
+
+def names(reader: Reader) -> dict[str, str]:
+    found = reader.object("names")
+    for name, shown in found.items():
+        if not isinstance(shown, str):
+            reader.fail(f"names.{name}", "expected a text")
+    return found
+
+
 def quantity(reader, key, required=True):
     value = reader.take(key, None, required)
     if value is None:
         return None
     inner = of_column(reader, key, value)
-    column = inner.text("column", required=True)
-    label, unit = units.of_column(column)
+    broke = broken_rules(inner)
+    column = inner.text("column", "broke", required=broke is None)
     found = Quantity(
         column=column, subtract=inner.number("subtract", 0.0), divide=inner.number("divide", 1.0),
-        above=inner.number("above"), label=inner.text("label", label), unit=inner.text("unit", unit),
-        log=inner.boolean("log"), low=inner.number("from"), high=inner.number("to"))
+        above=inner.number("above"), label=inner.text("label", None), unit=inner.text("unit", None),
+        log=inner.boolean("log"), low=inner.number("from"), high=inner.number("to"), broke=broke,
+        names=names(inner) if key == "x" else {})
     inner.finish()
+    if broke is not None and (column, found.above, found.subtract, found.divide) != ("broke", None, 0, 1):
+        inner.fail("broke", "is 1 or 0 for each run; leave out column, above, subtract and divide")
+    if found.names and (found.log or found.subtract or found.divide != 1):
+        inner.fail("names", "stand one beside the other; leave out log, subtract and divide")
     if found.divide == 0:
         inner.fail("divide", "is 0; give another number")
     if found.low is not None and found.high is not None and found.low >= found.high:
@@ -166,11 +204,8 @@ def series(reader, key, required=False):
     if value is None:
         return None
     inner = of_column(reader, key, value)
-    found = Series(inner.text("column", required=True), inner.object("names"), inner.text("label"))
+    found = Series(inner.text("column", required=True), names(inner), inner.text("label", None))
     inner.finish()
-    for name, shown in found.names.items():
-        if not isinstance(shown, str):
-            inner.fail(f"names.{name}", "expected a text")
     return found
 
 
@@ -218,27 +253,35 @@ def curves(reader):
     return found
 
 
+def grouped_keys(reader: Reader, *bars: str, by_required: bool = False) -> dict[str, Any]:
+    return {"value": quantity(reader, "value"), "by": series(reader, "by", by_required),
+            "panels": series(reader, "panels"),
+            "bars": reader.text("bars", "interval", among=("interval", "none", *bars))}
+
+
 def ecdf_keys(reader):
-    return {"value": quantity(reader, "value"), "by": series(reader, "by"),
-            "published": points(reader, "published")}
+    return {**grouped_keys(reader), "published": points(reader, "published")}
 
 
 def bands_keys(reader):
-    return {"x": quantity(reader, "x"), "value": quantity(reader, "value"),
-            "by": series(reader, "by"), "bands": bands(reader)}
+    return {"x": quantity(reader, "x"), **grouped_keys(reader), "bands": bands(reader)}
 
 
 def box_keys(reader):
-    return {"value": quantity(reader, "value"), "by": series(reader, "by", required=True),
+    return {**grouped_keys(reader, by_required=True),
             "style": reader.text("style", "box", among=("box", "violin")),
             "published": values(reader, "published")}
 
 
-def over_time_keys(reader):
+def window_keys(reader: Reader) -> dict[str, Any]:
     window = reader.number("window")
     if window is not None and window <= 0:
         reader.fail("window", "is not above 0; give seconds, as in 0.5")
     return {"window": window, "log": reader.boolean("log")}
+
+
+def over_time_keys(reader):
+    return {**window_keys(reader), "clients": reader.boolean("clients", None)}
 
 
 def roles_keys(reader):
@@ -258,26 +301,36 @@ def heat_keys(reader):
 
 
 def lines_keys(reader):
-    return {"x": quantity(reader, "x"), "value": quantity(reader, "value"),
-            "by": series(reader, "by"), "curves": curves(reader),
-            "statistic": reader.text("statistic", "mean", among=("mean", "median", "max", "min")),
-            "bars": reader.text("bars", "none", among=("none", "standard_error", "quartiles"))}
+    statistic = reader.text("statistic", "mean", among=("mean", "median", "max", "min"))
+    if statistic in ("max", "min") and reader.left.setdefault("bars", "none") == "interval":
+        reader.fail("bars", f"a {statistic} has no interval; leave it out, or draw the mean or the median")
+    return {"x": quantity(reader, "x"), **grouped_keys(reader, "standard_error", "quartiles"),
+            "curves": curves(reader), "statistic": statistic}
 
 
 KEYS = {"ecdf": ecdf_keys, "bands": bands_keys, "box": box_keys, "over_time": over_time_keys,
-        "roles": roles_keys, "heat": heat_keys, "lines": lines_keys}
+        "roles": roles_keys, "heat": heat_keys, "lines": lines_keys, "messages": window_keys}
+
+
+def data_of(reader: Reader) -> list[tuple[str, str]]:
+    """[(name, path)]; those of a list have no names."""
+    data = reader.take("data", [])
+    if not isinstance(data, (list, dict)):
+        reader.fail("data", 'expected a list of paths, or paths by name, as in {"before": "a", "after": "b"}')
+    named = isinstance(data, dict)
+    for key, path in data.items() if named else enumerate(data):
+        if not isinstance(path, str):
+            reader.fail(f"data.{key}" if named else f"data[{key}]", "expected a path, beside the spec")
+    return list(data.items()) if named else [("", path) for path in data]
 
 
 def read(file, value):
     reader = Reader(file, value)
     kind = reader.text("kind", required=True, among=tuple(KEYS))
-    title, data = reader.text("title"), reader.list("data")
-    for i, path in enumerate(data):
-        if not isinstance(path, str):
-            reader.fail(f"data[{i}]", "expected a path, beside the spec")
+    title, data = reader.text("title"), data_of(reader)
     where = reader.object("where")
     fields = {"data": data, "where": where, "size": reader.text("size", "column", among=SIZES),
-              "note": reader.text("note"), **KEYS[kind](reader)}
+              "note": reader.text("note"), "caption": reader.boolean("caption", True), **KEYS[kind](reader)}
     reader.finish()
     return Spec(file, kind, title, fields)
 

@@ -15,7 +15,6 @@ HEAT = "viridis"
 
 
 def use():
-    matplotlib.use("agg")
     matplotlib.rcParams.update({
         "font.family": "DejaVu Sans", "font.size": 8, "axes.titlesize": 9, "legend.fontsize": 7,
         "axes.labelsize": 8, "xtick.labelsize": 7, "ytick.labelsize": 7,
@@ -25,7 +24,7 @@ def use():
         "axes.spines.top": False, "axes.spines.right": False,
         "axes.grid": True, "grid.color": "#dddddd", "grid.linewidth": 0.5, "axes.axisbelow": True,
         "legend.frameon": False, "figure.dpi": 100, "savefig.dpi": 200, "figure.facecolor": "white",
-        "axes.formatter.useoffset": False,
+        "axes.formatter.useoffset": False, "hatch.linewidth": 0.4,
         # Fonts are embedded whole in a PDF, and drawn in an SVG, which then looks the same everywhere.
         "pdf.fonttype": 42, "svg.fonttype": "path",
         # The ids in an SVG follow from this and not from chance.

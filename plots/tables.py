@@ -7,77 +7,69 @@ import pathlib
 import numpy as np
 import pandas as pd
 
-from . import saved_table, units
+from . import results, rules, saved_table, units
 from .errors import BadSpec, NoInput
 from .spec import meant
+
+SWEEP = "sweep"  # the column that tells of which result a row is
 
 
 @dataclasses.dataclass
 class Table:
     frame: pd.DataFrame
-    files: list
+    files: list[results.TableFile]
     of_runs: bool  # runs.csv, with a seed and a verdict a row
-    decimal_comma: bool = False
-
-
-def files_of(path):
-    """The tables of a result: itself, or runs.csv of a sweep's folder."""
-    path = pathlib.Path(path)
-    if path.is_file():
-        return [path]
-    if not path.is_dir():
-        raise NoInput(f"{path}: is not there; name a runs.csv, a sweep's folder or a run's folder")
-    found = [path / "runs.csv"] if (path / "runs.csv").is_file() else sorted(path.glob("*/runs.csv"))
-    if not found:
-        hint = "; runs.incomplete.csv is there: name it to plot an interrupted sweep" \
-            if list(path.glob("**/runs.incomplete.csv")) else ""
-        raise NoInput(f"{path}: has no runs.csv{hint or '; make one with ./lockstep sweep FILE'}")
-    return found
-
-
-header_of = saved_table.header_of
+    decimal_comma: bool
+    axes: list[str]  # of any of the sweeps, and SWEEP
 
 
 def read(paths, wanted):
-    """The columns `wanted` (and seed and verdict, where they are) of all tables, one below the other."""
-    files = [file for path in paths for file in files_of(path)]
-    frames, of_runs, decimal_comma = [], True, False
-    for file in files:
-        saved = saved_table.read(file)
-        header, decimal_comma = saved.header, decimal_comma or saved.decimal_comma
-        for column in wanted:
-            if column not in header:
-                raise BadSpec(f"{file}: has no column '{column}'{meant(column, header)}; "
-                              f"it has {', '.join(header)}")
-        of_runs = of_runs and {"run", "seed", "verdict"} <= set(header)
-        columns = set(wanted) | ({"seed", "verdict"} if of_runs else set())
-        frames.append(_read_one(file, saved, [c for c in header if c in columns]))
+    """The columns `wanted` (and axes, seed and verdict, where they are) of all tables, one below the other.
+
+    What a table has no column for is taken from its scenario, as `protocol`.
+    """
+    named = results.named_tables(paths)
+    files, names = [file for _, file in named], list(dict.fromkeys(name for name, _ in named))
+    of_runs = all({"run", "seed", "verdict"} <= set(file.header) for file in files)
+    axes = list(dict.fromkeys([SWEEP, *(axis for file in files for axis in file.axes)]))
+    columns, frames = [*wanted, *axes, *(("seed", "verdict") if of_runs else ())], []
+    for name, file in named:
+        frame = file.columns(columns)
+        if SWEEP not in frame:
+            frame[SWEEP] = pd.Categorical.from_codes(np.full(len(frame), names.index(name)), names)
+        for column in (column for column in columns if column not in frame):
+            setting = file.setting(column)
+            if setting is None and column in wanted:
+                raise BadSpec(f"{file.path}: has no column '{column}'{meant(column, file.header)}; "
+                              f"it has {', '.join(file.header)}")
+            frame[column] = as_text(setting) if isinstance(setting, (list, dict)) else setting
+        frames.append(frame)
     frame = pd.concat(frames, ignore_index=True) if len(frames) > 1 else frames[0]
     if frame.empty:
-        raise NoInput(f"{', '.join(map(str, files))}: no rows; run the sweep again")
-    return Table(frame, files, of_runs, decimal_comma)
-
-
-def first_rows(file, most=1000):
-    """All columns, of the beginning of one table."""
-    saved = saved_table.read(file)
-    return _read_one(file, saved, saved.header, nrows=most)
-
-
-def _read_one(file, saved, columns, **more):
-    try:
-        # A value of an axis is a text here, whatever it looks like; numbers() makes numbers of it.
-        return pd.read_csv(saved.text, usecols=columns, keep_default_na=False, na_values=[""], index_col=False,
-                           dtype={"verdict": "category"}, low_memory=False, **more)
-    except pd.errors.ParserError as error:
-        said = str(error).strip().splitlines()[-1]
-        raise BadSpec(f"{file}: is no whole CSV table: {said}; run the sweep again") from None
+        raise NoInput(f"{', '.join(str(file.path) for file in files)}: no rows; run the sweep again")
+    return Table(frame, files, of_runs, any(file.saved.decimal_comma for file in files), axes)
 
 
 def read_whole(file):
     """A runs.csv with the axes as texts, as they stand in the file, but for whole numbers."""
-    saved = saved_table.read(file)
-    return _read_one(file, saved, [column for column in saved.header if column != "digest"])
+    table = results.TableFile(pathlib.Path(file))
+    return table.columns([column for column in table.header if column != "digest"])
+
+
+def varies_within(frame: pd.DataFrame, axis: str, apart: list[str]) -> bool:
+    """Whether rows that are alike in the columns `apart` differ in `axis`."""
+    return len(frame.drop_duplicates([*apart, axis])) > (len(frame.drop_duplicates(apart)) if apart else 1)
+
+
+def pooled(table: Table, apart: list[str]) -> list[str]:
+    """The axes whose values are thrown together where rows are told apart by these columns alone."""
+    points = table.frame.drop_duplicates([*apart, *table.axes])
+    found = []
+    for axis in (axis for axis in table.axes if varies_within(points, axis, apart)):
+        values = [text for text in texts(points[axis]).unique() if text]
+        listed = ", ".join(values)
+        found.append(f"{axis} ({listed if len(listed) <= 40 else f'{len(values)} values'})")
+    return found
 
 
 def where(table, conditions, spec_file):
@@ -104,16 +96,16 @@ def as_text(value):
 
 def texts(column):
     """A column as its values stand in the file."""
-    if pd.api.types.is_bool_dtype(column):
-        return column.map({True: "true", False: "false"})
-    if pd.api.types.is_integer_dtype(column) or not pd.api.types.is_numeric_dtype(column):
-        return column.astype(str)
-    return column.map(lambda v: as_text(float(v)) if pd.notna(v) else "")
+    codes, values = pd.factorize(column)
+    # The code of an empty cell is -1.
+    return pd.Series(np.array([*map(as_text, values.tolist()), ""], dtype=object)[codes], column.index)
 
 
 def numbers(table, quantity):
     """A column as the numbers that are drawn; NaN where there is none."""
     column = table.frame[quantity.column]
+    if quantity.broke is not None:
+        return rules.broken(column, quantity.broke, table.files[0].path)
     if not pd.api.types.is_numeric_dtype(column):
         known = {}
         for text in column.dropna().unique():
@@ -131,8 +123,9 @@ def numbers(table, quantity):
 
 def no_number(table, column, text):
     """Says where it stands."""
-    file, line = next(((file, line) for file in table.files if (line := saved_table.line_of(file, column, str(text)))),
-                      (table.files[0], 0))
+    paths = [file.path for file in table.files if column in file.header]
+    file, line = next(((path, line) for path in paths if (line := saved_table.line_of(path, column, str(text)))),
+                      (table.files[0].path, 0))
     todo = ("write it without marks but a decimal point, as 1234.5" if units.has_odd_marks(str(text))
             else "name another column, or use it under \"by\"")
     raise BadSpec(f"{file}:{f' line {line}:' if line else ''} {column}: '{text}' is not a number; {todo}")

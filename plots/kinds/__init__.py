@@ -15,6 +15,7 @@ class Drawn:
     table: pd.DataFrame  # goes to FILE.csv
     caption: str
     extra: dict = dataclasses.field(default_factory=dict)
+    pooled: list[str] = dataclasses.field(default_factory=list)  # axes of the sweep that it does not show
 
 
 def module(kind):

@@ -2,35 +2,39 @@
 
 import numpy as np
 import pandas as pd
+from matplotlib.axes import Axes
 
-from .. import statistics, style, tables
+from .. import labels, statistics, style
 from ..errors import BadSpec
+from ..spec import Spec
 from . import Drawn, common
 
 AT = (0.05, 0.25, 0.5, 0.75, 0.95)
+QUANTILES = [f"q{q}" for q in AT]
 SLICES = 60
 
 
 def data(spec, sources):
-    table = common.load(spec, sources, spec["value"], spec["by"])
-    values = tables.numbers(table, spec["value"])
-    rows, shapes, drawn = [], {}, 0
-    for name, mask in tables.groups(table, spec["by"]):
-        own = common.finite(values[mask])
-        if not len(own):
-            continue
-        drawn += len(own)
-        shown = spec["by"].name(name)
-        rows.append([shown, len(own), own.mean(), *statistics.quantiles(own, AT)])
+    table = common.load(spec, sources)
+    values = common.values_of(spec, table)
+    rows, shapes = [], {}
+    for panel, shown, mask in common.parts(spec, table, ~np.isnan(values)):
+        own = values[mask]
         if spec["style"] == "violin":
-            shapes[shown] = shape(own)
-    whole = pd.DataFrame(rows, columns=["box", "n", "mean", "q0.05", "q0.25", "q0.5", "q0.75", "q0.95"])
+            shapes[len(rows)] = shape(own)
+        rows.append([panel, shown, len(own), own.mean(), *statistics.quantiles(own, AT),
+                     *common.mean_interval(table, spec["value"], own)])
+    whole = pd.DataFrame(rows, columns=["panel", "box", "n", "mean", *QUANTILES, "low", "high"])
     for name in spec["published"]:
         if name not in set(whole["box"]):
             raise BadSpec(f"{spec.file}: published.{name}: no box has this name; "
                           f"there are {', '.join(whole['box'])}")
     whiskers = "Violin: 1 to 99 %; box: quartiles" if shapes else "Box: quartiles; whiskers: 5 to 95 %"
-    return Drawn(whole, f"{tables.caption(table, drawn)}. {whiskers}; dot: mean", {"shapes": shapes})
+    drawn = common.drawn(spec, table, whole, whole["n"].sum(),
+                         {"shapes": shapes, "value": labels.complete(table, spec["value"])})
+    bars = common.said_of_intervals(whole["low"]) if spec["bars"] == "interval" else ""
+    drawn.caption += f". {whiskers}; dot: mean{bars}"
+    return drawn
 
 
 def shape(values):
@@ -44,13 +48,23 @@ def shape(values):
 
 
 def draw(figure, spec, drawn):
-    axes = figure.subplots()
-    boxes = drawn.table
-    for place, row in enumerate(boxes.itertuples(index=False)):
-        _, n, mean, low, first, median, third, high = row
+    names = list(dict.fromkeys(drawn.table["box"]))
+    for axes, boxes in common.panels(figure, spec, drawn):
+        draw_boxes(axes, spec, drawn, boxes, names)
+    for axes in figure.axes:
+        common.name_places(axes, [labels.of_value(name) for name in names])
+        axes.set_xlabel(spec["by"].label or labels.of_column(spec["by"].column))
+        common.axis(axes, "y", drawn.extra["value"])
+    common.legend(figure)
+
+
+def draw_boxes(axes: Axes, spec: Spec, drawn: Drawn, boxes: pd.DataFrame, names: list[str]) -> None:
+    for number, row in boxes.iterrows():
+        place = names.index(row.box)
+        low, first, median, third, high = row[QUANTILES]
         colour = style.COLOURS[0]
-        if row.box in drawn.extra["shapes"]:
-            at, wide = drawn.extra["shapes"][row.box]
+        if number in drawn.extra["shapes"]:
+            at, wide = drawn.extra["shapes"][number]
             axes.fill_betweenx(at, place - 0.4 * wide, place + 0.4 * wide, color=colour, alpha=0.3,
                                linewidth=0)
             width = 0.06
@@ -62,18 +76,11 @@ def draw(figure, spec, drawn):
                           edgecolor=colour, linewidth=1, zorder=3)
         axes.plot([place - width, place + width], [median] * 2, color=colour, linewidth=2, zorder=4,
                   solid_capstyle="butt")
-        axes.plot(place, mean, "o", color=colour, markersize=3, zorder=5)
+        axes.plot(place, row["mean"], "o", color=style.INK, markersize=2.5, zorder=5)
+        if spec["bars"] == "interval":
+            common.bars(axes, [place], [row.low], [row.high], color=style.INK, zorder=5)
         for published in spec["published"].get(row.box, []):
             axes.plot(place, published, "D", color=style.COLOURS[1], markersize=4,
                       markerfacecolor="white", zorder=6)
     if spec["published"]:
         axes.plot([], [], "D", color=style.COLOURS[1], markerfacecolor="white", label="published")
-    axes.set_xticks(range(len(boxes)), boxes["box"])
-    if sum(len(name) for name in boxes["box"]) > 45:
-        axes.tick_params("x", rotation=25)
-        for label in axes.get_xticklabels():
-            label.set_horizontalalignment("right")
-    axes.grid(False, axis="x")
-    axes.set_xlabel(spec["by"].label or spec["by"].column)
-    common.axis(axes, "y", spec["value"])
-    common.legend(axes, None)

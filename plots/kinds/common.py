@@ -1,22 +1,29 @@
 """What several kinds do alike."""
 
+import textwrap
+from typing import Any, Iterator, Sequence
+
 import numpy as np
 import pandas as pd
 from matplotlib import ticker
+from matplotlib.axes import Axes
 from matplotlib.backends.backend_agg import FigureCanvasAgg
+from matplotlib.figure import Figure
 
-from .. import style, tables
+from .. import intervals, labels, style, tables
+from ..errors import BadSpec, NoInput
+from ..intervals import Numbers
+from ..spec import Quantity, Series, Spec
+from . import Drawn
 
+MOST_PANELS = 12
+MOST_IN_LEGEND = 32  # so many look different
 MARGIN = 8  # points left free beside a legend
 
 
-def columns(spec, *quantities):
-    """The names of the columns that a spec reads."""
-    return list(dict.fromkeys([q.column for q in quantities if q is not None] + list(spec["where"])))
-
-
-def load(spec, sources, *quantities):
-    table = tables.read(sources, columns(spec, *quantities))
+def load(spec, sources):
+    value = [spec["value"].column] if spec["value"] else []
+    table = tables.read(sources, [*value, *spec.axes(), *spec["where"]])
     return tables.where(table, spec["where"], spec.file) if spec["where"] else table
 
 
@@ -24,16 +31,107 @@ def looks(names):
     return dict(zip(names, style.series_looks()))
 
 
-def is_truth(table, quantity):
-    """Whether the column is one of true and false, which are drawn at 1 and 0 and named."""
-    return pd.api.types.is_bool_dtype(table.frame[quantity.column])
+def values_of(spec: Spec, table: tables.Table) -> Numbers:
+    values = tables.numbers(table, spec["value"])
+    if np.isnan(values).all():
+        raise NoInput(f"{table.files[0].path}: {spec['value'].column}: no row has a value; draw another column")
+    return values
 
 
-def axis(axes, which, quantity, truth=False):
-    """Label, scale and ends of an axis."""
-    if truth:
-        getattr(axes, f"set_{which}ticks")([0, 1], ["false", "true"])
-    getattr(axes, f"set_{which}label")(quantity.axis_label())
+def parts(spec: Spec, table: tables.Table, usable: Any) -> Iterator[tuple[str, str, Any]]:
+    """(panel, series, mask of its rows among `usable`), of those that have any."""
+    all_panels, all_series = ([(spec[key].name(value) if spec[key] else "", rows)
+                               for value, rows in tables.groups(table, spec[key])] for key in ("panels", "by"))
+    if len(all_panels) > MOST_PANELS:
+        raise BadSpec(f"{spec.file}: panels: {spec['panels'].column} has {len(all_panels)} values; "
+                      f"choose {MOST_PANELS} at most with \"where\"")
+    if not usable.any():
+        raise NoInput(f"{table.files[0].path}: no row has both x and a value; draw other columns")
+    for panel, inside in all_panels:
+        for series, rows in all_series:
+            if (own := inside & rows & usable).any():
+                yield panel, series, own
+
+
+def drawn(spec: Spec, table: tables.Table, rows: pd.DataFrame, count: int, extra: dict[str, Any]) -> Drawn:
+    """`rows`, whose first columns are the panel and the series, are what is drawn of `count` rows of the table."""
+    caption = tables.caption(table, count)
+    for series, shown in ((spec["panels"], rows["panel"]), (spec["by"], rows.iloc[:, 1])):
+        if series and count < len(table.frame):
+            names = map(series.name, tables.texts(table.frame[series.column]).unique())
+            if absent := sorted(set(names) - set(shown)):
+                caption += f"; nothing to draw of {series.column} {', '.join(absent)}"
+    return Drawn(rows if spec["panels"] else rows.drop(columns="panel"), caption, extra,
+                 tables.pooled(table, spec.axes()))
+
+
+def mean_interval(table: tables.Table, value: Quantity, values: Numbers) -> tuple[float, float]:
+    if value.is_yes_or_no():
+        return intervals.of_share(values.mean(), len(values))
+    ends = intervals.of_mean(values)
+    # No bar goes where no run can.
+    if most := {"share": 1, "duration": np.inf, "instant": np.inf}.get(labels.kind_of(table, value.column)):
+        return tuple(np.clip(ends, *sorted((end - value.subtract) / value.divide for end in (0, most))))
+    return ends
+
+
+def said_of_intervals(low: pd.Series) -> str:
+    if low.isna().all():
+        return "; too few runs for intervals"
+    return "; bars: its 95 % interval" + (", where runs are enough" if low.isna().any() else "")
+
+
+def bars(axes: Axes, at: Any, low: Any, high: Any, **look: Any) -> None:
+    """One line with gaps; its markers are the caps."""
+    ends = np.column_stack([low, high, np.full(len(at), np.nan)])
+    ends[ends[:, 0] == ends[:, 1]] = np.nan
+    axes.plot(np.repeat(np.asarray(at), 3), ends.ravel(), marker="_", linewidth=0.8, markeredgewidth=0.8, **look)
+
+
+def grid_of(spec: Spec, drawn: Drawn) -> tuple[int, int]:
+    """Rows and columns of the panels."""
+    count = drawn.table["panel"].nunique() if spec.fields.get("panels") else 1
+    across = 1 if spec["size"] == "column" else 2 if count == 4 else min(count, 3)
+    return -(-count // across), across
+
+
+def height(spec: Spec, drawn: Drawn, width: float) -> float:
+    down, across = grid_of(spec, drawn)
+    return width * 0.62 if down * across == 1 else 0.6 + 1.7 * down
+
+
+def panels(figure: Figure, spec: Spec, drawn: Drawn) -> list[tuple[Axes, pd.DataFrame]]:
+    """Axes of the same scales, each with its rows of what is drawn."""
+    if not spec["panels"]:
+        return [(figure.subplots(), drawn.table)]
+    grid, title, found = grid_of(spec, drawn), title_of(spec["panels"]), []
+    for place, (name, rows) in enumerate(drawn.table.groupby("panel", sort=False), 1):
+        first = found[0][0] if found else None
+        axes = figure.add_subplot(*grid, place, sharex=first, sharey=first)
+        axes.set_title(textwrap.fill(f"{title}{': ' if title else ''}{labels.of_value(name)}",
+                                     30 if grid[1] == 3 else 46), fontsize=8)
+        found.append((axes, rows))
+    return found
+
+
+def title_of(series: Series | None) -> str:
+    """What its values are values of; names that somebody gave speak for themselves."""
+    if series is None or series.label is None and (series.names or series.column == tables.SWEEP):
+        return ""
+    return labels.of_column(series.column) if series.label is None else series.label
+
+
+def name_places(axes: Axes, names: Sequence[str]) -> None:
+    """At 0, 1, 2, … along x."""
+    axes.set_xticks(range(len(names)), names)
+    axes.set_xlim(-0.5, len(names) - 0.5)
+    axes.grid(False, axis="x")
+
+
+def axis(axes, which, quantity):
+    """Label, scale and ends of an axis; after all panels are drawn, since they share the ends."""
+    if which == "x" or axes.get_subplotspec().is_first_col():
+        getattr(axes, f"set_{which}label")(quantity.axis_label())
     if quantity.log:
         getattr(axes, f"set_{which}scale")("log")
         plain_ticks(getattr(axes, f"{which}axis"))
@@ -51,23 +149,19 @@ def plain_ticks(axis):
         axis.set_minor_formatter(ticker.NullFormatter())
 
 
-def legend(axes, series, **more):
-    handles, labels = axes.get_legend_handles_labels()
-    if any(labels):
-        axes.legend(handles, labels, title=series.label or None if series else None,
-                    title_fontsize=7, handlelength=2.2, **more)
-
-
-def legend_above(axes, handles):
-    """Over the axes, where no part of the figure leaves room for it: in one line, or in as many as it needs."""
-    renderer = FigureCanvasAgg(axes.figure).get_renderer()
-    room = axes.figure.bbox.width - MARGIN * axes.figure.dpi / 72
-    for columns in range(len(handles), 0, -1):
-        made = axes.legend(handles=handles, ncols=columns, loc="lower right", bbox_to_anchor=(1, 1), borderaxespad=0.2,
-                           columnspacing=1.2, handlelength=1.8)
-        if made.get_window_extent(renderer).width <= room:
+def legend(figure, series=None, handles=None):
+    """Above the axes, where it hides nothing: in one line, or in as many as it needs. output.figure() makes room."""
+    handles = handles or [handle for axes in figure.axes for handle in axes.get_legend_handles_labels()[0]]
+    named = {textwrap.fill(labels.of_value(handle.get_label()), 52): handle for handle in handles}
+    title, names = title_of(series), list(named)[:MOST_IN_LEGEND]
+    if len(named) > len(names):
+        title += f" (the first {len(names)} of {len(named)})"
+    renderer = FigureCanvasAgg(figure).get_renderer()
+    room = figure.bbox.width - MARGIN * figure.dpi / 72
+    for columns in sorted({-(-len(names) // lines) for lines in range(1, len(names) + 1)}, reverse=True):
+        made = figure.legend([named[name] for name in names], names, ncols=columns, loc="upper center",
+                             title=title or None, title_fontsize=7, borderaxespad=0, borderpad=0.2, labelspacing=0.3,
+                             columnspacing=1.2, handlelength=2.2, handletextpad=0.5)
+        if columns == 1 or made.get_window_extent(renderer).width <= room:
             return
-
-
-def finite(values):
-    return values[~np.isnan(values)]
+        made.remove()

@@ -3,7 +3,7 @@
 import numpy as np
 import pandas as pd
 
-from .. import matrices, statistics, style, tables
+from .. import labels, matrices, statistics, style, tables
 from ..errors import BadSpec
 from . import Drawn, common
 
@@ -21,8 +21,8 @@ def data(spec, sources):
                       "or give a file of regions, a run or a campaign")
     if spec["value"] is None and spec["statistic"] != "count":
         raise BadSpec(f"{spec.file}: value: is missing; add it, or \"statistic\": \"count\"")
-    table = common.load(spec, sources, spec["rows"], spec["columns"], spec["value"])
-    values = tables.numbers(table, spec["value"]) if spec["value"] else np.ones(len(table.frame))
+    table = common.load(spec, sources)
+    values = common.values_of(spec, table) if spec["value"] else np.ones(len(table.frame))
     rows = tables.texts(table.frame[spec["rows"].column]).map(spec["rows"].name)
     columns = tables.texts(table.frame[spec["columns"].column]).map(spec["columns"].name)
     usable = ~np.isnan(values)
@@ -32,12 +32,13 @@ def data(spec, sources):
         found[key] = float(statistics.STATISTICS[spec["statistic"]](own["value"].to_numpy()))
     return drawn(list(dict.fromkeys(rows)), list(dict.fromkeys(columns)), found,
                  f"{tables.caption(table, int(usable.sum()))}. Cells: {spec['statistic']}; blank: none",
-                 spec["value"].axis_label() if spec["value"] else "rows")
+                 labels.complete(table, spec["value"]).axis_label() if spec["value"] else "rows",
+                 tables.pooled(table, spec.axes()))
 
 
-def drawn(rows, columns, found, caption, label):
+def drawn(rows, columns, found, caption, label, pooled=()):
     table = [[r, c, found.get((r, c), np.nan)] for r in rows for c in columns]
-    return Drawn(pd.DataFrame(table, columns=["row", "column", "value"]), caption, {"label": label})
+    return Drawn(pd.DataFrame(table, columns=["row", "column", "value"]), caption, {"label": label}, list(pooled))
 
 
 def height(spec, drawn, width):
@@ -56,8 +57,10 @@ def draw(figure, spec, drawn):
     cells = drawn.table["value"].to_numpy().reshape(len(rows), len(columns))
     positive = spec["log"] and np.nanmin(cells) > 0
     image = axes.imshow(cells, cmap=style.HEAT, norm="log" if positive else "linear", aspect="auto")
-    axes.set_xticks(range(len(columns)), columns, rotation=40, ha="right", rotation_mode="anchor")
-    axes.set_yticks(range(len(rows)), rows)
+    short_names = max(map(len, columns)) * len(columns) <= 28
+    slant = {} if short_names else {"rotation": 40, "ha": "right", "rotation_mode": "anchor"}
+    axes.set_xticks(range(len(columns)), map(labels.of_value, columns), **slant)
+    axes.set_yticks(range(len(rows)), map(labels.of_value, rows))
     axes.grid(False)
     axes.tick_params(length=0)
     for side in axes.spines.values():
@@ -71,5 +74,5 @@ def draw(figure, spec, drawn):
     bar.set_label(drawn.extra["label"])
     bar.outline.set_visible(False)
     if spec["rows"] is not None:
-        axes.set_ylabel(spec["rows"].label or spec["rows"].column)
-        axes.set_xlabel(spec["columns"].label or spec["columns"].column)
+        axes.set_ylabel(spec["rows"].label or labels.of_column(spec["rows"].column))
+        axes.set_xlabel(spec["columns"].label or labels.of_column(spec["columns"].column))

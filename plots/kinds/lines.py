@@ -1,32 +1,36 @@
 """A statistic of a value along x, a line for each series, with closed forms beside it."""
 
 import numpy as np
-import pandas as pd
 
-from .. import statistics, style, tables
-from . import Drawn, common
+from .. import intervals, statistics, style
+from ..errors import BadSpec
+from . import common
+from .along import aside, name_axes, points
 
 CURVE_POINTS = 200
 
 
 def data(spec, sources):
-    table = common.load(spec, sources, spec["x"], spec["value"], spec["by"])
-    x, values = tables.numbers(table, spec["x"]), tables.numbers(table, spec["value"])
-    rows, drawn = [], 0
-    for name, mask in tables.groups(table, spec["by"]):
-        shown = spec["by"].name(name) if spec["by"] else ""
-        usable = mask & ~np.isnan(x) & ~np.isnan(values)
-        drawn += int(usable.sum())
-        for place in np.unique(x[usable]):
-            own = values[usable & (x == place)]
-            middle = statistics.STATISTICS[spec["statistic"]](own)
-            rows.append([shown, place, len(own), middle, *ends(own, middle, spec["bars"])])
-    whole = pd.DataFrame(rows, columns=["series", "x", "n", "y", "low", "high"])
-    said = {"none": "", "standard_error": "; bars: one standard error",
-            "quartiles": "; bars: quartiles"}[spec["bars"]]
-    caption = f"{tables.caption(table, drawn)}. Points: {spec['statistic']}{said}"
-    curves = [(label, *along(form, whole["x"], spec["x"].log)) for _, form, label in spec["curves"]]
-    return Drawn(whole, caption, {"curves": curves, "truth": common.is_truth(table, spec["x"])})
+    table = common.load(spec, sources)
+
+    def measure(own: intervals.Numbers) -> list[float]:
+        middle = statistics.STATISTICS[spec["statistic"]](own)
+        if spec["bars"] != "interval":
+            return [middle, *ends(own, middle, spec["bars"])]
+        if spec["statistic"] == "median":
+            return [middle, *intervals.of_median(own)]
+        return [middle, *common.mean_interval(table, spec["value"], own)]
+
+    drawn = points(spec, table, ["y", "low", "high"], measure)
+    said = {"none": "", "standard_error": "; bars: one standard error", "quartiles": "; bars: quartiles",
+            "interval": common.said_of_intervals(drawn.table["low"])}[spec["bars"]]
+    share = spec["value"].is_yes_or_no() and spec["statistic"] == "mean"
+    drawn.caption += f". Points: {'share' if share else spec['statistic']}{said}"
+    if spec["curves"] and drawn.extra["x"].names:
+        raise BadSpec(f"{spec.file}: curves: {spec['x'].column} has names, not numbers; leave the curves out")
+    drawn.extra["curves"] = [(label, *along(form, drawn.table["x"], spec["x"].log))
+                             for _, form, label in spec["curves"]]
+    return drawn
 
 
 def ends(values, middle, bars):
@@ -47,17 +51,16 @@ def along(form, x, log):
 
 
 def draw(figure, spec, drawn):
-    axes = figure.subplots()
-    for (label, at, y), dash in zip(drawn.extra["curves"], style.DASHES * 3):
-        axes.plot(at, y, color=style.QUIET, linestyle=dash, linewidth=0.9, label=label, zorder=2)
-    names = list(dict.fromkeys(drawn.table["series"]))
-    joined = "" if drawn.extra["curves"] else None
-    for name, (colour, dash, marker) in common.looks(names).items():
-        own = drawn.table[drawn.table["series"] == name]
-        if spec["bars"] != "none":
-            axes.vlines(own["x"], own["low"], own["high"], color=colour, linewidth=1)
-        axes.plot(own["x"], own["y"], color=colour, linestyle=dash if joined is None else "none",
-                  marker=marker, label=name or spec["value"].label, zorder=3)
-    common.axis(axes, "x", spec["x"], drawn.extra["truth"])
-    common.axis(axes, "y", spec["value"])
-    common.legend(axes, spec["by"])
+    looks, curves = common.looks(dict.fromkeys(drawn.table["series"])), drawn.extra["curves"]
+    joined = drawn.extra["x"].ordered and not curves
+    for axes, rows in common.panels(figure, spec, drawn):
+        for (label, at, y), dash in zip(curves, style.DASHES * 3):
+            axes.plot(at, y, color=style.QUIET, linestyle=dash, linewidth=0.9, label=label, zorder=2)
+        for name, own in rows.groupby("series", sort=False):
+            (colour, dash, marker), at = looks[name], drawn.extra["at"][own.index] + aside(drawn, name)
+            common.bars(axes, at, own["low"], own["high"], color=colour)
+            axes.plot(at, own["y"], color=colour, linestyle=dash if joined else "none", marker=marker,
+                      label=name or (drawn.extra["value"].label if curves else ""), zorder=3)
+    for axes in figure.axes:
+        name_axes(axes, drawn)
+    common.legend(figure, spec["by"])

@@ -5,9 +5,12 @@ import pandas as pd
 
 from .. import operations, run_folder, statistics, style
 from ..errors import BadSpec, NoInput
-from . import Drawn
-from .common import legend_above
+from ..spec import Spec
+from . import Drawn, clients
+from .common import legend
 
+TIME = "time since start (s)"
+LANE_INCHES = 0.135
 SHADES = {"cut": (style.COLOURS[1], "links cut"), "down": (style.COLOURS[6], "a node down"),
           "paused": (style.COLOURS[3], "a node paused"), "weather": (style.COLOURS[4], "slow or lossy")}
 
@@ -25,11 +28,17 @@ def data(spec, sources):
         raise NoInput(f"{run.path}: no operations; draw \"kind\": \"roles\" of a run without clients")
     width = spec["window"] or nice(run.end / 60)
     table = windows_of(made, width, run.end)
-    spans, instants = run_folder.troubles(run.faults(), run.end)
+    faults = run.faults()
+    spans, instants = run_folder.troubles(faults, run.end)
     counts = {what: int((made.outcome == what).sum()) for what in ("ok", "fail", "unknown")}
     caption = (f"1 run, seed {run.seed}, verdict {run.verdict}; {counts['ok']} operations ok, {counts['fail']} failed, "
                f"{counts['unknown']} unknown. Windows of {width:g} s, latency by the request{dotted(instants)}")
-    return Drawn(table, caption, {"spans": spans, "instants": instants, "end": run.end, "width": width})
+    lanes, said = clients.lanes(run, faults, made, table["from_s"].to_numpy())
+    if not (any(map(clients.troubled, lanes)) if spec["clients"] is None else spec["clients"]):
+        lanes, said = [], ""
+    table = table.join(pd.DataFrame({lane.name: np.take(clients.STATES, lane.states) for lane in lanes}))
+    return Drawn(table, caption + said,
+                 {"spans": spans, "instants": instants, "end": run.end, "width": width, "lanes": lanes})
 
 
 def windows_of(made, width, end):
@@ -51,18 +60,27 @@ def dotted(instants):
     return "; dotted: clocks, orders, damage" if instants else ""
 
 
-def nice(width):
+def nice(width, least=0.1):
     """The next of 0.1, 0.2, 0.5, 1, 2, 5, … s."""
-    ten = 10 ** np.floor(np.log10(max(width, 0.1)))
+    ten = 10 ** np.floor(np.log10(max(width, least)))
     return float(next(step * ten for step in (1, 2, 5, 10) if step * ten >= width * (1 - 1e-9) or step == 10))
 
 
+def heights(spec: Spec, drawn: Drawn) -> list[float]:
+    """Of throughput, latency and the lanes, in inches."""
+    lanes = len(drawn.extra["lanes"])
+    return ([0.85, 1.1] if spec["size"] == "column" else [1.15, 1.5]) + ([LANE_INCHES * lanes] if lanes else [])
+
+
 def height(spec, drawn, width):
-    return width * (0.8 if spec["size"] == "column" else 0.5)
+    return 0.4 + sum(inches + 0.12 for inches in heights(spec, drawn))
 
 
 def draw(figure, spec, drawn):
-    above, below = figure.subplots(2, 1, sharex=True, height_ratios=(1, 1.3))
+    ratios = heights(spec, drawn)
+    above, below, *lanes = figure.subplots(len(ratios), 1, sharex=True, height_ratios=ratios)
+    if lanes:
+        clients.draw(lanes[0], drawn.extra["lanes"], drawn.extra["width"])
     table = drawn.table
     middle = table["from_s"] + drawn.extra["width"] / 2
     above.stairs(table["ok_per_s"], [*table["from_s"], drawn.extra["end"]], baseline=None,
@@ -77,12 +95,12 @@ def draw(figure, spec, drawn):
     else:
         below.set_ylim(bottom=0)
     below.set_ylabel("latency (ms)")
-    below.set_xlabel("time (s)")
+    figure.axes[-1].set_xlabel(TIME)
     below.set_xlim(0, drawn.extra["end"])
     for name, (colour, _) in looks.items():
         mark_open(below, middle[table[f"latency_{name}_open"] == 1], name, colour)
     shade((above, below), drawn.extra)
-    legend_above(above, below.get_legend_handles_labels()[0])
+    legend(figure)
 
 
 def mark_open(axes, at, name, colour):
@@ -90,7 +108,7 @@ def mark_open(axes, at, name, colour):
     if len(at):
         axes.plot(at, np.ones(len(at)), "^", color=colour, markersize=3.5, markerfacecolor="white" if name == "p99" else
                   colour, transform=axes.get_xaxis_transform(), clip_on=False, linestyle="none",
-                  label=f"{name} open: no good answer", zorder=4)
+                  label=f"{name} open: no good answer", zorder=5 if name == "p50" else 4)
 
 
 def shade(panels, extra):

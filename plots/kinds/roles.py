@@ -8,8 +8,8 @@ from matplotlib.patches import Patch
 from .. import run_folder, style
 from ..errors import BadSpec
 from . import Drawn
-from .common import legend_above
-from .over_time import SHADES, dotted, one_run
+from .common import legend
+from .over_time import SHADES, TIME, dotted, one_run
 
 COLOURS = {"leader": style.COLOURS[0], "coordinator": style.COLOURS[0],
            "candidate": style.COLOURS[4], "electing": style.COLOURS[4],
@@ -45,7 +45,7 @@ def data(spec, sources):
 
 
 def height(spec, drawn, width):
-    return 0.8 + 0.24 * len(drawn.extra["nodes"])
+    return 0.6 + 0.24 * len(drawn.extra["nodes"])
 
 
 def draw(figure, spec, drawn):
@@ -66,7 +66,7 @@ def draw(figure, spec, drawn):
     axes.set_ylim(len(nodes) - 0.4, -0.6)
     axes.grid(False, axis="y")
     axes.set_xlim(0, end)
-    axes.set_xlabel("time (s)")
+    axes.set_xlabel(TIME)
     for what, begun, until in drawn.extra["spans"]:
         axes.axvspan(begun, until, color=SHADES[what][0], alpha=0.15, linewidth=0, zorder=0)
     for _, at in drawn.extra["instants"]:
@@ -79,4 +79,4 @@ def draw(figure, spec, drawn):
                                   if r in COLOURS else len(COLOURS))]
     handles += [Patch(color=SHADES[what][0], alpha=0.15, label=SHADES[what][1])
                 for what in dict.fromkeys(span[0] for span in drawn.extra["spans"])]
-    legend_above(axes, handles)
+    legend(figure, handles=handles)

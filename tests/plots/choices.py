@@ -1,6 +1,6 @@
 """Which figure is drawn of results that come without a spec."""
 
-from plots import choose, spec
+from plots import choose, first_look, spec
 
 from plotting import ROOT, RUN, SWEEP, call
 
@@ -26,12 +26,12 @@ def check_tables(checks, scratch, program):
                                ("network.latency,", [f"{i} ms," for i in range(1, 9)], "bands"),
                                ("config.x,", [f"a{i}," for i in range(9)], "box")):
         path = table(scratch, axis, values)
-        name, found = chosen(choose.for_tables([path], None, None))
+        name, found = chosen(first_look.of([path], {}))
         checks.equal((name, found.kind), ("raft-x-stable_leader_ms", kind), f"{values[:2]} {len(values)}")
         answer = call(path.parent, "--out", scratch / "out")
         checks.equal(answer.code, 0, f"a {kind} chosen", answer)
     path.write_text(path.read_text().replace(".5,", ".0,").replace("1.0,", "3.0,").replace("0.0,", "3.0,"))
-    _, found = chosen(choose.for_tables([path], None, None))
+    _, found = chosen(first_look.of([path], {}))
     checks.equal(found["value"].column, "messages_sent", "what never varies is passed over")
 
 

@@ -5,7 +5,7 @@ import math
 
 from plots import output
 from plots.kinds import box
-from plots.spec import Quantity, Series, Spec
+from plots.spec import read
 
 from plotting import DATA, ROOT, RUN, SWEEP, draw, rows_of, runs
 from twins import naive_quantile
@@ -174,8 +174,7 @@ def check_labels(checks, scratch, program):
     """A label that is longer than its axis goes into further lines and not into the title."""
     (scratch / "long.csv").write_text("network,ms\n" + "".join(f"a network of the {i}th kind,{i}\n" for i in range(4)))
     label = "time until one leader is stable and nobody else stands for election"
-    spec = Spec("", "box", "A title", {"size": "column", "note": "", "where": {}, "by": Series("network", {}),
-                                       "value": Quantity("ms", label=label), "style": "box", "published": {}})
+    spec = read("", {"kind": "box", "title": "A title", "by": "network", "value": {"column": "ms", "label": label}})
     made = output.figure(spec, box.data(spec, [scratch / "long.csv"]), box)
     made.draw_without_rendering()
     shown = made.axes[0].yaxis.label

@@ -15,13 +15,13 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 sys.path[:0] = [str(ROOT / "tests/cli"), str(ROOT)]
 
-PARTS = ("twins", "kinds", "saved", "refusals", "files", "choices", "papers", "speed")
+PARTS = ("twins", "kinds", "saved", "refusals", "files", "choices", "comparisons", "papers", "speed")
 
 
 def main():
     if len(sys.argv) < 2:
         sys.exit(f"usage: {__doc__}")
-    missing = [name for name in ("matplotlib", "pandas", "numpy") if importlib.util.find_spec(name) is None]
+    missing = [name for name in ("matplotlib", "pandas", "numpy", "scipy") if importlib.util.find_spec(name) is None]
     if missing:
         print(f"skipped: no {', '.join(missing)} for {sys.executable}; ./lockstep plot installs them")
         return 77

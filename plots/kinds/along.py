@@ -1,0 +1,54 @@
+"""What lines and bands share: the rows of a table as points along x, a set of them for each panel and series."""
+
+from typing import Callable, Sequence
+
+import numpy as np
+import pandas as pd
+from matplotlib import ticker
+from matplotlib.axes import Axes
+
+from .. import labels, places, tables
+from ..intervals import Numbers
+from ..spec import Spec
+from . import Drawn, common
+
+MOST_TICKS = 10
+
+
+def points(spec: Spec, table: tables.Table, columns: list[str],
+           measure: Callable[[Numbers], Sequence[float]]) -> Drawn:
+    """A row a point: series, x, n, and as `columns` what `measure` makes of its values."""
+    x, values = places.of(table, spec["x"]), common.values_of(spec, table)
+    usable = ~np.isnan(x.at) & ~np.isnan(values)
+    rows, at = [], []
+    for panel, series, own in common.parts(spec, table, usable):
+        for place, here in pd.Series(values[own]).groupby(x.at[own]):
+            rows.append([panel, series, x.names[int(place)] if x.names else place, len(here),
+                         *measure(here.to_numpy())])
+            at.append(place)
+    return common.drawn(spec, table, pd.DataFrame(rows, columns=["panel", "series", "x", "n", *columns]),
+                        int(usable.sum()), {"x": x, "at": pd.Series(at),
+                                            "value": labels.complete(table, spec["value"])})
+
+
+def aside(drawn: Drawn, series: str) -> float:
+    """How far beside a name or range the points of a series stand, so that no bar hides another."""
+    names, x = list(dict.fromkeys(drawn.table["series"])), drawn.extra["x"]
+    step = min(0.07 if x.ordered else 0.15, 0.6 / len(names)) if x.names else 0
+    return step * (names.index(series) - (len(names) - 1) / 2)
+
+
+def name_axes(axes: Axes, drawn: Drawn) -> None:
+    x, at = drawn.extra["x"], np.unique(drawn.extra["at"])
+    if x.ticks:
+        common.name_places(axes, x.ticks)
+    elif not x.quantity.log and (at == at.round()).all():
+        # There are no 3.5 nodes.
+        few = len(at) <= MOST_TICKS and (np.diff(at) >= np.ptp(at) / MOST_TICKS).all()
+        axes.xaxis.set_major_locator(ticker.FixedLocator(at) if few else
+                                     ticker.MaxNLocator("auto", integer=True, steps=[1, 2, 5, 10]))
+    if drawn.extra["value"].is_yes_or_no() and not drawn.extra["value"].log:
+        axes.update_datalim([(at[0], 0)])
+        axes.autoscale_view()
+    common.axis(axes, "x", x.quantity)
+    common.axis(axes, "y", drawn.extra["value"])
