@@ -1,0 +1,17 @@
+"""Lockstep from Python: runs and sweeps as pandas tables, and their figures. docs/python.md is the manual.
+
+    from plots import lockstep
+
+    lockstep.open("results/sweeps/raft-paper_wan_elections").runs
+    lockstep.run("scenarios/raft/leader_partitioned.json", nodes=7).history
+
+Whatever is refused raises `Error`, with the line that the command would print. A run that does not pass is a result
+like any other.
+"""
+
+from ..errors import UserError as Error
+from .drawing import Plot, plot
+from .folders import Run, Sweep, open
+from .program import run, sweep
+
+__all__ = ["Error", "Plot", "Run", "Sweep", "open", "plot", "run", "sweep"]

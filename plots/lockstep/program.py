@@ -1,0 +1,65 @@
+"""Runs and sweeps begun from Python, by build/lockstep or the program that LOCKSTEP_PROGRAM names."""
+
+import json
+import os
+import pathlib
+import re
+import subprocess
+from typing import Any, Iterable, Mapping
+
+from ..errors import UserError, why
+from ..output import ROOT
+from ..results import Place
+from .folders import Run, Sweep
+
+JUDGED = (0, 1, 2)  # exit codes: pass, violated, undecided
+
+
+def run(scenario: Place, /, *, out: Place = "results/runs", fabric: str | None = None,
+        trace_steps: int | None = None, **changes: Any) -> Run:
+    """`lockstep run`. Each change is a --set, with __ for a dot: config__heartbeat="20 ms", faults__0__at="3 s"."""
+    said = call("run", scenario, changes, "--json", out=out, fabric=fabric, trace_steps=trace_steps)
+    return Run(pathlib.Path(json.loads(said)["path"]).resolve())
+
+
+def sweep(scenario: Place, axes: Mapping[str, Any] | None = None, /, *, repeat: int | None = None,
+          out: Place = "results/sweeps", fabric: str | None = None, jobs: int | None = None, **changes: Any) -> Sweep:
+    """`lockstep sweep`. `axes` take the place of the file's whole sweep; changes are those of run()."""
+    own = {path: value for path, value in (("sweep", axes), ("sweep.repeat", repeat)) if value is not None}
+    said = call("sweep", scenario, changes | own, "--quiet", out=out, fabric=fabric, jobs=jobs)
+    table = re.search(r"not passed.*?: (.*runs\.csv)$", said, re.MULTILINE)
+    if not table:
+        raise UserError(f"{os.fspath(scenario)}: the sweep left no table: {said.strip()}; ./lockstep sweep tells more")
+    return Sweep(pathlib.Path(table[1]).resolve())
+
+
+def plain(value: Any) -> Any:
+    """What JSON can say of numpy's numbers, of paths and of ranges."""
+    if hasattr(value, "tolist"):
+        return value.tolist()
+    if isinstance(value, os.PathLike):
+        return os.path.abspath(value)
+    if isinstance(value, Iterable):
+        return list(value)
+    raise UserError(f"{value!r}: cannot stand in a scenario; give a number, a text such as '20 ms', a list or a dict")
+
+
+def call(word: str, scenario: Place, changes: Mapping[str, Any], output: str, **flags: Any) -> str:
+    program = os.environ.get("LOCKSTEP_PROGRAM") or str(ROOT / "build/lockstep")
+    file = ROOT / scenario if not os.path.exists(scenario) and (ROOT / scenario).exists() else scenario
+    words = [program, word, os.fspath(file), output]
+    words += [f"--{flag.replace('_', '-')}={value}" for flag, value in flags.items() if value is not None]
+    for name, value in changes.items():
+        path = re.sub(r"__(\d+)(?=__|$)", r"[\1]", name).replace("__", ".")
+        words += ["--set", f"{path}={json.dumps(value, default=plain, ensure_ascii=False)}"]
+    try:
+        done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace")
+    except OSError as error:
+        raise UserError(f"{program}: {why(error)}; ./lockstep list builds it, or name another one in "
+                        "LOCKSTEP_PROGRAM") from None
+    if done.returncode not in JUDGED or not done.stdout:
+        refusal = UserError(done.stderr.strip().removeprefix("lockstep: ") or
+                            f"{program}: ended with {done.returncode} and said nothing; try ./lockstep {word} {file}")
+        refusal.code = done.returncode
+        raise refusal
+    return done.stdout
