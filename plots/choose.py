@@ -4,7 +4,7 @@ import pathlib
 
 from . import results, run_folder, spec
 from .errors import BadSpec
-from .kinds.roles import MOST_LANES
+from .kinds.roles import COLOURS, MOST_LANES
 
 
 def what_is(path):
@@ -26,9 +26,9 @@ def what_is(path):
 
 
 def has_roles(run: run_folder.RunFolder) -> bool:
-    """Whether lanes of them would show something."""
+    """Whether lanes of them would show an election."""
     return run.scenario.get("nodes", 3) <= MOST_LANES and \
-        len({role for spans in run.roles().values() for _, _, role, _ in spans}) > 1
+        any(role in COLOURS for spans in run.roles().values() for _, _, role, _ in spans)
 
 
 def for_run(folder, kind):

@@ -22,18 +22,18 @@ def of(paths: Sequence[results.Place], asked: dict[str, Any]) -> tuple[str, dict
     for file in files:
         if not file.of_sweep:
             raise BadSpec(f"{file.path}: no runs.csv; write a plot spec for it (docs/plots.md)")
-    if asked.get("kind", "lines") not in ROLES:
+    reader = spec.Reader(files[0].path, asked)
+    if reader.text("kind", "lines", among=tuple(spec.KEYS)) not in ROLES:
         raise BadSpec(f"{files[0].path}: a sweep is drawn as {', '.join(ROLES)}; name a run for {asked['kind']}")
     candidates = candidates_of(files, asked)
-    given = [spec.series(spec.Reader(files[0].path, asked), key).column
-             for key in ("by", "panels", "rows", "columns") if key in asked]
-    given += [spec.quantity(spec.Reader(files[0].path, asked), "x").column] if "x" in asked else []
-    where = asked.get("where", {})
+    chosen = [spec.series(reader, key) for key in ("by", "panels", "rows", "columns")]
+    given = [own.column for own in (*chosen, spec.quantity(reader, "x", required=False)) if own]
+    where = reader.object("where")
     table = tables.where(tables.read(paths, ["point", *candidates, *given, *where]), where, files[0].path)
     column = most_telling(table, candidates)
     axes = axes_of(table, given)
-    kind = asked.get("kind") or kind_for(table, column, axes, asked)
-    made = placed(files[0], axes, {"kind": kind, "value": column} | asked)
+    kind = asked.get("kind", "").strip().lower() or kind_for(table, column, axes, asked)
+    made = placed(files[0], axes, {"value": column} | asked | {"kind": kind})
     titles = {file.scenario.get("title", file.name) for file in files}
     name = (files[0].name or "runs") if len({file.name for file in files}) == 1 else "sweeps"
     return f"{name}-{column}", {"title": titles.pop() if len(titles) == 1 else "",
@@ -115,6 +115,8 @@ def placed(file: results.TableFile, axes: dict[str, list[str]], made: dict[str, 
         most = sorted(left, key=lambda axis: -len(axes[axis]))[:len(free)]
         return made | dict(zip(free, sorted(most, key=lambda axis: [*file.axes, axis].index(axis))))
     first = ROLES[kind][0]
+    if tables.SWEEP in left:  # whole sweeps are the last to be thrown together
+        left.insert(int(first == "x" and first not in made), left.pop(left.index(tables.SWEEP)))
     for key in (key for key in ROLES[kind] if key not in made):
         room = places.MOST_NAMES if key == first else MOST_CURVES if key == "by" else MOST_PANELS
         if fits := [axis for axis in left if len(axes[axis]) <= room or key == "x" and is_ordered(axes[axis])]:

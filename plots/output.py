@@ -8,15 +8,17 @@ import pathlib
 import re
 import shlex
 import textwrap
+import types
 
 import matplotlib
 import matplotlib.figure
 import pandas as pd
+import pyparsing
 from matplotlib import ticker
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 
 from . import style
-from .errors import CannotWrite, why
+from .errors import BadSpec, CannotWrite, why
 from .kinds import Drawn, common
 from .spec import Spec
 
@@ -29,6 +31,19 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 
 
 def figure(spec, drawn, module):
+    try:
+        made = laid_out(spec, drawn, module)
+        for text in made.texts:
+            text.get_window_extent(made.canvas.get_renderer())
+        return made
+    except ValueError as error:
+        if not isinstance(error.__context__, pyparsing.ParseBaseException):
+            raise
+        raise BadSpec(f"{spec.file}: a title, label or name has no formula between two $ ({error.__context__.msg}); "
+                      "mend it, or write \\$ for the sign") from None
+
+
+def laid_out(spec: Spec, drawn: Drawn, module: types.ModuleType) -> matplotlib.figure.Figure:
     style.use()
     width = (style.COLUMN_MM if spec["size"] == "column" else style.PAGE_MM) * MM
     letters = int(width * 72 / (CAPTION_SIZE * 0.56))

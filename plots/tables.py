@@ -96,7 +96,7 @@ def as_text(value):
 
 def texts(column):
     """A column as its values stand in the file."""
-    codes, values = pd.factorize(column)
+    codes, values = pd.factorize(column.values)
     # The code of an empty cell is -1.
     return pd.Series(np.array([*map(as_text, values.tolist()), ""], dtype=object)[codes], column.index)
 

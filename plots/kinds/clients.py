@@ -46,7 +46,7 @@ def cut_off(faults: list[dict[str, Any]], nodes: int, end: float) -> dict[str, S
 
 
 def states_of(asked: Numbers, took: Numbers, slow: float, begins: Numbers) -> NDArray[np.int64]:
-    """Of one client, in the windows that begin at `begins`."""
+    """Of the requests of one lane, in the windows that begin at `begins`."""
     own = np.select([np.isinf(took), took > slow, took >= 0], [UNANSWERED, SLOW, ANSWERED], IDLE)
     worst = np.full(len(begins), IDLE)
     np.maximum.at(worst, np.searchsorted(begins, asked, side="right") - 1, own)
@@ -68,8 +68,8 @@ def lanes(run: RunFolder, faults: list[dict[str, Any]], made: Operations,
         together.setdefault((*key, client if len(clients) <= MOST_LANES else ""), []).append(client)
     found = []
     for (place, spans, _), own in sorted(together.items(), key=lambda item: item[0][0]):
-        rows = [made.client == client for client in own]
-        states = np.max([states_of(made.asked[mine], made.took[mine], slow, begins) for mine in rows], axis=0)
+        mine = np.isin(made.client, own)
+        states = states_of(made.asked[mine], made.took[mine], slow, begins)
         found.append(Lane(f"{place} {own[0]}{f' +{len(own) - 1}' if own[1:] else ''}".strip(), states, spans))
     said = ". Clients: the worst request of a window"
     if any(SLOW in lane.states for lane in found):

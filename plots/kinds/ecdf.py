@@ -8,6 +8,8 @@ from ..errors import BadSpec
 from ..spec import Quantity
 from . import common
 
+SHADE_STEPS = 200  # a shade is not simplified as a line is, and would be most of an SVG
+
 
 def data(spec, sources):
     table = common.load(spec, sources)
@@ -39,7 +41,8 @@ def draw(figure, spec, drawn):
             share = np.concatenate([[0.0], own["share"]])
             axes.step(x, share, where="post", color=colour, linestyle=dash, label=name)
             if spec["bars"] == "interval":
-                axes.fill_between(own["x"], own["low"], own["high"], step="post", color=colour, alpha=0.18, linewidth=0)
+                few = own.groupby(np.ceil(own["share"] * SHADE_STEPS)).tail(1)
+                axes.fill_between(few["x"], few["low"], few["high"], step="post", color=colour, alpha=0.18, linewidth=0)
             for at, published in spec["published"].get(name, []):
                 axes.plot(at, published, "o", color=colour, markerfacecolor="white", zorder=4)
     if spec["published"]:

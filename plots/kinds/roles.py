@@ -1,5 +1,6 @@
 """Who had which role when: a lane for each node of one run."""
 
+import itertools
 import re
 
 import pandas as pd
@@ -14,7 +15,7 @@ from .over_time import SHADES, TIME, dotted, one_run
 COLOURS = {"leader": style.COLOURS[0], "coordinator": style.COLOURS[0],
            "candidate": style.COLOURS[4], "electing": style.COLOURS[4],
            "pre_candidate": "#F3D08A", "waiting": style.COLOURS[5], "follower": "#cfcfcf"}
-OTHER = style.COLOURS[3]
+OTHERS = [style.COLOURS[i] for i in (3, 2, 1, 7)]
 MOST_LANES = 64
 LONG_ENOUGH = 0.06  # of the whole, for the term to be written on it
 
@@ -52,11 +53,12 @@ def draw(figure, spec, drawn):
     axes = figure.subplots()
     table, end = drawn.table, drawn.extra["end"]
     nodes = drawn.extra["nodes"]
+    colours = COLOURS | dict(zip(sorted(set(table["role"]) - set(COLOURS)), itertools.cycle(OTHERS)))
     for place, node in enumerate(nodes):
         own = table[table["node"] == node]
         for role, spans in own.groupby("role", sort=False):
             axes.broken_barh([(a, b - a) for a, b in zip(spans["from_s"], spans["until_s"])],
-                             (place - 0.32, 0.64), color=COLOURS.get(role, OTHER), linewidth=0)
+                             (place - 0.32, 0.64), color=colours[role], linewidth=0)
         leads = own[own["role"].isin(("leader", "coordinator")) & (own["term"] > 0)]
         for begun, until, term in zip(leads["from_s"], leads["until_s"], leads["term"]):
             if until - begun >= LONG_ENOUGH * end:
@@ -74,9 +76,8 @@ def draw(figure, spec, drawn):
     for at in drawn.extra["published"]:
         axes.axvline(at, color=style.INK, linewidth=0.7, zorder=2)
         axes.plot(at, len(nodes) - 0.55, "o", color=style.INK, markerfacecolor="white", clip_on=False, zorder=4)
-    handles = [Patch(color=COLOURS.get(role, OTHER), label=role.replace("_", " "))
-               for role in sorted(set(table["role"]), key=lambda r: list(COLOURS).index(r)
-                                  if r in COLOURS else len(COLOURS))]
+    handles = [Patch(color=colour, label=role.replace("_", " "))
+               for role, colour in colours.items() if role in set(table["role"])]
     handles += [Patch(color=SHADES[what][0], alpha=0.15, label=SHADES[what][1])
                 for what in dict.fromkeys(span[0] for span in drawn.extra["spans"])]
     legend(figure, handles=handles)

@@ -100,6 +100,7 @@ def check_rules(checks, scratch, program):
                        ({"value": {"broke": False}}, "value.broke: expected true"),
                        ({"value": {"broke": True, "above": 1}}, "leave out column, above"),
                        ({"value": None}, "value: is missing"), ({"data": {"a": 1}}, "data.a: expected a path"),
+                       ({"title": "$a_b_c$"}, "no formula between two $"),
                        ({"statistic": "max", "bars": "interval"}, "a max has no interval"),
                        ({"x": "protocol", "curves": [{"form": "bully_best"}]}, "has names, not numbers")):
         refused(checks, draw(scratch, {"kind": "lines", "x": "nodes", "value": "broke"} | spec, folder)[0], 65,
@@ -112,8 +113,10 @@ def check_first_look(checks, scratch, program):
                  ("broke", ["config.election_timeout", "nodes"], []), "rules that broke, by both axes")
     spec, _ = look(scratch / "a", where={"nodes": 5})
     checks.equal(spec["value"].column, "failover_ms", "where none broke")
+    spec, _ = look(scratch / "a", sweep(scratch / "b"))
+    checks.equal(spec.axes(), ["config.election_timeout", "sweep", "nodes"], "two sweeps are lines of one panel")
     program.run("run", ROOT / "scenarios/flood/six_steps.json", "--fabric", "loop", "--out", scratch / "runs")
-    spec, drawn = look(scratch / "runs", kind="messages")
+    spec, drawn = look(scratch / "runs")
     sent = json.loads(next(scratch.glob("runs/*/latest/summary.json")).read_text())["figures"]["messages_sent"]
     checks.equal(drawn.table.iloc[:, 1:].sum().sum(), sent, "the messages of the latest run")
     checks.equal(call(scratch / "runs", "--out", scratch / "out").code, 0, "a run without clients and leaders")
