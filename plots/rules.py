@@ -13,6 +13,7 @@ from .intervals import Numbers
 from .spec import meant
 
 SCHEMA = pathlib.Path(__file__).resolve().parent.parent / "scenarios/scenario.schema.json"
+CLAIMS = {"expected figure", "expected state"}  # claims of `expect` break as rules do
 
 
 def named_in(cell: str) -> set[str]:
@@ -45,7 +46,7 @@ def broken(column: pd.Series, wanted: Sequence[str], place: object) -> Numbers:
     found = [named_in(str(cell)) for cell in cells]
     seen = {rule for rules in found for rule in rules}
     for rule in wanted:
-        if rule not in seen and rule not in (known := of_schema()):
+        if rule not in seen and rule not in (known := of_schema() | CLAIMS):
             raise BadSpec(f"{place}: broke: no rule is called '{rule}'{meant(rule, sorted(seen | known))}; name one "
                           f"of docs/scenarios.md; these runs broke {', '.join(sorted(seen)) or 'none'}")
     hit = [bool(rules & set(wanted) if wanted else rules) for rules in found]
