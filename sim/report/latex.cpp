@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "core/base/check.hpp"
+#include "sim/report/figure_table.hpp"
 #include "sim/report/latex_text.hpp"
 #include "sim/report/put.hpp"
 
@@ -15,7 +16,7 @@ namespace lockstep::sim {
 namespace {
 
 constexpr std::size_t most_rows = 40;           // of a page
-constexpr std::size_t most_narrow_columns = 5;  // of a table in one column
+constexpr std::size_t most_narrow_columns = 7;  // of a table in one column
 
 // A table that is too wide is made smaller as a whole. Floats may wait for hundreds of others.
 constexpr std::string_view preamble = R"(\newif\ifieee
@@ -33,6 +34,8 @@ constexpr std::string_view preamble = R"(\newif\ifieee
 \usepackage[utf8]{inputenc}
 \usepackage{textcomp}
 \usepackage{graphicx}
+\usepackage{flafter}
+\renewcommand{\arraystretch}{1.1}
 \extrafloats{500}
 \newsavebox{\fitted}
 \newcommand{\fit}[1]{\sbox{\fitted}{#1}%
@@ -119,11 +122,12 @@ void put_rows(PageText& out, const Overview::Table& table, std::size_t from, std
   put(out, "\\hline\n\\end{{tabular}}}}\n");
 }
 
+// `caption` is LaTeX.
 void put_table(PageText& out, const Overview::Table& table, std::string_view caption) {
   if (table.rows.size() < 2) return;
   const std::string_view name = table.rows[0].size() > most_narrow_columns ? "table*" : "table";
   for (std::size_t from = 1; from < table.rows.size(); from += most_rows) {
-    put(out, "\\begin{{{}}}[!t]\n\\centering\n\\caption{{{}{}{}}}\n", name, escaped_latex(caption),
+    put(out, "\\begin{{{}}}[!htbp]\n\\centering\n\\caption{{{}{}{}}}\n", name, caption,
         from > 1 ? " (continued)" : "",
         table.note.empty() ? "" : fmt::format("; {}", escaped_latex(table.note)));
     put_rows(out, table, from, std::min(from + most_rows, table.rows.size()));
@@ -131,42 +135,45 @@ void put_table(PageText& out, const Overview::Table& table, std::string_view cap
   }
 }
 
-// Between two marks, with the entities that XML itself has.
-std::string xml_text(std::string_view svg, std::string_view begin, std::string_view end) {
-  const auto from = svg.find(begin);
-  const auto until = svg.find(end, from == std::string_view::npos ? from : from + begin.size());
-  if (until == std::string_view::npos) return "";
-  std::string text(svg.substr(from + begin.size(), until - from - begin.size()));
-  for (const auto& [entity, letter] : {std::pair("&lt;", "<"), std::pair("&gt;", ">"),
-                                       std::pair("&quot;", "\""), std::pair("&amp;", "&")}) {
-    for (auto at = text.find(entity); at != std::string::npos; at = text.find(entity, at + 1))
-      text.replace(at, std::string_view(entity).size(), letter);
-  }
-  return text;
+// Drawn for the width of a page, its letters would be too small in a column of 252 pt.
+bool takes_both_columns(std::string_view svg) {
+  constexpr std::string_view mark = " width=\"";
+  const auto at = svg.find(mark, svg.find("<svg"));
+  int width = 0;
+  if (at != svg.npos)
+    std::from_chars(svg.data() + at + mark.size(), svg.data() + svg.size(), width);
+  return width > 380;
 }
 
-// What lockstep plot calls a figure, or the name of its file.
-std::string caption_of(const std::pair<std::string, std::string>& figure) {
-  const auto& [name, svg] = figure;
-  const std::string title = xml_text(svg, "<dc:title>", "</dc:title>");
-  if (title.empty()) return name.substr(0, name.rfind(".svg"));
-  const std::string more = xml_text(svg, "<dc:description>", "</dc:description>");
-  return more.empty() ? title
-                      : fmt::format("{}. {}", title, more.substr(0, more.find(" Made by:")));
+void put_figure(PageText& out, const Overview::Figure& figure, const std::string& file,
+                std::size_t number) {
+  put(out,
+      "\n% Figure~\\ref{{figure{3}}} shows that ...\n"
+      "\\begin{{{0}}}[!htbp]\n\\centering\n\\includegraphics[width=\\linewidth]{{{1}}}\n"
+      "\\caption{{{2}}}\n\\label{{figure{3}}}\n\\end{{{0}}}\n",
+      takes_both_columns(figure.svg) ? "figure*" : "figure", file,
+      escaped_latex(caption_of(figure)), number);
+  if (figure.numbers.rows.empty())
+    put(out, "% It has no table: the CSV that lockstep plot writes was not beside it.\n");
+  put_table(out, table_of_figure(figure.numbers),
+            fmt::format("The numbers of Fig.~\\ref{{figure{}}}", number));
+}
+
+void put_claims(PageText& out, const Overview& overview) {
+  for (const auto& [text, points, held] : overview.claims) {
+    put(out, "The claim ``{}'' {}.\n", escaped_latex(text),
+        points > 1  ? fmt::format("holds at {} of {} points", held, points)
+        : held == 1 ? "holds"
+                    : "does not hold");
+  }
 }
 
 void put_results(PageText& out, const Overview& overview, const std::vector<std::string>& files) {
-  put(out, "\n\\section{{Results}}\n% What the tables and figures show.\n");
-  put_table(out, overview.results, "Results");
-  for (const auto& table : overview.tables) put_table(out, table, table.caption);
-  for (std::size_t i = 0; i < files.size(); ++i) {
-    put(out,
-        "\\begin{{figure}}[!t]\n\\centering\n\\includegraphics[width=\\linewidth]{{{}}}\n"
-        "\\caption{{{}}}\n\\label{{figure{}}}\n\\end{{figure}}\n",
-        files[i], escaped_latex(caption_of(overview.figures[i])), i + 1);
-  }
+  put(out, "\n\\section{{Results}}\n% What the figures show.\n");
+  put_claims(out, overview);
   for (std::size_t i = 0; i < files.size(); ++i)
-    put(out, "% Figure~\\ref{{figure{}}} shows that ...\n", i + 1);
+    put_figure(out, overview.figures[i], files[i], i + 1);
+  for (const auto& table : overview.tables) put_table(out, table, escaped_latex(table.caption));
   if (overview.broken.empty()) return;
   put(out, "\n\\section{{What broke}}\n\\begin{{itemize}}\\raggedright\n");
   for (const auto& broken : overview.broken) {
@@ -179,7 +186,14 @@ void put_results(PageText& out, const Overview& overview, const std::vector<std:
 
 void put_commands(PageText& out, const Overview& overview) {
   put(out, "\n\\section{{How to repeat}}\n");
-  put_table(out, overview.environment, "Builds that ran it");
+  const auto& builds = overview.environment.rows;
+  for (std::size_t r = 1; r < builds.size(); ++r) {
+    put(out, "Run with");
+    for (std::size_t c = 0; c < builds[r].size(); ++c)
+      put(out, "{} {} {}", c == 0 ? "" : ",", escaped_latex(builds[0][c]),
+          escaped_latex(builds[r][c]));
+    put(out, ".\n");
+  }
   if (overview.commands.rows.size() < 2) return;
   put(out, "\\begin{{itemize}}\\footnotesize\\raggedright\n");
   for (std::size_t r = 1; r < overview.commands.rows.size(); ++r) {

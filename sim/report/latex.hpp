@@ -1,5 +1,5 @@
-// A paper to begin with over several results: IEEE's two columns, with questions, tables and
-// figures filled in, and comments that say what is left to write. It compiles with pdflatex,
+// A paper to begin with over several results: IEEE's two columns, with questions, figures and a
+// table for each filled in, and comments that say what is left to write. It compiles with pdflatex,
 // without the class IEEEtran as an article of two columns.
 #pragma once
 

@@ -41,15 +41,38 @@ TEST_CASE("a paper has what was asked, measured and drawn, and where it is from"
   CHECK(paper.find("What broke") == std::string::npos);
 }
 
+TEST_CASE("a figure is followed by its table, and results, builds and claims have none") {
+  Overview overview = paper_sample();
+  overview.tables.clear();
+  overview.figures[0].numbers.rows = {{"x", "y"}, {"3", "4"}};
+  overview.environment.rows = {{"lockstep", "commit"}, {"0.1.0", "abc"}};
+  overview.claims = {{"soon", 3, 2}, {"never", 1, 0}};
+  const std::string paper = rendered(overview);
+  CHECK(times(paper, "\\begin{table") == 1);
+  CHECK(paper.find("figure-1.pdf") < paper.find("3 & 4"));
+  CHECK(paper.find("3 & 4") < paper.find("figure-2.pdf"));
+  for (const char* part : {"The numbers of Fig.~\\ref{figure1}", "lockstep 0.1.0, commit abc.",
+                           "``soon'' holds at 2 of 3 points.", "``never'' does not hold."})
+    CHECK_MESSAGE(times(paper, part) == 1, part);
+}
+
+TEST_CASE("a figure as wide as a page takes both columns, and its plotter is not its title") {
+  Overview overview = paper_sample();
+  overview.figures[0].svg = "<svg width=\"510.2pt\"><dc:creator><dc:title>Plotter</dc:title>";
+  const std::string paper = rendered(overview);
+  CHECK(times(paper, "\\begin{figure*}") == 1);
+  CHECK(times(paper, "\\caption{ecdf}") == 1);
+}
+
 TEST_CASE("a long table goes on in another one, a broad one takes both columns") {
   Overview overview = paper_sample();
   overview.tables[0].rows.resize(82, {"get", "1"});
-  overview.results.rows = {{"a", "b", "c", "d", "e", "runs"}, {"1", "2", "3", "4", "5", "6"}};
+  overview.figures[0].numbers.rows.assign(2, {"1", "2", "3", "4", "5", "6", "7", "8"});
   const std::string paper = rendered(overview);
   CHECK(times(paper, "\\caption{latency (continued); bootstrap}") == 2);
   CHECK(times(paper, "get & 1 \\\\") == 80);
   CHECK(times(paper, "\\begin{table*}") == 1);
-  CHECK(times(paper, "\\begin{tabular}{rrrrrr}") == 1);
+  CHECK(times(paper, "\\begin{tabular}{rrrrrrrr}") == 1);
 }
 
 TEST_CASE("no text leaves its place in the paper") {
@@ -60,6 +83,8 @@ TEST_CASE("no text leaves its place in the paper") {
   overview.tables[0].rows[1][0] = overview.results.rows[1][0] = attack;
   overview.broken = {{attack, {attack}, attack}};
   overview.figures[0] = {attack, "<dc:title>" + attack + "</dc:title>"};
+  overview.figures[0].numbers.rows = overview.environment.rows = {{attack}, {attack}};
+  overview.claims = {{attack, 1, 1}};
   overview.commands.rows[1][0] = attack;
   const std::string paper = rendered(overview);
   CHECK(times(paper, "\\end{document}") == 1);

@@ -112,7 +112,31 @@ void put_broken(PageText& out, const Overview& overview) {
   put(out, "</section>\n");
 }
 
+// Between two marks, with the entities that XML itself has.
+std::string xml_text(std::string_view svg, std::string_view begin, std::string_view end) {
+  const auto from = svg.find(begin);
+  const auto until = svg.find(end, from == std::string_view::npos ? from : from + begin.size());
+  if (until == std::string_view::npos) return "";
+  std::string text(svg.substr(from + begin.size(), until - from - begin.size()));
+  for (const auto& [entity, sign] : {std::pair("&lt;", "<"), std::pair("&gt;", ">"),
+                                     std::pair("&quot;", "\""), std::pair("&amp;", "&")}) {
+    for (auto at = text.find(entity); at != std::string::npos; at = text.find(entity, at + 1))
+      text.replace(at, std::string_view(entity).size(), sign);
+  }
+  return text;
+}
+
 }  // namespace
+
+std::string caption_of(const Overview::Figure& figure) {
+  // The program that drew it has a title as well.
+  const auto own = std::string_view(figure.svg).substr(0, figure.svg.find("<dc:creator>"));
+  std::string title = xml_text(own, "<dc:title>", "</dc:title>");
+  if (title.empty()) title = figure.name.substr(0, figure.name.rfind(".svg"));
+  const std::string more = xml_text(figure.svg, "<dc:description>", "</dc:description>");
+  return more.empty() ? title
+                      : fmt::format("{}. {}", title, more.substr(0, more.find(" Made by:")));
+}
 
 bool looks_like_number(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789.-+e to") == std::string_view::npos &&
@@ -123,17 +147,18 @@ std::string render_overview(const Overview& overview) {
   PageText out;
   put_head(out, overview);
   put_questions(out, overview);
-  put(out, "<section id=\"results\"><h2>Results</h2>\n");
-  put_table(out, overview.results);
-  for (const auto& table : overview.tables) put_table(out, table);
-  put(out, "</section>\n");
   if (!overview.figures.empty()) {
     put(out, "<section id=\"figures\"><h2>Figures</h2>\n");
-    for (const auto& [name, svg] : overview.figures)
-      put(out, "<figure><img alt=\"{0}\" src=\"{1}\"><figcaption>{0}</figcaption></figure>\n",
-          escaped_html(name), image_of(svg));
+    for (const auto& figure : overview.figures)
+      put(out, "<figure><img alt=\"{}\" src=\"{}\"><figcaption>{}</figcaption></figure>\n",
+          escaped_html(caption_of(figure)), image_of(figure.svg), escaped_html(figure.name));
     put(out, "</section>\n");
   }
+  put(out, "<section id=\"results\"><h2>Results</h2>\n");
+  put_table(out, overview.results);
+  for (const auto& table : overview.judged) put_table(out, table);
+  for (const auto& table : overview.tables) put_table(out, table);
+  put(out, "</section>\n");
   put_broken(out, overview);
   put(out, "<section id=\"environment\"><h2>Environment</h2>\n");
   put_table(out, overview.environment);

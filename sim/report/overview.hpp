@@ -1,10 +1,9 @@
-// One self-contained page over several runs and sweeps: the question, the set-up, tables, figures,
+// One self-contained page over several runs and sweeps: the question, the set-up, figures, tables,
 // broken rules with their space-time diagrams, the environment, and how to repeat it.
 #pragma once
 
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 namespace lockstep::sim {
@@ -14,6 +13,14 @@ struct Overview {
     std::string caption;
     std::vector<std::vector<std::string>> rows;  // the first one names the columns
     std::string note;
+  };
+  struct Figure {
+    std::string name, svg;
+    Table numbers = {};  // that it draws; no rows where they are not known
+  };
+  struct Claim {
+    std::string text;
+    std::size_t points = 0, held = 0;  // where it was judged, and where it came true
   };
   struct Broken {
     std::string result;              // the run's folder
@@ -27,15 +34,20 @@ struct Overview {
 
   std::string title, verdict;  // "pass", "violated" or "undecided": the worst of all
   std::vector<Question> questions;
-  Table results;                                             // a row each
-  std::vector<Table> tables;                                 // statistics
-  std::vector<std::pair<std::string, std::string>> figures;  // name, SVG
+  std::vector<Figure> figures;
+  Table results;              // a row each
+  std::vector<Claim> claims;  // of sweeps
+  std::vector<Table> judged;  // the same, a table a sweep, with a row for each point
+  std::vector<Table> tables;  // statistics
   std::vector<Broken> broken;
   Table environment, commands;
 };
 
 // Of a cell, which then stands on the right.
 [[nodiscard]] bool looks_like_number(std::string_view text);
+
+// What lockstep plot says of a figure, or the name of its file.
+[[nodiscard]] std::string caption_of(const Overview::Figure& figure);
 
 // A figure's own scripts do not run, and a diagram lives in a frame of its own.
 [[nodiscard]] std::string render_overview(const Overview& overview);

@@ -2,6 +2,7 @@
 
 import html
 import json
+import re
 
 from support import ROOT
 
@@ -43,7 +44,8 @@ def check_page(context):
                 checks.that(html.escape(text, quote=True).replace("&#x27;", "'") in page,
                             "the page tells of a run", text)
         checks.that("data:image/svg+xml," in page, "figures beside the results are on it")
-        checks.that("stable_leader_ms" in page and "% interval" in page, "so are the statistics")
+        checks.that("messages_sent" in page and "% interval" in page, "so are the statistics")
+        checks.that(page.index("<figure>") < page.index("<table>"), "figures stand before tables")
         # Fifty runs are at most eight diagrams, four times those here, and ten times the rows.
         checks.that(len(page) * 10 < LIMIT_BYTES, "50 runs stay below 5 MB", f"{len(page)} bytes")
         again = program.run("report", sweep, *runs, "-o", folder / "again.html")
@@ -67,4 +69,39 @@ def check_refused_results(checks, program, folder, run):
         checks.that(not (folder / "report.html").exists(), "and no page")
 
 
-CHECKS = (check_page,)
+def check_columns_and_claims(context):
+    """A sweep over two protocols, one of which lacks a figure."""
+    checks, program = context.checks, context.program
+    with context.scratch() as folder:
+        sweep = folder / "home/20260101T000000Z-seed1"
+        sweep.mkdir(parents=True)
+        (sweep / "runs.csv").write_text("run,point,protocol,seed,verdict,broke,digest,led_at_ms,led_ms,terms\n"
+                                        "0,0,raft,1,pass,,0a,5,5,1\n1,1,bully,1,pass,,0b,7,7,\n")
+        (sweep / "manifest.json").write_text(json.dumps({"figures": {"led_ms": {"same_as": "led_at_ms"}}}))
+        for name in ("runs.csv", "manifest.json"):
+            (sweep.parent / name).symlink_to(sweep / name)
+
+        def page(*words):
+            answer = program.run("report", "home", *words, cwd=folder)
+            checks.equal(answer.code, 0, "a report", answer)
+            return (folder / "report.html").read_text()
+
+        def rows(*words):
+            return [" ".join(row) for row in re.findall(r"<tr><td>(raft|bully)</td><td>(\w+)", page(*words))]
+
+        checks.equal(rows(), ["raft led_at_ms", "bully led_at_ms", "raft terms"], "no older name, no empty row")
+        checks.equal(rows("--column", "terms", "--column", "led_ms", "--column", "terms"),
+                     ["raft terms", "bully terms", "raft led_ms", "bully led_ms"], "columns as they are named")
+        answer = program.run("report", "home", "--column", "term", cwd=folder)
+        checks.that(answer.code == 65 and "'term'" in answer.err and "terms" in answer.err, "no such column", answer)
+        for holds, verdict in (("true", "pass"), ("false", "violated")):
+            (sweep / "claims.csv").write_text(f"claim,point,value,holds\nsoon < 6,0,5,true\nsoon < 6,1,7,{holds}\n")
+            text = page()
+            checks.that(text.count("soon &lt; 6") == 2 and f'class="verdict {verdict}"' in text, f"claims: {verdict}")
+        checks.that("<td>protocol = bully</td>" in text, "a claim's point is told by its values")
+        checks.that("(bully, raft)" in text, "both protocols are named")
+        (sweep / "claims.csv").write_text("claim\nsoon\n")
+        checks.equal(program.run("report", "home", cwd=folder).code, 65, "claims that are none")
+
+
+CHECKS = (check_page, check_columns_and_claims)

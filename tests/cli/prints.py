@@ -25,6 +25,7 @@ def results(context, folder):
                 "--set", 'expect.sometimes=["message_duplicated"]')
     run, = (path for path in odd.glob("*/*") if not path.is_symlink())
     (run / "plain.svg").write_text(SVG.format(""))
+    (run / "plain.csv").write_text(f'series,x,y\n"{HOSTILE}",3,203.456789\n')
     described = f"<metadata xmlns:dc='dc'><dc:title>{HOSTILE.replace('&', '&amp;')}</dc:title></metadata>"
     (run / "ab %_$&.svg").write_text(SVG.format(described))
     return [folder / "raft-paper_wan_elections", run]
@@ -76,7 +77,11 @@ def check_paper(context):
         checks.that(answer.code == 0 and not answer.err, "a paper", answer)
         text = (folder / "paper/report.tex").read_text(encoding="utf-8")
         checks.equal(text.count("\\includegraphics"), 2, "the figures are in it")
-        for part in ("stable\\_leader\\_ms", "\\section{What broke}", "message\\_duplicated", "\\bibitem{source2}"):
+        checks.equal(text.count("\\begin{table"), 1, "the one with numbers has a table, and nothing else has")
+        answer = program.run("report", sources[0], "--template", "ieee", "--column", "messages_sent", cwd=folder)
+        checks.equal((folder / "report-ieee/report.tex").read_text().count("& messages\\_sent &"), 3,
+                     "but a column that is named", answer)
+        for part in ("& 3 & 203.5", "\\section{What broke}", "message\\_duplicated", "\\bibitem{source2}"):
             checks.that(part in text, f"the paper has {part}")
         again = program.run("report", *sources, "--template", "ieee", "-o", folder / "again", env=env)
         same = all((folder / "again" / path.relative_to(folder / "paper")).read_bytes() == path.read_bytes()

@@ -88,7 +88,7 @@ int write_ieee(const Overview& overview, const std::string& folder) {
   fs::create_directories(fs::path(folder) / "figures", error);
   if (error) return cannot_write(folder);
   std::vector<std::string> files;
-  for (const auto& [name, svg] : overview.figures) {
+  for (const auto& [name, svg, numbers] : overview.figures) {
     files.push_back(fmt::format("figures/figure-{}.pdf", files.size() + 1));
     const std::string path = (fs::path(folder) / files.back()).string();
     const End end = run_tool({"env", "SOURCE_DATE_EPOCH=0", "rsvg-convert", "--format", "pdf",
@@ -100,6 +100,9 @@ int write_ieee(const Overview& overview, const std::string& folder) {
     fmt::print(stderr, "{}: rsvg-convert cannot draw it; leave it out or draw it again\n", name);
     return exit_bad_scenario;
   }
+  if (files.empty() && overview.tables.empty())
+    fmt::print(
+        "the paper has no figure and no table; name .svg files of lockstep plot, or a --column\n");
   const std::string paper = (fs::path(folder) / "report.tex").string();
   return write_text(paper, render_latex(overview, files)) ? written(paper) : cannot_write(paper);
 }

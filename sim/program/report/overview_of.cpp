@@ -7,12 +7,15 @@
 #include <fstream>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <sstream>
 
+#include "sim/program/report/chosen_columns.hpp"
 #include "sim/program/run/stamps.hpp"
 #include "sim/program/stats/rows.hpp"
 #include "sim/program/sweep/home.hpp"
 #include "sim/report/report.hpp"
+#include "sim/stats/table.hpp"
 #include "sim/trace/history_reader.hpp"
 #include "sim/trace/trace_reader.hpp"
 
@@ -41,6 +44,17 @@ OrderedJson json_of_result(const fs::path& file) {
   return value;
 }
 
+TextTable cells_of_result(const fs::path& file) {
+  try {
+    const Table table(part_of_result(file));
+    TextTable rows{table.header()};
+    for (std::size_t row = 0; row < table.size(); ++row) rows.push_back(table.fields(row));
+    return rows;
+  } catch (const TableRefused& refused) {
+    throw BrokenRun(fmt::format("{}: {}; make it again", file.string(), refused.what()));
+  }
+}
+
 // A member as text; "" where there is none.
 std::string said(const OrderedJson& object, const char* name) {
   const auto found = object.find(name);
@@ -51,7 +65,30 @@ std::string said(const OrderedJson& object, const char* name) {
 // The runs of one scenario: their figures and latencies are told together.
 struct Pool {
   Grouped figures, latencies;
+  OrderedJson manifest;  // of the last one
 };
+
+// Those that a sweep compares, or its only one.
+std::string protocols_of(const Grouped& runs, const OrderedJson& manifest) {
+  const auto axis = std::find(runs.by.begin(), runs.by.end(), "protocol");
+  if (axis == runs.by.end()) return said(manifest, "protocol");
+  std::set<std::string> names;
+  for (const Group& group : runs.groups)
+    names.insert(group.key[static_cast<std::size_t>(axis - runs.by.begin())]);
+  return fmt::format("{}", fmt::join(names, ", "));
+}
+
+// By their numbers, as claims.csv has them: "nodes = 5, protocol = raft".
+std::map<std::string, std::string> points_in_words(const Grouped& runs) {
+  std::vector<std::string> by = runs.by;
+  by.emplace_back("point");
+  std::map<std::string, std::string> points{{"", "together"}};
+  for (const Group& group : group_result(runs.file, {{"run"}, by, {}}).groups) {
+    for (std::size_t i = 0; i < runs.by.size(); ++i)
+      points[group.key.back()] += fmt::format("{}{} = {}", i == 0 ? "" : ", ", by[i], group.key[i]);
+  }
+  return points;
+}
 
 void add_figures(Grouped& to, const OrderedJson& figures) {
   if (to.groups.empty()) to.groups.push_back({});
@@ -120,7 +157,7 @@ std::string diagram_of(const fs::path& folder, const OrderedJson& manifest,
 
 class Collector {
  public:
-  explicit Collector(const Bootstrap& how) : how_(how) {
+  explicit Collector(const OverviewWanted& wanted) : wanted_(wanted), columns_(wanted.columns) {
     page_.verdict = "pass";
     page_.results.rows = {
         {"result", "scenario", "runs", "not passed", "verdict", "seed", "digest"}};
@@ -148,9 +185,10 @@ class Collector {
   Overview finish() {
     for (const std::string& title : order_) {
       Pool& pool = pools_[title];
-      add_table(title + ": figures of its runs", pool.figures);
-      if (!pool.latencies.groups.empty()) add_table(title + ": latency", pool.latencies);
+      add_table(title + ": figures of its runs", pool.figures, pool.manifest);
+      add_table(title + ": latency", pool.latencies, pool.manifest);
     }
+    columns_.require_found();
     const std::size_t count = page_.questions.size();
     page_.title = count == 1 ? page_.questions[0].title : fmt::format("{} scenarios", count);
     return std::move(page_);
@@ -169,6 +207,7 @@ class Collector {
     describe(folder, manifest);
     if (std::find(order_.begin(), order_.end(), title) == order_.end()) order_.push_back(title);
     const OrderedJson figures = summary.value("figures", OrderedJson::object());
+    pools_[title].manifest = manifest;
     add_figures(pools_[title].figures, figures);
     if (said(figures, "operations_ok") != "0" && said(figures, "operations_ok") != "0.0" &&
         figures.contains("operations_ok"))
@@ -177,7 +216,7 @@ class Collector {
   }
 
   void add_sweep(const fs::path& folder) {
-    const Grouped runs = group_result(folder / "runs.csv", {});
+    Grouped runs = group_result(folder / "runs.csv", {});
     fs::path named = fs::weakly_canonical(folder);
     if (begun_from(named.filename().string())) named = named.parent_path();
     const std::string name = named.filename().string();
@@ -185,15 +224,41 @@ class Collector {
     if (fs::exists(folder / "manifest.json")) manifest = json_of_result(folder / "manifest.json");
     const OrderedJson scenario = manifest.value("effective_scenario", OrderedJson::object());
     const std::string title = scenario.contains("title") ? said(scenario, "title") : name;
-    ask({title, said(scenario, "why"), said(scenario, "source"), said(manifest, "protocol"),
+    ask({title, said(scenario, "why"), said(scenario, "source"), protocols_of(runs, manifest),
          scenario.dump(2)});
-    const std::string verdict = runs.not_passed == 0 ? "pass" : "violated";
+    const bool held = add_claims(title, runs);
+    const std::string verdict = runs.not_passed == 0 && held ? "pass" : "violated";
     page_.results.rows.push_back({folder.string(), title, std::to_string(runs.rows),
                                   std::to_string(runs.not_passed), verdict, said(manifest, "seed"),
                                   ""});
     judge(verdict);
     if (!manifest.empty()) describe(folder, manifest);
-    add_table(title + ": " + folder.string(), runs);
+    add_table(title + ": " + folder.string(), std::move(runs), manifest);
+  }
+
+  // Whether all of them hold.
+  bool add_claims(const std::string& title, const Grouped& runs) {
+    // In the home of a scenario's sweeps, runs.csv is a link to that of one of them.
+    const fs::path file = fs::canonical(runs.file).replace_filename("claims.csv");
+    if (!fs::exists(file)) return true;
+    TextTable rows = cells_of_result(file);
+    if (rows[0] != std::vector<std::string>{"claim", "point", "value", "holds"})
+      throw BrokenRun(
+          fmt::format("{}: its columns are not claim, point, value, holds; run the sweep again",
+                      file.string()));
+    const auto points = points_in_words(runs);
+    std::size_t held = 0;
+    for (std::size_t r = 1; r < rows.size(); ++r) {
+      if (r == 1 || rows[r][0] != rows[r - 1][0]) page_.claims.push_back({rows[r][0]});
+      const bool holds = rows[r][3] == "true";
+      ++page_.claims.back().points;
+      page_.claims.back().held += holds;
+      held += holds;
+      if (points.contains(rows[r][1])) rows[r][1] = points.at(rows[r][1]);
+    }
+    page_.judged.push_back(
+        {title + ": claims", rows, fmt::format("{} of {} hold", held, rows.size() - 1)});
+    return held == rows.size() - 1;
   }
 
   void ask(Overview::Question question) {
@@ -233,16 +298,32 @@ class Collector {
     page_.broken.push_back(std::move(broken));
   }
 
-  void add_table(const std::string& caption, const Grouped& grouped) {
-    page_.tables.push_back({caption, text_table(stats_of({grouped}, how_), 6),
+  void add_table(const std::string& caption, Grouped all, const OrderedJson& manifest) {
+    if (wanted_.paper && wanted_.columns.empty()) return;
+    const Grouped chosen = columns_.of(std::move(all), manifest);
+    StatsTable table = stats_of({chosen}, wanted_.how);
+    // A protocol lacks the figures of those that it is compared with.
+    if (wanted_.columns.empty() && !chosen.of_operations)
+      std::erase_if(table.rows, [](const StatsRow& row) { return row.summary.n == 0; });
+    // What one compares, the points of one figure, stands together.
+    const auto place = [&](const StatsRow& row) {
+      return std::find(chosen.columns.begin(), chosen.columns.end(), row.column);
+    };
+    std::stable_sort(table.rows.begin(), table.rows.end(),
+                     [&](const StatsRow& a, const StatsRow& b) { return place(a) < place(b); });
+    page_.tables.push_back({caption, text_table(table, 6),
                             fmt::format("interval of the mean: bootstrap, {} resamples, seed {}",
-                                        how_.resamples, how_.seed)});
+                                        wanted_.how.resamples, wanted_.how.seed)});
   }
 
   void add_figure(const fs::path& file) {
     if (page_.figures.size() >= most_figures) return;
     const std::string svg = part_of_result(file);
-    if (svg.size() <= largest_figure) page_.figures.emplace_back(file.filename().string(), svg);
+    if (svg.size() > largest_figure) return;
+    page_.figures.push_back({file.filename().string(), svg});
+    const fs::path numbers = fs::path(file).replace_extension(".csv");
+    if (wanted_.paper && fs::exists(numbers))
+      page_.figures.back().numbers.rows = cells_of_result(numbers);
   }
 
   void add_figures_in(const fs::path& folder) {
@@ -254,7 +335,8 @@ class Collector {
     for (const fs::path& file : files) add_figure(file);
   }
 
-  Bootstrap how_;
+  OverviewWanted wanted_;
+  ChosenColumns columns_;
   Overview page_;
   std::vector<std::string> order_;  // titles of scenarios with runs
   std::map<std::string, Pool> pools_;
@@ -262,8 +344,8 @@ class Collector {
 
 }  // namespace
 
-Overview overview_of(const std::vector<std::string>& results, const Bootstrap& how) {
-  Collector collector(how);
+Overview overview_of(const std::vector<std::string>& results, const OverviewWanted& wanted) {
+  Collector collector(wanted);
   for (const std::string& result : results) {
     try {
       collector.add(result);

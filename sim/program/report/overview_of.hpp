@@ -11,7 +11,15 @@
 
 namespace lockstep::sim {
 
+struct OverviewWanted {
+  std::vector<std::string> columns;  // of the statistics; see ChosenColumns
+  // Figures come with the numbers that lie beside them; statistics are of named columns alone.
+  bool paper = false;
+  Bootstrap how;
+};
+
 // Throws NoRun and BrokenRun (sim/program/stats/compared_run.hpp).
-[[nodiscard]] Overview overview_of(const std::vector<std::string>& results, const Bootstrap& how);
+[[nodiscard]] Overview overview_of(const std::vector<std::string>& results,
+                                   const OverviewWanted& wanted);
 
 }  // namespace lockstep::sim

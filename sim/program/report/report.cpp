@@ -17,6 +17,7 @@ struct PageFlags {
   std::vector<std::string> results;
   std::optional<std::string> out;
   std::string form;  // "" or a template
+  std::vector<std::string> columns;
   Bootstrap how;
 };
 
@@ -29,7 +30,7 @@ int write_overview(const PageFlags& flags) {
       flags.out.value_or(flags.form.empty() ? "report.html" : "report-" + flags.form);
   if (!flags.form.empty() && ends_with_format(out))
     throw BadUsage(fmt::format("--template {} writes a folder; name one with --out", flags.form));
-  Overview overview = overview_of(flags.results, flags.how);
+  Overview overview = overview_of(flags.results, {flags.columns, !flags.form.empty(), flags.how});
   if (!flags.form.empty()) return write_ieee(overview, out);
   if (out.ends_with(".pdf")) return write_pdf(std::move(overview), out);
   return write_html(overview, out);
@@ -47,7 +48,9 @@ Word report_word() {
             "the page, report.html unless said, as PDF where it ends in .pdf; or the template's "
             "folder (report-ieee)");
   word.flag("--template", one_of(flags.form, {"ieee"}),
-            "ieee: a folder with report.tex in two columns, and its figures");
+            "ieee: a folder with report.tex in two columns: the figures, and a table for each");
+  word.flag("--column NAME", flags.columns,
+            "statistics of this figure only, in a paper as well; may be repeated");
   word.flag("--seed N", flags.how.seed, "of the bootstrap");
   word.flag("--resamples N", within(flags.how.resamples, 1, 1'000'000), "of the bootstrap");
   word.runs([&] { return write_overview(flags); });
