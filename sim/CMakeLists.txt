@@ -25,8 +25,9 @@ compile_together(lockstep_sim)
 
 # The results folder, and the tables of sweeps, for every program that runs scenarios, and for their tests.
 set(results "")
-foreach(part interrupts worker_pool run/keep_inputs run/kept_scenario run/metrics run/recording run/results run/stamps stats/compared_run stats/csv_text
-             stats/grouped stats/rows sweep/home sweep/judged sweep/plan sweep/rows sweep/shards terminal version whole_files)
+foreach(part files_below interrupts progress_log worker_pool run/crate run/keep_inputs run/kept_scenario run/metrics run/recording run/results
+             run/stamps stats/compared_run stats/csv_text stats/grouped stats/rows sweep/home sweep/judged sweep/plan sweep/rows sweep/shards
+             terminal version whole_files)
   list(APPEND results ${CMAKE_CURRENT_SOURCE_DIR}/program/${part}.cpp)
 endforeach()
 add_library(lockstep_results STATIC ${results})

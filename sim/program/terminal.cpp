@@ -67,25 +67,34 @@ std::string transcript_line(const TraceLine& line) {
 
 void print_line(const TraceLine& line) { fmt::print("{}\n", transcript_line(line)); }
 
-Progress::Progress(std::string what, std::uint64_t total)
+Progress::Progress(std::string what, std::uint64_t total, ProgressLog log)
     : what_(std::move(what)),
       total_(total),
+      log_(std::move(log)),
       shown_(isatty(STDERR_FILENO) == 1),
       start_(std::chrono::steady_clock::now()),
       last_(start_) {}
 
 Progress::~Progress() {
   if (shown_) fmt::print(stderr, "\r\033[K");
+  log_.end(fmt::format("{} {}/{}", what_, count_, total_));
 }
 
 void Progress::done(std::uint64_t count) {
+  count_ = count;
+  log_.note([this] { return text(); });
   const auto now = std::chrono::steady_clock::now();
   if (!shown_ || count == 0 || now - last_ < std::chrono::milliseconds(200)) return;
   last_ = now;
-  const std::chrono::duration<double> spent = now - start_;
+  fmt::print(stderr, "\r\033[K{}", text());
+}
+
+std::string Progress::text() const {
+  if (count_ == 0) return fmt::format("{} 0/{}", what_, total_);
+  const std::chrono::duration<double> spent = std::chrono::steady_clock::now() - start_;
   const double left =
-      spent.count() / static_cast<double>(count) * static_cast<double>(total_ - count);
-  fmt::print(stderr, "\r\033[K{} {}/{}, {:.0f} s left", what_, count, total_, left);
+      spent.count() / static_cast<double>(count_) * static_cast<double>(total_ - count_);
+  return fmt::format("{} {}/{}, {:.0f} s left", what_, count_, total_, left);
 }
 
 }  // namespace lockstep::sim

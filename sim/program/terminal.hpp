@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 
+#include "sim/program/progress_log.hpp"
 #include "sim/trace/step.hpp"
 #include "sim/world/outcome.hpp"
 
@@ -18,18 +19,21 @@ namespace lockstep::sim {
 [[nodiscard]] std::string transcript_line(const TraceLine& line);
 void print_line(const TraceLine& line);
 
-// One line on stderr, rewritten in place, when stderr is a terminal; silence otherwise.
+// One line on stderr, rewritten in place, when stderr is a terminal, and the same in a log.
 class Progress {
  public:
-  Progress(std::string what, std::uint64_t total);
+  Progress(std::string what, std::uint64_t total, ProgressLog log = {});
   ~Progress();
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
   void done(std::uint64_t count);
 
  private:
+  [[nodiscard]] std::string text() const;
+
   std::string what_;
-  std::uint64_t total_;
+  std::uint64_t total_, count_ = 0;
+  ProgressLog log_;
   bool shown_;
   std::chrono::steady_clock::time_point start_, last_;
 };

@@ -10,7 +10,7 @@ from support import LIMIT_SECONDS, ROOT, answer_of
 
 STORY = ROOT / "scenarios/raft/figure_8_committed.json"
 FILES = {"manifest.json", "summary.json", "trace.ndjson", "history.ndjson", "metrics.csv",
-         "trace.shiviz", "report.html"}
+         "trace.shiviz", "report.html", "ro-crate-metadata.json"}
 # Runs for a minute and more, so that an interruption comes in time.
 LONG = (ROOT / "scenarios/raft/leader_partitioned.json", "--set", "duration=10 h", "--set",
         "workload.rate=500 /s", "--fabric", "loop")

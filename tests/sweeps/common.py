@@ -24,9 +24,9 @@ TABLES = {"runs.csv", "points.csv", "manifest.json"}
 
 
 def files(folder):
-    """Every file below a folder, with its bytes."""
+    """Every file below a folder, with its bytes; not those that tell when it was made."""
     return {str(path.relative_to(folder)): path.read_bytes() for path in sorted(folder.rglob("*"))
-            if path.is_file()}
+            if path.is_file() and path.name not in ("ro-crate-metadata.json", "progress.log")}
 
 
 def newest(home):

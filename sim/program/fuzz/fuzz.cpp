@@ -13,6 +13,7 @@
 #include "sim/fuzz/pretty.hpp"
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/fuzz/campaign.hpp"
+#include "sim/program/progress_log.hpp"
 #include "sim/program/run/results.hpp"
 #include "sim/program/words.hpp"
 #include "sim/protocols/registry.hpp"
@@ -108,15 +109,18 @@ class Ticker {
     const double wall = result.wall_seconds;
     if (wall < next_) return;
     next_ = wall + (terminal_ ? 1 : 10);
-    const double runs = static_cast<double>(result.runs);
+    fmt::print(stderr, "{}{}{}", terminal_ ? "\r\033[K" : "", text(result), terminal_ ? "" : "\n");
+    std::fflush(stderr);
+    shown_ = true;
+  }
+  [[nodiscard]] std::string text(const CampaignResult& result) const {
+    const double wall = result.wall_seconds, runs = static_cast<double>(result.runs);
     std::string line =
         fmt::format("{} runs, {:.0f} runs/s, {:.0f} simulated seconds/s, {} found", result.runs,
                     runs / wall, result.simulated_seconds / wall, result.findings);
     if (const double left = seconds_left(result, runs / wall); left >= 0)
       line += fmt::format(", {:.0f} s to go", left);
-    fmt::print(stderr, "{}{}{}", terminal_ ? "\r\033[K" : "", line, terminal_ ? "" : "\n");
-    std::fflush(stderr);
-    shown_ = true;
+    return line;
   }
 
  private:
@@ -264,13 +268,21 @@ int fuzz(const FuzzFlags& flags) {
   std::optional<CampaignResult> result;
   {
     Ticker ticker(plan);
+    ProgressLog log;
+    if (!flags.no_write)
+      log = {fs::path(flags.out) / plan.protocol / progress_log_name,
+             fmt::format("fuzz from seed {}", plan.first)};
     CampaignEvents events;
     events.found = [&](const Finding& finding) {
       ticker.clear();
       findings.add(finding);
     };
-    events.tick = [&](const CampaignResult& so_far) { ticker.show(so_far); };
+    events.tick = [&](const CampaignResult& so_far) {
+      ticker.show(so_far);
+      log.note([&] { return ticker.text(so_far); });
+    };
     result = run_campaign(plan, events);
+    log.end(fmt::format("{} runs, {} found", result->runs, result->findings));
   }
   if (flags.json) {
     fmt::print("{}\n", json_of(plan, *result, findings).dump());

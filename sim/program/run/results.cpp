@@ -1,7 +1,6 @@
 #include "sim/program/run/results.hpp"
 
 #include <fcntl.h>
-#include <fmt/chrono.h>
 #include <fmt/core.h>
 #include <unistd.h>
 
@@ -13,9 +12,11 @@
 #include <system_error>
 
 #include "sim/faults/targets.hpp"
+#include "sim/program/run/crate.hpp"
 #include "sim/program/run/keep_inputs.hpp"
 #include "sim/program/run/metrics.hpp"
 #include "sim/program/run/stamps.hpp"
+#include "sim/program/utc_text.hpp"
 #include "sim/program/version.hpp"
 #include "sim/report/report.hpp"
 #include "sim/scenario/figures.hpp"
@@ -146,7 +147,7 @@ nlohmann::ordered_json manifest_json(const RunRecord& record) {
       {"scenario_file", record.scenario->file},
       {"seed", record.scenario->seed},
       {"fabric", record.fabric},
-      {"started_utc", fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(std::time(nullptr)))},
+      {"started_utc", utc_text(std::chrono::system_clock::now())},
       {"wall_seconds", record.wall_seconds},
       {"digest", digest_json(*record.outcome)},
       {"steps_total", record.recording->steps_total()},
@@ -181,6 +182,7 @@ void write_run(const RunFolder& folder, const RunRecord& record) {
   input.clients = record.scenario->workload.clients;
   input.duration = record.outcome->ended.since_start();
   folder.write("report.html", render_report(input));
+  describe_results(folder.partial(), manifest);
 }
 
 }  // namespace lockstep::sim

@@ -28,7 +28,7 @@ int sweep_part(const SweepFlags& flags) {
   const auto start = std::chrono::steady_clock::now();
   JobResults results;
   {
-    Progress progress("runs", jobs.numbers.size());
+    Progress progress("runs", jobs.numbers.size(), {sweep.home / progress_log_name, "sweep"});
     results = run_jobs(jobs, [&](std::uint64_t count) { progress.done(count); });
   }
   for (const auto& error : results.errors)

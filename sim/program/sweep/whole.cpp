@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "sim/program/exit_codes.hpp"
+#include "sim/program/run/crate.hpp"
 #include "sim/program/run/keep_inputs.hpp"
 #include "sim/program/run/results.hpp"
 #include "sim/program/stats/csv_text.hpp"
@@ -36,7 +37,7 @@ Performed perform_here(const SweepFlags& flags, const OpenedSweep& sweep,
     runs += runs_of_shard(sweep.plan.runs, shard, sweep.plan.shards).size();
   ShardsPerformed performed;
   {
-    Progress progress("runs", runs);
+    Progress progress("runs", runs, {sweep.folder / progress_log_name, "sweep"});
     performed = perform_shards(sweep.work, shards, missing, flags.jobs.value_or(2),
                                [&](std::uint64_t count) { progress.done(count); });
   }
@@ -49,7 +50,7 @@ Performed perform_elsewhere(const SweepFlags& flags, const OpenedSweep& sweep,
                             const std::vector<std::uint64_t>& missing) {
   const fs::path folder = fs::absolute(sweep.folder).lexically_normal();
   const SweepShards shards(folder, sweep.plan);
-  Progress progress("shards", sweep.plan.shards);
+  Progress progress("shards", sweep.plan.shards, {folder / progress_log_name, "sweep"});
   EngineTask task;
   task.shards = &shards;
   task.sweep = folder.string();
@@ -139,6 +140,7 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
   write_whole(sweep.folder / "runs.csv", runs);
   write_whole(sweep.folder / "points.csv", points);
   write_whole(sweep.folder / "manifest.json", sweep.plan.manifest.dump(2) + "\n");
+  describe_results(sweep.folder, sweep.plan.manifest);
   show_finished(sweep.folder);
   shards.remove();
   std::error_code ignored;  // it was not there
