@@ -10,6 +10,7 @@
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/fuzz/campaign.hpp"
 #include "sim/program/interrupts.hpp"
+#include "sim/program/progress_log.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/program/run/kept_scenario.hpp"
 #include "sim/program/run/results.hpp"
@@ -70,12 +71,24 @@ HistoryOperation operation_from(const Json& told) {
   return o;
 }
 
+std::string count_text(const Json& scenario) {
+  const Json load = scenario.value("workload", Json::object());
+  const bool script = load.contains("script");
+  return fmt::format("{} nodes, {} faults, {}", scenario.value("nodes", 3),
+                     scenario.value("faults", Json::array()).size(),
+                     load.empty() ? std::string("no clients")
+                     : script     ? fmt::format("{} operations", load["script"].size())
+                                  : std::string("a load of operations"));
+}
+
 // Runs candidates in processes of their own, several at a time, and knows which rule must break.
 class Laboratory {
  public:
-  explicit Laboratory(const ShrinkFlags& flags)
+  Laboratory(const ShrinkFlags& flags, ProgressLog log)
       : pool_(try_scenario, flags.jobs, {.patience = std::chrono::seconds(flags.patience)}),
-        until_(Clock::now() + std::chrono::seconds(flags.seconds)) {}
+        until_(Clock::now() + std::chrono::seconds(flags.seconds)),
+        log_(std::move(log)) {}
+  ~Laboratory() { log_.end(state()); }
 
   [[nodiscard]] std::uint64_t runs() const { return runs_; }
   [[nodiscard]] bool interrupted() const { return NotesInterrupts::came(); }
@@ -87,9 +100,11 @@ class Laboratory {
     Json answer;  // nothing when it did not end by itself
   };
   Seen run(const Json& scenario) {
+    pool_.clear();  // or the answer would be that of a candidate which nobody waits for any more
+    smallest_ = count_text(scenario);
     pool_.give(0, scenario.dump());
     while (!interrupted()) {
-      if (const auto answer = pool_.take(std::chrono::milliseconds(200))) return seen(*answer);
+      if (const auto answer = take()) return seen(*answer);
     }
     throw Interrupted();
   }
@@ -101,11 +116,13 @@ class Laboratory {
     while (known < candidates.size() && !expired()) {
       while (given < candidates.size() && pool_.open() < pool_.wanted())
         pool_.give(given, candidates[given].dump()), ++given;
-      const auto answer = pool_.take(std::chrono::milliseconds(200));
+      const auto answer = take();
       if (!answer) continue;
       same[answer->number] = is_wanted(seen(*answer)) ? 1 : 0;
       for (; known < candidates.size() && same[known] >= 0; ++known) {
-        if (same[known] == 1) return known;
+        if (same[known] == 0) continue;
+        smallest_ = count_text(candidates[known]);
+        return known;
       }
     }
     return std::nullopt;
@@ -137,6 +154,13 @@ class Laboratory {
  private:
   [[nodiscard]] bool is_wanted(const Seen& found) const { return wanted_of(found).has_value(); }
 
+  [[nodiscard]] std::string state() const { return fmt::format("{} runs, {}", runs_, smallest_); }
+
+  std::optional<WorkerAnswer> take() {
+    log_.note([this] { return state(); });
+    return pool_.take(std::chrono::milliseconds(200));
+  }
+
   Seen seen(const WorkerAnswer& answer) {
     ++runs_;
     switch (answer.kind) {
@@ -153,7 +177,8 @@ class Laboratory {
   NotesInterrupts notes_;
   WorkerPool pool_;
   Clock::time_point until_;
-  std::string wanted_;
+  ProgressLog log_;
+  std::string wanted_, smallest_;
   std::uint64_t runs_ = 0;
 };
 
@@ -163,16 +188,6 @@ std::optional<RunEnd> choose(const Laboratory::Seen& seen, const std::string& ru
     if (end.finding() && (rule.empty() || end.rule == rule)) return end;
   }
   return std::nullopt;
-}
-
-std::string count_text(const Json& scenario) {
-  const Json load = scenario.value("workload", Json::object());
-  const bool script = load.contains("script");
-  return fmt::format("{} nodes, {} faults, {}", scenario.value("nodes", 3),
-                     scenario.value("faults", Json::array()).size(),
-                     load.empty() ? std::string("no clients")
-                     : script     ? fmt::format("{} operations", load["script"].size())
-                                  : std::string("a load of operations"));
 }
 
 // A file, or what the folder of a run says that it ran.
@@ -204,7 +219,8 @@ int shrink_file(const ShrinkFlags& flags) {
   const Scenario loaded = load_named(flags.file);
   require_loop(loaded);
   const Json scenario = Json::parse(loaded.resolved);
-  Laboratory laboratory(flags);
+  const fs::path path = path_of(flags, loaded);
+  Laboratory laboratory(flags, {path.string() + ".log", "shrink"});
   const auto start = Clock::now();
   Json plain = anchored(scenario, loaded.file);
   for (const char* key : {"violates", "sometimes"}) {
@@ -232,7 +248,6 @@ int shrink_file(const ShrinkFlags& flags) {
                flags.file);
     return exit_not_deterministic;
   }
-  const fs::path path = path_of(flags, loaded);
   const Json result = put_down(told(small, *last), scenario, path.string());
   (void)parse_scenario(path.string(), result.dump());
   write(path, result);
