@@ -39,7 +39,7 @@ Word all_words() {
                 "deterministic simulator.");
   lockstep.words = {run_word(),   validate_word(), list_word(),  show_word(),   sweep_word(),
                     merge_word(), compare_word(),  fuzz_word(),  shrink_word(), replay_word(),
-                    bench_word(), lin_word(),      stats_word(), report_word()};
+                    bench_word(), lin_word(),      stats_word(), report_word(), bundle_word()};
   lockstep.more = exit_codes;
   return lockstep;
 }

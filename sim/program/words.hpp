@@ -26,5 +26,6 @@ Word bench_word();
 Word lin_word();
 Word stats_word();
 Word report_word();
+Word bundle_word();
 
 }  // namespace lockstep::sim

@@ -2,7 +2,7 @@
 """The program as scripts and people use it: exit codes, files, bad input, sweeps, interruptions.
 
 cli.py PROGRAM [PART…]    a part is a module beside this file: usage command_lines commands_page
-                          bad_input results replays sweeps stats pages prints lin
+                          bad_input results replays sweeps stats pages prints lin bundles shrinks
 """
 
 import contextlib
@@ -14,6 +14,7 @@ import time
 sys.dont_write_bytecode = True
 
 import bad_input  # noqa: E402
+import bundles  # noqa: E402
 import command_lines  # noqa: E402
 import commands_page  # noqa: E402
 import lin  # noqa: E402
@@ -21,12 +22,14 @@ import pages  # noqa: E402
 import prints  # noqa: E402
 import replays  # noqa: E402
 import results  # noqa: E402
+import shrinks  # noqa: E402
 import stats  # noqa: E402
 import sweeps  # noqa: E402
 import usage  # noqa: E402
 from support import Checks, Program, in_parallel  # noqa: E402
 
-PARTS = (usage, command_lines, commands_page, bad_input, results, replays, sweeps, stats, pages, prints, lin)
+PARTS = (usage, command_lines, commands_page, bad_input, results, replays, sweeps, stats, pages, prints, lin,
+         bundles, shrinks)
 
 
 class Context:

@@ -40,7 +40,7 @@ LOCKSTEP = [
         "--patience": PATIENCE, "--json": SWITCH}),
     ("replay", "x", {
         "--until": One("5 s"), "--fabric": One("simgrid", "pigeons"), "--run": One("5", "-1"),
-        "--jobs": JOBS, "--diff": SWITCH, "--json": SWITCH}),
+        "--jobs": JOBS, "--out": One("x"), "--diff": SWITCH, "--json": SWITCH}),
     ("lin", "x y", {
         "--model": One("mutex", "fashion"), "--format": One("jepsen", "paper"), "--start": One("nil"),
         "--steps": One("10", "-1"), "--json": SWITCH, "--html": One("x")}),
@@ -48,7 +48,8 @@ LOCKSTEP = [
         "--column": Many("x"), "--by": Many("a,b"), "--window": One("1 s", "5", "0 s"), **BOOTSTRAP,
         "--json": SWITCH}),
     ("stats", "x", {"--csv": SWITCH}),
-    ("report", "x y", {"--out": One("x"), "--template": One("ieee", "acm"), **BOOTSTRAP}),
+    ("report", "x y", {"--out": One("x"), "--template": One("ieee", "acm"), "--column": Many("x"), **BOOTSTRAP}),
+    ("bundle", "x y", {"--out": One("x.tar.zst"), "--license": One("x")}),
     ("bench sim", "", {"--json": SWITCH, "--runs": One("5", "0", "100", "x")}),
     ("bench fuzz", "", {
         "--json": SWITCH, "--batches": One("5", "0", "100"), "--runs": One("5", "0", "1000001"),

@@ -12,7 +12,7 @@ from support import LIMIT_SECONDS, ROOT, answer_of, end, stories
 
 STORY = "scenarios/raft/figure_8_committed.json"
 COMMANDS = ("run", "validate", "list", "show", "sweep", "merge", "replay", "bench", "lin", "stats",
-            "report")
+            "report", "bundle")
 VERDICT = re.compile(
     r"^verdict: (pass|violated|undecided)  digest: [0-9a-f]{16}  seed: \d+  fabric: (loop|simgrid)"
     r"  steps: \d+$")

@@ -3,10 +3,13 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <filesystem>
 #include <fstream>
 
 #include "sim/process/programs.hpp"
+#include "sim/program/bundle/contents.hpp"
+#include "sim/program/bundle/repeat.hpp"
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/run/first_difference.hpp"
 #include "sim/program/run/kept_scenario.hpp"
@@ -23,6 +26,7 @@ struct ReplayFlags {
   std::vector<std::string> runs;
   std::string until, fabric = "loop";
   std::optional<std::uint64_t> run;  // of a sweep
+  std::optional<std::string> out;    // of a bundle
   unsigned jobs = 2;
   bool diff = false, json = false;
 };
@@ -64,6 +68,21 @@ Recorded recorded_elsewhere(const std::string& file, const std::string& fabric) 
   return recorded;
 }
 
+// What the summary of a run says otherwise than this outcome; nothing where there is no summary.
+std::set<std::string> other_figures(const fs::path& folder, const Outcome& outcome) {
+  std::ifstream file(folder / "summary.json");
+  Json summary = Json::parse(file, nullptr, false);
+  std::set<std::string> names;
+  if (!summary.is_object()) return names;
+  if (summary["verdict"] != Json(name_of(outcome.verdict))) names.insert("verdict");
+  const Json& figures = summary["figures"];
+  for (const auto& [name, value] : outcome.figures) {
+    if (figures.contains(name) && figures[name] != (std::isfinite(value) ? Json(value) : Json()))
+      names.insert(name);
+  }
+  return names;
+}
+
 // "5 s" or "1234".
 Standstill::Until read_until(const std::string& text) {
   Standstill::Until until;
@@ -86,6 +105,14 @@ int replay(const ReplayFlags& flags) {
   std::optional<Standstill> standstill;
   if (!flags.until.empty()) standstill.emplace(read_until(flags.until));
   const std::string& place = flags.runs.front();
+  if (flags.out && (flags.out->empty() || !is_bundle(place) || fs::is_directory(place)))
+    throw BadUsage("--out names the folder that a bundle (.tar.zst) is unpacked to");
+  if (is_bundle(place)) {
+    if (standstill || flags.run)
+      throw BadUsage(
+          "--until and --run are for one result; name its folder in the unpacked bundle");
+    return repeat_bundle(place, flags.out, flags.jobs, flags.json);
+  }
   std::optional<KeptRuns> sweep;
   if (fs::is_directory(place) && holds_sweep(place)) sweep = kept_runs(place);
   if (flags.run && !sweep) throw BadUsage("--run names a run of a sweep's folder");
@@ -101,19 +128,22 @@ int replay(const ReplayFlags& flags) {
   const Outcome outcome = execute(recorded.scenario, recorded.fabric, options);
   const std::string digest = digest_text(outcome.digest);
   const bool same = digest == recorded.digest;
+  const auto others = same ? other_figures(place, outcome) : std::set<std::string>();
   if (flags.json) {
     nlohmann::ordered_json told{{"same", same},
                                 {"digest", digest},
                                 {"recorded", recorded.digest},
                                 {"verdict", name_of(outcome.verdict)},
                                 {"steps", outcome.steps},
-                                {"until", nullptr}};
+                                {"until", nullptr},
+                                {"other_figures", others}};
     if (standstill) told["until"] = standstill->json();
     fmt::print("{}\n", json_text(told));
     return same ? exit_pass : exit_not_deterministic;
   }
   if (standstill) fmt::print("{}", standstill->text());
   if (standstill && !standstill->reached()) fmt::print("the run ends there\n");
+  tell_other_figures(others);
   fmt::print("digest: {}  recorded: {}  {}  verdict: {}  steps: {}\n", digest, recorded.digest,
              same ? "same" : "DIFFERENT", name_of(outcome.verdict), outcome.steps);
   if (!same && !recorded.commit.empty())
@@ -155,8 +185,8 @@ void warn_of_unlike(const ReplayFlags& flags) {
 }
 
 int diff(const ReplayFlags& flags) {
-  if (flags.runs.size() != 2 || !flags.until.empty())
-    throw BadUsage("--diff takes two folders of runs, and no --until");
+  if (flags.runs.size() != 2 || !flags.until.empty() || flags.out)
+    throw BadUsage("--diff takes two folders of runs, and no --until or --out");
   std::ifstream first = trace_of(flags.runs[0]), second = trace_of(flags.runs[1]);
   const auto parting = parting_of(first, second);
   if (flags.json) {
@@ -195,13 +225,15 @@ Word replay_word() {
             "Run again what a folder or a file says: exit 0 with the same digest, 3 with another "
             "one. --diff RUN RUN: the first step where two runs part; exit 1 where they do.");
   auto& flags = word.keep<ReplayFlags>();
-  word.argument("RUN", flags.runs, "the folder of a run or a sweep, or a scenario file");
+  word.argument("RUN", flags.runs, "the folder of a run or a sweep, a scenario file, or a bundle");
   word.flag("--until WHEN", flags.until,
             "print every node's state and the messages under way then: a time as \"5 s\", or the "
             "number of a step");
   word.flag("--fabric", one_of(flags.fabric, {"simgrid", "loop"}), "of a file");
   word.flag("--run N", flags.run, "of a sweep: this run alone, by its number in runs.csv");
   word.flag("--jobs N", within(flags.jobs, 1, 1024), "of a sweep: processes");
+  word.flag("--out FOLDER", flags.out,
+            "of a bundle: where it is unpacked; default: results/bundles/<its name>");
   word.flag("--diff", flags.diff, "compare the traces of two folders");
   word.flag("--json", flags.json, "print one JSON object and nothing else");
   word.runs([&] { return flags.diff ? diff(flags) : replay(flags); });

@@ -1,6 +1,6 @@
 #include "sim/program/sweep/replay_runs.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>
@@ -37,11 +37,46 @@ std::map<std::uint64_t, std::string> digests_in(const std::string& table) {
     std::uint64_t number = 0;
     if (fields.size() != header.size() || run >= fields.size()) return {};
     const char* const end = fields[run].data() + fields[run].size();
-    if (std::from_chars(fields[run].data(), end, number).ptr != end) return {};
+    const auto read = std::from_chars(fields[run].data(), end, number);
+    if (read.ec != std::errc() || read.ptr != end) return {};
     digests[number] = fields[digest];
   }
   return digests;
 }
+
+// A digest vouches for the steps of a run, not for what stands beside it in the table.
+class RecordedFigures {
+ public:
+  // REQUIRES: digests_in() takes the table.
+  explicit RecordedFigures(const std::string& table) {
+    auto lines = csv_lines(table);
+    header_ = csv_fields(lines.at(0));
+    const std::size_t run = column_of(header_, "run");
+    for (std::size_t i = 1; i < lines.size(); ++i) {
+      const std::uint64_t number = std::stoull(csv_fields(lines[i]).at(run));
+      rows_[number] = std::move(lines[i]);
+    }
+  }
+
+  // Columns that only one of two versions has are no difference, nor are the words of `broke`.
+  void compare(std::uint64_t run, const std::string& table) {
+    const auto lines = csv_lines(table);
+    if (lines.at(1) == rows_.at(run)) return;
+    const auto names = csv_fields(lines[0]), fields = csv_fields(lines[1]);
+    const auto recorded = csv_fields(rows_.at(run));
+    for (std::size_t c = 0; c < names.size(); ++c) {
+      const std::size_t there = column_of(header_, names[c]);
+      if (names[c] != "broke" && there < recorded.size() && recorded[there] != fields.at(c))
+        others_.insert(names[c]);
+    }
+  }
+  [[nodiscard]] const std::set<std::string>& others() const { return others_; }
+
+ private:
+  std::vector<std::string> header_;
+  std::map<std::uint64_t, std::string> rows_;
+  std::set<std::string> others_;
+};
 
 struct Different {
   std::uint64_t run = 0;
@@ -60,14 +95,16 @@ void tell_replayed(const KeptRuns& kept, std::uint64_t compared,
 }
 
 void tell_replayed_in_json(const KeptRuns& kept, std::uint64_t compared,
-                           const std::vector<Different>& different) {
+                           const std::vector<Different>& different,
+                           const std::set<std::string>& other_figures) {
   auto list = nlohmann::ordered_json::array();
   for (const Different& one : different)
     list.push_back({{"run", one.run}, {"digest", one.digest}, {"recorded", one.recorded}});
   fmt::print("{}\n", json_text({{"same", different.empty() && compared == kept.digests.size()},
                                 {"runs", kept.digests.size()},
                                 {"compared", compared},
-                                {"different", list}}));
+                                {"different", list},
+                                {"other_figures", other_figures}}));
 }
 
 }  // namespace
@@ -87,11 +124,17 @@ KeptRuns kept_runs(const fs::path& named) {
   const FabricKind fabric = fabric_of(folder.string(), manifest.value("fabric", "loop"));
   KeptRuns kept{SweepWork(kept_scenario(folder, manifest), fabric),
                 manifest.value("commit", "another version"),
-                digests_in(read_whole(folder / "runs.csv", "run the sweep again"))};
+                digests_in(read_whole(folder / "runs.csv", "run the sweep again")), folder};
   if (kept.digests.empty() || kept.digests.rbegin()->first >= sweep_size(kept.work.scenario))
     throw ScenarioError(folder.string(), {}, "runs.csv",
                         "is not whole, or of another sweep than manifest.json beside it");
   return kept;
+}
+
+void tell_other_figures(const std::set<std::string>& names) {
+  if (!names.empty())
+    fmt::print("the same steps, but other values than were recorded of {}\n",
+               fmt::join(names, ", "));
 }
 
 int replay_sweep(const KeptRuns& kept, unsigned processes, bool json) {
@@ -99,22 +142,25 @@ int replay_sweep(const KeptRuns& kept, unsigned processes, bool json) {
   for (const auto& [number, digest] : kept.digests) numbers.push_back(number);
   std::vector<Different> different;
   std::uint64_t compared = 0;
+  RecordedFigures figures(read_whole(kept.folder / "runs.csv", "run the sweep again"));
   Jobs jobs = jobs_of(kept.work, std::move(numbers), processes);
   jobs.take = [&](std::uint64_t number, const std::string& table, bool failed) {
     if (failed) return;
     ++compared;
     const std::string digest = digests_in(table)[number], recorded = kept.digests.at(number);
-    if (digest != recorded) different.push_back({number, digest, recorded});
+    if (digest == recorded) return figures.compare(number, table);
+    different.push_back({number, digest, recorded});
   };
   JobResults results;
   {
-    Progress progress("runs", kept.digests.size());
+    Progress progress("runs", kept.digests.size(), {kept.folder / progress_log_name, "replay"});
     results = run_jobs(jobs, [&](std::uint64_t count) { progress.done(count); });
   }
   for (const auto& error : results.errors) fmt::print(stderr, "{}\n", error);
   std::sort(different.begin(), different.end(),
             [](const Different& a, const Different& b) { return a.run < b.run; });
-  json ? tell_replayed_in_json(kept, compared, different)
+  if (!json) tell_other_figures(figures.others());
+  json ? tell_replayed_in_json(kept, compared, different, figures.others())
        : tell_replayed(kept, compared, different);
   if (results.interrupted) return exit_interrupted;
   if (!results.errors.empty()) return exit_internal;
