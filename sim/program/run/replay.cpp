@@ -143,6 +143,7 @@ int replay(const ReplayFlags& flags) {
   }
   if (standstill) fmt::print("{}", standstill->text());
   if (standstill && !standstill->reached()) fmt::print("the run ends there\n");
+  for (const std::string& reason : outcome.reasons) fmt::print("{}\n", reason);
   tell_other_figures(others);
   fmt::print("digest: {}  recorded: {}  {}  verdict: {}  steps: {}\n", digest, recorded.digest,
              same ? "same" : "DIFFERENT", name_of(outcome.verdict), outcome.steps);
