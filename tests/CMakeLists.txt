@@ -115,6 +115,7 @@ function(add_program_test name script)
   add_test(NAME ${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${script} $<TARGET_FILE:lockstep>)
   set_tests_properties(${name} PROPERTIES PROCESSORS 2 TIMEOUT 300)
 endfunction()
+add_program_test(studies studies/studies_test.py)
 # Links, anchors and paths of the pages; then their commands, as a reader runs them.
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/pages/places_test.py)
   add_test(NAME pages COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/pages/places_test.py)

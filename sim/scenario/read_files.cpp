@@ -103,7 +103,7 @@ std::optional<std::string> found_from(const std::string& wanted, const std::stri
   const fs::path folder = fs::path(file).parent_path();
   for (const fs::path& place :
        {folder / name_of_copy(wanted), folder / wanted, folder / ".." / wanted,
-        fs::path("scenarios") / wanted, fs::path(wanted)}) {
+        fs::path("scenarios") / wanted, fs::path(wanted), folder / "../.." / wanted}) {
     std::error_code error;
     const fs::path candidate = place.lexically_normal();
     if (fs::is_regular_file(candidate, error)) return candidate.string();

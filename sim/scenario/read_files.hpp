@@ -2,7 +2,7 @@
 // that the scenario can be run again where the originals are gone.
 //
 // Each is looked for beside the scenario, in the folder above it, in scenarios/ below the working
-// folder, and from the working folder itself.
+// folder, from the working folder itself, and two folders above the scenario.
 #pragma once
 
 #include <optional>

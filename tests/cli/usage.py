@@ -228,7 +228,8 @@ def check_list_show_validate(context):
     listed = program.run("list")
     missing = [story for story in stories() if story not in listed.out]
     checks.that(listed.code == 0 and not missing, "list names every story", missing)
-    checks.equal(len(listed.out.splitlines()), len(stories()), "list has a line a story")
+    beside_studies = [line for line in listed.out.splitlines() if not line.startswith("scenarios/studies/")]
+    checks.equal(len(beside_studies), len(stories()), "list has a line a story")
     valid = program.run("validate", *stories())
     checks.that(valid.code == 0 and len(valid.out.splitlines()) == len(stories()),
                 "every story is valid", valid)

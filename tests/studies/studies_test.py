@@ -1,0 +1,71 @@
+#!/usr/bin/env python3
+"""Every study of scenarios/studies, small, by the script behind `./lockstep study`.
+
+studies_test.py PROGRAM
+
+Their claims are judged always; figures are drawn where Debian's Python has what `./lockstep plot` installs.
+"""
+
+import pathlib
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
+
+from support import ROOT, Checks, in_parallel, program_from_arguments  # noqa: E402
+
+PYTHON = "/usr/bin/python3"
+
+
+def built_checkout(folder, program, draws):
+    """Its ./lockstep builds and installs nothing."""
+    shutil.copytree(ROOT / "scenarios", folder / "scenarios")
+    (folder / "tools").mkdir()
+    shutil.copy(ROOT / "tools/study.sh", folder / "tools")
+    plot = f'PYTHONPATH={shlex.quote(str(ROOT))} exec {PYTHON} -B -m plots "$@"' if draws else "exit"
+    (folder / "lockstep").write_text(f'#!/bin/bash\n[[ $1 != plot ]] || {plot}\nexec {shlex.quote(program)} "$@"\n')
+    (folder / "lockstep").chmod(0o755)
+
+
+def study(folder, name, *more):
+    return subprocess.run([folder / "tools/study.sh", name, "--set", "sweep.repeat=5", *more],
+                          cwd=folder, capture_output=True, text=True, timeout=200)
+
+
+def check_studies(checks, folder, draws):
+    names = sorted(page.parent.name for page in folder.glob("scenarios/studies/*/README.md"))
+    checks.that(len(names) >= 8, "there are eight studies", names)
+    for name, run in zip(names, in_parallel(lambda name: study(folder, name), names)):
+        checks.equal(run.returncode, 0, name, run.stdout[-600:] + run.stderr[-600:])
+        checks.equal((folder / "results/studies" / name / "latest/figure.svg").exists(), draws, f"{name}: its figure")
+    found = (folder / "results/studies/found_bug/latest/small.json").read_text()
+    checks.equal(found, (ROOT / "scenarios/studies/found_bug/small.json").read_text(), "the story that is explained")
+
+
+def check_failures(checks, folder, program):
+    wrong = study(folder, "failover", "--set", "expect.sweep[0].is=> 1 h")
+    checks.that(wrong.returncode == 1 and "does not hold: min of failover_ms" in wrong.stdout, "a wrong claim", wrong)
+    sweep = next(folder.glob("results/studies/failover/latest/sweeps/*"))
+    checks.equal(program.run("sweep", sweep, "--status").code, 1, "--status judges it as well")
+    checks.equal((sweep / "latest/claims.csv").read_text().count(",false"), 3, "at each protocol")
+    checks.equal(study(folder, "nothing").returncode, 64, "no such study")
+
+
+def main():
+    program, checks = program_from_arguments(__doc__), Checks()
+    draws = subprocess.run([PYTHON, "-c", "import matplotlib, pandas, scipy"], capture_output=True).returncode == 0
+    if not draws:
+        print("left out: the figures; ./lockstep plot installs what draws them")
+    with tempfile.TemporaryDirectory(prefix="lockstep studies ") as name:
+        built_checkout(pathlib.Path(name), program.path, draws)
+        check_studies(checks, pathlib.Path(name), draws)
+        check_failures(checks, pathlib.Path(name), program)
+    return checks.finish()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
