@@ -77,6 +77,23 @@ void draw_advanced_bully_settings(Sketch& sketch) {
         draw_latency_up_to(dice, sketch.owes ? room / 2 : silence * 2);
 }
 
+// Other lists end the office, in a moment that faults at random instants seldom hit: then the
+// leader is cut off before it is heard, and everybody forgets what was not written down.
+void draw_crash_while_moving(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  if (!sketch.stage.members_change || sketch.calm <= Duration(0) || !dice.one_in(3)) return;
+  const Duration beat = sketch.stage.beat;
+  const std::string cut = dice.span(beat, beat * 4), down = dice.span(beat / 50, beat / 4);
+  const std::string until = to_text(sketch.calm);
+  Json& faults = sketch.scenario["faults"];
+  faults.push_back({{"when", "leader becomes follower"},
+                    {"times", 8},
+                    {"until", until},
+                    {"isolate", "it"},
+                    {"for", cut}});
+  faults.push_back({{"after", "0 s"}, {"until", until}, {"crash", "all"}, {"for", down}});
+}
+
 // Nothing here is turned away by a full disk: what cannot be written is not said.
 std::vector<FaultKind> advanced_bully_survives() {
   auto kinds = usual({"partition", "cut",        "isolate",   "swizzle", "clog",      "lose",
@@ -129,6 +146,7 @@ Attacks advanced_bully_attacks() {
                            "what cannot be written is not said, and nothing is turned away"}},
           .roles = {"coordinator", "follower"},
           .draw_settings = draw_advanced_bully_settings,
+          .draw_workload = draw_crash_while_moving,
           .goes_on = elects_without,
           .owes = owes_advanced_bully};
 }

@@ -75,6 +75,24 @@ void draw_lamport_settings(Sketch& sketch) {
   }
 }
 
+// The last thing that happens: the office changes hands twice while one follower gets no copies, so
+// that it lacks the end of a stream which never goes on.
+void draw_lost_stream(Sketch& sketch) {
+  const auto beats = [&](std::int64_t count) { return to_text(sketch.stage.beat * count); };
+  const auto at = [&](std::int64_t count) {
+    return to_text(sketch.calm + sketch.stage.beat * count);
+  };
+  const Json copies = Json::array({"copies", "member_copies"});
+  Json& faults = sketch.scenario["faults"];
+  faults.push_back({{"at", at(4)}, {"crash", "leader"}, {"for", beats(8)}});
+  faults.push_back({{"at", at(8)},
+                    {"lose", {{"ratio", "1/1"}, {"to", "follower"}, {"messages", copies}}},
+                    {"for", beats(8)}});
+  faults.push_back(
+      {{"at", at(10)}, {"clog", {{"from", "clients"}, {"to", "all"}}}, {"for", beats(6)}});
+  sketch.calm = sketch.calm + sketch.stage.beat * 16;
+}
+
 void draw_lamport_workload(Sketch& sketch) {
   Dice& dice = sketch.dice;
   const Duration beat = sketch.stage.beat;
@@ -85,6 +103,7 @@ void draw_lamport_workload(Sketch& sketch) {
     // Never two words of what a node holds without a post between them: no lull mends a gap.
     sketch.scenario["config"]["sync"] = to_text(beat);
     load["think"] = to_text(beat / 2);
+    if (dice.one_in(3)) draw_lost_stream(sketch);
   } else if (dice.one_in(2)) {
     const std::uint32_t a_beat = dice.pick({1u, 3u, 12u, 40u});
     const std::int64_t a_second = std::max<std::int64_t>(1, a_beat * 1'000'000'000 / beat.ns());
