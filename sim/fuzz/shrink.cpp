@@ -7,6 +7,7 @@
 #include "sim/claims/run_check.hpp"
 #include "sim/fuzz/shrink_care.hpp"
 #include "sim/fuzz/shrink_edits.hpp"
+#include "sim/protocols/registry.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -216,6 +217,14 @@ std::vector<std::vector<Json>> simpler(const Json& scenario, const std::optional
   return steps;
 }
 
+static bool has_registers(const Json& scenario) {
+  return std::any_of(protocols().begin(), protocols().end(), [&](const Protocol& protocol) {
+    const auto& rules = protocol.format.rules;
+    return protocol.format.name == scenario.value("protocol", "") &&
+           std::count(rules.begin(), rules.end(), "linearizability") > 0;
+  });
+}
+
 Json stripped(Json scenario, const RunEnd& end) {
   for (const char* key : {"sweep", "until"}) scenario.erase(key);
   // A longer or shorter run is not a longer or shorter phase of faults.
@@ -232,7 +241,7 @@ Json stripped(Json scenario, const RunEnd& end) {
   if (end.rule == "linearizability") expect["linearizable"] = true;
   // Nobody asks whether the history is linearizable where something else broke; asking takes time.
   if (end.kind == RunEnd::Kind::violated && end.rule != "linearizability" &&
-      scenario.contains("workload"))
+      scenario.contains("workload") && has_registers(scenario))
     expect["linearizable"] = false;
   const bool steady = end.rule == "steady leader" || end.rule == "follower left behind";
   if ((rests_on_recovery(end.rule) || steady) && before.contains("recovers_within"))

@@ -55,7 +55,8 @@ bool claims_what_is_owed(const Json& scenario) {
 
 bool rests_on_recovery(std::string_view rule) {
   return rule == "recovery" || rule == "one coordinator" || rule == "highest coordinator" ||
-         rule == "everyone knows";
+         rule == "everyone knows" || rule == "message lost" || rule == "message twice" ||
+         rule == "logs differ";
 }
 
 bool bears(const Json& scenario, Care care) {

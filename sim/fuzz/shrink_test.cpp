@@ -91,6 +91,12 @@ Json shrunk(const Json& scenario, const std::string& rule) {
   return small;
 }
 
+TEST_CASE("a Lamport log keeps the bound after which it is judged, and gets no key of Raft's") {
+  const Json log = Json::parse(R"({"protocol": "lamport", "workload": {"clients": 1},
+                                   "expect": {"recovers_within": "2 s"}})");
+  CHECK(stripped(log, {RunEnd::Kind::violated, "message lost", "", ""}) == log);
+}
+
 TEST_CASE("a stale read: one partition, a write and a read or two are left") {
   const Json small = shrunk(file("stale_leader_answers"), "linearizability");
   CHECK(faults(small) == 1);
