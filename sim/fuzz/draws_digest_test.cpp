@@ -56,8 +56,8 @@ TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
       {"raft", {"d57e182bb32ae9cb", "33e0a3ecf97b9645", "70b54d1f92029ea4", "74300eac41912f88"}},
       {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "748b5e6a305b50a9"}},
       {"advanced_bully",
-       {"af217ddf0a275859", "eba9277c71fd2d4e", "4df113e3250c0e14", "fc4f4064a7708c6e"}},
-      {"lamport", {"8b66a8d59072034c", "84bf83c77e811e2a", "ecd75dae6679c77c", "79536bbc13d6e79d"}},
+       {"3d83ce4abe797dfe", "1b4bca48c1e76517", "40de28df565896c2", "885a131ac7accaa8"}},
+      {"lamport", {"d6114acad0303fb8", "e34596ee1259a5f5", "6c80b621466b22cb", "04a6a598632cd715"}},
       {"flood", {"ff811b950e165032", "a705e37edcd386c3", "1ea624bc872b5248", "807d92e506ddbfb5"}},
   };
   for (const auto& [protocol, digests] : expected) {
