@@ -59,6 +59,7 @@ using raft::ChangeMembers;
 using raft::Consent;
 using raft::ListMembers;
 using raft::NameMembers;
+using raft::RaiseLevel;
 using raft::TakeSnapshot;
 // Asks a leader up to where a state has to be applied to be as new as this request:
 // raft::ReadReady.
@@ -83,9 +84,9 @@ struct ReadBackup {
   friend bool operator==(const ReadBackup&, const ReadBackup&) = default;
 };
 inline constexpr Duration backup_patience = seconds(10);
-using Request =
-    std::variant<ClientRequest, OpenSession, Campaign, TransferLeadership, ChangeMembers,
-                 ListMembers, NameMembers, TakeSnapshot, AskReadIndex, ReadBackup, Consent>;
+using Request = std::variant<ClientRequest, OpenSession, Campaign, TransferLeadership,
+                             ChangeMembers, ListMembers, NameMembers, TakeSnapshot, AskReadIndex,
+                             ReadBackup, Consent, RaiseLevel>;
 
 // A leader's entry, at level 2: the log's time goes on. It carries the limits, so that it does the
 // same on every server, whatever each is configured with.

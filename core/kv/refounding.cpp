@@ -23,10 +23,12 @@ std::variant<Store, std::string> store_of(const raft::Recovered& survivor) {
   return store;
 }
 
-raft::Record Refounding::begin(raft::Member member, raft::ClusterId cluster) const {
+raft::Record Refounding::begin(raft::Member member, raft::ClusterId cluster,
+                               std::uint32_t level) const {
   raft::Configuration alone;
   alone.voters = {member};
   alone.cluster = cluster;
+  alone.level = level;
   return record_of(raft::SnapshotBegin{index_, term_, index_, alone, true});
 }
 

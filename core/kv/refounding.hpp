@@ -26,7 +26,8 @@ class Refounding {
 
   // For an empty log: no server starts on it until finish() is there.
   [[nodiscard]] raft::Record bar() const { return record_of(raft::SnapshotPart{}); }
-  [[nodiscard]] raft::Record begin(raft::Member member, raft::ClusterId cluster) const;
+  [[nodiscard]] raft::Record begin(raft::Member member, raft::ClusterId cluster,
+                                   std::uint32_t level = raft::naming_level) const;
   [[nodiscard]] raft::Record add(std::vector<Saved>&& part);
   [[nodiscard]] raft::Record finish() const;
 

@@ -112,8 +112,21 @@ struct Consent {
   }
   friend bool operator==(const Consent&, const Consent&) = default;
 };
+// The cluster goes on at this level; whoever sends this vouches that every member knows it. A level
+// never falls. Answered at once.
+struct RaiseLevel {
+  std::uint32_t level = newest_level;
+  NameMembers naming = {};  // where the log does not name the members yet
+  static constexpr std::string_view name = "raise_level";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("level", self.level);
+    visit("naming", self.naming);
+  }
+  friend bool operator==(const RaiseLevel&, const RaiseLevel&) = default;
+};
+
 using Request = std::variant<Propose, Read, Campaign, TransferLeadership, ChangeMembers,
-                             ListMembers, NameMembers, TakeSnapshot, Consent>;
+                             ListMembers, NameMembers, TakeSnapshot, Consent, RaiseLevel>;
 
 // Replies.
 

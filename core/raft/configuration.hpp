@@ -26,8 +26,9 @@ using Member = Seat;
 using ClusterId = Strong<struct ClusterIdTag>;
 
 // What the members agreed to understand. 1 is a log that names nobody; at 2 it holds
-// configurations. A server refuses a log above the newest level it knows, and skips nothing.
-inline constexpr std::uint32_t newest_level = 2;
+// configurations; at 3 fencing tokens as well. A server refuses a log above the newest level it
+// knows, and skips nothing.
+inline constexpr std::uint32_t naming_level = 2, fencing_level = 3, newest_level = 3;
 
 // Where a member is reached, in words of those who send the messages; Raft reads none of them.
 struct Contact {
@@ -52,7 +53,7 @@ struct Configuration {
   std::vector<NodeId> wanted;
   std::vector<Contact> contacts;
   ClusterId cluster;  // the same for the life of the log
-  std::uint32_t level = newest_level;
+  std::uint32_t level = naming_level;
   bool taken_back = false;  // the voters that were wanted last never came to be
 
   [[nodiscard]] bool is_joint() const { return !outgoing.empty(); }

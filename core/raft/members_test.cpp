@@ -371,6 +371,21 @@ TEST_CASE("a log of a level that this version does not know is refused") {
   CHECK(flaw_in(later).empty());
 }
 
+TEST_CASE("a level counts when it is committed, and never falls") {
+  NamedServer server;
+  server.lead();
+  const auto raise = [&](std::uint32_t level) {
+    return reply_in(server.step(Requested<Request>{RequestId(5), RaiseLevel{level}}));
+  };
+  CHECK(raise(newest_level + 1) == Reply(ChangeRefused{NoChange::older_member}));
+  CHECK(std::holds_alternative<ChangeBegun>(raise(3)));
+  CHECK(server.raft.level() == 2);
+  server.all_accept({{n2, f2}, {n3, f3}});
+  CHECK(server.raft.level() == 3);
+  CHECK(server.voters() == three().voters);
+  CHECK(raise(2) == Reply(ChangeRefused{NoChange::named}));
+}
+
 TEST_CASE("a learner stays one until it is promoted, and its key goes then") {
   NamedServer server;
   server.lead();

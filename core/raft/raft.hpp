@@ -248,6 +248,7 @@ class Raft {
   void change_members(Turn& turn, bool consented = false);
   [[nodiscard]] bool needs_consent(const Configuration& next) const;
   void on(Turn& turn, RequestId id, const Consent& consent);
+  void on(Turn& turn, RequestId id, const RaiseLevel& wish);
   [[nodiscard]] bool may_change() const;
   [[nodiscard]] bool is_there(Instant now, std::size_t place) const;
   [[nodiscard]] bool has_caught_up(Instant now, std::size_t place) const;

@@ -285,14 +285,29 @@ std::optional<NoChange> Raft::refusal_to_name(Instant now) const {
 }
 
 void Raft::on(Turn& turn, RequestId id, const NameMembers& wish) {
+  on(turn, id, RaiseLevel{naming_level, wish});
+}
+
+void Raft::on(Turn& turn, RequestId id, const RaiseLevel& wish) {
   if (!std::holds_alternative<Leader>(role_)) return answer(turn, id, NotLeader{leader()});
+  if (wish.level < naming_level || wish.level > newest_level)
+    return answer(turn, id, ChangeRefused{NoChange::older_member});
+  if (configured_at() != LogIndex{} && wish.level > configuration().level) {
+    if (!may_change() || configuration().is_joint())
+      return answer(turn, id, ChangeRefused{NoChange::another_pending});
+    Configuration next = configuration();
+    next.level = wish.level;
+    answer(turn, id, ChangeBegun{log_.last_index().next()});
+    return adopt(turn, std::move(next));
+  }
   if (const auto reason = refusal_to_name(turn.now))
     return answer(turn, id, ChangeRefused{*reason});
   Configuration first = configuration();
   for (std::size_t i = 0; i < first.voters.size(); ++i)
     first.voters[i].folder = progress()[i].folder;
-  first.cluster = wish.cluster;
-  first.learn(wish.contacts);
+  first.cluster = wish.naming.cluster;
+  first.level = wish.level;
+  first.learn(wish.naming.contacts);
   answer(turn, id, ChangeBegun{log_.last_index().next()});
   adopt(turn, std::move(first));
 }

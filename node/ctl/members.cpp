@@ -148,13 +148,19 @@ int upgrade(const Common& common, bool finish) {
     return carry_out(common,
                      {.place = place, .target = "/v1/admin/upgrade", .token = token_of(common)},
                      "started");
-  const auto level = members_at(common, place).value("level", 0U);
+  const Json members = members_at(common, place);
+  const auto level = members.value("level", 0U);
   if (common.json) {
     fmt::print("{{\"level\":{}}}\n", level);
   } else if (level < 2) {
     fmt::print(
         "level {}: every member can go back to the version before. With --finish the log "
         "names the members, and none can\n",
+        level);
+  } else if (level < members.value("newest_level", level)) {
+    fmt::print(
+        "level {}: every member can go back to the version before. With --finish the store checks "
+        "fencing tokens, and none can\n",
         level);
   } else {
     fmt::print("level {}: nothing to finish\n", level);

@@ -28,7 +28,7 @@ NewCluster::NewCluster(const std::string& folder, NodeId member, const Origin& o
       records_(above(old)) {
   if (store_.take_recovered().empty()) write(records_.bar());
   write(records_.begin({member, FolderId(disk_.segments().salt())},
-                       raft::ClusterId(node::true_random() | 1)));
+                       raft::ClusterId(node::true_random() | 1), raft::newest_level));
 }
 
 void NewCluster::add(std::vector<kv::Saved>&& part) { write(records_.add(std::move(part))); }

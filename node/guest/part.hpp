@@ -50,6 +50,9 @@ class GuestPart {
   // After the log was written, if there was anything; the latest sync took so long.
   virtual void end_of_burst(Duration sync) = 0;
   virtual void follow(const Roster& roster) = 0;
+  // The cluster is at this level (core/raft/configuration.hpp). Said before each roster that names
+  // folders.
+  virtual void reach(std::uint32_t /*level*/) {}
   // On leaving that roster for these voters. Nothing: it has no quorums, and goes along with any.
   [[nodiscard]] virtual std::optional<Opinion> opinion(RosterNumber /*roster*/,
                                                        const Seats& /*next*/) {

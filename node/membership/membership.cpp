@@ -132,13 +132,16 @@ std::optional<std::string> Membership::judge(const raft::Raft& raft, NodeId from
   const bool named = raft.configured_at() != raft::LogIndex();
   const bool is_known = std::any_of(members_.begin(), members_.end(),
                                     [&](const Member& member) { return member.id == from; });
+  constexpr const char* too_old =
+      "it runs a version that cannot read this cluster's log; upgrade it";
   if (!bytes) {
-    if (named) return "it runs a version that cannot read this cluster's log; upgrade it";
+    if (named) return too_old;
     if (is_known) introduced_[from] = std::nullopt;
     return std::nullopt;
   }
   auto card = wire::decode<Card>(*bytes);
   if (!card) return "what it says of itself is no card of a member";
+  if (named && card->level < raft.configuration().level) return too_old;
   const raft::ClusterId ours = raft.configuration().cluster;
   if (named && card->cluster != raft::ClusterId() && card->cluster != ours)
     return fmt::format(
@@ -269,15 +272,24 @@ bool Membership::names_by_itself(const raft::Raft& raft) const {
   return raft.configured_at() == raft::LogIndex() && !identity_.is_older();
 }
 
-std::string Membership::refusal_to_finish() const {
-  for (const Member& member : config_.members) {
+std::uint32_t Membership::common_level() const {
+  std::uint32_t level = raft::newest_level;
+  for (const Member& member : members_) {
+    const auto said = introduced_.find(member.id);
+    if (said != introduced_.end() && said->second) level = std::min(level, said->second->level);
+  }
+  return level;
+}
+
+std::string Membership::refusal_to_finish(const raft::Raft& raft) const {
+  for (const Member& member : members_) {
     if (member.id == config_.id) continue;
     const auto said = introduced_.find(member.id);
     if (said == introduced_.end())
       return fmt::format("member {} does not answer; start it", member.id.value());
-    if (!said->second)
+    if (!said->second || said->second->level < raft::newest_level)
       return fmt::format("member {} runs an older version; upgrade it", member.id.value());
-    if (said->second->members != digest_)
+    if (raft.configured_at() == raft::LogIndex() && said->second->members != digest_)
       return fmt::format("member {} lists other members; give all of them the same list",
                          member.id.value());
   }

@@ -68,7 +68,9 @@ class Membership {
   // Naming: a new cluster's leader does it by itself, an old one's when an operator finishes an
   // upgrade. Why that cannot be, or nothing.
   [[nodiscard]] bool names_by_itself(const raft::Raft& raft) const;
-  [[nodiscard]] std::string refusal_to_finish() const;
+  [[nodiscard]] std::string refusal_to_finish(const raft::Raft& raft) const;
+  // The newest that all members who introduced themselves know.
+  [[nodiscard]] std::uint32_t common_level() const;
   [[nodiscard]] std::vector<raft::Contact> contacts() const;
 
  private:

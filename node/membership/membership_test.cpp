@@ -142,11 +142,18 @@ TEST_CASE("where members are known by their nodes, a second folder does not spea
   CHECK(one.membership.counts(one.raft, {NodeId(2), raft::FolderId(102)}));
   CHECK_FALSE(one.membership.counts(one.raft, {NodeId(2), raft::FolderId(500)}));
   CHECK(one.log.messages.size() == 1);
-  CHECK(one.membership.refusal_to_finish().find("member 3 does not answer") != std::string::npos);
+  CHECK(one.membership.refusal_to_finish(one.raft).find("member 3 does not answer") !=
+        std::string::npos);
   one.membership.judge(one.raft, NodeId(3), std::nullopt);
-  CHECK(one.membership.refusal_to_finish().find("runs an older version") != std::string::npos);
+  CHECK(one.membership.refusal_to_finish(one.raft).find("runs an older version") !=
+        std::string::npos);
+  Card older = one.fresh(3);
+  older.level = 2;
+  one.hear(3, older);
+  CHECK(one.membership.common_level() == 2);
+  CHECK(one.membership.refusal_to_finish(one.raft).find("older version") != std::string::npos);
   one.hear(3, one.fresh(3));
-  CHECK(one.membership.refusal_to_finish().empty());
+  CHECK(one.membership.refusal_to_finish(one.raft).empty());
   CHECK_FALSE(one.membership.names_by_itself(one.raft));
 }
 

@@ -65,6 +65,7 @@ std::string Api::members_json() const {
       {{"cluster", config_.cluster},
        {"cluster_id", named ? Json(fmt::format("{:016x}", is.cluster.value())) : Json()},
        {"level", named ? is.level : 1},
+       {"newest_level", raft::newest_level},
        {"index", raft.configured_at().value()},
        {"committed", raft.commit() >= raft.configured_at()},
        {"changing", is.is_joint() || !is.wanted.empty()},
@@ -85,9 +86,9 @@ void Api::finish_upgrade(Exchange& exchange) {
   const net::HttpAnswer& answer = exchange.answer;
   if (go_elsewhere(exchange)) return;
   if (!host_.leads()) return answer(refused(409, "this member does not lead; ask the leader"));
-  if (host_.raft().configured_at() != raft::LogIndex())
+  if (host_.raft().configuration().level == raft::newest_level)
     return answer(refused(409, "this cluster is at the newest level already"));
-  const std::string reason = host_.membership().refusal_to_finish();
+  const std::string reason = host_.membership().refusal_to_finish(host_.raft());
   if (!reason.empty()) return answer(refused(409, reason));
   gateway_.ask_once(config_.id, host_.naming(), [answer](std::optional<kv::Reply>&& reply) {
     answer(reply ? response_of(*reply) : refused(504, "nothing is known of it yet; look at it"));

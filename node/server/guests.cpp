@@ -63,6 +63,7 @@ void Guests::follow() {
   if (number == RosterNumber()) return follow_list();
   told_ = number;
   node_.disk.begin_format_2();
+  for (const auto& part : parts_) part->reach(raft.level());
   for (const auto& part : parts_) part->follow(raft.roster());
 }
 

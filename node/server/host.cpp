@@ -200,8 +200,8 @@ void Host::name_members(Instant now) {
   ask(config_.id, no_reply_wanted, naming());
 }
 
-kv::NameMembers Host::naming() const {
-  return {raft::ClusterId(true_random() | 1), membership_.contacts()};
+kv::RaiseLevel Host::naming() const {
+  return {membership_.common_level(), {raft::ClusterId(true_random() | 1), membership_.contacts()}};
 }
 
 void Host::end_of_burst(net::EventLoop& loop) {

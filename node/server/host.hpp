@@ -45,8 +45,8 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   // there. A sentence where it cannot be.
   [[nodiscard]] std::string found() { return membership_.found(raft()); }
   void found_when_all_are_there() { membership_.found_when_all_are_there(); }
-  // With which the leader's log begins to name the members.
-  [[nodiscard]] kv::NameMembers naming() const;
+  // With which the leader's log names the members, at the newest level that they know.
+  [[nodiscard]] kv::RaiseLevel naming() const;
   // What was learnt of others goes to the disk. Any thread may call it. Throws net::StorageFailed.
   void save() { identity_.save(); }
   // Asks the file system how much the log may take. Any thread may call it.

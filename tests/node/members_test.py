@@ -29,7 +29,7 @@ def roles(cluster, node):
 
 def is_settled(cluster, node, voters):
     now = members(cluster, node)
-    named = now.get("level") == 2 and now["committed"] and not now["changing"]
+    named = now.get("level", 1) >= 2 and now["committed"] and not now["changing"]
     named = named and all(member["counts"] for member in now["members"])
     return named and roles(cluster, node) == dict.fromkeys(voters, "voter")
 

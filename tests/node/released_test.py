@@ -104,7 +104,7 @@ def check_upgrade(cluster, ctl):
 
     def level():
         return {cluster.get(n, "/v1/members").json().get("level") for n in MEMBERS}
-    check(until(lambda: level() == {2}), "all members are at the new level", level())
+    check(until(lambda: level() == {3}), "all members are at the new level", level())
 
 
 def check_release(build, release, folder, programs, what):

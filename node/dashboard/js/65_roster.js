@@ -66,7 +66,7 @@ function drawRoster(now) {
   byId('add-member').hidden = byId('add-learner').hidden = roster.level === 1;
   byId('take-back').hidden = roster.change !== 'learning';
   byId('bootstrap').hidden = !unfounded(now);
-  byId('finish-upgrade').hidden = roster.level !== 1 || unfounded(now);
+  byId('finish-upgrade').hidden = roster.level >= (roster.newest_level ?? 2) || unfounded(now);
 }
 function buildSeat({id}) {
   const button = (kind, word) => {
