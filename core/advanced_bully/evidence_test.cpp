@@ -45,7 +45,8 @@ TEST_CASE("votes from the future, too old, forged, another's or of another epoch
       {vote_of(1, 9, 1, now), {"unknown_candidate"}},
       {vote_of(1, 4, 2, now), {}}};
   for (const auto& [vote, names] : bad) {
-    CAPTURE(names.size());
+    const std::size_t expected = names.size();
+    CAPTURE(expected);
     Room room = standing();
     (void)room.take(from(3, VoteCast{vote_of(3, 4, 1, now)}));
     const Out out = room.take(from(1, VoteCast{vote}));

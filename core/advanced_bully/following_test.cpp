@@ -61,7 +61,8 @@ TEST_CASE("certificates that do not hold are refused by name") {
       {few, "no_quorum"}, {others, "other_candidate"}, {forged, "bad_signature"},
       {twice, "replay"},  {later, "wrong_table"},      {table, "wrong_table"}};
   for (const auto& [ruling, name] : bad) {
-    CAPTURE(name);
+    const std::string& flaw = name;
+    CAPTURE(flaw);
     Room room(2);
     const Out out = room.take(from(3, ruling));
     CHECK(offences(out) == Names{name});
