@@ -6,8 +6,11 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include "core/base/describe.hpp"
+#include "core/base/machine.hpp"
+#include "core/fencing/action.hpp"
 
 namespace lockstep::kv {
 
@@ -57,8 +60,86 @@ struct CompareAndSet {
   }
   friend bool operator==(const CompareAndSet&, const CompareAndSet&) = default;
 };
+// What follows needs raft::fencing_level (fences.hpp, guarded.hpp).
+
+// A token, and who gave it out. Those of different issuers have nothing to do with one another.
+struct Fence {
+  std::string issuer;
+  fencing::Token token;
+  static constexpr std::string_view name = "fence";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("issuer", self.issuer);
+    visit("token", self.token);
+  }
+  friend bool operator==(const Fence&, const Fence&) = default;
+};
+
+// This token, or the next free one of its epoch, takes the place of all that its issuer gave out.
+// Issued tells which.
+struct Grant {
+  Fence fence;
+  NodeId holder;
+  static constexpr std::string_view name = "grant";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("fence", self.fence);
+    visit("holder", self.holder);
+  }
+  friend bool operator==(const Grant&, const Grant&) = default;
+};
+
+using Write = std::variant<Put, Delete, Append, CompareAndSet>;
+
+// Takes effect only if the token is good at that place of the log.
+struct Fenced {
+  Fence fence;
+  Write write;
+  static constexpr std::string_view name = "fenced";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("fence", self.fence);
+    visit("write", self.write);
+  }
+  friend bool operator==(const Fenced&, const Fenced&) = default;
+};
+
+// Likewise, of a guarded value. Each gets the next token of its grant: Issued.
+struct Guard {
+  Fence fence;
+  std::string key;
+  std::optional<std::string> value;  // none: it is deleted
+  static constexpr std::string_view name = "guard";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("fence", self.fence);
+    visit("key", self.key);
+    visit("value", self.value);
+  }
+  friend bool operator==(const Guard&, const Guard&) = default;
+};
+
+// Guarded values that a member kept by itself at a lower level.
+struct TakeOver {
+  NodeId member;
+  std::vector<fencing::Action> values;  // empty: it has brought all
+  std::vector<NodeId> voters;           // when these have, nothing more is taken
+  static constexpr std::string_view name = "take_over";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("member", self.member);
+    visit("values", self.values);
+    visit("voters", self.voters);
+  }
+  friend bool operator==(const TakeOver&, const TakeOver&) = default;
+};
+
 // In the log an alternative is its place here: add at the end only.
-using Operation = std::variant<Put, Get, Delete, Append, CompareAndSet>;
+using Operation =
+    std::variant<Put, Get, Delete, Append, CompareAndSet, Grant, Fenced, Guard, TakeOver>;
+
+[[nodiscard]] constexpr bool needs_fencing(const Operation& operation) {
+  return std::holds_alternative<Grant>(operation) || std::holds_alternative<Fenced>(operation) ||
+         std::holds_alternative<Guard>(operation) || std::holds_alternative<TakeOver>(operation);
+}
+
+// Empty where it has none.
+[[nodiscard]] const std::string& key_in(const Operation& operation);
 
 [[nodiscard]] constexpr bool is_read(const Operation& operation) {
   return std::holds_alternative<Get>(operation);
@@ -66,12 +147,13 @@ using Operation = std::variant<Put, Get, Delete, Append, CompareAndSet>;
 
 // Bytes that it writes; 0 for those that write none.
 [[nodiscard]] constexpr std::size_t value_size(const Operation& operation) {
-  return std::visit(
-      [](const auto& one) -> std::size_t {
-        if constexpr (requires { one.value; }) return one.value.size();
-        return 0;
-      },
-      operation);
+  const auto size = [](const auto& one) -> std::size_t {
+    if constexpr (requires { one.value.size(); }) return one.value.size();
+    if constexpr (requires { one.value->size(); }) return one.value ? one.value->size() : 0;
+    return 0;
+  };
+  const auto* const fenced = std::get_if<Fenced>(&operation);
+  return fenced != nullptr ? std::visit(size, fenced->write) : std::visit(size, operation);
 }
 
 // Put, delete and append.
@@ -102,6 +184,21 @@ struct NotSwapped {
   static constexpr void fields(auto& self, auto&& visit) { visit("found", self.found); }
   friend bool operator==(const NotSwapped&, const NotSwapped&) = default;
 };
-using Result = std::variant<Done, Found, Missing, Swapped, NotSwapped>;
+struct Issued {
+  fencing::Token token;
+  static constexpr std::string_view name = "issued";
+  static constexpr void fields(auto& self, auto&& visit) { visit("token", self.token); }
+  friend bool operator==(const Issued&, const Issued&) = default;
+};
+
+// Nothing was changed. A token below `newest` is old; one above it was never given out.
+struct FencedOut {
+  fencing::Token newest;  // of that issuer; {}: it has granted none
+  static constexpr std::string_view name = "fenced_out";
+  static constexpr void fields(auto& self, auto&& visit) { visit("newest", self.newest); }
+  friend bool operator==(const FencedOut&, const FencedOut&) = default;
+};
+
+using Result = std::variant<Done, Found, Missing, Swapped, NotSwapped, Issued, FencedOut>;
 
 }  // namespace lockstep::kv

@@ -37,6 +37,10 @@ raft::Record Refounding::add(std::vector<Saved>&& part) {
     return std::holds_alternative<SavedSession>(saved) ||
            std::holds_alternative<SavedVersion>(saved);
   });
+  for (Saved& saved : part) {
+    // A token took an entry, so the old cluster's numbers are below this index.
+    if (auto* fences = std::get_if<Fences>(&saved)) fences->begin_anew(index_.value());
+  }
   std::string state;
   wire::encode(part, state);
   const raft::SnapshotPart piece{std::move(state)};

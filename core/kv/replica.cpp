@@ -144,9 +144,13 @@ void Replica::read(Instant now, RequestId id, Serial serial, const Get& get, Out
 // Busy until less is unapplied; and before the first entry of its term is, a leader may not know
 // the value at all.
 std::optional<Reply> Replica::refusal(const ClientRequest& request) const {
+  if (needs_fencing(request.operation) && raft_.level() < raft::fencing_level)
+    return Busy{request.serial};
   const std::uint64_t added = value_size(request.operation);
   if (added > config_.max_value_bytes) return TooLarge{request.serial};
-  const auto* const append = std::get_if<Append>(&request.operation);
+  const auto* const fenced = std::get_if<Fenced>(&request.operation);
+  const auto* const append = fenced != nullptr ? std::get_if<Append>(&fenced->write)
+                                               : std::get_if<Append>(&request.operation);
   if (append == nullptr) return std::nullopt;
   const auto found = store_.data().find(append->key);
   const std::uint64_t there = found == store_.data().end() ? 0 : found->second.size();

@@ -10,6 +10,7 @@
 
 #include "core/base/describe.hpp"
 #include "core/base/time.hpp"
+#include "core/kv/fences.hpp"
 #include "core/kv/ids.hpp"
 #include "core/kv/operation.hpp"
 #include "core/raft/types.hpp"
@@ -32,7 +33,7 @@ struct Sight {
 // compare-and-set found; Missing: that found none.
 struct KeptAnswer {
   Serial serial;
-  std::variant<Done, Swapped, Missing, Sight> result;
+  std::variant<Done, Swapped, Missing, Sight, Issued, FencedOut> result;
   static constexpr std::string_view name = "kept_answer";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("serial", self.serial);
@@ -97,6 +98,41 @@ struct SavedTime {
   static constexpr void fields(auto& self, auto&& visit) { visit("time", self.time); }
   friend bool operator==(const SavedTime&, const SavedTime&) = default;
 };
-using Saved = std::variant<SavedValue, SavedSession, SavedVersion, SavedTime>;
+struct GuardedValue {
+  fencing::Token token;              // of the action that wrote it
+  std::optional<std::string> value;  // none: deleted
+  static constexpr std::string_view name = "guarded_value";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("token", self.token);
+    visit("value", self.value);
+  }
+  friend bool operator==(const GuardedValue&, const GuardedValue&) = default;
+};
+
+struct SavedGuarded {
+  std::string key;
+  GuardedValue kept;
+  static constexpr std::string_view name = "saved_guarded";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("key", self.key);
+    visit("kept", self.kept);
+  }
+  friend bool operator==(const SavedGuarded&, const SavedGuarded&) = default;
+};
+
+// How far the guarded values of single members are taken over.
+struct TakenOver {
+  std::vector<NodeId> from;  // who has brought all; ascending
+  bool ended = false;
+  static constexpr std::string_view name = "taken_over";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("from", self.from);
+    visit("ended", self.ended);
+  }
+  friend bool operator==(const TakenOver&, const TakenOver&) = default;
+};
+
+using Saved = std::variant<SavedValue, SavedSession, SavedVersion, SavedTime, Fences, SavedGuarded,
+                           TakenOver>;
 
 }  // namespace lockstep::kv

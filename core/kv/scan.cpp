@@ -12,7 +12,7 @@ std::size_t size_of(const Saved& saved) {
     return around + value->key.size() + value->value.size();
   if (const auto* session = std::get_if<SavedSession>(&saved))
     return around * (1 + session->session.answers.size());
-  if (std::holds_alternative<SavedTime>(saved)) return around;
+  if (!std::holds_alternative<SavedVersion>(saved)) return around;
   const auto& version = std::get<SavedVersion>(saved);
   return around + version.key.size() + (version.text ? version.text->size() : 0);
 }

@@ -20,10 +20,6 @@ auto place_of(Answers& answers, Serial serial) {
                           [](const auto& cached, Serial wanted) { return cached.serial < wanted; });
 }
 
-const std::string& key_of(const Operation& operation) {
-  return std::visit([](const auto& one) -> const std::string& { return one.key; }, operation);
-}
-
 }  // namespace
 
 Store::Store(Limits limits) : limits_(limits) {
@@ -149,9 +145,13 @@ void Store::remember(Session& session, const ClientRequest& request, const Resul
   decltype(KeptAnswer::result) kept = Done{};
   if (const auto* refused = std::get_if<NotSwapped>(&result)) {
     kept = Missing{};
-    if (refused->found) kept = versions_.see(key_of(request.operation), refused->found->size());
+    if (refused->found) kept = versions_.see(key_in(request.operation), refused->found->size());
   } else if (std::holds_alternative<Swapped>(result)) {
     kept = Swapped{};
+  } else if (const auto* issued = std::get_if<Issued>(&result)) {
+    kept = *issued;
+  } else if (const auto* fenced = std::get_if<FencedOut>(&result)) {
+    kept = *fenced;
   }
   session.answers.insert(place_of(session.answers, request.serial),
                          KeptAnswer{request.serial, kept});
@@ -188,6 +188,9 @@ void Store::begin_scan(Purpose purpose) {
   std::vector<Saved> others = versions_.saved();
   for (const auto& [id, session] : sessions_) others.emplace_back(SavedSession{id, session});
   others.emplace_back(SavedTime{time_});
+  // What a lower level never touched is left out: its versions read this snapshot.
+  if (fences_ != Fences{}) others.emplace_back(fences_);
+  guarded_.begin_scan(purpose);
   // Told from the back: in ascending order restore() appends each session, and moves none.
   std::reverse(others.begin(), others.end());
   scans_[purpose].emplace(std::move(others));
@@ -195,7 +198,8 @@ void Store::begin_scan(Purpose purpose) {
 
 std::vector<Saved> Store::next_part(std::size_t bytes, Purpose purpose) {
   check(scans_[purpose].has_value(), "a scan has begun");
-  return scans_[purpose]->next(data_, bytes);
+  if (auto part = scans_[purpose]->next(data_, bytes); !part.empty()) return part;
+  return guarded_.next_part(bytes, purpose);
 }
 
 void Store::restore(std::vector<Saved>&& part) {
@@ -207,13 +211,16 @@ void Store::restore(std::vector<Saved>&& part) {
                      sessions_[one.id] = std::move(one.session);
                    },
                    [&](SavedTime& time) { time_ = time.time; },
+                   [&](Fences& fences) { fences_ = std::move(fences); },
+                   [&](SavedGuarded& one) { guarded_.write(one.key, one.kept); },
+                   [&](TakenOver& taken) { guarded_.restore(std::move(taken)); },
                    [&](SavedVersion& version) { versions_.restore(std::move(version)); }},
         saved);
   }
 }
 
 Result Store::run(const Operation& operation) {
-  if (!is_read(operation)) change(key_of(operation));
+  if (!is_read(operation) && !needs_fencing(operation)) change(key_in(operation));
   return std::visit(
       Overloaded{[&](const Put& put) -> Result {
                    std::string& value = data_[put.key];
@@ -222,6 +229,21 @@ Result Store::run(const Operation& operation) {
                    return Done{};
                  },
                  [&](const Get& get) -> Result { return read(get.key); },
+                 [&](const Grant& grant) { return fences_.grant(grant); },
+                 [&](const Fenced& fenced) -> Result {
+                   if (const auto refused = fences_.refusal(fenced.fence)) return *refused;
+                   return std::visit([&](const auto& write) { return run(write); }, fenced.write);
+                 },
+                 [&](const Guard& guard) -> Result {
+                   if (const auto refused = fences_.refusal(guard.fence)) return *refused;
+                   const fencing::Token token = fences_.issue(guard.fence.issuer);
+                   guarded_.write(guard.key, {token, guard.value});
+                   return Issued{token};
+                 },
+                 [&](const TakeOver& brought) -> Result {
+                   guarded_.take_over(brought);
+                   return Done{};
+                 },
                  [&](const Delete& gone) -> Result {
                    const auto at = data_.find(gone.key);
                    if (at == data_.end()) return Done{};

@@ -1,4 +1,5 @@
-// The replicated store: keys and values, and the sessions of clients.
+// The replicated store: keys and values, guarded values, fencing tokens, and the sessions of
+// clients.
 //
 // Promises that equal commands in equal order give equal stores and answers, and that an operation
 // of a session takes effect at most once, however often it is applied. What bounds memory is part
@@ -17,6 +18,7 @@
 #include <vector>
 
 #include "core/base/flat_map.hpp"
+#include "core/kv/guarded.hpp"
 #include "core/kv/protocol.hpp"
 #include "core/kv/saved.hpp"
 #include "core/kv/scan.hpp"
@@ -50,6 +52,8 @@ class Store {
   [[nodiscard]] Result read(std::string_view key) const;
 
   [[nodiscard]] const Data& data() const { return data_; }
+  [[nodiscard]] const Fences& fences() const { return fences_; }
+  [[nodiscard]] const GuardedValues& guarded() const { return guarded_; }
   [[nodiscard]] std::size_t session_count() const { return sessions_.size(); }
   [[nodiscard]] bool has_session(SessionId id) const { return sessions_.contains(id); }
   [[nodiscard]] std::size_t cached_answers(SessionId id) const;
@@ -67,7 +71,10 @@ class Store {
   enum Purpose : std::uint8_t { for_snapshot, for_backup };
   void begin_scan(Purpose purpose = for_snapshot);
   [[nodiscard]] std::vector<Saved> next_part(std::size_t bytes, Purpose purpose = for_snapshot);
-  void end_scan(Purpose purpose = for_snapshot) { scans_[purpose].reset(); }
+  void end_scan(Purpose purpose = for_snapshot) {
+    scans_[purpose].reset();
+    guarded_.end_scan(purpose);
+  }
   void restore(std::vector<Saved>&& part);
 
   friend bool operator==(const Store&, const Store&) = default;
@@ -90,6 +97,8 @@ class Store {
   Limits limits_;
   Data data_;
   Versions versions_;
+  Fences fences_;
+  GuardedValues guarded_;
   FlatMap<SessionId, Session> sessions_;
   std::uint64_t answers_ = 0;  // in all sessions
   Duration time_;

@@ -238,7 +238,8 @@ struct Twin {
                      if (data.count(e.key) > 0) there = data[e.key];
                      if (there != e.expected) return NotSwapped{there};
                      return data[e.key] = e.value, Swapped{};
-                   }},
+                   },
+                   [](const auto&) -> Result { return FencedOut{}; }},
         operation);
   }
   Reply apply(raft::LogIndex index, const Command& command) {

@@ -58,10 +58,6 @@ int print_not_swapped(const Common& common, const kv::NotSwapped& result) {
   return exit_no;
 }
 
-const std::string& key_of(const kv::Operation& operation) {
-  return std::visit([](const auto& one) -> const std::string& { return one.key; }, operation);
-}
-
 // Of what is sent, without what goes around it.
 std::size_t size_of(const kv::Operation& operation) {
   return std::visit(Overloaded{[](const kv::Put& o) { return o.value.size(); },
@@ -71,16 +67,22 @@ std::size_t size_of(const kv::Operation& operation) {
                                },
                                [](const auto&) { return std::size_t{0}; }},
                     operation) +
-         key_of(operation).size();
+         key_in(operation).size();
 }
 
 int print_result(const Common& common, const kv::Operation& operation, const kv::Result& result) {
   return std::visit(
-      Overloaded{[&](const kv::Done&) { return print_word(common, "done"); },
-                 [&](const kv::Swapped&) { return print_word(common, "swapped"); },
-                 [&](const kv::Found& found) { return print_found(common, found.value); },
-                 [&](const kv::Missing&) { return print_missing(common, key_of(operation)); },
-                 [&](const kv::NotSwapped& r) { return print_not_swapped(common, r); }},
+      Overloaded{
+          [&](const kv::Done&) { return print_word(common, "done"); },
+          [&](const kv::Swapped&) { return print_word(common, "swapped"); },
+          [&](const kv::Found& found) { return print_found(common, found.value); },
+          [&](const kv::Missing&) { return print_missing(common, key_in(operation)); },
+          [&](const kv::NotSwapped& r) { return print_not_swapped(common, r); },
+          [](const auto&) -> int {
+            throw Stop(
+                exit_failed,
+                "the server speaks of a fencing token, and none was sent; check its version");
+          }},
       result);
 }
 
@@ -126,7 +128,7 @@ void check_key(const std::string& key) {
 
 // Through the client machine of core/kv: at most once, retried at other servers until `timeout`.
 int operate(const Common& common, kv::Operation operation) {
-  check_key(key_of(operation));
+  check_key(key_in(operation));
   net::asio::io_context io;
   node::RemoteClient client(io, members(common), client_config(common), 1, std::random_device()());
   std::optional<kv::ClientReply> reply;

@@ -8,6 +8,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/wire/codec.hpp"
 #include "net/http/target.hpp"
+#include "node/config/described_json.hpp"
 #include "node/config/json_bytes.hpp"
 #include "node/server/api.hpp"
 
@@ -20,32 +21,38 @@ bool is_key(std::string_view key) { return !key.empty() && key.size() <= longest
 
 std::string key_rule() { return fmt::format("a key has 1 to {} bytes", longest_key); }
 
-const std::string& key_of(const kv::Operation& operation) {
-  return std::visit([](const auto& one) -> const std::string& { return one.key; }, operation);
-}
-
 Json result_json(const kv::Result& result) {
-  return std::visit(Overloaded{[](const kv::Done&) {
-                                 return Json{{"outcome", "done"}};
-                               },
-                               [](const kv::Found& e) {
-                                 Json json{{"outcome", "found"}};
-                                 put_bytes(json, "value", e.value);
-                                 return json;
-                               },
-                               [](const kv::Missing&) {
-                                 return Json{{"outcome", "missing"}};
-                               },
-                               [](const kv::Swapped&) {
-                                 return Json{{"outcome", "swapped"}};
-                               },
-                               [](const kv::NotSwapped& e) {
-                                 Json json{{"outcome", "not_swapped"}};
-                                 e.found ? put_bytes(json, "found", *e.found)
-                                         : void(json["found"] = nullptr);
-                                 return json;
-                               }},
-                    result);
+  return std::visit(
+      Overloaded{[](const kv::Done&) {
+                   return Json{{"outcome", "done"}};
+                 },
+                 [](const kv::Found& e) {
+                   Json json{{"outcome", "found"}};
+                   put_bytes(json, "value", e.value);
+                   return json;
+                 },
+                 [](const kv::Missing&) {
+                   return Json{{"outcome", "missing"}};
+                 },
+                 [](const kv::Swapped&) {
+                   return Json{{"outcome", "swapped"}};
+                 },
+                 [](const kv::Issued& e) {
+                   return Json{{"outcome", "done"}, {"token", described_json(e.token)}};
+                 },
+                 [](const kv::FencedOut& e) {
+                   return Json{{"outcome", "fenced"},
+                               {"reason",
+                                "the token is older than the latest grant, or was never given out; "
+                                "nothing was changed. Ask its issuer again"},
+                               {"newest", e.newest.none() ? Json() : described_json(e.newest)}};
+                 },
+                 [](const kv::NotSwapped& e) {
+                   Json json{{"outcome", "not_swapped"}};
+                   e.found ? put_bytes(json, "found", *e.found) : void(json["found"] = nullptr);
+                   return json;
+                 }},
+      result);
 }
 
 net::HttpResponse response_of(const kv::Result& result) {
@@ -56,6 +63,7 @@ net::HttpResponse response_of(const kv::Result& result) {
     return {200, "application/json", R"({"outcome":"done"})", {}};
   const unsigned status = std::holds_alternative<kv::Missing>(result)      ? 404
                           : std::holds_alternative<kv::NotSwapped>(result) ? 412
+                          : std::holds_alternative<kv::FencedOut>(result)  ? 409
                                                                            : 200;
   return {status, "application/json", dumped(result_json(result)), {}};
 }
@@ -251,7 +259,7 @@ void Api::operate(kv::Operation operation, Exchange& exchange) {
   if (is_removed(exchange)) return;
   const net::HttpRequest& request = exchange.request;
   const net::HttpAnswer& answer = exchange.answer;
-  if (!is_key(key_of(operation))) return answer(refused(400, key_rule()));
+  if (!is_key(key_in(operation))) return answer(refused(400, key_rule()));
   const auto* consistency = request.parameter("consistency");
   if (consistency != nullptr && *consistency != "linearizable" && *consistency != "stale")
     return answer(refused(400, "consistency is linearizable or stale"));
@@ -311,7 +319,11 @@ void Api::run_encoded(Exchange& exchange) {
                  !std::holds_alternative<kv::OpenSession>(*asked)))
     return answer(refused(400, "the body is no encoded kv::Request of this version"));
   const auto* wish = std::get_if<kv::ClientRequest>(&*asked);
-  if (wish != nullptr && !is_key(key_of(wish->operation))) return answer(refused(400, key_rule()));
+  // Or any client could grant itself a token.
+  if (wish != nullptr && kv::needs_fencing(wish->operation))
+    return answer(
+        refused(400, "tokens are not taken here; send Fencing-Token with a write to /v1/kv"));
+  if (wish != nullptr && !is_key(key_in(wish->operation))) return answer(refused(400, key_rule()));
   gateway_.ask_once(config_.id, std::move(*asked), [answer](std::optional<kv::Reply>&& reply) {
     if (!reply) return answer(unknown("timed_out"));
     // Clients of older versions know no such reply, but what a refusal means.
@@ -331,7 +343,7 @@ void Api::run_batch(Exchange& exchange) {
   auto operations = std::make_shared<std::vector<kv::Operation>>();
   for (const Json& one : json["operations"]) {
     auto operation = operation_of(one);
-    if (!operation || !is_key(key_of(*operation)))
+    if (!operation || !is_key(key_in(*operation)))
       return answer(refused(
           400, fmt::format("operations[{}] {}; nothing of the batch was done", operations->size(),
                            operation ? "has none: " + key_rule() : "is none")));

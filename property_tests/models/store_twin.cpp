@@ -7,7 +7,7 @@ namespace lockstep::properties {
 using namespace kv;
 
 Result StoreTwin::run(const Operation& operation) {
-  const std::string key = std::visit([](const auto& o) { return o.key; }, operation);
+  const std::string& key = key_in(operation);
   const auto at = data_.find(key);
   const auto there = at == data_.end() ? std::nullopt : std::optional(at->second);
   if (std::holds_alternative<Get>(operation))
