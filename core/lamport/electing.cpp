@@ -1,4 +1,7 @@
 // The Bully election as a part of the node: its words, alarms and notices are wrapped.
+//
+// Under an appointment it goes on unheeded: nodes that have none need its answers, and its leader
+// is there at once when the appointment is withdrawn.
 #include "core/base/overloaded.hpp"
 #include "core/lamport/lamport.hpp"
 
@@ -25,7 +28,7 @@ void Lamport::hear(Turn turn, NodeId from, const bully::Message& word) {
   if (replicated == nullptr || replicated->bully)
     return elect(turn, Received<bully::Message>{rank_of(from), word});
   if (std::holds_alternative<bully::Heartbeat>(word) &&
-      std::exchange(replicated->heard, from) != from)
+      std::exchange(replicated->heard, from) != from && !is_appointed())
     follow(turn);
 }
 
@@ -60,11 +63,34 @@ void Lamport::elect(Turn turn, const Event<bully::Alphabet>& event) {
                             turn.out.emplace_back(CancelTimer<Timer>{own(e.timer)});
                           },
                           [&](const Notify<bully::Notice>& e) {
+                            if (is_appointed()) return;
                             turn.out.emplace_back(Notify<Notice>{std::visit(by_node, e.notice)});
                           },
                           [](const Persist<Nothing>&) {}, [](const Answer<Nothing>&) {}},
                effect);
   }
+  change_leader(turn, before);
+}
+
+void Lamport::appoint(Turn turn, NodeId nominee) {
+  auto* replicated = std::get_if<Replicated>(&mode_);
+  if (replicated == nullptr) return;
+  const NodeId before = leader();
+  replicated->nominee = nominee;
+  replicated->appointed = rank_of(nominee) == nobody ? nobody : nominee;
+  if (leader() == before) return;
+  const auto notify = [&](bully::Notice notice) { turn.out.emplace_back(Notify<Notice>{notice}); };
+  if (leads()) {
+    notify(bully::BecameCoordinator{});
+  } else if (leader() != nobody) {
+    notify(bully::AcceptedCoordinator{leader()});
+  } else if (replicated->bully) {
+    notify(bully::ElectionStarted{});  // it was not told when it began
+  }
+  change_leader(turn, before);
+}
+
+void Lamport::change_leader(Turn turn, NodeId before) {
   if (leader() == before || leader() == nobody) return;
   if (leads()) {
     took_office(turn);

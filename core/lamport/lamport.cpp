@@ -38,15 +38,23 @@ Lamport::Lamport(NodeId self, std::uint32_t count, Config config, std::uint64_t 
 std::string_view Lamport::role() const {
   const auto* replicated = std::get_if<Replicated>(&mode_);
   if (replicated == nullptr) return "member";
+  if (is_appointed())
+    return name_of(leads() ? bully::RoleName::coordinator : bully::RoleName::follower);
   return name_of(replicated->bully ? replicated->bully->role() : bully::RoleName::follower);
 }
 
 NodeId Lamport::leader() const {
   const auto* replicated = std::get_if<Replicated>(&mode_);
   if (replicated == nullptr) return nobody;
+  if (replicated->appointed != nobody) return replicated->appointed;
   if (!replicated->bully) return replicated->heard;
   const NodeId rank = replicated->bully->coordinator();
   return rank == nobody ? nobody : replicated->ranks[rank.value() - 1];
+}
+
+bool Lamport::is_appointed() const {
+  const auto* replicated = std::get_if<Replicated>(&mode_);
+  return replicated != nullptr && replicated->appointed != nobody;
 }
 
 std::size_t Lamport::waiting() const {
@@ -145,6 +153,10 @@ void Lamport::request(Turn turn, RequestId id, const Request& request) {
                  [&](const Roster& e) {
                    clock_.tick();
                    adopt(turn, e);
+                 },
+                 [&](const Appoint& e) {
+                   clock_.tick();
+                   appoint(turn, e.leader.value_or(nobody));
                  },
              },
              request);

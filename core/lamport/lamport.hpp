@@ -10,6 +10,8 @@
 // leader stamps it and sends it to all. Acknowledged means that a majority holds it durably: as
 // long as disks keep what is synced it is not lost. Without a majority posts wait. Several leaders
 // at a time do no harm but that a message may be stamped twice; the smaller stamp stays.
+// So a leader may as well be appointed (Appoint), at each node by itself: nothing is lost whoever
+// is, and a node's posts go on while its leader lives, takes itself for that and has a majority.
 //
 // Multicast: the node that takes a post stamps it, and everybody shows it once every member holds
 // it and every clock has passed its stamp. What is shown is final, and nothing is shown while a
@@ -71,6 +73,7 @@ class Lamport {
   [[nodiscard]] std::string_view role() const;  // Bully's, or "member" in multicast
   [[nodiscard]] NodeId leader() const;          // nobody: not known, or multicast
   [[nodiscard]] bool leads() const { return leader() == self_; }
+  [[nodiscard]] bool is_appointed() const;    // leader() is, and was not elected
   [[nodiscard]] std::size_t waiting() const;  // posts without an answer
   // Entries that arrived before what stands before them.
   [[nodiscard]] std::size_t parked() const { return parked_.size(); }
@@ -103,6 +106,8 @@ class Lamport {
     std::optional<bully::Bully> bully;  // knows the nodes by their places, from 1, in …
     std::vector<NodeId> ranks;          // … this list of the voters
     NodeId heard;                       // leads, for a node that is none of them and has no Bully
+    NodeId nominee;                     // of the latest Appoint
+    NodeId appointed;                   // the nominee while it is a voter, else nobody
     std::map<Origin, Waiting> waiting;  // empty while leading
     Counts committed;                   // held by a majority
     friend bool operator==(const Replicated&, const Replicated&) = default;
@@ -159,6 +164,8 @@ class Lamport {
   void hear(Turn turn, NodeId from, const bully::Message& word);
   [[nodiscard]] NodeId rank_of(NodeId node) const;
   void elect(Turn turn, const Event<bully::Alphabet>& event);
+  void appoint(Turn turn, NodeId nominee);
+  void change_leader(Turn turn, NodeId before);
   void took_office(Turn turn);
   void follow(Turn turn);
 

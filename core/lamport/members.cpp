@@ -51,7 +51,10 @@ void Lamport::go_by(Turn turn, const Roster& roster) {
   brought_.reset();
   if (!roster_.names_folders() && votes()) stream_ = self_;
   auto* multicast = std::get_if<Multicast>(&mode_);
-  if (multicast == nullptr) return rank(turn);
+  if (multicast == nullptr) {
+    rank(turn);
+    return appoint(turn, std::get<Replicated>(mode_).nominee);
+  }
   multicast->flushed = false;
   parked_.clear();
 }

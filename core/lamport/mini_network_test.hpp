@@ -50,6 +50,8 @@ class MiniNetwork {
     return origin;
   }
 
+  void order(NodeId id, const Request& request) { give(id, Requested<Request>{{}, request}); }
+
   void run_until(Instant end) {
     while (!queue_.empty() && queue_.begin()->first.first <= end) {
       const Item item = std::move(queue_.begin()->second);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -42,8 +43,16 @@ struct Read {
   friend bool operator==(const Read&, const Read&) = default;
 };
 using bully::StartElection;  // replicated only
-// A Roster is not answered.
-using Request = std::variant<Post, Read, StartElection, Roster>;
+// Replicated only: this node takes that member for the leader, dead or alive, whenever its roster
+// has it among the voters. Nothing: whom the Bully elects. Forgotten in a restart.
+struct Appoint {
+  std::optional<NodeId> leader;
+  static constexpr std::string_view name = "appoint";
+  static constexpr void fields(auto& self, auto&& visit) { visit("leader", self.leader); }
+  friend bool operator==(const Appoint&, const Appoint&) = default;
+};
+// A Roster and an Appoint are not answered.
+using Request = std::variant<Post, Read, StartElection, Roster, Appoint>;
 
 // The message is in the log for good. Replicated: a majority holds it, and it may still move to an
 // earlier stamp, where another leader had stamped an attempt of it. Multicast: every member holds

@@ -14,6 +14,11 @@ MessagesPart::MessagesPart(const Setting& node, Carry carry)
             std::move(carry)),
       api_(node.config, host_) {}
 
+std::optional<NodeId> MessagesPart::leader() const {
+  const NodeId member = host_.machine().leader();
+  return member == nobody ? std::nullopt : std::optional(member);
+}
+
 std::optional<Opinion> MessagesPart::opinion(RosterNumber roster, const Seats& next) {
   const lamport::Lamport& machine = host_.machine();
   Opinion said{kind, false, static_cast<std::uint64_t>(mode_), ""};

@@ -15,6 +15,10 @@ class MessagesPart final : public GuestPart {
   static constexpr Guest kind = Guest::messages;
   [[nodiscard]] Guest guest() const override { return kind; }
   [[nodiscard]] MessagesApi& api() { return api_; }
+  // See lamport::Appoint. REQUIRES: start() was called.
+  void appoint(std::optional<NodeId> member) { host_.order(lamport::Appoint{member}); }
+  // Appointed or elected. Nothing: none is known, or multicast.
+  [[nodiscard]] std::optional<NodeId> leader() const;
 
   void start() override { host_.start(); }
   bool deliver(NodeId from, std::string_view message) override {

@@ -33,6 +33,7 @@ std::string MessagesApi::status_json() {
        {"mode", name_of(config_.messages.machine.mode)},
        {"role", machine.role()},
        {"leader", id_or_null(machine.leader())},
+       {"appointed", machine.is_appointed()},
        {"clock", machine.time().value()},
        {"room", !host_.is_full()},
        {"log",
