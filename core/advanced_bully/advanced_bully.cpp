@@ -150,7 +150,8 @@ void AdvancedBully::request(Turn& turn, RequestId id, const Request& request) {
                         },
                         [&](const SetKeys& r) { keyring_.keys = r.keys; },
                         [&](const Roster& r) { adopt(turn, r); },
-                        [&](Checkpoint) { begin_checkpoint(turn); }},
+                        [&](Checkpoint) { begin_checkpoint(turn); },
+                        [&](const NoteAction& r) { note(turn, r); }},
              request);
 }
 

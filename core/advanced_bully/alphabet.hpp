@@ -52,9 +52,11 @@ struct SetKeys {
   static constexpr void fields(auto& self, auto&& visit) { visit("keys", self.keys); }
   friend bool operator==(const SetKeys&, const SetKeys&) = default;
 };
-// The last three are not answered.
+// Appends it to this node's trail, in any role. Versions before cluster level 3 cannot read that.
+using NoteAction = audit::CriticalAction;
+// Those from SetKeys on are not answered.
 using Request = std::variant<StartElection, HandOver, Guard, SetHospital, SetClock, SetKeys, Roster,
-                             Checkpoint>;
+                             Checkpoint, NoteAction>;
 
 struct Done {
   static constexpr std::string_view name = "done";

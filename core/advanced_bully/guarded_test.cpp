@@ -111,3 +111,14 @@ TEST_CASE(
   CHECK(sent(room.take(from(4, act(9, 0, 0)))).size() == 1);
   CHECK(room.machine.resource().seen().none());
 }
+
+TEST_CASE("a critical action is in the trail, after a restart too, and its token moves no epoch") {
+  Room room = follower_in(3);
+  const NoteAction action{{Epoch(99), 2}, "bed 7", "put", "refused"};
+  const Out out = room.take(asked(1, action));
+  CHECK(noted<audit::CriticalAction>(out) == std::vector{action});
+  CHECK(replies(out).empty());
+  const Room again(2, room_config(), room.written);
+  CHECK(again.machine.trail().recent().back().what == audit::What(action));
+  CHECK(again.machine.trail().state().epoch == Epoch(3));
+}

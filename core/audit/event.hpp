@@ -26,7 +26,7 @@ using Sequence = Strong<struct SequenceTag>;
 // On the wire, and so in every hash, an alternative is its place here: add at the end only.
 using What = std::variant<ElectionStarted, ElectionWon, LeaderChanged, NodeFailed, NodeRecovered,
                           HeartbeatMissed, PreemptiveElection, ByzantineDetected, QuorumReached,
-                          QuorumFailed, TokenIssued, TokenRefused>;
+                          QuorumFailed, TokenIssued, TokenRefused, CriticalAction>;
 
 // The alternatives of What, by their places.
 enum class Kind : std::uint8_t {
@@ -41,7 +41,8 @@ enum class Kind : std::uint8_t {
   quorum_reached,
   quorum_failed,
   token_issued,
-  token_refused
+  token_refused,
+  critical_action
 };
 [[nodiscard]] std::string_view name_of(Kind kind);  // that of the alternative
 constexpr std::size_t enumerator_count(Kind) { return std::variant_size_v<What>; }

@@ -48,7 +48,7 @@ TEST_CASE("kinds are named as what they are, in one order") {
   CHECK(name_of(Kind::preemptive_election) == "preemptive_election");
   CHECK(name_of(Kind::byzantine_detected) == "byzantine_detected");
   CHECK(name_of(Kind::token_refused) == "token_refused");
-  CHECK_THROWS_AS((void)name_of(static_cast<Kind>(12)), CheckFailed);
+  CHECK_THROWS_AS((void)name_of(static_cast<Kind>(13)), CheckFailed);
 }
 
 TEST_CASE("events of every kind come back from the wire, and each field is in the hash") {
@@ -73,7 +73,7 @@ TEST_CASE("an event in one line") {
   CHECK(to_text(first) ==
         "event{sequence=1 at=1.5 s what=election_started{epoch=3 by=n2} previous=" +
             std::string(64, '0') + "}");
-  CHECK(to_text(tests::one_of_each().back()) ==
+  CHECK(to_text(tests::one_of_each()[11]) ==
         "token_refused{token=token{epoch=2 number=7} holder=n2 "
         "newest=token{epoch=3 number=300}}");
 }

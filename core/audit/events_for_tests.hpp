@@ -25,7 +25,8 @@ inline std::vector<What> one_of_each() {
           QuorumReached{Epoch(3), NodeId(4), 31, 27},
           QuorumFailed{Epoch(3), NodeId(2), 10, 27},
           TokenIssued{token, NodeId(4)},
-          TokenRefused{{Epoch(2), 7}, NodeId(2), token}};
+          TokenRefused{{Epoch(2), 7}, NodeId(2), token},
+          CriticalAction{token, "bed-7", "put", "done"}};
 }
 
 inline What any_what(Random& random) {

@@ -12,6 +12,7 @@ Epoch epoch_of(const What& what) {
                                [](const NodeRecovered&) { return Epoch(); },
                                [](const TokenIssued& e) { return e.token.epoch; },
                                [](const TokenRefused& e) { return e.token.epoch; },
+                               [](const CriticalAction& e) { return e.token.epoch; },
                                [](const auto& e) { return e.epoch; }},
                     what);
 }
@@ -26,14 +27,16 @@ NodeId subject_of(const What& what) {
                                [](const ByzantineDetected& e) { return e.culprit; },
                                [](const TokenIssued& e) { return e.holder; },
                                [](const TokenRefused& e) { return e.holder; },
+                               [](const CriticalAction&) { return nobody; },
                                [](const auto& e) { return e.node; }},
                     what);
 }
 
 void apply(const Event& event, State& state) {
   ++state.counts[kind_of(event.what)];
-  // What an offender or a refused holder claims may be any epoch.
+  // What an offender claims, or whoever shows a token, may be any epoch.
   if (!std::holds_alternative<TokenRefused>(event.what) &&
+      !std::holds_alternative<CriticalAction>(event.what) &&
       !std::holds_alternative<ByzantineDetected>(event.what))
     state.epoch = std::max(state.epoch, epoch_of(event.what));
   std::visit(

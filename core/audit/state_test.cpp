@@ -26,7 +26,7 @@ TEST_CASE("one of each kind") {
   expected.epoch = Epoch(3);
   expected.token = {Epoch(3), 300};
   expected.struck[NodeId(2)] = "two_votes";
-  for (std::uint8_t kind = 0; kind < 12; ++kind) expected.counts[static_cast<Kind>(kind)] = 1;
+  for (std::uint8_t kind = 0; kind < 13; ++kind) expected.counts[static_cast<Kind>(kind)] = 1;
   CHECK(after(tests::one_of_each()) == expected);
   CHECK(after({}) == State{});
 }
@@ -58,8 +58,8 @@ TEST_CASE("what an offender or a refused holder claims moves neither epoch nor t
 
 TEST_CASE("each kind has its epoch and the node it is about") {
   const std::vector<std::pair<std::uint64_t, std::uint32_t>> expected = {
-      {3, 2}, {3, 4}, {3, 4}, {0, 1}, {0, 1}, {0, 1},
-      {3, 4}, {3, 2}, {3, 4}, {3, 2}, {3, 4}, {2, 2}};
+      {3, 2}, {3, 4}, {3, 4}, {0, 1}, {0, 1}, {0, 1}, {3, 4},
+      {3, 2}, {3, 4}, {3, 2}, {3, 4}, {2, 2}, {3, 0}};
   const std::vector<What> all = tests::one_of_each();
   REQUIRE(all.size() == expected.size());
   for (std::size_t i = 0; i < all.size(); ++i) {

@@ -3,6 +3,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "core/fencing/token.hpp"
@@ -36,6 +37,22 @@ struct TokenRefused {
     visit("newest", self.newest);
   }
   friend bool operator==(const TokenRefused&, const TokenRefused&) = default;
+};
+
+// What this node did to a guarded key under that token, or tried to.
+struct CriticalAction {
+  Token token;
+  std::string key;
+  std::string action;   // such as "put"
+  std::string outcome;  // such as "done"
+  static constexpr std::string_view name = "critical_action";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("token", self.token);
+    visit("key", self.key);
+    visit("action", self.action);
+    visit("outcome", self.outcome);
+  }
+  friend bool operator==(const CriticalAction&, const CriticalAction&) = default;
 };
 
 }  // namespace lockstep::audit

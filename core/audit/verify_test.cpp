@@ -38,7 +38,7 @@ TEST_CASE("a whole trail has no flaw, whatever its length") {
   CHECK(verify(events) == std::nullopt);
   CHECK(verify(events, head) == std::nullopt);
   CHECK(verify({}) == std::nullopt);
-  CHECK(verify(events, sha256("another")) == flaw(Wrong::other_head, 12));
+  CHECK(verify(events, sha256("another")) == flaw(Wrong::other_head, 13));
   CHECK(verify({}, head) == flaw(Wrong::other_head, 0));
 }
 
@@ -74,8 +74,8 @@ TEST_CASE("what is wrong, and where") {
   CHECK(at([](Events& e) { e[4].previous.bytes[9] ^= 4; }) == flaw(Wrong::foreign, 5));
   CHECK(at([](Events& e) { e[0].previous.bytes[9] ^= 4; }) == flaw(Wrong::foreign, 1));
   // With nothing behind it, the broken link may be the fault of either; the former is said.
-  CHECK(at([](Events& e) { e[11].previous.bytes[9] ^= 4; }) == flaw(Wrong::changed, 11));
-  CHECK(at([](Events& e) { e[10].at = Instant(1); }) == flaw(Wrong::changed, 11));
+  CHECK(at([](Events& e) { e[12].previous.bytes[9] ^= 4; }) == flaw(Wrong::changed, 12));
+  CHECK(at([](Events& e) { e[11].at = Instant(1); }) == flaw(Wrong::changed, 12));
 
   CHECK(at([&](Events& e) { e[4] = other[4]; }) == flaw(Wrong::foreign, 5));
   CHECK(at([&](Events& e) { e[0] = other[0]; }) == flaw(Wrong::changed, 1));
@@ -84,7 +84,7 @@ TEST_CASE("what is wrong, and where") {
   CHECK(at([&](Events& e) { e.insert(e.begin() + 4, other[4]); }) == flaw(Wrong::foreign, 5));
   CHECK(at([](Events& e) { e.erase(e.begin() + 4, e.begin() + 6); }) == flaw(Wrong::dropped, 5));
   CHECK(at([](Events& e) { e.insert(e.begin() + 8, e[4]); }) == flaw(Wrong::reordered, 5));
-  CHECK(at([](Events& e) { e.push_back(e.back()); }) == flaw(Wrong::reordered, 12));
+  CHECK(at([](Events& e) { e.push_back(e.back()); }) == flaw(Wrong::reordered, 13));
   CHECK(at([](Events& e) { std::rotate(e.begin() + 2, e.begin() + 5, e.end()); }) ==
         flaw(Wrong::reordered, 3));
 
@@ -221,7 +221,7 @@ TEST_CASE("from a believed snapshot on, only what follows is looked at") {
   const Events tail(good.begin() + 5, good.end());
   CHECK(from(tail, hash_of(good.back())) == std::nullopt);
   CHECK(from(tail, hash_of(good[4])) == std::nullopt);
-  CHECK(from(tail, hash_of(good[3])) == flaw(Wrong::other_head, 12));
+  CHECK(from(tail, hash_of(good[3])) == flaw(Wrong::other_head, 13));
   CHECK(from(changed(tail, [](Events& e) { e.erase(e.begin()); })) == flaw(Wrong::dropped, 6));
   CHECK(from(changed(tail, [](Events& e) { e[0].previous = {}; })) == flaw(Wrong::foreign, 6));
   CHECK(from({short_trail(1)[5]}) == flaw(Wrong::foreign, 6));

@@ -86,7 +86,7 @@ TEST_CASE("others can query it") {
   database.append(events);
 
   Sqlite other(folder.file(), Sqlite::Access::read, seconds(1));
-  CHECK(other.number("SELECT count(*) FROM events") == 12);
+  CHECK(other.number("SELECT count(*) FROM events") == 13);
   CHECK(other.number("SELECT sequence FROM events WHERE kind = 'token_issued' AND node = 4 "
                      "AND epoch = 3 AND at_ns = 1000000000") == 11);
   CHECK(other.text("SELECT text FROM events WHERE sequence = 8") == to_text(events[7].what));
@@ -100,7 +100,7 @@ TEST_CASE("others can query it") {
   };
   CHECK(state("cluster") == "rooms");
   CHECK(state("node") == "3");
-  CHECK(state("sequence") == "12");
+  CHECK(state("sequence") == "13");
   CHECK(state("head") == trail.head().hex());
   CHECK(state("leader") == "4");
   CHECK(state("epoch") == "3");
@@ -109,7 +109,7 @@ TEST_CASE("others can query it") {
   CHECK(state("down") == "[]");
   CHECK(state("struck") == R"({"2":"two_votes"})");
   CHECK(state("count.node_failed") == "1");
-  CHECK(other.number("SELECT count(*) FROM state") == 10 + 12);
+  CHECK(other.number("SELECT count(*) FROM state") == 10 + 13);
 }
 
 TEST_CASE("a file that is no audit trail of this node is refused, and stays as it is") {

@@ -25,7 +25,8 @@ def one_of_each():
     values = {"epoch": 3, "by": 2, "winner": 4, "score": -2500, "before": 0, "after": 4, "node": 1,
               "in_a_row": 2, "leader": 4, "failure_permille": 850, "culprit": 2,
               "offence": "two_votes", "evidence": "ab" * 32, "candidate": 4, "weight": 31,
-              "threshold": 27, "token": token, "holder": 4, "newest": token}
+              "threshold": 27, "token": token, "holder": 4, "newest": token, "key": "bed-7",
+              "action": "put", "outcome": "done"}
     return [(kind, {key: values[key] for key, _ in fields}) for kind, fields in audit_twin.KINDS]
 
 
@@ -45,16 +46,16 @@ def whole(ctl, folder):
     audit_twin.write(path, events)
     head = events[-1].hash.hex()
     before = path.read_bytes()
-    ok = f'ok: 12 events of node 3 of cluster "rooms"\nhead {head}\n'
+    ok = f'ok: 13 events of node 3 of cluster "rooms"\nhead {head}\n'
     expect(ctl("audit", "verify", path), 0, "a whole trail", ok)
     expect(ctl("audit", "verify", path, "--head", head.upper()), 0, "with its head",
-           ok + "noted head: that of event 12; 0 follow it\n")
+           ok + "noted head: that of event 13; 0 follow it\n")
     expect(ctl("audit", "verify", path, "--head", events[6].hash.hex()), 0, "with an earlier one",
-           ok + "noted head: that of event 7; 5 follow it\n")
+           ok + "noted head: that of event 7; 6 follow it\n")
     expect(ctl("audit", "verify", path, "--head", "0" * 63 + "1"), 1, "with another", "",
-           "other_head: no event up to the last, 12, has that hash")
+           "other_head: no event up to the last, 13, has that hash")
     check(ctl("--json", "audit", "verify", path, "--head", events[6].hash.hex()).json() ==
-          {"verdict": "ok", "cluster": "rooms", "node": 3, "events": 12, "head": head, "noted": 7,
+          {"verdict": "ok", "cluster": "rooms", "node": 3, "events": 13, "head": head, "noted": 7,
            "text": ""}, "as JSON")
     shown = ctl("audit", "show", path)
     expect(shown, 0, "its events")
@@ -64,7 +65,7 @@ def whole(ctl, folder):
     check(lines[1] == "2 500 ns election_won{epoch=3 winner=n4 score=-2500}", "all of it", lines[1])
     check(ctl("audit", "show", path, "--from", "11").out == "\n".join(lines[10:]) + "\n",
           "from the eleventh on")
-    expect(ctl("audit", "show", path, "--from", "13"), 0, "from behind the end", "")
+    expect(ctl("audit", "show", path, "--from", "14"), 0, "from behind the end", "")
     rows = [json.loads(line) for line in ctl("audit", "show", path, "--json").out.splitlines()]
     check([row["what"] for row in rows] == [event.fields for event in events], "fields as JSON", rows)
     check([row["hash"] for row in rows] == [event.hash.hex() for event in events] and
@@ -159,7 +160,7 @@ def read_only_folder(ctl, folder):
     try:
         answer = subprocess.run([ctl.program, "audit", "verify", path], capture_output=True,
                                 timeout=30, **other)
-        check(answer.returncode == 0 and b"ok: 12 events" in answer.stdout, "a read-only folder", answer)
+        check(answer.returncode == 0 and b"ok: 13 events" in answer.stdout, "a read-only folder", answer)
         check([one.name for one in locked.iterdir()] == [path.name], "nothing is left beside the file")
     except PermissionError:
         print("skipped: that user may not run the program", flush=True)

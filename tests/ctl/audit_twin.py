@@ -36,10 +36,11 @@ KINDS = [  # by their places; u: a number, n: a node, i: with a sign, s: text, h
     ("quorum_failed", [("epoch", "u"), ("candidate", "n"), ("weight", "u"), ("threshold", "u")]),
     ("token_issued", [("token", "t"), ("holder", "n")]),
     ("token_refused", [("token", "t"), ("holder", "n"), ("newest", "t")]),
+    ("critical_action", [("token", "t"), ("key", "s"), ("action", "s"), ("outcome", "s")]),
 ]
 PLACE = {name: place for place, (name, _) in enumerate(KINDS)}
 SUBJECT = ["by", "winner", "after", "node", "node", "node", "leader", "culprit", "candidate",
-           "candidate", "holder", "holder"]
+           "candidate", "holder", "holder", None]
 
 
 def encoded(shape, value):
@@ -67,7 +68,7 @@ class Event:
             b"".join(encoded(shape, self.fields[key]) for key, shape in shapes) + previous
         self.hash = hashlib.sha256(self.body).digest()
         self.epoch = self.fields.get("epoch", self.fields.get("token", {}).get("epoch", 0))
-        self.node = self.fields[SUBJECT[self.place]]
+        self.node = self.fields.get(SUBJECT[self.place], 0)
         self.text = self.kind + "{" + " ".join(
             f"{key}={text_of(shape, self.fields[key])}" for key, shape in shapes) + "}"
 
@@ -83,7 +84,7 @@ class State:
 
     def apply(self, event):
         self.counts[event.place] = self.counts.get(event.place, 0) + 1
-        if event.kind not in ("token_refused", "byzantine_detected"):
+        if event.kind not in ("token_refused", "byzantine_detected", "critical_action"):
             self.epoch = max(self.epoch, event.epoch)
         if event.kind == "leader_changed":
             self.leader = event.fields["after"]

@@ -70,6 +70,7 @@ const trailWords = {
   quorum_failed: (f) => `node ${f.candidate} has no quorum for epoch ${f.epoch}: votes of weight ${tenths(f.weight)}, of ${tenths(f.threshold)} needed`,
   token_issued: (f) => `node ${f.holder} issues token ${tokenText(f.token)}`,
   token_refused: (f) => `token ${tokenText(f.token)} of node ${f.holder} is refused: ${tokenText(f.newest)} was seen`,
+  critical_action: (f) => `${f.action} of “${f.key}” under token ${tokenText(f.token)}: ${f.outcome.replaceAll('_', ' ')}`,
 };
 const trailTone = (kind) => /^(node_failed|byzantine_detected|quorum_failed|token_refused)$/.test(kind) ? 'bad'
   : kind === 'leader_changed' ? 'lead' : kind === 'preemptive_election' ? 'odd' : '';

@@ -109,7 +109,8 @@ class ElectionReader {
   // What names no epoch, or an old token, happens in the newest that its node takes part in.
   void trace(NodeEvent event, const std::string& role) {
     std::uint64_t& newest = terms_.at(event.node);
-    if (event.kind != "token_refused") newest = std::max(newest, event.term);
+    if (event.kind != "token_refused" && event.kind != "critical_action")
+      newest = std::max(newest, event.term);
     event.term = newest;
     found_.steps.push_back(step_of(event, role, found_.steps.size() + 1));
   }
