@@ -73,6 +73,8 @@ class AdvancedBully {
   }
   [[nodiscard]] const std::optional<Coordinator>& ruling() const { return ruling_; }
   [[nodiscard]] const fencing::Resource& resource() const { return resource_; }
+  // No action of its own is under way, and what its resource took is durable.
+  [[nodiscard]] bool resource_rests() const;
   [[nodiscard]] const audit::Trail& trail() const { return trail_; }
   [[nodiscard]] const Proofs& struck() const { return struck_; }
   // In tenths, by the newest that a leader said; empty: as configured.

@@ -80,6 +80,12 @@ void AdvancedBully::on(Turn& turn, NodeId from, const Act& message) {
       verdict);
 }
 
+bool AdvancedBully::resource_rests() const {
+  const auto* leading = std::get_if<Leading>(&role_);
+  return resource_.seen() == resource_.durable() &&
+         (leading == nullptr || leading->pending.empty());
+}
+
 fencing::Token AdvancedBully::office_token() const {
   return std::max(resource_.seen(), fencing::Token{ruled_.epoch, 1});
 }
