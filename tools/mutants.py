@@ -67,7 +67,9 @@ class Patch:
         if self.protocol not in protocols:
             raise PatchError(f"{self.path}: Protocol is one of {', '.join(sorted(protocols))}")
         rules = FORMATS / self.protocol / "format.cpp"
-        if f'"{self.fields["Rule"]}"' not in rules.read_text(encoding="utf-8"):
+        text = rules.read_text(encoding="utf-8")
+        sides = [FORMATS / side / "format.cpp" for side in protocols if f"/{side}/format.hpp" in text]
+        if not any(f'"{self.fields["Rule"]}"' in side.read_text(encoding="utf-8") for side in [rules, *sides]):
             raise PatchError(f"{self.path}: no rule is named '{self.fields['Rule']}'; "
                              f"{rules.relative_to(ROOT)} lists them")
         if len(what) != 2:

@@ -7,8 +7,9 @@
 
 // Our own protocols, a line each, in the order in which people are shown them. NAME_protocol() is
 // defined in sim/protocols/NAME/protocol.cpp.
-#define LOCKSTEP_PROTOCOLS(ours) \
-  ours(raft) ours(bully) ours(advanced_bully) ours(lamport) ours(flood) ours(raft_and_flood)
+#define LOCKSTEP_PROTOCOLS(ours)                                                             \
+  ours(raft) ours(bully) ours(advanced_bully) ours(lamport) ours(flood) ours(raft_and_flood) \
+      ours(one_leader)
 
 namespace lockstep::sim {
 

@@ -18,28 +18,7 @@ void read_sides(Reader& both, std::uint32_t nodes, Read raft, Read flood) {
   both.finish();
 }
 
-template <class T>
-std::vector<T> united(std::vector<T> all, const std::vector<T>& more) {
-  for (const T& one : more) {
-    if (std::find(all.begin(), all.end(), one) == all.end()) all.push_back(one);
-  }
-  return all;
-}
-
-std::string part(const std::string& text, const char* side) {
-  const Json whole = Json::parse(text);
-  const auto found = whole.find(side);
-  return found == whole.end() ? "{}" : found->dump();
-}
-
 }  // namespace
-
-Scenario side_of(const Scenario& scenario, const char* side) {
-  Scenario alone = scenario;
-  alone.config = part(scenario.config, side);
-  alone.setup = part(scenario.setup, side);
-  return alone;
-}
 
 ProtocolFormat raft_and_flood_format() {
   ProtocolFormat both = raft_format();

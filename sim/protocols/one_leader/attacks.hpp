@@ -1,0 +1,10 @@
+// How the three machines of a node are attacked together.
+#pragma once
+
+#include "sim/fuzz/attacks.hpp"
+
+namespace lockstep::sim::one_leader {
+
+[[nodiscard]] Attacks attacks();
+
+}  // namespace lockstep::sim::one_leader

@@ -1,0 +1,86 @@
+#include "sim/protocols/one_leader/format.hpp"
+
+#include <string>
+#include <vector>
+
+#include "sim/protocols/advanced_bully/format.hpp"
+#include "sim/protocols/lamport/format.hpp"
+#include "sim/protocols/raft/format.hpp"
+#include "sim/protocols/sides.hpp"
+#include "sim/scenario/document.hpp"
+
+namespace lockstep::sim::one_leader {
+namespace {
+
+JointSettings read_joint(Reader& config) {
+  JointSettings joint;
+  joint.leads_all = config.choice("leads", {"all", "election"}, 0) == 0;
+  joint.follower_reads = config.boolean("follower_reads", false);
+  joint.level = static_cast<std::uint32_t>(
+      config.integer("level", joint.level, raft::naming_level, raft::newest_level));
+  return joint;
+}
+
+void read_parts(Reader& config, std::uint32_t nodes) {
+  read_joint(config);
+  for (const ProtocolFormat& side : {raft_format(), advanced_bully_format(), lamport_format()}) {
+    Reader part = config.object(side.name);
+    side.read_config(part, nodes);
+    const auto members = part.take("members");
+    if (members && (side.name != "raft" || members->integer(0, nodes) != nodes))
+      members->fail_at_key("here all nodes are members, for good; leave it out");
+    for (const char* key : {"named", "consent_every", "mode"}) {
+      if (const auto value = part.take(key))
+        value->fail_at_key("only the protocol " + side.name + " has this; leave it out");
+    }
+  }
+  config.finish();
+}
+
+}  // namespace
+
+Plan plan_of(const Scenario& scenario) {
+  const Document document = Document::from_text(scenario.file, scenario.config);
+  Reader config(document);
+  Plan plan{read_joint(config), server_config(side_of(scenario, "raft")),
+            advanced_bully_settings(side_of(scenario, "advanced_bully")),
+            lamport_settings(side_of(scenario, "lamport"))};
+  plan.store.members = scenario.nodes;
+  return plan;
+}
+
+ProtocolFormat format() {
+  ProtocolFormat all = raft_format();
+  all.name = "one_leader";
+  all.read_config = read_parts;
+  all.read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); };
+  all.judge_parts = nullptr;
+  all.measures = true;
+  all.changes_members = false;
+  all.outlives_disks = nullptr;
+  all.server_keys.clear();
+  all.verbs = {
+      "campaign", "transfer_leadership", "snapshot", "hand_over", "act", "act_late", "post",
+      "upgrade"};
+  all.messages =
+      united(united(all.messages, advanced_bully_format().messages), lamport_format().messages);
+  all.messages = united(all.messages, {{"passed_on", {"ticket"}}, {"passed_back", {"ticket"}}});
+  for (const char* witness : {"backed_up", "refounded", "members_changed"})
+    std::erase(all.witnesses, witness);
+  all.witnesses = united(
+      all.witnesses, {"action_taken", "token_refused", "values_taken_over", "read_at_follower"});
+  all.rules = united(united(all.rules, lamport_format().rules),
+                     {"older token accepted", "guarded value lost", "leaders apart"});
+  all.state.push_back({"elected", StateField::Kind::nodes});
+  all.state.push_back({"log_leader", StateField::Kind::nodes});
+  all.state.push_back({"messages"});
+  all.state.push_back({"guarded", StateField::Kind::table});
+  add_missing(
+      all.figures,
+      {{"actions_done", FigureKind::count, "writes under a fencing token that were acknowledged"},
+       {"actions_fenced", FigureKind::count, "writes that the store refused for their token"},
+       {"reads_at_followers", FigureKind::count, "reads that a follower answered itself"}});
+  return all;
+}
+
+}  // namespace lockstep::sim::one_leader

@@ -1,0 +1,101 @@
+// The words of what joins the three machines of a member (member.hpp).
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "core/kv/protocol.hpp"
+#include "core/kv/read_barrier.hpp"
+
+namespace lockstep::sim::one_leader {
+
+// A request to another member's store, and its reply.
+struct PassedOn {
+  kv::Ticket ticket;  // echoed; 0: no reply is wanted
+  kv::Request request;
+  static constexpr std::string_view name = "passed_on";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("ticket", self.ticket);
+    visit("request", self.request);
+  }
+  friend bool operator==(const PassedOn&, const PassedOn&) = default;
+};
+struct PassedBack {
+  kv::Ticket ticket;
+  kv::Reply reply;
+  static constexpr std::string_view name = "passed_back";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("ticket", self.ticket);
+    visit("reply", self.reply);
+  }
+  friend bool operator==(const PassedBack&, const PassedBack&) = default;
+};
+
+// act_late: a write with the last token that the node had, as by a client that was paused with it.
+enum class Deed : std::uint8_t { act, act_late, post };
+constexpr std::string_view name_of(Deed deed) {
+  return deed == Deed::act ? "act" : deed == Deed::act_late ? "act_late" : "post";
+}
+constexpr std::size_t enumerator_count(Deed) { return 3; }
+struct Order {
+  Deed deed{};
+  static constexpr std::string_view name = "order";
+  static constexpr void fields(auto& self, auto&& visit) { visit("deed", self.deed); }
+  friend bool operator==(const Order&, const Order&) = default;
+};
+
+struct ActionBegun {
+  RequestId id;
+  std::string key;
+  fencing::Token token;
+  bool guarded = false;  // or a plain key
+  static constexpr std::string_view name = "action_begun";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("key", self.key);
+    visit("token", self.token);
+    visit("guarded", self.guarded);
+  }
+  friend bool operator==(const ActionBegun&, const ActionBegun&) = default;
+};
+struct ActionDone {
+  RequestId id;
+  fencing::Token token;  // that the value has
+  static constexpr std::string_view name = "action_done";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("token", self.token);
+  }
+  friend bool operator==(const ActionDone&, const ActionDone&) = default;
+};
+struct ActionFenced {
+  RequestId id;
+  static constexpr std::string_view name = "action_fenced";
+  static constexpr void fields(auto& self, auto&& visit) { visit("id", self.id); }
+  friend bool operator==(const ActionFenced&, const ActionFenced&) = default;
+};
+struct ReadAtFollower {
+  static constexpr std::string_view name = "read_at_follower";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(const ReadAtFollower&, const ReadAtFollower&) = default;
+};
+
+enum class JointTimer : std::uint8_t { order, client };
+constexpr std::string_view name_of(JointTimer timer) {
+  return timer == JointTimer::order ? "order" : "client";
+}
+constexpr std::size_t enumerator_count(JointTimer) { return 2; }
+
+struct JointAlphabet {
+  using Message = std::variant<PassedOn, PassedBack>;
+  using Request = Order;
+  using Reply = Nothing;
+  using Record = Nothing;
+  using Timer = JointTimer;
+  using Notice = std::variant<ActionBegun, ActionDone, ActionFenced, ReadAtFollower>;
+};
+
+}  // namespace lockstep::sim::one_leader

@@ -1,0 +1,243 @@
+#include "sim/protocols/one_leader/member.hpp"
+
+#include <vector>
+
+#include "core/base/overloaded.hpp"
+#include "core/quorum/ideal_scheme.hpp"
+#include "sim/protocols/raft/format.hpp"
+
+namespace lockstep::sim::one_leader {
+namespace {
+
+using ThreeSide = PairSide<Member::Alphabet, 0>;
+using JointSide = PairSide<Member::Alphabet, 1>;
+using ThreeReply = Member::Three::Alphabet::Reply;
+using ClientMessage = kv::Client::Alphabet::Message;
+
+// The world's ids hold the asker in their upper 24 bits, and no run has so many clients.
+constexpr std::uint64_t own_ids = std::uint64_t{1} << 63;
+bool is_own(RequestId id) { return id.value() >> 62 == own_ids >> 62; }
+
+constexpr RequestId of_agent{1};
+constexpr Duration read_patience = seconds(5);
+
+std::vector<NodeId> all_nodes(std::uint32_t count) {
+  std::vector<NodeId> nodes;
+  for (std::uint32_t n = 1; n <= count; ++n) nodes.emplace_back(n);
+  return nodes;
+}
+
+}  // namespace
+
+Member::Member(NodeId self, const Scenario& scenario, const Plan& plan, std::uint64_t seed)
+    : settings_(plan.joint),
+      three_({kv::Replica(raft_member(self, 0, scenario.nodes), plan.store, seed)},
+             Guests({advanced_bully::AdvancedBully(
+                        quorum::ideal_keyring(scenario.seed, self, scenario.nodes), scenario.nodes,
+                        plan.election, mix_seed(seed, 1))},
+                    {lamport::Lamport(self, scenario.nodes, plan.messages, mix_seed(seed, 2))})),
+      client_(self, all_nodes(scenario.nodes),
+              {.backoff_high = milliseconds(100),
+               .pipeline = 64,
+               .session_idle = plan.store.session_idle},
+              mix_seed(seed, 3)),
+      one_leader_(plan.store.raft, plan.messages.election.heartbeat_timeout),
+      barrier_(plan.store.raft.heartbeat, kv::Ticket(seed >> 3)),
+      of_client_(seed >> 3),
+      last_id_(own_ids | seed >> 3) {}
+
+Member::Request Member::of_store(kv::Request request) {
+  return Request(std::in_place_index<0>, std::move(request));
+}
+Member::Request Member::of_election(advanced_bully::Request request) {
+  return Request(std::in_place_index<1>, std::in_place_index<0>, std::move(request));
+}
+Member::Request Member::of_messages(lamport::Request request) {
+  return Request(std::in_place_index<1>, std::in_place_index<1>, std::move(request));
+}
+
+void Member::say(Turn turn, Effect<JointAlphabet> effect) {
+  turn.out.push_back(JointSide::of_pair(std::move(effect)));
+}
+
+fencing::Token Member::token(Instant now) const {
+  return election().machine.may_act(now) ? election().machine.token() : fencing::Token{};
+}
+
+void Member::step(Instant now, const Event<Alphabet>& event, Out& out) {
+  const Turn turn{now, out};
+  RecordShares::Told told;  // the joint writes nothing
+  if (const auto* durable = std::get_if<Persisted>(&event)) told[0] = durable->upto;
+  if (const auto heard = ThreeSide::event(event, told)) {
+    if (!takes_read(turn, *heard)) step_three(turn, *heard);
+  } else {
+    step_joint(turn, JointSide::event(event, told).value());
+  }
+  lead(turn);
+  tend_reads(turn);
+  if (!orders_.empty()) say(turn, SetTimer<JointTimer>{JointTimer::order, {}, now});
+}
+
+void Member::step_three(Turn turn, const Event<Three::Alphabet>& event) {
+  const std::uint64_t steps = messages().steps;
+  Three::Out said;
+  three_.step(turn.now, event, said);
+  const auto* word = std::get_if<Received<lamport::Message>>(&messages().heard);
+  if (word != nullptr && messages().steps != steps) one_leader_.heard_log_of(turn.now, word->from);
+  for (auto& effect : said) {
+    const auto* answer = std::get_if<Answer<ThreeReply>>(&effect);
+    if (answer != nullptr && is_own(answer->id))
+      answered(turn, answer->id, answer->reply);
+    else
+      turn.out.push_back(ThreeSide::of_pair(std::move(effect)));
+  }
+}
+
+void Member::step_joint(Turn turn, const Event<JointAlphabet>& event) {
+  if (const auto* received = std::get_if<Received<JointAlphabet::Message>>(&event)) {
+    const auto* asked = std::get_if<PassedOn>(&received->message);
+    if (asked == nullptr)
+      return hear(turn, received->from, std::get<PassedBack>(received->message));
+    askers_[order(of_store(asked->request))] = {received->from, asked->ticket};
+  } else if (const auto* told = std::get_if<Requested<Order>>(&event)) {
+    act(turn, told->request.deed);
+  } else if (const auto& fired = std::get<TimerFired<JointTimer>>(event);
+             fired.timer == JointTimer::client) {
+    step_client(turn, TimerFired<kv::ClientTimer>{kv::ClientTimer::deadline, fired.epoch});
+  } else if (!orders_.empty()) {
+    const Requested<Request> next{orders_.front().first, std::move(orders_.front().second)};
+    orders_.pop_front();
+    step_three(turn, next);
+  }
+}
+
+void Member::step_client(Turn turn, const Event<kv::Client::Alphabet>& event) {
+  kv::Client::Out said;
+  client_.step(turn.now, event, said);
+  for (const auto& effect : said) {
+    if (const auto* send = std::get_if<Send<ClientMessage>>(&effect))
+      ask(turn, send->to, {of_client_, std::get<kv::Request>(send->message)});
+    if (const auto* alarm = std::get_if<SetTimer<kv::ClientTimer>>(&effect))
+      say(turn, SetTimer<JointTimer>{JointTimer::client, alarm->epoch, alarm->at});
+    if (const auto* answer = std::get_if<Answer<kv::ClientReply>>(&effect))
+      acted(turn, answer->id, answer->reply);
+  }
+}
+
+RequestId Member::order(Request request) {
+  return orders_.emplace_back(++last_id_, std::move(request)).first;
+}
+
+void Member::ask(Turn turn, NodeId at, PassedOn asked) {
+  if (at != self()) return say(turn, Send<JointAlphabet::Message>{at, std::move(asked)});
+  askers_[order(of_store(std::move(asked.request)))] = {at, asked.ticket};
+}
+
+void Member::answered(Turn turn, RequestId id, const ThreeReply& reply) {
+  if (const auto asker = askers_.extract(id)) {
+    const auto [node, ticket] = asker.mapped();
+    const PassedBack word{ticket, std::get<0>(reply)};
+    if (node == self())
+      hear(turn, node, word);
+    else if (ticket != kv::Ticket())
+      say(turn, Send<JointAlphabet::Message>{node, word});
+  } else if (actions_.erase(id) > 0) {
+    if (const auto* done = std::get_if<advanced_bully::Guarded>(&std::get<0>(std::get<1>(reply))))
+      say(turn, Notify<JointAlphabet::Notice>{ActionDone{id, done->token}});
+  }
+}
+
+void Member::hear(Turn turn, NodeId from, const PassedBack& word) {
+  if (word.ticket == of_client_)
+    return step_client(turn, Received<ClientMessage>{from, word.reply});
+  if (const auto* ready = std::get_if<kv::ReadReady>(&word.reply))
+    barrier_.answer(word.ticket, ready->index);
+}
+
+// Each node has a key of its own, which no successor touches.
+void Member::act(Turn turn, Deed deed) {
+  const RequestId id = ++last_id_;
+  const std::string key = "bed-" + std::to_string(self().value());
+  const auto begin = [&](const fencing::Token& under) {
+    say(turn, Notify<JointAlphabet::Notice>{actions_[id] = {id, key, under, deed == Deed::act}});
+  };
+  const auto run = [&](const auto& operation) {
+    begin(operation.fence.token);
+    step_client(turn, Requested<kv::Operation>{id, operation});
+  };
+  if (deed == Deed::post) {
+    order(
+        of_messages(lamport::Post{{}, {lamport::ClientId(id.value()), lamport::Sequence(1)}, key}));
+  } else if (deed == Deed::act_late) {
+    if (last_fence_) run(kv::Fenced{*last_fence_, kv::Put{key, "late"}});
+  } else if (leadership::store_guards(store().machine.raft())) {
+    if (const auto fence = leadership::fence_of(store().machine, token(turn.now)))
+      run(kv::Guard{*fence, key, "taken"});
+  } else if (!token(turn.now).none()) {
+    begin(token(turn.now));
+    step_three(turn, Requested<Request>{id, of_election(advanced_bully::Guard{key, "taken"})});
+  }
+}
+
+void Member::acted(Turn turn, RequestId id, const kv::ClientReply& reply) {
+  if (id == of_agent) return agent_.ended(turn.now, reply);
+  ActionBegun action = actions_.extract(id).mapped();
+  std::string outcome(alternative_name(reply));
+  if (const auto* finished = std::get_if<kv::Finished>(&reply)) {
+    if (const auto* issued = std::get_if<kv::Issued>(&finished->result))
+      action.token = issued->token;
+    const bool fenced = std::holds_alternative<kv::FencedOut>(finished->result);
+    outcome = fenced ? "fenced" : "done";
+    say(turn, Notify<JointAlphabet::Notice>{fenced ? JointAlphabet::Notice(ActionFenced{id})
+                                                   : ActionDone{id, action.token}});
+  }
+  order(of_election(advanced_bully::NoteAction{action.token, action.key,
+                                               action.guarded ? "guard" : "put", outcome}));
+}
+
+void Member::lead(Turn turn) {
+  const kv::Replica& replica = store().machine;
+  const fencing::Token own = token(turn.now);
+  if (auto fence = leadership::fence_of(replica, own)) last_fence_ = std::move(fence);
+  if (election().machine.resource_rests()) {
+    if (auto wish = agent_.next(turn.now, replica, own, election().machine.resource()))
+      step_client(turn, Requested<kv::Operation>{of_agent, *std::move(wish)});
+  }
+  if (!settings_.leads_all) return;
+  const leadership::Leaders seen = leadership::leaders_of(turn.now, replica, own);
+  if (one_leader_.claims_store(turn.now, seen))
+    ask(turn, seen.store, {{}, kv::TransferLeadership{self()}});
+  if (const auto next = one_leader_.appointed(turn.now, seen);
+      std::exchange(appointed_, next) != next)
+    order(of_messages(lamport::Appoint{next}));
+}
+
+bool Member::takes_read(Turn turn, const Event<Three::Alphabet>& event) {
+  const auto* asked = std::get_if<Requested<Request>>(&event);
+  const NodeId leader = store().machine.raft().leader();
+  if (!settings_.follower_reads || asked == nullptr || leader == self() || leader == nobody)
+    return false;
+  const auto* request = std::get_if<kv::ClientRequest>(std::get_if<0>(&asked->request));
+  if (request == nullptr || !kv::is_read(request->operation)) return false;
+  reads_.push_back({barrier_.take(), turn.now + read_patience, asked->id, *request});
+  return true;
+}
+
+void Member::tend_reads(Turn turn) {
+  const kv::Replica& replica = store().machine;
+  const kv::Ticket passed = barrier_.passed(replica.applied());
+  for (; !reads_.empty() && reads_.front().ticket <= passed; reads_.pop_front()) {
+    const Read& read = reads_.front();
+    const kv::Completed found{read.request.serial,
+                              replica.store().read(kv::key_in(read.request.operation))};
+    turn.out.push_back(ThreeSide::of_pair(Answer<ThreeReply>{read.id, kv::Reply(found)}));
+    say(turn, Notify<JointAlphabet::Notice>{ReadAtFollower{}});
+  }
+  for (; !reads_.empty() && reads_.front().until <= turn.now; reads_.pop_front())
+    barrier_.give_up(reads_.front().ticket);
+  if (replica.raft().leader() == nobody) return;
+  if (const auto question = barrier_.question(turn.now))
+    ask(turn, replica.raft().leader(), {*question, kv::AskReadIndex{}});
+}
+
+}  // namespace lockstep::sim::one_leader

@@ -1,0 +1,171 @@
+#include "sim/protocols/one_leader/watch.hpp"
+
+#include <algorithm>
+
+#include "sim/protocols/sides.hpp"
+
+namespace lockstep::sim::one_leader {
+namespace {
+
+template <class M>
+Cluster<M> machines_of(const Cluster<Member>& cluster, const Observed<M>& (Member::*side)() const) {
+  Cluster<M> part{{}, cluster.groups};
+  for (const Member* member : cluster.machines)
+    part.machines.push_back(member == nullptr ? nullptr : &(member->*side)().machine);
+  return part;
+}
+
+std::string offices_of(const Member& member) {
+  const std::pair<bool, const char*> offices[] = {
+      {member.election().machine.role() == advanced_bully::RoleName::coordinator, "the election"},
+      {member.store().machine.raft().role() == raft::RoleName::leader, "the store"},
+      {member.messages().machine.leads(), "the message log"}};
+  std::string text;
+  for (const auto& [leads, name] : offices) {
+    if (leads) text += (text.empty() ? "" : ", ") + std::string(name);
+  }
+  return text;
+}
+
+// Without a leader of either nothing is owed: that is a matter of their quorums.
+bool sees_leaders_apart(const Member* member) {
+  if (member == nullptr) return false;
+  const kv::Replica& store = member->store().machine;
+  const NodeId elected = member->election().machine.leader(), leader = store.raft().leader();
+  if (elected == nobody || leader == nobody || store.raft().level() < raft::fencing_level)
+    return false;
+  return leader != elected || (store.store().guarded().taken_over().ended &&
+                               member->messages().machine.leader() != elected);
+}
+
+}  // namespace
+
+Duration longest_apart(const Plan& plan) {
+  return plan.store.raft.election_timeout_high * (leadership::OneLeader::longest_pause + 10) +
+         plan.election.election_timeout + plan.election.lease.length;
+}
+
+Watch::Watch(const Scenario& scenario, const Plan& plan)
+    : leads_all_(plan.joint.leads_all),
+      patience_(longest_apart(plan)),
+      store_(scenario, plan.store),
+      log_(side_of(scenario, "lamport")),
+      seen_(scenario.nodes) {}
+
+void Watch::started(Instant now, NodeId node, const std::vector<Alphabet::Record>& durable) {
+  using Three = Member::Three::Alphabet;
+  const auto records = PairSide<Alphabet, 0>::records(durable);
+  seen_[node.value() - 1] = {};
+  store_.started(now, node, PairSide<Three, 0>::records(records));
+  log_.started(
+      now, node,
+      PairSide<Member::Guests::Alphabet, 1>::records(PairSide<Three, 1>::records(records)));
+}
+
+void Watch::stepped(Instant now, NodeId node, const Member& member, const Event<Alphabet>&,
+                    const Effects<Alphabet>& effects) {
+  Seen& seen = seen_[node.value() - 1];
+  const auto& store = member.store();
+  const auto& log = member.messages();
+  if (std::exchange(seen.store_steps, store.steps) != store.steps)
+    store_.stepped(now, node, store.machine, store.heard, store.said);
+  if (std::exchange(seen.log_steps, log.steps) != log.steps)
+    log_.stepped(now, node, log.machine, log.heard, log.said);
+  if (std::exchange(seen.applied, store.machine.applied()) != store.machine.applied())
+    actions_.applied(now, node, seen.applied, store.machine.store());
+  for (const auto& effect : effects) {
+    const auto* notify = std::get_if<Notify<Alphabet::Notice>>(&effect);
+    if (notify != nullptr && notify->notice.index() == 1)
+      look_at(now, node, member, std::get<1>(notify->notice));
+  }
+  if (std::string leads = offices_of(member); leads != seen.leads) {
+    // Who comes to lead the store is told by its role.
+    if (leads.size() > seen.leads.size() && !leads.ends_with("store"))
+      news_ = display_name(node) + " leads " + leads;
+    seen.leads = std::move(leads);
+  }
+  collect();
+}
+
+void Watch::look_at(Instant now, NodeId node, const Member& member,
+                    const JointAlphabet::Notice& notice) {
+  if (const auto* begun = std::get_if<ActionBegun>(&notice)) {
+    actions_.begun(*begun, leadership::store_guards(member.store().machine.raft()));
+  } else if (const auto* done = std::get_if<ActionDone>(&notice)) {
+    ++done_;
+    actions_.done(now, node, *done);
+  } else if (std::holds_alternative<ActionFenced>(notice)) {
+    ++fenced_;
+    news_ = "the store refuses the token of " + display_name(node);
+  } else {
+    ++follower_reads_;
+  }
+}
+
+void Watch::collect() {
+  for (auto* found : {&store_.violations(), &log_.violations()}) {
+    violations().insert(violations().end(), found->begin(), found->end());
+    found->clear();
+  }
+}
+
+void Watch::crashed(Instant now, NodeId node, const Member& member) {
+  store_.crashed(now, node, member.store().machine);
+  log_.crashed(now, node, member.messages().machine);
+}
+
+void Watch::disturbed() {
+  log_.disturbed();
+  apart_since_.reset();
+}
+
+bool Watch::take_change() {
+  const bool of_store = store_.take_change();
+  return log_.take_change() || of_store;
+}
+
+bool Watch::settled(const Cluster<Member>& cluster) const {
+  return store_.settled(machines_of(cluster, &Member::store)) &&
+         log_.settled(machines_of(cluster, &Member::messages));
+}
+
+void Watch::judge_quiet(Instant now, const Cluster<Member>& cluster) {
+  log_.judge_quiet(now, machines_of(cluster, &Member::messages));
+  collect();
+  const auto apart =
+      std::find_if(cluster.machines.begin(), cluster.machines.end(), sees_leaders_apart);
+  if (!leads_all_ || apart == cluster.machines.end()) return apart_since_.reset();
+  if (!apart_since_) apart_since_ = now;
+  if (now < *apart_since_ + patience_) return;
+  const Member& member = **apart;
+  const raft::Raft& raft = member.store().machine.raft();
+  violations().push_back({"leaders apart",
+                          "after " + to_text(patience_) + " of quiet " +
+                              to_text(member.election().machine.leader()) + " is elected, " +
+                              to_text(raft.leader()) + " leads the store and " +
+                              to_text(member.messages().machine.leader()) + " the message log",
+                          raft.self(), now});
+}
+
+void Watch::finished(Instant now, const Cluster<Member>& cluster) {
+  store_.finished(now, machines_of(cluster, &Member::store));
+  collect();
+}
+
+void Watch::add_witnesses(std::set<std::string>& witnesses) const {
+  store_.add_witnesses(witnesses);
+  witnesses.erase("members_changed");  // an upgrade is a configuration, too
+  if (done_ > 0) witnesses.insert("action_taken");
+  if (fenced_ > 0) witnesses.insert("token_refused");
+  if (follower_reads_ > 0) witnesses.insert("read_at_follower");
+  if (actions_.has_taken_over()) witnesses.insert("values_taken_over");
+}
+
+void Watch::add_figures(std::vector<std::pair<std::string, double>>& figures) const {
+  store_.add_figures(figures);
+  figures.emplace_back("actions_done", static_cast<double>(done_));
+  figures.emplace_back("actions_fenced", static_cast<double>(fenced_));
+  figures.emplace_back("reads_at_followers", static_cast<double>(follower_reads_));
+}
+
+}  // namespace lockstep::sim::one_leader

@@ -1,0 +1,68 @@
+// What the simulator watches where three machines share nodes: the store and the message log as if
+// each were alone, actions under tokens, and that one leads all three in the end. The election
+// hears nothing of the other two, and is judged in its own scenarios.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/protocols/lamport/watch.hpp"
+#include "sim/protocols/one_leader/member.hpp"
+#include "sim/protocols/one_leader/rules.hpp"
+#include "sim/protocols/raft/watch.hpp"
+
+namespace lockstep::sim::one_leader {
+
+class Watch {
+ public:
+  static constexpr bool judges_quiet = true;
+  using Alphabet = Member::Alphabet;
+
+  Watch(const Scenario& scenario, const Plan& plan);
+
+  void started(Instant now, NodeId node, const std::vector<Alphabet::Record>& durable);
+  void stepped(Instant now, NodeId node, const Member& member, const Event<Alphabet>& event,
+               const Effects<Alphabet>& effects);
+  void crashed(Instant now, NodeId node, const Member& member);
+  void disturbed();
+
+  [[nodiscard]] bool take_change();
+  [[nodiscard]] std::string take_news() { return std::exchange(news_, {}); }
+  [[nodiscard]] bool settled(const Cluster<Member>& cluster) const;
+  void judge_quiet(Instant now, const Cluster<Member>& cluster);
+  void finished(Instant now, const Cluster<Member>& cluster);
+  [[nodiscard]] std::optional<Instant> leader_since() const { return store_.leader_since(); }
+
+  [[nodiscard]] std::vector<Violation>& violations() { return actions_.violations(); }
+  void add_witnesses(std::set<std::string>& witnesses) const;
+  void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
+
+ private:
+  struct Seen {
+    std::uint64_t store_steps = 0, log_steps = 0;
+    raft::LogIndex applied;
+    std::string leads;  // what, in words
+  };
+
+  void look_at(Instant now, NodeId node, const Member& member, const JointAlphabet::Notice& notice);
+  void collect();
+
+  const bool leads_all_;
+  const Duration patience_;
+  RaftWatch store_;
+  LamportWatch log_;
+  ActionRules actions_;
+  std::vector<Seen> seen_;
+  std::optional<Instant> apart_since_;  // in the quiet
+  std::string news_;
+  std::uint64_t done_ = 0, fenced_ = 0, follower_reads_ = 0;
+};
+
+// How long the leaders may be apart where nothing is disturbed.
+[[nodiscard]] Duration longest_apart(const Plan& plan);
+
+}  // namespace lockstep::sim::one_leader

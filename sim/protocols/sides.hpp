@@ -1,0 +1,22 @@
+// What protocols share that are made of others, their sides.
+#pragma once
+
+#include <algorithm>
+#include <vector>
+
+#include "sim/scenario/scenario.hpp"
+
+namespace lockstep::sim {
+
+// The scenario as a side alone would have it: its part of config and setup as the whole.
+[[nodiscard]] Scenario side_of(const Scenario& scenario, const char* side);
+
+template <class T>
+std::vector<T> united(std::vector<T> all, const std::vector<T>& more) {
+  for (const T& one : more) {
+    if (std::find(all.begin(), all.end(), one) == all.end()) all.push_back(one);
+  }
+  return all;
+}
+
+}  // namespace lockstep::sim
