@@ -161,7 +161,9 @@ if(LOCKSTEP_NODE)
                                     $<TARGET_FILE_DIR:lockstepd>)
   add_test(NAME node.guests COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/guests_test.py
                                     $<TARGET_FILE_DIR:lockstepd>)
-  set_tests_properties(node.guests node.members node.upkeep PROPERTIES TIMEOUT 300)
+  add_test(NAME node.fencing COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/fencing_test.py
+                                     $<TARGET_FILE_DIR:lockstepd>)
+  set_tests_properties(node.fencing node.guests node.members node.upkeep PROPERTIES TIMEOUT 300)
   # Needs ../shared beside the checkout.
   add_test(NAME node.released COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/released_test.py
                                       $<TARGET_FILE_DIR:lockstepd>)

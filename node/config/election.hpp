@@ -19,6 +19,7 @@ struct ElectionConfig {
   std::string keys;                     // folder of everybody's public keys
   std::string secret;                   // file of this node's own
   bool predicts = true;
+  bool leads_all = true;          // the elected one leads the store and the message log as well
   std::uint64_t audit_bytes = 0;  // what the audit database keeps; 0: all
   std::uint32_t audit_days = 0;
   // In place of the profile's.

@@ -231,6 +231,9 @@ const std::vector<Key> table{
         "raft.reads", {kv::Reads::read_index, kv::Reads::local, kv::Reads::lease},
         [](auto& c) -> auto& { return c.kv.reads; },
         "lease: without asking others, as safe as the clocks; local: unsafe, for experiments"),
+    switch_key(
+        "raft.follower_reads", [](auto& c) -> auto& { return c.follower_reads; },
+        "as a follower it answers linearizable reads itself, and redirects none"),
     whole_key("raft.lease_margin_percent", 0, 99, of_raft(&raft::Config::lease_margin_percent),
               "by so much a member's clock may gain on its leader's, with reads by lease"),
     switch_key(
@@ -301,6 +304,11 @@ const std::vector<Key> table{
         [](const Config& c) { return std::string(c.election.lan ? "lan" : "wan"); },
         [](Config& c, const std::string& word) { c.election.lan = word == "lan"; },
         "of the times below: lan is ten times faster"),
+    word_key(
+        "election.leads", {"all", "election"},
+        [](const Config& c) { return std::string(c.election.leads_all ? "all" : "election"); },
+        [](Config& c, const std::string& word) { c.election.leads_all = word == "all"; },
+        "all: from level 3 on the elected one leads the store and the message log as well"),
     whole_key("election.f", 0, 333, of_election(&ElectionConfig::f),
               "how many members may lie or fail in a byzantine quorum"),
     weights_key(),

@@ -25,7 +25,10 @@ int election_status(const Common& common);
 int election_events(const Common& common);
 int election_start(const Common& common, const std::string& target);  // an id or HOST:PORT
 int election_hand_over(const Common& common);
-int election_guard(const Common& common, const std::string& key, const std::string& value);
+// Without a value it is deleted.
+int election_guard(const Common& common, const std::string& key,
+                   const std::optional<std::string>& value);
+int election_guarded(const Common& common, const std::string& prefix);
 // `vitals`: "cpu=0.9", "load=null".
 int election_vitals(const Common& common, const std::string& target,
                     const std::vector<std::string>& vitals);

@@ -23,7 +23,7 @@ int print_unknown(const Common& common, const Order& order, const Answer& answer
   const std::string why =
       answer.status == 0 ? answer.error : fmt::format("({}) {}", answer.status, reason_in(answer));
   if (common.json) fmt::print("{{\"outcome\":\"unknown\",\"reason\":{}}}\n", json_text(why));
-  fmt::print(stderr, "lockstepctl: unknown: {}: {}; some resources may have taken it, or may yet\n",
+  fmt::print(stderr, "lockstepctl: unknown: {}: {}; it may have been done, or may yet\n",
              order.place.text(), why);
   return exit_unknown;
 }
@@ -75,12 +75,14 @@ int election_hand_over(const Common& common) {
                    "started");
 }
 
-int election_guard(const Common& common, const std::string& key, const std::string& value) {
+int election_guard(const Common& common, const std::string& key,
+                   const std::optional<std::string>& value) {
   if (key.empty()) throw Stop(exit_usage, "a key has at least one byte");
   Order order{.place = anybody(common),
               .target = "/v1/guarded/" + percent_encoded(key),
-              .body = value,
-              .type = "application/octet-stream"};
+              .body = value.value_or(""),
+              .type = "application/octet-stream",
+              .method = value ? "POST" : "DELETE"};
   const Answer answer = give(common, order);
   if (is_unknown(answer)) return print_unknown(common, order, answer);
   expect_taken(order, answer);

@@ -23,12 +23,28 @@ Word guard_word(const Common& common) {
   struct Words {
     std::string key, value;
   };
-  Word word("guard", "Write to the guarded resources, as the leader");
+  Word word("guard", "Write a guarded value, as the leader");
   auto& words = word.keep<Words>();
   word.argument("KEY", words.key, "which");
   word.argument("VALUE", words.value, "- reads it from stdin");
   asks_servers(word, common,
                [&] { return election_guard(common, words.key, value_of(words.value)); });
+  return word;
+}
+
+Word unguard_word(const Common& common) {
+  Word word("unguard", "Delete a guarded value, as the leader");
+  auto& key = word.keep<std::string>();
+  word.argument("KEY", key, "which");
+  asks_servers(word, common, [&] { return election_guard(common, key, std::nullopt); });
+  return word;
+}
+
+Word guarded_word(const Common& common) {
+  Word word("guarded", "List the guarded values, each with its token");
+  auto& prefix = word.keep<std::optional<std::string>>();
+  word.argument("[PREFIX]", prefix, "only keys that begin so");
+  asks_servers(word, common, [&] { return election_guarded(common, prefix.value_or("")); });
   return word;
 }
 
@@ -57,6 +73,8 @@ Word election_word(const Common& common) {
       election_part("hand-over", "Let the leader resign in favour of the fittest other member",
                     common, election_hand_over),
       guard_word(common),
+      unguard_word(common),
+      guarded_word(common),
       vitals_word(common)};
   return election;
 }

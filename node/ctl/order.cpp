@@ -36,7 +36,7 @@ Place next_place(const Common& common, const Place& from, const Answer& answer) 
 Answer give(const Common& common, Order& order) {
   for (int redirects = 0;; ++redirects) {
     Question question{.place = order.place,
-                      .method = "POST",
+                      .method = order.method,
                       .target = order.target,
                       .headers = {{"Content-Type", order.type}},
                       .body = order.body};

@@ -17,6 +17,7 @@ struct Order {
   std::string body = {};
   std::string token = {};                 // empty: none
   std::string type = "application/json";  // of the body
+  std::string method = "POST";
 };
 
 // POST. Who does not lead passes it on (307), a few times at most. Throws Stop if somebody passes

@@ -22,7 +22,7 @@ struct WatchWords {
   bool recent = false;            // what the servers kept from before, too
 };
 
-using Json = nlohmann::ordered_json;
+using OrderedJson = nlohmann::ordered_json;
 constexpr auto pause_between_polls = std::chrono::milliseconds(200);
 constexpr Duration longest_wait = seconds(2);
 
@@ -66,21 +66,21 @@ class Follower {
       return away(result.status == 0 ? result.error : fmt::format("it answers {}", result.status));
     }
     try {
-      const Json json = Json::parse(result.body);
+      const OrderedJson json = OrderedJson::parse(result.body);
       take(json.at("events"), json.at("next").get<std::uint64_t>());
-    } catch (const Json::exception&) {
+    } catch (const OrderedJson::exception&) {
       away("its answer is no list of events; is it a lockstepd?");
     }
   }
 
-  void take(const Json& events, std::uint64_t next) {
+  void take(const OrderedJson& events, std::uint64_t next) {
     if (away_ && known_) say("back", "answers again");
     if (after_ > 0 && !begins_with_newest(events)) {
       after_ = 0;
       return;
     }
     const std::string seen = after_ > 0 ? "" : newest_;
-    for (const Json& event : events) {
+    for (const OrderedJson& event : events) {
       if (event.at("number").get<std::uint64_t>() <= after_) continue;
       auto time = event.at("time").get<std::string>();
       if (!skip_ && time > seen) show(event);
@@ -91,7 +91,7 @@ class Follower {
     known_ = true;
   }
 
-  [[nodiscard]] bool begins_with_newest(const Json& events) const {
+  [[nodiscard]] bool begins_with_newest(const OrderedJson& events) const {
     return !events.empty() && events.front().at("number").get<std::uint64_t>() == after_ &&
            events.front().at("time").get<std::string>() == newest_;
   }
@@ -103,14 +103,14 @@ class Follower {
     after_ = 0;
   }
 
-  void show(const Json& event) {
+  void show(const OrderedJson& event) {
     if (!json_) {
       return print(event.at("time").get<std::string>(), event.at("term").get<std::uint64_t>(),
                    event.at("text").get<std::string>());
     }
-    Json line{{"node", server_.id}, {"server", server_.place.text()}};
+    OrderedJson line{{"node", server_.id}, {"server", server_.place.text()}};
     line.update(event);
-    fmt::print("{}\n", line.dump(-1, ' ', false, Json::error_handler_t::replace));
+    fmt::print("{}\n", line.dump(-1, ' ', false, OrderedJson::error_handler_t::replace));
     flush();
   }
 

@@ -27,11 +27,6 @@ void ElectionApi::ask(advanced_bully::Request request, const Respond& answer,
 
 void ElectionApi::act(const std::string& key, const net::HttpRequest& request,
                       const Respond& answer) {
-  const auto& limits = election_.machine_config().resource;
-  if (key.empty() || key.size() + request.body.size() > limits.bytes)
-    return answer(refused(400, fmt::format("a key is not empty, and has with its value at most {} "
-                                           "bytes",
-                                           limits.bytes)));
   ask(advanced_bully::Guard{key, request.body}, answer,
       [this, answer, target = request.target](auto&& reply) {
         answer(reply ? response_of(*reply, target) : unknown("timed_out"));
@@ -62,17 +57,6 @@ net::HttpResponse ElectionApi::elsewhere(NodeId leader, const std::string& targe
     return response;
   }
   return failed("no_leader");
-}
-
-net::HttpResponse ElectionApi::kept(const std::string& key) const {
-  const auto& values = election_.machine().resource().kept();
-  const auto* value = values.find(key);
-  if (value == nullptr) return answers::json(404, {{"outcome", "missing"}});
-  return {
-      200,
-      "application/octet-stream",
-      value->value,
-      {{"X-Fencing-Token", fmt::format("{}.{}", value->token.epoch.value(), value->token.number)}}};
 }
 
 std::string ElectionApi::events_json(const net::HttpRequest& request) const {

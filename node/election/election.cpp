@@ -202,7 +202,9 @@ void Election::tell(const audit::What& what) {
   const Kind kind = audit::kind_of(what);
   const bool bad = kind == Kind::byzantine_detected || kind == Kind::quorum_failed ||
                    kind == Kind::token_refused || kind == Kind::node_failed;
-  const auto say = bad ? &net::Log::warning : &net::Log::info;
+  const auto say = bad                             ? &net::Log::warning
+                   : kind == Kind::critical_action ? &net::Log::debug
+                                                   : &net::Log::info;
   (log_.*say)("election", {{"event", name_of(kind)}, {"text", to_text(what)}});
 }
 

@@ -42,6 +42,10 @@ class Election final : public GuestHost<advanced_bully::AdvancedBully> {
 
   // Of those since the start, the newest behind that one, oldest first.
   [[nodiscard]] std::vector<audit::Event> after(audit::Sequence sequence) const;
+  // The newest of them, which is durable.
+  [[nodiscard]] audit::Sequence last_written() const {
+    return events_.empty() ? audit::Sequence() : events_.back().sequence;
+  }
   void watch(Watcher watcher) { watcher_ = std::move(watcher); }
   [[nodiscard]] std::uint64_t count(audit::Kind kind) const;  // since the start
 

@@ -15,6 +15,7 @@ class ElectionPart final : public GuestPart {
   static constexpr Guest kind = Guest::election;
   [[nodiscard]] Guest guest() const override { return kind; }
   [[nodiscard]] ElectionApi& api() { return api_; }
+  [[nodiscard]] Election& election() { return election_; }
 
   void start() override { election_.start(); }
   bool deliver(NodeId from, std::string_view message) override {

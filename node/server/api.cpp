@@ -51,13 +51,16 @@ net::HttpResponse wrong_method(const Call& call, const std::string& path) {
 }  // namespace
 
 Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway,
-         Events& events, const net::LogStore& store, const Guests& guests, Pause pause)
+         Events& events, const net::LogStore& store, const Guests& guests,
+         const Leadership* leadership, Pause pause)
     : config_(config),
       host_(host),
       gateway_(gateway),
       events_(events),
       store_(store),
       guests_(guests),
+      leadership_(leadership),
+      critical_(leadership == nullptr ? nullptr : &guests.find<ElectionPart>()->election()),
       access_(config, look_up_with(io)),
       pause_(std::move(pause)),
       started_(net::now()),
@@ -68,6 +71,12 @@ Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& g
   });
   for (const auto& part : parts_) part->tell(*this);
   host_.on_members([this] { access_.know(host_.members()); });
+}
+
+void Api::end_of_burst() {
+  while (!ungranted_.empty() && ungranted_.front()()) ungranted_.pop_front();
+  critical_.end_of_burst();
+  reads_.end_of_burst();
 }
 
 GuestPart* Api::part_of(Guest guest) const {
@@ -107,7 +116,7 @@ void Api::handle(Request&& request, net::HttpAnswer answer) {
   if (call == nullptr)
     return answer(refused(404, "there is no " + request.path + "; GET /v1 lists what there is"));
   if (caller == Caller::admin && request.method == "OPTIONS") return answer(allow_orders());
-  if (!answers(*call, request.method)) return answer(wrong_method(*call, request.path));
+  if (!has_method(*call, request.method)) return answer(wrong_method(*call, request.path));
   if (caller == Caller::admin) {
     if (auto no = refusal(request)) return answer(std::move(*no));
   }

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <ctime>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
@@ -14,10 +15,13 @@
 #include "node/guest/part.hpp"
 #include "node/server/access.hpp"
 #include "node/server/calls.hpp"
+#include "node/server/critical_actions.hpp"
 #include "node/server/events.hpp"
+#include "node/server/follower_reads.hpp"
 #include "node/server/gateway.hpp"
 #include "node/server/guests.hpp"
 #include "node/server/host.hpp"
+#include "node/server/leadership.hpp"
 
 namespace lockstep::node {
 
@@ -27,7 +31,7 @@ class Api final : public Streams {
   using Pause = std::function<void(Duration)>;
 
   Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway, Events& events,
-      const net::LogStore& store, const Guests& guests, Pause pause);
+      const net::LogStore& store, const Guests& guests, const Leadership* leadership, Pause pause);
 
   void handle(net::HttpRequest&& request, net::HttpAnswer answer);
   [[nodiscard]] bool accepts_stream(const net::HttpRequest& request);
@@ -37,6 +41,8 @@ class Api final : public Streams {
   }
   // When peers begin to refuse this member's certificate, in seconds since 1970.
   void use_certificate_end(std::time_t end) { certificate_end_ = end; }
+  // Goes on with what waits for the disk, a grant or the leader.
+  void end_of_burst();
   // No longer ready: load balancers look elsewhere.
   void retire() { retired_ = true; }
 
@@ -48,6 +54,9 @@ class Api final : public Streams {
   void run_batch(Exchange& exchange);
   void open_session(Exchange& exchange);
   void run_encoded(Exchange& exchange);
+  void read_guarded(Exchange& exchange);
+  void list_guarded(Exchange& exchange);
+  void write_guarded(Exchange& exchange);  // or deletes
   [[nodiscard]] std::string status_json() const;
   [[nodiscard]] std::string log_json(const net::HttpRequest& request) const;
   [[nodiscard]] std::string events_json(const net::HttpRequest& request) const;
@@ -86,6 +95,16 @@ class Api final : public Streams {
   void run_all(std::shared_ptr<std::vector<kv::Operation>> operations,
                std::shared_ptr<std::string> results, const net::HttpAnswer& answer);
   void record(bool read, Instant begun);
+  // That of its header, if it has one. False: it was refused.
+  [[nodiscard]] bool takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence) const;
+  void submit(kv::Operation operation, Gateway::Done done);
+  void read_here(const net::HttpAnswer& answer, std::function<net::HttpResponse()> show);
+
+  // api_guarded.cpp. The first two have answered where it cannot go on.
+  [[nodiscard]] bool lacks_level(const Exchange& exchange) const;
+  [[nodiscard]] ElectionPart* election_for(const Exchange& exchange) const;
+  void show_guarded(const Exchange& exchange, std::function<net::HttpResponse()> show);
+  void run_guarded(kv::Guard guard, const net::HttpAnswer& answer);
 
   // api_status.cpp
   [[nodiscard]] bool is_left_behind() const;
@@ -102,6 +121,10 @@ class Api final : public Streams {
   const net::LogStore& store_;
   const Guests& guests_;
   const Guests::Parts& parts_ = guests_.parts();
+  const Leadership* leadership_;  // null: no election runs here
+  FollowerReads reads_{config_, host_, gateway_};
+  CriticalActions critical_;
+  std::deque<std::function<bool()>> ungranted_;  // guarded writes; each says whether it went on
   Access access_;
   Pause pause_;
   std::function<net::HttpCounters()> counters_;
@@ -118,6 +141,7 @@ class Api final : public Streams {
 
 // The reply to one attempt, for those who bring their own session, and for operators.
 [[nodiscard]] net::HttpResponse response_of(const kv::Reply& reply);
+[[nodiscard]] net::HttpResponse response_of(const kv::ClientReply& reply);
 // {"outcome":"refused","reason":…}
 [[nodiscard]] net::HttpResponse refused(unsigned status, const std::string& reason);
 

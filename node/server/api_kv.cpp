@@ -11,6 +11,7 @@
 #include "node/config/described_json.hpp"
 #include "node/config/json_bytes.hpp"
 #include "node/server/api.hpp"
+#include "node/server/fencing_header.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -86,17 +87,6 @@ net::HttpResponse too_large() {
   return refused(413, "a value has at most 31 MiB; nothing was changed");
 }
 
-net::HttpResponse response_of(const kv::ClientReply& reply) {
-  return std::visit(
-      Overloaded{[](const kv::Finished& e) { return response_of(e.result); },
-                 [](const kv::Unknown& e) { return unknown(std::string(name_of(e.reason))); },
-                 [](const kv::Failed& e) {
-                   return e.reason == kv::Reason::rejected ? too_large()
-                                                           : failed(std::string(name_of(e.reason)));
-                 }},
-      reply);
-}
-
 const char* why_no_change(raft::NoChange reason) {
   switch (reason) {
     case raft::NoChange::nobody_left: return "no voter would be left";
@@ -116,6 +106,17 @@ const char* why_no_change(raft::NoChange reason) {
 }
 
 }  // namespace
+
+net::HttpResponse response_of(const kv::ClientReply& reply) {
+  return std::visit(
+      Overloaded{[](const kv::Finished& e) { return response_of(e.result); },
+                 [](const kv::Unknown& e) { return unknown(std::string(name_of(e.reason))); },
+                 [](const kv::Failed& e) {
+                   return e.reason == kv::Reason::rejected ? too_large()
+                                                           : failed(std::string(name_of(e.reason)));
+                 }},
+      reply);
+}
 
 net::HttpResponse response_of(const kv::Reply& reply) {
   return std::visit(
@@ -269,14 +270,51 @@ void Api::operate(kv::Operation operation, Exchange& exchange) {
                                   std::to_string(host_.replica().applied().value()));
     return answer(std::move(response));
   }
+  const bool here = config_.follower_reads || request.parameter("follower") != nullptr;
+  if (here && kv::is_read(operation) && !host_.leads() &&
+      host_.raft().level() >= raft::naming_level)
+    return read_here(answer, [this, key = key_in(operation)] {
+      return response_of(host_.replica().store().read(key));
+    });
   if (!kv::is_read(operation) && lacks_room()) return answer(no_room());
   if (go_elsewhere(exchange)) return;
+  std::optional<kv::Fence> fence;
+  if (!kv::is_read(operation) && !takes_fence(exchange, fence)) return;
+  if (fence) operation = fenced(std::move(operation), *fence);
   const auto* once = request.header("idempotency-key");
   if (once == nullptr || kv::is_read(operation)) return run(std::move(operation), answer);
   const auto parsed = parse_idempotency_key(*once);
   if (!parsed)
     return answer(refused(400, "Idempotency-Key is SESSION.SERIAL; POST /v1/sessions opens one"));
   run_once({parsed->first, parsed->second, kv::Serial(0), std::move(operation)}, answer);
+}
+
+bool Api::takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence) const {
+  const auto* header = exchange.request.header("fencing-token");
+  if (header == nullptr) return true;
+  fence = fence_in(*header);
+  if (!fence)
+    exchange.answer(
+        refused(400, "Fencing-Token is EPOCH.NUMBER or ISSUER:EPOCH.NUMBER, such as 9.2"));
+  return fence && !lacks_level(exchange);
+}
+
+void Api::submit(kv::Operation operation, Gateway::Done done) {
+  if (!kv::needs_fencing(operation)) return gateway_.run(std::move(operation), std::move(done));
+  const auto attempt = [this, done](kv::Operation write, const CriticalActions::Ended& ended) {
+    gateway_.run(std::move(write), [done, ended](const kv::ClientReply& reply) {
+      ended(reply);
+      done(reply);
+    });
+  };
+  if (!critical_.begin(std::move(operation), attempt)) done(kv::Failed{kv::Reason::never_sent});
+}
+
+void Api::read_here(const net::HttpAnswer& answer, std::function<net::HttpResponse()> show) {
+  reads_.wait([this, answer, shown = std::move(show), begun = net::now()](bool is_current) {
+    if (is_current) record(true, begun);
+    answer(is_current ? shown() : failed("timed_out"));
+  });
 }
 
 void Api::record(bool read, Instant begun) {
@@ -286,7 +324,7 @@ void Api::record(bool read, Instant begun) {
 void Api::run(kv::Operation operation, const net::HttpAnswer& answer) {
   const Instant begun = net::now();
   const bool read = kv::is_read(operation);
-  gateway_.run(std::move(operation), [this, answer, begun, read](const kv::ClientReply& reply) {
+  submit(std::move(operation), [this, answer, begun, read](const kv::ClientReply& reply) {
     if (std::holds_alternative<kv::Finished>(reply)) record(read, begun);
     answer(response_of(reply));
   });
@@ -295,9 +333,21 @@ void Api::run(kv::Operation operation, const net::HttpAnswer& answer) {
 void Api::run_once(kv::ClientRequest request, const net::HttpAnswer& answer) {
   const NodeId leader = host_.raft().leader();
   if (leader == nobody) return answer(failed("no_leader"));
-  gateway_.ask_once(leader, std::move(request), [answer](std::optional<kv::Reply>&& reply) {
-    answer(reply ? response_of(*reply) : unknown("timed_out"));
-  });
+  kv::Operation operation = std::exchange(request.operation, {});
+  auto attempt = [this, leader, request, answer](kv::Operation write,
+                                                 const CriticalActions::Ended& ended) mutable {
+    request.operation = std::move(write);
+    gateway_.ask_once(
+        leader, std::move(request), [answer, ended](std::optional<kv::Reply>&& reply) {
+          const auto* completed = reply ? std::get_if<kv::Completed>(&*reply) : nullptr;
+          if (ended)
+            ended(completed != nullptr ? kv::ClientReply(kv::Finished{completed->result})
+                                       : kv::Unknown{});
+          answer(reply ? response_of(*reply) : unknown("timed_out"));
+        });
+  };
+  if (!kv::needs_fencing(operation)) return attempt(std::move(operation), nullptr);
+  if (!critical_.begin(std::move(operation), attempt)) answer(failed("never_sent"));
 }
 
 void Api::open_session(Exchange& exchange) {
@@ -340,6 +390,8 @@ void Api::run_batch(Exchange& exchange) {
   const Json json = Json::parse(exchange.request.body, nullptr, false);
   if (!json.is_object() || !json.contains("operations") || !json["operations"].is_array())
     return answer(refused(400, R"(a batch is {"operations":[…]})"));
+  std::optional<kv::Fence> fence;
+  if (!takes_fence(exchange, fence)) return;
   auto operations = std::make_shared<std::vector<kv::Operation>>();
   for (const Json& one : json["operations"]) {
     auto operation = operation_of(one);
@@ -347,7 +399,7 @@ void Api::run_batch(Exchange& exchange) {
       return answer(refused(
           400, fmt::format("operations[{}] {}; nothing of the batch was done", operations->size(),
                            operation ? "has none: " + key_rule() : "is none")));
-    operations->push_back(std::move(*operation));
+    operations->push_back(fence ? fenced(std::move(*operation), *fence) : std::move(*operation));
   }
   if (lacks_room()) return answer(no_room());
   if (go_elsewhere(exchange)) return;
@@ -362,7 +414,7 @@ void Api::run_all(std::shared_ptr<std::vector<kv::Operation>> operations,
     return answer({200, "application/json", R"({"results":[)" + *results + "]}", {}});
   kv::Operation next = std::move(operations->back());
   operations->pop_back();
-  gateway_.run(std::move(next), [=, this](const kv::ClientReply& reply) {
+  submit(std::move(next), [=, this](const kv::ClientReply& reply) {
     if (!results->empty()) *results += ',';
     if (const auto* finished = std::get_if<kv::Finished>(&reply)) {
       *results += dumped(result_json(finished->result));

@@ -132,6 +132,9 @@ std::string Api::metrics_text() const {
   out.value(static_cast<double>(host_.replica().store().data().size()));
   out.metric("lockstep_kv_sessions", "gauge", "Sessions in the store.");
   out.value(static_cast<double>(host_.replica().store().session_count()));
+  out.metric("lockstep_kv_follower_reads_total", "counter",
+             "Reads answered here at an index that the leader named.");
+  out.value(static_cast<double>(reads_.answered()));
   if (certificate_end_) {
     out.metric("lockstep_certificate_end_time_seconds", "gauge",
                "Peers refuse this member's certificate from then on, in seconds since 1970.");

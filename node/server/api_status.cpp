@@ -140,6 +140,7 @@ std::string Api::status_json() const {
     const auto guest = static_cast<Guest>(place);
     json[std::string(name_of(guest))] = part_of(guest) != nullptr;
   }
+  if (leadership_ != nullptr) json["leaders"] = leadership_->json();
   return dumped(json);
 }
 

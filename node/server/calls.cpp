@@ -114,12 +114,16 @@ constexpr Call table[] = {
     {"POST", "/v1/election/start", Caller::client, no_body,
      "stands for election unless a leader is heard",
      [](ElectionPart& part, Exchange& e) { part.api().start(e.answer); }},
-    {"GET", "/v1/guarded/{key}", Caller::client, no_body,
-     "what this member's guarded resource keeps",
-     [](ElectionPart& part, Exchange& e) { e.answer(part.api().kept(e.name)); }},
+    {"GET", "/v1/guarded", Caller::client, no_body, "the guarded values, by key",
+     [](Api& api, Exchange& e) { api.list_guarded(e); }},
+    {"GET", "/v1/guarded/{key}", Caller::client, no_body, "a guarded value and its token",
+     [](Api& api, Exchange& e) { api.read_guarded(e); }},
     {"POST", "/v1/guarded/{key}", Caller::client, fencing::Limits{}.bytes,
-     "acts on the guarded resources",
-     [](ElectionPart& part, Exchange& e) { part.api().act(e.name, e.request, e.answer); }},
+     "the elected leader writes a guarded value",
+     [](Api& api, Exchange& e) { api.write_guarded(e); }},
+    {"DELETE", "/v1/guarded/{key}", Caller::client, no_body,
+     "the elected leader deletes a guarded value",
+     [](Api& api, Exchange& e) { api.write_guarded(e); }},
     {"POST", "/v1/admin/hand_over", Caller::admin, no_body,
      "the elected leader resigns for another one",
      [](ElectionPart& part, Exchange& e) { part.api().hand_over(e.answer); }},
@@ -164,7 +168,7 @@ std::string_view name_of(Caller caller) {
 
 std::span<const Call> calls() { return table; }
 
-bool answers(const Call& call, std::string_view method) {
+bool has_method(const Call& call, std::string_view method) {
   return call.method == method || (call.method == "GET" && method == "HEAD");
 }
 
@@ -175,7 +179,7 @@ const Call* find_call(std::string_view method, std::string_view path) {
     if (!call.path.fits(path)) continue;
     // GET of /v1/files/a/fetch means no file "a/fetch".
     if (near != nullptr && near->path.has_name() && near->path.text() != call.path.text()) break;
-    if (answers(call, method)) return &call;
+    if (has_method(call, method)) return &call;
     if (near == nullptr) near = &call;
   }
   return near;

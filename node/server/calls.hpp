@@ -78,7 +78,7 @@ inline constexpr const char* events_stream = "/v1/events/stream";  // a WebSocke
 [[nodiscard]] std::span<const Call> calls();
 // That call, or one of another method at the same path, or nullptr.
 [[nodiscard]] const Call* find_call(std::string_view method, std::string_view path);
-[[nodiscard]] bool answers(const Call& call, std::string_view method);
+[[nodiscard]] bool has_method(const Call& call, std::string_view method);
 // "GET, HEAD, PUT, DELETE": what can be done where `call` is.
 [[nodiscard]] std::string methods_beside(const Call& call);
 

@@ -14,7 +14,7 @@ using Names = std::set<std::string>;
 std::string found(const char* method, const char* path) {
   const Call* const call = find_call(method, path);
   if (call == nullptr) return "none";
-  return std::string(answers(*call, method) ? "" : "not ") + std::string(call->method) + " " +
+  return std::string(has_method(*call, method) ? "" : "not ") + std::string(call->method) + " " +
          std::string(call->path.text());
 }
 

@@ -43,7 +43,9 @@ Gateway::Gateway(net::asio::io_context& io, const Config& config, std::uint64_t 
               kv::Client(NodeId(client_base + config.id.value()), servers_of(config),
                          client_config(config), seed),
               *this),
-      expiry_(io) {
+      expiry_(io),
+      // A reply to what was asked before a restart must not pass for one to this start.
+      last_(seed % (std::uint64_t{1} << 46)) {
   client_.start({});
 }
 

@@ -22,6 +22,14 @@ class Guests {
   Guests(const GuestPart::Setting& node, std::optional<quorum::Keyring> keyring, Host& host);
 
   [[nodiscard]] const Parts& parts() const { return parts_; }
+  // Null: this node runs none.
+  template <class Part>
+  [[nodiscard]] Part* find() const {
+    for (const auto& part : parts_) {
+      if (part->guest() == Part::kind) return static_cast<Part*>(part.get());
+    }
+    return nullptr;
+  }
   void start();         // after the host's
   void end_of_burst();  // likewise
   // What a change of members waits for here, at its leader; empty: none does.

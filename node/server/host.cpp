@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::uint64_t number_bits = 48;
 constexpr std::uint64_t number_mask = (std::uint64_t{1} << number_bits) - 1;
-// Numbers of the gateway count from 1.
+// Numbers of the gateway stay far below it.
 constexpr std::uint64_t no_reply_wanted = number_mask;
 // Set in the number of what is asked of another member: the asker knows kv::TooLarge. A member that
 // does not echoes it like the rest.

@@ -80,7 +80,10 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
               gateway_->heard(from, number, std::move(reply));
             }),
       guests_({io_, config_, host_.members(), store_, log}, std::move(keyring), host_),
-      api_(io_, config_, host_, *gateway_, events_, store_.segments(), guests_,
+      leadership_(config.election.mode
+                      ? std::make_unique<Leadership>(config_, host_, *gateway_, guests_, events_)
+                      : nullptr),
+      api_(io_, config_, host_, *gateway_, events_, store_.segments(), guests_, leadership_.get(),
            [this](Duration time) { pause_ = time; }),
       http_(
           io_, http_options(config),
@@ -140,6 +143,8 @@ bool Node::end_of_burst() {
   log_.set_term(host_.raft().term().value());
   host_.end_of_burst(loop_);
   guests_.end_of_burst();
+  if (leadership_) leadership_->end_of_burst();
+  api_.end_of_burst();
   if (!host_.leads() && host_.is_shut_out()) gateway_->give_up();
   host_.transport().flush();
   if (store_.segments().wants_segment())
@@ -215,6 +220,7 @@ void Node::shut_down() {
   log_.info("shutting down");
   tell_systemd("STOPPING=1");
   api_.retire();
+  if (leadership_) leadership_->retire();
   host_.lay_down();
   for (const auto& part : guests_.parts()) part->lay_down();
   http_.drain([this] { drained_ = true; });

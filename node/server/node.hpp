@@ -68,6 +68,7 @@ class Node {
   std::unique_ptr<Gateway> gateway_;
   Host host_;
   Guests guests_;
+  std::unique_ptr<Leadership> leadership_;  // where an election runs
   Api api_;
   net::HttpServer http_;
   net::asio::signal_set signals_;

@@ -151,6 +151,27 @@ def check_recovered(build, release, folder, programs):
               cluster.logs())
 
 
+def check_guarded_values(build, release, folder, released, ours):
+    """The released program guards two values, each while another member is away."""
+    with tarfile.open(release / "data.tar.xz") as archive:
+        archive.extractall(folder)
+    for away in (1, 2):
+        with Released(folder, dict.fromkeys(MEMBERS, released)) as cluster:
+            cluster.processes[away].kill()
+            check(until(lambda: any(ask(api, "POST", f"/v1/guarded/without-{away}", b"v").status == 200
+                                    for api in cluster.api.values())), "a value is guarded", cluster.logs())
+    with Released(folder, ours) as cluster:
+        check(until(lambda: cluster.get(3, "/v1/guarded/without-1").body == b"v"), "it is read before the upgrade")
+        check(b"upgrade --finish" in cluster.get(3, "/v1/guarded").body, "a list has to wait for that")
+        ctl = Ctl(build / "lockstepctl", cluster.api.values())
+        until(lambda: ctl("upgrade", "--finish", "--token", TOKEN).code == 0)
+        for n in MEMBERS:
+            def listed():
+                return cluster.get(n, "/v1/guarded?prefix=without").json()
+            check(until(lambda: listed().get("not_taken_over") == []) and len(listed()["values"]) == 2,
+                  f"afterwards member {n} has both", listed())
+
+
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
     releases = sorted(RELEASED.glob("*/data.tar.xz"))
@@ -172,6 +193,7 @@ def main():
                 shutil.copyfileobj(source, target)
             os.chmod(program, 0o755)
             check_release(build, release, folder / "both", {**ours, 1: str(program)}, "one member of that version")
+            check_guarded_values(build, release, folder / "guarded", str(program), ours)
     return report()
 
 
