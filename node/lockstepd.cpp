@@ -150,6 +150,7 @@ node::Loaded load_and_join(Flags& flags) {
   const node::Joined joined = node::join(loaded.config);
   flags.keys.emplace_back("cluster", joined.cluster);
   flags.keys.emplace_back("members", joined.members);
+  if (!joined.key.empty()) flags.keys.emplace_back("join_key", joined.key);
   return node::load_config(flags.file, lockstep_environment(), flags.keys);
 }
 

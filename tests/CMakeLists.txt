@@ -145,6 +145,9 @@ if(LOCKSTEP_NODE)
                                       $<TARGET_FILE_DIR:lockstepd>)
   add_test(NAME node.files COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/files_test.py
                                    $<TARGET_FILE_DIR:lockstepd>)
+  add_test(NAME node.file_network COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/file_network_test.py
+                                          $<TARGET_FILE_DIR:lockstepd>)
+  set_tests_properties(node.file_network PROPERTIES TIMEOUT 180)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/node/calls_test.py)
     add_test(NAME node.calls COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/calls_test.py
                                      $<TARGET_FILE_DIR:lockstepd>)

@@ -17,7 +17,7 @@ std::string_view refusal(const SearchConfig& config) {
   if (config.ttl == 0 || config.ttl > config.max_ttl) return "ttl must be 1 to max_ttl";
   if (config.max_steps == 0 || config.max_steps > 255) return "max_steps must be 1 to 255";
   if (config.walkers == 0) return "walkers must be above 0; 4 is usual";
-  if (config.max_open == 0) return "max_open must be above 0; 5 is usual";
+  if (config.max_open == 0) return "max_open must be above 0; 40 is usual";
   if (config.answers_within <= Duration(0)) return "answers_within must be above 0";
   if (config.ring_wait <= Duration(0)) return "ring_wait must be above 0";
   if (config.settles_after < Duration(0)) return "settles_after must be 0 or more";
@@ -40,6 +40,7 @@ std::string_view refusal(const TransferConfig& config) {
   if (config.chunk_timeout <= Duration(0)) return "chunk_timeout must be above 0";
   if (config.patience == 0) return "patience must be above 0; 3 is usual";
   if (config.retry <= Duration(0)) return "retry must be above 0";
+  if (config.first_searches == 0) return "first_searches must be above 0; 3 is usual";
   if (config.max_searches == 0) return "max_searches must be above 0";
   return {};
 }

@@ -28,11 +28,11 @@ struct SearchConfig {
   std::uint8_t max_ttl = 7;                // hops passed on for others: what goes farther is cut
   std::uint16_t max_steps = 64;            // of a walker
   std::uint32_t walkers = 4;               // of a search by walkers
-  std::uint32_t max_open = 5;              // searches open at a time; others wait …
+  std::uint32_t max_open = 40;             // searches open at a time; others wait …
   std::uint32_t max_waiting = 32;          // … up to so many, and are refused beyond
   Duration answers_within = seconds(1);    // how long a search waits for hits
   Duration ring_wait = milliseconds(250);  // the same for one ring of an expanding search
-  Duration settles_after = milliseconds(200);  // since its first hit, a fetch chooses and begins
+  Duration settles_after = milliseconds(200);  // since its first hit, a search answers
   std::uint32_t max_hits = 64;         // a search takes, and a node sends back for another's query
   bool direct_hits = false;            // straight to the asker, not along the way the query came
   Duration seen_for = seconds(10);     // a query is remembered, at least
@@ -44,7 +44,7 @@ struct SearchConfig {
 
 struct TransferConfig {
   std::uint32_t max_files = 4096;       // in the index
-  std::uint32_t max_fetches = 4;        // at a time; more are refused
+  std::uint32_t max_fetches = 4;        // at a time; others wait
   std::uint32_t max_sources = 8;        // of one file at a time
   std::uint32_t window = 4;             // chunks asked of one source at a time
   std::uint32_t max_writing = 64;       // chunks of one file that wait for the disk
@@ -52,6 +52,8 @@ struct TransferConfig {
   std::uint32_t patience = 3;           // time-outs in a row after which a source is dropped
   Duration retry = seconds(1);          // between two searches for sources
   std::uint32_t max_searches = 30;      // in vain, one after the other: the fetch fails
+  std::uint32_t first_searches = 3;     // the same while nothing of the file is here
+  std::uint32_t max_queued = 256;       // fetches that wait; more are refused
   friend bool operator==(const TransferConfig&, const TransferConfig&) = default;
 };
 

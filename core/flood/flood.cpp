@@ -36,6 +36,7 @@ void Flood::step(Instant now, const Event<Alphabet>& event, Out& out) {
 void Flood::follow_up(Instant now, Out& out) {
   do {
     for (const auto& sought : searches_.sought()) transfers_.found(now, sought, out);
+    transfers_.begin_queued(now, out);
     while (const auto title = transfers_.wants_search(now)) {
       if (!searches_.seek(now, *title, directory_, out)) transfers_.search_later(now, *title);
     }
@@ -73,7 +74,7 @@ void Flood::hear(Instant now, NodeId from, const Query& query, Out& out) {
 // A file on its way here is as good as one that is whole: its finder takes what is there.
 std::vector<Listing> Flood::look_up(By by, const std::string& text) const {
   auto files = index().find(by, text, most_listings);
-  if (files.empty() && by == By::name) {
+  if (by == By::name && files.size() < most_listings) {
     if (auto partly = transfers_.partly(text)) files.push_back(std::move(*partly));
   }
   return files;

@@ -3,9 +3,22 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "core/flood/case_folding.hpp"
 #include "core/flood/names.hpp"
 
 namespace lockstep::flood {
+namespace {
+
+// Stands among the words, none of which has a slash.
+std::string key_of_name(std::string_view name) { return "/" + case_folded(without_folders(name)); }
+
+std::vector<std::string> keys_of_file(std::string_view name) {
+  std::vector<std::string> keys = words_of(name);
+  keys.push_back(key_of_name(name));
+  return keys;
+}
+
+}  // namespace
 
 std::vector<Listing>::const_iterator Index::place_of(std::string_view name) const {
   return std::lower_bound(
@@ -21,7 +34,7 @@ const Listing* Index::find(std::string_view name) const {
 void Index::put(Listing listing) {
   check(refusal_of_name(listing.title).empty(), "a file in the index has a name");
   remove(listing.title);
-  for (std::string& word : words_of(listing.title)) {
+  for (std::string& word : keys_of_file(listing.title)) {
     Word entry(std::move(word), listing.title);
     words_.insert(std::lower_bound(words_.begin(), words_.end(), entry), std::move(entry));
   }
@@ -31,7 +44,7 @@ void Index::put(Listing listing) {
 void Index::remove(std::string_view name) {
   const auto place = place_of(name);
   if (place == files_.end() || place->title != name) return;
-  for (std::string& word : words_of(name)) {
+  for (std::string& word : keys_of_file(name)) {
     const Word entry(std::move(word), name);
     words_.erase(std::lower_bound(words_.begin(), words_.end(), entry));
   }
@@ -50,6 +63,10 @@ std::vector<Listing> Index::find(By by, std::string_view text, std::size_t most)
   if (files_.empty() || most == 0) return found;
   if (by == By::name) {
     if (const Listing* file = find(text)) found.push_back(*file);
+    for (const std::string_view name : names_with(key_of_name(text))) {
+      if (found.size() < most && name != text && answers_to(name, text))
+        found.push_back(*find(name));
+    }
     return found;
   }
   const auto words = words_of(text);

@@ -33,8 +33,8 @@ class Index {
   void put(Listing listing);
   void remove(std::string_view name);
 
-  // At most `most`, by name. By::name: the file of exactly that name. By::words: files whose names
-  // have all the words of the text.
+  // At most `most`, by name. By::name: files that answer to it (core/flood/names.hpp), the one of
+  // exactly that name first. By::words: files whose names have all the words of the text.
   [[nodiscard]] std::vector<Listing> find(By by, std::string_view text, std::size_t most) const;
   [[nodiscard]] const Listing* find(std::string_view name) const;
   [[nodiscard]] std::size_t size() const { return files_.size(); }

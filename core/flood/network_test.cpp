@@ -109,7 +109,7 @@ TEST_CASE(
     config.search.direct_hits = round % 2 == 0;
     Network network(links, config);
     network.reached[1] = true;
-    (void)network.step(1, request(5, Search{.text = "song.mp3", .ttl = ttl}));
+    (void)network.step(1, request(5, Search{.text = "song.mp3", .ttl = ttl, .everywhere = true}));
     network.settle();
     const auto [reached, messages] = search(links, ttl);
     CHECK(network.reached == reached);

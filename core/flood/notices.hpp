@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "core/base/machine.hpp"
+#include "core/flood/requests.hpp"
 #include "core/flood/types.hpp"
 
 namespace lockstep::flood {
@@ -101,8 +102,19 @@ struct FileFinished {
   static constexpr void fields(auto& self, auto&& visit) { visit("file", self.file); }
   friend bool operator==(const FileFinished&, const FileFinished&) = default;
 };
+// A search that was answered has heard of one more.
+struct FoundLater {
+  QueryId query;
+  Source source;
+  static constexpr std::string_view name = "found_later";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("query", self.query);
+    visit("source", self.source);
+  }
+  friend bool operator==(const FoundLater&, const FoundLater&) = default;
+};
 
 using Notice = std::variant<NeighbourJoined, NeighbourLost, QueryStarted, SearchEnded, QueryDropped,
-                            FetchBegan, Progress, SourceDropped, FileFinished>;
+                            FetchBegan, Progress, SourceDropped, FileFinished, FoundLater>;
 
 }  // namespace lockstep::flood

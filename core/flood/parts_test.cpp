@@ -15,14 +15,27 @@
 namespace lockstep::flood {
 namespace {
 
-TEST_CASE("a name is no path, and not hidden") {
+TEST_CASE("a name stays below the shared folder, and is not hidden") {
   CHECK(refusal_of_name("video especial.mp4").empty());
-  CHECK(refusal_of_name("a..b").empty());
-  for (const char* bad : {"", ".", "..", ".hidden", "../up", "a/b", "a\\b", "a\nb", "\x7F"})
+  CHECK(refusal_of_name("films/a..b").empty());
+  for (const char* bad : {"", ".", "..", ".hidden", "../up", "a/../b", "a/..", "a/./b", "/a", "a/",
+                          "a//b", "a/.git/b", "a\\b", "a\nb", "\x7F"})
     CHECK_FALSE(refusal_of_name(bad).empty());
   CHECK_FALSE(refusal_of_name(std::string("a\0b", 3)).empty());
   CHECK(refusal_of_name(std::string(128, 'x')).empty());
   CHECK_FALSE(refusal_of_name(std::string(129, 'x')).empty());
+}
+
+TEST_CASE("a file answers to its name with all its folders or none, in any case") {
+  CHECK(answers_to("Música/Canción Ñ.mp3", "CANCIÓN ñ.MP3"));
+  CHECK(answers_to("Música/a", "MÚSICA/A"));
+  CHECK(answers_to("Straße οδός ёж ａ 𐐨 ā", "STRASSE ΟΔΌΣ ЁЖ Ａ 𐐀 Ā"));
+  CHECK_FALSE(answers_to("ā", "ă"));
+  CHECK_FALSE(answers_to("año", "ano"));
+  CHECK_FALSE(answers_to("a/b/c", "b/c"));
+  CHECK_FALSE(answers_to("c", "b/c"));
+  for (const char* no_text : {"\xC3", "\xE0\x81\x81", "\xFF\x80", "\xF0\x90z"})
+    CHECK(words_of(no_text) == std::vector<std::string>{no_text});
 }
 
 TEST_CASE("words are runs of letters and digits, in lower case, each once") {

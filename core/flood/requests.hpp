@@ -46,14 +46,15 @@ struct Unshare {
   static constexpr void fields(auto& self, auto&& visit) { visit("title", self.title); }
   friend bool operator==(const Unshare&, const Unshare&) = default;
 };
-// Answered with Found, at once where something is found here.
+// Answered with Found: at once where something is found here, otherwise settles_after its first
+// hit. It listens on, and tells of further sources by FoundLater.
 struct Search {
   std::string text;
   By by = By::name;
   Strategy strategy = Strategy::flood;
   std::uint8_t ttl = 0;           // 0: the configured one; of a walker, its steps
   std::uint16_t permille = 1000;  // percolation: chance that a peer passes it on to a neighbour
-  bool everywhere = false;        // asks others even if something is found here
+  bool everywhere = false;        // asks others even if it is here, and waits for all hits
   static constexpr std::string_view name = "search";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("text", self.text);
@@ -66,7 +67,8 @@ struct Search {
   friend bool operator==(const Search&, const Search&) = default;
 };
 // Find the file of that name, take it from whoever has it, and offer it. Of several files of one
-// name the one with the most sources. Answered with Fetched when it is whole and durable.
+// name the one with the most sources. Answered with Fetched when it is whole and durable. It gets
+// the name that is asked for, whatever name it answers to that with elsewhere.
 struct Fetch {
   std::string title;
   static constexpr std::string_view name = "fetch";
@@ -82,8 +84,12 @@ struct Done {
 };
 struct Refused {
   std::string why;
+  bool busy = false;  // too much is asked at once; it may be asked again
   static constexpr std::string_view name = "refused";
-  static constexpr void fields(auto& self, auto&& visit) { visit("why", self.why); }
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("why", self.why);
+    visit("busy", self.busy);
+  }
   friend bool operator==(const Refused&, const Refused&) = default;
 };
 // A file at somebody who says that it has it.
@@ -99,8 +105,12 @@ struct Source {
 };
 struct Found {
   std::vector<Source> sources;  // those here first, then in the order they came
+  QueryId listening{};          // under which more may come; 0: the search is over
   static constexpr std::string_view name = "found";
-  static constexpr void fields(auto& self, auto&& visit) { visit("sources", self.sources); }
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("sources", self.sources);
+    visit("listening", self.listening);
+  }
   friend bool operator==(const Found&, const Found&) = default;
 };
 struct Fetched {

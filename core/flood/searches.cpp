@@ -32,16 +32,19 @@ void Searches::ask(Instant now, RequestId request, const Search& search, std::ve
   } else if (waiting_.size() < config_.max_waiting) {
     waiting_.push_back(std::move(open));
   } else {
-    answer(Refused{"as many searches are open and waiting as this peer takes"});
+    answer(Refused{"as many searches are open and waiting as this peer takes", true});
   }
 }
 
 bool Searches::seek(Instant now, const std::string& title, Directory& directory, Out& out) {
-  if (open_.size() >= config_.max_open) return false;
-  Search search;
-  search.text = title;
-  begin(now, {.request = {}, .search = std::move(search), .query = {}, .until = {}, .sources = {}},
-        directory, out);
+  if (open_.size() >= config_.max_open && waiting_.size() >= config_.max_waiting) return false;
+  Open open;
+  open.search.text = title;
+  if (open_.size() >= config_.max_open) {
+    waiting_.push_back(std::move(open));
+    return true;
+  }
+  begin(now, std::move(open), directory, out);
   arm(out);
   return true;
 }
@@ -97,6 +100,7 @@ void Searches::end(std::size_t place, Out& out) {
   open_.erase(open_.begin() + static_cast<std::ptrdiff_t>(place));
   out.push_back(Notify<Notice>{SearchEnded{
       .query = open.query, .sources = static_cast<std::uint32_t>(open.sources.size())}});
+  if (open.answered) return;
   if (open.request) {
     out.push_back(Answer<Reply>{.id = *open.request, .reply = Found{std::move(open.sources)}});
   } else {
@@ -104,9 +108,11 @@ void Searches::end(std::size_t place, Out& out) {
   }
 }
 
-void Searches::settle(Open& open) {
+void Searches::settle(Open& open, Out& out) {
   open.settles = open.until;
-  sought_.push_back({open.search.text, open.sources, false});
+  if (!open.request) return sought_.push_back({open.search.text, open.sources, false});
+  open.answered = true;
+  out.push_back(Answer<Reply>{.id = *open.request, .reply = Found{open.sources, open.query}});
 }
 
 void Searches::next(Instant now, Directory& directory, Out& out) {
@@ -139,7 +145,7 @@ void Searches::fire(Instant now, TimerEpoch epoch, Directory& directory, Out& ou
   for (std::size_t place = open_.size(); place-- > 0;) {
     Open& open = open_[place];
     if (open.until > now) {
-      if (open.settles && *open.settles <= now) settle(open);
+      if (open.settles && *open.settles <= now) settle(open, out);
       continue;
     }
     if (open.search.strategy == Strategy::ring && open.sources.empty() &&
@@ -166,7 +172,9 @@ bool Searches::hear(Instant now, NodeId from, const Query& query, Directory& dir
   }
   if (!acceptable(query, directory)) return false;
   const Duration gap = seconds(1) / config_.query_rate;
-  if (!via->queries.take(now, gap, config_.query_burst)) {
+  // Where all know all, every neighbour repeats every query; that is not its asking.
+  const bool is_repeated = query.spread == Spread::flood && seen_.find(query.id) != nullptr;
+  if (!is_repeated && !via->queries.take(now, gap, config_.query_burst)) {
     out.push_back(Notify<Notice>{QueryDropped{from}});
     return false;
   }
@@ -233,8 +241,8 @@ void Searches::hear(Instant now, NodeId from, const Hit& hit, Directory& directo
   const auto mine = std::find_if(open_.begin(), open_.end(),
                                  [&](const Open& open) { return open.query == hit.query; });
   if (mine == open_.end()) return send_back(hit, directory, out);
-  if (!take(hit, *mine)) {
-    if (mine->request || mine->settles) return;
+  if (!take(hit, *mine, out)) {
+    if (mine->search.everywhere || mine->settles) return;
     mine->settles = now + config_.settles_after;
     return arm(out);
   }
@@ -243,12 +251,13 @@ void Searches::hear(Instant now, NodeId from, const Hit& hit, Directory& directo
 }
 
 // True when it has as many as it takes.
-bool Searches::take(const Hit& hit, Open& open) const {
+bool Searches::take(const Hit& hit, Open& open, Out& out) const {
   for (const Listing& file : hit.files) {
     if (open.sources.size() >= config_.max_hits) return true;
     Source source{.owner = hit.owner, .file = file};
-    if (std::find(open.sources.begin(), open.sources.end(), source) == open.sources.end())
-      open.sources.push_back(std::move(source));
+    if (std::find(open.sources.begin(), open.sources.end(), source) != open.sources.end()) continue;
+    if (open.answered) out.push_back(Notify<Notice>{FoundLater{open.query, source}});
+    open.sources.push_back(std::move(source));
   }
   return open.sources.size() >= config_.max_hits;
 }

@@ -59,7 +59,8 @@ class Searches {
     Instant until;
     std::vector<Source> sources;
     std::uint8_t farthest = 0;         // of rings: how far the last one goes
-    std::optional<Instant> settles{};  // of a fetch, since its first hit; told then, and at the end
+    std::optional<Instant> settles{};  // since its first hit; a fetch is told then, and at the end
+    bool answered = false;             // and it listens on
     friend bool operator==(const Open&, const Open&) = default;
   };
 
@@ -67,7 +68,7 @@ class Searches {
   void begin(Instant now, Open open, Directory& directory, Out& out);
   [[nodiscard]] bool send_out(Instant now, Open& open, Directory& directory, Out& out);
   void end(std::size_t place, Out& out);
-  void settle(Open& open);
+  void settle(Open& open, Out& out);
   void next(Instant now, Directory& directory, Out& out);
   void arm(Out& out);
 
@@ -75,7 +76,7 @@ class Searches {
   void pass_on(NodeId from, const Query& query, const Directory& directory, Out& out);
   void walk_on(NodeId from, const Query& query, const Directory& directory, Out& out);
   void send_back(const Hit& hit, Directory& directory, Out& out);
-  [[nodiscard]] bool take(const Hit& hit, Open& open) const;
+  [[nodiscard]] bool take(const Hit& hit, Open& open, Out& out) const;
 
   NodeId self_;
   SearchConfig config_;

@@ -80,9 +80,9 @@ TEST_CASE("a hit goes back the way its query came, as often as allowed, and nowh
   CHECK(step(peer, t1, from(1, unknown)).empty());
 }
 
-TEST_CASE("a search is answered when its time is over, with what came") {
+TEST_CASE("a search everywhere is answered when its time is over, with what came") {
   Flood peer = linked(3, {1, 2});
-  const Out asked = step(peer, t1, request(5, Search{.text = "song.mp3"}));
+  const Out asked = step(peer, t1, request(5, Search{.text = "song.mp3", .everywhere = true}));
   REQUIRE(asked.size() == 4);  // started, two sends, the alarm
   const Query sent = std::get<Query>(std::get<Send<Message>>(asked[1]).message);
   CHECK(sent.ttl == 3);
@@ -105,6 +105,7 @@ TEST_CASE("what is found here asks nobody, unless everybody is to be asked") {
 
 TEST_CASE("a peer has five searches open; others wait, and more are refused") {
   Config config = quiet();
+  config.search.max_open = 5;
   config.search.max_waiting = 1;
   Flood peer = linked(3, {1}, config);
   for (std::uint64_t id = 1; id <= 5; ++id)

@@ -1,6 +1,7 @@
 // Transfers: files that are on their way here, and their suppliers.
 #include <algorithm>
 
+#include "core/flood/names.hpp"
 #include "core/flood/transfers.hpp"
 
 namespace lockstep::flood {
@@ -33,14 +34,22 @@ void Transfers::found(Instant now, const Searches::Sought& sought, Out& out) {
   if (place >= fetching_.size()) return;
   Fetching& fetching = fetching_[place];
   fetching.searching = !sought.over;
-  take_suppliers(now, fetching, sought);
+  if (fetching.finishing) return;
+  const std::vector<Source> sources = candidates(fetching, sought.sources);
+  if (!fetching.verified && ends_by_name(place, sources, out)) return;
+  take_suppliers(now, fetching, sources);
   if (!sought.over && fetching.suppliers.empty()) return;
-  if (fetching.file && !fetching.verified && find(*fetching.file) != nullptr)
-    return fail(place, "the same file is on its way under another name", out);
+  if (has_twin(fetching)) {  // it is copied when that one is whole
+    fetching.file.reset();
+    fetching.suppliers.clear();
+    fetching.search_at = now + config_.retry;
+    return;
+  }
   if (fetching.suppliers.empty()) fetching.shunned.clear();  // they may have it by then
   if (!fetching.suppliers.empty()) {
     fetching.in_vain = 0;
-  } else if (++fetching.in_vain >= config_.max_searches) {
+  } else if (++fetching.in_vain >= config_.max_searches ||
+             (!fetching.verified && fetching.in_vain >= config_.first_searches)) {
     return fail(place, "nobody has it", out);
   } else {
     fetching.search_at = now + config_.retry;
@@ -55,19 +64,56 @@ void Transfers::found(Instant now, const Searches::Sought& sought, Out& out) {
   work(now, fetching, out);
 }
 
+// Those that may be asked. While no file is chosen for good, the exact name goes before others.
+std::vector<Source> Transfers::candidates(const Fetching& fetching,
+                                          std::vector<Source> sources) const {
+  const auto& shunned = fetching.shunned;
+  std::erase_if(sources, [&](const Source& source) {
+    return !refusal_of_name(source.file.title).empty() ||
+           !answers_to(source.file.title, fetching.title) || source.owner == self_ ||
+           banned(source.owner, source.file.file) ||
+           std::find(shunned.begin(), shunned.end(), source.owner) != shunned.end();
+  });
+  const auto differs = [&](const Source& source) { return source.file.title != fetching.title; };
+  if (!fetching.verified && !std::all_of(sources.begin(), sources.end(), differs))
+    std::erase_if(sources, differs);
+  return sources;
+}
+
+// Where nobody has exactly that name, it may mean a file that is here, or more than one.
+bool Transfers::ends_by_name(std::size_t place, const std::vector<Source>& sources, Out& out) {
+  const Fetching& fetching = fetching_[place];
+  if (!sources.empty() && sources.front().file.title == fetching.title) return false;
+  std::vector<Listing> meant = index_.find(By::name, fetching.title, most_listings);
+  const bool is_here = !meant.empty();
+  for (const Source& source : sources) meant.push_back(source.file);
+  for (const Listing& other : meant) {
+    if (other.file == meant.front().file || other.title == meant.front().title) continue;
+    fail(place, "that may be " + meant.front().title + " or " + other.title + "; say which", out);
+    return true;
+  }
+  if (!is_here) return false;
+  if (fetching.request)
+    out.push_back(Answer<Reply>{.id = *fetching.request, .reply = Fetched{meant.front().file}});
+  forget(place);
+  return true;
+}
+
+// The file that it would begin is on its way under another name.
+bool Transfers::has_twin(const Fetching& fetching) const {
+  if (!fetching.file || fetching.verified) return false;
+  return std::any_of(fetching_.begin(), fetching_.end(), [&](const Fetching& other) {
+    return &other != &fetching && other.file == fetching.file &&
+           !(other.finishing && offered_.contains(*other.file));
+  });
+}
+
 // Of the files of that name the one that most have, where none is chosen yet; the lowest id of
 // these.
-void Transfers::take_suppliers(Instant now, Fetching& fetching, const Searches::Sought& sought) {
+void Transfers::take_suppliers(Instant now, Fetching& fetching,
+                               const std::vector<Source>& sources) {
   FlatMap<FileId, std::uint32_t> owners;
-  const auto serves = [&](const Source& source) {
-    const auto& shunned = fetching.shunned;
-    return source.file.title == fetching.title && source.owner != self_ &&
-           !banned(source.owner, source.file.file) &&
-           std::find(shunned.begin(), shunned.end(), source.owner) == shunned.end();
-  };
-  for (const Source& source : sought.sources) {
-    if (serves(source)) ++owners[source.file.file];
-  }
+  for (const Source& source : sources) ++owners[source.file.file];
   if (!fetching.verified) {
     std::optional<FileId> chosen;
     for (const auto& [file, count] : owners) {
@@ -79,9 +125,9 @@ void Transfers::take_suppliers(Instant now, Fetching& fetching, const Searches::
       fetching.suppliers.clear();
     }
   }
-  for (const Source& source : sought.sources) {
+  for (const Source& source : sources) {
     if (fetching.suppliers.size() >= config_.max_sources) return;
-    if (!serves(source) || source.file.file != fetching.file) continue;
+    if (source.file.file != fetching.file) continue;
     fetching.suppliers.insert(
         source.owner,
         Supplier{.has = {}, .asked = {}, .map_until = {}, .map_again = now, .missed = 0});

@@ -182,13 +182,25 @@ void Transfers::fetch(Instant now, RequestId request, const Fetch& fetch, Out& o
     return;
   }
   if (is_written(fetch.title)) return answer(Refused{"a file of that name is being shared"});
-  if (fetching_.size() >= config_.max_fetches)
-    return answer(Refused{"as many files are on their way as this peer takes"});
+  if (fetching_.size() >= config_.max_fetches) {
+    if (queued_.size() >= config_.max_queued)
+      return answer(Refused{"as many files are on their way and waiting as this peer takes", true});
+    queued_.emplace_back(request, fetch);
+    return;
+  }
   Fetching& fetching = fetching_.emplace_back();
   fetching.title = fetch.title;
   fetching.max_writing = config_.max_writing;
   fetching.request = request;
   fetching.search_at = now;
+}
+
+void Transfers::begin_queued(Instant now, Out& out) {
+  while (!queued_.empty() && fetching_.size() < config_.max_fetches) {
+    const auto [request, wanted] = std::move(queued_.front());
+    queued_.erase(queued_.begin());
+    fetch(now, request, wanted, out);
+  }
 }
 
 // Of what is not down yet.

@@ -34,6 +34,8 @@ class Transfers {
   void share(RequestId request, const Share& share, Out& out);
   void unshare(RequestId request, const Unshare& unshare, Out& out);
   void fetch(Instant now, RequestId request, const Fetch& fetch, Out& out);
+  // Fetches that waited, as far as there is room.
+  void begin_queued(Instant now, Out& out);
   void begin_checkpoint(Out& out);
   [[nodiscard]] RecordSeq released() const { return released_; }
   // What a search for a fetch came to.
@@ -57,6 +59,9 @@ class Transfers {
   // A file of that name that is on its way here, and of which something is here already.
   [[nodiscard]] std::optional<Listing> partly(std::string_view title) const;
   [[nodiscard]] const std::vector<Fetching>& fetching() const { return fetching_; }
+  // Fetches that wait for their turn, the next one first. Not durable.
+  using Queue = std::vector<std::pair<RequestId, Fetch>>;
+  [[nodiscard]] const Queue& queued() const { return queued_; }
 
   friend bool operator==(const Transfers&, const Transfers&) = default;
 
@@ -96,7 +101,11 @@ class Transfers {
   [[nodiscard]] std::size_t place_of(std::string_view title) const;
   [[nodiscard]] bool is_written(const std::string& title) const;
   [[nodiscard]] bool banned(NodeId node, const FileId& file) const;
-  void take_suppliers(Instant now, Fetching& fetching, const Searches::Sought& sought);
+  [[nodiscard]] std::vector<Source> candidates(const Fetching& fetching,
+                                               std::vector<Source> sources) const;
+  [[nodiscard]] bool ends_by_name(std::size_t place, const std::vector<Source>& sources, Out& out);
+  [[nodiscard]] bool has_twin(const Fetching& fetching) const;
+  void take_suppliers(Instant now, Fetching& fetching, const std::vector<Source>& sources);
   void work(Instant now, Fetching& fetching, Out& out);
   void ask_for_manifest(Instant now, Fetching& fetching, Out& out);
   void ask_for_chunks(Instant now, Fetching& fetching, NodeId node, Supplier& supplier, Out& out);
@@ -109,6 +118,7 @@ class Transfers {
   Index index_;
   FlatMap<FileId, Manifest> offered_;  // of all files in the index
   std::vector<Fetching> fetching_;     // at most max_fetches
+  Queue queued_;                       // at most max_queued
   std::vector<Ban> banned_;            // the latest
   std::vector<Writing> writing_;       // in the order they were issued
   RecordSeq issued_, released_;

@@ -313,7 +313,7 @@ TEST_CASE("what users ask is refused with a reason, or done when it is durable")
     return answer != nullptr && std::holds_alternative<Refused>(answer->reply);
   };
   CHECK(refused(Fetch{"../song"}));
-  CHECK(refused(Share{"a/b", manifest_of("x")}));
+  CHECK(refused(Share{"a/../b", manifest_of("x")}));
   CHECK(refused(Share{"a", {}}) == false);  // an empty file
   CHECK(refused(Share{"b", {.size = 5, .whole = {}, .chunks = {}}}));
   CHECK(refused(Unshare{"b"}));
@@ -350,6 +350,76 @@ TEST_CASE("what a name stood for before is sent no more") {
   CHECK(sent<Chunk>(step(peer, t1, from(2, ChunkWanted{id, 0})), 2).empty());
   const FileId other = id_of(manifest_of("another"));
   CHECK(sent<Chunk>(step(peer, t1, from(2, ChunkWanted{other, 0})), 2).size() == 1);
+}
+
+std::vector<Reply> replies_in(const Out& out) {
+  std::vector<Reply> replies;
+  for (const auto& effect : out) {
+    if (const auto* given = std::get_if<Answer<Reply>>(&effect)) replies.push_back(given->reply);
+  }
+  return replies;
+}
+
+TEST_CASE("a search answers with its first hits, and tells of later ones once") {
+  Flood peer = linked(5, {1});
+  const QueryId query = noticed<QueryStarted>(step(peer, t1, request(9, Search{"a"}))).at(0).query;
+  const Listing file = listing("a", "x");
+  CHECK(step(peer, t1, from(1, Hit{query, NodeId(2), {file}})) == Out{set(Timer::search, 2, t2)});
+  CHECK(step(peer, t2, fired(Timer::search, 2)) ==
+        Out{answer(9, Found{{{NodeId(2), file}}, query}), set(Timer::search, 3, t1 + seconds(1))});
+  const auto late = from(1, Hit{query, NodeId(3), {file}});
+  CHECK(step(peer, t2, late) == Out{notify(FoundLater{query, {NodeId(3), file}})});
+  CHECK(step(peer, t2, late).empty());
+  CHECK(step(peer, t1 + seconds(1), fired(Timer::search, 3)) == Out{notify(SearchEnded{query, 2})});
+}
+
+TEST_CASE("a query that was heard before takes nothing of a neighbour's allowance") {
+  Config config = quiet();
+  config.search.query_burst = 1;
+  Flood peer = linked(5, {1, 2}, config);
+  Query query{.id = QueryId(1), .ttl = 2, .asker = nobody, .text = "a"};
+  (void)step(peer, t1, from(1, query));
+  CHECK(step(peer, t1, from(2, query)).empty());
+  query.id = QueryId(2);
+  CHECK(sent<Query>(step(peer, t1, from(2, query)), 1).size() == 1);
+}
+
+TEST_CASE("fetches wait for their turn, up to a limit") {
+  Config config = quiet();
+  config.transfer.max_fetches = config.transfer.max_queued = config.transfer.first_searches = 1;
+  Flood peer = linked(5, {1}, config);
+  (void)step(peer, t1, request(1, Fetch{"a"}));
+  CHECK(step(peer, t1, request(2, Fetch{"b"})).empty());
+  CHECK(std::get<Refused>(replies_in(step(peer, t1, request(3, Fetch{"c"}))).at(0)).busy);
+  const Out out = step(peer, t1 + seconds(1), fired(Timer::search, 1));
+  CHECK(replies_in(out) == std::vector<Reply>{Refused{"nobody has it"}});
+  CHECK(sent<Query>(out, 1).at(0).text == "b");
+}
+
+TEST_CASE("a fetch takes what answers to its name, and never a peer's name for it") {
+  Flood peer = linked(5, {1});
+  const QueryId query =
+      noticed<QueryStarted>(step(peer, t1, request(9, Fetch{"song"}))).at(0).query;
+  const auto offer = [&](std::vector<Listing> files) {
+    (void)step(peer, t1, from(1, Hit{query, NodeId(2), std::move(files)}));
+    return step(peer, t2, fired(Timer::search, 2));
+  };
+  SUBCASE("in a folder") {
+    (void)offer({listing("old/SONG", song)});
+    CHECK(std::get<Begun>(written(step(peer, t2, from(2, part()))).at(0)).title == "song");
+  }
+  SUBCASE("the exact one first") {
+    CHECK(
+        sent<ManifestWanted>(offer({listing("Song", "x"), listing("song", song)}), 2).at(0).file ==
+        id);
+  }
+  SUBCASE("neither of two") {
+    CHECK(replies_in(offer({listing("a/song", "x"), listing("b/song", "y")})) ==
+          std::vector<Reply>{Refused{"that may be a/song or b/song; say which"}});
+  }
+  SUBCASE("none that leads out") {
+    CHECK(sent<ManifestWanted>(offer({listing("../song", "x"), listing("/song", "x")}), 2).empty());
+  }
 }
 
 }  // namespace

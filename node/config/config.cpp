@@ -246,6 +246,8 @@ class Loader {
 
   void look_at_joining() {
     const Config& config = loaded_.config;
+    if (!config.join_as.empty() && !config.join)
+      fail("join_as", "needs join, the API of a member to log in at; set it");
     if (config.join_key.size() > 64)
       fail("join_key", "is too long; give what lockstepctl members add printed");
   }

@@ -43,6 +43,7 @@ struct Config {
   std::string data;                                // folder
   std::optional<Address> join;  // API of a member that tells `members` and `cluster`
   std::string join_key;
+  std::string join_as;  // PEER/API, with which it logs in there; empty: an operator has added it
   std::optional<Address> listen_peer, listen_api;  // where to bind; the member's own if absent
   std::vector<std::string> names;  // of members to clients, beside `members`; lower case; "*": any
   Advertised advertise;

@@ -40,6 +40,9 @@ struct FilesWords {
   bool by_words = false, everywhere = false;
   std::optional<std::uint32_t> ttl;
 };
+int files_directory(const Common& common, const FilesWords& words);
+int files_login(const Common& common, const FilesWords& words);
+int files_logout(const Common& common, const FilesWords& words);
 int files_list(const Common& common, const FilesWords& words);
 int files_index(const Common& common, const FilesWords& words);
 int files_search(const Common& common, const FilesWords& words);

@@ -1,4 +1,4 @@
-// `lockstepctl files list|index|search`: what a member offers and finds.
+// `lockstepctl files …`: whom a member knows, what it offers and finds.
 #include <fmt/format.h>
 
 #include <string>
@@ -8,6 +8,7 @@
 #include "node/ctl/everybody.hpp"
 #include "node/ctl/exit_codes.hpp"
 #include "node/ctl/files_place.hpp"
+#include "node/ctl/order.hpp"
 
 namespace lockstep::ctl {
 namespace {
@@ -19,6 +20,42 @@ std::string text_at(const FilesJson& json, const char* key) {
 }
 
 }  // namespace
+
+int files_directory(const Common& common, const FilesWords& words) {
+  const Place place = files_place(common, words);
+  const auto json = ask_files(place, "GET", "/v1/directory", common.timeout);
+  if (common.json) {
+    fmt::print("{}\n", json.dump());
+    return exit_ok;
+  }
+  if (!json.contains("members"))
+    throw Stop(exit_failed, place.text() + " runs an older version; --json has its neighbours");
+  std::vector<std::vector<std::string>> rows{{"NODE", "ADDRESS", "STATE"}};
+  for (const FilesJson& member : json["members"]) {
+    const auto id = member.value("node", 0ULL);
+    const bool is_here = id == json.value("node", 0ULL);
+    const char* const absent = is_here ? "logged out" : "away";
+    rows.push_back({fmt::format("{}{}", id, is_here ? " (here)" : ""), text_at(member, "address"),
+                    member.value("present", false) ? "present" : absent});
+  }
+  print_columns(rows);
+  return exit_ok;
+}
+
+int files_login(const Common& common, const FilesWords& words) {
+  const std::string& token = token_of(common);
+  return carry_out(
+      common,
+      {.place = files_place(common, words), .target = "/v1/directory/login", .token = token},
+      "done");
+}
+
+int files_logout(const Common& common, const FilesWords& words) {
+  const std::string& token = token_of(common);
+  return carry_out(
+      common, {.place = files_place(common, words), .target = "/v1/admin/logout", .token = token},
+      "done");
+}
 
 int files_list(const Common& common, const FilesWords& words) {
   const Place place = files_place(common, words);
@@ -63,12 +100,12 @@ int files_search(const Common& common, const FilesWords& words) {
   const Duration time = std::max(common.timeout, seconds(30));  // others may be before it
   const auto json = ask_files(files_place(common, words), "GET", target, time);
   const FilesJson sources = json.value("sources", FilesJson::array());
-  std::vector<std::vector<std::string>> rows{{"NODE", "NAME", "SIZE", "FILE"}};
+  std::vector<std::vector<std::string>> rows{{"NODE", "NAME", "SIZE", "FILE", "ADDRESS"}};
   for (const FilesJson& source : sources) {
     rows.push_back({fmt::format("{}{}", source.value("node", 0ULL),
                                 source.value("here", false) ? " (here)" : ""),
                     text_at(source, "name"), std::to_string(source.value("size", 0ULL)),
-                    text_at(source, "file").substr(0, 16)});
+                    text_at(source, "file").substr(0, 16), text_at(source, "address")});
   }
   if (common.json) {
     fmt::print("{}\n", json.dump());

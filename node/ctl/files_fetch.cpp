@@ -79,7 +79,8 @@ class FetchWatcher {
     const auto found = ask_files(place_, "GET", "/v1/search?name=" + percent_encoded(name_),
                                  std::max(common_.timeout, seconds(30)));
     const FilesJson sources = found.value("sources", FilesJson::array());
-    const bool here = !sources.empty() && sources[0].value("here", false);
+    const bool here = !sources.empty() && sources[0].value("here", false) &&
+                      sources[0].value("name", std::string()) == name_;
     return FilesJson{{"name", name_},
                      {"outcome", here ? "done" : "failed"},
                      {"reason", here ? "" : "the member gave it up"}};

@@ -22,7 +22,7 @@ Word at_member(const char* name, const char* what, const Common& common, FilesAc
 void declare_search(Word& word, FilesWords& words) {
   word.argument("TEXT", words.text, "its name, or words of it");
   word.flag("--words", words.by_words, "files with all these words in their names");
-  word.flag("--everywhere", words.everywhere, "ask others even if it is there already");
+  word.flag("--everywhere", words.everywhere, "ask others even if it is there, and wait for all");
   word.flag("--ttl N", within(words.ttl, 1, 255), "hops it goes");
 }
 
@@ -35,6 +35,10 @@ void declare_fetch(Word& word, FilesWords& words) {
 Word files_word(const Common& common) {
   Word files("files", "Shared files of one member");
   files.words = {
+      at_member("directory", "Whom it knows, and who of them is there", common, files_directory),
+      at_member("logout", "Make it leave the search until a login or a restart", common,
+                files_logout),
+      at_member("login", "Make it return", common, files_login),
       at_member("list", "What it offers", common, files_list),
       at_member("index", "Make it read its shared folder again", common, files_index),
       at_member("search", "Who has a file", common, files_search, declare_search),

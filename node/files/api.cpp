@@ -5,6 +5,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/flood/names.hpp"
+#include "node/config/value.hpp"
 #include "node/files/file_body.hpp"
 #include "node/guest/answers.hpp"
 
@@ -22,8 +23,8 @@ std::optional<std::uint64_t> whole(std::string_view text) {
   return number;
 }
 
-// A name has no slash, whatever was encoded.
 std::optional<net::HttpResponse> refusal_of(const std::string& name) {
+  if (!is_utf8(name)) return refused(400, "a name is UTF-8");
   const auto why = flood::refusal_of_name(name);
   return why.empty() ? std::nullopt : std::optional(refused(400, std::string(why)));
 }
@@ -32,12 +33,8 @@ net::HttpResponse no_room(const FilesHost& host) {
   return host.is_full() ? answers::disk_full() : failed("busy");
 }
 
-Json source_json(const flood::Source& source, NodeId self) {
-  return {{"node", source.owner.value()},
-          {"name", source.file.title},
-          {"size", source.file.size},
-          {"file", source.file.file.hash.hex()},
-          {"here", source.owner == self}};
+net::HttpResponse logged_out() {
+  return refused(409, "this member is logged out; lockstepctl files login brings it back");
 }
 
 }  // namespace
@@ -55,6 +52,17 @@ void FilesApi::start() {
   for (const std::string& name : names) {
     if (host_.has_room()) begin_fetch(name, [](const flood::Reply&) {});
   }
+  started_ = true;
+  offer_folder();
+}
+
+void FilesApi::allow_subfolders() {
+  if (host_.has_subfolders()) return;
+  host_.allow_subfolders();
+  if (started_) offer_folder();
+}
+
+void FilesApi::offer_folder() {
   indexer_.run(true, [this](const Indexer::Outcome& outcome) {
     log_.info("offers what is in the shared folder", {{"folder", host_.shelf().folder()},
                                                       {"files", host_.machine().index().size()},
@@ -77,8 +85,13 @@ void FilesApi::log_in(const net::HttpRequest& request, const Respond& answer) {
   });
 }
 
+void FilesApi::log_out(const Respond& answer) {
+  host_.order(flood::LogOut{});
+  answer({200, "application/json", directory_json(), {}});
+}
+
 void FilesApi::index(const Respond& answer) {
-  if (indexer_.is_busy()) return answer(failed("busy"));
+  if (indexer_.is_crowded()) return answer(failed("busy"));
   indexer_.run(false, [this, answer](const Indexer::Outcome& outcome) {
     if (outcome.full) return answer(no_room(host_));
     Json skipped = Json::array();
@@ -93,7 +106,28 @@ void FilesApi::index(const Respond& answer) {
   });
 }
 
+void FilesApi::hear(const flood::Notice& notice) {
+  const auto* later = std::get_if<flood::FoundLater>(&notice);
+  const auto* end = std::get_if<flood::SearchEnded>(&notice);
+  if (later == nullptr && end == nullptr) return;
+  for (Heard& heard : heard_) {
+    if (later != nullptr && later->query == heard.query) heard.sources.push_back(later->source);
+    if (end != nullptr && end->query == heard.query) heard.listening = false;
+  }
+}
+
+net::HttpResponse FilesApi::heard_since(const std::string& query) const {
+  const auto number = whole(query);
+  for (const Heard& heard : heard_) {
+    if (number == heard.query.value()) return answers::json(200, search_json(heard));
+  }
+  return refused(404, "that query is none of this member's last " + std::to_string(most_heard) +
+                          "; search again");
+}
+
 void FilesApi::search(const net::HttpRequest& request, const Respond& answer) {
+  if (const auto* query = request.parameter("query")) return answer(heard_since(*query));
+  if (is_logged_out()) return answer(logged_out());
   const auto* name = request.parameter("name");
   const auto* words = request.parameter("words");
   const auto* ttl = request.parameter("ttl");
@@ -115,27 +149,41 @@ void FilesApi::search(const net::HttpRequest& request, const Respond& answer) {
   const Duration patience = config_.files.machine.search.answers_within * 10 + seconds(5);
   host_.ask(std::move(search), patience, [this, answer](std::optional<flood::Reply>&& reply) {
     if (!reply) return answer(unknown("timed_out"));
-    if (const auto* no = std::get_if<flood::Refused>(&*reply)) return answer(refused(400, no->why));
-    Json sources = Json::array();
-    for (const flood::Source& each : std::get<flood::Found>(*reply).sources)
-      sources.push_back(source_json(each, config_.id));
-    if (!sources.empty()) ++found_;
-    answer(answers::json(200, {{"sources", std::move(sources)}}));
+    if (const auto* no = std::get_if<flood::Refused>(&*reply))
+      return answer(no->busy ? failed("busy") : refused(400, no->why));
+    auto& found = std::get<flood::Found>(*reply);
+    if (!found.sources.empty()) ++found_;
+    Heard heard{found.listening, std::move(found.sources), found.listening != flood::QueryId()};
+    answer(answers::json(200, search_json(heard)));
+    if (heard.listening) heard_.push_back(std::move(heard));
+    if (heard_.size() > most_heard) heard_.pop_front();
   });
 }
 
 void FilesApi::fetch(const std::string& name, const Respond& answer) {
   if (auto no = refusal_of(name)) return answer(std::move(*no));
   if (!host_.has_room()) return answer(no_room(host_));
-  if (host_.machine().index().find(name) == nullptr && host_.shelf().open(name))
-    return answer(refused(409, "it lies in the shared folder and is not offered; index it"));
+  const auto begun = answers::json(202, {{"outcome", "begun"}, {"name", name}});
+  if (under_way_.contains(name)) return answer(begun);
+  if (host_.machine().index().find(name) == nullptr) {
+    if (is_logged_out()) return answer(logged_out());
+    if (flood::is_in_subfolder(name) && !host_.has_subfolders())
+      return answer(refused(409, FilesHost::no_subfolders));
+    if (host_.shelf().open(name))
+      return answer(refused(409, "it lies in the shared folder and is not offered; index it"));
+    if (const std::string other = host_.shelf().in_the_way_of(name); !other.empty())
+      return answer(refused(409, other + " in the shared folder is in its way; move that"));
+  }
   bool answered = false;
   begin_fetch(name, [&](const flood::Reply& reply) {
     answered = true;
-    if (const auto* no = std::get_if<flood::Refused>(&reply)) return answer(refused(409, no->why));
+    if (const auto* no = std::get_if<flood::Refused>(&reply))
+      return answer(no->busy ? failed("busy") : refused(409, no->why));
     answer(answers::json(200, {{"outcome", "done"}, {"name", name}}));
   });
-  if (!answered) answer(answers::json(202, {{"outcome", "begun"}, {"name", name}}));
+  if (answered) return;
+  under_way_.try_emplace(name, UnderWay{net::now(), 0});  // where it is queued
+  answer(begun);
 }
 
 // `at_once`: called where the reply is there before this returns, and then nothing is under way.
@@ -154,23 +202,36 @@ void FilesApi::begin_fetch(const std::string& name,
 
 void FilesApi::ended(const std::string& name, const std::optional<flood::Reply>& reply) {
   const auto begun = under_way_.extract(name);
-  Ended end{name, "done", "", 0, 0};
+  Ended end{name, "done", "", 0, 0, host_.take_senders(name)};
   if (!begun.empty()) end.seconds = (net::now() - begun.mapped().begun).seconds();
+  const auto here = host_.machine().index().find(flood::By::name, name, 1);
   if (const auto* no = reply ? std::get_if<flood::Refused>(&*reply) : nullptr) {
-    end.outcome = "failed";
     end.reason = no->why;
-    ++failed_fetches_;
+  } else if (here.empty() || !host_.shelf().open(here.front().title)) {
+    end.reason =
+        "it cannot have that name; its folder must be this user's, and on the disk of the shared "
+        "folder";
+  } else {
+    end.size = here.front().size;
   }
-  if (const auto* listing = host_.machine().index().find(name)) end.size = listing->size;
+  if (!end.reason.empty()) {
+    end.outcome = "failed";
+    ++failed_fetches_;
+    log_.info("gives a fetch up", {{"name", name}, {"reason", end.reason}});
+  }
   if (ended_.size() >= most_ended) ended_.pop_front();
   ended_.push_back(std::move(end));
 }
 
 net::HttpResponse FilesApi::content(const std::string& name) const {
   if (auto no = refusal_of(name)) return std::move(*no);
-  const flood::Listing* const listing = host_.machine().index().find(name);
-  if (listing == nullptr) return refused(404, "no file of that name is offered here");
-  OpenFile file = host_.shelf().open(name);
+  const auto meant = host_.machine().index().find(flood::By::name, name, 2);
+  if (meant.empty()) return refused(404, "no file of that name is offered here");
+  const flood::Listing* const listing = &meant.front();
+  if (listing->title != name && meant.size() > 1)
+    return refused(409,
+                   "that may be " + listing->title + " or " + meant.back().title + "; say which");
+  OpenFile file = host_.shelf().open(listing->title);
   if (!host_.is_as_hashed(*listing, file)) return failed("changed");  // and is indexed again
   net::HttpResponse response{200, "application/octet-stream", "", {}};
   response.headers.emplace_back("ETag", "\"" + listing->file.hash.hex() + "\"");

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "net/http/server.hpp"
@@ -26,8 +27,13 @@ class FilesApi {
 
   // What is there is offered, what was on its way goes on.
   void start();
+  void allow_subfolders();
+  // What searches hear after they were answered.
+  void hear(const flood::Notice& notice);
+  [[nodiscard]] bool is_logged_out() const { return host_.machine().directory().away(); }
 
   void log_in(const net::HttpRequest& request, const Respond& answer);
+  void log_out(const Respond& answer);
   void index(const Respond& answer);
   void search(const net::HttpRequest& request, const Respond& answer);
   void fetch(const std::string& name, const Respond& answer);
@@ -48,8 +54,16 @@ class FilesApi {
     std::string name, outcome, reason;
     std::uint64_t size = 0;
     double seconds = 0;
+    std::set<NodeId> senders;
+  };
+  struct Heard {
+    flood::QueryId query;  // 0: it was over when it answered
+    std::vector<flood::Source> sources;
+    bool listening = false;
   };
 
+  void offer_folder();
+  [[nodiscard]] net::HttpResponse heard_since(const std::string& query) const;
   void begin_fetch(const std::string& name,
                    const std::function<void(const flood::Reply&)>& at_once);
   void ended(const std::string& name, const std::optional<flood::Reply>& reply);
@@ -57,8 +71,10 @@ class FilesApi {
   // status.cpp
   [[nodiscard]] Json own_json() const;  // whom this member knows, and what it counts
   [[nodiscard]] Json fetch_json(const flood::Fetching& fetching) const;
+  [[nodiscard]] Json under_way_json() const;
+  [[nodiscard]] Json search_json(const Heard& heard) const;
 
-  static constexpr std::size_t most_ended = 64;
+  static constexpr std::size_t most_ended = 64, most_heard = 256;
 
   const Config& config_;
   const std::vector<Member>& members_;
@@ -67,6 +83,8 @@ class FilesApi {
   Indexer indexer_;
   std::map<std::string, UnderWay> under_way_;  // by name
   std::deque<Ended> ended_;                    // the latest last
+  std::deque<Heard> heard_;                    // the same
+  bool started_ = false;
   std::uint64_t searches_ = 0, found_ = 0, failed_fetches_ = 0;
 };
 

@@ -61,7 +61,7 @@ FilesHost::FilesHost(net::asio::io_context& io, const Config& config, net::Machi
       log_(log),
       checkpoint_every_(config.checkpoint_bytes),
       hurry_(std::move(hurry)),
-      shelf_(folder_of(config)),
+      shelf_(folder_of(config), config.data),
       hashed_(own_folder(config) + "/hashed"),
       recovered_(recover_files(store, shelf_)),
       on_their_way_(recovered_.on_their_way),
@@ -86,9 +86,15 @@ void FilesHost::end_of_burst(Duration sync) {
 }
 
 void FilesHost::follow(const Roster& roster) {
+  if (machine().directory().away()) return;
   for (const NodeId node : roster.nodes()) {
     if (node != machine().self()) order(flood::LogIn{node});
   }
+}
+
+std::set<NodeId> FilesHost::take_senders(const std::string& name) {
+  auto senders = senders_.extract(name);
+  return senders ? std::move(senders.mapped()) : std::set<NodeId>();
 }
 
 void FilesHost::reopen() {
@@ -133,6 +139,7 @@ bool FilesHost::deliver(NodeId from, std::string_view bytes) {
     ++counts_.chunks_received;
     counts_.bytes_received += chunk->content.size();
     if (!has_room() || !keep(*fetch, chunk->number, chunk->content)) return true;
+    senders_[fetch->title].insert(from);
   } else {
     ++counts_.false_chunks;
   }

@@ -10,6 +10,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -58,6 +59,13 @@ class FilesHost final : public GuestHost<flood::Flood> {
     watcher_ = std::move(watcher);
     mail_watcher_ = std::move(mail_watcher);
   }
+  // Older versions do not open a log that has a name with a slash.
+  void allow_subfolders() { subfolders_ = true; }
+  [[nodiscard]] bool has_subfolders() const { return subfolders_; }
+  static constexpr const char* no_subfolders =
+      "subfolders wait until all members run this version for good; see lockstepctl upgrade";
+  // Who has sent chunks of a fetch that is over; told once.
+  [[nodiscard]] std::set<NodeId> take_senders(const std::string& name);
   [[nodiscard]] Shelf& shelf() { return shelf_; }
   // What others are sent of files that were opened before is read anew.
   void reopen();
@@ -130,6 +138,8 @@ class FilesHost final : public GuestHost<flood::Flood> {
   bool wave_due_ = false;          // the timer runs
   std::vector<std::string> gone_;  // they could not be given their names
   std::string message_;
+  std::map<std::string, std::set<NodeId>> senders_;  // by name
+  bool subfolders_ = false;
   Counts counts_;
   Watcher watcher_;
   MailWatcher mail_watcher_;

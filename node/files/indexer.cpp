@@ -21,15 +21,24 @@ constexpr Duration pause = seconds(60);
 }  // namespace
 
 void Indexer::run(bool trusting, Done done) {
+  if (busy_) return waiting_.push_back(std::move(done));
   Scan scan{{}, true, trusting, host_.hashed(), {}, {}, {}};
   for (const flood::Listing& each : host_.machine().index().files())
     scan.names.push_back(each.title);
   begin(std::move(scan), std::move(done));
 }
 
+void Indexer::run_for_waiting() {
+  if (waiting_.empty()) return;
+  run(false, [all = std::exchange(waiting_, {})](const Outcome& outcome) {
+    for (const Done& done : all) done(outcome);
+  });
+}
+
 void Indexer::begin(Scan whole, Done done) {
   check(!busy_, "one run at a time");
   busy_ = true;
+  whole.subfolders = host_.has_subfolders();
   const auto scan = std::make_shared<Scan>(std::move(whole));
   for (const flood::Listing& each : host_.machine().index().files())
     scan->offered[each.title] = each;
@@ -60,6 +69,8 @@ void Indexer::look_at(const std::string& name, Scan& scan) {
   const auto offered = scan.offered.find(name);
   if (!file && offered != scan.offered.end()) return;  // it is gone
   if (!file) return skip("it is no plain file, or may not be read");
+  if (flood::is_in_subfolder(name) && !scan.subfolders && offered == scan.offered.end())
+    return skip(FilesHost::no_subfolders);
   const FileStamp stamp = Shelf::stamp_of(*file);
   if (stamp.size > flood::largest_file) return skip("it is larger than 64 GiB");
   if (offered != scan.offered.end()) {
@@ -85,6 +96,7 @@ void Indexer::apply(const std::shared_ptr<Scan>& scan, const Done& done) {
     busy_ = false;
     host_.hashed().save(host_.machine().index().files());
     done(scan->outcome);
+    run_for_waiting();
     look_at_changed();
   });
   for (Candidate& each : scan->found) {

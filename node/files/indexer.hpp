@@ -32,9 +32,9 @@ class Indexer {
   Indexer(net::asio::io_context& io, FilesHost& host, net::Log& log)
       : host_(host), log_(log), timer_(io), worker_(io) {}
 
-  [[nodiscard]] bool is_busy() const { return busy_; }
+  [[nodiscard]] bool is_crowded() const { return waiting_.size() >= 64; }
   // Trusting: a file that is offered, has its size and was never hashed that this node knows of, is
-  // taken for what it was. REQUIRES: !is_busy().
+  // taken for what it was. Those who ask during a run share the next one.
   void run(bool trusting, Done done);
   // One file that was changed since it was hashed: soon, and at most once a minute.
   void again(const std::string& name);
@@ -54,6 +54,7 @@ class Indexer {
     std::map<std::string, flood::Listing> offered;
     std::vector<Candidate> found;
     Outcome outcome;
+    bool subfolders = false;
   };
 
   void begin(Scan scan, Done done);
@@ -64,11 +65,13 @@ class Indexer {
              const std::shared_ptr<void>& last);
   void unshare(const std::string& name, const std::shared_ptr<Scan>& scan,
                const std::shared_ptr<void>& last);
+  void run_for_waiting();
   void look_at_changed();
 
   FilesHost& host_;
   net::Log& log_;
   bool busy_ = false;
+  std::vector<Done> waiting_;
   std::map<std::string, Instant> changed_;                  // files to hash again, and when
   std::map<std::string, Instant> latest_;                   // those of the last minute, and when
   net::asio::steady_timer timer_;                           // for the first of the changed ones

@@ -20,6 +20,12 @@ Json told(const flood::Notice& notice) {
                                              {"query", std::to_string(e.query.value())},
                                              {"sources", e.sources}};
                                },
+                               [](const flood::FoundLater& e) {
+                                 return Json{{"kind", e.name},
+                                             {"query", std::to_string(e.query.value())},
+                                             {"owner", e.source.owner.value()},
+                                             {"name", e.source.file.title}};
+                               },
                                [](const flood::SourceDropped& e) {
                                  return Json{{"kind", e.name},
                                              {"file", e.file.hash.hex()},
@@ -71,7 +77,8 @@ void FilesPart::tell(Streams& streams) {
     if (!json.is_null()) streams.send(R"({"files_event":)" + dumped(json) + "}");
   };
   host_.watch(
-      [&streams, send](const flood::Notice& notice) {
+      [this, &streams, send](const flood::Notice& notice) {
+        api_.hear(notice);
         if (streams.watched()) send(told(notice));
       },
       [this, &streams, send](NodeId to, const flood::Message& message) {

@@ -25,6 +25,9 @@ class FilesPart final : public GuestPart {
   }
   void end_of_burst(Duration sync) override { host_.end_of_burst(sync); }
   void follow(const Roster& roster) override { host_.follow(roster); }
+  void reach(std::uint32_t level) override {
+    if (level >= 3) api_.allow_subfolders();
+  }
 
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;

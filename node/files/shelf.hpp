@@ -1,10 +1,9 @@
 // Shelf: the shared folder. It reads what is offered and writes what is on its way.
 //
-// Promises never to leave the folder: names are those of core/flood/names.hpp, links are not
-// followed, and what is no plain file is not there. A file on its way lies under a name that begins
-// with a dot, which no peer can say, until it is whole and synced.
-//
-// REQUIRES for all names: flood::refusal_of_name() is empty.
+// Promises never to leave the folder: what core/flood/names.hpp refuses is no name, each folder of
+// a name is opened from the one above, links are not followed, and what is no plain file is not
+// there. A file on its way lies at the top under a name that begins with a dot, which no peer can
+// say, until it is whole and synced.
 #pragma once
 
 #include <cstdint>
@@ -27,12 +26,16 @@ struct FileStamp {
 
 class Shelf {
  public:
-  // Makes the folder where it is not there. Throws net::StorageFailed.
-  explicit Shelf(std::string folder);
+  // Makes the folder where it is not there. `closed`: one that is not entered if it lies below.
+  // Throws net::StorageFailed.
+  explicit Shelf(std::string folder, const std::string& closed = {});
 
   [[nodiscard]] const std::string& folder() const { return folder_; }
   // By any thread.
-  [[nodiscard]] std::vector<std::string> names() const;  // sorted; of those that begin with no dot
+  // Sorted; at any depth, but for what begins with a dot. A folder only if it is not entered.
+  [[nodiscard]] std::vector<std::string> names() const;
+  // What of that path keeps a file from getting the name, or nothing.
+  [[nodiscard]] std::string in_the_way_of(const std::string& name) const;
   [[nodiscard]] OpenFile open(const std::string& name) const;  // null: there is no plain file
   [[nodiscard]] static FileStamp stamp_of(const Descriptor& file);
 
@@ -53,12 +56,16 @@ class Shelf {
 
  private:
   [[noreturn]] void fail(const std::string& what, const std::string& name) const;
-  [[nodiscard]] OpenFile open_as(const std::string& path, int flags) const;
+  [[nodiscard]] OpenFile enter(const Descriptor& folder, const std::string& part) const;
+  [[nodiscard]] OpenFile folder_of(const std::string& name, bool making = false) const;
+  [[nodiscard]] bool list(const Descriptor& folder, const std::string& prefix,
+                          std::vector<std::string>& names) const;
 
   static constexpr std::size_t most_open = 16;
 
   std::string folder_;
   OpenFile directory_;
+  std::pair<std::uint64_t, std::uint64_t> closed_;      // device and inode
   std::vector<std::pair<std::string, OpenFile>> open_;  // the latest last
 };
 

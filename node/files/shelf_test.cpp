@@ -35,7 +35,7 @@ std::string content_of(const OpenFile& file, std::size_t size) {
   return file && read_at(*file, 0, content.data(), size) ? content : "unreadable";
 }
 
-TEST_CASE("only plain files of the folder itself are there") {
+TEST_CASE("only plain files are there") {
   const Place place;
   place.put("b", "two");
   place.put("a", "one");
@@ -44,7 +44,7 @@ TEST_CASE("only plain files of the folder itself are there") {
   fs::create_symlink(place.path / "outside", place.file("link"));
   fs::create_directory(place.file("folder"));
   REQUIRE(::mkfifo(place.file("pipe").c_str(), 0600) == 0);
-  CHECK(place.shelf.names() == std::vector<std::string>{"a", "b", "folder", "link", "pipe"});
+  CHECK(place.shelf.names() == std::vector<std::string>{"a", "b", "link", "pipe"});
   CHECK(content_of(place.shelf.open("a"), 3) == "one");
   for (const char* name : {"link", "folder", "pipe", "nothing"})
     CHECK_FALSE(place.shelf.open(name));
@@ -102,6 +102,44 @@ TEST_CASE("what is offered stays as it was opened until it is forgotten") {
   CHECK(content_of(place.shelf.offered("a"), 3) == "one");
   place.shelf.forget_offered();
   CHECK(content_of(place.shelf.offered("a"), 3) == "two");
+}
+
+TEST_CASE("the folders of a file are made when it is whole") {
+  const Place place;
+  REQUIRE(write_at(*place.shelf.make("a/b/c", 3), 0, "abc"));
+  CHECK_FALSE(fs::exists(place.file("a")));
+  REQUIRE(place.shelf.finish("a/b/c"));
+  CHECK(place.shelf.names() == std::vector<std::string>{"a/b/c"});
+  CHECK(place.shelf.in_the_way_of("a/b/d").empty());
+  CHECK(place.shelf.in_the_way_of("a/b") == "a/b");
+  CHECK(place.shelf.in_the_way_of("a/b/c/d") == "a/b/c");
+  CHECK(content_of(place.shelf.take_up("a/b/c", 3), 3) == "abc");
+}
+
+TEST_CASE("no name leads out, to read or to write") {
+  const Place place;
+  std::ofstream(place.path / "outside") << "secret";
+  fs::create_directory(place.file("a"));
+  fs::create_directory_symlink(place.path, place.file("a/link"));
+  CHECK(place.shelf.names() == std::vector<std::string>{"a/link"});
+  for (const std::string& name : std::vector<std::string>{
+           "a/link/outside", "../../outside", "a/../../../outside", place.path / "outside"}) {
+    CHECK_FALSE(place.shelf.open(name));
+    CHECK_FALSE(place.shelf.take_up(name, 6));
+    REQUIRE(place.shelf.make(name, 1));
+    CHECK_FALSE(place.shelf.finish(name));
+  }
+  CHECK(fs::file_size(place.path / "outside") == 6);
+}
+
+TEST_CASE("a data folder below the shared one is not entered") {
+  const Place place;
+  fs::create_directory(place.file("data"));
+  place.put("data/log", "x");
+  const Shelf shelf(place.shelf.folder(), place.file("data"));
+  CHECK(shelf.names() == std::vector<std::string>{"data"});
+  CHECK_FALSE(shelf.open("data/log"));
+  CHECK(shelf.in_the_way_of("data/other") == "data");
 }
 
 }  // namespace

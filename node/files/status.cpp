@@ -1,6 +1,7 @@
 // FilesApi, status: whom this member knows, what it offers, what is on its way, and what it counts.
 #include <algorithm>
 
+#include "node/config/parse.hpp"
 #include "node/files/api.hpp"
 #include "node/guest/answers.hpp"
 
@@ -25,7 +26,38 @@ Json FilesApi::own_json() const {
           {"false_chunks", host_.counts().false_chunks}};
 }
 
-std::string FilesApi::directory_json() const { return dumped(own_json()); }
+std::string FilesApi::directory_json() const {
+  Json directory = own_json();
+  directory["logged_in"] = !is_logged_out();
+  for (const Member& member : members_) {
+    const bool is_present = member.id == config_.id
+                                ? !is_logged_out()
+                                : host_.machine().directory().neighbours().contains(member.id);
+    directory["members"].push_back(
+        {{"node", member.id.value()}, {"address", to_text(member.api)}, {"present", is_present}});
+  }
+  return dumped(directory);
+}
+
+Json FilesApi::search_json(const Heard& heard) const {
+  Json sources = Json::array();
+  for (const flood::Source& source : heard.sources) {
+    const auto owner = std::find_if(members_.begin(), members_.end(),
+                                    [&](const Member& each) { return each.id == source.owner; });
+    sources.push_back({{"node", source.owner.value()},
+                       {"name", source.file.title},
+                       {"size", source.file.size},
+                       {"file", source.file.file.hash.hex()},
+                       {"here", source.owner == config_.id}});
+    if (owner != members_.end() && owner->id != config_.id)
+      sources.back()["address"] = to_text(owner->api);
+  }
+  Json json{{"sources", std::move(sources)}};
+  if (heard.query == flood::QueryId()) return json;
+  json["query"] = std::to_string(heard.query.value());
+  json["listening"] = heard.listening;
+  return json;
+}
 
 std::string FilesApi::files_json(const net::HttpRequest& request) const {
   constexpr std::size_t most = 1000;
@@ -69,25 +101,36 @@ Json FilesApi::fetch_json(const flood::Fetching& fetching) const {
           {"bytes_per_s", rate}};
 }
 
-std::string FilesApi::fetches_json() const {
-  Json open = Json::array(), over = Json::array();
+Json FilesApi::under_way_json() const {
+  Json open = Json::array();
   for (const flood::Fetching& each : host_.machine().transfers().fetching())
     open.push_back(fetch_json(each));
+  for (const auto& [request, fetch] : host_.machine().transfers().queued()) {
+    flood::Fetching waiting;
+    waiting.title = fetch.title;
+    open.push_back(fetch_json(waiting));
+    open.back()["state"] = "queued";
+  }
+  return open;
+}
+
+std::string FilesApi::fetches_json() const {
+  Json over = Json::array();
   for (auto each = ended_.rbegin(); each != ended_.rend(); ++each) {
     Json end{{"name", each->name}, {"outcome", each->outcome}};
     if (!each->reason.empty()) end["reason"] = each->reason;
     end["size"] = each->size;
     end["seconds"] = each->seconds;
+    end["sources"] = Json::array();
+    for (const NodeId node : each->senders) end["sources"].push_back(node.value());
     over.push_back(std::move(end));
   }
-  return dumped({{"under_way", std::move(open)}, {"ended", std::move(over)}});
+  return dumped({{"under_way", under_way_json()}, {"ended", std::move(over)}});
 }
 
 std::string FilesApi::status_json() const {
   Json status = own_json();
-  status["fetches"] = Json::array();
-  for (const flood::Fetching& each : host_.machine().transfers().fetching())
-    status["fetches"].push_back(fetch_json(each));
+  status["fetches"] = under_way_json();
   return dumped(status);
 }
 
@@ -103,6 +146,8 @@ void FilesApi::add_metrics(Exposition& out) const {
   add("gauge", "lockstep_files_offered", "Files this member offers.", machine.index().size());
   add("gauge", "lockstep_files_fetches", "Files on their way here.",
       machine.transfers().fetching().size());
+  add("gauge", "lockstep_files_queued_fetches", "Fetches that wait for their turn.",
+      machine.transfers().queued().size());
   add("gauge", "lockstep_files_open_searches", "Searches this member has under way.",
       machine.searches().open());
   add("gauge", "lockstep_files_wal_bytes", "Bytes of the log on disk.", host_.bytes_on_disk());

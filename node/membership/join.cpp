@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <optional>
+#include <thread>
 #include <utility>
 
 #include "net/http/client.hpp"
@@ -14,6 +16,9 @@ namespace lockstep::node {
 namespace {
 
 constexpr Duration join_patience = seconds(2);
+// Of a login, which may meet an election or another newcomer.
+constexpr auto login_patience = std::chrono::seconds(10);
+constexpr auto between_logins = std::chrono::milliseconds(100);
 
 struct Listing {
   Joined joined;
@@ -41,11 +46,11 @@ std::optional<Listing> listing_in(const std::string& text, NodeId self) {
   }
 }
 
-net::HttpResult ask_for_members(const Address& at) {
+net::HttpResult call_member(const Address& at, const net::HttpCall& call) {
   net::asio::io_context io;
   net::HttpClient client(io, at.host, at.port);
   net::HttpResult answer;
-  client.call({.target = "/v1/members"}, join_patience, [&](net::HttpResult result) {
+  client.call(call, join_patience, [&](net::HttpResult result) {
     answer = std::move(result);
     io.stop();
   });
@@ -53,9 +58,70 @@ net::HttpResult ask_for_members(const Address& at) {
   return answer;
 }
 
-}  // namespace
+net::HttpResult ask_for_members(const Address& at) {
+  return call_member(at, {.target = "/v1/members"});
+}
 
-Joined join(const Config& config) {
+template <class Holds>
+bool holds_soon(Holds holds) {
+  const auto end = std::chrono::steady_clock::now() + login_patience;
+  while (!holds()) {
+    if (std::chrono::steady_clock::now() >= end) return false;
+    std::this_thread::sleep_for(between_logins);
+  }
+  return true;
+}
+
+// The key that it is given; none where it votes.
+std::string log_in(const Config& config) {
+  if (config.admin_token.empty())
+    throw ConfigError("join_as: a login needs the cluster's admin.token; set LOCKSTEP_ADMIN_TOKEN");
+  const net::HttpCall call{
+      .method = "POST",
+      .target = "/v1/directory/login",
+      .headers = {{"Authorization", "Bearer " + config.admin_token}},
+      .body = dumped({{"id", config.id.value()}, {"address", config.join_as}, {"new_key", true}})};
+  net::HttpResult answer;
+  const bool is_decided = holds_soon([&] {
+    answer = call_member(*config.join, call);
+    return answer.status != 0 && answer.status < 500;
+  });
+  const Json said = Json::parse(answer.body, nullptr, false);
+  const auto text_at = [&](const char* place) {
+    const Json::json_pointer at(place);
+    return said.contains(at) && said[at].is_string() ? said[at].get<std::string>() : "";
+  };
+  if (text_at("/outcome") == "begun" || text_at("/outcome") == "known")
+    return text_at("/join/0/key");
+  const std::string reason = answer.status == 0 ? answer.error : one_line(text_at("/reason"));
+  const std::string sentence =
+      fmt::format("join_as: no login at {}: {}", to_text(*config.join),
+                  reason.empty() ? "it takes none; name a member of this version" : reason);
+  if (!is_decided) throw NobodyToJoin(sentence + "; try again when it and most voters run");
+  throw ConfigError(sentence);
+}
+
+// A folder logs in once: a member that was removed does not add itself again.
+std::string key_of_newcomer(const Config& config) {
+  net::Files& files = net::real_files();
+  if (const std::string path = config.data + "/join_key"; files.exists(path)) {
+    const auto file = files.open(path);
+    return file->read(0, file->size());
+  }
+  files.make_folder(config.data);
+  std::string key = log_in(config);
+  const bool is_listed = holds_soon([&] {
+    const auto told = listing_in(ask_for_members(*config.join).body, config.id);
+    return told && told->has_self;
+  });
+  if (!is_listed)
+    throw NobodyToJoin(fmt::format("join_as: {} took the login and has lost it; try again",
+                                   to_text(*config.join)));
+  net::storage::replace_file(files, config.data, "join_key", key);
+  return key;
+}
+
+Joined learn_members(const Config& config) {
   net::Files& files = net::real_files();
   const std::string path = config.data + "/joined", at = to_text(*config.join);
   std::optional<Listing> kept;
@@ -80,11 +146,21 @@ Joined join(const Config& config) {
   if (!told->has_self)
     throw ConfigError(
         fmt::format("join: the cluster at {0} has no member {1}; say lockstepctl members add "
-                    "{1}=PEER/API first",
+                    "{1}=PEER/API first, or log in with --join_as PEER/API",
                     at, config.id.value()));
   files.make_folder(config.data);
   net::storage::replace_file(files, config.data, "joined", answer.body);
   return told->joined;
+}
+
+}  // namespace
+
+Joined join(const Config& config) {
+  const bool logs_in = !config.join_as.empty() && config.join_key.empty();
+  std::string key = logs_in ? key_of_newcomer(config) : "";
+  Joined joined = learn_members(config);
+  joined.key = std::move(key);
+  return joined;
 }
 
 }  // namespace lockstep::node

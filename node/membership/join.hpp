@@ -1,7 +1,8 @@
 // Joining: a member that is configured with `join` asks there who the members are.
 //
 // The answer is kept as `joined` in its data folder (docs/storage.md) and serves later starts at
-// which that address does not answer, or is another cluster's.
+// which that address does not answer, or is another cluster's. With `join_as` a newcomer logs in
+// there first, and keeps the key that it is given as `join_key`.
 #pragma once
 
 #include <stdexcept>
@@ -14,6 +15,7 @@ namespace lockstep::node {
 // As the keys of these names take them.
 struct Joined {
   std::string cluster, members;
+  std::string key{};  // empty: it did not log in by itself
 };
 
 // Nobody answers there, yet.
@@ -21,8 +23,9 @@ struct NobodyToJoin : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Blocks for a few seconds at most. Throws NobodyToJoin, net::FileError, and ConfigError where that
-// cluster has no member of this id. REQUIRES: config.join.
+// Blocks for some seconds at most. Throws NobodyToJoin, net::FileError, and ConfigError where that
+// cluster has no member of this id, or refuses the login.
+// REQUIRES: config.join.
 [[nodiscard]] Joined join(const Config& config);
 
 }  // namespace lockstep::node

@@ -68,6 +68,7 @@ class Api final : public Streams {
   void found(Exchange& exchange);
   void finish_upgrade(Exchange& exchange);
   void change_members(Exchange& exchange);
+  void log_in(Exchange& exchange);
   void take_snapshot(Exchange& exchange);
   void read_index(Exchange& exchange);
   void read_backup(Exchange& exchange);
@@ -105,6 +106,9 @@ class Api final : public Streams {
   [[nodiscard]] ElectionPart* election_for(const Exchange& exchange) const;
   void show_guarded(const Exchange& exchange, std::function<net::HttpResponse()> show);
   void run_guarded(kv::Guard guard, const net::HttpAnswer& answer);
+
+  // api_login.cpp
+  void admit(Exchange& exchange);
 
   // api_status.cpp
   [[nodiscard]] bool is_left_behind() const;

@@ -139,8 +139,11 @@ constexpr Call table[] = {
 
     {"GET", "/v1/directory", Caller::client, no_body, "whom searches go to",
      [](FilesPart& part, Exchange& e) { e.answer(json(part.api().directory_json())); }},
-    {"POST", "/v1/directory/login", Caller::client, no_body, "logs in at other members",
-     [](FilesPart& part, Exchange& e) { part.api().log_in(e.request, e.answer); }},
+    {"POST", "/v1/directory/login", Caller::client, any_body,
+     "logs in at other members; with an address and the token, lets a newcomer in",
+     [](Api& api, Exchange& e) { api.log_in(e); }},
+    {"POST", "/v1/admin/logout", Caller::admin, no_body, "this member leaves the search for files",
+     [](FilesPart& part, Exchange& e) { part.api().log_out(e.answer); }},
     {"GET", "/v1/files", Caller::client, no_body, "the files offered here",
      [](FilesPart& part, Exchange& e) { e.answer(json(part.api().files_json(e.request))); }},
     {"POST", "/v1/files/index", Caller::client, no_body, "reads the shared folder again",

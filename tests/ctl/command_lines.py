@@ -46,6 +46,9 @@ LOCKSTEPCTL = [
     ("messages status", "", {}),
     ("messages bench", "", {
         "--clients": One("5", "0", "4097"), "--for": TIME, "--text-bytes": One("5", "-1", "65537")}),
+    ("files directory", "", AT),
+    ("files logout", "", AT),
+    ("files login", "", AT),
     ("files list", "", AT),
     ("files index", "", AT),
     ("files search", "text", {

@@ -150,7 +150,7 @@ def check_names(cluster):
     os.mkdir(folder / "folder")
     (folder / ".hidden").write_bytes(b"x")
     skipped = {one["name"] for one in index(cluster, 1).json()["skipped"]}
-    check(skipped == {"link", "folder"}, "links and folders are not shared", skipped)
+    check(skipped == {"link"}, "links are not shared", skipped)
     for name in ("..%2Fsecret", "%2E%2E", ".hidden", "a%5Cb", "a%0Ab", "x" * 129, "%2Fetc%2Fpasswd", ".part-x", ""):
         for method, target in (("GET", f"/v1/files/{name}"), ("POST", f"/v1/files/{name}/fetch")):
             answer = ask(cluster.api[1], method, target)
@@ -305,7 +305,7 @@ def check_ctl(cluster):
     answer = ctl("files", "fetch", "by hand.bin")
     check(answer.code == 0 and "already" in answer.out, "ctl: fetch again", answer)
     answer = ctl("files", "fetch", "../secret")
-    check(answer.code == 77 and "a name is not a path" in answer.err or "begin with a dot" in answer.err, "ctl: a path", answer)
+    check(answer.code == 77 and "begin with a dot" in answer.err, "ctl: a path", answer)
     check("by hand.bin" in ctl("files", "list").out, "ctl: list")
     check(ctl("files", "list", "--at", 9).code == 64, "ctl: no such member")
     answer = ctl("wal", "dump", cluster.data(3) / "files")

@@ -7,7 +7,7 @@ function bytes(n) {
   return `${Math.round(n)} B`;
 }
 // Of another member's file, as that member tells it.
-const fetchWords = {searching: 'looks for somebody who has it', waiting: 'waits for a source to be found again', finishing: 'is whole, gets its name'};
+const fetchWords = {queued: 'waits for its turn', searching: 'looks for somebody who has it', waiting: 'waits for a source to be found again', finishing: 'is whole, gets its name'};
 
 function filesVerdict(now) {
   const fresh = sharers().filter((m) => m.files.fresh(now));
