@@ -22,21 +22,6 @@ using net::percent_encoded;
 
 constexpr Duration told_within = seconds(1);
 
-std::string joined(const std::set<std::uint64_t>& nodes) {
-  std::string text;
-  for (const auto id : nodes) text += fmt::format("{}n{}", text.empty() ? "" : " ", id);
-  return text;
-}
-
-// "searches for especial, by words"
-std::string words_of(const flood::Request& request) {
-  if (const auto* fetch = std::get_if<flood::Fetch>(&request)) return "fetches " + fetch->title;
-  const auto& search = std::get<flood::Search>(request);
-  return fmt::format("searches for {}{}{}", search.text,
-                     search.by == flood::By::words ? ", by words" : "",
-                     search.everywhere ? ", everywhere" : "");
-}
-
 std::string bytes_of(const fs::path& path) {
   std::ifstream file(path, std::ios::binary);
   return {std::istreambuf_iterator<char>(file), {}};
@@ -61,13 +46,17 @@ NodeStatus FloodProtocol::read_status(std::uint32_t node, const nlohmann::json& 
   for (const auto id : before) {
     if (neighbours.contains(id)) continue;
     witnesses_.insert("neighbour_lost");
-    tell(at, node, "neighbour_lost", fmt::format("loses its neighbour n{}", id));
+    tell(at, node, "neighbour_lost", sim::FloodStory::neighbour(id, false));
   }
   for (const auto id : neighbours) {
     if (before.contains(id)) continue;
     if (witnesses_.contains("neighbour_lost")) witnesses_.insert("neighbour_returned");
-    tell(at, node, "neighbour_joined", fmt::format("has a neighbour, n{}", id));
+    tell(at, node, "neighbour_joined", sim::FloodStory::neighbour(id, true));
   }
+  const std::uint64_t files = number_in(status, "files");
+  if (files > 0 && number_in(status, "received_bytes") == 0 &&
+      std::exchange(peers_.at(node).indexed, files) != files)
+    tell(at, node, "indexed", sim::FloodStory::offers(files));
   if (number_in(status, "sent_bytes") > 0) senders_.insert(node + 1);
   if (number_in(status, "dropped_queries") > 0) witnesses_.insert("query_dropped");
   if (number_in(status, "false_chunks") > 0) witnesses_.insert("false_chunk");
@@ -94,12 +83,13 @@ std::vector<ScheduledRequest> FloodProtocol::requests() const {
 void FloodProtocol::send(const ScheduledRequest& scheduled, NodeProcess& node) {
   if (!node.answers()) return;
   const flood::Request& request = setup_.orders[scheduled.number].request;
-  tell(node.now(), scheduled.node, "ordered", words_of(request));
-  if (const auto* wish = std::get_if<flood::Search>(&request)) search(*wish, node);
-  if (const auto* wish = std::get_if<flood::Fetch>(&request)) fetch(wish->title, node);
+  tell(node.now(), scheduled.node, "ordered", story_.ordered(scheduled.at, request));
+  if (const auto* wish = std::get_if<flood::Search>(&request)) search(*wish, scheduled.at, node);
+  if (const auto* wish = std::get_if<flood::Fetch>(&request))
+    fetch(wish->title, scheduled.at, node);
 }
 
-void FloodProtocol::search(const flood::Search& search, NodeProcess& node) {
+void FloodProtocol::search(const flood::Search& search, Instant at, NodeProcess& node) {
   std::string target =
       fmt::format("/v1/search?{}={}{}", search.by == flood::By::name ? "name" : "words",
                   percent_encoded(search.text), search.everywhere ? "&everywhere=1" : "");
@@ -107,9 +97,15 @@ void FloodProtocol::search(const flood::Search& search, NodeProcess& node) {
   // It may have to wait for those before it.
   const Duration patience = config_.machine.search.answers_within * 10 + seconds(6);
   node.call({.method = "GET", .target = std::move(target)}, patience,
-            [this, &node, text = search.text](const net::HttpResult& result) {
+            [this, &node, at, text = search.text](const net::HttpResult& result) {
               if (result.status == 200)
-                return found(node, text, nlohmann::json::parse(result.body, nullptr, false));
+                return found(node, text, at, nlohmann::json::parse(result.body, nullptr, false));
+              if (result.status == 503 || result.status == 409)
+                return tell(
+                    node.now(), node.place(), "gave_up",
+                    story_.gave_up(
+                        {at, node.now()}, text,
+                        text_in(nlohmann::json::parse(result.body, nullptr, false), "reason")));
               if (node.answers())
                 broken("search unanswered",
                        fmt::format("the search for {} came to status {} {}", text, result.status,
@@ -118,7 +114,7 @@ void FloodProtocol::search(const flood::Search& search, NodeProcess& node) {
             });
 }
 
-void FloodProtocol::found(NodeProcess& node, const std::string& text,
+void FloodProtocol::found(NodeProcess& node, const std::string& text, Instant at,
                           const nlohmann::json& answer) {
   std::set<std::uint64_t> owners;
   std::map<std::string, std::set<std::uint64_t>> of_file;
@@ -136,27 +132,33 @@ void FloodProtocol::found(NodeProcess& node, const std::string& text,
   if (owners.contains(node.place() + 1)) witnesses_.insert("found_here");
   if (owners.size() > owners.count(node.place() + 1)) witnesses_.insert("found_elsewhere");
   if (owners.empty()) witnesses_.insert("found_nothing");
-  tell(node.now(), node.place(), "found",
-       owners.empty() ? "finds nobody with " + text : "finds " + text + " at " + joined(owners));
+  tell(node.now(), node.place(), "found", story_.found({at, node.now()}, text, owners));
 }
 
-void FloodProtocol::fetch(const std::string& title, NodeProcess& node) {
-  peers_.at(node.place()).wanted.insert(title);
+void FloodProtocol::fetch(const std::string& title, Instant at, NodeProcess& node) {
   node.call({.method = "POST", .target = "/v1/files/" + percent_encoded(title) + "/fetch"},
-            told_within, [this, &node, title](const net::HttpResult& result) {
-              if (result.status == 200) came(node, title);
-              if (result.status == 409) {
-                peers_.at(node.place()).wanted.erase(title);
-                tell(node.now(), node.place(), "refused", "refuses: " + result.body);
-              }
+            told_within, [this, &node, at, title](const net::HttpResult& result) {
+              peers_.at(node.place()).wanted.emplace(title, at);
+              const auto said = nlohmann::json::parse(result.body, nullptr, false);
+              if (result.status != 202 && said.is_object()) ended(node, title, said);
             });
 }
 
-void FloodProtocol::came(NodeProcess& node, const std::string& title) {
-  if (peers_.at(node.place()).wanted.erase(title) == 0) return;
-  witnesses_.insert("fetched");
-  whole_.emplace(node.place(), title);
-  tell(node.now(), node.place(), "fetched", "has " + title + " whole");
+void FloodProtocol::ended(NodeProcess& node, const std::string& title, const nlohmann::json& end) {
+  while (const auto order = peers_.at(node.place()).wanted.extract(title)) {
+    const sim::FloodStory::Times times{order.mapped(), node.now()};
+    if (text_in(end, "outcome") != "done") {
+      tell(node.now(), node.place(), "gave_up",
+           story_.gave_up(times, title, text_in(end, "reason")));
+      continue;
+    }
+    const auto senders = end.value("sources", sim::FloodStory::Peers());
+    sources_.insert(senders);
+    witnesses_.insert("fetched");
+    whole_.emplace(node.place(), title);
+    tell(node.now(), node.place(), "fetched",
+         story_.fetched(times, title, number_in(end, "size"), senders));
+  }
 }
 
 void FloodProtocol::ask_more(NodeProcess& node) {
@@ -169,22 +171,20 @@ void FloodProtocol::ask_more(NodeProcess& node) {
 }
 
 void FloodProtocol::look_at_fetches(NodeProcess& node, const nlohmann::json& fetches) {
-  for (const auto& each : fetches.value("under_way", nlohmann::json::array()))
+  std::set<std::string> under_way;  // an end of that name is an earlier fetch's
+  for (const auto& each : fetches.value("under_way", nlohmann::json::array())) {
     sources_.insert(each.value("sources", std::set<std::uint64_t>()));
+    under_way.insert(text_in(each, "name"));
+  }
   for (const auto& each : fetches.value("ended", nlohmann::json::array())) {
-    const std::string title = text_in(each, "name");
-    if (text_in(each, "outcome") == "done") {
-      came(node, title);
-    } else if (peers_.at(node.place()).wanted.erase(title) > 0) {
-      tell(node.now(), node.place(), "gave_up",
-           "gives up " + title + ": " + text_in(each, "reason"));
-    }
+    if (const std::string title = text_in(each, "name"); !under_way.contains(title))
+      ended(node, title, each);
   }
 }
 
 bool FloodProtocol::order(NodeProcess& node, const std::string& verb) {
-  if (verb != "log_in") return false;
-  node.command("/v1/directory/login", "", [](bool) {});
+  if (verb != "log_in" && verb != "log_out") return false;
+  node.command(verb == "log_in" ? "/v1/directory/login" : "/v1/admin/logout", "", [](bool) {});
   return true;
 }
 
@@ -247,6 +247,7 @@ Conclusion FloodProtocol::conclude(const std::vector<sim::TracedFault>&, Instant
 }
 
 void FloodProtocol::tell(Instant at, std::uint32_t node, std::string kind, std::string text) {
+  if (text.empty()) return;
   NodeEvent event;
   event.at = at;
   event.node = node;

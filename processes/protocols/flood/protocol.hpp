@@ -15,6 +15,7 @@
 #include "core/flood/requests.hpp"
 #include "processes/protocols/protocol.hpp"
 #include "sim/protocols/flood/format.hpp"
+#include "sim/protocols/flood/story.hpp"
 
 namespace lockstep::processes {
 
@@ -58,20 +59,22 @@ class FloodProtocol final : public Protocol {
  private:
   struct Peer {
     std::set<std::uint64_t> neighbours;  // ids; of this incarnation
-    std::set<std::string> wanted;        // ordered, and not come yet
+    std::multimap<std::string, Instant> wanted;  // ordered then, and not come yet
     bool asking = false;                 // for its fetches
+    std::uint64_t indexed = 0;           // files, as the story has told
   };
-  void search(const flood::Search& search, NodeProcess& node);
-  void fetch(const std::string& title, NodeProcess& node);
-  void found(NodeProcess& node, const std::string& text, const nlohmann::json& answer);
+  void search(const flood::Search& search, Instant at, NodeProcess& node);
+  void fetch(const std::string& title, Instant at, NodeProcess& node);
+  void found(NodeProcess& node, const std::string& text, Instant at, const nlohmann::json& answer);
   void look_at_fetches(NodeProcess& node, const nlohmann::json& fetches);
-  void came(NodeProcess& node, const std::string& title);
+  void ended(NodeProcess& node, const std::string& title, const nlohmann::json& end);
   void tell(Instant at, std::uint32_t node, std::string kind, std::string text);
   void broken(std::string rule, std::string text, std::uint32_t node, Instant at);
 
   const sim::Scenario& scenario_;
   const sim::FloodSettings config_;
   const sim::FloodSetup setup_;
+  sim::FloodStory story_{setup_};
   std::vector<Peer> peers_;
   Names witnesses_;
   std::set<std::uint64_t> senders_;                        // ids: they sent bytes of files

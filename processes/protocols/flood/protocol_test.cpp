@@ -77,7 +77,7 @@ TEST_CASE("what no node does is refused with its path") {
   refused(R"(,"config":{"health_check":"2 s"})", "config.health_check");
   refused(R"(,"config":{"topology":{"shape":"ring"}})", "config.topology");
   refused(R"(,"config":{"rogues":[{"node":"n2","bad_chunks":true}]})", "config.rogues");
-  refused(R"(,"faults":[{"at":"1 s","log_out":"n1"}])", "faults[0].log_out");
+  refused(R"(,"faults":[{"at":"1 s","checkpoint":"n1"}])", "faults[0].checkpoint");
   for (const char* order :
        {R"("unshare":"a")", R"("search":"a","strategy":"ring")", R"("search":"a","permille":700)"})
     refused(R"(,"setup":{"orders":[{"node":"n1",)" + std::string(order) + "}]}", "setup.orders");

@@ -29,6 +29,8 @@ Settings FloodProtocol::settings() const {
                     {"files.max_searches", std::to_string(search.max_open)},
                     {"files.max_files", std::to_string(transfer.max_files)},
                     {"files.max_fetches", std::to_string(transfer.max_fetches)},
+                    {"files.max_queued", std::to_string(transfer.max_queued)},
+                    {"files.first_searches", std::to_string(transfer.first_searches)},
                     {"files.max_sources", std::to_string(transfer.max_sources)},
                     {"files.window", std::to_string(transfer.window)},
                     {"files.chunk_timeout", to_text(transfer.chunk_timeout)}};
@@ -66,8 +68,6 @@ std::vector<Obstacle> FloodProtocol::obstacles() const {
     const std::string key = sim::key_of(scenario_.faults[i].action);
     if (key == "checkpoint")
       found.push_back({fmt::format("faults[{}].{}", i, key), "a node writes one when it is due"});
-    if (key == "log_out")
-      found.push_back({fmt::format("faults[{}].{}", i, key), "a node that runs is logged in"});
   }
   for (const sim::FloodOrder& order : setup_.orders) {
     if (std::holds_alternative<flood::Unshare>(order.request))
@@ -102,6 +102,7 @@ Settings FloodProtocol::prepare(const Home& home) const {
   for (const sim::FloodFile& file : setup_.files) {
     for (const NodeId node : file.on) {
       if (node.value() != home.place + 1) continue;
+      fs::create_directories((shared / file.title).parent_path());
       std::ofstream(shared / file.title, std::ios::binary) << content_of(file, scenario_.seed);
     }
   }

@@ -45,6 +45,8 @@ void read_search(Reader& config, flood::SearchConfig& search) {
 void read_transfer(Reader& config, flood::TransferConfig& transfer) {
   number(config, "max_files", transfer.max_files, 1, 1'000'000);
   number(config, "max_fetches", transfer.max_fetches, 1, 1'000);
+  number(config, "max_queued", transfer.max_queued, 0, 10'000);
+  number(config, "first_searches", transfer.first_searches, 1, 1'000'000);
   number(config, "max_sources", transfer.max_sources, 1, 64);
   number(config, "window", transfer.window, 1, 64);
   transfer.chunk_timeout = config.positive_duration("chunk_timeout", transfer.chunk_timeout);

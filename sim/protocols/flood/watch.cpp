@@ -55,6 +55,7 @@ Duration longest_search(const FloodPlan& plan) {
 FloodWatch::FloodWatch(const Scenario& scenario, const FloodPlan& plan)
     : plan_(plan),
       queries_(bounds_of(scenario, plan.settings.machine.search)),
+      news_(plan.setup, scenario.nodes),
       farthest_(farthest_hit(scenario, plan.settings)),
       search_takes_(longest_search(plan)),
       fetch_takes_(longest_fetch(scenario, plan.settings.machine)),
@@ -92,8 +93,10 @@ void FloodWatch::stepped(Instant now, NodeId node, const Rogue& machine,
                          const Event<Alphabet>& event, const Effects<Alphabet>& effects) {
   queries_.stepped(now, node, machine.peer(), event, effects);
   files_.stepped(now, node, machine.peer().index(), event, effects);
+  news_.stepped(now, machine.peer(), event, effects);
   files_.released(now, node, machine.released());
-  if (const auto* asked = std::get_if<Requested<flood::Request>>(&event)) ask(now, node, *asked);
+  if (const auto* asked = std::get_if<Requested<flood::Request>>(&event))
+    ask(now, machine.peer(), *asked);
   const auto* in = std::get_if<Received<flood::Message>>(&event);
   const auto* chunk = in == nullptr ? nullptr : std::get_if<flood::Chunk>(&in->message);
   if (chunk != nullptr) {
@@ -118,10 +121,12 @@ void FloodWatch::collect() {
   files_.violations().clear();
 }
 
-void FloodWatch::ask(Instant now, NodeId node, const Requested<flood::Request>& asked) {
+void FloodWatch::ask(Instant now, const flood::Flood& peer,
+                     const Requested<flood::Request>& asked) {
   if (std::holds_alternative<Checkpoint>(asked.request)) return;  // it has no answer
-  std::uint32_t& load = load_[node];
-  open_[{node, asked.id}] = {now, load, asked.request};
+  std::uint32_t& load = load_[peer.self()];
+  open_[{peer.self(), asked.id}] = {now, load, asked.request,
+                                    std::ssize(peer.transfers().queued())};
   load += std::holds_alternative<flood::Fetch>(asked.request)
               ? plan_.settings.machine.transfer.max_searches
               : 1;
@@ -133,7 +138,8 @@ void FloodWatch::judge_requests(Instant now) {
   for (const auto& [who, open] : open_) {
     const bool search = std::holds_alternative<flood::Search>(open.request);
     const Duration searches = search_takes_ * (open.before + 2);
-    if (now - open.at <= (search ? searches : searches + fetch_takes_)) continue;
+    if (now - open.at <= (search ? searches : searches + fetch_takes_ * (open.queued + 1)))
+      continue;
     const char* rule = search ? "search unanswered" : "fetch failed";
     violations_.push_back({rule,
                            to_text(open.request) + " of " + to_text(open.at) + " has no answer",

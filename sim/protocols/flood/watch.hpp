@@ -13,6 +13,7 @@
 #include "core/flood/flood.hpp"
 #include "sim/protocols/flood/files.hpp"
 #include "sim/protocols/flood/format.hpp"
+#include "sim/protocols/flood/news.hpp"
 #include "sim/protocols/flood/queries.hpp"
 #include "sim/protocols/flood/rogue.hpp"
 #include "sim/world/world.hpp"
@@ -37,6 +38,7 @@ class FloodWatch {
                const Effects<Alphabet>& effects);
   void crashed(Instant, NodeId node, const Rogue&);
   [[nodiscard]] bool take_change() { return std::exchange(changed_, false); }
+  [[nodiscard]] std::string take_news() { return news_.take(); }
   [[nodiscard]] bool settled(const Cluster<Rogue>& cluster) const;
   void judge_quiet(Instant, const Cluster<Rogue>&) {}
   void finished(Instant now, const Cluster<Rogue>& cluster);
@@ -48,13 +50,14 @@ class FloodWatch {
  private:
   void look_at(const flood::Notice& notice);
   void look_at(NodeId node, const flood::Reply& reply);
-  void ask(Instant now, NodeId node, const Requested<flood::Request>& asked);
+  void ask(Instant now, const flood::Flood& peer, const Requested<flood::Request>& asked);
   void judge_requests(Instant now);
   void collect();
 
   const FloodPlan& plan_;
   FloodQueries queries_;
   FloodFiles files_;
+  FloodNews news_;
   Duration farthest_;      // a query and its hits need no longer
   Duration search_takes_;  // at most, once it is open
   Duration fetch_takes_;   // at most, where nothing disturbs it
@@ -65,6 +68,7 @@ class FloodWatch {
     Instant at;
     std::uint32_t before = 0;  // searches asked of the node earlier
     flood::Request request;
+    std::int64_t queued = 0;  // fetches that waited then
   };
   std::map<std::pair<NodeId, RequestId>, Open> open_;  // not answered yet
   std::map<NodeId, std::uint32_t> load_;               // searches that a node was asked for
