@@ -138,7 +138,7 @@ is 'exit code' "$code" 69
 has calls 'ninja -C'
 has calls "python3 $repo/tools/bench_files.py --size 64"
 
-for script in 'bench lasting:tools/bench_lasting.py' 'test lasting:tests/node/lasting.py'; do
+for script in 'bench sharing:tools/bench_sharing.py' 'bench lasting:tools/bench_lasting.py' 'test lasting:tests/node/lasting.py'; do
   fresh "${script%%:*} builds the real nodes, and its own script does the rest"
   ln -s stub "$stubs/python3"
   action python3 'exit 70'
