@@ -81,6 +81,13 @@ std::string Leadership::why_apart(const Who& leads) const {
            "--finish";
   if (leads.elected == nobody)
     return "nobody is elected; meanwhile the store has a leader of its own";
+  const Epoch granted =
+      host_.replica().store().fences().granted(leadership::election_issuer).first.epoch;
+  if (election_.machine().epoch() < granted)
+    return fmt::format(
+        "the store has granted epoch {}, and the election is at {}; if that lasts, say lockstepctl "
+        "election hand-over until it has caught up",
+        granted.value(), election_.machine().epoch().value());
   if (leads.store != leads.elected)
     return fmt::format(
         "member {} is elected and member {} leads the store; the elected one asks for it if it is "
