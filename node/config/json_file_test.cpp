@@ -47,7 +47,8 @@ TEST_CASE(
        "F:1:3: not JSON: invalid comment; expecting '/' or '*' after '/'; expected string literal"},
       {"{\"id\": \"\xE4\"}", "F:1:8: is not UTF-8; save the file as UTF-8"}};
   for (const auto& [text, error] : cases) {
-    CAPTURE(text);
+    const auto& saved = text;
+    CAPTURE(saved);
     CHECK(errors_in(text) == error);
   }
 }
