@@ -46,7 +46,8 @@ constexpr const char* exit_codes = R"(Exit codes:
   75   data folder or address taken, or nobody to join
   76   the log is damaged
   78   configuration, or too little memory for the log
-  129  its terminal was closed)";
+  129  its terminal was closed
+  137  an operator ordered a crash (enable_faults))";
 
 struct Flags {
   std::string file;

@@ -70,6 +70,7 @@ Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& g
     if (watched()) send(R"({"event":)" + event_json(line) + "}");
   });
   for (const auto& part : parts_) part->tell(*this);
+  ping_everybody();
   host_.on_members([this] { access_.know(host_.members()); });
 }
 

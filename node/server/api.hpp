@@ -62,6 +62,7 @@ class Api final : public Streams {
   [[nodiscard]] std::string events_json(const net::HttpRequest& request) const;
   [[nodiscard]] net::HttpResponse ready(const net::HttpRequest& request) const;
   [[nodiscard]] std::string metrics_text() const;
+  void ping(Exchange& exchange);
   void campaign(Exchange& exchange);
   void transfer(Exchange& exchange);
   [[nodiscard]] std::string members_json() const;
@@ -115,6 +116,10 @@ class Api final : public Streams {
   [[nodiscard]] std::string rates_json();
   void tick();
 
+  // api_pings.cpp
+  void ping_everybody();
+  [[nodiscard]] double round_trip_ms(NodeId peer) const;
+
   // api_admin.cpp: why an admin call is not let in, or nothing.
   [[nodiscard]] std::optional<net::HttpResponse> refusal(const Request& request) const;
 
@@ -138,6 +143,7 @@ class Api final : public Streams {
   std::chrono::system_clock::time_point started_at_;
   std::vector<std::weak_ptr<net::HttpStream>> streams_;
   net::asio::steady_timer ticker_;
+  net::asio::steady_timer ping_again_{ticker_.get_executor()};
   bool ticking_ = false;
   Timings last_timings_;  // of the tick before, for rates
   Instant last_tick_;

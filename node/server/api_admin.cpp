@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdlib>
 #include <optional>
 #include <string_view>
 
@@ -13,6 +14,8 @@ namespace lockstep::node {
 namespace {
 
 constexpr std::int64_t longest_ms = 60'000;
+constexpr int exit_killed =
+    137;  // as a shell tells SIGKILL, which a container's first process ignores
 
 bool same_secret(const std::string& a, const std::string& b) {
   return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
@@ -118,6 +121,12 @@ net::HttpResponse Api::set_faults(const Request& request) {
     faults.clear();
     host_.delay_disk({});
     events_.add(host_.raft().term(), "faults", "every fault is gone");
+    return well_done();
+  }
+  if (json.contains("crash")) {
+    if (json != Json{{"crash", true}}) return refused(400, "crash is true, and stands alone");
+    // Behind the answer; nothing is handed over, written or closed.
+    net::asio::post(ticker_.get_executor(), [] { std::_Exit(exit_killed); });
     return well_done();
   }
   if (json.contains("pause_ms")) {

@@ -90,6 +90,12 @@ void add_peers(Exposition& out, Host& host) {
        [](const auto& p) { return p.dropped_messages; });
   each("lockstep_peer_queued_bytes", "gauge", "Bytes that wait for the peer.",
        [](const auto& p) { return p.queued_bytes; });
+  out.metric("lockstep_peer_ping_seconds", "gauge",
+             "To the peer and back: the median of the latest five pings.");
+  for (const auto& peer : peers) {
+    if (const auto usual = host.pings().usual(peer.id))
+      out.value(usual->seconds(), fmt::format(R"(peer="{}")", peer.id.value()));
+  }
   out.metric("lockstep_peer_round_trip_seconds", "histogram",
              "From an append to the peer's acceptance, its disk included.");
   for (const auto& peer : peers)

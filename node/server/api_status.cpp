@@ -94,7 +94,7 @@ std::string Api::status_json() const {
     if (peer != peers.end()) {
       json["connected"] = peer->connected;
       json["last_contact_ms"] = milliseconds_since(host_.heard_from(member.id));
-      json["round_trip_ms"] = host_.round_trip(member.id).quantile_ms(0.5);
+      json["round_trip_ms"] = round_trip_ms(member.id);
       json["queued_bytes"] = peer->queued_bytes;
       json["dropped"] = peer->dropped_messages;
       json["faults"] = faults_json(host_.transport().faults(), member.id);

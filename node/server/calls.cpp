@@ -59,6 +59,8 @@ constexpr Call table[] = {
      [](Api& api, Exchange& e) { e.answer(json(api.status_json())); }},
     {"GET", "/v1/members", Caller::client, no_body, "who the members are, and what changes",
      [](Api& api, Exchange& e) { e.answer(json(api.members_json())); }},
+    {"GET", "/v1/ping", Caller::client, no_body, "times one round trip to another member",
+     [](Api& api, Exchange& e) { api.ping(e); }},
     {"GET", "/v1/log", Caller::client, no_body, "entries of the log",
      [](Api& api, Exchange& e) { e.answer(json(api.log_json(e.request))); }},
     {"GET", "/v1/events", Caller::client, no_body, "recent notices",

@@ -62,8 +62,20 @@ struct Poll {
   friend bool operator==(const Poll&, const Poll&) = default;
 };
 
+// Sent back at once with `echo` set (round_trips.hpp). From level 3 on.
+struct Ping {
+  std::uint64_t number = 0;
+  bool echo = false;
+  static constexpr std::string_view name = "ping";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("number", self.number);
+    visit("echo", self.echo);
+  }
+  friend bool operator==(const Ping&, const Ping&) = default;
+};
+
 // On the wire an alternative is its place here: add at the end only.
-using Envelope = std::variant<raft::Message, Asked, Replied, Parcel, Poll>;
+using Envelope = std::variant<raft::Message, Asked, Replied, Parcel, Poll, Ping>;
 
 // A parcel without a copy of its message, which may be large.
 struct ParcelView {

@@ -128,7 +128,8 @@ Host::Host(net::asio::io_context& io, const Config& config, net::SharedLog& disk
           [this](NodeId from, std::string_view bytes) { return deliver(from, bytes); }, log),
       look_again_(io),
       dial_again_(io),
-      idle_guard_(config.keep_awake) {
+      idle_guard_(config.keep_awake),
+      pings_(true_random() / 2, [this](NodeId to, Ping ping) { send(to, ping); }) {
   keep_memory_for(config.body_bytes);
   transport_.on_part([this](NodeId from) { hear_part(from); });
 }
@@ -332,6 +333,7 @@ bool Host::deliver(NodeId from, std::string_view bytes) {
                           on_reply_(from, replied.number & ~knows_too_large,
                                     std::move(replied.reply));
                         },
+                        [&](Ping ping) { pings_.hear(net::now(), from, ping); },
                         [&](Poll& poll) { on_poll_(from, std::move(poll)); }, [](const Parcel&) {}},
              *envelope);
   return true;
@@ -351,6 +353,12 @@ void Host::carry(Guest guest, NodeId to, net::Channel channel, std::string_view 
 void Host::send(NodeId to, Poll&& poll) {
   buffer_.clear();
   wire::encode(Envelope(std::move(poll)), buffer_);
+  transport_.send(to, net::Channel::reliable, buffer_);
+}
+
+void Host::send(NodeId to, Ping ping) {
+  buffer_.clear();
+  wire::encode(Envelope(ping), buffer_);
   transport_.send(to, net::Channel::reliable, buffer_);
 }
 

@@ -24,6 +24,7 @@
 #include "node/membership/membership.hpp"
 #include "node/server/envelope.hpp"
 #include "node/server/events.hpp"
+#include "node/server/round_trips.hpp"
 #include "node/server/timings.hpp"
 
 namespace lockstep::node {
@@ -86,6 +87,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   [[nodiscard]] const Timings& timings() const { return timings_; }
   [[nodiscard]] Timings& timings() { return timings_; }
   [[nodiscard]] const Histogram& round_trip(NodeId peer) { return links_[peer].round_trip; }
+  [[nodiscard]] RoundTrips& pings() { return pings_; }
   [[nodiscard]] Instant heard_from(NodeId peer) { return links_[peer].heard; }
 
   // Outside.
@@ -107,6 +109,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   bool deliver(NodeId from, std::string_view bytes);
   bool pass_on(NodeId from, const ParcelView& parcel);
   void hear(NodeId from, raft::Message&& message);
+  void send(NodeId to, Ping ping);
   void hear_part(NodeId from);
   void look_at_disk();
   [[nodiscard]] bool has_room() const { return store_.has_room(); }
@@ -141,6 +144,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   std::string told_;                   // what it waits for, as the log has it
   std::optional<Instant> named_last_;  // when it last began to name the members in the log
   net::IdleGuard idle_guard_;
+  RoundTrips pings_;
   Timings timings_;
   std::string buffer_;
   Instant waiting_since_;  // of the first record that waits
