@@ -7,6 +7,8 @@ import numpy as np
 
 # A curve of so many points is exact to less than the width of its line.
 MOST_STEPS = 1000
+# A paper reads these quantiles off a curve (sim/report/figure_table.cpp), so the ranks beside them stay.
+TOLD = (0.5, 0.9, 0.99)
 
 
 def ecdf(values, most=MOST_STEPS):
@@ -16,7 +18,8 @@ def ecdf(values, most=MOST_STEPS):
     if n == 0:
         return np.array([]), np.array([])
     ranks = np.arange(n) if n <= most else np.unique(np.linspace(0, n - 1, most).round().astype(int))
-    x = np.unique(ordered[ranks])
+    told = np.array(TOLD) * (n - 1)
+    x = np.unique(ordered[np.concatenate([ranks, np.floor(told), np.ceil(told)]).astype(int)])
     return x, np.searchsorted(ordered, x, side="right") / n
 
 

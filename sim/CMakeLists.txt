@@ -20,7 +20,16 @@ add_custom_command(
           -P ${CMAKE_CURRENT_SOURCE_DIR}/report/embed.cmake
   DEPENDS ${page_parts} ${CMAKE_CURRENT_SOURCE_DIR}/report/embed.cmake
   VERBATIM)
-target_sources(lockstep_sim PRIVATE ${page})
+# What papers say of the protocols, with code of the core.
+file(GLOB paper_parts CONFIGURE_DEPENDS report/paper.tex protocols/*/paper.tex ../core/*/*.?pp)
+set(papers ${CMAKE_CURRENT_BINARY_DIR}/report_papers.cpp)
+add_custom_command(
+  OUTPUT ${papers}
+  COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_CURRENT_SOURCE_DIR}/.. -DOUTPUT=${papers}
+          -P ${CMAKE_CURRENT_SOURCE_DIR}/report/embed_papers.cmake
+  DEPENDS ${paper_parts} ${CMAKE_CURRENT_SOURCE_DIR}/report/embed_papers.cmake
+  VERBATIM)
+target_sources(lockstep_sim PRIVATE ${page} ${papers})
 compile_together(lockstep_sim)
 
 # The results folder, and the tables of sweeps, for every program that runs scenarios, and for their tests.

@@ -8,6 +8,12 @@
 namespace lockstep::sim {
 
 // REQUIRES: all rows are as long as the first, which names the columns.
-[[nodiscard]] Overview::Table table_of_figure(Overview::Table numbers);
+// Without `intervals` the columns low and high go: for a paper whose other tables have the
+// bootstrap's, which would be a second value of the same thing.
+[[nodiscard]] Overview::Table table_of_figure(Overview::Table numbers, bool intervals = true);
+
+// As every table of a paper has a number, or both of "1.5 to 2.5": four digits, and all before the
+// point. An availability keeps its nines. Other texts stay.
+[[nodiscard]] std::string rounded_cell(const std::string& cell);
 
 }  // namespace lockstep::sim

@@ -25,8 +25,8 @@ TEST_CASE("distribution functions are told by the quantiles that they reach") {
   steps.push_back({"b", "7", "0.9", "10"});
   CHECK(table_of_figure({"", steps, ""}).rows ==
         TableCells{{"series", "n", "min", "p50", "p90", "p99", "max"},
-                   {"a", "200", "1", "100", "180", "198", "200"},
-                   {"b", "10", "7", "7", "7", "", ""}});
+                   {"a", "200", "1", "100.5", "180.1", "198", "200"},
+                   {"b", "10", "7", "7", "", "", ""}});
   const TableCells panels{
       {"panel", "series", "x", "share", "n"}, {"p", "a", "1", "1", "1"}, {"q", "a", "2", "1", "1"}};
   CHECK(table_of_figure({"", panels, ""}).rows.back() ==

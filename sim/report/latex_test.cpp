@@ -1,6 +1,7 @@
 #include "sim/report/latex.hpp"
 
 #include <doctest/doctest.h>
+#include "sim/report/paper_texts.hpp"
 #include "sim/report/times_for_tests.hpp"
 
 namespace lockstep::sim {
@@ -24,20 +25,20 @@ Overview paper_sample() {
 }
 
 std::string rendered(const Overview& overview) {
-  return render_latex(overview, {"figures/figure-1.pdf", "figures/figure-2.pdf"});
+  const Paper paper = paper_of(overview, {"figures/figure-1.pdf", "figures/figure-2.pdf"});
+  return paper.text() + paper.supplement();
 }
 
 TEST_CASE("a paper has what was asked, measured and drawn, and where it is from") {
   const std::string paper = rendered(paper_sample());
   for (const char* part :
        {"\\documentclass[conference]{IEEEtran}", "\\documentclass[10pt,twocolumn]{article}",
-        "\\title{A leader is cut off}",
-        "We ran 12 simulations of 2 scenarios; the verdict is: pass.",
+        "\\title{A leader is cut off}", "We ran 12 simulations; the verdict is: pass.",
         "Who takes over?~\\cite{source1}", "put & 12 \\\\", "\\caption{latency; bootstrap}",
         "{figures/figure-1.pdf}\n\\caption{ecdf}", "\\caption{A \\&lt; B. 3 runs.}",
-        "\\bibitem{source1} Raft,{} 5.2", "\\hspace*{1em}\\texttt{1\\allowbreak{}}\\newline"})
+        "\\bibitem{source1} Raft,{} 5.2", "\\codeline{1}{1}"})
     CHECK_MESSAGE(paper.find(part) != std::string::npos, part);
-  CHECK(times(paper, "\\bibitem") == 1);
+  CHECK(times(paper, "\\bibitem{source") == 1);
   CHECK(paper.find("What broke") == std::string::npos);
 }
 
@@ -62,17 +63,51 @@ TEST_CASE("a figure as wide as a page takes both columns, and its plotter is not
   const std::string paper = rendered(overview);
   CHECK(times(paper, "\\begin{figure*}") == 1);
   CHECK(times(paper, "\\caption{ecdf}") == 1);
+  CHECK(paper.find("figure-2.pdf") < paper.find("figure-1.pdf"));
 }
 
 TEST_CASE("a long table goes on in another one, a broad one takes both columns") {
   Overview overview = paper_sample();
   overview.tables[0].rows.resize(82, {"get", "1"});
-  overview.figures[0].numbers.rows.assign(2, {"1", "2", "3", "4", "5", "6", "7", "8"});
+  overview.figures[0].numbers.rows.assign(2, std::vector<std::string>(8, "1234567890"));
   const std::string paper = rendered(overview);
   CHECK(times(paper, "\\caption{latency (continued); bootstrap}") == 2);
   CHECK(times(paper, "get & 1 \\\\") == 80);
   CHECK(times(paper, "\\begin{table*}") == 1);
   CHECK(times(paper, "\\begin{tabular}{rrrrrrrr}") == 1);
+}
+
+TEST_CASE("every protocol's text finds the code that it quotes, and the sources that it cites") {
+  CHECK(paper_texts().contains("lamport"));
+  for (const auto& [name, text] : paper_texts()) {
+    const std::string protocol(name);
+    CAPTURE(protocol);
+    CHECK(text.find("%% code") == text.npos);
+    Overview overview;
+    overview.questions = {{"t", "w", "", protocol, ""}};
+    const std::string paper = paper_of(overview, {}).text();
+    CHECK((times(paper, "\\codeline{") > 0) == (protocol != "report"));
+    for (auto at = paper.find("\\cite{"); at != paper.npos; at = paper.find("\\cite{", at + 1))
+      CHECK(times(paper, "\\bibitem" + paper.substr(at + 5, paper.find('}', at) - at - 4)) == 1);
+  }
+}
+
+TEST_CASE("what six pages have no room for stands in the supplement") {
+  Overview overview = paper_sample();
+  overview.figures.resize(30, overview.figures[0]);
+  const Paper paper = paper_of(overview, std::vector<std::string>(30, "drawn.pdf"));
+  CHECK(paper.crowded_out() > 0);
+  CHECK(times(paper.text(), "drawn.pdf") + times(paper.supplement(), "drawn.pdf") == 30);
+  CHECK(times(paper.text(), "goes on in the supplement") == 1);
+}
+
+TEST_CASE("a number is rounded alike in all tables, and has one interval") {
+  Overview overview = paper_sample();
+  overview.figures[0].numbers.rows = {{"y", "low", "high"}, {"43.78641", "41.5", "45.5"}};
+  overview.tables[0].rows = {{"mean", "interval"}, {"43.78641", "41.61234 to 45.41234"}};
+  const std::string paper = rendered(overview);
+  CHECK(times(paper, "43.79 \\\\") == 1);
+  CHECK(times(paper, "43.79 & 41.61 to 45.41") == 1);
 }
 
 TEST_CASE("no text leaves its place in the paper") {
@@ -87,7 +122,7 @@ TEST_CASE("no text leaves its place in the paper") {
   overview.claims = {{attack, 1, 1}};
   overview.commands.rows[1][0] = attack;
   const std::string paper = rendered(overview);
-  CHECK(times(paper, "\\end{document}") == 1);
+  CHECK(times(paper, "\\end{document}") == 2);
   CHECK(times(paper, "\\input{") == 0);
   CHECK(paper.find("[1em]") == std::string::npos);
 }

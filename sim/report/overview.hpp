@@ -17,6 +17,7 @@ struct Overview {
   struct Figure {
     std::string name, svg;
     Table numbers = {};  // that it draws; no rows where they are not known
+    std::string method = {};  // how it was measured, where an experiment drew it
   };
   struct Claim {
     std::string text;
@@ -36,6 +37,7 @@ struct Overview {
   std::vector<Question> questions;
   std::vector<Figure> figures;
   Table results;              // a row each
+  std::size_t real_runs = 0;  // of their runs, those on real nodes
   std::vector<Claim> claims;  // of sweeps
   std::vector<Table> judged;  // the same, a table a sweep, with a row for each point
   std::vector<Table> tables;  // statistics

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import subprocess
 
@@ -91,6 +92,32 @@ def check_paper(context):
         answer = program.run("report", folder / "broken.svg", "--template", "ieee", "-o", folder / "y", env=env)
         checks.that(answer.code == 65 and "broken.svg" in answer.err, "a figure that is none", answer)
         check_compiled(checks, folder / "paper", text)
+        check_six_pages(context, folder)
+
+
+def check_six_pages(context, folder):
+    """All figures of results/paper, and the Lamport log with its code, really typeset."""
+    checks, paper = context.checks, folder / "full"
+    context.program.run("run", ROOT / "scenarios/lamport/paper_hundred_messages.json", "--fabric", "loop", "--out", folder)
+    answer = context.program.run("report", folder / "lamport-paper_hundred_messages/latest",
+                                 *sorted(ROOT.glob("results/paper/*/*.svg")), "--template", "ieee", "-o", paper,
+                                 env={"PATH": SYSTEM}, limit=120)
+    checks.that(answer.code == 0 and "supplement.tex" in answer.out, "what has no room is said", answer)
+    checks.equal(re.findall(r"\\section{(.*)}", (paper / "report.tex").read_text(encoding="utf-8")),
+                 ["Introduction", "Architecture", "Algorithms", "Implementation", "Experiments", "Conclusions"], "sections")
+    if shutil.which("pdflatex", path=SYSTEM):
+        said = typeset(checks, paper, "report")
+        checks.that(re.search(r"report.pdf \([4-6] pages", said), "six pages at most, and most are used", said[-300:])
+
+
+def typeset(checks, paper, name):
+    for _ in range(2):
+        done = subprocess.run(["pdflatex", "-interaction=nonstopmode", "-halt-on-error", "-no-shell-escape",
+                               f"{name}.tex"], cwd=paper, env={"HOME": str(paper), **os.environ},  # fonts it makes
+                              stdin=subprocess.DEVNULL, capture_output=True, timeout=120)
+        said = done.stdout.decode("utf-8", "replace")
+        checks.that(done.returncode == 0, f"{name}.tex compiles", said[-600:])
+    return said
 
 
 def check_compiled(checks, paper, text):
@@ -98,13 +125,8 @@ def check_compiled(checks, paper, text):
         print("prints.check_paper: not compiled: no pdflatex (Debian's texlive-publishers)")
         return
     (paper / "article.tex").write_text(text.replace("{IEEEtran.cls}", "{nowhere.cls}"), encoding="utf-8")
-    for name in ("report", "article"):
-        for _ in range(2):
-            done = subprocess.run(["pdflatex", "-interaction=nonstopmode", "-halt-on-error", "-no-shell-escape",
-                                   f"{name}.tex"], cwd=paper, env={"HOME": str(paper), **os.environ},  # fonts it makes
-                                  stdin=subprocess.DEVNULL, capture_output=True, timeout=120)
-            said = done.stdout.decode("utf-8", "replace")
-            checks.that(done.returncode == 0, f"{name}.tex compiles", said[-600:])
+    for name in ("report", "article", "supplement"):
+        typeset(checks, paper, name)
         log = (paper / f"{name}.log").read_text(encoding="utf-8", errors="replace")
         checks.that("undefined references" not in log and "Missing character" not in log, f"{name}: nothing is missing",
                     log[-600:])

@@ -88,7 +88,7 @@ int write_ieee(const Overview& overview, const std::string& folder) {
   fs::create_directories(fs::path(folder) / "figures", error);
   if (error) return cannot_write(folder);
   std::vector<std::string> files;
-  for (const auto& [name, svg, numbers] : overview.figures) {
+  for (const auto& [name, svg, numbers, method] : overview.figures) {
     files.push_back(fmt::format("figures/figure-{}.pdf", files.size() + 1));
     const std::string path = (fs::path(folder) / files.back()).string();
     const End end = run_tool({"env", "SOURCE_DATE_EPOCH=0", "rsvg-convert", "--format", "pdf",
@@ -103,8 +103,14 @@ int write_ieee(const Overview& overview, const std::string& folder) {
   if (files.empty() && overview.tables.empty())
     fmt::print(
         "the paper has no figure and no table; name .svg files of lockstep plot, or a --column\n");
-  const std::string paper = (fs::path(folder) / "report.tex").string();
-  return write_text(paper, render_latex(overview, files)) ? written(paper) : cannot_write(paper);
+  const Paper paper = paper_of(overview, files);
+  const std::string own = (fs::path(folder) / "report.tex").string();
+  const std::string further = (fs::path(folder) / "supplement.tex").string();
+  if (!write_text(further, paper.supplement())) return cannot_write(further);
+  if (paper.crowded_out() > 0)
+    fmt::print("six pages have no room for {} of the figures, tables and paragraphs; see {}\n",
+               paper.crowded_out(), further);
+  return write_text(own, paper.text()) ? written(own) : cannot_write(own);
 }
 
 }  // namespace lockstep::sim

@@ -167,14 +167,15 @@ class Collector {
 
   void add(const fs::path& result) {
     if (result.extension() == ".svg") return add_figure(result);
+    if (fs::exists(result / "experiment.json")) return add_experiment(result);
     if (fs::exists(result / "summary.json"))
       add_run(result);
     else if (fs::exists(result / "runs.csv"))
       add_sweep(result);
     else
       throw NoRun(
-          fmt::format("{}: holds no results; name a folder that lockstep run or lockstep "
-                      "sweep wrote, or a figure (.svg)",
+          fmt::format("{}: holds no results; name a folder that lockstep run, lockstep "
+                      "sweep or lockstepctl experiment wrote, or a figure (.svg)",
                       result.string()));
     for (const fs::path& folder : {result, result / "figures"}) add_figures_in(folder);
     const fs::path sweep = sweep_meant(result);  // with figures of its own where `result` is a home
@@ -190,7 +191,9 @@ class Collector {
     }
     columns_.require_found();
     const std::size_t count = page_.questions.size();
-    page_.title = count == 1 ? page_.questions[0].title : fmt::format("{} scenarios", count);
+    page_.title = count == 1
+                      ? page_.questions[0].title
+                      : fmt::format("{} {}", count, wanted_.paper ? "experiments" : "scenarios");
     return std::move(page_);
   }
 
@@ -198,7 +201,11 @@ class Collector {
   void add_run(const fs::path& folder) {
     const OrderedJson manifest = json_of_result(folder / "manifest.json");
     const OrderedJson summary = json_of_result(folder / "summary.json");
-    const std::string title = said(summary, "title"), verdict = said(summary, "verdict");
+    // Runs of the two worlds are not told together.
+    const bool real = said(manifest, "fabric") == "processes";
+    page_.real_runs += real;
+    const std::string title = said(summary, "title") + (real ? " (real nodes)" : "");
+    const std::string verdict = said(summary, "verdict");
     ask({title, said(summary, "why"), said(summary, "source"), said(summary, "protocol"),
          manifest.value("effective_scenario", OrderedJson::object()).dump(2)});
     page_.results.rows.push_back({folder.string(), title, "1", verdict == "pass" ? "0" : "1",
@@ -213,6 +220,23 @@ class Collector {
         figures.contains("operations_ok"))
       add_groups(pools_[title].latencies, group_result(folder / "history.ndjson", {}));
     add_broken(folder, manifest, summary);
+  }
+
+  void add_experiment(const fs::path& folder) {
+    const OrderedJson told = json_of_result(folder / "experiment.json");
+    const std::string title = said(told, "title"), verdict = said(told, "verdict");
+    ask({title, said(told, "why"), "", said(told, "protocol"), said(told, "method")});
+    page_.results.rows.push_back(
+        {folder.string(), title, "1", verdict == "pass" ? "0" : "1", verdict, "", ""});
+    ++page_.real_runs;
+    judge(verdict);
+    page_.commands.rows.push_back({folder.string(), said(told, "command"), ""});
+    if (const auto flaws = told.at("flaws").get<std::vector<std::string>>(); !flaws.empty())
+      page_.broken.push_back({folder.string(), flaws, ""});
+    const std::string name = fs::path(said(told, "experiment")).filename().string();
+    add_figure(folder / (name + ".svg"), said(told, "method"));
+    if (!wanted_.paper)
+      page_.tables.push_back({title, cells_of_result(folder / (name + ".csv")), ""});
   }
 
   void add_sweep(const fs::path& folder) {
@@ -311,16 +335,24 @@ class Collector {
     };
     std::stable_sort(table.rows.begin(), table.rows.end(),
                      [&](const StatsRow& a, const StatsRow& b) { return place(a) < place(b); });
-    page_.tables.push_back({caption, text_table(table, 6),
-                            fmt::format("interval of the mean: bootstrap, {} resamples, seed {}",
-                                        wanted_.how.resamples, wanted_.how.seed)});
+    std::string note = fmt::format("interval of the mean: bootstrap, {} resamples, seed {}",
+                                   wanted_.how.resamples, wanted_.how.seed);
+    // Beside a figure's table, which may tell the like of a window of time, it says what it means.
+    const OrderedJson known = manifest.value("figures", OrderedJson::object());
+    for (const std::string& column : chosen.columns) {
+      if (wanted_.paper && known.contains(column))
+        note += fmt::format("; {}: {}", column, said(known[column], "meaning"));
+    }
+    std::erase(note, '`');
+    // A paper rounds all its tables alike, from as many digits as the CSV of a figure has.
+    page_.tables.push_back({caption, text_table(table, wanted_.paper ? 10 : 6), note});
   }
 
-  void add_figure(const fs::path& file) {
+  void add_figure(const fs::path& file, const std::string& method = "") {
     if (page_.figures.size() >= most_figures) return;
     const std::string svg = part_of_result(file);
     if (svg.size() > largest_figure) return;
-    page_.figures.push_back({file.filename().string(), svg});
+    page_.figures.push_back({file.filename().string(), svg, {}, method});
     const fs::path numbers = fs::path(file).replace_extension(".csv");
     if (wanted_.paper && fs::exists(numbers))
       page_.figures.back().numbers.rows = cells_of_result(numbers);

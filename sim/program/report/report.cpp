@@ -43,12 +43,13 @@ Word report_word() {
             "Write one page over several runs, sweeps and figures: HTML that needs nothing beside "
             "it, PDF, or a paper to begin with.");
   auto& flags = word.keep<PageFlags>();
-  word.argument("RESULTS", flags.results, "folders of runs and sweeps, and .svg files");
+  word.argument("RESULTS", flags.results,
+                "folders of runs, sweeps and experiments, and .svg files");
   word.flag("-o, --out FILE", flags.out,
             "the page, report.html unless said, as PDF where it ends in .pdf; or the template's "
             "folder (report-ieee)");
   word.flag("--template", one_of(flags.form, {"ieee"}),
-            "ieee: a folder with report.tex in two columns: the figures, and a table for each");
+            "ieee: a folder with report.tex in two columns, six pages at most, and a supplement");
   word.flag("--column NAME", flags.columns,
             "statistics of this figure only, in a paper as well; may be repeated");
   word.flag("--seed N", flags.how.seed, "of the bootstrap");
