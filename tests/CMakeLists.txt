@@ -135,7 +135,9 @@ if(LOCKSTEP_NODE)
                                      $<TARGET_FILE_DIR:lockstepctl>)
   add_test(NAME ctl.messages COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/ctl/messages_test.py
                                      $<TARGET_FILE_DIR:lockstepctl>)
-  set_tests_properties(ctl.audit ctl.election ctl.keygen ctl.messages PROPERTIES TIMEOUT 180)
+  add_test(NAME ctl.experiment COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/ctl/experiment_test.py
+                                       $<TARGET_FILE_DIR:lockstepctl>)
+  set_tests_properties(ctl.audit ctl.election ctl.experiment ctl.keygen ctl.messages PROPERTIES TIMEOUT 180)
   add_test(NAME node COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/node_test.py $<TARGET_FILE_DIR:lockstepd>)
   add_test(NAME node.addresses COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/addresses.py
                                        $<TARGET_FILE_DIR:lockstepd>)

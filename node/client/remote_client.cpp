@@ -29,13 +29,13 @@ kv::Serial serial_of(const kv::Request& request) {
   return asked == nullptr ? kv::Serial{} : asked->serial;
 }
 
+}  // namespace
+
 std::vector<NodeId> ids_of(const std::vector<Server>& servers) {
   std::vector<NodeId> ids;
   for (const Server& server : servers) ids.push_back(server.id);
   return ids;
 }
-
-}  // namespace
 
 class RemoteClient::Impl final : public net::Outside<kv::Client::Alphabet>,
                                  public std::enable_shared_from_this<Impl> {

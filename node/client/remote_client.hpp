@@ -23,6 +23,7 @@ struct Server {
   std::string host;
   std::uint16_t port = 0;
 };
+[[nodiscard]] std::vector<NodeId> ids_of(const std::vector<Server>& servers);
 
 // What a server said that took a call for none of its own.
 struct Refusal {

@@ -13,7 +13,7 @@ struct FaultWords {
   std::string target;
   std::uint32_t peer = 0;  // 0: all
   bool in = false, out = false;
-  bool cut = false, clear = false;
+  bool cut = false, clear = false, crash = false;
   std::optional<Duration> delay, pause, disk_delay;
   std::string drop, duplicate;  // "1/10"; empty: none
 };
@@ -33,13 +33,16 @@ std::string wrong_with(const FaultWords& words) {
     if (!share.empty() && !is_ratio(share))
       return fmt::format("\"{}\" is no share of messages; write it as 1/10", share);
   }
+  if (words.crash)
+    return link || words.clear || chosen || words.disk_delay || words.pause ? "--crash stands alone"
+                                                                            : "";
   if (words.pause && (link || words.clear || chosen || words.disk_delay))
     return "--pause stands alone";
   if (words.disk_delay && (link || words.clear || chosen)) return "--disk-delay stands alone";
   if (words.clear && link) return "--clear ends faults; give it without --cut, --delay and others";
   if (!link && !words.clear && !words.pause && !words.disk_delay)
-    return "say which fault: --cut, --delay, --drop, --duplicate, --pause, --disk-delay, or "
-           "--clear";
+    return "say which fault: --cut, --delay, --drop, --duplicate, --pause, --disk-delay, "
+           "--crash, or --clear";
   return "";
 }
 
@@ -96,7 +99,9 @@ int faults(const Common& common, const FaultWords& words) {
     Order order{.place = place, .target = "/v1/admin/faults", .body = body, .token = token};
     expect_taken(order, give(common, order));
   };
-  if (words.pause) {
+  if (words.crash) {
+    send(R"({"crash":true})");
+  } else if (words.pause) {
     send(fmt::format(R"({{"pause_ms":{}}})", words.pause->ns() / 1'000'000));
   } else if (words.disk_delay) {
     send(fmt::format(R"({{"disk_delay_ms":{}}})", words.disk_delay->milliseconds()));
@@ -140,6 +145,7 @@ Word faults_word(const Common& common) {
   word.flag("--duplicate SHARE", words.duplicate, "this share comes twice");
   word.flag("--pause TIME", time_into(words.pause), "the server does nothing for so long");
   word.flag("--disk-delay TIME", time_into(words.disk_delay), "each write takes so much longer");
+  word.flag("--crash", words.crash, "the server ends at once, as if it were killed");
   word.flag("--clear", words.clear, "links and disk are whole again");
   asks_servers(word, common, [&] { return faults(common, words); });
   return word;

@@ -17,7 +17,8 @@ using namespace lockstep::ctl;
 constexpr const char* exit_codes = R"(Exit codes:
   0   done
   1   no: the key is missing, nothing was swapped, the log or a backup is damaged,
-      the audit trail was changed, a file that is to be made is there already
+      the audit trail was changed, a file that is to be made is there already,
+      an experiment found a flaw
   2   unknown: it may have taken effect, or may yet
   3   failed: no leader answered in time, and nothing was changed;
       of a status: nobody who answers knows a leader
@@ -25,7 +26,7 @@ constexpr const char* exit_codes = R"(Exit codes:
   66  no log can be read in that folder, no audit trail, backup or key in that file
   69  no server can be reached
   70  internal error
-  74  the answer cannot be written to stdout, or a key or a backup not to its file
+  74  the answer cannot be written to stdout, or a key, backup or result not to its file
   77  the server refuses: a value above limits.body_bytes, token, admin.remote,
       enable_faults, a call that it does not know
 
@@ -49,8 +50,8 @@ Word command_line_of(Common& common) {
   add(admin_words(common));
   add(member_words(common));
   add({election_word(common), messages_word(common), files_word(common), bench_word(common),
-       wal_word(common), backup_word(common), restore_word(common), recover_word(),
-       audit_word(common), keygen_word(common)});
+       experiment_word(common), wal_word(common), backup_word(common), restore_word(common),
+       recover_word(), audit_word(common), keygen_word(common)});
   return program;
 }
 

@@ -23,6 +23,7 @@ Word election_word(const Common& common);
 Word messages_word(const Common& common);
 Word files_word(const Common& common);
 Word bench_word(const Common& common);
+Word experiment_word(const Common& common);
 Word wal_word(const Common& common);
 Word backup_word(const Common& common);
 Word restore_word(const Common& common);

@@ -29,7 +29,11 @@ LOCKSTEPCTL = [
     ("faults", "2", {
         "--peer": One("3", "0", "1001"), "--in": SWITCH, "--out": SWITCH, "--cut": SWITCH,
         "--delay": TIME, "--drop": One("1/10"), "--duplicate": One("1/10"), "--pause": TIME,
-        "--disk-delay": TIME, "--clear": SWITCH}),
+        "--disk-delay": TIME, "--crash": SWITCH, "--clear": SWITCH}),
+    ("experiment messages", "", {
+        "--messages": One("5", "0", "100001"), "--clients": One("5", "0", "257"), "--out": One("x")}),
+    ("experiment failover", "", {"--pause": TIME, "--within": TIME, "--out": One("x")}),
+    ("experiment regions", "", {"--pings": One("5", "0", "10001"), "--names": One("a,b"), "--out": One("x")}),
     ("bench", "", {
         "--clients": One("5", "0", "4097", "x"), "--for": TIME,
         "--get-percent": One("5", "-1", "101"), "--value-bytes": One("5", "-1", "1048577"),
