@@ -26,10 +26,10 @@ void look_at_network(const sim::Network& network, const Refusal& refuse) {
   using Shape = sim::Latency::Shape;
   if (!network.platform.empty())
     refuse("network.platform", "all nodes are on this machine; leave it out");
-  if (network.regions) refuse("network.regions", "all nodes are on this machine; leave it out");
-  if (network.latency.shape == Shape::exponential || network.latency.shape == Shape::lognormal)
-    refuse("network.latency",
-           "a link between nodes is late by a constant; write it as constant or uniform");
+  if (network.latency.shape == Shape::exponential)
+    refuse(
+        "network.latency",
+        "a link between nodes is late by a constant; write it as constant, uniform or lognormal");
   if (network.bandwidth && *network.bandwidth < fast_enough)
     refuse("network.bandwidth", "below 1 Gbps nothing slows the loopback; leave it out");
   if (!network.reorder.never())
@@ -69,8 +69,8 @@ void look_at_claims(const sim::Expect& expect, const Protocol& protocol, const R
     refuse("expect.violates",
            "'" + expect.violates + "' cannot be seen from outside a node; it wants the simulator");
   const sim::RunClaims& claims = expect.claims;
-  if (!claims.states.empty() || !claims.messages.empty() || !claims.answers.empty() ||
-      !claims.unseen.empty() || claims.recovers_each_within)
+  if ((!claims.states.empty() && !protocol.fields()) || !claims.messages.empty() ||
+      !claims.answers.empty() || !claims.unseen.empty() || claims.recovers_each_within)
     refuse("expect",
            "states, never, messages, answers and recovers_each_within are judged in the simulator; "
            "leave them out");
@@ -109,11 +109,16 @@ std::vector<std::string> differences(const sim::Scenario& scenario) {
   using Shape = sim::Latency::Shape;
   std::vector<std::string> list;
   const sim::Latency& latency = scenario.network.latency;
-  if (latency.shape == Shape::uniform && latency.low != latency.high)
+  if (latency.shape == Shape::lognormal ||
+      (latency.shape == Shape::uniform && latency.low != latency.high))
     list.push_back(
         fmt::format("network.latency: {} between nodes, always; between clients and nodes "
                     "drawn for every message",
                     to_text(delay_between_nodes(latency))));
+  if (scenario.network.regions)
+    list.emplace_back("network.regions: all nodes are on this machine, and hold messages back");
+  if (!scenario.expect.claims.states.empty())
+    list.emplace_back("expect.states: judged by what the nodes say every 50 ms");
   if (scenario.network.fifo)
     list.emplace_back("network.ordering: kept between nodes, not between clients and nodes");
   if (scenario.network.bandwidth) list.emplace_back("network.bandwidth: not limited");

@@ -44,7 +44,6 @@ TEST_CASE("what they cannot do is refused with its path") {
   refused(R"(,"nodes":100)", "nodes");
   refused(R"(,"disk":{"lies":true})", "disk.lies");
   refused(R"(,"network":{"latency":"exponential 5 ms"})", "network.latency");
-  refused(R"(,"network":{"latency":"lognormal 5 ms sigma 0.5"})", "network.latency");
   refused(R"(,"network":{"bandwidth":"1 Mbps"})", "network.bandwidth");
   refused(R"(,"network":{"reorder":"1/2"})", "network.reorder");
   refused(R"(,"network":{"duplicate":"1/2","duplicate_by":"1 s"})", "network.duplicate_by");
@@ -80,6 +79,14 @@ TEST_CASE("of the advanced Bully, what nodes measure is let through, and liars a
   refused(R"(,"faults":[{"at":"1 s","twins":{"who":"n1","second":["n2"]}}])", "faults[0].twins");
   refused(R"(,"faults":[{"at":"1 s","clock":{"who":"n1","jump":"1 s"}}])", "faults[0].clock");
   refused(R"(,"expect":{"violates":"acts without lease"})", "expect.violates");
+}
+
+TEST_CASE("of the Lamport log, states are judged, and limits that a node lacks are refused") {
+  const std::string states = R"(,"expect":{"states":[{"at":"end","all":{"commit":"same"}}]})";
+  CHECK(refusal(with(states, "lamport")) == "");
+  CHECK(refusal(with(states)).find("s.json:1:1: expect: ") == 0);
+  CHECK(refusal(with(R"(,"config":{"block":2})", "lamport")).find("s.json:1:1: config.block: ") ==
+        0);
 }
 
 TEST_CASE("the node is told what is not its default, in its own words") {

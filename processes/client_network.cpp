@@ -10,6 +10,7 @@ ClientNetwork::ClientNetwork(const sim::Scenario& scenario, const sim::Links& li
       clock_(clock),
       random_(mix_seed(scenario.seed, static_cast<std::uint64_t>(sim::Purpose::post))),
       latency_(scenario.network.latency),
+      distances_(scenario),
       loss_(scenario.network.loss),
       duplicate_(scenario.network.duplicate) {}
 
@@ -29,7 +30,8 @@ void ClientNetwork::carry(std::uint32_t from, std::uint32_t to, std::function<vo
 
 void ClientNetwork::copy(std::uint32_t from, std::uint32_t to,
                          const std::function<void()>& arrive) {
-  const Duration late = sim::draw_latency(latency_, random_) + links_.extra(from, to);
+  const Duration late =
+      sim::draw_latency(latency_, random_) + distances_.one_way(from, to) + links_.extra(from, to);
   clock_.at(clock_.now() + late, [this, from, to, arrive] {
     if (links_.is_cut(from, to)) {
       ++lost_;

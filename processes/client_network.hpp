@@ -8,6 +8,7 @@
 
 #include "core/base/random.hpp"
 #include "processes/clock.hpp"
+#include "processes/distances.hpp"
 #include "sim/faults/links.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -31,6 +32,7 @@ class ClientNetwork {
   Clock& clock_;
   Random random_;
   sim::Latency latency_;
+  Distances distances_;
   Ratio loss_, duplicate_;
   std::uint64_t lost_ = 0, doubled_ = 0;
 };

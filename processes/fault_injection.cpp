@@ -34,6 +34,7 @@ FaultInjection::FaultInjection(const sim::Scenario& scenario)
              .delay = delay_between_nodes(scenario.network.latency),
              .drop = scenario.network.loss,
              .duplicate = scenario.network.duplicate},
+      distances_(scenario),
       wanted_(scenario.nodes),
       told_(scenario.nodes) {
   set_links(sim::Links({scenario.nodes, 0}), false);
@@ -64,7 +65,7 @@ void FaultInjection::set_links(const sim::Links& links, bool calm) {
       if (from == to) continue;
       Link out = usual_;
       out.cut = links.is_cut(from, to);
-      out.delay = usual_.delay + links.extra(from, to);
+      out.delay = usual_.delay + distances_.one_way(from, to) + links.extra(from, to);
       if (out != Link{}) wanted_[from].links[{to, true}] = out;
       if (out.cut) wanted_[to].links[{from, false}].cut = true;
     }

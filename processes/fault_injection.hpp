@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "processes/distances.hpp"
 #include "sim/faults/links.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -44,6 +45,7 @@ class FaultInjection {
   [[nodiscard]] static std::string body_of(const Key& key, const Link& link);
 
   Link usual_;
+  Distances distances_;
   std::vector<Node> wanted_, told_;
 };
 

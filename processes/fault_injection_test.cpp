@@ -31,6 +31,14 @@ TEST_CASE("delay, loss and duplication are told to the sender, once") {
   CHECK(injection.take_untold(0) == std::vector<std::string>{body});
 }
 
+TEST_CASE("half a round trip between regions adds to the latency") {
+  FaultInjection injection(
+      scenario(R"({"latency":"1 ms","regions":"scenarios/platforms/gcp3.json"})"));
+  CHECK(injection.take_untold(0) ==
+        std::vector<std::string>{R"({"peer":2,"direction":"out","delay_ms":57})",
+                                 R"({"peer":3,"direction":"out","delay_ms":90})"});
+}
+
 TEST_CASE("a one-way cut is told to both ends, and so is its end") {
   FaultInjection injection(scenario(perfect));
   sim::Links links({3, 0});

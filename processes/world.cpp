@@ -46,6 +46,8 @@ sim::Outcome ProcessWorld::run() {
   faults_.end();
   ended_ = stopped_early_ ? clock_.now() : end;
   clients_.end();
+  claims_.ends(ended_, recovery_);
+  protocol_->ends(links_.groups_of(answering()), recovery_.calm_since);
   cluster_.finish(ended_);
   return judge();
 }
@@ -54,20 +56,37 @@ void ProcessWorld::tick() {
   if (over_) return;
   cluster_.look_for_dead();
   look_for_agreement();
+  look_at_states();
   cluster_.ask();
   if (stable_for_long_enough()) stopped_early_ = true;
   clock_.at(clock_.now() + ticks_every, [this] { tick(); });
+}
+
+sim::EndpointSet ProcessWorld::answering() {
+  sim::EndpointSet live;
+  for (std::uint32_t n = 0; n < cluster_.size(); ++n) {
+    if (cluster_[n].answers()) live.push_back(n);
+  }
+  return live;
+}
+
+void ProcessWorld::look_at_states() {
+  for (const std::uint32_t n : answering()) {
+    if (cluster_[n].status().at == NodeStatus().at) return;  // it has said nothing yet
+  }
+  claims_.advances(clock_.now());
+  sim::NodeChange change{};
+  for (change.node = 0; change.node < cluster_.size(); ++change.node)
+    claims_.changed(clock_.now(), change);
 }
 
 // Where no client waits, agreement is what recovery means, of everybody as it was after the last
 // fault.
 void ProcessWorld::look_for_agreement() {
   if (recovery_.waiting_since || recovery_.recovered || recovery_.agreed) return;
-  sim::EndpointSet live;
-  for (std::uint32_t n = 0; n < cluster_.size(); ++n) {
-    if (!cluster_[n].answers()) continue;
+  const sim::EndpointSet live = answering();
+  for (const std::uint32_t n : live) {
     if (cluster_[n].status().at < recovery_.calm_since) return;
-    live.push_back(n);
   }
   if (protocol_->agreed(links_.groups_of(live))) recovery_.agreed = clock_.now();
   if (endpoints_.clients == 0) recovery_.recovered = recovery_.agreed;
@@ -94,7 +113,10 @@ sim::Outcome ProcessWorld::judge() {
   recovery_.finished();
   if (!stopped_early_)
     sim::judge_recovery(scenario_.expect, recovery_, ended_, violations, outcome);
-  sim::judge_history(scenario_.expect, history, ended_, violations, outcome);
+  for (auto& violation : claims_.take()) violations.push_back(std::move(violation));
+  claims_.doubt(ended_, outcome);
+  if (protocol_->rules().contains("linearizability"))
+    sim::judge_history(scenario_.expect, history, ended_, violations, outcome);
   outcome.figures.emplace_back("recovery_ms", sim::recovery_ms(recovery_));
   outcome.figures.insert(outcome.figures.end(), seen.figures.begin(), seen.figures.end());
   if (endpoints_.clients > 0) sim::add_client_figures(history, ended_, outcome.figures);

@@ -14,6 +14,7 @@
 #include "processes/faults.hpp"
 #include "processes/loop.hpp"
 #include "processes/protocols/protocol.hpp"
+#include "sim/claims/run_check.hpp"
 #include "sim/world/outcome.hpp"
 
 namespace lockstep::processes {
@@ -28,6 +29,8 @@ class ProcessWorld {
 
  private:
   void tick();
+  void look_at_states();
+  [[nodiscard]] sim::EndpointSet answering();
   void look_for_agreement();
   [[nodiscard]] bool stable_for_long_enough() const;
   [[nodiscard]] sim::Outcome judge();
@@ -45,6 +48,7 @@ class ProcessWorld {
   sim::Recovery recovery_;
   Faults faults_;
   Clients clients_;
+  sim::RunCheck claims_{scenario_, protocol_->fields()};
   std::vector<sim::TraceLine> trace_;
   Instant ended_;
   bool over_ = false, stopped_early_ = false;

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "processes/events.hpp"
+#include "sim/claims/state_check.hpp"
 #include "sim/faults/links.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/verdict.hpp"
@@ -122,6 +123,8 @@ class Protocol {
   // All but instant and node.
   [[nodiscard]] virtual NodeEvent read_event(const nlohmann::json& event) const = 0;
   virtual void saw(NodeEvent event) = 0;
+  // For claims about states, by what the nodes last said; empty: they do not say enough.
+  [[nodiscard]] virtual sim::FieldOf fields() const { return {}; }
   // Asks for what is neither status nor event, with each status.
   virtual void ask_more(NodeProcess&) {}
 
@@ -143,6 +146,8 @@ class Protocol {
     return std::nullopt;
   }
 
+  // Who answers and reaches whom when the run is over, and when a fault last struck or ended.
+  virtual void ends(const std::vector<sim::EndpointSet>& /*groups*/, Instant /*calm_since*/) {}
   // At the end of a run: each node that still answers, and then what each has on its disk.
   virtual void read_node(NodeProcess&, std::function<void()> done) { done(); }
   virtual void read_disk(const Home&, const Clock&, Instant /*ended*/) {}
