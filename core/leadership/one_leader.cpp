@@ -39,6 +39,12 @@ bool OneLeader::claims_store(Instant now, const Leaders& seen) {
   return true;
 }
 
+bool OneLeader::announces(Instant now, const Leaders& seen) {
+  if (!seen.all_elect || seen.store != seen.self || now < next_announcement_) return false;
+  next_announcement_ = now + log_silence_ / 5;
+  return true;
+}
+
 std::optional<NodeId> OneLeader::appointed(Instant now, const Leaders& seen) {
   if (!seen.all_elect) return std::nullopt;
   if (seen.store != nobody) {

@@ -37,10 +37,13 @@ class OneLeader {
 
   // True: ask the store's leader now to hand over to this member.
   [[nodiscard]] bool claims_store(Instant now, const Leaders& seen);
-  // For lamport::Appoint. Nothing where the store stays without a leader, or its leader's message
-  // log is silent: it may keep none.
+  // For lamport::Appoint. Nothing where the store stays without a leader, or its leader does
+  // not announce that it leads the message log: it may keep none, or have that elect its own.
   [[nodiscard]] std::optional<NodeId> appointed(Instant now, const Leaders& seen);
-  void heard_log_of(Instant now, NodeId member) {
+  // True: tell all others now that this member has appointed itself. Of one that keeps a message
+  // log.
+  [[nodiscard]] bool announces(Instant now, const Leaders& seen);
+  void announced(Instant now, NodeId member) {
     if (member == nominee_) log_heard_ = now;
   }
 
@@ -56,6 +59,7 @@ class OneLeader {
   int pause_ = 0;
   NodeId nominee_;
   Instant led_, log_heard_;  // by the nominee, last
+  Instant next_announcement_;
 };
 
 }  // namespace lockstep::leadership

@@ -44,7 +44,7 @@ TEST_CASE("nobody asks for the store without an office, a leader to ask, or the 
   for (Claimant& one : some) CHECK(one.claims(10).empty());
 }
 
-TEST_CASE("the message log goes with the store's leader while there is one whose log is heard") {
+TEST_CASE("the message log goes with the store's leader while there is one that says so") {
   Claimant one;
   CHECK(one.appointed(0) == NodeId(2));
   one.seen.store = nobody;
@@ -52,12 +52,24 @@ TEST_CASE("the message log goes with the store's leader while there is one whose
   CHECK_FALSE(one.appointed(600));
   one.seen.store = NodeId(3);
   CHECK(one.appointed(5000) == NodeId(3));
-  one.rule.heard_log_of(Instant() + seconds(6), NodeId(2));
+  one.rule.announced(Instant() + seconds(6), NodeId(2));
   CHECK_FALSE(one.appointed(7000));
-  one.rule.heard_log_of(Instant() + seconds(7), NodeId(3));
+  one.rule.announced(Instant() + seconds(7), NodeId(3));
   CHECK(one.appointed(7000) == NodeId(3));
   one.seen.all_elect = false;
   CHECK_FALSE(one.appointed(7000));
+}
+
+TEST_CASE("only the store's leader announces itself, five times within the silence") {
+  Claimant one;
+  const auto announces = [&](int ms) {
+    return one.rule.announces(Instant() + milliseconds(ms), one.seen);
+  };
+  CHECK_FALSE(announces(0));
+  one.seen.store = one.seen.self;
+  CHECK(announces(0));
+  CHECK_FALSE(announces(399));
+  CHECK(announces(400));
 }
 
 }  // namespace

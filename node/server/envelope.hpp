@@ -74,8 +74,16 @@ struct Ping {
   friend bool operator==(const Ping&, const Ping&) = default;
 };
 
+// The sender has appointed itself to the message log (core/leadership/one_leader.hpp). From level 3
+// on.
+struct LeadsLog {
+  static constexpr std::string_view name = "leads_log";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(const LeadsLog&, const LeadsLog&) = default;
+};
+
 // On the wire an alternative is its place here: add at the end only.
-using Envelope = std::variant<raft::Message, Asked, Replied, Parcel, Poll, Ping>;
+using Envelope = std::variant<raft::Message, Asked, Replied, Parcel, Poll, Ping, LeadsLog>;
 
 // A parcel without a copy of its message, which may be large.
 struct ParcelView {

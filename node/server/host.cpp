@@ -333,6 +333,7 @@ bool Host::deliver(NodeId from, std::string_view bytes) {
                           on_reply_(from, replied.number & ~knows_too_large,
                                     std::move(replied.reply));
                         },
+                        [&](LeadsLog) { on_leads_log_(from); },
                         [&](Ping ping) { pings_.hear(net::now(), from, ping); },
                         [&](Poll& poll) { on_poll_(from, std::move(poll)); }, [](const Parcel&) {}},
              *envelope);
@@ -360,6 +361,14 @@ void Host::send(NodeId to, Ping ping) {
   buffer_.clear();
   wire::encode(Envelope(ping), buffer_);
   transport_.send(to, net::Channel::reliable, buffer_);
+}
+
+void Host::announce(LeadsLog word) {
+  buffer_.clear();
+  wire::encode(Envelope(word), buffer_);
+  for (const Member& member : members()) {
+    if (member.id != config_.id) transport_.send(member.id, net::Channel::reliable, buffer_);
+  }
 }
 
 void Host::consent(raft::Consent step) { ask(config_.id, no_reply_wanted, std::move(step)); }

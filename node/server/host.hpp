@@ -71,6 +71,9 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void on_poll(std::function<void(NodeId from, Poll&&)> hear) { on_poll_ = std::move(hear); }
   void send(NodeId to, Poll&& poll);
   void consent(raft::Consent step);
+  // To all others, and from them.
+  void announce(LeadsLog word);
+  void on_leads_log(std::function<void(NodeId from)> hear) { on_leads_log_ = std::move(hear); }
 
   [[nodiscard]] const kv::Replica& replica() const { return driver_.machine(); }
   [[nodiscard]] const raft::Raft& raft() const { return replica().raft(); }
@@ -137,6 +140,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   std::map<NodeId, Link> links_;
   std::map<Guest, Deliver> guests_;
   std::function<void(NodeId from, Poll&&)> on_poll_;
+  std::function<void(NodeId from)> on_leads_log_ = [](NodeId) {};
   net::Transport transport_;
   net::asio::steady_timer look_again_;  // whether there is a cluster, while it knows none
   net::asio::steady_timer dial_again_;  // elsewhere, whoever does not answer

@@ -28,11 +28,7 @@ Leadership::Leadership(const Config& config, Host& host, Gateway& gateway, Guest
                     : nullptr),
       one_leader_(config.kv.raft, config.messages.machine.election.heartbeat_timeout),
       one_at_(net::now()) {
-  if (messages_ == nullptr) return;
-  host.take_in(Guest::messages, [this](NodeId from, std::string_view message) {
-    one_leader_.heard_log_of(net::now(), from);
-    return messages_->deliver(from, message);
-  });
+  host.on_leads_log([this](NodeId from) { one_leader_.announced(net::now(), from); });
 }
 
 fencing::Token Leadership::token() const {
@@ -63,6 +59,7 @@ void Leadership::end_of_burst() {
     gateway_.ask_once(seen.store, kv::TransferLeadership{seen.self}, [](auto&&) {});
   const auto next = one_leader_.appointed(now, seen);
   if (messages_ != nullptr && std::exchange(appointed_, next) != next) messages_->appoint(next);
+  if (messages_ != nullptr && one_leader_.announces(now, seen)) host_.announce({});
   tell(now);
 }
 
@@ -96,7 +93,8 @@ std::string Leadership::why_apart(const Who& leads) const {
   if (!host_.replica().store().guarded().taken_over().ended)
     return "the message log elects its own until every voter has run an election";
   return fmt::format(
-      "the message log of member {} is not heard; see that it has the same messages.mode and "
+      "member {} does not say that it leads the message log; see that it has the same "
+      "messages.mode and "
       "election.leads",
       leads.store.value());
 }

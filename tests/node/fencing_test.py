@@ -2,6 +2,7 @@
 """One leader, fencing tokens, guarded values and reads at followers: fencing_test.py BUILD_FOLDER."""
 
 import concurrent.futures
+import itertools
 import json
 import pathlib
 import sys
@@ -147,6 +148,22 @@ def check_store_elects_by_itself(program, ctl_program, folder):
         check(said["election"] == dead != said["store"] and not said["one"], "while the dead one is elected", said)
 
 
+def check_leader_that_differs(program, ctl_program, folder):
+    """The store's leader lets its message log elect, as in the midst of a change of election.leads."""
+    cluster = Full(program, ctl_program, folder)
+    cluster.words = lambda n: cluster.words_of(n) + ["--election.leads", "all" if n == 3 else "election"]
+    with cluster:
+        founded(cluster)
+        until(lambda: ask(cluster.api[3], "GET", "/v1/guarded").json().get("not_taken_over") == [])
+        cluster.guard("k")
+
+        def posted():
+            lead(cluster, 1)
+            return all(cluster.post(n, next(numbers)) for n in (1, 2, 3) * 5) and leaders(cluster, 3)["store"] == 1
+        numbers = itertools.count(1)
+        check(until(posted), "posts go on at all members", leaders(cluster, 3))
+
+
 def check_follower_reads(program, _, folder):
     def words(node):
         return ["--enable_faults", "true", "--request_timeout", "1 s", "--raft.follower_reads", str(node == 2).lower()]
@@ -165,4 +182,5 @@ def check_follower_reads(program, _, folder):
 
 
 if __name__ == "__main__":
-    sys.exit(run_all(check_one_leader, check_store_elects_by_itself, check_follower_reads))
+    sys.exit(run_all(check_one_leader, check_store_elects_by_itself, check_leader_that_differs,
+                     check_follower_reads))

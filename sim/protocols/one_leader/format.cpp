@@ -64,7 +64,8 @@ ProtocolFormat format() {
       "upgrade"};
   all.messages =
       united(united(all.messages, advanced_bully_format().messages), lamport_format().messages);
-  all.messages = united(all.messages, {{"passed_on", {"ticket"}}, {"passed_back", {"ticket"}}});
+  all.messages = united(
+      all.messages, {{"passed_on", {"ticket"}}, {"passed_back", {"ticket"}}, {"leads_log", {}}});
   for (const char* witness : {"backed_up", "refounded", "members_changed"})
     std::erase(all.witnesses, witness);
   all.witnesses = united(

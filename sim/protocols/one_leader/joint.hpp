@@ -34,6 +34,13 @@ struct PassedBack {
   friend bool operator==(const PassedBack&, const PassedBack&) = default;
 };
 
+// The sender has appointed itself to the message log (core/leadership/one_leader.hpp).
+struct LeadsLog {
+  static constexpr std::string_view name = "leads_log";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(const LeadsLog&, const LeadsLog&) = default;
+};
+
 // act_late: a write with the last token that the node had, as by a client that was paused with it.
 enum class Deed : std::uint8_t { act, act_late, post };
 constexpr std::string_view name_of(Deed deed) {
@@ -90,7 +97,7 @@ constexpr std::string_view name_of(JointTimer timer) {
 constexpr std::size_t enumerator_count(JointTimer) { return 2; }
 
 struct JointAlphabet {
-  using Message = std::variant<PassedOn, PassedBack>;
+  using Message = std::variant<PassedOn, PassedBack, LeadsLog>;
   using Request = Order;
   using Reply = Nothing;
   using Record = Nothing;

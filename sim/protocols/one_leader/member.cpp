@@ -79,11 +79,8 @@ void Member::step(Instant now, const Event<Alphabet>& event, Out& out) {
 }
 
 void Member::step_three(Turn turn, const Event<Three::Alphabet>& event) {
-  const std::uint64_t steps = messages().steps;
   Three::Out said;
   three_.step(turn.now, event, said);
-  const auto* word = std::get_if<Received<lamport::Message>>(&messages().heard);
-  if (word != nullptr && messages().steps != steps) one_leader_.heard_log_of(turn.now, word->from);
   for (auto& effect : said) {
     const auto* answer = std::get_if<Answer<ThreeReply>>(&effect);
     if (answer != nullptr && is_own(answer->id))
@@ -95,6 +92,8 @@ void Member::step_three(Turn turn, const Event<Three::Alphabet>& event) {
 
 void Member::step_joint(Turn turn, const Event<JointAlphabet>& event) {
   if (const auto* received = std::get_if<Received<JointAlphabet::Message>>(&event)) {
+    if (std::holds_alternative<LeadsLog>(received->message))
+      return one_leader_.announced(turn.now, received->from);
     const auto* asked = std::get_if<PassedOn>(&received->message);
     if (asked == nullptr)
       return hear(turn, received->from, std::get<PassedBack>(received->message));
@@ -210,6 +209,10 @@ void Member::lead(Turn turn) {
   if (const auto next = one_leader_.appointed(turn.now, seen);
       std::exchange(appointed_, next) != next)
     order(of_messages(lamport::Appoint{next}));
+  if (!one_leader_.announces(turn.now, seen)) return;
+  for (const NodeId other : replica.raft().members()) {
+    if (other != self()) say(turn, Send<JointAlphabet::Message>{other, LeadsLog{}});
+  }
 }
 
 bool Member::takes_read(Turn turn, const Event<Three::Alphabet>& event) {
