@@ -80,7 +80,8 @@ struct Merged {
   }
   friend bool operator==(const Merged&, const Merged&) = default;
 };
-// It arrived after one with a later stamp: the reason why a log is sorted and not appended to.
+// A leader sent it as it stamped it, and a later stamp was in this log already. What a node catches
+// up on is none, nor what is held back until its turn: behind a gap, or in multicast.
 struct CausalityViolation {
   Stamp stamp;
   Stamp after;

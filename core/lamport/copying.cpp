@@ -46,11 +46,10 @@ void Lamport::take(NodeId from, LamportTime told, const std::vector<Entry>& entr
     const NodeId stream = entry.stamp.node;
     const Place place{stream, entry.number};
     if (entry.number <= log_.last(stream) || parked_.contains(place)) continue;
-    if (entry.stamp < seen_) {
+    if (is_late(entry) && !is_caught_up_on(from, entry)) {
       ++violations_;
-      out.emplace_back(Notify<Notice>{CausalityViolation{entry.stamp, seen_}});
+      out.emplace_back(Notify<Notice>{CausalityViolation{entry.stamp, log_.highest()}});
     }
-    seen_ = std::max(seen_, entry.stamp);
     if (entry.number == log_.last(stream).next()) {
       if (entry.stamp > last_stamp(stream)) accept(entry);
       unpark(stream);
@@ -73,7 +72,20 @@ bool Lamport::fits(LamportTime told, const Entry& entry) const {
          entry.text.size() <= config_.max_text_bytes;
 }
 
+bool Lamport::is_late(const Entry& entry) const {
+  return std::holds_alternative<Replicated>(mode_) && entry.stamp < log_.highest();
+}
+
+// A leader collects what others stamped, and passes it on. What a sender has said to hold, or may
+// have held before it first said so, was missed when it was fresh.
+bool Lamport::is_caught_up_on(NodeId from, const Entry& entry) const {
+  const NodeId stream = entry.stamp.node;
+  return leads() || !peers_[from].known || stream != peers_[from].stream ||
+         entry.number <= peers_.held(from, stream);
+}
+
 void Lamport::accept(Entry entry) {
+  if (is_late(entry)) ++sorted_in_;
   records_.emplace_back(entry);
   log_.accept(std::move(entry));
 }

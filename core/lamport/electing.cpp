@@ -122,6 +122,7 @@ void Lamport::follow(Turn turn) {
   }
   pending_.clear();
   askers_ = 0;
+  peers_[leader()].known = false;  // it may bring along what it stamped before it went away
   say_holding(leader(), false);
   for (auto& [origin, post] : replicated.waiting) forward(origin, post, turn.now);
 }

@@ -104,7 +104,6 @@ void Lamport::start(Turn turn, const std::vector<Record>& records) {
     log_.accept(*entry);
     settle({entry->stamp.node, entry->number}, turn.out);
   }
-  seen_ = log_.highest();
   clock_.tick();
   go_by(turn, summary.roster.follows(roster_) ? summary.roster : roster_);
   tick(turn);

@@ -77,7 +77,10 @@ class Lamport {
   [[nodiscard]] std::size_t waiting() const;  // posts without an answer
   // Entries that arrived before what stands before them.
   [[nodiscard]] std::size_t parked() const { return parked_.size(); }
+  // Since the start: see CausalityViolation; and all entries that came into the log behind a later
+  // stamp, those that were caught up on too.
   [[nodiscard]] std::uint64_t violations() const { return violations_; }
+  [[nodiscard]] std::uint64_t sorted_in() const { return sorted_in_; }
 
   friend bool operator==(const Lamport&, const Lamport&) = default;
 
@@ -189,6 +192,8 @@ class Lamport {
   void take(NodeId from, const MemberCopies& copies, Out& out);
   void take(NodeId from, LamportTime told, const std::vector<Entry>& entries, Out& out);
   [[nodiscard]] bool fits(LamportTime told, const Entry& entry) const;
+  [[nodiscard]] bool is_late(const Entry& entry) const;
+  [[nodiscard]] bool is_caught_up_on(NodeId from, const Entry& entry) const;
   void accept(Entry entry);
   void unpark(NodeId stream);
   [[nodiscard]] Stamp last_stamp(NodeId stream) const;
@@ -240,8 +245,7 @@ class Lamport {
   std::map<Place, std::vector<Asker>> pending_;  // who waits for an entry to be safe
   std::size_t askers_ = 0;                       // in pending_
   std::map<Place, Entry> parked_;                // arrived before what stands before them
-  Stamp seen_;                                   // the highest that arrived or was made
-  std::uint64_t violations_ = 0;
+  std::uint64_t violations_ = 0, sorted_in_ = 0;
   NodeId asked_last_;       // for a gap
   bool asked_ = false;      // since the last tick
   Counts last_at_tick_;

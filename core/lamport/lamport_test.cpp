@@ -118,7 +118,7 @@ TEST_CASE("a copy is acknowledged when it is durable, and written after the cloc
   CHECK(again.machine.time() > rig.machine.time());
 }
 
-TEST_CASE("a gap is asked for once, what stands behind it waits, and coming late is counted") {
+TEST_CASE("a gap is asked for once, what stands behind it waits, and that is no violation") {
   Rig rig(n1, Mode::replicated);
   rig.from(n3, Copies{LamportTime(50), {entry(20, n3, 2, 2)}});
   REQUIRE(rig.sent<Holding>().size() == 1);
@@ -129,7 +129,25 @@ TEST_CASE("a gap is asked for once, what stands behind it waits, and coming late
   CHECK(rig.machine.violations() == 0);
   rig.from(n3, Copies{LamportTime(50), {entry(10, n3, 1, 1)}});
   CHECK(rig.machine.log().size() == 3);
+  CHECK(rig.machine.violations() == 0);
+  CHECK(rig.machine.sorted_in() == 0);
+}
+
+TEST_CASE("behind a later stamp a fresh message is a violation, and one that was missed is not") {
+  Rig rig(n1, Mode::replicated);
+  const auto comes = [&](NodeId from, const Entry& one) {
+    rig.from(from, Copies{LamportTime(100), {one}});
+  };
+  comes(n3, entry(90, n3, 1, 1));
+  comes(n2, entry(10, n2, 1, 2));  // before its sender's first word
+  rig.hold(n2, numbers(0, 2, 0));
+  rig.hold(n3, numbers(0, 0, 1));
+  comes(n2, entry(20, n2, 2, 3));  // it was known to be missing
+  comes(n3, entry(30, n2, 3, 4));  // passed on
+  CHECK(rig.machine.violations() == 0);
+  comes(n2, entry(40, n2, 4, 5));
   CHECK(rig.machine.violations() == 1);
+  CHECK(rig.machine.sorted_in() == 4);
 }
 
 TEST_CASE("what was lost of one stream is asked for although the others go on") {

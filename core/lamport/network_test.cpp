@@ -84,7 +84,22 @@ TEST_CASE("replicated: two leaders in a partition merge into one order, and a po
   CHECK(network.shown(NodeId(1)).size() == 30);
   CHECK(network.posted.size() == 30);
   CHECK(network.count("merged") > 0);
-  CHECK(network.count("causality_violation") > 0);
+  CHECK(network.machine(NodeId(1)).sorted_in() > 0);
+}
+
+TEST_CASE("replicated: a leader that returns stamps at once, catches up, and counts no violation") {
+  MiniNetwork network(3, config_of(Mode::replicated), 1);
+  network.start_all();
+  network.run_for(seconds(1));
+  network.crash(NodeId(3));
+  for (std::uint64_t i = 1; i <= 300; ++i) network.post(NodeId(1), i);
+  network.run_for(seconds(2));
+  network.start(NodeId(3));
+  network.post(NodeId(3), 301);
+  network.run_for(seconds(1));
+  REQUIRE(network.agree());
+  CHECK(network.machine(NodeId(3)).sorted_in() == 300);
+  CHECK(network.count("causality_violation") == 0);
 }
 
 TEST_CASE("multicast: everybody stamps, and all show one order once every clock has passed") {

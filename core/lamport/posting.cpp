@@ -46,7 +46,6 @@ void Lamport::stamp(const Asker& asker, const std::string& text, Out& out) {
   if (known == nullptr) {
     const Stamp next{clock_.tick(), stream_};
     out.emplace_back(Notify<Notice>{Stamped{next, asker.origin}});
-    seen_ = std::max(seen_, next);
     accept({next, place.second, asker.origin, text});
   }
   std::vector<Asker>& askers = pending_[place];

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <random>
 #include <string>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "net/http/client.hpp"
 #include "node/ctl/cluster.hpp"
 #include "node/ctl/commands.hpp"
+#include "node/ctl/everybody.hpp"
 #include "node/ctl/exit_codes.hpp"
 #include "node/ctl/latencies.hpp"
 #include "node/ctl/servers.hpp"
@@ -80,11 +82,39 @@ class MessagesBench {
   std::map<std::string, std::uint64_t> errors_;
 };
 
+// By member, of those that tell them.
+using ViolationCounts = std::map<std::uint32_t, std::uint64_t>;
+
+ViolationCounts violation_counts(const Common& common) {
+  ViolationCounts counts;
+  try {
+    for (const Heard& heard : ask_everybody(common, "/v1/lamport")) {
+      const auto said = nlohmann::json::parse(heard.answer.body, nullptr, false);
+      if (said.contains("violations") && said["violations"].is_number_unsigned())
+        counts[heard.server.id] = said["violations"].get<std::uint64_t>();
+    }
+  } catch (const Stop& stop) {  // what was measured until then is still worth telling
+    fmt::print(stderr, "lockstepctl: violations are not known: {}\n", stop.what());
+  }
+  return counts;
+}
+
+// Who has restarted counts from 0 again.
+std::uint64_t violations_between(ViolationCounts before, const ViolationCounts& after) {
+  std::uint64_t sum = 0;
+  for (const auto& [id, count] : after) sum += count < before[id] ? count : count - before[id];
+  return sum;
+}
+
 }  // namespace
 
 int messages_bench(const Common& common, const MessagesBenchWords& words) {
   MessagesBench bench(common, words);
+  const ViolationCounts before = violation_counts(common);
   bench.run();
+  const ViolationCounts after = violation_counts(common);
+  std::string violations = common.json ? "null" : "not known";
+  if (!after.empty()) violations = std::to_string(violations_between(before, after));
   const Latencies& times = bench.times();
   const double rate = static_cast<double>(times.count()) / bench.seconds();
   std::string errors;
@@ -97,14 +127,15 @@ int messages_bench(const Common& common, const MessagesBenchWords& words) {
   if (common.json) {
     fmt::print(
         "{{\"clients\":{},\"seconds\":{:.3f},\"messages\":{},\"per_s\":{:.1f},\"p50_ms\":{:.3f},"
-        "\"p95_ms\":{:.3f},\"p99_ms\":{:.3f},\"errors\":{{{}}}}}\n",
-        words.clients, bench.seconds(), times.count(), rate, ms(0.5), ms(0.95), ms(0.99), errors);
+        "\"p95_ms\":{:.3f},\"p99_ms\":{:.3f},\"violations\":{},\"errors\":{{{}}}}}\n",
+        words.clients, bench.seconds(), times.count(), rate, ms(0.5), ms(0.95), ms(0.99),
+        violations, errors);
   } else {
     fmt::print(
         "{} clients, {:.1f} s, {} messages: {:.0f}/s, p50 {:.2f} ms, p95 {:.2f} ms, p99 {:.2f} "
-        "ms; errors: {}\n",
+        "ms; violations: {}; errors: {}\n",
         words.clients, bench.seconds(), times.count(), rate, ms(0.5), ms(0.95), ms(0.99),
-        errors.empty() ? "none" : errors);
+        violations, errors.empty() ? "none" : errors);
   }
   return times.count() > 0 ? exit_ok : exit_failed;
 }

@@ -114,7 +114,8 @@ int bench_lamport(const LamportBenchFlags& flags) {
                                     {"p50_ms", quantile_of_sorted(place.ms, 0.5)},
                                     {"p95_ms", quantile_of_sorted(place.ms, 0.95)},
                                     {"p99_ms", quantile_of_sorted(place.ms, 0.99)},
-                                    {"messages_per_s", place.per_s}};
+                                    {"messages_per_s", place.per_s},
+                                    {"causality_violations", place.violations}};
     }
     out["recovery_s"] = {{"p50", quantile_of_sorted(recovery, 0.5)}, {"max", recovery.back()}};
     out["messages_per_s"] = {{"3 s", brief}, {"12 s", longer}};
@@ -130,7 +131,7 @@ int bench_lamport(const LamportBenchFlags& flags) {
                place.ms.size() / flags.seeds, 100);
     fmt::print(
         "  {:<24} mean {:.1f} ms [{:.0f}], p50 {:.1f}, p95 {:.1f} [{:.0f}], p99 {:.1f}; "
-        "{:.1f} messages/s [{:.0f}]; {:.0f} came out of order [0]\n",
+        "{:.1f} messages/s [{:.0f}]; {:.0f} causality violations [0]\n",
         "", place.mean, told_mean_ms, quantile_of_sorted(place.ms, 0.5),
         quantile_of_sorted(place.ms, 0.95), told_p95_ms, quantile_of_sorted(place.ms, 0.99),
         place.per_s, told_per_s, place.violations);

@@ -116,7 +116,8 @@ ProtocolFormat lamport_format() {
            {"coordinator_changes", count, "how often another node than before became coordinator"},
            {"messages_stamped", count, "stamps given to posts; a post that is retried may get two"},
            {"messages_in_longest_log", count, "the most posts that one node showed"},
-           {"causality_violations", count, "how often a post arrived after one with a later stamp"},
+           {"causality_violations", count,
+            "how often a fresh message reached a log that had a later stamp; catching up is none"},
            {"stamps_merged", count, "how often two stamps of one post met"},
            {"gaps_asked_for", count, "how often a node asked for what it lacked"},
            {"longest_wait_ms", duration, "the longest from a post's stamp until it was shown"}}};
