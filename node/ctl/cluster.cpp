@@ -28,6 +28,16 @@ std::optional<Place> place_in(const std::string& text) {
   return Place{address.value->host, address.value->port};
 }
 
+Status::Leaders read_leaders(const Json& json) {
+  Status::Leaders leaders{
+      {}, json.at("leads") == "all", json.at("one").get<bool>(), json.value("why", "")};
+  for (const char* office : {"election", "store", "messages"}) {
+    if (const auto id = json.find(office); id != json.end())
+      leaders.offices.emplace_back(office, id->is_null() ? 0 : id->get<std::uint32_t>());
+  }
+  return leaders;
+}
+
 std::optional<Status> read_status(const Json& json) {
   Status status;
   status.id = json.at("id").get<std::uint32_t>();
@@ -35,6 +45,7 @@ std::optional<Status> read_status(const Json& json) {
   status.role = json.at("role").get<std::string>();
   status.term = json.at("term").get<std::uint64_t>();
   if (!json.at("leader").is_null()) status.leader = json.at("leader").get<std::uint32_t>();
+  if (json.contains("leaders")) status.leaders = read_leaders(json.at("leaders"));
   const Json& log = json.at("log");
   status.last = log.at("last").get<std::uint64_t>();
   status.commit = log.at("commit").get<std::uint64_t>();

@@ -5,6 +5,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/strong.hpp"
@@ -26,10 +27,16 @@ struct Status {
     std::uint32_t id = 0;
     Place api;
   };
+  struct Leaders {
+    std::vector<std::pair<std::string, std::uint32_t>> offices;  // and who holds them; 0: nobody
+    bool meant_as_one = false, one = false;
+    std::string why;  // not one
+  };
   std::uint32_t id = 0;
   std::string cluster, role;
   std::uint64_t term = 0;
   std::optional<std::uint32_t> leader;
+  std::optional<Leaders> leaders;  // of a member that runs an election
   std::uint64_t last = 0, commit = 0, applied = 0;
   double uptime_seconds = 0, sync_p99_ms = 0;
   std::size_t connected = 0;    // of the other members

@@ -9,6 +9,7 @@
 #include "node/ctl/cluster.hpp"
 #include "node/ctl/everybody.hpp"
 #include "node/ctl/exit_codes.hpp"
+#include "node/ctl/leaders.hpp"
 #include "node/ctl/words.hpp"
 
 namespace lockstep::ctl {
@@ -116,7 +117,14 @@ void print_json(const std::vector<Row>& rows, const std::vector<std::string>& li
 
 int status(const Common& common) {
   const std::vector<Row> rows = all_rows(common);
-  const std::vector<std::string> lines = disagreements(rows);
+  std::vector<std::string> lines = disagreements(rows);
+  std::vector<Status> said;
+  for (const Row& row : rows) {
+    if (row.status) said.push_back(*row.status);
+  }
+  const Leadership leadership = leadership_of(said);
+  if (lines.empty() && !common.json && !leadership.agreed.empty()) lines = {leadership.agreed};
+  lines.insert(lines.end(), leadership.disagreements.begin(), leadership.disagreements.end());
   common.json ? print_json(rows, lines) : print_table(rows, lines);
   const bool led = std::any_of(rows.begin(), rows.end(),
                                [](const Row& row) { return row.status && row.status->leader; });

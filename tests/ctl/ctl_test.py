@@ -242,11 +242,32 @@ def status_of(node, cluster="lockstep", role="leader", term=4, places=()):
                     for i, place in enumerate(places)]}).encode()
 
 
+def check_one_leader(ctl, texts, places):
+    def told(*views):
+        texts[:] = [json.dumps({**json.loads(status_of(node, role=role, places=places)), "leader": 1, **({"leaders": view} if view else {})}).encode()
+                    for node, role, view in zip((1, 2), ("leader", "follower"), views)]
+        return ctl("status").out.splitlines()[3:]
+
+    one = {"leads": "all", "election": 1, "store": 1, "messages": 1, "one": True, "why": ""}
+    apart = {**one, "election": 2, "messages": None, "one": False, "why": "node 2 lags"}
+    meant = {"leads": "election", "election": 2, "store": 1, "one": False, "why": "so it is set"}
+    all_three = "node 1 leads the election, the store and the messages"
+    several = "node 2 leads the election, node 1 the store, nobody the messages: node 2 lags"
+    for views, lines in (((None, None), []), ((one, one), [all_three]), ((None, one), [all_three]),
+                         ((meant, meant), ["node 2 leads the election, node 1 the store: so it is set"]),
+                         ((apart, apart), [f"not one leader; {several}"]),
+                         ((one, apart), [f"not one leader; as seen by node 1: {all_three}", f"not one leader; as seen by node 2: {several}"])):
+        said = told(*views)
+        check(said == lines, f"status says {lines}", said)
+        check(ctl("status", "--json").json()["disagreements"] == [line for line in lines if line.startswith("not")], "and in JSON what is amiss")
+
+
 def fakes(program):
     texts = [b"", b""]
     with FakeServers([lambda _: texts[0], lambda _: texts[1]]) as servers:
         places = servers.places()
         ctl = Ctl(program, places)
+        check_one_leader(ctl, texts, places)
         texts[:] = [status_of(1, places=places), status_of(2, term=5, places=places)]
         answer = ctl("status")
         check("2 members say that they lead: node 1 in term 4, node 2 in term 5" in answer.out and
