@@ -46,6 +46,7 @@ struct Config {
   std::string join_as;  // PEER/API, with which it logs in there; empty: an operator has added it
   std::optional<Address> listen_peer, listen_api;  // where to bind; the member's own if absent
   std::vector<std::string> names;  // of members to clients, beside `members`; lower case; "*": any
+  std::vector<std::string> origins;  // of pages that may ask, as browsers write them
   Advertised advertise;
   kv::Config kv;
   ElectionConfig election;

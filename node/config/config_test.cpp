@@ -308,6 +308,11 @@ TEST_CASE("what clients call the members, and where they are sent") {
     CHECK_MESSAGE(holds(errors_of("LOCKSTEP_LISTEN_NAMES", text), "names without ports"), text);
   CHECK(load_config("", with(smallest, "LOCKSTEP_LISTEN_NAMES", "Lab, *"), {}).config.names ==
         std::vector<std::string>{"lab", "*"});
+  for (const char* text : {"*", "null", "localhost:8080", "http://a/app", "https://*.example"})
+    CHECK_MESSAGE(holds(errors_of("LOCKSTEP_LISTEN_ORIGINS", text), "origins without"), text);
+  CHECK(
+      load_config("", with(smallest, "LOCKSTEP_LISTEN_ORIGINS", "HTTP://A:80/, https://b:8443"), {})
+          .config.origins == std::vector<std::string>{"http://a", "https://b:8443"});
 }
 
 TEST_CASE("an election") {

@@ -108,6 +108,15 @@ Key names_key() {
           }};
 }
 
+Key origins_key() {
+  return {"listen.origins", "URL,…",
+          "where pages are served that may read and write here: a front end of your own",
+          [](Config& c, const Value& v, Errors& e) { take(v, parse_origins(v), c.origins, e); },
+          [](const Config& c) {
+            return c.origins.empty() ? "none" : fmt::format("{}", fmt::join(c.origins, ","));
+          }};
+}
+
 Key advertise_key() {
   const auto show = [](const Config& c) {
     std::string text = c.advertise.all;
@@ -217,6 +226,7 @@ const std::vector<Key> table{
     listen_key("listen.peer", &Config::listen_peer, &Member::peer, "where to bind for other nodes"),
     listen_key("listen.api", &Config::listen_api, &Member::api, "where to bind for clients"),
     names_key(),
+    origins_key(),
     advertise_key(),
 
     election_timeout_key(),

@@ -207,6 +207,24 @@ Result<std::vector<std::string>> parse_names(const Value& value) {
       value, "names without ports, like \"kv.example, lab\", or \"*\" for any");
 }
 
+Result<std::vector<std::string>> parse_origins(const Value& value) {
+  std::vector<std::string> origins;
+  bool good = is_text(value) || value.kind == Kind::list;
+  const auto take_origins = [&](const Value& some) {
+    good = good && is_text(some);
+    for (const std::string_view part : parts_of(some.text)) {
+      const auto url = url_in(part);
+      good = good && url;
+      if (url) origins.push_back(*url);
+    }
+  };
+  if (is_text(value)) take_origins(value);
+  for (const Value& child : value.children) take_origins(child);
+  if (good) return {std::move(origins), ""};
+  return refused<std::vector<std::string>>(
+      value, "origins without a path or a *, like \"http://localhost:8080, https://app.example\"");
+}
+
 Result<Advertised> parse_advertised(const Value& value) {
   const auto no = [&] {
     return refused<Advertised>(value,

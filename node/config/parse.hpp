@@ -57,6 +57,8 @@ inline constexpr Duration longest_time = seconds(3600);
 [[nodiscard]] Result<Address> parse_address(const Value& value);
 // Of machines: "kv.example, lab", or a list of them, in lower case; "*".
 [[nodiscard]] Result<std::vector<std::string>> parse_names(const Value& value);
+// "http://localhost:8080, https://app.example", or a list of such; as browsers write them.
+[[nodiscard]] Result<std::vector<std::string>> parse_origins(const Value& value);
 // "https://kv.example", or one for each member: "1=https://kv-1.example,2=https://kv-2.example".
 [[nodiscard]] Result<Advertised> parse_advertised(const Value& value);
 // "1.0, 0.5, 2.0": of 0.1 to 2.0, in tenths.

@@ -25,6 +25,8 @@ class Streams {
   virtual ~Streams() = default;
   [[nodiscard]] virtual bool watched() const = 0;  // there is somebody
   virtual void send(const std::string& text) = 0;
+  // Among those of GET /v1/events, whether or not somebody watches.
+  virtual void add_event(std::string kind, std::string text) = 0;
 };
 
 class GuestPart {

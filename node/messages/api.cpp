@@ -115,7 +115,11 @@ void MessagesApi::ask(Held&& held) {
             [this, answer = std::move(held.answer), origin,
              begun = held.begun](std::optional<lamport::Reply>&& reply) {
               if (!reply) return answer(counted(Outcome::unknown, unknown("timed_out")));
-              if (std::holds_alternative<lamport::Posted>(*reply)) times_.add(net::now() - begun);
+              if (std::holds_alternative<lamport::Posted>(*reply)) {
+                const Instant now = net::now();
+                times_.add(now - begun);
+                latest_.add(now, now - begun);
+              }
               answer(response_of(*reply, origin));
             });
 }
@@ -191,10 +195,13 @@ std::string MessagesApi::page(Place next, std::uint64_t most, bool tail) const {
 std::string MessagesApi::message_json(Stamp stamp) const {
   const lamport::Log& log = host_.machine().log();
   const lamport::Entry& entry = log.at(stamp.node, log.order().at(stamp));
+  const std::optional<Instant> shown = host_.shown_at(stamp);
   return fmt::format(
-      R"({{"stamp":{{"time":{},"node":{}}},"origin":"{}.{}","text":{},"violation":{}}})",
+      R"({{"stamp":{{"time":{},"node":{}}},"origin":"{}.{}","text":{},"violation":{},)"
+      R"("shown_at_ms":{}}})",
       stamp.time.value(), node_of(stamp.node).value(), entry.origin.client.value(),
-      entry.origin.sequence.value(), dumped(entry.text), host_.is_violation(stamp));
+      entry.origin.sequence.value(), dumped(entry.text), host_.is_violation(stamp),
+      shown ? std::to_string(shown->ns() / 1'000'000) : "null");
 }
 
 }  // namespace lockstep::node

@@ -11,6 +11,7 @@
 #include "net/http/server.hpp"
 #include "node/config/config.hpp"
 #include "node/config/json.hpp"
+#include "node/messages/latest_times.hpp"
 #include "node/messages/messages_host.hpp"
 #include "node/metrics/exposition.hpp"
 #include "node/metrics/histogram.hpp"
@@ -58,6 +59,7 @@ class MessagesApi {
   std::deque<Held> held_;
   std::array<std::uint64_t, 4> outcomes_{};  // by Outcome
   Histogram times_;                          // of posts that were done
+  LatestTimes latest_;
   Rate posted_;
 };
 

@@ -41,6 +41,7 @@ lamport::Lamport machine_of(const Config& config, FolderId folder) {
 MessagesHost::MessagesHost(net::asio::io_context& io, const Config& config, FolderId folder,
                            net::MachineLog& store, net::Log& log, Carry carry)
     : GuestHost(io, machine_of(config, folder), store, wall_clock() - net::now(), std::move(carry)),
+      config_(config),
       log_(log),
       recovered_(records_of(store, config.members.back().id.value())) {}
 
@@ -52,10 +53,11 @@ void MessagesHost::start() {
 void MessagesHost::end_of_burst(Duration sync) {
   synced(sync);
   store_.release_oldest(machine().obsolete());
-  if (late_.empty()) return;
+  if (machine().obsolete() == 0) return;
   const lamport::Entry* const oldest = machine().log().oldest();
-  if (oldest != nullptr && machine().obsolete() > 0)
-    late_.erase(late_.begin(), late_.lower_bound(oldest->stamp));
+  const lamport::Stamp kept = oldest != nullptr ? oldest->stamp : machine().log().highest();
+  late_.erase(late_.begin(), late_.lower_bound(kept));
+  for (auto& [stream, times] : shown_) times.forget_below(kept.time.value());
 }
 
 void MessagesHost::send(NodeId to, lamport::Message&& message) {
@@ -77,25 +79,56 @@ void MessagesHost::written(const Record& record) {
 
 void MessagesHost::notify(lamport::Notice&& notice) {
   std::visit(Overloaded{[&](const bully::Notice& e) { hear(e); },
-                        [&](const lamport::Shown& e) {
-                          if (!started_) return;  // it was shown before
-                          ++counts_.shown;
-                          shown_rate_.add(now());
-                          if (watcher_) watcher_(e.stamp);
-                        },
+                        [&](const lamport::Shown& e) { note_shown(e.stamp); },
                         [&](const lamport::CausalityViolation& e) { late_.insert(e.stamp); },
                         [&](const lamport::AskedForGap&) { ++counts_.gaps; }, [](const auto&) {}},
              notice);
 }
 
+void MessagesHost::note_shown(lamport::Stamp stamp) {
+  if (!started_) return;  // it was shown before
+  const Instant at = now();
+  ++counts_.shown;
+  shown_rate_.add(at);
+  shown_[stamp.node].note(stamp.time.value(), at, milliseconds(1));
+  // Asked here, since the fields of a line that nobody reads would cost every message.
+  if (config_.log_level == net::Level::debug) {
+    log_.debug("shows a message", {{"lamport_time", stamp.time},
+                                   {"stamped_by", lamport::node_of(stamp.node)},
+                                   {"clock", machine().time()},
+                                   {"violation", is_violation(stamp) ? "yes" : "no"}});
+  }
+  if (watcher_) watcher_(stamp);
+}
+
+std::optional<Instant> MessagesHost::shown_at(lamport::Stamp stamp) const {
+  const auto stream = shown_.find(stamp.node);
+  return stream == shown_.end() ? std::nullopt : stream->second.when(stamp.time.value());
+}
+
 void MessagesHost::hear(const bully::Notice& notice) {
-  std::visit(Overloaded{[&](const bully::ElectionStarted&) { ++counts_.elections; },
-                        [&](const bully::BecameCoordinator&) { log_.info("leads the messages"); },
+  const auto report = [&](const char* kind, const std::string& fields) {
+    if (reporter_) reporter_(kind, fmt::format("{}{{{}}}", kind, fields));
+  };
+  const auto report_leader = [&](NodeId leader) {
+    report("messages_leader",
+           fmt::format("leader=n{} appointed={}", leader.value(), machine().is_appointed()));
+  };
+  std::visit(Overloaded{[&](const bully::ElectionStarted&) {
+                          ++counts_.elections;
+                          report("messages_election", "");
+                        },
+                        [&](const bully::BecameCoordinator&) {
+                          log_.info("leads the messages");
+                          report_leader(machine().self());
+                        },
                         [&](const bully::AcceptedCoordinator& e) {
                           log_.info("follows in the messages", {{"leader", e.id}});
+                          report_leader(e.id);
                         },
                         [&](const bully::SuspectedCoordinator& e) {
                           log_.warning("hears no leader of the messages", {{"leader", e.id}});
+                          report("messages_leader_silent", fmt::format("leader=n{}", e.id.value()));
                         }},
              notice);
 }

@@ -107,6 +107,7 @@ TEST_CASE("what was durable is shown from the start, and counts as nothing that 
   CHECK(host.machine().log().order().size() == 2);
   CHECK(host.counts().shown == 0);
   CHECK(watched == 0);
+  CHECK_FALSE(host.shown_at(entry(7, 2, 2).stamp));
 }
 
 TEST_CASE("what arrives after one with a later stamp is remembered as that") {
@@ -119,6 +120,8 @@ TEST_CASE("what arrives after one with a later stamp is remembered as that") {
     return encoded(lamport::Message(Copies{lamport::LamportTime(50), std::move(entries)}));
   };
   CHECK(host.deliver(NodeId(3), copies({entry(9, 3, 1)})));
+  const lamport::Holding nothing_yet{lamport::LamportTime(1), {}, {}, false};
+  CHECK(host.deliver(NodeId(2), encoded(lamport::Message(nothing_yet))));
   CHECK(host.deliver(NodeId(2), copies({entry(4, 2, 1)})));
   CHECK(host.is_violation(entry(4, 2, 1).stamp));
   CHECK_FALSE(host.is_violation(entry(9, 3, 1).stamp));

@@ -26,8 +26,8 @@ std::string MessagesApi::status_json() {
   const lamport::Lamport& machine = host_.machine();
   const auto& counts = host_.counts();
   const auto outcome = [&](Outcome which) { return outcomes_[static_cast<std::size_t>(which)]; };
-  const double mean_ms =
-      times_.count() == 0 ? 0 : times_.sum().milliseconds() / static_cast<double>(times_.count());
+  const LatestTimes::Figures times = latest_.since(Instant());
+  const LatestTimes::Figures recent = latest_.since(net::now() - seconds(Rate::window));
   return dumped(
       {{"node", config_.id.value()},
        {"mode", name_of(config_.messages.machine.mode)},
@@ -45,6 +45,7 @@ std::string MessagesApi::status_json() {
        {"waiting", machine.waiting()},
        {"gaps", {{"parked", machine.parked()}, {"asked", counts.gaps}}},
        {"violations", machine.violations()},
+       {"sorted_in", machine.sorted_in()},
        {"elections", counts.elections},
        {"sent", counts.sent},
        {"received", counts.received},
@@ -52,10 +53,11 @@ std::string MessagesApi::status_json() {
         {{"done", outcome(Outcome::done)},
          {"failed", outcome(Outcome::failed)},
          {"unknown", outcome(Outcome::unknown)},
-         {"mean_ms", mean_ms},
-         {"p50_ms", times_.quantile_ms(0.5)},
-         {"p95_ms", times_.quantile_ms(0.95)},
-         {"p99_ms", times_.quantile_ms(0.99)}}},
+         {"mean_ms", times.mean_ms},
+         {"p50_ms", times.p50_ms},
+         {"p95_ms", times.p95_ms},
+         {"p99_ms", times.p99_ms}}},
+       {"recent", {{"mean_ms", recent.mean_ms}, {"p95_ms", recent.p95_ms}}},
        {"per_s",
         {{"shown", host_.shown_per_second()}, {"posted", posted_.per_second(net::now())}}}});
 }
@@ -85,7 +87,9 @@ void MessagesApi::add_metrics(Exposition& out) const {
   add("counter", "lockstep_messages_received_total", "Messages of other members written here.",
       counts.received);
   add("counter", "lockstep_messages_violations_total",
-      "Messages that arrived after one with a later stamp.", machine.violations());
+      "Fresh messages that arrived after one with a later stamp.", machine.violations());
+  add("counter", "lockstep_messages_sorted_in_total",
+      "Messages that came after a later stamp, also by catching up.", machine.sorted_in());
   add("counter", "lockstep_messages_gaps_total", "How often this member asked for what it lacks.",
       counts.gaps);
   add("counter", "lockstep_messages_elections_total", "Elections this member stood in.",

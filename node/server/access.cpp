@@ -39,8 +39,8 @@ bool is_followed_link(const net::HttpRequest& request) {
 
 std::string refused_page(const std::string& whose) {
   return "cross_site: a page of " + whose +
-         " may not read or change anything here; open the dashboard of a member, or ask with "
-         "something that is no browser";
+         " may not read or change anything here; open the dashboard of a member, add the page's "
+         "origin to listen.origins, or ask with something that is no browser";
 }
 
 }  // namespace
@@ -73,6 +73,7 @@ Access::Verdict Access::judge(const net::HttpRequest& request, Caller caller) {
   // Admin calls have a token, which no page of others knows.
   const bool admin = caller == Caller::admin;
   if (const auto* origin = request.header("origin")) {
+    if (is_one_of(*origin, config_.origins)) return {"", true, true};
     if (admin || is_ours(*origin, request)) return {"", true};
     return monitor ? Verdict{} : Verdict{refused_page(*origin)};
   }

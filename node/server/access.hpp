@@ -35,6 +35,7 @@ class Access {
   struct Verdict {
     std::string refusal;         // a sentence; empty: let in
     bool page_may_read = false;  // the page that asks is one of ours: tell its browser
+    bool front_end = false;      // it is one of listen.origins
   };
   [[nodiscard]] Verdict judge(const net::HttpRequest& request, Caller caller);
 

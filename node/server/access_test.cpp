@@ -128,6 +128,17 @@ TEST_CASE("pages of others are not, however near they look") {
             .refusal.starts_with("cross_site: a page of http://evil.example may not read"));
 }
 
+TEST_CASE("a front end is let in by its origin: scheme, host and port") {
+  Door door;
+  door.config.origins = {"http://localhost:8080", "https://app.example"};
+  CHECK(door.admits("http://localhost:8080"));
+  CHECK(door.admits("https://app.example"));
+  for (const char* origin : {"http://localhost:8081", "http://app.example", "null",
+                             "https://app.example.other.example", "https://a.app.example"})
+    CHECK_MESSAGE(!door.admits(origin), origin);
+  CHECK_FALSE(door.knows("app.example"));
+}
+
 TEST_CASE("admin calls are a matter of their token") {
   const auto verdict =
       Door().judge({{"host", "node-1"}, {"origin", "http://tools.example"}}, "POST", Caller::admin);

@@ -22,6 +22,7 @@ class OpenAnswer final : public net::HttpAnswer::Sink {
     constexpr const char* allow = "Access-Control-Allow-Origin";
     std::erase_if(response.headers, [&](const auto& header) { return header.first == allow; });
     response.headers.emplace_back(allow, origin_);
+    response.headers.emplace_back("Access-Control-Expose-Headers", "*");
     response.headers.emplace_back("Vary", "Origin");
     answer_(std::move(response));
   }
@@ -39,6 +40,16 @@ net::HttpResponse allow_orders() {
           "",
           {{"Access-Control-Allow-Methods", "POST"},
            {"Access-Control-Allow-Headers", "authorization, content-type"}}};
+}
+
+// What a browser asks before a front end may PUT, DELETE or set a header.
+net::HttpResponse allow_front_end(const Call& call) {
+  return {204,
+          "text/plain",
+          "",
+          {{"Access-Control-Allow-Methods", methods_beside(call)},
+           {"Access-Control-Allow-Headers", "*, authorization"},
+           {"Access-Control-Max-Age", "600"}}};
 }
 
 net::HttpResponse wrong_method(const Call& call, const std::string& path) {
@@ -116,6 +127,11 @@ void Api::handle(Request&& request, net::HttpAnswer answer) {
   }
   if (call == nullptr)
     return answer(refused(404, "there is no " + request.path + "; GET /v1 lists what there is"));
+  if (verdict.front_end) {
+    if (request.method == "OPTIONS") return answer(allow_front_end(*call));
+    // Sent on to the leader, a browser would call its origin "null" there, and be refused.
+    request.query.emplace_back("forward", "1");
+  }
   if (caller == Caller::admin && request.method == "OPTIONS") return answer(allow_orders());
   if (!has_method(*call, request.method)) return answer(wrong_method(*call, request.path));
   if (caller == Caller::admin) {

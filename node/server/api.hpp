@@ -78,6 +78,9 @@ class Api final : public Streams {
   // Streams.
   [[nodiscard]] bool watched() const override { return !streams_.empty(); }
   void send(const std::string& text) override;
+  void add_event(std::string kind, std::string text) override {
+    events_.add(host_.raft().term(), std::move(kind), std::move(text));
+  }
 
  private:
   using Request = net::HttpRequest;

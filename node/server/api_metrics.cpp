@@ -124,6 +124,7 @@ std::string Api::metrics_text() const {
   out.value(1, fmt::format(R"(version="{}",commit="{}")", label_text(version_text()),
                            label_text(commit_text())));
   add_raft(out, host_);
+  host_.replication().add_metrics(out, host_.raft(), net::now());
   add_peers(out, host_);
   for (const auto& part : parts_) part->add_metrics(out);
   out.metric("lockstep_wal_bytes", "gauge", "Bytes of the log on disk.");

@@ -8,6 +8,7 @@
 #include "core/wire/codec.hpp"
 #include "net/address.hpp"
 #include "node/config/json.hpp"
+#include "node/messages/part.hpp"
 #include "node/server/api.hpp"
 #include "node/server/version.hpp"
 
@@ -182,7 +183,11 @@ net::HttpResponse Api::ready(const Request& request) const {
   const auto line = [](bool good, const char* what, const char* yes, const char* no) {
     return fmt::format("[{}] {}: {}\n", good ? '+' : '-', what, good ? yes : no);
   };
-  const bool good = leader && room && !behind && !retired_;
+  const auto* messages = static_cast<const MessagesPart*>(part_of(MessagesPart::kind));
+  const bool replicated =
+      messages != nullptr && config_.messages.machine.mode == lamport::Mode::replicated;
+  const bool takes_posts = !replicated || messages->leader();
+  const bool good = leader && room && !behind && !retired_ && takes_posts;
   std::string text = good ? "ready\n" : "not ready\n";
   if (request.parameter("verbose") != nullptr || !good) {
     text = line(leader, "leader", "known",
@@ -190,6 +195,7 @@ net::HttpResponse Api::ready(const Request& request) const {
            line(room, "disk", "has room", "full: no writes are taken") +
            line(!behind, "log", "keeps up", "behind the leader, and comes no nearer") +
            line(!retired_, "running", "yes", "shutting down");
+    if (replicated) text += line(takes_posts, "messages", "leader known", "no leader known");
   }
   return {good ? 200U : 503U, "text/plain", std::move(text), {}};
 }

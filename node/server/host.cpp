@@ -208,6 +208,7 @@ kv::RaiseLevel Host::naming() const {
 void Host::end_of_burst(net::EventLoop& loop) {
   look_at_disk();
   transport_.flush();
+  replication_.look_at(raft(), net::now());
   if (loop.is_away() || !disk_.has_work()) return;
   auto batch = disk_.take();
   const Instant begun = net::now();
@@ -386,6 +387,7 @@ void Host::hear(NodeId from, raft::Message&& message) {
   if (is_heartbeat || raft::answer_in<raft::AppendAccepted>(message) != nullptr)
     links_[from].sign_of_life = message;
   const Instant begun = net::now();
+  replication_.heard(from, message, begun);
   driver_.receive(from, std::move(message));
   timings_.step.add(net::now() - begun);
   ++timings_.steps;
@@ -426,6 +428,7 @@ void Host::time_answer(NodeId from, const raft::Message& message) {
 
 void Host::send(NodeId to, raft::Message&& message) {
   time_append(to, message);
+  replication_.sent(to, message);
   const auto* answer = std::get_if<raft::MemberAnswer>(&message);
   if (answer != nullptr && raft().configured_at() == raft::LogIndex() &&
       transport_.protocol_of(to) <= net::protocol_without_cards)

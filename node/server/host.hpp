@@ -24,6 +24,7 @@
 #include "node/membership/membership.hpp"
 #include "node/server/envelope.hpp"
 #include "node/server/events.hpp"
+#include "node/server/replication_watch.hpp"
 #include "node/server/round_trips.hpp"
 #include "node/server/timings.hpp"
 
@@ -87,6 +88,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   [[nodiscard]] Duration disk_delay() const { return disk_delay_; }
   [[nodiscard]] const net::IdleGuard& idle_guard() const { return idle_guard_; }
   [[nodiscard]] net::Transport& transport() { return transport_; }
+  [[nodiscard]] const ReplicationWatch& replication() const { return replication_; }
   [[nodiscard]] const Timings& timings() const { return timings_; }
   [[nodiscard]] Timings& timings() { return timings_; }
   [[nodiscard]] const Histogram& round_trip(NodeId peer) { return links_[peer].round_trip; }
@@ -150,6 +152,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   net::IdleGuard idle_guard_;
   RoundTrips pings_;
   Timings timings_;
+  ReplicationWatch replication_;
   std::string buffer_;
   Instant waiting_since_;  // of the first record that waits
   std::uint64_t waiting_ = 0;

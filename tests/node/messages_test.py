@@ -99,6 +99,7 @@ def check_posts(cluster):
 
 
 def check_pages(cluster):
+    began = time.time()
     place = cluster.api[2]
     for number in range(5):
         post(cluster, 2, f"page {number}".encode())
@@ -111,6 +112,9 @@ def check_pages(cluster):
     last = ask(place, "GET", "/v1/messages?last=2").json()
     check(last["more"] and [one["text"] for one in last["messages"]] == ["page 3", "page 4"], "the newest", last)
     check(all(one["violation"] is False for one in last["messages"]), "nothing came out of order", last)
+    check(all(began - 1 < one["shown_at_ms"] / 1000 < time.time() + 1 for one in last["messages"]), "each has its time of day", last)
+    check(until(lambda: f'"lamport_time":{messages[-1][0][0]},' in cluster.log(2)), "and a line at debug", cluster.log(2)[-400:])
+    check("shows a message" not in cluster.log(1), "but none at info")
     check(ask(place, "GET", "/v1/messages?last=1000").json()["more"] is False, "all of them are the newest")
 
 
@@ -193,6 +197,9 @@ def check_killed_under_load(cluster):
     messages = until(lambda: same_everywhere(cluster))
     check(messages, "all logs are equal in the end", {n: lamport(cluster, n) for n in cluster.processes})
     check_order(messages or [], "after a leader was killed")
+    check(lamport(cluster, leader)["violations"] == 0, "catching up is no violation", lamport(cluster, leader))
+    kinds = {event["kind"] for node in cluster.api for event in ask(cluster.api[node], "GET", "/v1/events").json()["events"]}
+    check({"messages_leader_silent", "messages_election", "messages_leader"} <= kinds, "the events tell of the change", kinds)
     there = {origin: stamp for stamp, origin, _ in messages or []}
     lost = [name for name in stamps if name not in there]
     check(not lost, f"no message that was acknowledged is lost, of {len(stamps)}", lost[:5])
@@ -312,7 +319,7 @@ def check_ctl(build, cluster):
     watcher.terminate()
     check(watcher.wait(10) == 0, "until it is told to end")
     said = ctl("messages", "bench", "--for", "1s", "--clients", 8, "--json")
-    check(said.code == 0 and said.json()["messages"] > 0 and said.json()["errors"] == {}, "ctl measures", said)
+    check(said.code == 0 and said.json()["messages"] > 0 and said.json()["errors"] == {} and said.json()["violations"] == 0, "ctl measures", said)
     said = ctl("wal", "dump", cluster.data(1) / "messages")
     check(said.code == 0 and "clock_bound{bound=" in said.out and '"from stdin ü"' in said.out, "its log can be read", said.out[:300])
     said = ctl("wal", "dump", cluster.data(1))
@@ -382,14 +389,29 @@ def check_without(program, folder):
             check(answer.status == 404 and b"messages.mode" in answer.body, f"{path} says so", answer)
 
 
+def check_ready(program, folder):
+    """Node 1 alone keeps messages, and waits an hour for the others' answers."""
+    patient = ["--messages.mode", "replicated", "--messages.answer_timeout", "3500 s", "--messages.coordinator_timeout", "3600 s"]
+    keepers = {1}
+    with Cluster(program, folder, words=lambda node: patient if node in keepers else []) as cluster:
+        def ready():
+            return ask(cluster.api[1], "GET", "/readyz?verbose")
+        check(until(lambda: b"[+] leader" in ready().body), "the store has a leader", ready())
+        check(ready().status == 503 and b"[-] messages: no leader known" in ready().body, "the messages have none: not ready", ready())
+        keepers.add(3)
+        cluster.kill(3)
+        cluster.start(3)
+        check(until(lambda: ready().status == 200) and b"[+] messages: leader known" in ready().body, "ready once they have", ready())
+
+
 def main():
     build = pathlib.Path(sys.argv[1])
     program = str(build / "lockstepd")
     with tempfile.TemporaryDirectory(prefix="lockstep-messages-") as name:
         folder = pathlib.Path(name)
-        for part in ("replicated", "multicast", "without"):
+        for part in ("replicated", "multicast", "without", "ready"):
             (folder / part).mkdir()
-        with Cluster(program, folder / "replicated", words=words("replicated")) as cluster:
+        with Cluster(program, folder / "replicated", words=lambda n: words("replicated", "--log.level", "debug" if n == 2 else "info")(n)) as cluster:
             check_posts(cluster)
             check_pages(cluster)
             check_names(cluster)
@@ -403,6 +425,7 @@ def main():
             check_damaged(program, cluster)
         check_multicast(program, folder / "multicast")
         check_without(program, folder / "without")
+        check_ready(program, folder / "ready")
     return report()
 
 

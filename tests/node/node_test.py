@@ -245,6 +245,30 @@ def check_rubbish(cluster):
     check(ask(cluster.api[leader], "PUT", "/v1/kv/r", b"1").status == 200, "nor its clients their writes")
 
 
+def check_replication(cluster):
+    def metric(node, name, peer=None):
+        label = f'{{peer="{peer}"}}' if peer else ""
+        found = re.search(rf"^lockstep_raft_{name}{re.escape(label)} (.*)$", ask(cluster.api[node], "GET", "/metrics").body.decode(), re.M)
+        return float(found[1]) if found else -1
+
+    gone = settle(cluster)
+    follower = gone % 3 + 1
+    sent, received = metric(gone, "heartbeats_sent_total", follower), metric(follower, "heartbeats_received_total", gone)
+    check(until(lambda: metric(gone, "heartbeats_sent_total", follower) > sent and metric(follower, "heartbeats_received_total", gone) > received),
+          "heartbeats are counted at both ends")
+    check(metric(follower, "replication_lag_entries", gone) == -1, "a follower tells no lag")
+    without_leader = metric(follower, "failover_seconds_sum")
+    cluster.kill(gone)
+    settle(cluster)
+    check(until(lambda: metric(follower, "failover_seconds_sum") > without_leader), "a failover is timed")
+
+    def lag():
+        return [metric(settle(cluster), f"replication_lag_{unit}", gone) for unit in ("entries", "seconds")]
+    check(until(lambda: min(lag()) > 0.2), "a dead member lags, ever longer", lag())
+    cluster.start(gone)
+    check(until(lambda: lag() == [0, 0]), "and no more when it is back", lag())
+
+
 def check_kill(cluster):
     leader = settle(cluster)
     for i in range(20):
@@ -369,7 +393,7 @@ def main():
         folder = pathlib.Path(name)
         with Cluster(program, folder) as cluster:
             for step in (check_keys, check_exactly_once, check_refusals, check_pages_of_others, check_pages, check_elections, check_rubbish,
-                         check_kill, check_terminate):
+                         check_replication, check_kill, check_terminate):
                 step(cluster)
             check_start_errors(program, cluster, folder)
         (folder / "full").mkdir()
