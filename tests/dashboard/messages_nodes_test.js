@@ -17,7 +17,7 @@ run(async (browser) => {
   await page.fill('#post-text', 'from the page');
   await page.click('#post-button');
   await becomes(page, 'a post is done', (id) => new RegExp(`^Post from the pageDone in .*, as \\d+\\.${id}$`).test(document.querySelector('#post-outcomes .done')?.textContent), leader);
-  await becomes(page, 'and every member shows it', () => /^\d+\.\d+from the pageall$/.test(document.querySelector('#message-rows tr')?.textContent));
+  await becomes(page, 'and every member shows it', () => /^\d+\.\d+from the page\d\d:\d\d:\d\d\.\d{3}all$/.test(document.querySelector('#message-rows tr')?.textContent));
   for (let i = 1; i <= 30; i++) await fetch(`${nodes.address(1 + i % 3)}v1/messages`, {method: 'POST', body: `number ${i}`});
   await becomes(page, 'those that others post come, too', firstRow, 'number 30');
   const stamps = await page.evaluate(() => [...document.querySelectorAll('#message-rows tr')].map((row) => Number.parseInt(row.firstChild.textContent, 10)));
@@ -28,6 +28,8 @@ run(async (browser) => {
   nodes.kill(leader);
   const next = [3, 2, 1].find((id) => id !== leader);
   await becomes(page, 'the next leader shows', leads, next, 20000);
+  await becomes(page, 'among the events', (id) => document.getElementById('events').textContent.includes(`node ${id} leads the messages`), next);
+  await becomes(page, 'and the elections', (id) => [...document.querySelectorAll('#elections tr')].some((row) => new RegExp(`^messagesnode ${id}.*leads, for`).test(row.textContent)), next);
   await page.fill('#post-text', 'after the kill');
   for (let tries = 0; tries < 20 && !await page.evaluate(firstRow, 'after the kill'); tries++) {
     await page.click('#post-button');

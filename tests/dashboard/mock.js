@@ -43,7 +43,7 @@ class Node {
           in_flight: leads ? 0 : null, last_contact_ms: this.contact.has(peer.id) ? Date.now() - this.contact.get(peer.id) : null,
           round_trip_ms: 0.2 + 0.1 * peer.id + 0.05 * Math.random(), queued_bytes: 0, dropped: 0,
           faults: Object.fromEntries(['in', 'out'].filter((d) => Object.keys(this.fault(peer.id, d)).length).map((d) => [d, this.fault(peer.id, d)]))})})),
-      kv: {keys: cluster.values.size, sessions: 1},
+      kv: {keys: cluster.values.size, sessions: 1}, leaders: cluster.leaders?.(this),
       ...(withRates ? {rates: {commits_per_s: leads ? cluster.rate * (0.9 + 0.2 * Math.random()) : 0, requests_per_s: leads ? cluster.rate * 1.4 : 3, put_p50_ms: leads ? 0.9 + 0.2 * Math.random() : null,
         put_p99_ms: leads ? 2.1 + Math.random() : null, get_p50_ms: leads ? 0.4 + 0.1 * Math.random() : null, get_p99_ms: leads ? 1.1 + 0.4 * Math.random() : null}} : {})};
   }

@@ -14,7 +14,7 @@ class MessageLog {
   // `late`: members at which it arrives behind a later one.
   add(text, origin, {late = [], time = null, at = this.living()} = {}) {
     const stamp = {time: time ?? this.leader().clock + 3, node: this.leader().node.id};
-    for (const one of at) this.show(one, {stamp, origin, text, violation: late.includes(one.node.id)});
+    for (const one of at) this.show(one, {stamp, origin, text, violation: late.includes(one.node.id), shown_at_ms: one.node.id === 1 ? null : new Date(2026, 0, 1, 9, 30, stamp.time, one.node.id).getTime()});
     return stamp;
   }
   show(one, message) {
@@ -31,7 +31,7 @@ class MessageLog {
     return {node: node.id, mode: 'replicated', role: leader === node.id ? 'coordinator' : 'follower', leader, clock: one.clock, room: true,
       log: {messages: one.messages.length, entries: one.messages.length, bytes_on_disk: 4096, last}, waiting: 0, gaps: {parked: 0, asked: 0},
       violations: one.violations, elections: 1, sent: 2 * one.messages.length, received: one.messages.length,
-      posts: {done: one.posts, failed: 0, unknown: 0, mean_ms: 1.2, p50_ms: 1, p95_ms: 2.1, p99_ms: 4}, per_s: {shown: 2.4, posted: 0.8}};
+      posts: {done: one.posts, failed: 0, unknown: 0, mean_ms: 1.2, p50_ms: 1, p95_ms: 2.1, p99_ms: 4}, recent: {mean_ms: 1.3, p95_ms: 2.2}, per_s: {shown: 2.4, posted: 0.8}};
   }
 
   // Whether the call was one of these.

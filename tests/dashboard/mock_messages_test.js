@@ -1,7 +1,7 @@
 // mock_messages_test.js PAGE.html: the dashboard's message log against a made-up cluster (mock.js, mock_messages.js).
 'use strict';
 const {Cluster} = require('./mock.js');
-const {expect, becomes, openPage, overflow, run} = require('./browser.js');
+const {expect, becomes, openPage, verdict, headline, overflow, run} = require('./browser.js');
 
 async function cluster(options) {
   const made = new Cluster(process.argv[2], {messages: {}, ...options});
@@ -20,13 +20,14 @@ async function showsMessages(browser) {
   made.messages.add('before the page', '7.1');
   const page = await openPage(browser, made.address(1));
   await becomes(page, 'who leads shows', verdictSays, 'Node 3 leads and stamps what every member takes');
-  await becomes(page, 'what was there before shows', rowsAre, JSON.stringify(['3.3 | before the page | all']));
+  await becomes(page, 'what was there before shows', rowsAre, JSON.stringify(['3.3 | before the page | 09:30:03.002 | all']));
   made.messages.add('second', '7.2', {time: 9});
   made.messages.add('first <b>', '7.3', {time: 6, late: [2]});
   await becomes(page, 'messages stand in the order of their stamps, and who saw them out of order is marked', rowsAre,
-    JSON.stringify(['9.3 | second | all', '6.3 | first <b> | all; arrived out of order at node 2', '3.3 | before the page | all']));
+    JSON.stringify(['9.3 | second | 09:30:09.002 | all', '6.3 | first <b> | 09:30:06.002 | all; arrived out of order at node 2', '3.3 | before the page | 09:30:03.002 | all']));
   expect(await page.locator('#message-rows .late').count() === 1 && await page.locator('#message-rows b').count() === 0, 'as text');
-  await becomes(page, 'every member’s clock and violations show', clockSays, [2, 'node 2follows11301']);
+  await becomes(page, 'every member’s clock and violations show', clockSays, [2, 'node 2follows11301631']);
+  await becomes(page, 'the charts have the messages', () => /shown 2\.4posts done 2\.4.*95 % below 2\.2 ms/s.test(document.querySelector('.message-charts').textContent));
 
   await page.fill('#post-text', 'from the page');
   await page.click('#post-button');
@@ -62,7 +63,7 @@ async function keepsUp(browser) {
   await becomes(page, 'the latest hundred stand there', () => document.querySelectorAll('#message-rows tr').length === 100);
   made.messages.add('only here', '8.1', {at: [made.messages.nodes.get(1)]});
   await becomes(page, 'who shows less is said', noteSays, 'Node 3 shows 150 of 151 messages.');
-  await becomes(page, 'and who shows what', () => document.querySelector('#message-rows tr').textContent.endsWith('only herenode 1'));
+  await becomes(page, 'and who shows what', () => document.querySelector('#message-rows tr').textContent.endsWith('only here–node 1'));
   expect(quiet(page, /^$/), `no errors on the console ${page.errors} ${page.complaints}`);
   await page.context().close();
   made.stop();
@@ -89,6 +90,29 @@ async function isNotThere(browser) {
   made.stop();
 }
 
+async function tellsOfOneLeader(browser) {
+  const made = await cluster();
+  made.elect(1);
+  const page = await openPage(browser, made.address(1));
+  const toneIs = (tone) => document.getElementById('headline').dataset.tone === tone;
+  await becomes(page, 'without an election both leaders are named', verdict, 'Node 1 leads the store, node 3 the messages');
+  const one = {leads: 'all', election: 1, store: 1, messages: 1, one: true, why: ''};
+  made.leaders = () => one;
+  await becomes(page, 'one leader is one sentence', verdict, 'Node 1 leads the election, the store and the messages');
+  made.leaders = (node) => node.id === 2 ? {...one, election: null, one: false} : one;
+  await becomes(page, 'who sees it otherwise is named', headline, 'Node 2 says that nobody leads the election, node 1 the store and the messages.');
+  made.leaders = () => ({...one, election: 3, one: false, why: 'node 3 is catching up'});
+  await becomes(page, 'several leaders are said', verdict, 'Not one leader: node 3 leads the election, node 1 the store and the messages');
+  expect(await page.evaluate(headline, 'Node 3 is catching up.') && await page.evaluate(toneIs, 'odd'), 'as a warning, with the reason');
+  await becomes(page, 'the events have both', () => /Not one leader.*Node 1 leads the election, the store/.test(document.getElementById('events').textContent));
+  made.leaders = () => ({leads: 'election', election: 3, store: 1, one: false, why: 'election.leads says so'});
+  await becomes(page, 'where they are meant to be several', verdict, 'Node 3 leads the election, node 1 the store');
+  expect(await page.evaluate(toneIs, 'good'), 'that is no warning');
+  expect(quiet(page, /^$/), `no errors on the console ${page.errors} ${page.complaints}`);
+  await page.context().close();
+  made.stop();
+}
+
 run(async (browser) => {
-  await Promise.all([showsMessages(browser), keepsUp(browser), worksInAPhone(browser), isNotThere(browser)]);
+  await Promise.all([showsMessages(browser), keepsUp(browser), worksInAPhone(browser), isNotThere(browser), tellsOfOneLeader(browser)]);
 });

@@ -54,15 +54,16 @@ class LamportFacts {
 // Under a limit each member drops for itself, and what it shows stops growing.
 function everShown(log) { return log.dropped ? log.entries + log.dropped : log.messages; }
 const keepers = () => inOrder().filter((m) => m.lamport.status);
-// The latest messages that any member shows, the last one first: {stamp, text, shown: members, late: members}.
+// The latest messages that any member shows, the last one first: {stamp, text, at: when the first one did, or Infinity, shown: members, late: members}.
 function messagesNow() {
   const all = new Map();
   for (const m of keepers()) {
     for (const message of m.lamport.messages.values()) {
       const {origin} = message;
-      if (!all.has(origin)) all.set(origin, {...message, shown: [], late: []});
+      if (!all.has(origin)) all.set(origin, {...message, at: Infinity, shown: [], late: []});
       const one = all.get(origin);
       if (byStamp(message, one) < 0) one.stamp = message.stamp;
+      one.at = Math.min(one.at, message.shown_at_ms ?? Infinity);
       one.shown.push(m);
       if (message.violation) one.late.push(m);
     }

@@ -80,8 +80,8 @@ function verdictOn(all, fresh, leaders, now) {
   return {tone: 'odd', text: `No leader: ${nodes(idsOf(candidates))} ${verb(candidates, 'asks', 'ask')} for votes`};
 }
 
-function notesOn(all, fresh, leaders, now) {
-  const notes = [];
+function notesOn(all, fresh, leaders, now, first = []) {
+  const notes = [...first];
   const top = leaders[0];
   if (former.has(home.id)) notes.push(`Node ${home.id}, which this page came from, is no member any more, and the others may refuse this page: open that of a member.`);
   if (holds('several leaders', leaders.length > 1, now) && leaders.at(-1).status.term < top.status.term) {
@@ -136,5 +136,8 @@ function story(now) {
   heldSince = holding;
   holding = new Map();
   const verdict = verdictOn(all, fresh, leaders, now);
-  return {verdict, notes: notesOn(all, fresh, leaders, now)};
+  const who = leadership(fresh, leaders[0], now);
+  if (who) noteLeadership(who, now);
+  // What is wrong with the store goes first.
+  return {verdict: who && verdict.tone === 'good' ? who.verdict : verdict, notes: notesOn(all, fresh, leaders, now, who?.notes)};
 }

@@ -49,7 +49,7 @@ function electionNotes(now) {
     else if (behind || dropped > 0) notes.push(`The audit database of node ${m.id} is behind its trail${dropped > 0 ? ` and lacks ${whole(dropped)} events until the next start` : ''}.`);
   }
   const store = leadersNow(now)[0];
-  if (store && chief && store !== chief) notes.push(`The store is led by node ${store.id}: the two are elected separately.`);
+  if (store && chief && store !== chief && !chief.status.leaders) notes.push(`The store is led by node ${store.id}: the two are elected separately.`);
   return notes;
 }
 

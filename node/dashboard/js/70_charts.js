@@ -157,6 +157,11 @@ function drawReign(pen, reign, top, x, now, width) {
   const left = Math.max(margin.left, x(reign.from, now));
   const right = Math.min(width - margin.right, x(reign.to ?? now, now));
   if (right <= margin.left) return;
+  if (reign.term === null) {   // of the messages
+    pen.fillStyle = colour('get');
+    pen.fillRect(left, top + 16, Math.max(2, right - left), 4);
+    return;
+  }
   pen.fillStyle = colour('chief');
   pen.fillRect(left, top + 2, Math.max(2, right - left), 16);
   const words = [`term ${reign.term}`, String(reign.term)].find((text) => pen.measureText(text).width < right - left - 8);
@@ -180,5 +185,5 @@ function watchPointer() {
 }
 function drawTime(now) {
   for (const chart of charts) drawChart(chart, now);
-  drawLanes(reigns(now), now);
+  drawLanes([...reigns(now), ...lamportReigns(now)], now);
 }

@@ -14,15 +14,16 @@ function drawHeadline(now) {
 }
 
 function drawElections(now) {
-  const all = reigns(now).slice(-30).reverse();
-  list(byId('elections'), all, (r) => `${r.term} ${r.leader}`, () => make('tr', {}, make('td'), make('td'), make('td'), make('td')), (row, r) => {
+  const all = [...reigns(now), ...lamportReigns(now)].sort((a, b) => a.from - b.from).slice(-30).reverse();
+  list(byId('elections'), all, (r) => r.key ?? `${r.term} ${r.leader}`, () => make('tr', {}, make('td'), make('td'), make('td'), make('td')), (row, r) => {
     const lasted = r.leader === null || (r.to === null && !r.end.endsWith('leads')) ? '' : span((r.to ?? now) - r.from);
     const became = r.end.endsWith('leads') ? `${r.end}, for ${lasted}` : r.end + (lasted && ` (led ${lasted})`);
-    [whole(r.term), r.leader === null ? 'nobody' : `node ${r.leader}`, clock(r.from), became].forEach((text, i) => say(row.children[i], text));
+    [r.term === null ? 'messages' : whole(r.term), r.leader === null ? 'nobody' : `node ${r.leader}`, clock(r.from), became].forEach((text, i) => say(row.children[i], text));
   });
 }
 
 const eventWords = {
+  ...lamportEventWords,
   became_leader: (e) => `became leader of term ${e.term}`,
   became_candidate: (e) => `stands for election in term ${e.term}`,
   became_pre_candidate: (e) => `heard no leader in term ${e.term}, asks whether an election would help`,
@@ -47,12 +48,13 @@ function drawEvents() {
   const lines = [];
   const latest = new Map();
   for (const {m, event, at} of all) {
-    const words = eventWords[event.kind]?.(event) || event.text || String(event.kind);
+    const words = eventWords[event.kind]?.(event, m) || event.text || String(event.kind);
     if (latest.get(m)?.words === words) { latest.get(m).times++; continue; }
     latest.set(m, {m, at, words, times: 1, key: `${m.id} ${event.number} ${event.time}`});
     lines.push(latest.get(m));
   }
-  list(byId('events'), lines.slice(-60).reverse(), (line) => line.key,
+  lines.push(...leadershipLines.map((line) => ({...line, times: 1, key: line.at})));
+  list(byId('events'), lines.sort((a, b) => a.at - b.at).slice(-60).reverse(), (line) => line.key,
     ({m}) => make('li', {}, make('time'), make('b', {}, `node ${m.id} `), make('span')),
     (item, {at, words, times}) => {
       say(item.firstChild, clock(at));
