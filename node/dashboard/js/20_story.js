@@ -137,7 +137,6 @@ function story(now) {
   holding = new Map();
   const verdict = verdictOn(all, fresh, leaders, now);
   const who = leadership(fresh, leaders[0], now);
-  if (who) noteLeadership(who, now);
   // What is wrong with the store goes first.
   return {verdict: who && verdict.tone === 'good' ? who.verdict : verdict, notes: notesOn(all, fresh, leaders, now, who?.notes)};
 }

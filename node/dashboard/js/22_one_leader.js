@@ -1,7 +1,6 @@
 // Whether the election, the store and the messages have one leader, in words. Nothing here draws.
 
 const offices = ['election', 'store', 'messages'];
-const leadershipLines = [];    // {m, at, words}: each change of that, while the page was open
 
 // "node 4 leads the election and the store, nobody the messages"
 function whoLeadsWhat(leaders) {
@@ -22,7 +21,7 @@ function leadersBy(member, now) {
   return {store, messages, why: apart ? 'without an election each of the two chooses its own leader' : ''};
 }
 
-// {teller, verdict, notes}; null where there is the store alone, and in the moment that a hand-over takes.
+// {verdict, notes}; null where there is the store alone, and in the moment that a hand-over takes.
 function leadership(fresh, top, now) {
   const tellers = fresh.filter((m) => leadersBy(m, now));
   const teller = tellers.includes(top) ? top : tellers[0];
@@ -36,12 +35,5 @@ function leadership(fresh, top, now) {
   const notes = others.map((m) => `Node ${m.id} says that ${whoLeadsWhat(leadersBy(m, now))}.`);
   if (said.why) notes.unshift(capital(said.why).replace(/\.?$/, '.'));
   const text = capital(`${apart ? 'not one leader: ' : ''}${whoLeadsWhat(said)}`);
-  return {teller, notes, verdict: {tone: amiss || others.length > 0 ? 'odd' : 'good', text}};
-}
-
-function noteLeadership({teller, verdict: {text}}, now) {
-  const words = `says: ${text}`;
-  if (leadershipLines.at(-1)?.words === words) return;
-  leadershipLines.push({m: teller, at: now, words});
-  if (leadershipLines.length > eventsKept) leadershipLines.shift();
+  return {notes, verdict: {tone: amiss || others.length > 0 ? 'odd' : 'good', text}};
 }

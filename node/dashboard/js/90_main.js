@@ -24,6 +24,8 @@ function drawElections(now) {
 
 const eventWords = {
   ...lamportEventWords,
+  one_leader: (e) => `sees one leader: ${e.text}`,
+  leaders_apart: (e) => `does not see one leader: ${e.text}`,
   became_leader: (e) => `became leader of term ${e.term}`,
   became_candidate: (e) => `stands for election in term ${e.term}`,
   became_pre_candidate: (e) => `heard no leader in term ${e.term}, asks whether an election would help`,
@@ -53,8 +55,7 @@ function drawEvents() {
     latest.set(m, {m, at, words, times: 1, key: `${m.id} ${event.number} ${event.time}`});
     lines.push(latest.get(m));
   }
-  lines.push(...leadershipLines.map((line) => ({...line, times: 1, key: line.at})));
-  list(byId('events'), lines.sort((a, b) => a.at - b.at).slice(-60).reverse(), (line) => line.key,
+  list(byId('events'), lines.slice(-60).reverse(), (line) => line.key,
     ({m}) => make('li', {}, make('time'), make('b', {}, `node ${m.id} `), make('span')),
     (item, {at, words, times}) => {
       say(item.firstChild, clock(at));
