@@ -1,5 +1,6 @@
 #include "net/transport/datagrams.hpp"
 
+#include <chrono>
 #include <utility>
 
 namespace lockstep::net {
@@ -37,12 +38,35 @@ std::optional<asio::ip::address> Datagrams::reached(const asio::ip::address& to)
 bool Datagrams::push(Member& to, const asio::ip::tcp::endpoint& at, std::string_view message) {
   const auto address = reached(at.address());
   if (!address) return false;
+  if (shared_.options.probes && !gets_through(to, {*address, at.port()})) return false;
   draft_.to = to.peer.id;
   fill(draft_, message, shared_.options.compress_above);
   std::string bytes = seal(draft_, shared_.options.datagram_key);
   if (bytes.size() > largest_datagram) return false;
   waiting_.push_back({&to, udp::endpoint(*address, at.port()), std::move(bytes)});
   return true;
+}
+
+bool Datagrams::gets_through(const Member& to, const udp::endpoint& at) {
+  Way& way = ways_[to.peer.id];
+  if (way.connection != to.status.connects) way = {to.status.connects};
+  const Instant time(std::chrono::steady_clock::now().time_since_epoch() /
+                     std::chrono::nanoseconds(1));
+  if (way.probing.asks(time)) send_probe(to.peer.id, at, Probe::asks);
+  const bool open = way.probing.is_open(time);
+  if ((open || way.probing.is_closed(time)) && std::exchange(way.said, open) != open)
+    shared_.log.info(open ? "heartbeats travel over UDP"
+                          : "heartbeats travel over TCP: the peer answers no datagram",
+                     {{"peer", to.peer.id}});
+  return open;
+}
+
+void Datagrams::send_probe(NodeId to, const udp::endpoint& at, Probe probe) {
+  draft_.to = to;
+  draft_.plain_size = static_cast<std::uint32_t>(probe);
+  draft_.content.clear();
+  ErrorCode unanswered;  // which is all that a probe is to find out
+  socket_.send_to(asio::buffer(seal(draft_, shared_.options.datagram_key)), at, 0, unanswered);
 }
 
 void Datagrams::flush() {
@@ -55,6 +79,7 @@ void Datagrams::flush() {
                        {Level::info, "cannot send a datagram", error.message()});
     } else {
       ++one.to->status.sent_messages;
+      ++one.to->status.sent_datagrams;
       one.to->status.sent_bytes += one.bytes.size();
     }
   }
@@ -97,6 +122,11 @@ void Datagrams::received(std::string_view bytes, const udp::endpoint& from) {
   }
   if (datagram->incarnation < member->incarnation) {
     return drop(claimed, "it is from an earlier incarnation");
+  }
+  if (datagram->content.empty()) {
+    const Probe probe{datagram->plain_size};
+    if (probe == Probe::asks) return send_probe(claimed, from, Probe::answers);
+    if (probe == Probe::answers) return ways_[claimed].probing.answered();
   }
   const auto message = message_of(std::move(*datagram), shared_.options.largest_message);
   if (!message) return drop(claimed, "it does not unpack to what it says");

@@ -3,12 +3,14 @@
 
 #include <array>
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "net/transport/probing.hpp"
 #include "net/transport/seal.hpp"
 #include "net/transport/shared.hpp"
 
@@ -33,6 +35,13 @@ class Datagrams final : public std::enable_shared_from_this<Datagrams> {
     asio::ip::udp::endpoint at;
     std::string bytes;
   };
+  struct Way {
+    std::uint64_t connection = 0;  // PeerStatus::connects: the peer of another may take none
+    Probing probing{};
+    std::optional<bool> said{};  // in the log: that it is open
+  };
+  [[nodiscard]] bool gets_through(const Member& to, const asio::ip::udp::endpoint& at);
+  void send_probe(NodeId to, const asio::ip::udp::endpoint& at, Probe probe);
   [[nodiscard]] std::optional<asio::ip::address> reached(const asio::ip::address& to) const;
   void receive();
   void receive_some();
@@ -44,6 +53,7 @@ class Datagrams final : public std::enable_shared_from_this<Datagrams> {
   bool closed_ = false;
   Datagram draft_;
   std::vector<Waiting> waiting_;
+  std::map<NodeId, Way> ways_;
   std::array<char, 65536> buffer_;
 };
 

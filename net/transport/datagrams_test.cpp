@@ -164,3 +164,42 @@ TEST_CASE("a datagram that is forged, old or meant for others is dropped and sai
   pair.beat("beat");
   CHECK(pair.until([&] { return pair.got[2].back().second == "beat"; }));
 }
+
+TEST_CASE("a way is open from an answer until a probe is overdue") {
+  Probing way;
+  const Instant start, later = start + seconds(5);
+  CHECK(way.asks(start));
+  CHECK(!way.asks(start + Probing::every / 2));
+  CHECK(!way.is_open(start));
+  way.answered();
+  CHECK(way.asks(later));
+  CHECK(way.asks(later + Probing::every));
+  CHECK(way.is_open(later + Probing::every));
+  CHECK(!way.is_open(later + Probing::patience));
+  way.answered();
+  CHECK(way.is_open(later + Probing::patience));
+}
+
+TEST_CASE("with probes heartbeats take UDP where it gets through, and the stream elsewhere") {
+  Members members(3, [](TransportOptions& options) {
+    options.datagrams = options.probes = true;
+    options.datagram_key = "a key";
+  });
+  // It swallows what is meant for node 3, as a firewall does.
+  const asio::ip::udp::socket wall(members.io,
+                                   {asio::ip::address_v4::loopback(), members.ports[2]});
+  for (const std::uint32_t id : {1u, 2u, 3u}) members.start(id);
+  CHECK(members.logs[3].has("the UDP port cannot be had"));
+  REQUIRE(members.connected(1, 2));
+  REQUIRE(members.connected(1, 3));
+  std::size_t beats = 0;
+  while (members.status(1, 2).sent_datagrams < 3) {
+    REQUIRE(++beats < 1000);
+    for (const std::uint32_t to : {2u, 3u}) {
+      members.send(1, to, "beat", Channel::datagram);
+      REQUIRE(members.until([&] { return members.got[to].size() == beats; }));
+    }
+  }
+  CHECK(members.logs[1].has("heartbeats travel over UDP"));
+  CHECK(members.status(1, 3).sent_datagrams == 0);
+}

@@ -94,6 +94,10 @@ class Transport::Impl {
         return;
       } catch (const boost::system::system_error& error) {
         if (attempts > 1) continue;
+        if (shared_.options.probes)
+          return shared_.log.warning(
+              "heartbeats travel over TCP: the UDP port cannot be had",
+              {{"address", to_text(incoming_->local())}, {"reason", error.code().message()}});
         throw std::runtime_error("cannot receive datagrams at " + to_text(incoming_->local()) +
                                  ": " + error.code().message() +
                                  "; free that UDP port or configure another one");

@@ -59,6 +59,8 @@ struct TransportOptions {
   std::optional<TlsFiles> tls;  // TLS 1.3, both sides show a certificate whose name is node-<id>
   bool datagrams = false;       // Channel::datagram goes over UDP, on the same port
   std::string datagram_key;     // authenticates datagrams (HMAC-SHA256); not empty with datagrams
+  // With datagrams: only to peers that answer probes, and not at all where the port is taken.
+  bool probes = false;
   std::size_t compress_above = 512;            // bytes of a datagram's payload; zlib
   std::size_t queue_bytes = 64 * 1024 * 1024;  // of one peer
   std::size_t largest_message = 32 * 1024 * 1024;
@@ -80,6 +82,7 @@ struct PeerStatus {
   std::uint64_t queued_bytes = 0;
   std::uint64_t connects = 0;
   std::uint32_t protocol = 0;  // of our latest connection to it; 0: none yet
+  std::uint64_t sent_datagrams = 0;  // of sent_messages
 };
 
 // Of nodes that say nothing of themselves when they connect.

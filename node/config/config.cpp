@@ -253,7 +253,9 @@ class Loader {
   }
 
   void look_at_security() {
-    const Config& config = loaded_.config;
+    Config& config = loaded_.config;
+    if (!good("datagrams"))
+      config.datagrams = config.datagram_probes = !config.datagram_key.empty();
     if (config.datagrams && config.datagram_key.empty())
       fail("datagrams", "needs datagram_key, the same secret text on every member; set it");
     if (!config.tls) return;

@@ -61,6 +61,7 @@ struct Config {
   Duration keep_awake = microseconds(500);  // a processor, after each operation; 0: never
   std::optional<net::TlsFiles> tls;
   bool datagrams = false;
+  bool datagram_probes = false;  // nobody asked for them, so nobody has opened a firewall
   std::string datagram_key;
   std::string admin_token;    // empty: the admin calls are refused
   bool admin_remote = false;  // admin calls from other machines, too

@@ -288,7 +288,8 @@ const std::vector<Key> table{
     tls_key("tls.key", &net::TlsFiles::key, "PEM; of the certificate"),
     tls_key("tls.authority", &net::TlsFiles::authority, "PEM; who signs every member's"),
     switch_key("datagrams", of_node(&Config::datagrams),
-               "heartbeats travel over UDP, those of an election too"),
+               "heartbeats always travel over UDP, or never; unset with a datagram_key: where it "
+               "gets through"),
     secret_key("datagram_key", ' ', "expected a text of printable characters, without accents",
                of_node(&Config::datagram_key), "authenticates datagrams, and is needed with them"),
     // A client sends it in a header.

@@ -98,6 +98,7 @@ std::string Api::status_json() const {
       json["round_trip_ms"] = round_trip_ms(member.id);
       json["queued_bytes"] = peer->queued_bytes;
       json["dropped"] = peer->dropped_messages;
+      json["datagrams"] = peer->sent_datagrams;
       json["faults"] = faults_json(host_.transport().faults(), member.id);
     }
     members.push_back(std::move(json));

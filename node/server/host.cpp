@@ -60,6 +60,7 @@ net::TransportOptions transport_options(const Config& config, net::Introductions
       std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1));
   options.tls = config.tls;
   options.datagrams = config.datagrams;
+  options.probes = config.datagram_probes;
   options.datagram_key = config.datagram_key;
   options.introductions = std::move(introductions);
   return options;
