@@ -78,6 +78,7 @@ void AdvancedBully::step(Instant now, const Event<Alphabet>& event, Out& out) {
                  [&](const Sampled& in) { vitals_ = in.vitals; },
              },
              event);
+  grant_when_free(turn);
   finish(turn);
 }
 
@@ -98,6 +99,10 @@ void AdvancedBully::start(Turn& turn, const std::vector<Record>& records) {
                           [&](const audit::Event& r) { trail.emplace_back(r); },
                           [&](const audit::Snapshot& r) { trail.emplace_back(r); },
                           [&](const History& r) { history_ = r; },
+                          [&](const bully::Hospital& r) {
+                            hospital_ = r;
+                            hospital_kept_ = true;
+                          },
                           [&](const Weighed& r) { weights_ = r.weights; },
                           [&](const Listed& r) {
                             go_by(r.roster);
@@ -108,6 +113,7 @@ void AdvancedBully::start(Turn& turn, const std::vector<Record>& records) {
   }
   if (!roster_.voters.empty()) go_by(roster_);  // the configuration may be another
   assume_grants();
+  recall_grant();
   std::sort(struck_.begin(), struck_.end(),
             [](const auto& a, const auto& b) { return a.voter < b.voter; });
   struck_.erase(std::unique(struck_.begin(), struck_.end()), struck_.end());
@@ -124,6 +130,7 @@ void AdvancedBully::start(Turn& turn, const std::vector<Record>& records) {
 
 void AdvancedBully::receive(Turn& turn, NodeId from, const Message& message) {
   if (!is_peer(from) || std::holds_alternative<Sealed>(message) != roster_.names_folders()) return;
+  peers_[from].heard = turn.now;
   if (trail_.state().down.find(from) != nullptr) note(turn, audit::NodeRecovered{from});
   std::visit([&](const auto& m) { on(turn, from, m); }, message);
 }
@@ -141,7 +148,8 @@ void AdvancedBully::request(Turn& turn, RequestId id, const Request& request) {
                         },
                         [&](const Guard& r) { guard(turn, id, r); },
                         [&](const SetHospital& r) {
-                          hospital_ = r.hospital;
+                          if (std::exchange(hospital_, r.hospital) != r.hospital)
+                            keep_hospital(turn);
                           done();
                         },
                         [&](const SetClock& r) {
@@ -151,7 +159,12 @@ void AdvancedBully::request(Turn& turn, RequestId id, const Request& request) {
                         [&](const SetKeys& r) { keyring_.keys = r.keys; },
                         [&](const Roster& r) { adopt(turn, r); },
                         [&](Checkpoint) { begin_checkpoint(turn); },
-                        [&](const NoteAction& r) { note(turn, r); }},
+                        [&](const NoteAction& r) { note(turn, r); },
+                        [&](Upgraded) {
+                          config_.older_lease = {};
+                          if (!hospital_kept_) keep_hospital(turn);
+                        },
+                        [&](VoteTwice) { vote_twice(turn); }},
              request);
 }
 
@@ -181,7 +194,7 @@ void AdvancedBully::fire(Turn& turn, Timer fired, TimerEpoch epoch) {
   switch (fired) {
     case Timer::failure: return suspect(turn);
     case Timer::answer: return conclude(turn);
-    case Timer::heartbeat: return beat(turn);
+    case Timer::heartbeat: return beat_when_due(turn);
     case Timer::coordinator: break;
   }
   // Whoever said to be fitter did not come forward.
@@ -241,6 +254,11 @@ void AdvancedBully::keep_history(Turn& turn) {
   History known = history_;
   if (role() == RoleName::coordinator) ++known.failed;
   persist(turn, known);
+}
+
+void AdvancedBully::keep_hospital(Turn& turn) {
+  if (config_.older_lease == Duration() && hospital_ != bully::Hospital{}) hospital_kept_ = true;
+  if (hospital_kept_) persist(turn, hospital_);
 }
 
 void AdvancedBully::take_role(Turn& turn, Role role, Instant alarm) {

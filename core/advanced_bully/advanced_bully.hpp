@@ -8,8 +8,8 @@
 // well. Refuses: to stop a liar from leading, who may claim any score that is possible; it is
 // passed over once it fell silent. Mode none and degraded split when the network does, and only the
 // resource keeps the two apart.
-// The default lease outlasts the election timeout, so that an old leader may hold one
-// beside a new one for a while: it may act, and no resource that knows the newer one lets it.
+// Nobody acts in a new epoch before the old lease is out or was given back (granting.cpp), as long
+// as clocks keep within the lease's margin.
 // Votes weigh what their voters are worth: by the configured table and by weights that leaders find
 // from how reliably the members answer (weighing.hpp). A leader needs a quorum by both.
 //
@@ -79,6 +79,7 @@ class AdvancedBully {
   [[nodiscard]] const Proofs& struck() const { return struck_; }
   // In tenths, by the newest that a leader said; empty: as configured.
   [[nodiscard]] const Weights& weights() const { return weights_; }
+  [[nodiscard]] const bully::Hospital& hospital() const { return hospital_; }
   [[nodiscard]] predict::Assessment assessment() const;
   [[nodiscard]] bully::Breakdown breakdown(Instant now) const;
   // What the wall clock shows, by the latest SetClock.
@@ -152,6 +153,21 @@ class AdvancedBully {
   [[nodiscard]] Timer timer() const;
   void count_beats(Turn& turn, std::uint32_t beats, std::uint32_t missed);
   void keep_history(Turn& turn);
+  void keep_hospital(Turn& turn);
+
+  // granting.cpp: one lease at a time
+  [[nodiscard]] Duration longest_lease() const;
+  [[nodiscard]] std::optional<Instant> bound_until(Instant now) const;
+  [[nodiscard]] Instant or_when_free(Instant now, Instant alarm) const;
+  [[nodiscard]] Ruled ruled_record() const;
+  void recall_grant();
+  void take_ruler(Turn& turn, Ruled ruled);
+  void grant_when_free(Turn& turn);
+  void take_back(NodeId from, Epoch epoch);
+
+  // absence.cpp: who is down
+  void note_silent(Turn& turn);
+  void call_absent(Turn& turn);
 
   // members.cpp: other lists
   void adopt(Turn& turn, const Roster& roster);
@@ -213,6 +229,7 @@ class AdvancedBully {
   void convict(Turn& turn, const quorum::Evidence& evidence);
   void witness(Turn& turn, const quorum::Vote& vote);
   void report(Turn& turn, Epoch epoch, const quorum::Evidence& evidence);
+  void vote_twice(Turn& turn);
   [[nodiscard]] bool are_proofs(const Proofs& proofs) const;
   void on(Turn& turn, NodeId from, const Accusation& message);
 
@@ -230,6 +247,7 @@ class AdvancedBully {
 
   // leading.cpp: lease, heartbeats, hand-over
   void lead(Turn& turn, const quorum::Certificate& certificate);
+  void beat_when_due(Turn& turn);
   void beat(Turn& turn);
   void remember_beat(Turn& turn);
   void weigh(Turn& turn);
@@ -278,6 +296,9 @@ class AdvancedBully {
   Role role_;
   Vitals vitals_;
   bully::Hospital hospital_;
+  bool hospital_kept_ = false;  // some record has its figures
+  std::optional<Grant> grant_;
+  std::optional<RecordSeq> backing_;  // the record that names the leader of ruled_
   Duration clock_ahead_;
   Duration round_trip_;  // to the leader
   Instant started_;

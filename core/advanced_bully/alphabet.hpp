@@ -54,9 +54,21 @@ struct SetKeys {
 };
 // Appends it to this node's trail, in any role. Versions before cluster level 3 cannot read that.
 using NoteAction = audit::CriticalAction;
+// All members run this version, for good: Config::older_lease is 0 from here on.
+struct Upgraded {
+  static constexpr std::string_view name = "upgraded";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(Upgraded, Upgraded) = default;
+};
+// A fault, for drills: it signs votes for two candidates of one epoch, and shows everybody both.
+struct VoteTwice {
+  static constexpr std::string_view name = "vote_twice";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(VoteTwice, VoteTwice) = default;
+};
 // Those from SetKeys on are not answered.
 using Request = std::variant<StartElection, HandOver, Guard, SetHospital, SetClock, SetKeys, Roster,
-                             Checkpoint, NoteAction>;
+                             Checkpoint, NoteAction, Upgraded, VoteTwice>;
 
 struct Done {
   static constexpr std::string_view name = "done";
@@ -96,7 +108,8 @@ struct Voted {
   static constexpr void fields(auto& self, auto&& visit) { visit("vote", self.vote); }
   friend bool operator==(const Voted&, const Voted&) = default;
 };
-// Who led an epoch; older leaders are not followed any more.
+// Who led an epoch; older leaders are not followed any more. As a record it names nobody while
+// a lease may hold that this node has granted to another (granting.cpp).
 struct Ruled {
   Epoch epoch;
   NodeId leader;
@@ -137,7 +150,7 @@ struct Retained {
 };
 // On disk an alternative is its place here: add at the end only.
 using Record = std::variant<Voted, Ruled, Struck, fencing::Action, audit::Event, audit::Snapshot,
-                            History, Weighed, Listed, Retained>;
+                            History, Weighed, Listed, Retained, bully::Hospital>;
 
 // As the plain election has them. Electing: stands, and counts votes. Waiting: leaves it to
 // somebody fitter. Each timer belongs to one role, so at most one is pending.

@@ -11,10 +11,11 @@ void AdvancedBully::begin_checkpoint(Turn& turn) {
   const RecordSeq first = persist(turn, trail_.snapshot());
   if (roster_.names_folders()) persist(turn, Listed{roster_, *moved_in_});
   if (vote_) persist(turn, Voted{*vote_});
-  persist(turn, ruled_);
+  persist(turn, ruled_record());
   for (const quorum::Evidence& evidence : struck_) persist(turn, Struck{evidence});
   persist(turn, Weighed{ruled_.epoch, weights_});
   keep_history(turn);
+  keep_hospital(turn);
   checkpoint_ = Checkpointing{first, written_, {}};
 }
 

@@ -1,5 +1,7 @@
 #include "core/advanced_bully/config.hpp"
 
+#include <algorithm>
+
 namespace lockstep::advanced_bully {
 
 Config lan() {
@@ -9,6 +11,13 @@ Config lan() {
                       &config.min_office, &config.cool_down})
     *d = *d / 10;
   return config;
+}
+
+void choose_lease(Config& config, std::optional<Duration> length,
+                  std::optional<Duration> renew_every) {
+  fencing::LeaseConfig& lease = config.lease;
+  lease.renew_every = renew_every.value_or(std::max(lease.renew_every, config.heartbeat));
+  lease.length = length.value_or(std::max(lease.length, lease.renew_every * 3));
 }
 
 quorum::Table base_table(const Config& config, std::uint32_t count) {

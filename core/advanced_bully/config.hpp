@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,9 @@ struct Config {
   Duration answer_timeout = seconds(2);       // for votes and ANSWERs; above the longest round trip
   Duration coordinator_timeout = seconds(5);  // for COORDINATOR after an ANSWER
   fencing::LeaseConfig lease;
+  // Above 0 while members of an earlier version may be among the others, until the request
+  // Upgraded: how long their leases last. Nothing is written meanwhile that they cannot read.
+  Duration older_lease;
   fencing::Limits resource;
   quorum::VoteLimits votes;
 
@@ -51,6 +55,10 @@ struct Config {
 
 // The same, ten times faster, for rooms on one network.
 [[nodiscard]] Config lan();
+
+// Sets what was chosen. What was not stays, or grows to fit a slower heartbeat or renewal.
+void choose_lease(Config& config, std::optional<Duration> length,
+                  std::optional<Duration> renew_every);
 
 // Silence after which a leader is heard no more.
 [[nodiscard]] inline Duration suspicious(const Config& config) {

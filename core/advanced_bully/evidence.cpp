@@ -70,6 +70,19 @@ void AdvancedBully::witness(Turn& turn, const quorum::Vote& vote) {
     convict(turn, {quorum::Offence::double_vote, voter, {*other, vote}});
 }
 
+void AdvancedBully::vote_twice(Turn& turn) {
+  if (others_.empty()) return;
+  for (const NodeId candidate : {self(), others_.front()}) {
+    const quorum::Ballot ballot{.cluster = lists_.name(),
+                                .epoch = ruled_.epoch,
+                                .table = table(ruled_.epoch, struck_).digest(),
+                                .claim = bully::claim(ruled_.epoch, candidate, {}),
+                                .cast_at = wall_clock(turn.now),
+                                .voter = self()};
+    send_to_others(turn, VoteCast{quorum::cast(ballot, keyring_)});
+  }
+}
+
 // Each offence of a node once until somebody else leads: whoever floods fills no trail.
 void AdvancedBully::report(Turn& turn, Epoch epoch, const quorum::Evidence& evidence) {
   Reported& reported = peers_[evidence.voter].reported;

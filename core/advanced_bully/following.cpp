@@ -74,10 +74,8 @@ void AdvancedBully::follow(Turn& turn, Coordinator ruling) {
   const Ruled now{ruling.certificate.epoch, ruling.certificate.candidate};
   if (role() == RoleName::coordinator) step_down(turn);
   if (now != ruled_) {
-    if (is_moving()) peers_.forget_grants();  // a quorum has waited for them
-    ruled_ = now;
+    take_ruler(turn, now);
     office_ = {};
-    persist(turn, ruled_);
     note(turn, audit::LeaderChanged{now.epoch, before, now.leader});
     peers_.forget_standing();
   }
@@ -93,7 +91,8 @@ void AdvancedBully::follow(Turn& turn, Coordinator ruling) {
   Following following{.leader = now.leader, .beat = {}, .predictor = {}};
   if (config_.predicts)
     following.predictor.emplace(config_.predict, mix_seed(seed_, now.epoch.value()));
-  take_role(turn, std::move(following), turn.now + config_.election_timeout);
+  take_role(turn, std::move(following),
+            or_when_free(turn.now, turn.now + config_.election_timeout));
 }
 
 void AdvancedBully::on(Turn& turn, NodeId from, const Heartbeat& message) {
@@ -112,13 +111,16 @@ void AdvancedBully::on(Turn& turn, NodeId from, const Heartbeat& message) {
   }
   watch(turn, *following, message);
   answer_beat(turn, {message.epoch, message.number, message.renewal, {}});
+  call_absent(turn);
 }
 
 void AdvancedBully::answer_beat(Turn& turn, HeartbeatAnswer answer) {
   const std::int64_t strained = strain();
   answer.score =
       strained > 0 ? unwilling + far_from_failure - strained : bully::total(breakdown(turn.now));
-  peers_[ruled_.leader].granted = turn.now;
+  std::get<Following>(role_).withheld = answer;
+  if (!bound_until(turn.now)) return;  // it leaves with its grant
+  answer.renewal = {};
   send(turn, ruled_.leader, answer);
 }
 
@@ -187,7 +189,7 @@ void AdvancedBully::suspect(Turn& turn) {
   const auto& following = std::get<Following>(role_);
   if (following.leader != nobody) {
     const Instant silent_at = office_.heard + config_.election_timeout;
-    if (turn.now < silent_at) return arm(turn, silent_at);
+    if (turn.now < silent_at) return arm(turn, or_when_free(turn.now, silent_at));
     peers_[following.leader].passed_over = turn.now + config_.cool_down;
     note(turn, audit::NodeFailed{following.leader});
   }
@@ -195,6 +197,8 @@ void AdvancedBully::suspect(Turn& turn) {
 }
 
 void AdvancedBully::on(Turn& turn, NodeId from, const Resigned& message) {
+  take_back(from, message.epoch);
+  if (message.successor == nobody) return;
   if (ruled_ != Ruled{message.epoch, from} || leader() != from) return;
   office_.resigned = true;
   peers_[from].aside = turn.now + config_.cool_down;

@@ -39,7 +39,8 @@ TEST_CASE(
   Room room(2);
   const Out early = room.take(from(4, beat(1, 1)));
   CHECK(sent(early) == Messages{WhoLeads{Epoch(1)}});
-  const Out out = room.take(from(4, ruling_of(4, 1)));
+  CHECK(sent(room.take(from(4, ruling_of(4, 1)))).empty());
+  const Out out = room.sync();
   const std::int64_t score = bully::total(room.machine.breakdown(room.now));
   CHECK(sent(out) == Messages{HeartbeatAnswer{Epoch(1), BeatNumber(1), Renewal(1), score}});
   CHECK(sent(room.take(from(4, ruling_of(4, 1)))).empty());     // again
@@ -135,8 +136,7 @@ TEST_CASE("who is short of CPU or memory says that it wants no office, and stand
   Config config = room_config();
   config.predicts = true;
   const auto said = [&config](std::uint32_t cpu, std::uint32_t memory) {
-    Room room(2, config);
-    (void)room.take(from(4, ruling_of(4, 1)));
+    Room room = follower(1, config);
     (void)room.take(Sampled{
         {.cpu_permille = cpu, .memory_permille = memory, .load_permille = 0, .disk_latency = {}}});
     const auto out = room.take(from(4, beat(1, 1)));
@@ -219,6 +219,7 @@ TEST_CASE("a leader that resigned is followed no more, whatever of it arrives la
   CHECK(sent(room.take(from(4, ruling_of(4, 1)))).empty());
   CHECK(room.machine.role() == RoleName::waiting);
   (void)room.take(from(4, ruling_of(4, 3)));  // the next office is another
+  (void)room.sync();
   CHECK(sent(room.take(from(4, beat(3, 1)))).size() == 1);
   CHECK(room.machine.leader() == NodeId(4));
 }

@@ -30,11 +30,12 @@ bool AdvancedBully::reaches(Instant now, NodeId from, Epoch epoch) {
 }
 
 // Two thirds of the time-out (config.hpp): who suspects a leader finds others that will soon.
-// As long a leader is sure of itself before its first lease.
+// As long a leader is sure of itself before its first lease, and while it waits for the old one.
 bool AdvancedBully::hears_leader(Instant now) const {
   const Duration most = suspicious(config_);
   if (const auto* leading = std::get_if<Leading>(&role_))
-    return leading->lease.holds(now) || (!leading->lease.until() && now < leading->since + most);
+    return leading->lease.holds(now) || !backing_ ||
+           (!leading->lease.until() && now < leading->since + most);
   const auto* following = std::get_if<Following>(&role_);
   return following != nullptr && following->leader != nobody && now < office_.heard + most;
 }

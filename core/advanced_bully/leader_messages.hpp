@@ -49,7 +49,7 @@ inline constexpr std::int64_t far_from_failure = 1000;
 struct HeartbeatAnswer {
   Epoch epoch;
   BeatNumber number;
-  Renewal renewal;
+  Renewal renewal;         // that is granted; 0: none yet, and the answer comes again when it is
   std::int64_t score = 0;  // of the sender in this epoch, or that it is `unwilling`
   static constexpr std::string_view name = "heartbeat_answer";
   static constexpr void fields(auto& self, auto&& visit) {
@@ -73,7 +73,8 @@ struct HandOverAsked {
   friend bool operator==(HandOverAsked, HandOverAsked) = default;
 };
 
-// The leader of this epoch leads no longer, and the successor is to stand.
+// The leader of this epoch leads no longer and gives its lease back. The successor is to stand;
+// nobody: one was elected already.
 struct Resigned {
   Epoch epoch;
   NodeId successor;

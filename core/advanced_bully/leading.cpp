@@ -10,10 +10,8 @@ void AdvancedBully::lead(Turn& turn, const quorum::Certificate& certificate) {
   const Epoch epoch = certificate.epoch;
   const NodeId before = ruled_.leader;
   ruling_ = Coordinator{certificate, std::move(electing.struck), std::move(electing.weights)};
-  if (is_moving()) peers_.forget_grants();
-  ruled_ = {epoch, self()};
+  take_ruler(turn, {epoch, self()});
   office_ = {.beat = {}, .heard = turn.now};
-  persist(turn, ruled_);
   note(turn, audit::QuorumReached{epoch, self(),
                                   static_cast<std::uint32_t>(electing.box.weight_for(self())),
                                   static_cast<std::uint32_t>(threshold_of(electing))});
@@ -40,9 +38,18 @@ void AdvancedBully::lead(Turn& turn, const quorum::Certificate& certificate) {
   beat(turn);
 }
 
+// The alarm also rings when the old lease is out.
+void AdvancedBully::beat_when_due(Turn& turn) {
+  const Instant due = std::get<Leading>(role_).beat_at + config_.heartbeat;
+  if (turn.now < due) return arm(turn, or_when_free(turn.now, due));
+  beat(turn);
+}
+
 void AdvancedBully::beat(Turn& turn) {
   auto& leading = std::get<Leading>(role_);
-  const bool grace = !leading.lease.until() && turn.now < leading.since + config_.election_timeout;
+  note_silent(turn);
+  const Duration first = std::max(config_.election_timeout, longest_lease() + config_.heartbeat);
+  const bool grace = !leading.lease.until() && turn.now < leading.since + first;
   if (!leading.lease.holds(turn.now) && !grace) {
     ++history_.failed;
     return step_down(turn);
@@ -73,7 +80,7 @@ void AdvancedBully::beat(Turn& turn) {
                    .cpu_permille = vitals_.cpu_permille,
                    .memory_permille = vitals_.memory_permille});
   }
-  arm(turn, turn.now + config_.heartbeat);
+  arm(turn, or_when_free(turn.now, turn.now + config_.heartbeat));
 }
 
 // Followers count the beats that reach them, and the leader those of its own that reached somebody:
@@ -102,12 +109,15 @@ void AdvancedBully::weigh(Turn& turn) {
   persist(turn, said);
 }
 
-// An answer to a round of the lease; the leader's own comes first.
+// An answer to a round of the lease; the leader's own comes first. It waits for the old lease
+// itself, since members of earlier versions do not.
 void AdvancedBully::renew(Turn&, Renewal round, NodeId member) {
   auto& leading = std::get<Leading>(role_);
   if (member == self()) newest_round_ = round;
-  (void)leading.lease.granted(
-      round, member, [&](auto members) { return lists_.is_quorum(members, ruling_->struck); });
+  if (member == self() && !backing_) return;
+  (void)leading.lease.granted(round, member, [&](auto members) {
+    return backing_ && lists_.is_quorum(members, ruling_->struck);
+  });
 }
 
 void AdvancedBully::step_down(Turn& turn) {
@@ -155,6 +165,7 @@ void AdvancedBully::hand_over(Turn& turn) {
   const auto heir = successor(turn.now);
   if (!heir) return;
   send_to_others(turn, Resigned{ruled_.epoch, heir->node});
+  office_.resigned = true;
   peers_[self()].aside = turn.now + config_.cool_down;
   step_down(turn);
 }
@@ -167,6 +178,7 @@ void AdvancedBully::on(Turn& turn, NodeId from, const HeartbeatAnswer& message) 
   auto* leading = std::get_if<Leading>(&role_);
   if (leading == nullptr || message.epoch != ruled_.epoch) return;
   if (message.number > leading->beat) return;  // a lie
+  renew(turn, message.renewal, from);
   Report& report = leading->reports[from];
   if (message.number <= report.beat) return;  // again, or late
   report.beat = message.number;
@@ -174,7 +186,6 @@ void AdvancedBully::on(Turn& turn, NodeId from, const HeartbeatAnswer& message) 
   report.heard = turn.now;
   report.score = message.score;
   if (message.number == leading->beat) report.round_trip = turn.now - leading->beat_at;
-  renew(turn, message.renewal, from);
 }
 
 // Whether the office is better off with that member than here. Where every processor is busy, or

@@ -57,8 +57,9 @@ TEST_CASE("an answer that comes again or late, or to a beat that never was, says
   Room room = acting();
   (void)room.wake();
   (void)answer(room, 1, 2, 1, 500);
-  const AdvancedBully before = room.machine;
   room.now = room.now + seconds(1);
+  (void)room.take(from(1, are_you_back));  // that it lives, any word says
+  const AdvancedBully before = room.machine;
   for (const std::uint64_t number : {1u, 2u, 3u}) (void)answer(room, 1, number, 1, 900);
   CHECK(room.machine == before);
 }
@@ -90,9 +91,9 @@ TEST_CASE("a leader that nobody answers acts no more when its lease ends, and st
         std::vector<Reply>{NotLeader{nobody}});
 }
 
-TEST_CASE("a leader without its first lease gives up after an election timeout") {
+TEST_CASE("a leader without its first lease gives up a heartbeat after any old one is out") {
   Room room = leader();
-  const Instant end = room.now + seconds(15);
+  const Instant end = room.now + seconds(20);
   unheard(room, end);
   CHECK(room.machine.role() == RoleName::coordinator);
   (void)room.wake();
@@ -124,8 +125,8 @@ TEST_CASE("heartbeats carry the newest round, a beat later than it is due at mos
     (void)answer(room, 1, heartbeat.number.value(), heartbeat.renewal.value());
     (void)answer(room, 2, heartbeat.number.value(), heartbeat.renewal.value());
   }
-  CHECK(rounds == std::vector{Renewal(1), Renewal(2), Renewal(2), Renewal(3), Renewal(3)});
-  CHECK(room.machine.may_act(room.now + seconds(24)));
+  CHECK(rounds == std::vector{Renewal(2), Renewal(3), Renewal(4), Renewal(5), Renewal(6)});
+  CHECK(room.machine.may_act(room.now + seconds(14)));
 }
 
 TEST_CASE("a restarted leader does not lead its epoch, though all it had was down") {
@@ -337,7 +338,7 @@ TEST_CASE("how reliable a room is survives its restarts; a crash in office is a 
   CHECK(history(room) == worth({.beats = 0, .missed = 0, .terms = 1, .failed = 1}));
   for (std::uint64_t number = 2; number <= 70; ++number) {
     (void)room.wake();
-    for (const std::uint32_t member : {1u, 2u, 3u}) (void)answer(room, member, number, number / 2);
+    for (const std::uint32_t member : {1u, 2u, 3u}) (void)answer(room, member, number, number);
   }
   CHECK(history(room) == worth({.beats = 64, .missed = 0, .terms = 1, .failed = 1}));
   Room without_quorum = room;
@@ -345,7 +346,7 @@ TEST_CASE("how reliable a room is survives its restarts; a crash in office is a 
   REQUIRE(without_quorum.machine.role() == RoleName::follower);
   CHECK(history(without_quorum) ==
         without_quorum.machine.breakdown(without_quorum.now).reliability);
-  CHECK(history(without_quorum) < 260'000);  // its one term failed
+  CHECK(history(without_quorum) < worth({.beats = 69, .missed = 0, .terms = 1, .failed = 1}));
   (void)room.take(asked(1, HandOver{}));
   CHECK(history(room) == worth({.beats = 69, .missed = 0, .terms = 1, .failed = 0}));
   CHECK(history(room) == room.machine.breakdown(room.now).reliability);

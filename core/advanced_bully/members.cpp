@@ -56,7 +56,7 @@ bool AdvancedBully::waits_for_old_lease(Turn& turn) {
   if (!is_moving()) return false;
   bool waits = false;
   for (const auto& [node, peer] : peers_) {
-    if (!peer.granted || *peer.granted + config_.lease.length <= turn.now) continue;
+    if (!peer.granted || *peer.granted + longest_lease() <= turn.now) continue;
     waits = true;
     if (is_peer(node)) send(turn, node, Moved{true});
   }

@@ -57,6 +57,7 @@ TEST_CASE("a node votes by its own lists, with the folder that they name") {
 TEST_CASE("nobody votes by other lists while a lease holds that it has renewed") {
   Room room(1);
   (void)room.take(from(4, ruling_of(4, 1)));
+  (void)room.sync();
   (void)room.take(asked(1, named_rooms()));
   CHECK(room.machine.leader() == nobody);
   room.now = t0 + room_config().lease.length - Duration(1);

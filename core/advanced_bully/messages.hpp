@@ -71,10 +71,14 @@ void seal(Message& message, Seal with);
 // Leaves the word alone; nothing where it had no seal.
 std::optional<Seal> unseal(Message& message);
 
+// Goes with every heartbeat to those who are taken for dead.
+inline constexpr WhoLeads are_you_back{};
+
 // Where a world has a channel that never makes a message wait (datagrams), it may go there: twice,
 // late and out of order do no harm. All others are worth as much when they are late.
 [[nodiscard]] inline bool is_worthless_later(const Message& message) {
   const auto is_beat = [](const auto& word) {
+    if (const auto* asks = std::get_if<WhoLeads>(&word)) return *asks == are_you_back;
     return std::holds_alternative<Heartbeat>(word) || std::holds_alternative<HeartbeatAnswer>(word);
   };
   const auto* sealed = std::get_if<Sealed>(&message);

@@ -60,6 +60,7 @@ TEST_CASE("what is worthless later may come twice, late and out of order") {
     Config config = quick(quorum::Mode::byzantine);
     config.predicts = false;
     config.hysteresis = 10'000'000;  // nobody hands back
+    config.lease.length = config.heartbeat * 6;  // a round trip takes up to four
     MiniNetwork network(4, config, seed);
     network.datagram_delay = config.heartbeat * 2;
     network.start_all();
@@ -83,8 +84,10 @@ TEST_CASE("what is worthless later may come twice, late and out of order") {
   }
 }
 
-TEST_CASE("a leader that is cut off acts in vain, while its lease lasts and after") {
-  MiniNetwork network(4, quick(quorum::Mode::byzantine), 1);
+TEST_CASE("a leader that is cut off acts in vain, and its successor not while its lease lasts") {
+  Config config = quick(quorum::Mode::byzantine);
+  config.lease.length = seconds(3);
+  MiniNetwork network(4, config, 1);
   network.start_all();
   network.run_for(seconds(2));
   const NodeId old = network.settled();
@@ -93,9 +96,9 @@ TEST_CASE("a leader that is cut off acts in vain, while its lease lasts and afte
   while (network.machine(NodeId(3)).role() != RoleName::coordinator)
     network.run_for(milliseconds(10));
   network.run_for(milliseconds(10));
-  // Both have one: the lease of 3 s outlasts the time-out of 1.5 s.
+  // The lease of 3 s outlasts the time-out of 1.5 s.
   REQUIRE(network.machine(old).may_act(network.now()));
-  REQUIRE(network.machine(NodeId(3)).may_act(network.now()));
+  CHECK(!network.machine(NodeId(3)).may_act(network.now()));
   network.cut = [old](NodeId, NodeId to) { return to == old; };  // what it says arrives
   network.request(old, Guard{"bed", "old"});
   network.run_for(milliseconds(5));
@@ -104,6 +107,7 @@ TEST_CASE("a leader that is cut off acts in vain, while its lease lasts and afte
   network.run_for(seconds(3));
   REQUIRE(!network.answers.empty());
   CHECK(network.answers[0].second.reply == Reply(Doubtful{}));
+  CHECK(network.machine(NodeId(3)).may_act(network.now()));
 }
 
 namespace {

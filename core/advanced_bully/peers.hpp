@@ -27,6 +27,7 @@ struct Reported {
 };
 
 struct Peer {
+  Instant heard;                       // anything of it, latest
   std::optional<Instant> aside;        // it resigned; until then
   std::optional<Instant> passed_over;  // it did not come forward; until then
   std::optional<Instant> indulged;     // passed over and voted for, latest

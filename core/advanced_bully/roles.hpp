@@ -18,6 +18,7 @@ struct Following {
   NodeId leader;    // nobody: none is known
   BeatNumber beat;  // its latest since it is followed
   std::optional<predict::FailurePredictor> predictor;
+  std::optional<HeartbeatAnswer> withheld{};  // the latest, until it may grant its round
   friend bool operator==(const Following&, const Following&) = default;
 };
 
@@ -29,6 +30,13 @@ struct Office {
   bool resigned = false;
   std::optional<Instant> weighed{};  // its latest weights were taken over
   friend bool operator==(const Office&, const Office&) = default;
+};
+
+// The latest round of a lease that this node has granted, or may have before it started.
+struct Grant {
+  Ruled to;  // nobody: it does not know
+  Instant at;
+  friend bool operator==(const Grant&, const Grant&) = default;
 };
 
 struct Electing {

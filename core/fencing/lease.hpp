@@ -3,9 +3,8 @@
 // Promises: while it holds, a quorum has promised to grant no other leader a lease. It is counted
 // from when the request was sent, never from when an answer came, and ends early by a margin for
 // clocks that run at different rates: clocks may drift apart by `drift`, not jump.
-// What it rests on: a member that answers a round grants nobody else a lease, and votes for nobody
-// else, for `length` after it received the request, by its own clock and across its own restarts.
-// Where members vote sooner two may hold a lease for a while, and only tokens keep them apart.
+// What it rests on: a member that answers a round grants nobody else a lease for `length` after it
+// received the request, by its own clock and across its own restarts, unless it is given back.
 // Refuses: to know who the members are. Whoever calls granted() has made sure that the answer is
 // from a member and of this leader's epoch. A new epoch starts with a new Lease; after a restart a
 // node does not go on leading its epoch, or answers to its earlier rounds would count for new ones.
@@ -29,8 +28,8 @@ namespace lockstep::fencing {
 using Renewal = Strong<struct RenewalTag>;
 
 struct LeaseConfig {
-  Duration length = seconds(30);       // > 0, at most a day
-  Duration renew_every = seconds(10);  // > 0, below what is left of the length
+  Duration length = seconds(15);       // > 0, at most a day
+  Duration renew_every = seconds(5);   // > 0, below what is left of the length
   Ratio drift{1, 100};                 // of the length, is taken off; below 1
   friend bool operator==(const LeaseConfig&, const LeaseConfig&) = default;
 };

@@ -19,7 +19,7 @@ Instant at(std::int64_t ms) { return t0 + milliseconds(ms); }
 }  // namespace
 
 TEST_CASE("a lease counts from when its request was sent, less the margin") {
-  Lease lease;
+  Lease lease({seconds(30), seconds(10)});
   CHECK_FALSE(lease.holds(t0));
   CHECK(lease.until() == std::nullopt);
   CHECK(lease.renew_at() == std::nullopt);
@@ -34,7 +34,7 @@ TEST_CASE("a lease counts from when its request was sent, less the margin") {
 }
 
 TEST_CASE("answers to a later round count for the earlier ones, not the other way round") {
-  Lease lease;
+  Lease lease({seconds(30), seconds(10)});
   (void)lease.requested(at(0));
   (void)lease.requested(at(10'000));
   CHECK_FALSE(lease.granted(Renewal(2), NodeId(1), two_of_three));
@@ -47,7 +47,7 @@ TEST_CASE("answers to a later round count for the earlier ones, not the other wa
 }
 
 TEST_CASE("an answer twice, to an old round, or to one that was never sent changes nothing") {
-  Lease lease;
+  Lease lease({seconds(30), seconds(10)});
   CHECK_FALSE(lease.granted(Renewal(1), NodeId(1), two_of_three));
   (void)lease.requested(at(0));
   (void)lease.granted(Renewal(1), NodeId(1), two_of_three);
@@ -59,7 +59,7 @@ TEST_CASE("an answer twice, to an old round, or to one that was never sent chang
 }
 
 TEST_CASE("a round that nobody can use any more is forgotten") {
-  Lease lease;
+  Lease lease({seconds(30), seconds(10)});
   (void)lease.requested(at(0));
   (void)lease.requested(at(29'700));
   CHECK_FALSE(lease.granted(Renewal(1), NodeId(1), two_of_three));
@@ -78,8 +78,8 @@ TEST_CASE("what is wrong with a configuration is said") {
   CHECK(refusal({.renew_every = Duration(0)}).starts_with("renew_every must be above"));
   CHECK(refusal({.drift = {1, 1}}).starts_with("drift"));
   CHECK(refusal({.drift = {1, 0}}).starts_with("drift"));
-  CHECK(refusal({.renew_every = milliseconds(29'700)}).starts_with("renew_every must be below"));
-  CHECK(refusal({.renew_every = milliseconds(29'699)}).empty());
+  CHECK(refusal({.renew_every = milliseconds(14'850)}).starts_with("renew_every must be below"));
+  CHECK(refusal({.renew_every = milliseconds(14'849)}).empty());
   CHECK_THROWS_AS(Lease({.length = Duration(0)}), CheckFailed);
   Lease lease;
   (void)lease.requested(at(2));

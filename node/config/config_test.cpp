@@ -114,7 +114,7 @@ TEST_CASE("a file with every key") {
   CHECK(election.weights.size() == 2);
   CHECK(election.heartbeat == milliseconds(500));
   CHECK(election.election_timeout == seconds(2));
-  CHECK(election.lease.length == seconds(3));
+  CHECK(election.lease.length == milliseconds(1500));
   CHECK(election.hysteresis == 7000);
   CHECK(election.score.weights.id == 0);
   CHECK_FALSE(election.predicts);

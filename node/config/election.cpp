@@ -20,14 +20,17 @@ advanced_bully::Config machine_config(const ElectionConfig& election, const std:
   set(config.election_timeout, election.timeout);
   set(config.answer_timeout, election.answer_timeout);
   set(config.coordinator_timeout, election.coordinator_timeout);
-  set(config.lease.length, election.lease);
-  set(config.lease.renew_every, election.lease_renewal);
+  choose_lease(config, election.lease, election.lease_renewal);
   set(config.min_office, election.min_office);
   set(config.cool_down, election.cool_down);
   if (election.hysteresis)
     config.hysteresis = static_cast<std::int64_t>(*election.hysteresis) * 1000;
   config.score.weights.id = election.id_weight.value_or(config.score.weights.id);
   return config;
+}
+
+Duration older_lease(const ElectionConfig& election) {
+  return election.lease.value_or(seconds(election.lan ? 3 : 30));
 }
 
 }  // namespace lockstep::node

@@ -32,5 +32,7 @@ struct ElectionConfig {
 // REQUIRES: a mode.
 [[nodiscard]] advanced_bully::Config machine_config(const ElectionConfig& election,
                                                     const std::string& cluster);
+// What versions before cluster level 3 make of the same keys.
+[[nodiscard]] Duration older_lease(const ElectionConfig& election);
 
 }  // namespace lockstep::node

@@ -297,7 +297,8 @@ const std::vector<Key> table{
                "expected a text of printable characters, without spaces and accents",
                of_node(&Config::admin_token), "without it the admin calls are refused"),
     switch_key("admin.remote", of_node(&Config::admin_remote), "admin calls from other machines"),
-    switch_key("enable_faults", of_node(&Config::enable_faults), "POST /v1/admin/faults works"),
+    switch_key("enable_faults", of_node(&Config::enable_faults),
+               "POST /v1/admin/faults and /v1/admin/vote_twice work"),
     choice_key("log.level",
                {net::Level::debug, net::Level::info, net::Level::warning, net::Level::error},
                of_node(&Config::log_level), "the least severe lines that are written"),
@@ -352,7 +353,7 @@ const std::vector<Key> table{
         [](const Election& e) { return e.coordinator_timeout; }, "for the winner to say so"),
     profile_time_key(
         "election.lease", &ElectionConfig::lease, [](const Election& e) { return e.lease.length; },
-        "how long a leader may act without hearing a quorum"),
+        "how long a leader may act without hearing a quorum, the same on every member"),
     profile_time_key(
         "election.lease_renewal", &ElectionConfig::lease_renewal,
         [](const Election& e) { return e.lease.renew_every; }, "how often it asks for it"),

@@ -99,8 +99,18 @@ net::HttpResponse ElectionApi::set_vitals(std::string_view body) {
   VitalsOverrides overrides = election_.overrides();
   const auto merged = overrides.merge(std::get<VitalsChange>(parsed));
   if (const auto* why = std::get_if<std::string>(&merged)) return refused(400, *why);
+  if (!election_.has_room() && overrides.hospital() != election_.machine().hospital())
+    return answers::disk_full();
   election_.set(std::move(overrides));
   return answers::json(200, {{"outcome", "done"}});
+}
+
+net::HttpResponse ElectionApi::vote_twice() {
+  if (!config_.enable_faults)
+    return refused(403, "faults are not enabled; start the node with --enable_faults");
+  if (election_.machine().leader() == nobody) return failed("no_leader");
+  election_.order(advanced_bully::VoteTwice{});
+  return started();
 }
 
 }  // namespace lockstep::node

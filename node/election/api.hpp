@@ -29,6 +29,7 @@ class ElectionApi {
   // For those who were let in as operators.
   void hand_over(const Respond& answer);
   [[nodiscard]] net::HttpResponse set_vitals(std::string_view body);
+  [[nodiscard]] net::HttpResponse vote_twice();
 
   // Where the store keeps the guarded values: its newest token, and whether that is this member's.
   void show(const fencing::Token& newest, bool granted) {

@@ -33,8 +33,9 @@ Duration sampling_step(const advanced_bully::Config& config) {
 }
 
 AdvancedBully machine_of(const Config& config, quorum::Keyring keyring, FolderId folder) {
-  return AdvancedBully(std::move(keyring), folder, machine_config(config.election, config.cluster),
-                       true_random());
+  advanced_bully::Config chosen = machine_config(config.election, config.cluster);
+  chosen.older_lease = older_lease(config.election);
+  return AdvancedBully(std::move(keyring), folder, std::move(chosen), true_random());
 }
 
 }  // namespace
@@ -89,6 +90,7 @@ void Election::open_audit(const std::vector<Record>& records) {
 void Election::start() {
   sample();
   begin(std::move(recovered_));
+  overrides_.recall(machine().hospital());
 }
 
 // What the database lacks, only the records can bring back.
@@ -206,6 +208,8 @@ void Election::tell(const audit::What& what) {
                    : kind == Kind::critical_action ? &net::Log::debug
                                                    : &net::Log::info;
   (log_.*say)("election", {{"event", name_of(kind)}, {"text", to_text(what)}});
+  if (kind == Kind::election_started)
+    log_.info("this member's score", {{"thousandths", to_text(machine().breakdown(now()))}});
 }
 
 std::vector<audit::Event> Election::after(audit::Sequence sequence) const {

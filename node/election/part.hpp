@@ -1,6 +1,7 @@
 // ElectionPart: the election beside the store (docs/election.md).
 #pragma once
 
+#include "core/raft/configuration.hpp"
 #include "node/election/api.hpp"
 #include "node/election/election.hpp"
 #include "node/guest/part.hpp"
@@ -23,6 +24,9 @@ class ElectionPart final : public GuestPart {
   }
   void end_of_burst(Duration sync) override { election_.end_of_burst(sync); }
   void follow(const Roster& roster) override { election_.follow(roster); }
+  void reach(std::uint32_t level) override {
+    if (level >= raft::fencing_level) election_.order(advanced_bully::Upgraded{});
+  }
   [[nodiscard]] std::optional<Opinion> opinion(RosterNumber roster, const Seats& next) override {
     return election_.opinion(roster, next);
   }

@@ -131,6 +131,9 @@ constexpr Call table[] = {
      [](ElectionPart& part, Exchange& e) { part.api().hand_over(e.answer); }},
     {"POST", "/v1/admin/vitals", Caller::admin, any_body, "what counts instead of what is measured",
      [](ElectionPart& part, Exchange& e) { e.answer(part.api().set_vitals(e.request.body)); }},
+    {"POST", "/v1/admin/vote_twice", Caller::admin, no_body,
+     "a fault: this member votes twice, and is struck",
+     [](ElectionPart& part, Exchange& e) { e.answer(part.api().vote_twice()); }},
 
     {"GET", "/v1/messages", Caller::client, no_body, "messages in the order of their stamps",
      [](MessagesPart& part, Exchange& e) { e.answer(part.api().read(e.request)); }},

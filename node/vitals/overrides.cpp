@@ -35,6 +35,16 @@ std::variant<bully::Hospital, std::string> VitalsOverrides::merge(const VitalsCh
   return hospital();
 }
 
+void VitalsOverrides::recall(const bully::Hospital& hospital) {
+  const auto known = [](std::uint32_t n) { return n == 0 ? std::nullopt : std::optional(n); };
+  values_.visits = known(hospital.visits);
+  values_.beds_free = known(hospital.beds_free);
+  values_.beds_total = known(hospital.beds_total);
+  values_.doctors_free = known(hospital.doctors_free);
+  values_.doctors_total = known(hospital.doctors_total);
+  values_.critical = known(hospital.critical);
+}
+
 Vitals VitalsOverrides::apply(Vitals measured) const {
   return {.cpu_permille = values_.cpu.value_or(measured.cpu_permille),
           .memory_permille = values_.memory.value_or(measured.memory_permille),

@@ -33,6 +33,8 @@ class VitalsOverrides {
  public:
   // All of the change, and the hospital to tell the machine; or a sentence, and nothing of it.
   [[nodiscard]] std::variant<bully::Hospital, std::string> merge(const VitalsChange& change);
+  // As it was before a restart; 0 is taken for not known.
+  void recall(const bully::Hospital& hospital);
   [[nodiscard]] Vitals apply(Vitals measured) const;
   // What is not measured now: "cpu", "memory", "load", "disk_latency".
   [[nodiscard]] std::vector<std::string_view> names() const;

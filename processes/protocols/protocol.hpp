@@ -41,7 +41,7 @@ struct Obstacle {
   std::vector<Obstacle> found;
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const auto* told = std::get_if<sim::Tell>(&scenario.faults[i].action);
-    if (told != nullptr && !known.contains(told->verb))
+    if (told != nullptr && !known.contains(sim::key_of(*told)))
       found.push_back({"faults[" + std::to_string(i) + "]." + told->verb,
                        "only simulated nodes are told this"});
   }

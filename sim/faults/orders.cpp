@@ -1,5 +1,6 @@
 // What nodes are told to do, and what they find when they measure themselves.
 #include "sim/faults/injector.hpp"
+#include "sim/scenario/hospital.hpp"
 #include "sim/scenario/parse_targets.hpp"
 
 namespace lockstep::sim {
@@ -10,6 +11,14 @@ FaultAction read_vitals(const Value& value, const ParseContext& context) {
     value.fail_at_key("nodes of the protocol " + context.format.name +
                       " do not measure themselves; leave it out");
   Reader reader = value.object();
+  if (const auto hospital = reader.take("hospital")) {
+    if (reader.has("cpu") || reader.has("memory"))
+      hospital->fail_at_key("'hospital' stands without 'cpu' and 'memory'; make two faults of it");
+    Tell tell{read_nodes(reader.need("who"), context),
+              std::string(hospital_verb) + read_hospital_figures(*hospital).dump()};
+    reader.finish();
+    return tell;
+  }
   Measure measure{read_nodes(reader.need("who"), context), reader.need("cpu").ratio(), {}};
   measure.memory = reader.ratio("memory", {1, 4});
   reader.finish();

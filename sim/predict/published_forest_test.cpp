@@ -154,7 +154,7 @@ TEST_CASE("mean path lengths are the expected ones within four standard errors")
       const double mean = sum / trees;
       const double error = std::sqrt((squares / trees - mean * mean) / trees);
       CHECK_MESSAGE(std::abs(mean - number(lines[i][4])) < 4 * error,
-                    name << " x = " << lines[i][3] << ": " << mean);
+                    mean);
     }
   }
 }

@@ -43,7 +43,8 @@ const FaultSpec* find_fault_spec(std::string_view key) {
 
 std::string key_of(const FaultAction& action) {
   const auto* tell = std::get_if<Tell>(&action);
-  return tell != nullptr ? tell->verb : std::string(spec_of(action).key);
+  return tell != nullptr ? tell->verb.substr(0, tell->verb.find(' '))
+                         : std::string(spec_of(action).key);
 }
 
 std::vector<std::vector<Target>> target_lists(const FaultAction& action) {

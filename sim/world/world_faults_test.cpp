@@ -203,7 +203,7 @@ TEST_CASE("for coverage: what a fault met, by kind, role and phase") {
                                                    {"pause", "follower", "writing", 1},
                                                    {"pause", "leader", "idle", 1},
                                                    {"shout", "follower", "no leader", 1},
-                                                   {"write a", "follower", "idle", 1}});
+                                                   {"write", "follower", "idle", 1}});
 }
 
 TEST_CASE("the trace lists every link that is cut after each fault") {

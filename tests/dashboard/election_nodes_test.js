@@ -37,6 +37,20 @@ async function handsOverInTime(nodes, page) {
   await becomes(page, 'it measures again', (id) => document.getElementById('election-outcome').textContent === `Node ${id} measures its CPU again.`, leader);
   await calm(nodes);
 }
+async function setsHospitalFigures(nodes, page) {
+  const set = async (free) => {
+    await page.getByLabel('Free beds of node 2').fill(free);
+    await page.getByRole('button', {name: 'Set the figures of node 2'}).click();
+  };
+  const cardSays = (text) => document.getElementById('score-2').closest('.card').textContent.includes(text);
+  await page.getByLabel('Beds of node 2', {exact: true}).fill('10');
+  await set('11');
+  await becomes(page, 'more free beds than beds are refused', cardSays, '11 of 10 beds cannot be free');
+  await set('2');
+  await becomes(page, 'free beds count in the score', cardSays, 'free beds and doctors +25');
+  await nodes.order(2, 'v1/admin/vitals', {beds_free: 1});
+  await becomes(page, 'what others set shows', () => document.querySelector('[aria-label="Free beds of node 2"]').value === '1');
+}
 async function actsUnderAToken(page) {
   await page.fill('#guarded-value', 'closed');
   // Between two leaders, and until the first lease, a write is refused.
@@ -73,7 +87,8 @@ run(async (browser) => {
   await becomes(page, 'an order without a token reaches another member', () => /^Node 2 (stands for election|does not stand: (?!cross_site))/.test(document.getElementById('election-outcome').textContent));
   await actsUnderAToken(page);
   await handsOverInTime(nodes, page);
-  const refused = page.complaints.filter((text) => !/409|503|504/.test(text));
+  await setsHospitalFigures(nodes, page);
+  const refused = page.complaints.filter((text) => !/400|409|503|504/.test(text));
   expect(page.errors.length === 0 && refused.length === 0, `no errors on the console ${page.errors} ${refused}`);
   expect([...page.asked].every((host) => nodes.ports.some((port) => host === `${nodes.host}:${port}`)), `asks nobody but the members: ${[...page.asked]}`);
   expect(await page.evaluate(overflow) <= 0, 'nothing to scroll sideways');

@@ -38,7 +38,7 @@ class Nodes {
     for (const id of this.ids) execFileSync(path.join(path.dirname(this.program), 'lockstepctl'), ['keygen', '--node', String(id), '--out', this.folder], {stdio: 'pipe'});
   }
   electionFlags(id) {
-    return this.election ? ['--election.quorum', 'byzantine', '--election.profile', 'lan', '--election.keys', this.folder, '--election.secret', path.join(this.folder, `node-${id}.secret`)] : [];
+    return this.election ? ['--election.quorum', 'byzantine', '--election.profile', 'lan', '--election.id_weight', '0', '--election.keys', this.folder, '--election.secret', path.join(this.folder, `node-${id}.secret`)] : [];
   }
   messagesFlags() {
     return this.messages ? ['--messages.mode', 'replicated', '--messages.heartbeat_timeout', '1500 ms', '--messages.answer_timeout', '400 ms', '--messages.coordinator_timeout', '1200 ms'] : [];

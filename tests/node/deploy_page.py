@@ -103,7 +103,7 @@ def inside(build):
         for other in (2, 3):
             obey(f"lockstepctl keygen --node {other} --out . && cp node-{other}.pub /etc/lockstep/election/keys", folder)
         shutil.copy("/etc/lockstep/election/node-1.pub", "/etc/lockstep/election/keys")
-        configure(lambda config: config.update(election={"quorum": "majority", "keys": "/etc/lockstep/election/keys",
+        configure(lambda config: config.update(election={"quorum": "majority", "id_weight": 0, "keys": "/etc/lockstep/election/keys",
                                                          "secret": "/etc/lockstep/election/node-1.secret"}))
         runs("with an election")
     return report()

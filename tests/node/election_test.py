@@ -35,7 +35,7 @@ def words_of(folder):
     return lambda node: [
         "--election.quorum", "byzantine", "--election.profile", "lan", "--election.timeout", "2 s",
         "--election.keys", str(folder / "keys"), "--election.secret", str(folder / f"secrets-{node}/node-{node}.secret"),
-        "--datagrams", "--datagram_key", "k"]
+        "--datagram_key", "k"]
 
 
 def status(cluster, node):
@@ -72,7 +72,7 @@ def check_status(cluster):
     leader = settle(cluster, "start")
     told = status(cluster, leader)
     factors = told["score"]["factors"]
-    check(told["role"] == "coordinator" and told["may_act"] and 0 < told["lease_ms"] <= 3000, "a lease", told)
+    check(told["role"] == "coordinator" and told["may_act"] and 0 < told["lease_ms"] <= 1500, "a lease", told)
     check(told["token"]["epoch"] == told["epoch"], "a token of its epoch", told)
     check(sum(factors.values()) == told["score"]["total"] and len(factors) == 10, "the factors add up", factors)
     check(told["vitals"]["cpu"] == 100 and told["vitals"]["set"] == ["cpu", "memory", "load"], "vitals are as set", told)
@@ -83,6 +83,8 @@ def check_status(cluster):
     check(answer.status == 409 and b"a leader is heard" in answer.body, "no election while a leader is heard", answer)
     answer = ask(cluster.api[leader], "POST", "/v1/election/start")
     check(answer.status == 409 and b"leads" in answer.body, "a leader starts none", answer)
+    check(until(lambda: sum(one.get("datagrams", 0) > 0 for one in ask(cluster.api[leader], "GET", "/v1/status").json()["members"]) == 3),
+          "with nothing but a key heartbeats take UDP")
     check(ask(cluster.api[leader], "GET", "/v1/election/x").status == 404, "an unknown call")
     check(ask(cluster.api[leader], "DELETE", "/v1/election/status").status == 405, "a wrong method")
 
@@ -113,6 +115,7 @@ def check_refused_vitals(cluster):
     for body, part in ((b"{", "JSON"), (b'{"cpu": 2}', "cpu"), (b'{"speed": 1}', "speed"), (b'{"beds_free": 2, "beds_total": 1}', "beds")):
         answer = ask(place, "POST", "/v1/admin/vitals", body, OPERATOR)
         check(answer.status == 400 and part in answer.body.decode(), f"vitals {body} are refused", answer)
+    check(ask(place, "POST", "/v1/admin/vitals", b'{"beds_free": 2, "beds_total": 20}', OPERATOR).status == 200, "hospital figures are taken")
     check(ask(place, "POST", "/v1/admin/vitals", b"{}").status == 401, "vitals need the token")
     check(ask(place, "POST", "/v1/admin/hand_over").status == 401, "a hand-over needs the token")
 
@@ -129,6 +132,10 @@ def check_killed(cluster):
     cluster.start(leader)
     check(until(lambda: calm(cluster, leader)), "the killed one is back")
     settle(cluster, "after a kill")
+
+    def told_of(node):
+        return [event["kind"] for event in events(cluster, node) if event["kind"].startswith("node_") and event["fields"]["node"] == leader]
+    check(until(lambda: {kinds[-1] for kinds in map(told_of, cluster.api) if kinds} == {"node_recovered"}), "who missed it notes its return")
 
 
 def check_foreseen(cluster):
@@ -171,6 +178,7 @@ def check_metrics(cluster):
 
 def check_all_restarted(cluster, ctl, newest):
     leader = settle(cluster, "before everybody is killed")
+    figures = status(cluster, 1)["hospital"]
     epoch = status(cluster, leader)["epoch"]
     heads = {n: ask(cluster.api[n], "GET", "/v1/election/status").json()["audit"] for n in cluster.processes}
     for node in list(cluster.processes):
@@ -181,6 +189,7 @@ def check_all_restarted(cluster, ctl, newest):
     after = settle(cluster, "everybody restarted")
     told = status(cluster, after)
     check(told["epoch"] > epoch, "epochs go on", told)
+    check(status(cluster, 1)["hospital"] == figures and figures["beds_total"] == 20, "hospital figures are kept", status(cluster, 1))
     answer = guard(cluster, after, "bed%207", "free")
     token = answer.json().get("token", {})
     check(answer.status == 200 and (token["epoch"], token["number"]) > newest, "tokens go on", answer)

@@ -3,7 +3,7 @@
 
 worlds.py PROGRAM         eight seconds of killed_every_second, fourteen of fittest_returns, six of the message log
                           and the six steps of the files against real nodes and in the simulator, then both side by side;
-                          and what processes cannot do is refused before anything starts
+                          the six drills of the election in both; and what processes cannot do is refused before anything starts
 worlds.py PROGRAM --all   every story of a protocol that real nodes speak which is over within 30 s, and of the advanced Bully
                           and the message log within 60 s, with two seeds, in both; `./lockstep test both_worlds` calls this.
                           Exit 1 if one that both can do fails in one of them.
@@ -88,6 +88,14 @@ def run_all(program):
     return 1 if failed or passed == 0 else 0
 
 
+def drills(program):
+    names = sorted(ROOT.glob("scenarios/advanced_bully/drill_*.json"))
+    check(len(names) == 6, "there are six drills", names)
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
+        for name, ended in zip(names, pool.map(lambda name: both(program, name, 1), names)):
+            check(all(one and one.returncode == 0 for one in ended), f"{name.stem}: passes in both", ended)
+
+
 def side_by_side(program, folder, story, word, settings):
     paths = []
     for world in (["--on", "processes"], ["--fabric", "loop"]):
@@ -109,6 +117,7 @@ def main():
     program = sys.argv[1]
     if sys.argv[2:] == ["--all"]:
         return run_all(program)
+    drills(program)
     with tempfile.TemporaryDirectory(prefix="lockstep-worlds-") as folder:
         for story, word, settings in SHORT:
             side_by_side(program, folder, story, word, settings)

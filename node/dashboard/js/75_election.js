@@ -56,7 +56,7 @@ function buildScore(member) {
     make('div', {class: 'card-head'}, make('h4', {id}, `Node ${member.id}`), part('role'), part('total'), part('where'), part('age')),
     make('div', {class: 'bar score-bar', role: 'img'}, ...factors.map((f) => make('div', {class: `f-${f.key}`, 'data-factor': f.key})), make('i', {class: 'zero'}), make('i', {class: 'sum'})),
     make('p', {class: 'numbers'}, ...factors.map((f) => make('span', {'data-factor': f.key}))),
-    vitalsControls(member));
+    vitalsControls(member), hospitalForm(member));
 }
 const electionRole = {coordinator: 'leads', electing: 'stands', waiting: 'waits', follower: 'follows'};
 function updateScore(row, member, scale, now) {
@@ -72,6 +72,7 @@ function updateScore(row, member, scale, now) {
   say(part('age'), `${stale ? 'last known, ' : ''}${ago(now - at)}`);
   drawFactors(part('score-bar'), part('numbers'), status.score, scale);
   updateVitals(row, member, stale, now);
+  updateHospital(part('hospital'), status.hospital, stale);
 }
 // From zero to the right what is added, to the left what is taken off; the mark is the sum.
 function drawFactors(bar, numbers, score, scale) {

@@ -67,6 +67,9 @@ class ElectionReader {
         {"offences", count("byzantine_detected")},
         {"actions_taken", std::nan("")},
         {"tokens_refused", count("token_refused")},
+        {"failures_noted", count("node_failed")},
+        {"recoveries_noted", count("node_recovered")},
+        {"last_coordinator", chief_ ? *chief_ + 1.0 : 0.0},
         {"last_coordinator_ms", chief_ ? since_.since_start().milliseconds() : 0.0}};
     found_.figures.assign(std::begin(figures), std::end(figures));
     return std::move(found_);

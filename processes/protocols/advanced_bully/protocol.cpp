@@ -10,6 +10,7 @@
 #include "processes/json_parts.hpp"
 #include "processes/node_process.hpp"
 #include "sim/protocols/advanced_bully/format.hpp"
+#include "sim/protocols/advanced_bully/hospital.hpp"
 #include "sim/protocols/advanced_bully/rules.hpp"
 #include "sim/world/rosters.hpp"
 
@@ -36,7 +37,10 @@ fencing::Token token_in(const nlohmann::json& object) {
 }
 
 std::vector<Obstacle> obstacles_in(const sim::Scenario& scenario) {
-  std::vector<Obstacle> found = verbs_beyond(scenario, {"start_election", "hand_over", "act"});
+  std::vector<Obstacle> found =
+      verbs_beyond(scenario, {"start_election", "hand_over", "act", "vote_twice", "hospital"});
+  if (sim::advanced_bully_settings(scenario).older_lease != Duration())
+    found.push_back({"config.older_lease", "all real nodes run this version"});
   if (const auto members = sim::roster_settings(scenario).members;
       members != 0 && members != scenario.nodes)
     found.push_back({"config.members", "all real nodes are members"});
@@ -56,6 +60,8 @@ AdvancedBullyProtocol::AdvancedBullyProtocol(const sim::Scenario& scenario)
   for (const sim::Fault& fault : scenario.faults)
     acts_ = acts_ || sim::key_of(fault.action) == "act";
   for (Member& member : members_) member.vitals = vitals_body({1, 10}, {3, 10});
+  for (const auto& [node, hospital] : sim::first_hospitals(scenario))
+    members_.at(node.value() - 1).hospital = sim::hospital_json(hospital);
 }
 
 void AdvancedBullyProtocol::started(std::uint32_t node) {
@@ -65,7 +71,13 @@ void AdvancedBullyProtocol::started(std::uint32_t node) {
 }
 
 void AdvancedBullyProtocol::configure(NodeProcess& node, std::function<void(bool)> done) {
-  node.command("/v1/admin/vitals", members_.at(node.place()).vitals, std::move(done));
+  Member& member = members_.at(node.place());
+  auto body = nlohmann::json::parse(member.vitals);
+  body.update(nlohmann::json::parse(member.hospital));
+  node.command("/v1/admin/vitals", body.dump(), [&member, done = std::move(done)](bool taken) {
+    if (taken) member.hospital = "{}";
+    done(taken);
+  });
 }
 
 void AdvancedBullyProtocol::stopped(std::uint32_t node) {
@@ -100,6 +112,7 @@ NodeStatus AdvancedBullyProtocol::read_status(std::uint32_t node, const nlohmann
   member.leader = number_in(status, "leader");
   const auto may_act = status.find("may_act"), struck = status.find("struck");
   member.may_act = may_act != status.end() && *may_act == true;
+  if (member.may_act) vacancy_ = std::max(vacancy_, at - std::exchange(acted_, at).value_or(at));
   struck_ = struck_ || (struck != status.end() && !struck->empty());
   return {at, role, newest};
 }
@@ -124,6 +137,10 @@ bool AdvancedBullyProtocol::order(NodeProcess& node, const std::string& verb) {
     act(node);
   } else if (verb == "start_election") {
     node.command("/v1/election/start", "", [](bool) {});
+  } else if (verb == "vote_twice") {
+    node.command("/v1/admin/vote_twice", "", [](bool) {});
+  } else if (const auto hospital = sim::hospital_in(verb)) {
+    node.command("/v1/admin/vitals", sim::hospital_json(*hospital), [](bool) {});
   } else if (verb == "hand_over") {
     node.command("/v1/admin/hand_over", "", [this](bool yes) { resigned_ = resigned_ || yes; });
   } else {
@@ -211,6 +228,7 @@ Conclusion AdvancedBullyProtocol::conclude(const std::vector<sim::TracedFault>& 
   if (resigned_) found.witnesses.insert("handed_over");
   if (struck_) found.witnesses.insert("offender_struck");
   if (tokens_.any()) found.witnesses.insert("action_taken");
+  found.figures.emplace_back("longest_vacancy_ms", vacancy_.milliseconds());
   found.figures.emplace_back("actions_answered", static_cast<double>(tokens_.answers()));
   for (const auto& more : {violations_, trails_.violations(), tokens_.violations()})
     found.violations.insert(found.violations.end(), more.begin(), more.end());

@@ -66,6 +66,7 @@ class AdvancedBullyProtocol final : public Protocol {
     std::uint64_t floor = 0;             // newest epoch it told of before it was last started
     bool asking = false;                 // for what its resource keeps
     std::string vitals;                  // what it is told to measure
+    std::string hospital = "{}";         // of `setup`, until it has them: it keeps them itself
   };
   void act(NodeProcess& node);
 
@@ -80,6 +81,8 @@ class AdvancedBullyProtocol final : public Protocol {
   Tokens tokens_;
   std::vector<NodeEvent> roles_;  // seen in
   std::vector<sim::Violation> violations_;
+  std::optional<Instant> acted_;  // somebody said that it may act, latest
+  Duration vacancy_;              // the longest between two of those
   bool resigned_ = false, struck_ = false;
 };
 

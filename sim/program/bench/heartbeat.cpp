@@ -49,6 +49,7 @@ AdvancedBully follower() {
   Effects<Alphabet> out;
   machine.step({}, Started<advanced_bully::Record>{}, out);
   machine.step({}, hear(ruling(config)), out);
+  machine.step({}, Persisted{RecordSeq(1)}, out);  // who leads; it answers no beat before
   check(machine.leader() == leader, "a follower believes the certificate");
   return machine;
 }

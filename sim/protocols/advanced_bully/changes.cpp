@@ -71,7 +71,9 @@ void AdvancedBullyChanges::stepped(Instant now, const advanced_bully::AdvancedBu
         (std::holds_alternative<advanced_bully::VoteCast>(send->message) ||
          std::holds_alternative<advanced_bully::HeartbeatAnswer>(send->message)))
       report("configuration safety", "gives its word, and its disk is none that the roster names");
-    if (send != nullptr && std::holds_alternative<advanced_bully::HeartbeatAnswer>(send->message))
+    const auto* beat =
+        send == nullptr ? nullptr : std::get_if<advanced_bully::HeartbeatAnswer>(&send->message);
+    if (beat != nullptr && beat->renewal != fencing::Renewal())
       grants_[node][send->to] = {now + config_.lease.length, state.roster};
     if (send != nullptr && std::holds_alternative<advanced_bully::VoteCast>(send->message))
       report("configuration safety", flaw_of_vote(now, node));
@@ -140,7 +142,8 @@ bool AdvancedBullyChanges::starts_alike(NodeId node, RecordSeq durable) const {
                  Started<advanced_bully::Record>{{at(first), at(state.found + durable.value())}},
                  unheard);
     return std::tuple(machine.roster(), machine.epoch(), machine.newest(), machine.struck(),
-                      machine.weights(), machine.resource(), machine.trail().snapshot());
+                      machine.weights(), machine.hospital(), machine.resource(),
+                      machine.trail().snapshot());
   };
   return from(0) == from(state.found + state.released.value() - 1);
 }

@@ -23,6 +23,11 @@ NodeId sender(const Event<advanced_bully::Alphabet>& event) {
   return std::get<Received<advanced_bully::Message>>(event).from;
 }
 
+bool is_told_to_vote_twice(const Event<advanced_bully::Alphabet>& event) {
+  const auto* asked = std::get_if<Requested<advanced_bully::Request>>(&event);
+  return asked != nullptr && std::holds_alternative<advanced_bully::VoteTwice>(asked->request);
+}
+
 }  // namespace
 
 AdvancedBullyDeeds::AdvancedBullyDeeds(advanced_bully::Config config, quorum::Table promised,
@@ -91,6 +96,7 @@ void AdvancedBullyDeeds::note_event(const Turn& turn) {
   Node& state = at(turn.node);
   if (const auto* durable = std::get_if<Persisted>(&turn.event))
     state.durable = std::max(state.durable, durable->upto);
+  if (is_told_to_vote_twice(turn.event)) state.exempt = true;
   if (const auto* act = received<advanced_bully::Act>(turn.event))
     state.asked[{sender(turn.event), act->id}].insert(act->action.token);
   const auto* answer = received<advanced_bully::HeartbeatAnswer>(turn.event);
@@ -116,6 +122,7 @@ void AdvancedBullyDeeds::note_ruling(const Turn& turn) {
   state.epoch = view.epoch;
   if (same || view.leader == nobody) return;
   state.heard = turn.told;
+  state.answered = {};
   const auto& ruling = *view.ruling;
   if (!ruling || ruling->certificate.candidate != view.leader ||
       ruling->certificate.epoch != view.epoch)
@@ -182,6 +189,7 @@ void AdvancedBullyDeeds::wrote(const Turn& turn, const advanced_bully::Record& r
 void AdvancedBullyDeeds::said(Turn& turn, NodeId to, const advanced_bully::Message& message) {
   Node& state = at(turn.node);
   if (const auto* cast = std::get_if<advanced_bully::VoteCast>(&message)) {
+    if (is_told_to_vote_twice(turn.event)) return;
     const quorum::Ballot& ballot = cast->vote.ballot;
     const auto vote = state.votes.find(ballot.epoch);
     if (vote == state.votes.end() || vote->second.first != ballot.claim.candidate ||
@@ -200,8 +208,14 @@ void AdvancedBullyDeeds::said(Turn& turn, NodeId to, const advanced_bully::Messa
   } else if (const auto* act = std::get_if<advanced_bully::Act>(&message)) {
     acted(turn, act->action.token);
   } else if (std::holds_alternative<advanced_bully::HeartbeatAnswer>(message)) {
-    if (to == turn.view.leader) state.heard = turn.told;
+    // One that waited for the disk or for an old lease is no news of the leader.
+    const auto* beat = received<advanced_bully::Heartbeat>(turn.event);
+    if (beat != nullptr && to == turn.view.leader && to == sender(turn.event) &&
+        beat->epoch == turn.view.epoch &&
+        std::exchange(state.answered, beat->number) < beat->number)
+      state.heard = turn.told;
   } else if (const auto* resigned = std::get_if<advanced_bully::Resigned>(&message)) {
+    if (resigned->successor == nobody) return;
     const auto heir = state.heard_of.find(resigned->successor);
     if (heir == state.heard_of.end() || heir->second + config_.election_timeout <= turn.told)
       report(turn, "successor unheard",
@@ -234,9 +248,12 @@ void AdvancedBullyDeeds::acted(Turn& turn, const fencing::Token& token) {
 
 void AdvancedBullyDeeds::failed(const Turn& turn, NodeId whom) {
   const Node& state = at(turn.node);
-  if (whom != state.leader || turn.told < state.heard + config_.election_timeout)
+  const bool leads = state.leader == turn.node;
+  const auto follower = state.heard_of.find(whom);
+  const Instant heard = leads && follower != state.heard_of.end() ? follower->second : state.heard;
+  if ((!leads && whom != state.leader) || turn.told < heard + config_.election_timeout)
     report(turn, "suspects too early",
-           "gives " + called(whom) + " up after a silence of " + to_text(turn.told - state.heard));
+           "gives " + called(whom) + " up after a silence of " + to_text(turn.told - heard));
 }
 
 }  // namespace lockstep::sim

@@ -63,6 +63,7 @@ class AdvancedBullyDeeds {
     Epoch epoch;
     Instant heard;                       // of that leader, latest
     std::map<NodeId, Instant> heard_of;  // by that leader in its epoch
+    advanced_bully::BeatNumber answered;  // of that leader, latest
     SeenLease lease;
   };
   struct Turn {

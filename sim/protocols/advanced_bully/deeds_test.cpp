@@ -192,8 +192,8 @@ TEST_CASE("said before durable: an action, an office") {
 }
 
 TEST_CASE("acts without lease") {
-  // 3 s less a hundredth: a lease of lan().
-  const Duration lasts = milliseconds(2970);
+  // 1.5 s less a hundredth: a lease of lan().
+  const Duration lasts = milliseconds(1485);
   const auto acting_after = [&](Duration since) {
     Case done;
     done.leads(beat(1)).at(milliseconds(100)).step(answer(n2, 1)).step(answer(n3, 1));
@@ -295,7 +295,10 @@ TEST_CASE("suspects too early") {
   const auto given_up_after = [&](Duration since) {
     Case done;
     done.follows(ruling(n2, {n1, n2, n3}));
-    done.at(seconds(1)).step(hear(n2, Heartbeat{}), say(n2, HeartbeatAnswer{}));
+    Heartbeat first;
+    first.epoch = e1;
+    ++first.number;
+    done.at(seconds(1)).step(hear(n2, first), say(n2, HeartbeatAnswer{}));
     done.at(seconds(1) + since).leader = nobody;
     return done.step(alarm(), gives_up).broken();
   };

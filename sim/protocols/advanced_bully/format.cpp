@@ -3,7 +3,9 @@
 #include <string>
 
 #include "core/advanced_bully/messages.hpp"
+#include "sim/check/member_name.hpp"
 #include "sim/faults/described.hpp"
+#include "sim/protocols/advanced_bully/hospital.hpp"
 #include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {
@@ -41,8 +43,13 @@ Config read(Reader& reader, std::uint32_t nodes) {
   config.answer_timeout = reader.positive_duration("answer_timeout", config.answer_timeout);
   config.coordinator_timeout =
       reader.positive_duration("coordinator_timeout", config.coordinator_timeout);
-  config.lease.length = reader.positive_duration("lease", config.lease.length);
-  config.lease.renew_every = reader.positive_duration("renew_every", config.lease.renew_every);
+  const auto chosen = [&](const char* key) {
+    const auto value = reader.take(key);
+    return value ? std::optional(value->positive_duration()) : std::nullopt;
+  };
+  const auto length = chosen("lease");
+  choose_lease(config, length, chosen("renew_every"));
+  config.older_lease = reader.duration("older_lease", {});
   config.lease.drift = reader.ratio("drift", config.lease.drift);
   config.hysteresis =
       1000 * static_cast<std::int64_t>(reader.integer("hysteresis", 100, 0, 1'000'000));
@@ -57,7 +64,24 @@ Config read(Reader& reader, std::uint32_t nodes) {
   return config;
 }
 
+std::map<NodeId, bully::Hospital> read_hospitals(Reader& setup, std::uint32_t nodes) {
+  std::map<NodeId, bully::Hospital> hospitals;
+  Reader rooms = setup.object("hospital");
+  for (NodeId node(1); node <= NodeId(nodes); ++node) {
+    if (const auto room = rooms.take(member_name(node))) hospitals[node] = read_hospital(*room);
+  }
+  rooms.finish();
+  setup.finish();
+  return hospitals;
+}
+
 }  // namespace
+
+std::map<NodeId, bully::Hospital> first_hospitals(const Scenario& scenario) {
+  const Document document = Document::from_text(scenario.file, scenario.setup);
+  Reader setup(document);
+  return read_hospitals(setup, scenario.nodes);
+}
 
 Config advanced_bully_settings(const Scenario& scenario) {
   const Document document = Document::from_text(scenario.file, scenario.config);
@@ -78,7 +102,7 @@ ProtocolFormat advanced_bully_format() {
   return ProtocolFormat{
       .name = "advanced_bully",
       .read_config = [](Reader& config, std::uint32_t nodes) { (void)read(config, nodes); },
-      .read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); },
+      .read_setup = [](Reader& setup, std::uint32_t nodes) { (void)read_hospitals(setup, nodes); },
       .has_clients = false,
       .has_records = true,
       .measures = true,
@@ -89,7 +113,7 @@ ProtocolFormat advanced_bully_format() {
             return settings.members > 0 && settings.named;
           },
       .roles = {"coordinator", "follower"},
-      .verbs = {"start_election", "hand_over", "act", "name_members", "checkpoint"},
+      .verbs = {"start_election", "hand_over", "act", "name_members", "checkpoint", "vote_twice"},
       .messages = messages_of<advanced_bully::Words<>>(),
       .operations = {},
       .witnesses = with_those_of_the_world(
@@ -107,6 +131,7 @@ ProtocolFormat advanced_bully_format() {
                 "everyone knows",
                 "leader without certificate",
                 "acts without lease",
+                "leases overlap",
                 "said before durable",
                 "token without office",
                 "token issued again",
@@ -121,7 +146,7 @@ ProtocolFormat advanced_bully_format() {
                 "steady leader",
                 "internal check"},
       .other_roles = {"electing", "waiting"},
-      .server_keys = {"predicts", "hysteresis", "min_office"},
+      .server_keys = {"predicts", "hysteresis", "min_office", "lease"},
       .state = {{"term"}, {"leader", StateField::Kind::nodes}},
       .figures =
           {{"elections", count, "that some node began"},
@@ -135,7 +160,11 @@ ProtocolFormat advanced_bully_format() {
            {"tokens_refused", count, "how often a resource turned an older token away"},
            {"last_coordinator", number, "the id of the latest coordinator; 0 without any"},
            {"last_coordinator_ms", instant, "when the latest coordinator became it; 0 without any",
-            "last_coordinator_at_ms"}}};
+            "last_coordinator_at_ms"},
+           {"failures_noted", count, "how often a trail says that a node is down"},
+           {"recoveries_noted", count, "how often a trail says that it is back"},
+           {"longest_vacancy_ms", duration,
+            "the longest in which nobody might act, between two who did"}}};
 }
 
 }  // namespace lockstep::sim

@@ -9,6 +9,8 @@
 #include "sim/protocols/advanced_bully/changes.hpp"
 #include "sim/protocols/advanced_bully/deeds.hpp"
 #include "sim/protocols/advanced_bully/format.hpp"
+#include "sim/protocols/advanced_bully/hospital.hpp"
+#include "sim/protocols/advanced_bully/leases.hpp"
 #include "sim/protocols/advanced_bully/rules.hpp"
 #include "sim/protocols/protocol.hpp"
 #include "sim/world/no_client.hpp"
@@ -29,6 +31,7 @@ class ElectionWatch {
         deeds_(advanced_bully_settings(scenario), promised_table(scenario),
                quorum::ideal_keyring(scenario.seed, NodeId(1), scenario.nodes), scenario.nodes),
         lists_(scenario),
+        leases_(scenario),
         promised_(promised_table(scenario)),
         hand_over_(longest_hand_over(advanced_bully_settings(scenario))),
         seen_(scenario.nodes) {
@@ -73,6 +76,12 @@ class ElectionWatch {
     asked_ += resigned_ != resigned_before && is_asked_to_hand_over(event);
     Seen& before = seen_[node.value() - 1];
     const Seen after{machine.role(), machine.leader(), machine.may_act(told_)};
+    if (after.acts) {
+      leases_.holds(now, node, machine.epoch(), *machine.lease_until() - told_,
+                    rules_.violations());
+    } else {
+      leases_.lacks(now, node);
+    }
     deeds_.stepped(now, told_, node, event, effects,
                    {after.leader, machine.epoch(), after.acts, &machine.ruling(),
                     machine.roster().names_folders() ? &machine.roster() : nullptr});
@@ -91,8 +100,9 @@ class ElectionWatch {
     changed_ = true;
   }
 
-  void crashed(Instant, NodeId node, const AdvancedBully& machine) {
+  void crashed(Instant now, NodeId node, const AdvancedBully& machine) {
     lists_.crashed(node);
+    leases_.lacks(now, node);
     coordinators_ -= machine.role() == RoleName::coordinator;
     seen_[node.value() - 1] = {};
     changed_ = true;
@@ -141,6 +151,9 @@ class ElectionWatch {
     for (const auto& [name, count] : counts) figures.emplace_back(name, static_cast<double>(count));
     figures.emplace_back("last_coordinator_ms",
                          last_ == nobody ? 0.0 : since_.since_start().milliseconds());
+    figures.emplace_back("failures_noted", static_cast<double>(down_));
+    figures.emplace_back("recoveries_noted", static_cast<double>(back_));
+    figures.emplace_back("longest_vacancy_ms", leases_.longest_vacancy().milliseconds());
   }
 
  private:
@@ -157,6 +170,7 @@ class ElectionWatch {
       rules_.exempt(target.id);
       deeds_.exempt(target.id);
       lists_.exempt(target.id);
+      leases_.exempt(target.id);
     }
   }
   static bool is_asked_to_hand_over(const Event<advanced_bully::Alphabet>& event) {
@@ -175,7 +189,8 @@ class ElectionWatch {
         struck_ += std::holds_alternative<advanced_bully::Struck>(record);
       }
     } else if (const auto* send = std::get_if<Send<advanced_bully::Message>>(&effect)) {
-      if (std::holds_alternative<advanced_bully::Resigned>(send->message)) resigned_ = now;
+      const auto* resigned = std::get_if<advanced_bully::Resigned>(&send->message);
+      if (resigned != nullptr && resigned->successor != nobody) resigned_ = now;
     } else if (const auto* notify = std::get_if<Notify<audit::What>>(&effect)) {
       look_at(now, node, notify->notice);
     }
@@ -185,6 +200,8 @@ class ElectionWatch {
     failed_ += std::holds_alternative<audit::QuorumFailed>(what);
     predicted_ += std::holds_alternative<audit::PreemptiveElection>(what);
     offences_ += std::holds_alternative<audit::ByzantineDetected>(what);
+    down_ += std::holds_alternative<audit::NodeFailed>(what);
+    back_ += std::holds_alternative<audit::NodeRecovered>(what);
     refused_ += std::holds_alternative<audit::TokenRefused>(what);
     if (const auto* won = std::get_if<audit::ElectionWon>(&what))
       rules_.elected(now, node, won->epoch);
@@ -217,6 +234,7 @@ class ElectionWatch {
   AdvancedBullyRules rules_;
   AdvancedBullyDeeds deeds_;
   AdvancedBullyChanges lists_;
+  LeaseWatch leases_;
   quorum::Table promised_;
   Instant told_;  // by the clock of the node that takes a step
   Duration hand_over_;
@@ -227,7 +245,7 @@ class ElectionWatch {
   bool changed_ = false, two_ = false;
   std::optional<Instant> resigned_;  // latest
   std::uint64_t elections_ = 0, changes_ = 0, failed_ = 0, predicted_ = 0, asked_ = 0,
-                offences_ = 0, struck_ = 0, actions_ = 0, refused_ = 0;
+                offences_ = 0, struck_ = 0, actions_ = 0, refused_ = 0, down_ = 0, back_ = 0;
 };
 
 struct AdvancedBullyProtocol : WithoutClients {
@@ -246,8 +264,12 @@ struct AdvancedBullyProtocol : WithoutClients {
       return Machine(std::move(keyring), scenario.nodes, config, seed);
     return Machine(std::move(keyring), seat_of(node, wiped, scenario.nodes).folder, config, seed);
   }
-  static std::vector<std::vector<advanced_bully::Record>> initial_records(const Scenario&) {
-    return {};
+  static std::vector<std::vector<advanced_bully::Record>> initial_records(
+      const Scenario& scenario) {
+    std::vector<std::vector<advanced_bully::Record>> disks(scenario.nodes);
+    for (const auto& [node, hospital] : first_hospitals(scenario))
+      disks[node.value() - 1] = {hospital};
+    return disks;
   }
   static RoleView role(const Machine& machine) {
     return {name_of(machine.role()), machine.newest().value(), 0};
@@ -259,6 +281,9 @@ struct AdvancedBullyProtocol : WithoutClients {
   static std::optional<advanced_bully::Request> tell(std::string_view verb) {
     if (verb == "start_election") return advanced_bully::Request(advanced_bully::StartElection{});
     if (verb == "hand_over") return advanced_bully::Request(advanced_bully::HandOver{});
+    if (verb == "vote_twice") return advanced_bully::Request(advanced_bully::VoteTwice{});
+    if (const auto hospital = hospital_in(verb))
+      return advanced_bully::Request(advanced_bully::SetHospital{*hospital});
     if (verb == "checkpoint") return advanced_bully::Request(Checkpoint{});
     if (verb == "act") return advanced_bully::Request(advanced_bully::Guard{"bed", "taken"});
     return std::nullopt;

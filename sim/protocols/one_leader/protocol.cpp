@@ -2,6 +2,7 @@
 #include "sim/protocols/protocol.hpp"
 #include "core/advanced_bully/records.hpp"
 #include "core/lamport/records.hpp"
+#include "sim/protocols/advanced_bully/hospital.hpp"
 #include "sim/protocols/one_leader/attacks.hpp"
 #include "sim/protocols/one_leader/watch.hpp"
 #include "sim/protocols/raft/adaptor.hpp"
@@ -60,6 +61,8 @@ struct OneLeaderProtocol {
       if (verb == name_of(deed)) return one_leader::Order{deed};
     }
     if (verb == "hand_over") return Machine::of_election(advanced_bully::HandOver{});
+    if (const auto hospital = hospital_in(verb))
+      return Machine::of_election(advanced_bully::SetHospital{*hospital});
     if (verb == "upgrade") return Machine::of_store(kv::RaiseLevel{});
     if (auto asked = RaftProtocol::tell(verb)) return Machine::of_store(*std::move(asked));
     return std::nullopt;
