@@ -82,8 +82,9 @@ Attacks attacks() {
       .owes = owes};
   for (const char* verb : {"campaign", "transfer_leadership", "hand_over"})
     all.survives.push_back(told(verb));
-  for (const char* witness : {"read_by_lease", "throttled", "kept_silent", "wiped", "start_refused",
-                              "bit_flipped", "misdirected", "disk_full"})
+  for (const char* witness :
+       {"backed_up", "refounded", "members_changed", "read_by_lease", "throttled", "kept_silent",
+        "wiped", "start_refused", "bit_flipped", "misdirected", "disk_full"})
     all.unreachable.push_back({witness, "the campaigns of raft draw it"});
   return all;
 }

@@ -66,8 +66,6 @@ ProtocolFormat format() {
       united(united(all.messages, advanced_bully_format().messages), lamport_format().messages);
   all.messages = united(
       all.messages, {{"passed_on", {"ticket"}}, {"passed_back", {"ticket"}}, {"leads_log", {}}});
-  for (const char* witness : {"backed_up", "refounded", "members_changed"})
-    std::erase(all.witnesses, witness);
   all.witnesses = united(
       all.witnesses, {"action_taken", "token_refused", "values_taken_over", "read_at_follower"});
   all.rules = united(united(all.rules, lamport_format().rules),
