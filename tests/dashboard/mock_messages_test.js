@@ -103,7 +103,7 @@ async function tellsOfOneLeader(browser) {
   await becomes(page, 'who sees it otherwise is named', headline, 'Node 2 says that nobody leads the election, node 1 the store and the messages.');
   made.leaders = () => ({...one, election: 3, one: false, why: 'node 3 is catching up'});
   await becomes(page, 'several leaders are said', verdict, 'Not one leader: node 3 leads the election, node 1 the store and the messages');
-  expect(await page.evaluate(headline, 'Node 3 is catching up.') && await page.evaluate(toneIs, 'odd'), 'as a warning, with the reason');
+  expect(await page.evaluate(headline, 'Why: node 3 is catching up.') && await page.evaluate(toneIs, 'odd'), 'as a warning, with the reason');
   for (const kind of ['one_leader', 'leaders_apart']) made.node(1).event(kind);
   await becomes(page, 'the events have both', () => /node 1 does not see one leader.*node 1 sees one leader/.test(document.getElementById('events').textContent));
   made.leaders = () => ({leads: 'election', election: 3, store: 1, one: false, why: 'election.leads says so'});

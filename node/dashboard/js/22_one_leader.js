@@ -24,7 +24,8 @@ function leadersBy(member, now) {
 // {verdict, notes}; null where there is the store alone, and in the moment that a hand-over takes.
 function leadership(fresh, top, now) {
   const tellers = fresh.filter((m) => leadersBy(m, now));
-  const teller = tellers.includes(top) ? top : tellers[0];
+  // A leader that has just died still counts as answering: the newest term goes first.
+  const [teller] = [...tellers].sort((a, b) => b.status.term - a.status.term || (b === top) - (a === top));
   if (!teller) return null;
   const said = leadersBy(teller, now);
   const differs = (other) => offices.some((office) => office in said && office in other && said[office] !== other[office]);
@@ -33,7 +34,7 @@ function leadership(fresh, top, now) {
   const amiss = apart || offices.some((office) => said[office] === null);
   if (amiss && !holds('not one leader', true, now)) return null;
   const notes = others.map((m) => `Node ${m.id} says that ${whoLeadsWhat(leadersBy(m, now))}.`);
-  if (said.why) notes.unshift(capital(said.why).replace(/\.?$/, '.'));
+  if (said.why) notes.unshift(`Why: ${said.why}.`);
   const text = capital(`${apart ? 'not one leader: ' : ''}${whoLeadsWhat(said)}`);
   return {notes, verdict: {tone: amiss || others.length > 0 ? 'odd' : 'good', text}};
 }

@@ -31,6 +31,7 @@ const eventWords = {
   became_pre_candidate: (e) => `heard no leader in term ${e.term}, asks whether an election would help`,
   became_follower: (e) => leaderIn(e) ? `follows node ${leaderIn(e)} in term ${e.term}` : `is a follower in term ${e.term}, knows no leader`,
   stepped_down: endWords,
+  transfer_began: (e) => e.text.replace(/.*to=n(\d+).*/, 'hands the store over to node $1'),
   vote_cast: (e) => { const c = /candidate\s*[=:]?\s*n?(\d+)/.exec(e.text || ''); return c ? `voted for node ${c[1]} in term ${e.term}` : `voted in term ${e.term}`; },
 };
 function faultWords(event) {
