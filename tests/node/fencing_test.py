@@ -98,7 +98,7 @@ def check_values(cluster):
     check(list(guarded(cluster)) == keys, "all others are listed, in order")
     check(until(lambda: any(("unguard", "done") in actions(cluster, n, "bed") for n in cluster.api)), "a trail has it")
     page = ask(api, "GET", "/v1/guarded?prefix=visit-000&after=visit-0007&limit=2").json()
-    check([one["key"] for one in page["values"]] == keys[8:10] and not page["more"], "a page ends with its prefix", page)
+    check([one["key"] for one in page["values"]] == keys[8:10] and not page["more"], "a prefix ends a page", page)
     for query in ("limit=0", "limit=1001", "limit=1x", "consistency=x"):
         check(ask(api, "GET", "/v1/guarded?" + query).status == 400, f"{query} is refused")
     check(get(cluster, leader, keys[0]).status == 404, "plain keys are others")
