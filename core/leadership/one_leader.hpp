@@ -9,6 +9,7 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 
 #include "core/base/epoch.hpp"
 #include "core/fencing/token.hpp"
@@ -28,6 +29,13 @@ struct Leaders {
 // `token` as for fence_of (token_agent.hpp).
 [[nodiscard]] Leaders leaders_of(Instant now, const kv::Replica& store,
                                  const fencing::Token& token);
+
+// The sender has appointed itself to the message log.
+struct LeadsLog {
+  static constexpr std::string_view name = "leads_log";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(const LeadsLog&, const LeadsLog&) = default;
+};
 
 class OneLeader {
  public:

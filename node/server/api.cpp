@@ -91,13 +91,6 @@ void Api::end_of_burst() {
   reads_.end_of_burst();
 }
 
-GuestPart* Api::part_of(Guest guest) const {
-  for (const auto& part : parts_) {
-    if (part->guest() == guest) return part.get();
-  }
-  return nullptr;
-}
-
 void Api::send(const std::string& text) {
   for (const auto& weak : streams_) {
     if (const auto stream = weak.lock(); stream && stream->open()) stream->send(text);
@@ -110,10 +103,10 @@ void Api::hand_to(void (*handler)(Api&, Exchange&), Exchange& exchange) {
 
 template <class Part>
 void Api::hand_to(void (*handler)(Part&, Exchange&), Exchange& exchange) {
-  GuestPart* const part = part_of(Part::kind);
+  Part* const part = guests_.find<Part>();
   if (part == nullptr)
     return exchange.answer(refused(404, std::string(kind_of(Part::kind).missing)));
-  handler(static_cast<Part&>(*part), exchange);
+  handler(*part, exchange);
 }
 
 void Api::handle(Request&& request, net::HttpAnswer answer) {

@@ -86,7 +86,6 @@ class Api final : public Streams {
   using Request = net::HttpRequest;
 
   // api.cpp
-  [[nodiscard]] GuestPart* part_of(Guest guest) const;  // nullptr: this node runs none
   void hand_to(void (*handler)(Api&, Exchange&), Exchange& exchange);
   template <class Part>
   void hand_to(void (*handler)(Part&, Exchange&), Exchange& exchange);

@@ -15,7 +15,7 @@ void Api::log_in(Exchange& exchange) {
   net::HttpRequest& request = exchange.request;
   const bool names_somebody =
       !request.body.empty() && Json::parse(request.body, nullptr, false) != Json::object();
-  auto* const files = static_cast<FilesPart*>(part_of(FilesPart::kind));
+  auto* const files = guests_.find<FilesPart>();
   // Who may not log a member out may not undo that either.
   if (names_somebody || (files != nullptr && files->api().is_logged_out())) {
     if (auto no = refusal(request)) return exchange.answer(std::move(*no));

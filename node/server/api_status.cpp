@@ -140,7 +140,7 @@ std::string Api::status_json() const {
               {"sessions", host_.replica().store().session_count()}}}};
   for (std::size_t place = 0; place < enumerator_count(Guest{}); ++place) {
     const auto guest = static_cast<Guest>(place);
-    json[std::string(name_of(guest))] = part_of(guest) != nullptr;
+    json[std::string(name_of(guest))] = guests_.find(guest) != nullptr;
   }
   if (leadership_ != nullptr) json["leaders"] = leadership_->json();
   return dumped(json);
@@ -184,7 +184,7 @@ net::HttpResponse Api::ready(const Request& request) const {
   const auto line = [](bool good, const char* what, const char* yes, const char* no) {
     return fmt::format("[{}] {}: {}\n", good ? '+' : '-', what, good ? yes : no);
   };
-  const auto* messages = static_cast<const MessagesPart*>(part_of(MessagesPart::kind));
+  const auto* messages = guests_.find<MessagesPart>();
   const bool replicated =
       messages != nullptr && config_.messages.machine.mode == lamport::Mode::replicated;
   const bool takes_posts = !replicated || messages->leader();

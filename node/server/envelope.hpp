@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "core/kv/protocol.hpp"
+#include "core/leadership/one_leader.hpp"
 #include "core/raft/messages.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/source.hpp"
@@ -74,13 +75,7 @@ struct Ping {
   friend bool operator==(const Ping&, const Ping&) = default;
 };
 
-// The sender has appointed itself to the message log (core/leadership/one_leader.hpp). From level 3
-// on.
-struct LeadsLog {
-  static constexpr std::string_view name = "leads_log";
-  static constexpr void fields(auto&, auto&&) {}
-  friend bool operator==(const LeadsLog&, const LeadsLog&) = default;
-};
+using leadership::LeadsLog;  // from level 3 on
 
 // On the wire an alternative is its place here: add at the end only.
 using Envelope = std::variant<raft::Message, Asked, Replied, Parcel, Poll, Ping, LeadsLog>;

@@ -44,6 +44,13 @@ Guests::Guests(const GuestPart::Setting& node, std::optional<quorum::Keyring> ke
   host.on_poll([this](NodeId from, Poll&& said) { hear(from, std::move(said)); });
 }
 
+GuestPart* Guests::find(Guest guest) const {
+  for (const auto& part : parts_) {
+    if (part->guest() == guest) return part.get();
+  }
+  return nullptr;
+}
+
 void Guests::start() {
   started_ = net::now();
   for (const auto& part : parts_) part->start();

@@ -23,13 +23,12 @@ class Guests {
 
   [[nodiscard]] const Parts& parts() const { return parts_; }
   // Null: this node runs none.
+  [[nodiscard]] GuestPart* find(Guest guest) const;
   template <class Part>
   [[nodiscard]] Part* find() const {
-    for (const auto& part : parts_) {
-      if (part->guest() == Part::kind) return static_cast<Part*>(part.get());
-    }
-    return nullptr;
+    return static_cast<Part*>(find(Part::kind));
   }
+
   void start();         // after the host's
   void end_of_burst();  // likewise
   // What a change of members waits for here, at its leader; empty: none does.

@@ -9,6 +9,7 @@
 
 #include "core/kv/protocol.hpp"
 #include "core/kv/read_barrier.hpp"
+#include "core/leadership/one_leader.hpp"
 
 namespace lockstep::sim::one_leader {
 
@@ -34,12 +35,7 @@ struct PassedBack {
   friend bool operator==(const PassedBack&, const PassedBack&) = default;
 };
 
-// The sender has appointed itself to the message log (core/leadership/one_leader.hpp).
-struct LeadsLog {
-  static constexpr std::string_view name = "leads_log";
-  static constexpr void fields(auto&, auto&&) {}
-  friend bool operator==(const LeadsLog&, const LeadsLog&) = default;
-};
+using leadership::LeadsLog;
 
 // act_late: a write with the last token that the node had, as by a client that was paused with it.
 enum class Deed : std::uint8_t { act, act_late, post };
