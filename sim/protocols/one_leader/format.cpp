@@ -69,7 +69,7 @@ ProtocolFormat format() {
   all.witnesses = united(
       all.witnesses, {"action_taken", "token_refused", "values_taken_over", "read_at_follower"});
   all.rules = united(united(all.rules, lamport_format().rules),
-                     {"older token accepted", "guarded value lost", "leaders apart"});
+                     {"older token accepted", "guarded value lost", "stale read", "leaders apart"});
   all.state.push_back({"elected", StateField::Kind::nodes});
   all.state.push_back({"log_leader", StateField::Kind::nodes});
   all.state.push_back({"messages"});

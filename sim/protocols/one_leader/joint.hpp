@@ -81,8 +81,13 @@ struct ActionFenced {
   friend bool operator==(const ActionFenced&, const ActionFenced&) = default;
 };
 struct ReadAtFollower {
+  kv::Ticket ticket;
+  bool answered = false;  // or it begins
   static constexpr std::string_view name = "read_at_follower";
-  static constexpr void fields(auto&, auto&&) {}
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("ticket", self.ticket);
+    visit("answered", self.answered);
+  }
   friend bool operator==(const ReadAtFollower&, const ReadAtFollower&) = default;
 };
 

@@ -223,6 +223,7 @@ bool Member::takes_read(Turn turn, const Event<Three::Alphabet>& event) {
   const auto* request = std::get_if<kv::ClientRequest>(std::get_if<0>(&asked->request));
   if (request == nullptr || !kv::is_read(request->operation)) return false;
   reads_.push_back({barrier_.take(), turn.now + read_patience, asked->id, *request});
+  say(turn, Notify<JointAlphabet::Notice>{ReadAtFollower{reads_.back().ticket}});
   return true;
 }
 
@@ -234,7 +235,7 @@ void Member::tend_reads(Turn turn) {
     const kv::Completed found{read.request.serial,
                               replica.store().read(kv::key_in(read.request.operation))};
     turn.out.push_back(ThreeSide::of_pair(Answer<ThreeReply>{read.id, kv::Reply(found)}));
-    say(turn, Notify<JointAlphabet::Notice>{ReadAtFollower{}});
+    say(turn, Notify<JointAlphabet::Notice>{ReadAtFollower{read.ticket, true}});
   }
   for (; !reads_.empty() && reads_.front().until <= turn.now; reads_.pop_front())
     barrier_.give_up(reads_.front().ticket);

@@ -23,6 +23,18 @@ void ActionRules::applied(Instant now, NodeId node, raft::LogIndex index, const 
   }
 }
 
+void ActionRules::read(Instant now, NodeId node, const ReadAtFollower& word,
+                       raft::LogIndex applied) {
+  if (!word.answered) {
+    reads_[word.ticket] = applied_;
+  } else if (const raft::LogIndex owed = reads_.extract(word.ticket).mapped(); applied < owed) {
+    violations_.push_back({"stale read",
+                           "a read is answered at index " + to_text(applied) + ", and " +
+                               to_text(owed) + " was committed before it came",
+                           node, now});
+  }
+}
+
 void ActionRules::begun(const ActionBegun& action, bool in_store) {
   begun_[action.id] = {action, granted_, in_store};
 }

@@ -1,5 +1,5 @@
-// What must hold of actions under fencing tokens, judged from what their askers are told and what
-// the stores show.
+// What must hold of actions under fencing tokens and of reads at followers, judged from what their
+// askers are told and what the stores show.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +20,8 @@ class ActionRules {
   // `in_store`: or on the members' own resources.
   void begun(const ActionBegun& action, bool in_store);
   void done(Instant now, NodeId node, const ActionDone& action);
+  // By indexes: a history shows an old state only where a client had heard of a newer one.
+  void read(Instant now, NodeId node, const ReadAtFollower& word, raft::LogIndex applied);
 
   [[nodiscard]] bool has_taken_over() const { return has_taken_over_; }
   [[nodiscard]] std::vector<Violation>& violations() { return violations_; }
@@ -38,6 +40,7 @@ class ActionRules {
   fencing::Token granted_;  // the newest that any store has shown
   raft::LogIndex applied_;  // likewise
   std::map<RequestId, Begun> begun_;
+  std::map<kv::Ticket, raft::LogIndex> reads_;  // what was applied anywhere when each began
   std::map<std::string, Acknowledged> acknowledged_;
   bool has_taken_over_ = false;
   std::vector<Violation> violations_;

@@ -45,5 +45,16 @@ TEST_CASE("an acknowledged value must be in the store, an old one when all is ta
   }
 }
 
+TEST_CASE("a follower answers a read from no older state than there was when it came") {
+  for (const unsigned applied : {0U, 1U}) {
+    JudgedActions one;
+    one.apply(kv::Put{"k", "before"});
+    one.rules.read({}, NodeId(2), {kv::Ticket(7)}, {});
+    one.apply(kv::Put{"k", "meanwhile"});
+    one.rules.read({}, NodeId(2), {kv::Ticket(7), true}, raft::LogIndex(applied));
+    CHECK(one.broken() == (applied == 0 ? "stale read" : ""));
+  }
+}
+
 }  // namespace
 }  // namespace lockstep::sim::one_leader

@@ -98,7 +98,9 @@ void Watch::look_at(Instant now, NodeId node, const Member& member,
     ++fenced_;
     news_ = "the store refuses the token of " + display_name(node);
   } else {
-    ++follower_reads_;
+    const auto& read = std::get<ReadAtFollower>(notice);
+    follower_reads_ += read.answered ? 1 : 0;
+    actions_.read(now, node, read, member.store().machine.applied());
   }
 }
 
