@@ -51,18 +51,20 @@ const std::string* HttpResult::header(std::string_view lower_case_name) const {
 
 class HttpClient::Impl : public std::enable_shared_from_this<Impl> {
  public:
-  Impl(asio::io_context& io, std::string host, std::uint16_t port)
-      : io_(io), server_{std::move(host), port} {}
+  Impl(asio::io_context& io, ClientLink::Address server) : io_(io), server_(std::move(server)) {}
 
-  void call(HttpCall call, Duration timeout, Done done);
+  void call(HttpCall call, Duration timeout, Piece piece, Done done);
   void close();
 
  private:
   struct Call {
-    Call(asio::io_context& io, Done d) : timer(io), done(std::move(d)) {}
+    Call(asio::io_context& io, Duration t, Piece p, Done d)
+        : timer(io), timeout(t), piece(std::move(p)), done(std::move(d)) {}
     std::shared_ptr<const ClientLink::Request> request;
     asio::steady_timer timer;
-    Done done;  // empty when it was called
+    Duration timeout;
+    Piece piece;  // empty: the body is gathered
+    Done done;    // empty when it was called
     std::shared_ptr<ClientLink> link;
     bool replaced = false;
   };
@@ -72,7 +74,8 @@ class HttpClient::Impl : public std::enable_shared_from_this<Impl> {
   void pump();
   void start(const CallPtr& call);
   void on_finished(const CallPtr& call, HttpResult result, bool stale);
-  void on_timeout(const CallPtr& call, Duration timeout);
+  void wind_up(const CallPtr& call);
+  void on_timeout(const CallPtr& call);
   void complete(const CallPtr& call, HttpResult result);
 
   asio::io_context& io_;
@@ -82,7 +85,7 @@ class HttpClient::Impl : public std::enable_shared_from_this<Impl> {
   std::deque<CallPtr> waiting_;
 };
 
-void HttpClient::Impl::call(HttpCall call, Duration timeout, Done done) {
+void HttpClient::Impl::call(HttpCall call, Duration timeout, Piece piece, Done done) {
   if (!well_formed(call)) {
     HttpResult result;
     result.error = "the method, the target or a header has a space or a line break in it";
@@ -91,17 +94,22 @@ void HttpClient::Impl::call(HttpCall call, Duration timeout, Done done) {
     });
     return;
   }
-  const auto waiting = std::make_shared<Call>(io_, std::move(done));
+  const auto waiting = std::make_shared<Call>(io_, timeout, std::move(piece), std::move(done));
   const bool head = call.method == "HEAD";
   waiting->request = std::make_shared<ClientLink::Request>(ClientLink::Request{
       .bytes = to_bytes(call, server_.text()), .head = head, .safe = head || call.method == "GET"});
-  waiting->timer.expires_after(std::chrono::nanoseconds(timeout.ns()));
-  waiting->timer.async_wait([weak = weak_from_this(), waiting, timeout](ErrorCode cancelled) {
-    const auto self = weak.lock();
-    if (self && !cancelled) self->on_timeout(waiting, timeout);
-  });
+  wind_up(waiting);
   waiting_.push_back(waiting);
   pump();
+}
+
+void HttpClient::Impl::wind_up(const CallPtr& call) {
+  call->timer.expires_after(std::chrono::nanoseconds(call->timeout.ns()));
+  call->timer.async_wait([weak = weak_from_this(), call](ErrorCode cancelled) {
+    const auto self = weak.lock();
+    // A timer that had run out already when it was wound up again is not cancelled.
+    if (self && !cancelled && call->timer.expiry() <= Clock::now()) self->on_timeout(call);
+  });
 }
 
 std::shared_ptr<ClientLink> HttpClient::Impl::take_link() {
@@ -125,7 +133,14 @@ void HttpClient::Impl::pump() {
 }
 
 void HttpClient::Impl::start(const CallPtr& call) {
-  call->link->exchange(call->request,
+  Piece piece;
+  if (call->piece) {
+    piece = [weak = weak_from_this(), call](std::string_view text) {
+      if (const auto self = weak.lock()) self->wind_up(call);
+      call->piece(text);
+    };
+  }
+  call->link->exchange(call->request, std::move(piece),
                        [weak = weak_from_this(), call](HttpResult result, bool stale) {
                          const auto self = weak.lock();
                          if (self) self->on_finished(call, std::move(result), stale);
@@ -144,13 +159,13 @@ void HttpClient::Impl::on_finished(const CallPtr& call, HttpResult result, bool 
   complete(call, std::move(result));
 }
 
-void HttpClient::Impl::on_timeout(const CallPtr& call, Duration timeout) {
+void HttpClient::Impl::on_timeout(const CallPtr& call) {
   if (!call->done) return;
   if (call->link) call->link->close();
   std::erase(busy_, call);
   std::erase(waiting_, call);
   HttpResult result;
-  result.error = "no answer from " + server_.text() + " within " + to_text(timeout);
+  result.error = "no answer from " + server_.text() + " within " + to_text(call->timeout);
   complete(call, std::move(result));
 }
 
@@ -174,12 +189,20 @@ void HttpClient::Impl::close() {
   waiting_.clear();
 }
 
-HttpClient::HttpClient(asio::io_context& io, std::string host, std::uint16_t port)
-    : impl_(std::make_shared<Impl>(io, std::move(host), port)) {}
+HttpClient::HttpClient(asio::io_context& io, std::string host, std::uint16_t port,
+                       const std::optional<ClientTrust>& trust) {
+  ClientLink::Address server{std::move(host), port};
+  if (trust) server.tls.emplace(*trust, server.host);
+  impl_ = std::make_shared<Impl>(io, std::move(server));
+}
 HttpClient::~HttpClient() { impl_->close(); }
 
 void HttpClient::call(HttpCall call, Duration timeout, Done done) {
-  impl_->call(std::move(call), timeout, std::move(done));
+  impl_->call(std::move(call), timeout, nullptr, std::move(done));
+}
+
+void HttpClient::follow(HttpCall call, Duration silence, Piece piece, Done done) {
+  impl_->call(std::move(call), silence, std::move(piece), std::move(done));
 }
 
 }  // namespace lockstep::net

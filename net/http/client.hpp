@@ -1,4 +1,5 @@
-// HttpClient: requests to one server over a few kept-alive connections, answered by callback.
+// HttpClient: requests to one server over a few kept-alive connections, plain or with TLS, answered
+// by callback.
 //
 // Each request is tried once. A kept-alive connection that turns out to be closed is replaced once,
 // but a request that was sent on it is sent again only if it is GET or HEAD: the server may have
@@ -8,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,6 +17,7 @@
 
 #include "core/base/time.hpp"
 #include "net/asio.hpp"
+#include "net/http/tls.hpp"
 
 namespace lockstep::net {
 
@@ -30,19 +33,28 @@ struct HttpResult {
   std::vector<std::pair<std::string, std::string>> headers;  // names in lower case
   std::string body;
   std::string error;
+  bool untrusted = false;  // the error is that TLS did not come about; trying again will not help
   [[nodiscard]] const std::string* header(std::string_view lower_case_name) const;
 };
 
 class HttpClient {
  public:
   using Done = std::function<void(HttpResult)>;
-  HttpClient(asio::io_context& io, std::string host, std::uint16_t port);
+  using Piece = std::function<void(std::string_view)>;
+  // With `trust` it speaks HTTPS, and throws std::runtime_error that names a file it cannot use.
+  HttpClient(asio::io_context& io, std::string host, std::uint16_t port,
+             const std::optional<ClientTrust>& trust = {});
   ~HttpClient();  // open calls are never answered
   HttpClient(const HttpClient&) = delete;
   HttpClient& operator=(const HttpClient&) = delete;
 
   // `done` is called once, later than this returns. An answer has at most 64 MiB.
   void call(HttpCall call, Duration timeout, Done done);
+  // For a body that may have no end. With status 200 it goes to `piece` as it comes, the first time
+  // when the headers are there, and so perhaps with nothing. `done` is called when it has ended,
+  // has broken off or was silent for `silence`, and for any other status, with its body. To stop
+  // listening, destroy the client; both callbacks may.
+  void follow(HttpCall call, Duration silence, Piece piece, Done done);
 
  private:
   class Impl;

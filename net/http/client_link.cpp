@@ -1,7 +1,6 @@
 #include "net/http/client_link.hpp"
 
 #include <array>
-#include <boost/beast/http/error.hpp>
 
 #include "core/base/check.hpp"
 #include "net/address.hpp"
@@ -9,7 +8,6 @@
 namespace lockstep::net {
 namespace {
 
-constexpr std::size_t read_bytes = 16 * 1024;
 // A server closes idle connections as well; the client does it first, so that they do not meet.
 constexpr auto longest_idle = std::chrono::seconds(30);
 
@@ -17,12 +15,14 @@ constexpr auto longest_idle = std::chrono::seconds(30);
 
 std::string ClientLink::Address::text() const { return address_text(host, port); }
 
-void ClientLink::exchange(std::shared_ptr<const Request> request, Finished finished) {
+void ClientLink::exchange(std::shared_ptr<const Request> request, HttpClient::Piece piece,
+                          Finished finished) {
   check(!finished_ && !closed_, "a link carries one exchange at a time");
   request_ = std::move(request);
   finished_ = std::move(finished);
-  parser_.emplace(request_->head);
-  sent_ = 0;
+  piece_ = std::move(piece);
+  parser_.emplace(request_->head, piece_ != nullptr);
+  asked_ = false;
   heard_ = false;
   used_ = open_;
   used_ ? talk() : connect();
@@ -30,10 +30,7 @@ void ClientLink::exchange(std::shared_ptr<const Request> request, Finished finis
 
 bool ClientLink::reusable() {
   if (!open_ || std::chrono::steady_clock::now() - idle_since_ > longest_idle) return false;
-  std::array<char, 1> byte;
-  ErrorCode error;
-  socket_.receive(asio::buffer(byte), Socket::message_peek, error);
-  return error == asio::error::would_block;
+  return channel_->quiet();
 }
 
 void ClientLink::connect() {
@@ -64,57 +61,84 @@ void ClientLink::connect_to(const Endpoints& endpoints) {
         if (error) {
           return self->fail("cannot connect to " + self->server_.text() + ": " + error.message());
         }
-        self->talk();
+        self->on_connected();
       });
+}
+
+void ClientLink::on_connected() {
+  channel_ = std::make_shared<HttpChannel>(std::move(socket_),
+                                           server_.tls ? server_.tls->session() : nullptr);
+  channel_->serve(weak_from_this());
+  if (!server_.tls) return talk();
+  channel_->greet();
+  channel_->read();
 }
 
 // Reads while it writes: a server may refuse a large body before it has all of it.
 void ClientLink::talk() {
   open_ = false;
-  asio::async_write(socket_, asio::buffer(request_->bytes),
-                    [self = shared_from_this(), request = request_](ErrorCode, std::size_t count) {
-                      // What went wrong, if anything did, the read says as well.
-                      if (self->request_ == request) self->sent_ = count;
-                    });
-  read();
+  asked_ = true;
+  taken_before_ = channel_->taken();
+  channel_->write(request_->bytes);
+  channel_->read();
 }
 
-void ClientLink::read() {
-  socket_.async_read_some(buffer_.prepare(read_bytes),
-                          [self = shared_from_this()](ErrorCode error, std::size_t count) {
-                            if (!self->closed_) self->on_read(error, count);
-                          });
-}
+// What went wrong, if anything did, the read says as well.
+void ClientLink::on_written(ErrorCode error) { cut_ = cut_ || error; }
 
-void ClientLink::on_read(ErrorCode error, std::size_t count) {
-  heard_ = heard_ || count > 0;
-  if (error == asio::error::eof) {
-    parser_->put_end(error);
-    if (!error && parser_->complete()) return succeed();
+void ClientLink::on_read(HttpChannel::Read outcome, std::size_t) {
+  switch (outcome) {
+    case HttpChannel::Read::some:
+      if (asked_) return take();
+      return channel_->greeting() ? channel_->read() : talk();
+    case HttpChannel::Read::not_tls:
+      return distrust("it speaks none; use http:// in place of https://");
+    case HttpChannel::Read::tls_failed:
+      // With TLS 1.3 a server refuses a client's certificate when the request has left already.
+      if (!used_ && !heard_) {
+        return distrust(channel_->failure() +
+                        "; look at the authority, the name that is dialled, and the certificate "
+                        "of this client if the server wants one");
+      }
+      [[fallthrough]];
+    case HttpChannel::Read::broken: return break_off(": " + channel_->failure());
+    case HttpChannel::Read::end: return on_end();
   }
-  if (error) {
-    const bool end = error == boost::beast::http::error::end_of_stream;
-    return fail(server_.text() +
-                (heard_ ? " broke off its answer" : " closed the connection before it answered") +
-                (end ? "" : ": " + error.message()));
-  }
-  buffer_.commit(count);
-  take(error);
 }
 
-void ClientLink::take(ErrorCode error) {
+void ClientLink::on_end() {
+  if (!heard_) return break_off("");
+  ErrorCode error;
+  parser_->put_end(error);
+  if (!error && parser_->complete()) return succeed();
+  break_off(error ? ": " + error.message() : "");
+}
+
+void ClientLink::break_off(const std::string& detail) {
+  fail(server_.text() +
+       (heard_ ? " broke off its answer" : " closed the connection before it answered") + detail);
+}
+
+void ClientLink::take() {
+  heard_ = heard_ || !channel_->arrived().empty();
   for (;;) {
-    const auto bytes = buffer_.cdata();
-    buffer_.consume(parser_->put({static_cast<const char*>(bytes.data()), bytes.size()}, error));
+    ErrorCode error;
+    channel_->consume(parser_->put(channel_->arrived(), error));
     if (error) return fail("what " + server_.text() + " answers is refused: " + error.message());
-    if (!parser_->complete()) return read();
+    if (parser_->flowing()) {
+      const auto piece = piece_;  // which may close this link
+      piece(std::exchange(parser_->result().body, {}));
+      if (closed_) return;
+    }
+    if (!parser_->complete()) return channel_->read();
     if (!parser_->interim()) return succeed();
-    parser_.emplace(request_->head);  // 100 Continue, say; the answer is still to come
+    // 100 Continue, say; the answer is still to come.
+    parser_.emplace(request_->head, piece_ != nullptr);
   }
 }
 
 void ClientLink::succeed() {
-  open_ = parser_->keep_alive() && sent_ == request_->bytes.size() && buffer_.size() == 0;
+  open_ = parser_->keep_alive() && !cut_ && !channel_->writing() && channel_->arrived().empty();
   idle_since_ = std::chrono::steady_clock::now();
   HttpResult result = std::move(parser_->result());
   finish(std::move(result), false);
@@ -123,11 +147,20 @@ void ClientLink::succeed() {
 void ClientLink::fail(std::string reason) {
   HttpResult result;
   result.error = std::move(reason);
-  finish(std::move(result), used_ && !heard_ && (sent_ == 0 || request_->safe));
+  const bool stale = used_ && !heard_ && (channel_->taken() == taken_before_ || request_->safe);
+  finish(std::move(result), stale);
+}
+
+void ClientLink::distrust(const std::string& why) {
+  HttpResult result;
+  result.error = "no TLS with " + server_.text() + ": " + why;
+  result.untrusted = true;
+  finish(std::move(result), false);
 }
 
 void ClientLink::finish(HttpResult result, bool stale) {
   request_.reset();
+  piece_ = nullptr;
   const auto finished = std::exchange(finished_, nullptr);
   if (!open_) close();
   if (finished) finished(std::move(result), stale);
@@ -137,6 +170,8 @@ void ClientLink::close() {
   closed_ = true;
   open_ = false;
   finished_ = nullptr;
+  piece_ = nullptr;
+  if (channel_) channel_->close();
   ErrorCode ignored;  // a socket is closed whatever close() says
   socket_.close(ignored);
   resolver_.cancel();

@@ -2,39 +2,11 @@
 
 #include <doctest/doctest.h>
 
+#include "net/http/client_for_tests.hpp"
 #include "net/http/server_for_tests.hpp"
 
 namespace lockstep::net::testing {
 namespace {
-
-// Runs the client's own io until every call is answered.
-struct Caller {
-  explicit Caller(std::uint16_t port, const std::string& host = "127.0.0.1")
-      : client(std::in_place, io, host, port) {}
-
-  void start(HttpCall call, Duration timeout = seconds(10)) {
-    const std::size_t place = results.size();
-    results.emplace_back();
-    client->call(std::move(call), timeout, [this, place](HttpResult result) {
-      results[place] = std::move(result);
-      order.push_back(place);
-    });
-  }
-  void wait() {
-    io.restart();
-    io.run_for(20s);
-  }
-  HttpResult ask(HttpCall call, Duration timeout = seconds(10)) {
-    start(std::move(call), timeout);
-    wait();
-    return results.back();
-  }
-
-  asio::io_context io{1};
-  std::optional<HttpClient> client;
-  std::vector<HttpResult> results;
-  std::vector<std::size_t> order;
-};
 
 // Takes one connection after another: reads a request of each, says something, and closes.
 class Script {

@@ -4,18 +4,15 @@
 
 #include "net/http/response_text.hpp"
 #include "net/http/stream.hpp"
+#include "net/http/websocket.hpp"
 
 namespace lockstep::net {
 namespace {
 
-// An idle connection holds no more than the first; a busy one reads up to the second at a time.
-constexpr std::size_t smallest_read = 1024;
-constexpr std::size_t largest_read = 32 * 1024;
 // Room for the lines of a chunked body: sizes, extensions, trailers.
 constexpr std::size_t chunk_lines = 8 * 1024;
 // Answers to pipelined requests leave together, up to this many bytes.
 constexpr std::size_t gathered_bytes = 64 * 1024;
-constexpr std::size_t kept_capacity = 8 * 1024;
 constexpr auto linger_time = std::chrono::seconds(2);
 constexpr std::size_t linger_bytes = 8 * 1024 * 1024;
 
@@ -43,12 +40,11 @@ class Reply final : public HttpAnswer::Sink {
 
 }  // namespace
 
-Connection::Connection(std::shared_ptr<Service> service, Socket socket, Client client)
+Connection::Connection(std::shared_ptr<Service> service, std::shared_ptr<HttpChannel> channel,
+                       Client client)
     : service_(std::move(service)),
-      socket_(std::move(socket)),
+      channel_(std::move(channel)),
       client_(std::move(client)),
-      buffer_(service_->options.header_bytes + largest_read + chunk_lines),
-      read_size_(smallest_read),
       linger_left_(linger_bytes) {}
 
 std::shared_ptr<Connection> Connection::self() {
@@ -56,26 +52,40 @@ std::shared_ptr<Connection> Connection::self() {
 }
 
 void Connection::start() {
-  deadline_ = Clock::now() + to_clock(service_->options.idle_time);
-  advance();
+  channel_->serve(self());
+  if (!turned_away_) service_->look_at_seat(*this);
+  if (!channel_->greeting()) return on_greeted();
+  state_ = State::greeting;
+  deadline_ = Clock::now() + (turned_away_ ? linger_time : to_clock(service_->options.header_time));
+  channel_->read();
 }
 
 void Connection::turn_away(HttpResponse response) {
-  finish(response);
+  turned_away_ = true;
+  append_response(out_, response, {});
+  start();
+}
+
+void Connection::on_greeted() {
+  deadline_ = Clock::now() + to_clock(service_->options.idle_time);
+  state_ = turned_away_ ? State::finishing : State::parsing;
   advance();
 }
 
 // The one place that moves from request to request. It is a loop, not a recursion, however many
 // pipelined requests are answered in place.
 void Connection::advance() {
-  if (advancing_) return;
+  if (advancing_ || state_ == State::greeting) return;
   const auto kept = shared_from_this();
   advancing_ = true;
-  while (state_ == State::parsing && !writing_) parse();
+  while (state_ == State::parsing && !channel_->writing()) parse();
   advancing_ = false;
   flush();
-  if (state_ == State::pouring && !writing_) return pour();
-  if (state_ == State::finishing && !writing_) linger();
+  if (state_ == State::closed) return seat.reset();
+  if (state_ == State::streaming) return hand_over();
+  if (channel_->writing()) return;
+  if (state_ == State::pouring) return pour();
+  if (state_ == State::finishing) linger();
 }
 
 // A piece, and then it is the others' turn: a client that reads fast must not hold them up.
@@ -86,28 +96,27 @@ void Connection::pour() {
     state_ = keep_alive_ ? State::parsing : State::finishing;
   } else if (rest_->read(out_)) {
     flush();
-    if (writing_) return;
+    if (channel_->writing()) return;
   } else {
     return close();
   }
-  asio::post(socket_.get_executor(), [self = self()] { self->advance(); });
+  asio::post(channel_->executor(), [self = self()] { self->advance(); });
 }
 
 void Connection::parse() {
-  if (buffer_.size() == 0) return await_bytes();
+  if (channel_->arrived().empty()) return await_bytes();
   if (!parser_) {
     parser_ = std::make_unique<RequestParser>(service_->options);
     continued_ = false;
     deadline_ = Clock::now() + to_clock(service_->options.header_time);
   }
-  const auto bytes = buffer_.cdata();
-  buffer_.consume(parser_->put({static_cast<const char*>(bytes.data()), bytes.size()}));
+  channel_->consume(parser_->put(channel_->arrived()));
   if (parser_->refusal().status != 0) return refuse(parser_->refusal());
   if (parser_->complete()) return deliver();
   if (parser_->headers_complete() && !continued_) {
     continued_ = true;
     deadline_ = Clock::now() + to_clock(service_->options.body_time);
-    if (parser_->wants_continue() && buffer_.size() == 0) {
+    if (parser_->wants_continue() && channel_->arrived().empty()) {
       out_.append("HTTP/1.1 100 Continue\r\n\r\n");
     }
   }
@@ -124,27 +133,49 @@ void Connection::deliver() {
   head_ = request.method == "HEAD";
   request.peer = client_.address;
   request.loopback = client_.loopback;
-  if (wants_stream && service_->accepts && service_->accepts(request) && hand_over()) {
-    return open_stream(service_, std::move(socket_), std::move(request));
-  }
-  if (state_ != State::parsing) return;  // closed meanwhile
+  request.websocket = wants_stream;
+  request.seat = &seat;
+  handshake_ = wants_stream ? std::make_unique<HttpResponse>(answer_handshake(request)) : nullptr;
   state_ = State::handling;
   const std::weak_ptr<Connection> weak = self();
-  service_->handler(std::move(request), HttpAnswer(std::make_shared<Reply>(weak, ++request_)));
+  HttpAnswer reply(std::make_shared<Reply>(weak, ++request_));
+  if (wants_stream && service_->accepts && service_->accepts(request)) {
+    return reply({.status = 101, .stream = std::bind_front(service_->opened, std::move(request))});
+  }
+  service_->handler(std::move(request), std::move(reply));
+  if (state_ != State::closed) service_->look_at_seat(*this);
 }
 
-// Leaves the socket to a WebSocket, unless the client did not wait for the answer to its handshake,
-// or has not read those before it.
-bool Connection::hand_over() {
-  flush();
-  if (writing_ || buffer_.size() != 0 || state_ != State::parsing) return false;
+void Connection::begin_stream(const HttpResponse& response) {
+  websocket_ = response.status == 101;
+  if (!websocket_) {
+    append_response(out_, response, {.head = head_, .endless = true});
+  } else if (!handshake_) {
+    return finish(refusal_response(400, "this is a WebSocket; ask with Upgrade: websocket"));
+  } else if (handshake_->status != 101) {
+    return finish(*handshake_);
+  } else {
+    auto& headers = handshake_->headers;
+    headers.insert(headers.end(), response.headers.begin(), response.headers.end());
+    append_response(out_, *handshake_, {.keep_alive = true});
+  }
+  opened_ = response.stream;
+  state_ = head_ ? State::finishing : State::streaming;
+}
+
+void Connection::hand_over() {
+  channel_->write(out_);  // behind earlier answers, if they are still leaving
   state_ = State::closed;
-  service_->remove(*this);
-  return true;
+  open_stream(service_, *this,
+              {channel_, client_.address, websocket_, std::exchange(opened_, nullptr)});
 }
 
 void Connection::answer(std::uint64_t request, const HttpResponse& response) {
   if (state_ != State::handling || request != request_) return;
+  if (response.stream) {
+    begin_stream(response);
+    return advance();
+  }
   keep_alive_ = keep_alive_ && !service_->draining;
   append_response(out_, response, {.head = head_, .keep_alive = keep_alive_, .old = old_});
   deadline_ = Clock::now() + to_clock(service_->options.idle_time);
@@ -177,80 +208,65 @@ void Connection::linger() {
   state_ = State::lingering;
   deadline_ = Clock::now() + linger_time;
   parser_.reset();
-  ErrorCode error;
-  socket_.shutdown(Socket::shutdown_send, error);
-  if (error) return close();
-  if (reading_) return;
-  buffer_.clear();
-  read();
+  channel_->end();
+  channel_->read();
 }
 
 void Connection::await_bytes() {
   flush();
-  if (writing_ || state_ != State::parsing) return;
+  if (channel_->writing() || state_ != State::parsing) return;
   if (!parser_) {
-    if (buffer_.capacity() > kept_capacity) buffer_.shrink_to_fit();
-    if (out_.capacity() > kept_capacity) std::string().swap(out_);
-    read_size_ = smallest_read;
+    channel_->rest();
+    if (out_.capacity() > HttpChannel::kept_capacity) std::string().swap(out_);
     if (service_->draining) return close();
   }
-  if (buffer_.size() == buffer_.max_size()) {
+  const std::size_t most = service_->options.header_bytes + HttpChannel::largest_read + chunk_lines;
+  if (channel_->arrived().size() >= most) {
     return refuse({400, "a line between the chunks of the body is too long"});
   }
   state_ = State::reading;
-  read();
+  channel_->read();
 }
 
-void Connection::read() {
-  reading_ = true;
-  const std::size_t room = buffer_.max_size() - buffer_.size();
-  socket_.async_read_some(
-      buffer_.prepare(std::min(read_size_, room)),
-      [self = self()](ErrorCode error, std::size_t count) { self->on_read(error, count); });
-}
-
-void Connection::on_read(ErrorCode error, std::size_t count) {
-  reading_ = false;
-  if (state_ == State::closed) return;
-  if (error) {
+void Connection::on_read(HttpChannel::Read outcome, std::size_t count) {
+  if (outcome == HttpChannel::Read::not_tls) {
+    out_.clear();
+    refuse({400, "this port speaks TLS; use https:// in place of http://"});
+    return advance();
+  }
+  if (outcome == HttpChannel::Read::tls_failed) {
+    ++service_->counters.malformed;
+    service_->log.debug("TLS with a client failed",
+                        {{"client", client_.address}, {"reason", channel_->failure()}});
+    return linger();
+  }
+  if (outcome != HttpChannel::Read::some) {
     if (state_ != State::finishing) close();  // finishing still writes, and then lingers
     return;
   }
-  if (count == read_size_) read_size_ = std::min(2 * read_size_, largest_read);
+  if (state_ == State::greeting) return channel_->greeting() ? channel_->read() : on_greeted();
   if (state_ == State::reading) {
-    buffer_.commit(count);
     state_ = State::parsing;
     return advance();
   }
   linger_left_ -= std::min(count, linger_left_);
   if (state_ != State::lingering) return;
-  buffer_.clear();
-  linger_left_ == 0 ? close() : read();
+  linger_left_ == 0 ? close() : channel_->read();
 }
 
 void Connection::flush() {
-  if (writing_ || out_.empty() || state_ == State::closed) return;
-  ErrorCode error;
-  const std::size_t count = socket_.write_some(asio::buffer(out_), error);
-  if (error && error != asio::error::would_block) return close();
-  if (count == out_.size()) return out_.clear();
-  writing_ = true;
-  write_deadline_ = Clock::now() + to_clock(service_->options.body_time);
-  written_.swap(out_);
-  asio::async_write(socket_, asio::buffer(written_) + count,
-                    [self = self()](ErrorCode failure, std::size_t) { self->on_written(failure); });
+  if (channel_->writing() || out_.empty() || state_ == State::closed) return;
+  channel_->write(out_);
+  out_.clear();
+  if (channel_->writing()) std::string().swap(out_);  // a slow client is not to cost twice
 }
 
-void Connection::on_written(ErrorCode error) {
-  writing_ = false;
-  std::string().swap(written_);
-  if (state_ == State::closed) return;
-  if (error) return close();
-  advance();
-}
+void Connection::on_written(ErrorCode error) { error ? close() : advance(); }
 
 void Connection::sweep(Clock::time_point now) {
-  if (writing_ && now >= write_deadline_) {
+  const bool stuck = channel_->writing() &&
+                     now - channel_->writing_since() >= to_clock(service_->options.body_time);
+  if (stuck || (state_ == State::greeting && now >= deadline_)) {
     ++service_->counters.timed_out;
     return close();
   }
@@ -265,14 +281,14 @@ void Connection::sweep(Clock::time_point now) {
 
 void Connection::drain() {
   const bool under_way = parser_ && parser_->headers_complete();
-  if (state_ == State::reading && !under_way) close();
+  if (state_ == State::greeting || (state_ == State::reading && !under_way)) close();
 }
 
 void Connection::close() {
   if (state_ == State::closed) return;
   state_ = State::closed;
-  ErrorCode ignored;  // a socket is closed whatever close() says
-  socket_.close(ignored);
+  channel_->close();
+  if (!advancing_) seat.reset();  // otherwise a handler may be at it
   service_->remove(*this);
 }
 

@@ -4,20 +4,20 @@
 // change places, and no more is held than one request, one answer and one buffer.
 #pragma once
 
-#include <boost/beast/core/flat_buffer.hpp>
 #include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
 
+#include "net/http/channel.hpp"
 #include "net/http/request_parser.hpp"
 #include "net/http/service.hpp"
 
 namespace lockstep::net {
 
-class Connection final : public Session {
+class Connection final : public Session, public HttpChannel::User {
  public:
-  Connection(std::shared_ptr<Service> service, Socket socket, Client client);
+  Connection(std::shared_ptr<Service> service, std::shared_ptr<HttpChannel> channel, Client client);
 
   void start();
   // Instead of start().
@@ -31,10 +31,12 @@ class Connection final : public Session {
 
  private:
   enum class State : std::uint8_t {
+    greeting,   // the handshake of TLS is under way
     parsing,    // what is in the buffer
     reading,    // the buffer holds no whole request
     handling,   // a request waits for its answer
     pouring,    // an answer leaves piece by piece
+    streaming,  // the head of a stream is written, and the stream is about to take over
     finishing,  // no further requests; what is to be sent is on its way
     lingering,  // all is sent; the client is given time to read it before the socket closes
     closed,
@@ -44,37 +46,36 @@ class Connection final : public Session {
   void advance();
   void parse();
   void deliver();
-  bool hand_over();
+  void begin_stream(const HttpResponse& response);
+  void hand_over();
   void refuse(const Refusal& refusal);
   void pour();
   void finish(const HttpResponse& response);
   void linger();
 
   void await_bytes();
-  void read();
-  void on_read(ErrorCode error, std::size_t count);
+  void on_read(HttpChannel::Read outcome, std::size_t count) override;
+  void on_greeted();
   void flush();
-  void on_written(ErrorCode error);
+  void on_written(ErrorCode error) override;
 
   std::shared_ptr<Service> service_;
-  Socket socket_;
+  std::shared_ptr<HttpChannel> channel_;
   Client client_;
-  boost::beast::flat_buffer buffer_;
-  std::unique_ptr<RequestParser> parser_;  // from the first byte of a request to its last
-  std::string out_;                        // not yet given to the socket
-  std::string written_;                    // the socket is taking it
-  std::shared_ptr<HttpBody> rest_;         // while pouring
-  Clock::time_point deadline_;             // of the state: parsing and reading, or lingering
-  Clock::time_point write_deadline_;       // while writing_
-  std::size_t read_size_;
+  std::unique_ptr<RequestParser> parser_;    // from the first byte of a request to its last
+  std::string out_;                          // not yet given to the socket
+  std::shared_ptr<HttpBody> rest_;           // while pouring
+  std::unique_ptr<HttpResponse> handshake_;  // what answers the latest request's, if it has one
+  std::function<void(std::shared_ptr<HttpStream>)> opened_;  // while streaming
+  Clock::time_point deadline_;  // of the state: greeting, parsing and reading, or lingering
   std::size_t linger_left_;
   std::uint64_t request_ = 0;  // number of the latest
   State state_ = State::parsing;
-  bool advancing_ = false;  // advance() is on the stack
-  bool reading_ = false;    // a read is under way
-  bool writing_ = false;    // a write is under way
-  bool continued_ = false;  // the headers of this request were seen
-  bool keep_alive_ = true;  // these three: of the latest request
+  bool advancing_ = false;    // advance() is on the stack
+  bool continued_ = false;    // the headers of this request were seen
+  bool turned_away_ = false;  // `out_` holds its only answer
+  bool websocket_ = false;    // the stream is one
+  bool keep_alive_ = true;    // these three: of the latest request
   bool head_ = false;
   bool old_ = false;
 };

@@ -45,6 +45,10 @@ std::size_t RequestParser::put(std::string_view bytes) {
     while (used < bytes.size() && (bytes[used] == '\r' || bytes[used] == '\n')) ++used;
     header_bytes_ += used;
     if (header_bytes_ > header_limit_) refuse_headers(bytes);
+    // A handshake of TLS has no empty line, for which Beast would wait.
+    if (bytes.starts_with("\x16\x03")) {
+      refuse(400, "this port speaks no TLS; use http:// in place of https://");
+    }
   }
   // Beast takes one step a call: the headers, a chunk's header, a piece of the body.
   while (refusal_.status == 0 && !is_done() && used < bytes.size()) {

@@ -12,7 +12,7 @@ constexpr std::uint64_t largest_body = 64 * 1024 * 1024;
 
 }  // namespace
 
-ResponseParser::ResponseParser(bool head) {
+ResponseParser::ResponseParser(bool head, bool endless) : endless_(endless) {
   header_limit(largest_header);
   body_limit(largest_body);
   skip(head);
@@ -38,6 +38,7 @@ void ResponseParser::put_end(ErrorCode& error) {
 
 void ResponseParser::on_response_impl(int status, Text, int, ErrorCode&) {
   result_.status = static_cast<unsigned>(status);
+  if (endless_ && status == 200) body_limit(UINT64_MAX);
 }
 
 void ResponseParser::on_field_impl(http::field, Text name, Text value, ErrorCode&) {

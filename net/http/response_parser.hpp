@@ -12,7 +12,8 @@ namespace lockstep::net {
 class ResponseParser final : private boost::beast::http::basic_parser<false> {
  public:
   // `head`: the request was HEAD, so that no body follows whatever the headers say.
-  explicit ResponseParser(bool head);
+  // `endless`: a body of status 200 has no limit, since it is taken away as it comes.
+  ResponseParser(bool head, bool endless);
 
   // Takes what it can; returns how much.
   std::size_t put(std::string_view bytes, ErrorCode& error);
@@ -21,6 +22,10 @@ class ResponseParser final : private boost::beast::http::basic_parser<false> {
 
   [[nodiscard]] bool complete() const { return is_done(); }
   [[nodiscard]] bool begun() const { return got_some(); }
+  // An endless body has begun.
+  [[nodiscard]] bool flowing() const {
+    return endless_ && headers_complete_ && result_.status == 200;
+  }
   // REQUIRES: complete().
   [[nodiscard]] bool keep_alive() const { return basic_parser::keep_alive(); }
   [[nodiscard]] bool interim() const { return result_.status < 200 && result_.status != 101; }
@@ -41,6 +46,7 @@ class ResponseParser final : private boost::beast::http::basic_parser<false> {
   void on_finish_impl(ErrorCode&) override {}
 
   HttpResult result_;
+  bool endless_;
   bool headers_complete_ = false;
 };
 

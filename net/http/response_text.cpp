@@ -30,9 +30,10 @@ void append_response(std::string& out, const HttpResponse& response, const Respo
   const auto reason =
       boost::beast::http::obsolete_reason(boost::beast::http::int_to_status(response.status));
   out.append(" ").append(reason.data(), reason.size()).append("\r\n");
-  const bool without_body = response.status == 204 || response.status == 304;
-  if (!without_body) {
-    if (!response.type.empty()) append_line(out, "Content-Type", response.type);
+  const bool without_body =
+      response.status == 101 || response.status == 204 || response.status == 304;
+  if (!without_body && !response.type.empty()) append_line(out, "Content-Type", response.type);
+  if (!without_body && !form.endless) {
     out.append("Content-Length: ");
     append_number(out, response.rest ? response.rest->size() : response.body.size());
     out.append("\r\n");

@@ -12,6 +12,7 @@ struct ResponseForm {
   bool head = false;        // the request was HEAD: the length of the body, without it
   bool keep_alive = false;  // the connection stays open
   bool old = false;         // to an HTTP/1.0 client, which has to be told that it stays open
+  bool endless = false;     // the body has no length, and ends with the connection
 };
 
 // A line break within a header goes out as a space: nobody adds headers through a value.

@@ -4,9 +4,11 @@
 #include <optional>
 #include <stdexcept>
 
+#include "core/base/check.hpp"
 #include "net/address.hpp"
 #include "net/http/connection.hpp"
 #include "net/http/response_text.hpp"
+#include "net/http/tls_context.hpp"
 
 namespace lockstep::net {
 namespace {
@@ -64,6 +66,7 @@ class HttpServer::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(asio::io_context& io, HttpOptions options, Handler handler, Log& log)
       : io_(io),
+        tls_(options.tls),
         acceptor_(listen(io, options.host, options.port)),
         port_(acceptor_.local_endpoint().port()),
         retry_(io),
@@ -73,6 +76,10 @@ class HttpServer::Impl : public std::enable_shared_from_this<Impl> {
   void accept();
   void drain(std::function<void()> done);
   void close();
+  void renew_tls(const ServerCertificate& certificate) {
+    check(tls_.has_value(), "only a server that speaks TLS renews its certificate");
+    tls_ = TlsContext(certificate);
+  }
 
   [[nodiscard]] const std::shared_ptr<Service>& service() const { return service_; }
   [[nodiscard]] std::uint16_t port() const { return port_; }
@@ -84,6 +91,7 @@ class HttpServer::Impl : public std::enable_shared_from_this<Impl> {
   void report_drained();
 
   asio::io_context& io_;
+  std::optional<TlsContext> tls_;
   Acceptor acceptor_;
   std::uint16_t port_;
   asio::steady_timer retry_;
@@ -111,11 +119,12 @@ void HttpServer::Impl::welcome(Socket socket) {
   if (error) return;  // The client is gone already.
   ++service_->counters.accepted;
   const std::size_t open = service_->sessions.size();
-  const bool full = open >= service_->options.connections;
+  const bool full = open >= service_->options.connections && !service_->make_room();
   if (full) ++service_->counters.refused;
   if (full && open >= service_->options.connections + turned_away_at_once) return;
+  auto channel = std::make_shared<HttpChannel>(std::move(socket), tls_ ? tls_->session() : nullptr);
   const auto connection =
-      std::make_shared<Connection>(service_, std::move(socket), describe(endpoint));
+      std::make_shared<Connection>(service_, std::move(channel), describe(endpoint));
   service_->add(connection);
   sweep_later();
   full ? connection->turn_away(too_many_connections()) : connection->start();
@@ -154,7 +163,7 @@ void HttpServer::Impl::drain(std::function<void()> done) {
   ErrorCode ignored;  // a socket is closed whatever close() says
   acceptor_.close(ignored);
   retry_.cancel();
-  // Later, since a connection that becomes a WebSocket is off the list for a moment.
+  // Later, since `done` may be the end of this server.
   service_->emptied = [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (self) asio::post(self->io_, [self] { self->report_drained(); });
@@ -172,6 +181,7 @@ void HttpServer::Impl::report_drained() {
 void HttpServer::Impl::close() {
   drained_ = nullptr;
   service_->emptied = nullptr;
+  service_->gone = true;
   service_->draining = true;
   ErrorCode ignored;  // a socket is closed whatever close() says
   acceptor_.close(ignored);
@@ -190,6 +200,7 @@ void HttpServer::on_stream(StreamHandler accepts, StreamOpened opened) {
   impl_->service()->accepts = std::move(accepts);
   impl_->service()->opened = std::move(opened);
 }
+void HttpServer::renew_tls(const ServerCertificate& certificate) { impl_->renew_tls(certificate); }
 void HttpServer::drain(std::function<void()> done) { impl_->drain(std::move(done)); }
 
 HttpCounters HttpServer::counters() const {

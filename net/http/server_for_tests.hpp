@@ -64,8 +64,9 @@ class LongBody final : public HttpBody {
 };
 
 // /later answers in a few milliseconds, /drop never, /hold when told, /big with 32 MiB, /pour with
-// as much in pieces, /pour_nothing with none, /break with half of it; all else
-// answers at once with the method, the path, the query and the body.
+// as much in pieces, /pour_nothing with none, /break with half of it; /stream is a
+// WebSocket and /events an endless body; all else answers at once with the method, the path, the
+// query and the body. With ?seat a connection takes one.
 class TestServer {
  public:
   explicit TestServer(HttpOptions options = {}) {
@@ -84,6 +85,7 @@ class TestServer {
   ~TestServer() {
     on_io([this] {
       held.clear();
+      streams.clear();
       server.reset();
       work_.reset();
     });
@@ -96,10 +98,25 @@ class TestServer {
     return on_io([this] { return server->counters(); });
   }
 
+  bool opened(std::size_t count) {
+    return eventually([&] { return on_io([&] { return streams.size(); }) == count; });
+  }
+  bool open() {
+    return on_io([this] { return streams.at(0)->open(); });
+  }
+  HttpResponse stream_response(bool websocket) {
+    return {.status = websocket ? 101U : 200U,
+            .type = "text/event-stream",
+            .headers = {{"Cache-Control", "no-store"}},
+            .stream = [this](std::shared_ptr<HttpStream> stream) { streams.push_back(stream); }};
+  }
+
   asio::io_context io{1};
   Records log;
   std::optional<HttpServer> server;
   std::vector<HttpAnswer> held;
+  std::vector<std::shared_ptr<HttpStream>> streams;
+  std::shared_ptr<int> seat = std::make_shared<int>();  // is shared with each that took one
   std::uint16_t port = 0;
 
  private:
@@ -109,6 +126,9 @@ class TestServer {
     response.body = request.method + " " + request.path;
     for (const auto& [name, value] : request.query) response.body += " " + name + "=" + value;
     if (!request.body.empty()) response.body += "\n" + request.body;
+    if (request.parameter("seat") != nullptr) *request.seat = seat;
+    if (request.path == "/stream") return answer(stream_response(true));
+    if (request.path == "/events") return answer(stream_response(false));
     if (request.path == "/drop") return;
     if (request.path == "/hold") return held.push_back(std::move(answer));
     if (request.path == "/big") response.body.assign(std::size_t{32} << 20, 'x');

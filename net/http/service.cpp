@@ -1,5 +1,7 @@
 #include "net/http/service.hpp"
 
+#include <utility>
+
 #include "core/base/check.hpp"
 
 namespace lockstep::net {
@@ -13,12 +15,38 @@ void Service::remove(Session& session) {
   const std::size_t place = session.place_;
   check(place < sessions.size() && sessions[place].get() == &session, "the session is listed");
   const auto kept = std::move(sessions[place]);  // until its place is filled
+  if (session.standing_) standing.erase(*std::exchange(session.standing_, std::nullopt));
   if (place + 1 < sessions.size()) {
     sessions[place] = std::move(sessions.back());
     sessions[place]->place_ = place;
   }
   sessions.pop_back();
   if (sessions.empty() && emptied) emptied();
+}
+
+void Service::replace(Session& session, std::shared_ptr<Session> next) {
+  next->place_ = session.place_;
+  next->seat = std::move(session.seat);
+  next->standing_ = std::exchange(session.standing_, std::nullopt);
+  if (next->standing_) **next->standing_ = next.get();
+  sessions[session.place_].swap(next);
+}
+
+void Service::look_at_seat(Session& session) {
+  // A pointer that owns something and points to nothing fills a seat as well.
+  const bool seated = session.seat != nullptr || session.seat.use_count() != 0;
+  if (seated && session.standing_) {
+    standing.erase(*std::exchange(session.standing_, std::nullopt));
+  } else if (!seated && !session.standing_) {
+    session.standing_ = standing.insert(standing.end(), &session);
+  }
+}
+
+bool Service::make_room() {
+  if (standing.empty() || !options.makes_room || !options.makes_room()) return false;
+  ++counters.evicted;
+  standing.front()->shared_from_this()->close();
+  return true;
 }
 
 void Service::each(const std::function<void(Session&)>& visit) {

@@ -4,17 +4,16 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "net/http/channel.hpp"
 #include "net/http/server.hpp"
 
 namespace lockstep::net {
-
-// A concrete executor: the type-erased one costs an indirection and a copy at every step.
-using Socket = asio::basic_stream_socket<asio::ip::tcp, asio::io_context::executor_type>;
-using Clock = std::chrono::steady_clock;
 
 inline Clock::duration to_clock(Duration duration) {
   return std::chrono::nanoseconds(duration.ns());
@@ -37,9 +36,12 @@ class Session : public std::enable_shared_from_this<Session> {
   virtual void drain() = 0;                       // ends itself when what is under way is done
   virtual void close() = 0;                       // at once
 
+  std::shared_ptr<void> seat;  // HttpRequest::seat
+
  private:
   friend struct Service;
-  std::size_t place_ = 0;  // in Service::sessions
+  std::size_t place_ = 0;                                  // in Service::sessions
+  std::optional<std::list<Session*>::iterator> standing_;  // in Service::standing
 };
 
 struct Service {
@@ -48,6 +50,12 @@ struct Service {
 
   void add(std::shared_ptr<Session> session);
   void remove(Session& session);
+  // `next` gets the place, the seat and the age of `session`.
+  void replace(Session& session, std::shared_ptr<Session> next);
+  // After its seat may have changed: whether it can be closed to make room.
+  void look_at_seat(Session& session);
+  // Closes the oldest session without a seat, if the options want that; whether it did.
+  [[nodiscard]] bool make_room();
   void each(const std::function<void(Session&)>& visit);  // which may remove the one it is given
 
   const HttpOptions options;
@@ -57,7 +65,9 @@ struct Service {
   Log& log;
   HttpCounters counters;
   bool draining = false;
+  bool gone = false;  // the server is destroyed, and perhaps whoever it would call
   std::vector<std::shared_ptr<Session>> sessions;
+  std::list<Session*> standing;   // those with an empty seat, the oldest first
   std::function<void()> emptied;  // the last session was removed
 };
 

@@ -1,136 +1,241 @@
 #include "net/http/stream.hpp"
 
-#include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/http/empty_body.hpp>
-#include <boost/beast/http/message.hpp>
-#include <boost/beast/websocket/stream.hpp>
 #include <chrono>
-#include <deque>
+#include <utility>
+
+#include "net/http/websocket.hpp"
 
 namespace lockstep::net {
 namespace {
 
-namespace beast = boost::beast;
-namespace websocket = boost::beast::websocket;
-
-// What a client may say in one message. It is dropped, but has to be read.
-constexpr std::size_t largest_message = 16 * 1024;
-// For the client's answer to a close, and for it to close its side.
+// For the client to read the last words and close its side.
 constexpr auto goodbye_time = std::chrono::seconds(2);
+// What is sent in one turn of `io` leaves together, up to this many bytes.
+constexpr std::size_t burst_bytes = 64 * 1024;
 
-class Stream final : public Session, public HttpStream {
+class Stream final : public Session, public HttpStream, public HttpChannel::User {
  public:
-  Stream(std::shared_ptr<Service> service, Socket socket, HttpRequest request)
-      : service_(std::move(service)), request_(std::move(request)), socket_(std::move(socket)) {}
+  Stream(std::shared_ptr<Service> service, StreamStart& start)
+      : service_(std::move(service)),
+        executor_(start.channel->executor()),
+        channel_(std::move(start.channel)),
+        client_(std::move(start.client)),
+        websocket_(start.websocket) {}
 
-  void start();
+  void start(const std::function<void(std::shared_ptr<HttpStream>)>& opened);
+
   void send(std::string text) override;
-  [[nodiscard]] bool open() const override { return open_; }
-  void sweep(Clock::time_point) override {}  // Beast pings, and closes who does not answer
-  void drain() override;
+  [[nodiscard]] bool open() const override { return state_ == State::open; }
+  [[nodiscard]] std::size_t backlog() const override {
+    return channel_ ? out_.size() + channel_->backlog() : 0;
+  }
+  void on_room(std::function<void()> call) override {
+    if (open()) on_room_ = std::move(call);
+  }
+  void on_message(std::function<void(std::string)> call) override {
+    if (open()) on_message_ = std::move(call);
+  }
+  void on_close(std::function<void()> call) override;
+  void end() override { leave(Goodbye::done); }
+
+  void sweep(Clock::time_point now) override;
+  void drain() override { leave(Goodbye::going_away); }
   void close() override;
 
  private:
+  enum class State : std::uint8_t { open, leaving, closed };
+
   [[nodiscard]] std::shared_ptr<Stream> self() {
     return std::static_pointer_cast<Stream>(shared_from_this());
   }
-  void read();
-  void write();
-  void say_goodbye();
+  void on_read(HttpChannel::Read outcome, std::size_t count) override;
+  void on_written(ErrorCode error) override;
+  void listen();
+  [[nodiscard]] bool hear_frame();
+  [[nodiscard]] bool keeps_up();
+  void give_up();
+  void flush();
+  void flush_soon();
+  void tell_room();
+  void leave(Goodbye why);
+  void part_soon();
+  void part();
 
   std::shared_ptr<Service> service_;
-  HttpRequest request_;
-  websocket::stream<Socket, false> socket_;  // false: without permessage-deflate
-  beast::flat_buffer buffer_;
-  std::deque<std::string> waiting_;  // the first is being written
-  std::size_t waiting_bytes_ = 0;
-  bool open_ = false;
-  bool leaving_ = false;  // draining: closes when all is written
-  bool closed_ = false;
+  asio::io_context::executor_type executor_;
+  std::shared_ptr<HttpChannel> channel_;  // null when closed
+  std::string client_;
+  bool websocket_;
+  FrameReader frames_;
+  std::string out_;  // not yet given to the channel
+  std::function<void()> on_room_;
+  std::function<void(std::string)> on_message_;
+  std::function<void()> on_close_;
+  // Open: when the client last said something. Leaving: when the last words left.
+  Clock::time_point since_ = Clock::now();
+  State state_ = State::open;
+  bool flushing_ = false;  // a flush is posted
+  bool pinged_ = false;    // since the client last said something
 };
 
-void Stream::start() {
-  socket_.set_option(websocket::stream_base::timeout{to_clock(service_->options.header_time),
-                                                     to_clock(service_->options.idle_time), true});
-  socket_.read_message_max(largest_message);
-  socket_.text(true);
-  beast::http::request<beast::http::empty_body> handshake;
-  handshake.method(beast::http::verb::get);
-  handshake.target("/");
-  for (const auto& [name, value] : request_.headers) handshake.insert(name, value);
-  socket_.async_accept(handshake, [self = self()](ErrorCode error) {
-    if (self->closed_) return;
-    if (error) return self->close();
-    self->open_ = true;
-    self->read();
-    if (self->service_->opened) self->service_->opened(self->request_, self);
-    if (self->leaving_) self->say_goodbye();
-  });
+void Stream::start(const std::function<void(std::shared_ptr<HttpStream>)>& opened) {
+  channel_->serve(self());
+  opened(self());
+  if (service_->draining) drain();
+  // Later, since a client's first message may be there already, and `opened` is not to be
+  // surprised.
+  asio::post(executor_, [self = self()] { self->listen(); });
 }
 
-void Stream::read() {
-  socket_.async_read(buffer_, [self = self()](ErrorCode error, std::size_t) {
-    if (self->closed_) return;
-    if (error) return self->close();
-    self->buffer_.clear();
-    self->read();
-  });
+void Stream::on_read(HttpChannel::Read outcome, std::size_t) {
+  if (outcome != HttpChannel::Read::some) return close();
+  if (open()) since_ = Clock::now();
+  pinged_ = false;
+  listen();
+}
+
+// An endless body is listened to as well: that is how its client's leaving is noticed.
+void Stream::listen() {
+  while (open() && websocket_ && hear_frame()) {
+  }
+  if (!channel_) return;
+  if (!open() || !websocket_) channel_->consume(channel_->arrived().size());
+  channel_->rest();
+  channel_->read();
+}
+
+bool Stream::hear_frame() {
+  using Kind = FrameReader::Heard::Kind;
+  FrameReader::Heard heard = frames_.read(channel_->arrived());
+  channel_->consume(heard.used);
+  if (heard.kind == Kind::goodbye) leave(heard.why);
+  if (heard.kind == Kind::ping && keeps_up()) {
+    append_frame(out_, Opcode::pong, heard.text);
+    flush_soon();
+  }
+  if (heard.kind == Kind::message && on_message_) {
+    const auto call = on_message_;  // which may replace itself
+    call(std::move(heard.text));
+  }
+  return heard.kind != Kind::incomplete;
 }
 
 void Stream::send(std::string text) {
-  if (!open_) return;
-  // With room for the bookkeeping: many empty messages are bounded as well.
-  waiting_bytes_ += text.size() + sizeof(std::string);
-  waiting_.push_back(std::move(text));
-  if (waiting_bytes_ > largest_backlog) {
-    service_->log.info("a stream was closed: its client does not read",
-                       {{"client", request_.peer}, {"waiting_bytes", waiting_bytes_}});
-    return close();
+  if (!open() || !keeps_up()) return;
+  if (websocket_) {
+    append_frame(out_, Opcode::text, text);
+  } else if (out_.empty()) {
+    out_ = std::move(text);
+  } else {
+    out_ += text;
   }
-  if (waiting_.size() == 1) write();
+  flush_soon();
 }
 
-void Stream::write() {
-  socket_.async_write(asio::buffer(waiting_.front()),
-                      [self = self()](ErrorCode error, std::size_t) {
-                        if (self->closed_) return;
-                        if (error) return self->close();
-                        self->waiting_bytes_ -= self->waiting_.front().size() + sizeof(std::string);
-                        self->waiting_.pop_front();
-                        if (!self->waiting_.empty()) return self->write();
-                        if (self->leaving_) self->say_goodbye();
-                      });
+bool Stream::keeps_up() {
+  if (backlog() > largest_backlog) give_up();
+  return open();
 }
 
-void Stream::say_goodbye() {
-  open_ = false;
-  socket_.set_option(websocket::stream_base::timeout{goodbye_time, goodbye_time, false});
-  socket_.async_close(websocket::close_code::going_away,
-                      [self = self()](ErrorCode) { self->close(); });
+void Stream::give_up() {
+  service_->log.info("a stream was closed: its client does not read",
+                     {{"client", client_}, {"waiting_bytes", backlog()}});
+  close();
 }
 
-void Stream::drain() {
-  leaving_ = true;
-  if (open_ && waiting_.empty()) say_goodbye();
+void Stream::flush() {
+  channel_->write(out_);
+  out_.clear();
+  if (out_.capacity() > HttpChannel::kept_capacity) std::string().swap(out_);
+}
+
+void Stream::flush_soon() {
+  if (out_.size() >= burst_bytes) flush();
+  if (std::exchange(flushing_, true)) return;
+  asio::post(executor_, [self = self()] {
+    self->flushing_ = false;
+    if (!self->open()) return;
+    self->flush();
+    self->tell_room();
+  });
+}
+
+void Stream::on_written(ErrorCode error) {
+  if (error) return close();
+  if (open()) return tell_room();
+  since_ = Clock::now();
+}
+
+void Stream::tell_room() {
+  if (!on_room_ || backlog() != 0) return;
+  const auto call = on_room_;  // which may replace itself
+  call();
+}
+
+void Stream::leave(Goodbye why) {
+  if (!open()) return;
+  state_ = State::leaving;
+  since_ = Clock::now();
+  if (websocket_) append_goodbye(out_, why);
+  flush();
+  channel_->end();
+}
+
+void Stream::sweep(Clock::time_point now) {
+  const HttpOptions& options = service_->options;
+  if (channel_->writing()) {
+    if (now - channel_->moved() < to_clock(options.body_time)) return;
+    ++service_->counters.timed_out;
+    return give_up();
+  }
+  if (!open()) {
+    if (now - since_ >= goodbye_time) close();
+    return;
+  }
+  // A client that is gone without a word is found by a ping that it does not answer.
+  if (!websocket_ || now - since_ < to_clock(options.idle_time) / 2) return;
+  if (std::exchange(pinged_, true)) return close();
+  since_ = now;
+  append_frame(out_, Opcode::ping, {});
+  flush_soon();
 }
 
 void Stream::close() {
-  if (closed_) return;
-  closed_ = true;
-  open_ = false;
-  ErrorCode ignored;  // a socket is closed whatever close() says
-  beast::get_lowest_layer(socket_).close(ignored);
+  if (state_ == State::closed) return;
+  const auto kept = self();
+  state_ = State::closed;
+  std::exchange(channel_, nullptr)->close();
+  std::string().swap(out_);
+  part_soon();
   service_->remove(*this);
+}
+
+void Stream::on_close(std::function<void()> call) {
+  on_close_ = std::move(call);
+  if (state_ == State::closed) part_soon();
+}
+
+// Later, since whoever sends may be going through a list that its callback changes.
+void Stream::part_soon() {
+  if (service_->gone) return part();
+  asio::post(executor_, [self = self()] { self->part(); });
+}
+
+void Stream::part() {
+  const auto call = std::exchange(on_close_, nullptr);
+  on_room_ = nullptr;
+  on_message_ = nullptr;
+  if (call && !service_->gone) call();
+  seat.reset();
 }
 
 }  // namespace
 
-void open_stream(std::shared_ptr<Service> service, Socket socket, HttpRequest request) {
-  auto& shared = *service;
-  const auto stream =
-      std::make_shared<Stream>(std::move(service), std::move(socket), std::move(request));
-  shared.add(stream);
-  stream->start();
+void open_stream(std::shared_ptr<Service> service, Session& connection, StreamStart start) {
+  Service& shared = *service;
+  const auto stream = std::make_shared<Stream>(std::move(service), start);
+  shared.replace(connection, stream);
+  stream->start(start.opened);
 }
 
 }  // namespace lockstep::net
