@@ -21,9 +21,6 @@ constexpr std::string_view name_of(Reads reads) {
 }
 constexpr std::size_t enumerator_count(Reads) { return 3; }
 
-// What a message between members carries, with room for what is around it.
-inline constexpr std::uint64_t largest_value = std::uint64_t{31} * 1024 * 1024;
-
 struct Config {
   raft::Config raft;
   Reads reads = Reads::read_index;
@@ -38,6 +35,7 @@ struct Config {
   // Where the log names the members: what this server puts into a Tick when it leads.
   Duration session_idle = usual_session_idle;
   std::uint64_t max_answer_bytes = 64 * 1024 * 1024;
+  std::uint64_t watch_bytes = 16 * 1024 * 1024;  // of the latest changes, kept for watches
   friend bool operator==(const Config&, const Config&) = default;
 };
 

@@ -4,6 +4,11 @@ namespace lockstep::kv {
 
 const std::string& key_in(const Operation& operation) {
   static const std::string none;
+  if (const auto* asked = std::get_if<Authorized>(&operation)) {
+    if (const auto* range = std::get_if<Range>(&asked->action)) return range->span.key;
+    const auto* const wish = std::get_if<Transaction>(&asked->action);
+    return wish == nullptr || wish->then.empty() ? none : wish->then.front().key;
+  }
   const auto key = [](const auto& one) -> const std::string& {
     if constexpr (requires { one.key; }) return one.key;
     return none;

@@ -11,6 +11,9 @@
 #include "core/base/describe.hpp"
 #include "core/base/machine.hpp"
 #include "core/fencing/action.hpp"
+#include "core/kv/actions.hpp"
+#include "core/kv/fence.hpp"
+#include "core/kv/outcomes.hpp"
 
 namespace lockstep::kv {
 
@@ -61,18 +64,6 @@ struct CompareAndSet {
   friend bool operator==(const CompareAndSet&, const CompareAndSet&) = default;
 };
 // What follows needs raft::fencing_level (fences.hpp, guarded.hpp).
-
-// A token, and who gave it out. Those of different issuers have nothing to do with one another.
-struct Fence {
-  std::string issuer;
-  fencing::Token token;
-  static constexpr std::string_view name = "fence";
-  static constexpr void fields(auto& self, auto&& visit) {
-    visit("issuer", self.issuer);
-    visit("token", self.token);
-  }
-  friend bool operator==(const Fence&, const Fence&) = default;
-};
 
 // This token, or the next free one of its epoch, takes the place of all that its issuer gave out.
 // Issued tells which.
@@ -130,23 +121,25 @@ struct TakeOver {
 };
 
 // In the log an alternative is its place here: add at the end only.
-using Operation =
-    std::variant<Put, Get, Delete, Append, CompareAndSet, Grant, Fenced, Guard, TakeOver>;
+using Operation = std::variant<Put, Get, Delete, Append, CompareAndSet, Grant, Fenced, Guard,
+                               TakeOver, Authorized>;
 
 [[nodiscard]] constexpr bool needs_fencing(const Operation& operation) {
   return std::holds_alternative<Grant>(operation) || std::holds_alternative<Fenced>(operation) ||
          std::holds_alternative<Guard>(operation) || std::holds_alternative<TakeOver>(operation);
 }
 
-// Empty where it has none.
+// Empty where it has none; of a transaction, that of its first step.
 [[nodiscard]] const std::string& key_in(const Operation& operation);
 
 [[nodiscard]] constexpr bool is_read(const Operation& operation) {
-  return std::holds_alternative<Get>(operation);
+  const auto* const asked = std::get_if<Authorized>(&operation);
+  return asked != nullptr ? only_reads(asked->action) : std::holds_alternative<Get>(operation);
 }
 
 // Bytes that it writes; 0 for those that write none.
 [[nodiscard]] constexpr std::size_t value_size(const Operation& operation) {
+  if (const auto* asked = std::get_if<Authorized>(&operation)) return bytes_in(asked->action);
   const auto size = [](const auto& one) -> std::size_t {
     if constexpr (requires { one.value.size(); }) return one.value.size();
     if constexpr (requires { one.value->size(); }) return one.value ? one.value->size() : 0;
@@ -199,6 +192,8 @@ struct FencedOut {
   friend bool operator==(const FencedOut&, const FencedOut&) = default;
 };
 
-using Result = std::variant<Done, Found, Missing, Swapped, NotSwapped, Issued, FencedOut>;
+// A plain operation is Refused where the store is closed (tokens.hpp).
+using Result = std::variant<Done, Found, Missing, Swapped, NotSwapped, Issued, FencedOut, Committed,
+                            Page, Followed, Refused>;
 
 }  // namespace lockstep::kv

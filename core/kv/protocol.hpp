@@ -103,9 +103,16 @@ struct Tick {
   friend bool operator==(const Tick&, const Tick&) = default;
 };
 
+// A leader's entry, once the cluster is at raft::revisions_level: keys have revisions from here on.
+struct BeginRevisions {
+  static constexpr std::string_view name = "begin_revisions";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(const BeginRevisions&, const BeginRevisions&) = default;
+};
+
 // What the log holds. The first two are at their places in Request, so such a request is its own
 // command.
-using Command = std::variant<ClientRequest, OpenSession, Tick>;
+using Command = std::variant<ClientRequest, OpenSession, Tick, BeginRevisions>;
 
 // Replies. Each echoes the serial it answers; 0 where the request has none.
 

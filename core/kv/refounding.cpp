@@ -35,11 +35,13 @@ raft::Record Refounding::begin(raft::Member member, raft::ClusterId cluster,
 raft::Record Refounding::add(std::vector<Saved>&& part) {
   std::erase_if(part, [](const Saved& saved) {
     return std::holds_alternative<SavedSession>(saved) ||
-           std::holds_alternative<SavedVersion>(saved);
+           std::holds_alternative<SavedVersion>(saved) || std::holds_alternative<SavedOwner>(saved);
   });
   for (Saved& saved : part) {
     // A token took an entry, so the old cluster's numbers are below this index.
     if (auto* fences = std::get_if<Fences>(&saved)) fences->begin_anew(index_.value());
+    // A lock may have changed hands since: its earlier holder must not go on with it.
+    if (auto* one = std::get_if<SavedLease>(&saved)) one->lease = {Duration{}, one->lease.owner};
   }
   std::string state;
   wire::encode(part, state);

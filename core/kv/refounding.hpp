@@ -1,7 +1,7 @@
 // The log of a new cluster of one member, with the values of an old one: for restore and recover.
 //
-// It has no sessions or grants, so old clients are refused. Its records are one snapshot: behind
-// another log they count with the last of them, and not before.
+// It has no sessions, grants or leases, so old clients are refused. Its records are one snapshot:
+// behind another log they count with the last of them, and not before.
 #pragma once
 
 #include <cstdint>

@@ -66,7 +66,10 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
   if (applied_ != raft_.commit()) apply_committed(out);
   if (office_ != raft::Term{}) leave_office(out);
   if (reads_ready_) answer_reads(out);
-  if (raft_.configured_at() != raft::LogIndex{}) tend_snapshot(now, out);
+  if (raft_.configured_at() == raft::LogIndex{}) return;
+  if (raft_.configuration().level >= raft::revisions_level && !store_.has_revisions())
+    begin_revisions(now, out);
+  tend_snapshot(now, out);
 }
 
 Replica::Asker Replica::ask(Instant now, RequestId id, const Request& request, Out& out) {
@@ -94,9 +97,14 @@ Replica::Asker Replica::ask(Instant now, RequestId id, const Request& request, O
     answer(out, id, NotLeader{asker.serial, raft_.leader()});
     return asker;
   }
-  const auto* const get = asked == nullptr ? nullptr : std::get_if<Get>(&asked->operation);
-  if (get != nullptr) {
-    read(now, id, asked->serial, *get, out);
+  // An action stands behind the beginning of revisions in the log, or reads behind it.
+  if (asked != nullptr && std::holds_alternative<Authorized>(asked->operation) &&
+      !store_.has_revisions() && (began_revisions_ != raft_.term() || is_read(asked->operation))) {
+    answer(out, id, Busy{asked->serial});
+    return asker;
+  }
+  if (asked != nullptr && is_read(asked->operation)) {
+    read(now, id, asked->serial, asked->operation, out);
     return asker;
   }
   take_office();
@@ -120,7 +128,7 @@ void Replica::take_office() {
 bool Replica::settle(RequestId id, const ClientRequest& request, Out& out) {
   auto reply = store_.known(request);
   if (!reply) {
-    if (const auto index = underway_.find(request)) {
+    if (const auto index = underway_.find(request); index && store_.may_join(request)) {
       wait_for(*index, id, request.serial);
       return true;
     }
@@ -130,14 +138,23 @@ bool Replica::settle(RequestId id, const ClientRequest& request, Out& out) {
   return reply.has_value();
 }
 
-void Replica::read(Instant now, RequestId id, Serial serial, const Get& get, Out& out) {
+void Replica::read(Instant now, RequestId id, Serial serial, const Operation& read, Out& out) {
   if (config_.reads == Reads::local) {
-    answer(out, id, Completed{serial, store_.read(get.key)});
+    answer(out, id, Completed{serial, look(read)});
     return;
   }
   ++last_round_;
-  reads_.push_back({last_round_, id, serial, get.key});
+  reads_.push_back({last_round_, id, serial, read});
   raft_.request(now, last_round_, raft::Read{}, said_);
+}
+
+Result Replica::look(const Operation& read) const {
+  const auto* const asked = std::get_if<Authorized>(&read);
+  if (asked == nullptr)
+    return store_.tokens().is_closed() ? Refused{Why::unknown_token} : store_.read(key_in(read));
+  if (const auto refused = store_.tokens().refusal(asked->by, asked->action)) return *refused;
+  if (const auto* range = std::get_if<Range>(&asked->action)) return store_.page(*range, applied_);
+  return feed_.follow(std::get<Follow>(asked->action), applied_);
 }
 
 // What an append leaves depends on everything before it in the log. Where that may matter it is
@@ -228,7 +245,7 @@ void Replica::apply_committed(Out& out) {
     std::optional<Reply> reply;
     if (entry.kind == raft::EntryKind::command &&
         wire::decode_into(entry.command.view(), command)) {
-      reply = store_.apply(applied_, command);
+      reply = store_.apply(applied_, command, &feed_);
       if (const auto* request = std::get_if<ClientRequest>(&command)) underway_.applied(*request);
     }
     for (; waiting != writes_.end() && waiting->index == applied_; ++waiting) {
@@ -252,6 +269,7 @@ void Replica::take_snapshot() {
   end_backup();
   store_ = *std::exchange(coming_, std::nullopt);
   applied_ = arrived.index;
+  feed_.begin_after(applied_);
 }
 
 // While clients write, a part goes down together with an entry: on its own it would keep the next
@@ -312,26 +330,44 @@ void Replica::end_backup() {
   store_.end_scan(Store::for_backup);
 }
 
-// The time between two leaders is counted by nobody: a session ends late, never early. A store
-// without sessions writes nothing.
+// The time between two leaders is counted by nobody: a session or a lease ends late, never early. A
+// store without either writes nothing.
 void Replica::tick(Instant now) {
   if (raft_.role() != raft::RoleName::leader || raft_.level() < 2) return;
   if (ticked_.term != raft_.term()) ticked_ = {raft_.term(), now, {}};
-  if (applied_ < ticked_.index || store_.session_count() == 0) return;
+  const auto patience = store_.leases().patience(store_.time());
+  if (applied_ < ticked_.index || (store_.session_count() == 0 && !patience)) return;
   const Duration elapsed = now - ticked_.at, idle = config_.session_idle;
-  const bool is_time = idle > Duration{} && elapsed >= std::min(idle / 8, seconds(60));
+  const bool is_time = (idle > Duration{} && elapsed >= std::min(idle / 8, seconds(60))) ||
+                       (patience && elapsed >= *patience);
   if (!is_time && store_.answer_bytes() <= config_.max_answer_bytes) return;
+  if (const auto proposed = propose_own(now, Tick{elapsed, idle, config_.max_answer_bytes}))
+    ticked_ = {proposed->term, now, proposed->index};
+}
+
+void Replica::begin_revisions(Instant now, Out& out) {
+  if (raft_.role() != raft::RoleName::leader || raft_.level() < raft::revisions_level ||
+      began_revisions_ == raft_.term())
+    return;
+  if (propose_own(now, BeginRevisions{})) began_revisions_ = raft_.term();
+  forward({}, out);
+}
+
+// Nobody waits for it.
+std::optional<raft::Proposed> Replica::propose_own(Instant now, const Command& command) {
   raft::Propose propose;
-  wire::encode(Command(Tick{elapsed, idle, config_.max_answer_bytes}), propose.command);
+  wire::encode(command, propose.command);
   raft::Raft::Out effects;
   raft_.request(now, RequestId{}, std::move(propose), effects);
+  std::optional<raft::Proposed> taken;
   for (auto& effect : effects) {
     const auto* const said = std::get_if<Answer<raft::Reply>>(&effect);
     if (said == nullptr)
       said_.push_back(std::move(effect));
     else if (const auto* proposed = std::get_if<raft::Proposed>(&said->reply))
-      ticked_ = {proposed->term, now, proposed->index};
+      taken = *proposed;
   }
+  return taken;
 }
 
 void Replica::leave_office(Out& out) {
@@ -346,7 +382,7 @@ void Replica::answer_reads(Out& out) {
   for (const PendingRead& read : reads_) {
     if (!read.ready) continue;
     answer(out, read.id,
-           read.key ? Reply(Completed{read.serial, store_.read(*read.key)}) : ReadReady{applied_});
+           read.read ? Reply(Completed{read.serial, look(*read.read)}) : ReadReady{applied_});
   }
   std::erase_if(reads_, [](const PendingRead& read) { return read.ready; });
   reads_ready_ = false;

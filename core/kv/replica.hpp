@@ -49,6 +49,9 @@ class Replica {
   [[nodiscard]] const raft::Raft& raft() const { return raft_; }
   [[nodiscard]] const Store& store() const { return store_; }
   [[nodiscard]] raft::LogIndex applied() const { return applied_; }  // == raft().commit()
+  [[nodiscard]] const Feed& feed() const { return feed_; }
+  // What a read comes to in the store as it is here, however old that is. REQUIRES: is_read().
+  [[nodiscard]] Result look(const Operation& read) const;
   // Of the backup that is being read; 0: none is.
   [[nodiscard]] std::uint64_t backup_name() const { return backup_ ? backup_->name : 0; }
   [[nodiscard]] RecordSeq released() const { return raft_.released(); }
@@ -68,7 +71,7 @@ class Replica {
         round;  // Raft knows it by this: unique and growing, where a driver's id may come twice
     RequestId id;
     Serial serial;
-    std::optional<std::string> key;  // none: the index is what was asked for
+    std::optional<Operation> read;  // none: the index is what was asked for
     bool ready = false;
     friend bool operator==(const PendingRead&, const PendingRead&) = default;
   };
@@ -81,7 +84,7 @@ class Replica {
   Asker ask(Instant now, RequestId id, const Request& request, Out& out);
   // True when a write needs no proposal: it is repeated or refused.
   [[nodiscard]] bool settle(RequestId id, const ClientRequest& request, Out& out);
-  void read(Instant now, RequestId id, Serial serial, const Get& get, Out& out);
+  void read(Instant now, RequestId id, Serial serial, const Operation& read, Out& out);
   [[nodiscard]] std::optional<Reply> refusal(const ClientRequest& request) const;
   void take_office();
   void wait_for(raft::LogIndex index, RequestId id, Serial serial);
@@ -95,12 +98,16 @@ class Replica {
   void tend_snapshot(Instant now, Out& out);
   void answer_reads(Out& out);
   void tick(Instant now);
+  void begin_revisions(Instant now, Out& out);
+  [[nodiscard]] std::optional<raft::Proposed> propose_own(Instant now, const Command& command);
   [[nodiscard]] Reply read_backup(Instant now, const ReadBackup& asked);
   void end_backup();
 
   Config config_;
   raft::Raft raft_;
   Store store_;
+  Feed feed_{config_.watch_bytes};
+  raft::Term began_revisions_;   // in which it proposed that
   std::optional<Store> coming_;  // of a snapshot that is not whole yet
   raft::LogIndex applied_;
   raft::Term office_;                 // in which it took a write as the leader; 0: in none

@@ -29,11 +29,37 @@ struct Sight {
   friend bool operator==(const Sight&, const Sight&) = default;
 };
 
+// Committed, with a sight in place of each value.
+struct SeenItem {
+  Sight sight;  // none where the revision is 0
+  Revision revision;
+  LeaseId lease;
+  static constexpr std::string_view name = "seen_item";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("sight", self.sight);
+    visit("revision", self.revision);
+    visit("lease", self.lease);
+  }
+  friend bool operator==(const SeenItem&, const SeenItem&) = default;
+};
+struct KeptCommit {
+  Revision revision;
+  bool succeeded = true;
+  std::vector<SeenItem> seen;
+  static constexpr std::string_view name = "kept_commit";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("revision", self.revision);
+    visit("succeeded", self.succeeded);
+    visit("seen", self.seen);
+  }
+  friend bool operator==(const KeptCommit&, const KeptCommit&) = default;
+};
+
 // The answer to a write, for whoever asks again: its result without the value that a refused
 // compare-and-set found; Missing: that found none.
 struct KeptAnswer {
   Serial serial;
-  std::variant<Done, Swapped, Missing, Sight, Issued, FencedOut> result;
+  std::variant<Done, Swapped, Missing, Sight, Issued, FencedOut, KeptCommit, Refused> result;
   static constexpr std::string_view name = "kept_answer";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("serial", self.serial);
@@ -132,7 +158,82 @@ struct TakenOver {
   friend bool operator==(const TakenOver&, const TakenOver&) = default;
 };
 
-using Saved = std::variant<SavedValue, SavedSession, SavedVersion, SavedTime, Fences, SavedGuarded,
-                           TakenOver>;
+// What follows is written from raft::revisions_level on.
+
+// It stands behind all values, and before all stamps.
+struct SavedRevisions {
+  Revision since;
+  static constexpr std::string_view name = "saved_revisions";
+  static constexpr void fields(auto& self, auto&& visit) { visit("since", self.since); }
+  friend bool operator==(const SavedRevisions&, const SavedRevisions&) = default;
+};
+struct Stamp {
+  Revision revision;
+  LeaseId lease;
+  TokenId owner;  // who wrote it last
+  static constexpr std::string_view name = "stamp";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("revision", self.revision);
+    visit("lease", self.lease);
+    visit("owner", self.owner);
+  }
+  friend bool operator==(const Stamp&, const Stamp&) = default;
+};
+struct SavedStamp {
+  std::string key;
+  Stamp stamp;
+  static constexpr std::string_view name = "saved_stamp";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("key", self.key);
+    visit("stamp", self.stamp);
+  }
+  friend bool operator==(const SavedStamp&, const SavedStamp&) = default;
+};
+struct Lease {
+  Duration ttl;  // 0: it is over, and goes with the next tick
+  TokenId owner;
+  std::optional<Duration> ends = {};  // in the log's time; none: no tick came since its renewal
+  static constexpr std::string_view name = "lease";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("ttl", self.ttl);
+    visit("owner", self.owner);
+    visit("ends", self.ends);
+  }
+  friend bool operator==(const Lease&, const Lease&) = default;
+};
+struct SavedLease {
+  LeaseId id;
+  Lease lease;
+  static constexpr std::string_view name = "saved_lease";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("lease", self.lease);
+  }
+  friend bool operator==(const SavedLease&, const SavedLease&) = default;
+};
+struct SavedToken {
+  TokenId id;  // anybody: no token, only the word that the store is closed
+  Token token;
+  static constexpr std::string_view name = "saved_token";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("token", self.token);
+  }
+  friend bool operator==(const SavedToken&, const SavedToken&) = default;
+};
+struct SavedOwner {
+  SessionId session;
+  TokenId owner;
+  static constexpr std::string_view name = "saved_owner";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("session", self.session);
+    visit("owner", self.owner);
+  }
+  friend bool operator==(const SavedOwner&, const SavedOwner&) = default;
+};
+
+using Saved =
+    std::variant<SavedValue, SavedSession, SavedVersion, SavedTime, Fences, SavedGuarded, TakenOver,
+                 SavedRevisions, SavedStamp, SavedLease, SavedToken, SavedOwner>;
 
 }  // namespace lockstep::kv

@@ -12,6 +12,13 @@ std::size_t size_of(const Saved& saved) {
     return around + value->key.size() + value->value.size();
   if (const auto* session = std::get_if<SavedSession>(&saved))
     return around * (1 + session->session.answers.size());
+  if (const auto* token = std::get_if<SavedToken>(&saved)) {
+    std::size_t size = 8 * around;
+    for (const auto* prefixes : {&token->token.roles.read, &token->token.roles.write}) {
+      for (const std::string& prefix : *prefixes) size += prefix.size();
+    }
+    return size;
+  }
   if (!std::holds_alternative<SavedVersion>(saved)) return around;
   const auto& version = std::get<SavedVersion>(saved);
   return around + version.key.size() + (version.text ? version.text->size() : 0);

@@ -7,6 +7,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "core/kv/plain.hpp"
 
 namespace lockstep::kv {
 namespace {
@@ -20,20 +21,49 @@ auto place_of(Answers& answers, Serial serial) {
                           [](const auto& cached, Serial wanted) { return cached.serial < wanted; });
 }
 
+TokenId owner_for(const Authorized& asked) { return asked.own_session ? asked.by : the_members; }
+
+// One for itself, and one for each value that a transaction read.
+std::uint64_t shares_of(const KeptAnswer& answer) {
+  const auto* const commit = std::get_if<KeptCommit>(&answer.result);
+  return 1 + (commit == nullptr ? 0 : commit->seen.size());
+}
+
+void each_sight(const KeptAnswer& answer, const auto& visit) {
+  if (const auto* sight = std::get_if<Sight>(&answer.result)) visit(*sight);
+  const auto* const commit = std::get_if<KeptCommit>(&answer.result);
+  if (commit == nullptr) return;
+  for (const SeenItem& item : commit->seen) {
+    if (item.revision != Revision{}) visit(item.sight);
+  }
+}
+
 }  // namespace
 
 Store::Store(Limits limits) : limits_(limits) {
   check(limits.sessions > 0 && limits.answers > 0, "a store remembers at least one answer");
 }
 
-Reply Store::apply(raft::LogIndex index, const Command& command) {
-  if (const auto* request = std::get_if<ClientRequest>(&command)) return execute(index, *request);
-  const auto* const tick = std::get_if<Tick>(&command);
-  if (tick == nullptr) return open(index);
-  time_ = time_ + std::clamp(tick->elapsed, Duration{}, longest_tick);
-  end_idle_sessions(tick->session_idle);
-  trim_answers(tick->answer_bytes);
+Reply Store::apply(raft::LogIndex index, const Command& command, Feed* feed) {
+  const Turn turn{index, feed};
+  if (const auto* request = std::get_if<ClientRequest>(&command)) return execute(turn, *request);
+  if (std::holds_alternative<OpenSession>(command)) return open(index);
+  if (const auto* tick = std::get_if<Tick>(&command)) {
+    pass_time(turn, *tick);
+  } else if (!has_revisions()) {
+    begin_revisions(index);
+    if (feed != nullptr) feed->begin_after(index);
+  }
   return Completed{Serial{}, Done{}};
+}
+
+void Store::pass_time(const Turn& turn, const Tick& tick) {
+  time_ = time_ + std::clamp(tick.elapsed, Duration{}, longest_tick);
+  end_idle_sessions(tick.session_idle);
+  trim_answers(tick.answer_bytes);
+  const auto has_ended = [this](const auto& one) { return !sessions_.contains(one.first); };
+  owners_.erase(std::remove_if(owners_.begin(), owners_.end(), has_ended), owners_.end());
+  for (const LeaseId id : leases_.tick(time_)) end_lease(turn, id, Happened::expire);
 }
 
 void Store::end_idle_sessions(Duration limit) {
@@ -52,9 +82,10 @@ void Store::trim_answers(std::uint64_t limit) {
   if (answer_bytes() <= limit) return;
   std::set<std::pair<std::uint64_t, SessionId>> by_weight;
   const auto weigh = [&](SessionId id, const Session& session) {
-    std::uint64_t bytes = session.answers.size() * answer_share;
+    std::uint64_t bytes = 0;
     for (const KeptAnswer& answer : session.answers) {
-      if (const auto* sight = std::get_if<Sight>(&answer.result)) bytes += sight->size;
+      bytes += shares_of(answer) * answer_share;
+      each_sight(answer, [&](const Sight& sight) { bytes += sight.size; });
     }
     if (bytes > 0) by_weight.emplace(bytes, id);
   };
@@ -80,6 +111,7 @@ Reply Store::open(raft::LogIndex index) {
         sessions_.begin(), sessions_.end(),
         [](const auto& a, const auto& b) { return a.second.last_used < b.second.last_used; });
     forget(oldest->second.answers, oldest->second.answers.end());
+    owners_.erase(oldest->first);
     sessions_.erase(oldest, std::next(oldest));
   }
   const SessionId id(index.value());
@@ -87,27 +119,56 @@ Reply Store::open(raft::LogIndex index) {
   return SessionOpened{id};
 }
 
-Reply Store::execute(raft::LogIndex index, const ClientRequest& request) {
+// Before the session is looked at, whose answers are its owner's alone.
+std::optional<Reply> Store::turned_away(const ClientRequest& request) const {
+  if (const auto* asked = std::get_if<Authorized>(&request.operation)) {
+    const TokenId* const owner = owners_.find(request.session);
+    if (owner != nullptr && *owner != owner_for(*asked) && !only_reads(asked->action))
+      return SessionExpired{request.serial, request.session};
+  } else if (tokens_.is_closed() && plain_kind(request.operation) != Plain::none) {
+    return Completed{request.serial, Refused{Why::unknown_token}};
+  }
+  return std::nullopt;
+}
+
+Reply Store::execute(Turn turn, const ClientRequest& request) {
+  if (auto no = has_revisions() ? turned_away(request) : std::nullopt) return std::move(*no);
   if (!limits_.deduplicate || is_read(request.operation)) {
-    return Completed{request.serial, run(request.operation)};
+    return Completed{request.serial, perform(turn, request.operation)};
   }
   Session* const session = sessions_.find(request.session);
   if (session == nullptr) return SessionExpired{request.serial, request.session};
-  session->last_used = index;
+  if (const auto* asked = std::get_if<Authorized>(&request.operation))
+    owners_.insert(request.session, owner_for(*asked));
+  session->last_used = turn.revision;
   session->idle_since.reset();
   if (auto answer = recall(*session, request.serial)) return std::move(*answer);
   acknowledge(*session, std::min(request.acknowledged_below, request.serial));
-  Completed completed{request.serial, Done{}};
-  completed.result = run(request.operation);
-  remember(*session, request, completed.result);
+  std::vector<SeenItem> seen;
+  turn.seen = &seen;
+  Completed completed{request.serial, perform(turn, request.operation)};
+  remember(*session, request, completed.result, std::move(seen));
   return completed;
 }
 
+Result Store::perform(const Turn& turn, const Operation& operation) {
+  if (const auto* asked = std::get_if<Authorized>(&operation)) return act(turn, *asked);
+  if (has_revisions() && plain_kind(operation) != Plain::none) return act_plainly(turn, operation);
+  return run(operation);
+}
+
 std::optional<Reply> Store::known(const ClientRequest& request) const {
+  if (auto no = has_revisions() ? turned_away(request) : std::nullopt) return no;
   if (!limits_.deduplicate || is_read(request.operation)) return std::nullopt;
   const Session* const session = sessions_.find(request.session);
   if (session == nullptr) return std::nullopt;  // it may be open in entries not applied here yet
   return recall(*session, request.serial);
+}
+
+// Until it is known whose the session is, the entry that is under way may be another token's.
+bool Store::may_join(const ClientRequest& request) const {
+  const auto* const asked = std::get_if<Authorized>(&request.operation);
+  return asked == nullptr || !asked->own_session || owners_.contains(request.session);
 }
 
 std::optional<Reply> Store::recall(const Session& session, Serial serial) const {
@@ -119,6 +180,16 @@ std::optional<Reply> Store::recall(const Session& session, Serial serial) const 
       std::visit(Overloaded{[](const Missing&) -> Result { return NotSwapped{}; },
                             [this](const Sight& sight) -> Result {
                               return NotSwapped{std::string(versions_.text(sight, data_))};
+                            },
+                            [this](const KeptCommit& kept) -> Result {
+                              Committed committed{kept.revision, kept.succeeded};
+                              for (const SeenItem& seen : kept.seen) {
+                                Item& item = committed.found.emplace_back();
+                                if (seen.revision == Revision{}) continue;
+                                item = {{}, {}, seen.revision, seen.lease};
+                                item.value = versions_.text(seen.sight, data_);
+                              }
+                              return committed;
                             },
                             [](const auto& same) -> Result { return same; }},
                  cached->result);
@@ -135,15 +206,20 @@ void Store::acknowledge(Session& session, Serial below) {
 
 void Store::forget(Answers& answers, Answers::iterator end) {
   for (auto cached = answers.begin(); cached != end; ++cached) {
-    if (const auto* sight = std::get_if<Sight>(&cached->result)) versions_.forget(*sight);
+    each_sight(*cached, [this](const Sight& sight) { versions_.forget(sight); });
+    answers_ -= shares_of(*cached);
   }
-  answers_ -= static_cast<std::uint64_t>(end - answers.begin());
   answers.erase(answers.begin(), end);
 }
 
-void Store::remember(Session& session, const ClientRequest& request, const Result& result) {
+void Store::remember(Session& session, const ClientRequest& request, const Result& result,
+                     std::vector<SeenItem>&& seen) {
   decltype(KeptAnswer::result) kept = Done{};
-  if (const auto* refused = std::get_if<NotSwapped>(&result)) {
+  if (const auto* committed = std::get_if<Committed>(&result)) {
+    kept = KeptCommit{committed->revision, committed->succeeded, std::move(seen)};
+  } else if (const auto* no = std::get_if<Refused>(&result)) {
+    kept = *no;
+  } else if (const auto* refused = std::get_if<NotSwapped>(&result)) {
     kept = Missing{};
     if (refused->found) kept = versions_.see(key_in(request.operation), refused->found->size());
   } else if (std::holds_alternative<Swapped>(result)) {
@@ -153,9 +229,8 @@ void Store::remember(Session& session, const ClientRequest& request, const Resul
   } else if (const auto* fenced = std::get_if<FencedOut>(&result)) {
     kept = *fenced;
   }
-  session.answers.insert(place_of(session.answers, request.serial),
-                         KeptAnswer{request.serial, kept});
-  ++answers_;
+  answers_ += shares_of(*session.answers.insert(place_of(session.answers, request.serial),
+                                                KeptAnswer{request.serial, std::move(kept)}));
   if (session.answers.size() <= limits_.answers) return;
   const auto live = place_of(session.answers, session.acknowledged_below);
   if (static_cast<std::size_t>(session.answers.end() - live) > limits_.answers) {
@@ -191,6 +266,10 @@ void Store::begin_scan(Purpose purpose) {
   // What a lower level never touched is left out: its versions read this snapshot.
   if (fences_ != Fences{}) others.emplace_back(fences_);
   guarded_.begin_scan(purpose);
+  for (const auto& [id, owner] : owners_) others.emplace_back(SavedOwner{id, owner});
+  leases_.save(others);
+  tokens_.save(others);
+  stamps_.begin_scan(purpose);
   // Told from the back: in ascending order restore() appends each session, and moves none.
   std::reverse(others.begin(), others.end());
   scans_[purpose].emplace(std::move(others));
@@ -199,6 +278,7 @@ void Store::begin_scan(Purpose purpose) {
 std::vector<Saved> Store::next_part(std::size_t bytes, Purpose purpose) {
   check(scans_[purpose].has_value(), "a scan has begun");
   if (auto part = scans_[purpose]->next(data_, bytes); !part.empty()) return part;
+  if (auto part = stamps_.next_part(bytes, purpose); !part.empty()) return part;
   return guarded_.next_part(bytes, purpose);
 }
 
@@ -207,13 +287,18 @@ void Store::restore(std::vector<Saved>&& part) {
     std::visit(
         Overloaded{[&](SavedValue& value) { data_[std::move(value.key)] = std::move(value.value); },
                    [&](SavedSession& one) {
-                     answers_ += one.session.answers.size();
+                     for (const KeptAnswer& kept : one.session.answers) answers_ += shares_of(kept);
                      sessions_[one.id] = std::move(one.session);
                    },
                    [&](SavedTime& time) { time_ = time.time; },
                    [&](Fences& fences) { fences_ = std::move(fences); },
                    [&](SavedGuarded& one) { guarded_.write(one.key, one.kept); },
                    [&](TakenOver& taken) { guarded_.restore(std::move(taken)); },
+                   [&](SavedRevisions& revisions) { begin_revisions(revisions.since); },
+                   [&](SavedStamp& one) { restore_stamp(one); },
+                   [&](SavedLease& one) { add_lease(one.id, one.lease); },
+                   [&](SavedToken& one) { tokens_.restore(std::move(one)); },
+                   [&](SavedOwner& one) { owners_[one.session] = one.owner; },
                    [&](SavedVersion& version) { versions_.restore(std::move(version)); }},
         saved);
   }
@@ -229,6 +314,7 @@ Result Store::run(const Operation& operation) {
                    return Done{};
                  },
                  [&](const Get& get) -> Result { return read(get.key); },
+                 [](const Authorized&) -> Result { return Refused{Why::malformed}; },  // perform()
                  [&](const Grant& grant) { return fences_.grant(grant); },
                  [&](const Fenced& fenced) -> Result {
                    if (const auto refused = fences_.refusal(fenced.fence)) return *refused;

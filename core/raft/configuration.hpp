@@ -26,9 +26,10 @@ using Member = Seat;
 using ClusterId = Strong<struct ClusterIdTag>;
 
 // What the members agreed to understand. 1 is a log that names nobody; at 2 it holds
-// configurations; at 3 fencing tokens as well. A server refuses a log above the newest level it
-// knows, and skips nothing.
-inline constexpr std::uint32_t naming_level = 2, fencing_level = 3, newest_level = 3;
+// configurations; at 3 fencing tokens as well; at 4 revisions, and all that is built on them. A
+// server refuses a log above the newest level it knows, and skips nothing.
+inline constexpr std::uint32_t naming_level = 2, fencing_level = 3, revisions_level = 4;
+inline constexpr std::uint32_t newest_level = revisions_level;
 
 // Where a member is reached, in words of those who send the messages; Raft reads none of them.
 struct Contact {

@@ -48,6 +48,8 @@ Json result_json(const kv::Result& result) {
                                 "nothing was changed. Ask its issuer again"},
                                {"newest", e.newest.none() ? Json() : described_json(e.newest)}};
                  },
+                 // No call asks for an action, whose results these are.
+                 [](const auto&) { return Json{{"outcome", "refused"}}; },
                  [](const kv::NotSwapped& e) {
                    Json json{{"outcome", "not_swapped"}};
                    e.found ? put_bytes(json, "found", *e.found) : void(json["found"] = nullptr);

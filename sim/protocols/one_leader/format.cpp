@@ -17,7 +17,7 @@ JointSettings read_joint(Reader& config) {
   joint.leads_all = config.choice("leads", {"all", "election"}, 0) == 0;
   joint.follower_reads = config.boolean("follower_reads", false);
   joint.level = static_cast<std::uint32_t>(
-      config.integer("level", joint.level, raft::naming_level, raft::newest_level));
+      config.integer("level", joint.level, raft::naming_level, raft::fencing_level));
   return joint;
 }
 

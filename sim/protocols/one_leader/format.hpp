@@ -14,7 +14,7 @@ namespace lockstep::sim::one_leader {
 struct JointSettings {
   bool leads_all = true;
   bool follower_reads = false;
-  std::uint32_t level = raft::newest_level;  // at first
+  std::uint32_t level = raft::fencing_level;  // at first
   friend bool operator==(const JointSettings&, const JointSettings&) = default;
 };
 

@@ -63,7 +63,7 @@ struct OneLeaderProtocol {
     if (verb == "hand_over") return Machine::of_election(advanced_bully::HandOver{});
     if (const auto hospital = hospital_in(verb))
       return Machine::of_election(advanced_bully::SetHospital{*hospital});
-    if (verb == "upgrade") return Machine::of_store(kv::RaiseLevel{});
+    if (verb == "upgrade") return Machine::of_store(kv::RaiseLevel{raft::fencing_level});
     if (auto asked = RaftProtocol::tell(verb)) return Machine::of_store(*std::move(asked));
     return std::nullopt;
   }

@@ -1,0 +1,56 @@
+// Leases (Gray and Cheriton, 1989): keys that go when nobody keeps them alive.
+//
+// They count in the log's time, which ticks carry forward and which is never ahead of the leaders'
+// clocks. A grant or a renewal is an entry, and its time begins with the first tick behind it. So
+// a lease is never shorter than promised, whoever leads; a leader that is cut off prolongs none;
+// and what was counted stays counted when the leader changes.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/kv/saved.hpp"
+
+namespace lockstep::kv {
+
+class Leases {
+ public:
+  [[nodiscard]] std::size_t size() const { return leases_.size(); }
+  // Null where it has ended, or only waits for that.
+  [[nodiscard]] const Lease* find(LeaseId id) const;
+  // The first `most`, ascending.
+  [[nodiscard]] std::vector<std::string> keys_of(LeaseId id, std::size_t most) const;
+
+  // False, and nothing is changed: the id is there.
+  bool add(LeaseId id, const Lease& lease);
+  // REQUIRES, for the rest: it is there.
+  void renew(LeaseId id);
+  Lease remove(LeaseId id);
+  void attach(LeaseId id, const std::string& key) { keys_.emplace(id, key); }
+  void detach(LeaseId id, const std::string& key) { keys_.erase({id, key}); }
+
+  // A tick has brought the log's time here. Those that are over; the caller removes them.
+  [[nodiscard]] std::vector<LeaseId> tick(Duration time);
+  // How long after the tick that left `time` the next one is wanted; none: there are no leases.
+  [[nodiscard]] std::optional<Duration> patience(Duration time) const;
+
+  // Without their keys, which Stamps know.
+  void save(std::vector<Saved>& pieces) const;
+
+  friend bool operator==(const Leases&, const Leases&) = default;
+
+ private:
+  using Queue = std::set<std::pair<Duration, LeaseId>>;
+
+  std::map<LeaseId, Lease> leases_;
+  Queue renewed_;   // that wait for a tick, by their time to live
+  Queue counting_;  // the others, by their end
+  std::set<std::pair<LeaseId, std::string>> keys_;
+};
+
+}  // namespace lockstep::kv

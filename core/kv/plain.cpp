@@ -1,0 +1,72 @@
+#include "core/kv/plain.hpp"
+
+#include <utility>
+
+namespace lockstep::kv {
+namespace {
+
+// Of an Operation or of a Write.
+template <class Some>
+Transaction transaction_of(Some& write) {
+  Transaction wish;
+  if (auto* put = std::get_if<Put>(&write)) {
+    wish.then.push_back({Verb::put, std::move(put->key), std::move(put->value)});
+  } else if (auto* append = std::get_if<Append>(&write)) {
+    wish.then.push_back({Verb::append, std::move(append->key), std::move(append->value)});
+  } else if (auto* gone = std::get_if<Delete>(&write)) {
+    wish.then.push_back({Verb::erase, std::move(gone->key)});
+  } else {
+    auto& cas = std::get<CompareAndSet>(write);
+    wish.conditions.push_back(cas.expected
+                                  ? Condition{cas.key, Test::value_is, 0, std::move(*cas.expected)}
+                                  : Condition{cas.key, Test::revision_is});
+    wish.otherwise.push_back({Verb::get, cas.key});
+    wish.then.push_back({Verb::put, std::move(cas.key), std::move(cas.value)});
+  }
+  return wish;
+}
+
+}  // namespace
+
+Plain plain_kind(const Operation& operation) {
+  if (const auto* fenced = std::get_if<Fenced>(&operation))
+    return std::holds_alternative<CompareAndSet>(fenced->write) ? Plain::compare_and_set
+                                                                : Plain::write;
+  if (needs_fencing(operation) || std::holds_alternative<Authorized>(operation)) return Plain::none;
+  if (std::holds_alternative<Get>(operation)) return Plain::get;
+  return std::holds_alternative<CompareAndSet>(operation) ? Plain::compare_and_set : Plain::write;
+}
+
+Plain make_action(Operation& operation, const Authorized& as) {
+  const Plain kind = plain_kind(operation);
+  if (kind == Plain::none) return kind;
+  Authorized made{as.by, as.own_session, as.capacity, {}};
+  if (auto* get = std::get_if<Get>(&operation)) {
+    made.action = Range{{std::move(get->key)}};
+  } else if (auto* fenced = std::get_if<Fenced>(&operation)) {
+    made.action.emplace<Transaction>(transaction_of(fenced->write)).fence =
+        std::move(fenced->fence);
+  } else {
+    made.action = transaction_of(operation);
+  }
+  operation = std::move(made);
+  return kind;
+}
+
+Result plain_result(Plain kind, Result result) {
+  if (kind == Plain::none) return result;
+  if (auto* page = std::get_if<Page>(&result)) {
+    if (page->items.empty()) return Missing{};
+    return Found{std::move(page->items.front().value)};
+  }
+  auto* const committed = std::get_if<Committed>(&result);
+  if (committed == nullptr) return result;
+  if (kind != Plain::compare_and_set) return Done{};
+  if (committed->succeeded) return Swapped{};
+  // A serial that is used for two things is answered as the first was.
+  if (committed->found.empty() || committed->found.front().revision == Revision{})
+    return NotSwapped{};
+  return NotSwapped{std::move(committed->found.front().value)};
+}
+
+}  // namespace lockstep::kv

@@ -1,0 +1,269 @@
+// Store, from raft::revisions_level on: the actions of actions.hpp.
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "core/base/overloaded.hpp"
+#include "core/kv/plain.hpp"
+#include "core/kv/store.hpp"
+
+namespace lockstep::kv {
+namespace {
+
+// A key that a transaction touches, as it would be after the steps so far.
+struct Touched {
+  std::string_view key;
+  std::optional<std::uint64_t> size;  // none: absent
+  bool is_written = false;
+};
+
+bool takes_lease(const Step& step) { return step.verb == Verb::put && step.lease == LeaseId{}; }
+
+}  // namespace
+
+void Store::begin_revisions(Revision since) {
+  stamps_.begin(since);
+  for (const auto& [key, value] : data_) stamps_.charge(anybody, weight_of(key, value.size()));
+}
+
+void Store::restore_stamp(const SavedStamp& saved) {
+  const auto found = data_.find(saved.key);
+  if (found == data_.end()) return;  // damaged on its way: the snapshot's print will not be right
+  let_go(saved.key, found->second, stamps_.exchange(saved.key, saved.stamp));
+  stamps_.charge(saved.stamp.owner, weight_of(saved.key, found->second.size()));
+  if (saved.stamp.lease != LeaseId{}) leases_.attach(saved.stamp.lease, saved.key);
+}
+
+// Reads.
+
+Item Store::item(std::string_view key) const {
+  const auto found = data_.find(key);
+  if (found == data_.end()) return {};
+  const Stamp stamp = stamps_.of(key);
+  return {{}, found->second, stamp.revision, stamp.lease};
+}
+
+Page Store::page(const Range& range, Revision now) const {
+  Page page{now};
+  const Span& span = range.span;
+  const std::uint32_t most = range.detail == Detail::count ? most_counted : most_listed;
+  const std::uint32_t limit = range.limit == 0 ? most : std::min(range.limit, most);
+  auto next = range.after < span.key ? data_.lower_bound(span.key) : data_.upper_bound(range.after);
+  for (std::size_t bytes = 0; next != data_.end() && span.has(next->first); ++next) {
+    const auto& [key, value] = *next;
+    if (range.detail != Detail::count)
+      bytes += key.size() + (range.detail == Detail::values ? value.size() : 0);
+    if (page.count == limit || (page.count > 0 && bytes > page_bytes)) {
+      page.more_after = std::prev(next)->first;
+      break;
+    }
+    ++page.count;
+    if (range.detail == Detail::count) continue;
+    const Stamp stamp = stamps_.of(key);
+    page.items.push_back({span.is_prefix ? key : std::string(),
+                          range.detail == Detail::values ? value : std::string(), stamp.revision,
+                          stamp.lease});
+  }
+  return page;
+}
+
+// What may be done.
+
+bool Store::holds(const Condition& condition) const {
+  const auto found = data_.find(condition.key);
+  const Stamp stamp = found == data_.end() ? Stamp{} : stamps_.of(condition.key);
+  switch (condition.test) {
+    case Test::revision_is: return stamp.revision.value() == condition.number;
+    case Test::revision_is_not: return stamp.revision.value() != condition.number;
+    case Test::lease_is: return stamp.lease.value() == condition.number;
+    case Test::value_is: return found != data_.end() && found->second == condition.value;
+  }
+  return false;
+}
+
+std::optional<FencedOut> Store::fence_refusal(const Fence& fence) const {
+  if (!has_revisions() || !fence.issuer.starts_with(lock_prefix)) return fences_.refusal(fence);
+  const Stamp lock = data_.contains(fence.issuer) ? stamps_.of(fence.issuer) : Stamp{};
+  if (leases_.find(lock.lease) == nullptr) return FencedOut{};
+  const Fence good = fence_of_lock(fence.issuer, lock.revision);
+  if (fence == good) return std::nullopt;
+  return FencedOut{good.token};
+}
+
+std::optional<Refused> Store::lease_refusal(TokenId by, LeaseId id) const {
+  const Lease* const lease = leases_.find(id);
+  if (lease == nullptr) return Refused{Why::no_lease};
+  // One that was granted before there were tokens goes on with whoever holds it.
+  if (lease->owner == by || lease->owner == anybody || tokens_.roles_of(by)->admin)
+    return std::nullopt;
+  return Refused{Why::forbidden};
+}
+
+// What frees as much as it takes is always done, so that a full store can be emptied.
+std::optional<Refused> Store::room_refusal(const Authorized& asked, const Growth& growth) const {
+  if (asked.capacity != 0 && growth.added > growth.freed &&
+      stamps_.weight() + growth.added - growth.freed > asked.capacity)
+    return Refused{Why::store_full};
+  const Token* const token = tokens_.all().find(asked.by);
+  if (token != nullptr && token->bytes != 0 && growth.added > growth.freed_own &&
+      stamps_.weight(asked.by) + growth.added - growth.freed_own > token->bytes)
+    return Refused{Why::over_quota};
+  return std::nullopt;
+}
+
+// Everything that could fail is found out here, before the first step is taken.
+std::optional<Refused> Store::steps_refusal(const Authorized& asked, const std::vector<Step>& steps,
+                                            Growth growth) const {
+  std::vector<Touched> touched;
+  std::uint64_t read = 0;
+  for (const Step& step : steps) {
+    auto key = std::find_if(touched.begin(), touched.end(),
+                            [&](const Touched& one) { return one.key == step.key; });
+    if (key == touched.end()) {
+      key = touched.insert(key, {step.key, std::nullopt});
+      if (const auto found = data_.find(step.key); found != data_.end())
+        key->size = found->second.size();
+    }
+    if (step.verb == Verb::get) {
+      read += key->size.value_or(0);
+      continue;
+    }
+    if (!std::exchange(key->is_written, true) && key->size) {
+      const std::uint64_t weight = weight_of(step.key, *key->size);
+      growth.freed += weight;
+      if (asked.by != anybody && stamps_.of(step.key).owner == asked.by) growth.freed_own += weight;
+    }
+    if (step.verb == Verb::put && step.lease != LeaseId{}) {
+      if (const auto refused = lease_refusal(asked.by, step.lease)) return refused;
+    }
+    const std::uint64_t kept = step.verb == Verb::append ? key->size.value_or(0) : 0;
+    key->size = step.verb == Verb::erase ? std::nullopt : std::optional(kept + step.value.size());
+    if (key->size > largest_value) return Refused{Why::too_large};
+  }
+  if (read > largest_value) return Refused{Why::too_large};
+  for (const Touched& key : touched) {
+    if (key.is_written && key.size) growth.added += weight_of(key.key, *key.size);
+  }
+  return room_refusal(asked, growth);
+}
+
+// Writes.
+
+void Store::write(const Turn& turn, const Step& step, TokenId by, LeaseId lease) {
+  change(step.key);
+  const auto [at, is_new] = data_.try_emplace(step.key);
+  const bool appends = step.verb == Verb::append;
+  if (appends) lease = is_new ? LeaseId{} : stamps_.of(step.key).lease;
+  const Stamp before = stamps_.exchange(step.key, {turn.revision, lease, by});
+  if (!is_new) let_go(step.key, at->second, before);
+  if (appends) {
+    at->second += step.value;
+  } else {
+    versions_.leave(step.key, at->second);
+    // What a token is charged for is what it holds: a long value leaves no room behind.
+    if (at->second.capacity() / 2 > step.value.size() + 64) std::string().swap(at->second);
+    at->second = step.value;
+  }
+  stamps_.charge(by, weight_of(step.key, at->second.size()));
+  if (lease != LeaseId{}) leases_.attach(lease, step.key);
+  if (turn.feed == nullptr) return;
+  turn.feed->add({turn.revision, appends ? Happened::append : Happened::put, step.key, step.value,
+                  appends ? LeaseId{} : lease});
+}
+
+void Store::erase(const Turn& turn, const std::string& key, Happened how) {
+  const auto at = data_.find(key);
+  if (at == data_.end()) return;
+  change(key);
+  let_go(key, at->second, stamps_.erase(key));
+  versions_.leave(key, at->second);
+  data_.erase(at);
+  if (turn.feed != nullptr) turn.feed->add({turn.revision, how, key});
+}
+
+void Store::let_go(const std::string& key, const std::string& value, const Stamp& stamp) {
+  stamps_.refund(stamp.owner, weight_of(key, value.size()));
+  if (stamp.lease != LeaseId{}) leases_.detach(stamp.lease, key);
+}
+
+void Store::add_lease(LeaseId id, const Lease& lease) {
+  if (leases_.add(id, lease)) stamps_.charge(lease.owner, lease_weight);
+}
+
+void Store::end_lease(const Turn& turn, LeaseId id, Happened how) {
+  for (const std::string& key : leases_.keys_of(id, std::numeric_limits<std::size_t>::max()))
+    erase(turn, key, how);
+  stamps_.refund(leases_.remove(id).owner, lease_weight);
+}
+
+Result Store::transact(const Turn& turn, const Authorized& asked, const Transaction& wish) {
+  if (const auto fenced = wish.fence ? fence_refusal(*wish.fence) : std::nullopt) return *fenced;
+  Committed committed{turn.revision};
+  committed.succeeded = std::all_of(wish.conditions.begin(), wish.conditions.end(),
+                                    [this](const Condition& one) { return holds(one); });
+  const std::vector<Step>& steps = committed.succeeded ? wish.then : wish.otherwise;
+  const bool grants = wish.ttl > Duration{} && std::any_of(steps.begin(), steps.end(), takes_lease);
+  if (const auto refused = steps_refusal(asked, steps, {grants ? lease_weight : 0}))
+    return *refused;
+  const LeaseId granted(grants ? turn.revision.value() : 0);
+  if (grants) add_lease(granted, {wish.ttl, asked.by});
+  for (const Step& step : steps) {
+    if (step.verb == Verb::erase) {
+      erase(turn, step.key, Happened::erase);
+    } else if (step.verb != Verb::get) {
+      write(turn, step, asked.by, takes_lease(step) ? granted : step.lease);
+    } else {
+      const Item& found = committed.found.emplace_back(item(step.key));
+      if (turn.seen == nullptr) continue;
+      // Here and not afterwards: a later step may replace it.
+      const bool is_there = found.revision != Revision{};
+      turn.seen->push_back({is_there ? versions_.see(step.key, found.value.size()) : Sight{},
+                            found.revision, found.lease});
+    }
+  }
+  return committed;
+}
+
+Result Store::act(const Turn& turn, const Authorized& asked) {
+  if (!has_revisions()) return Refused{Why::malformed};  // no leader proposes it before
+  if (const auto refused = tokens_.refusal(asked.by, asked.action)) return *refused;
+  const Committed done{turn.revision};
+  const std::uint64_t index = turn.revision.value();
+  return std::visit(
+      Overloaded{[&](const Transaction& wish) { return transact(turn, asked, wish); },
+                 [&](const Range& range) -> Result { return page(range, turn.revision); },
+                 [&](const Follow&) -> Result { return Refused{Why::too_old}; },
+                 [&](const GrantLease& wish) -> Result {
+                   if (const auto refused = room_refusal(asked, {lease_weight})) return *refused;
+                   add_lease(LeaseId(index), {wish.ttl, asked.by});
+                   return done;
+                 },
+                 [&](const KeepAlive& wish) -> Result {
+                   if (const auto refused = lease_refusal(asked.by, wish.lease)) return *refused;
+                   leases_.renew(wish.lease);
+                   return done;
+                 },
+                 [&](const RevokeLease& wish) -> Result {
+                   if (const auto refused = lease_refusal(asked.by, wish.lease)) return *refused;
+                   end_lease(turn, wish.lease, Happened::erase);
+                   return done;
+                 },
+                 [&](const AddToken& wish) -> Result {
+                   if (!tokens_.add(TokenId(index), wish)) return Refused{Why::name_taken};
+                   return done;
+                 },
+                 [&](const RevokeToken& wish) -> Result {
+                   if (!tokens_.revoke(wish.label)) return Refused{Why::no_such_name};
+                   return done;
+                 }},
+      asked.action);
+}
+
+// A plain write leaves revisions and changes like any other.
+Result Store::act_plainly(const Turn& turn, const Operation& operation) {
+  Operation copy = operation;
+  const Plain plain = make_action(copy, Authorized{});
+  return plain_result(plain, act({turn.revision, turn.feed}, std::get<Authorized>(copy)));
+}
+
+}  // namespace lockstep::kv
