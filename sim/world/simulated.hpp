@@ -20,6 +20,8 @@
 // - P::has_registers: clients' operations are no reads and writes of registers;
 // - watch.elected(), note_quiet(now), judge_stragglers(now, cluster), for `expect.steady`: who was
 //   elected last and when; the quiet begins; the run ends, and who was left behind?
+// - watch.client_stepped(now, client, effects), and in the end judge_clients(now, calm_since,
+//   history, options, outcome), where clients see more than a history holds;
 // - watch.take_news(): what the latest step came to, as a line of the run's story;
 // - watch.sent(message, from), delivered(message, to), by the numbers of messages;
 // - watch.disturbed(): a fault struck or ended; watch.clock_tells(now): the time a node was told.

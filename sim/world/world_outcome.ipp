@@ -80,6 +80,8 @@ void World<P>::judge(Outcome& outcome) {
   load_.end(now_);
   watch_.finished(now_, nodes_.cluster(channels_.links()));
   if constexpr (requires { watch_.note_quiet(now_); }) look_for_stragglers();
+  if constexpr (requires { &P::Watch::judge_clients; })
+    watch_.judge_clients(now_, recovery_.calm_since, load_.history(), options_, outcome);
   claims_.ends(now_, recovery_);
   collect_violations();
   recovery_.finished();

@@ -100,6 +100,8 @@ void World<P>::step_client(std::uint32_t c, const ClientEvent& event, std::uint6
   if (message != 0) ++channels_.counts.delivered;
   if constexpr (requires { watch_.delivered(message, endpoint); })
     watch_.delivered(message, endpoint);
+  if constexpr (requires { watch_.client_stepped(now_, id(endpoint), client_effects_); })
+    watch_.client_stepped(now_, id(endpoint), client_effects_);
   if (options_.digest) {
     digest_.word(static_cast<std::uint64_t>(now_.ns()));
     digest_.word(endpoint);

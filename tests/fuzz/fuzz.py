@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The fuzzer from outside.
 
-fuzz.py PROGRAM [SECONDS]    SECONDS (default 12): how long fresh seeds are tried, over both protocols
+fuzz.py PROGRAM [SECONDS]    SECONDS (default 12): how long fresh seeds are tried, over all protocols
 
 Fixed seeds of every protocol break nothing, and neither do fresh ones, which are printed. What is
 drawn is accepted by the schema. A run that dies or hangs is a finding with its scenario, and the
@@ -24,8 +24,8 @@ try:
 except ImportError:
     jsonschema = None
 
-PROTOCOLS = ("raft", "bully")
-FIXED = {"raft": 1500, "bully": 3000}
+PROTOCOLS = ("raft", "bully", "store")
+FIXED = {"raft": 1500, "bully": 3000, "store": 500}
 
 
 def campaign(program, protocol, *more, limit=120):

@@ -88,7 +88,7 @@ def check_claims(checks):
     for branch in schema["allOf"]:
         protocol = branch["if"]["properties"]["protocol"].get("const")
         expect = branch["then"]["properties"].get("expect", {}).get("properties")
-        if not expect or protocol in ("raft_and_flood", "one_leader"):  # they have the words of their parts
+        if not expect or protocol in ("raft_and_flood", "one_leader", "store"):  # they have the words of their parts
             continue
         for key in ("sometimes", "violates"):
             allowed = words_of(expect[key], schema["definitions"])

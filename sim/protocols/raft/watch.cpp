@@ -35,6 +35,30 @@ std::span<const raft::Record> written_by(const Effects<kv::Replica::Alphabet>& e
   return joined.empty() ? *first : joined;
 }
 
+void fold_revisions(Digest& digest, const kv::Store& store) {
+  const kv::Stamps& stamps = store.stamps();
+  fold(digest, stamps.since());
+  digest.word(stamps.weight());
+  for (const auto& [key, value] : store.data()) fold(digest, stamps.of(key));
+  digest.word(store.leases().size());
+  std::vector<kv::Saved> leases;  // for their ids alone
+  store.leases().save(leases);
+  for (const kv::Saved& saved : leases) {
+    const kv::LeaseId id = std::get<kv::SavedLease>(saved).id;
+    fold(digest, id);
+    if (const kv::Lease* const lease = store.leases().find(id)) fold(digest, *lease);
+    fold(digest, store.leases().keys_of(id, store.data().size()));
+  }
+  fold(digest, store.leases().patience(store.time()));
+  fold(digest, store.tokens().is_closed());
+  for (const auto& [id, token] : store.tokens().all()) {
+    fold(digest, id);
+    fold(digest, token);
+    fold(digest, store.tokens().with_hash(token.hash));
+    digest.word(stamps.weight(id));
+  }
+}
+
 // Not by a scan of it: that is what is checked.
 std::uint64_t print_of(const kv::Store& store) {
   Digest digest;
@@ -42,6 +66,7 @@ std::uint64_t print_of(const kv::Store& store) {
   digest.word(store.session_count());
   digest.word(store.answer_bytes());
   fold(digest, store.time());
+  if (store.has_revisions()) fold_revisions(digest, store);
   return digest.value();
 }
 

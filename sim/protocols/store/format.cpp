@@ -1,0 +1,95 @@
+#include "sim/protocols/store/format.hpp"
+
+#include <algorithm>
+
+#include "sim/protocols/raft/format.hpp"
+#include "sim/protocols/sides.hpp"
+#include "sim/scenario/document.hpp"
+
+namespace lockstep::sim::store {
+namespace {
+
+struct OwnSettings {
+  std::uint64_t watch_bytes = kv::Config().watch_bytes;
+  Duration lease_ttl = Habits().ttl;
+};
+
+OwnSettings read_own(Reader& config) {
+  OwnSettings own;
+  own.watch_bytes = config.size("watch_bytes", own.watch_bytes);
+  own.lease_ttl = config.positive_duration("lease_ttl", own.lease_ttl);
+  return own;
+}
+
+OwnSettings own_settings(const Scenario& scenario) {
+  const Document document = Document::from_text(scenario.file, scenario.config);
+  Reader config(document);
+  return read_own(config);
+}
+
+void read_all(Reader& config, std::uint32_t nodes) {
+  read_own(config);
+  Reader raft = config.object("raft");
+  (void)read_raft_config(raft, nodes);
+  if (const auto named = raft.take("named"))
+    named->fail_at_key("here the log names the members from the start; leave it out");
+  config.finish();
+}
+
+bool adds_tokens(const Workload& load) {
+  return std::any_of(load.mix.begin(), load.mix.end(),
+                     [](const auto& one) { return one.first == "revoke" && one.second > 0; }) ||
+         std::any_of(load.script.begin(), load.script.end(),
+                     [](const Operation& one) { return one.verb == "revoke"; });
+}
+
+}  // namespace
+
+StoreConfig servers_of(const Scenario& scenario) {
+  StoreConfig config = server_config(side_of(scenario, "raft"));
+  if (config.members == 0) config.members = scenario.nodes;
+  config.watch_bytes = own_settings(scenario).watch_bytes;
+  return config;
+}
+
+Habits habits_of(const Scenario& scenario) {
+  return {scenario.seed, scenario.workload.keys, own_settings(scenario).lease_ttl,
+          adds_tokens(scenario.workload) ? kv::the_operator : kv::anybody};
+}
+
+Wish wish_of(const HistoryOperation& operation) {
+  return {operation.id, operation.verb, operation.key, operation.value, operation.expected};
+}
+
+ProtocolFormat format() {
+  ProtocolFormat all = raft_format();
+  all.name = "store";
+  all.read_config = read_all;
+  all.read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); };
+  all.judge_parts = nullptr;
+  all.outlives_disks = [](const Scenario&) { return true; };
+  all.server_keys.clear();
+  all.verbs = {"campaign", "transfer_leadership", "snapshot"};
+  all.operations = {"put",      "get",   "delete", "cas",  "add",    "list",
+                    "transact", "write", "watch",  "lock", "revoke", "use"};
+  all.witnesses = united(all.witnesses,
+                         {"condition_failed", "transaction_refused", "order_searched",
+                          "dependencies_found", "page_continued", "changes_told", "expiry_told",
+                          "watch_too_old", "lease_expired", "lease_prolonged", "write_fenced_out",
+                          "lock_taken_over", "revoked_token_refused", "beyond_roles_refused"});
+  all.rules =
+      united(all.rules, {"strict serializability", "list anomaly", "dependency cycle",
+                         "revision goes back", "read differs", "change missed",
+                         "change out of order", "torn transaction", "change from nowhere",
+                         "lease ends early", "lease never ends", "lease outlives its end",
+                         "older token accepted", "revoked token accepted", "token misjudged"});
+  add_missing(
+      all.figures,
+      {{"calls", FigureKind::count, "that clients made of the store; an operation has one or more"},
+       {"calls_searched", FigureKind::count, "answers that the search found one order for"},
+       {"dependencies", FigureKind::count, "ww, wr and rw between transactions on lists"},
+       {"changes_told", FigureKind::count, "to all watchers together"}});
+  return all;
+}
+
+}  // namespace lockstep::sim::store

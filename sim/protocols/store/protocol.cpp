@@ -1,0 +1,43 @@
+// What the store at raft::revisions_level needs to be simulated: Raft's servers, and other clients.
+#include "sim/protocols/protocol.hpp"
+
+#include "sim/protocols/raft/adaptor.hpp"
+#include "sim/protocols/store/attacks.hpp"
+#include "sim/protocols/store/format.hpp"
+#include "sim/protocols/store/watch.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+struct SimulatedStore : RaftProtocol {
+  using Client = store::Client;
+  using Watch = store::Watch;
+  static constexpr bool has_registers = false;  // not only: the watch judges them with the rest
+
+  static Config config(const Scenario& scenario) { return store::servers_of(scenario); }
+  static std::vector<std::vector<raft::Record>> initial_records(const Scenario& scenario) {
+    raft::Configuration first = first_members(config(scenario).members, scenario.nodes);
+    first.level = raft::revisions_level;
+    std::vector<std::vector<raft::Record>> records(first.voters.size(),
+                                                   {raft::founding_record(first)});
+    records.resize(scenario.nodes);
+    return records;
+  }
+
+  static Client make_client(NodeId self, const std::vector<NodeId>& servers,
+                            const Scenario& scenario, std::uint64_t seed) {
+    kv::ClientConfig calls = client_config(scenario.workload);
+    calls.session_idle = config(scenario).session_idle;
+    return {kv::Client(self, servers, calls, seed),
+            store::Worker(store::habits_of(scenario), self.value() - client_base)};
+  }
+  static constexpr auto operation = store::wish_of;
+};
+
+}  // namespace
+
+Protocol store_protocol() {
+  return {store::format(), run_in_world<SimulatedStore>, store::attacks()};
+}
+
+}  // namespace lockstep::sim

@@ -1,0 +1,67 @@
+#include "sim/protocols/store/watch.hpp"
+
+#include "sim/check/member_name.hpp"
+
+namespace lockstep::sim::store {
+
+void Watch::stepped(Instant now, NodeId node, const kv::Replica& machine,
+                    const Event<Alphabet>& event, const Effects<Alphabet>& effects) {
+  RaftWatch::stepped(now, node, machine, event, effects);
+  if (machine.applied() <= applied_) return;
+  applied_ = machine.applied();
+  look_at_leases(now, node, machine.store());
+}
+
+void Watch::look_at_leases(Instant now, NodeId node, const kv::Store& store) {
+  const auto ended = std::erase_if(leases_, [&](kv::LeaseId id) {
+    const bool has_ended = store.leases().find(id) == nullptr;
+    if (has_ended) journal_.sighted(now, id, false);
+    return has_ended;
+  });
+  if (leases_.size() != store.leases().size()) {
+    std::vector<kv::Saved> all;
+    store.leases().save(all);
+    for (const kv::Saved& saved : all) leases_.insert(std::get<kv::SavedLease>(saved).id);
+  }
+  if (ended == 0) return;
+  for (const auto& [key, value] : store.data()) {
+    const kv::LeaseId lease = store.stamps().of(key).lease;
+    if (lease == kv::LeaseId() || leases_.contains(lease)) continue;
+    violations().push_back({"lease outlives its end",
+                            member_name(node) + " keeps " + cited(key) + " of lease " +
+                                std::to_string(lease.value()) + ", which has ended",
+                            node, now});
+  }
+}
+
+void Watch::client_stepped(Instant now, NodeId client, const Client::Out& effects) {
+  for (const auto& effect : effects) {
+    const auto* const told = std::get_if<Notify<Client::Alphabet::Notice>>(&effect);
+    if (told == nullptr) continue;
+    if (const auto* called = std::get_if<Called>(&told->notice))
+      journal_.sent(now, client, called->number, called->call);
+    else if (const auto* replied = std::get_if<Replied>(&told->notice))
+      journal_.ended(now, client, replied->number, replied->reply);
+  }
+}
+
+void Watch::judge_clients(Instant now, Instant calm_since,
+                          const std::vector<HistoryOperation>& history, const RunOptions& options,
+                          Outcome& outcome) {
+  for (const kv::LeaseId id : leases_) journal_.sighted(now, id, true);
+  findings_ =
+      judge_calls(scenario_, journal_, history, {now, calm_since, options.search_steps}, outcome);
+  violations().insert(violations().end(), findings_.violations.begin(), findings_.violations.end());
+}
+
+void Watch::add_witnesses(std::set<std::string>& witnesses) const {
+  RaftWatch::add_witnesses(witnesses);
+  witnesses.insert(findings_.witnesses.begin(), findings_.witnesses.end());
+}
+
+void Watch::add_figures(std::vector<std::pair<std::string, double>>& figures) const {
+  RaftWatch::add_figures(figures);
+  add_call_figures(journal_, findings_, figures);
+}
+
+}  // namespace lockstep::sim::store

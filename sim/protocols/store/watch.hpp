@@ -1,0 +1,39 @@
+// What the simulator watches in a store with transactions, watches and leases: all that it does in
+// Raft, every call of the clients, and the instant at which a lease ends, which no client sees.
+#pragma once
+
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/protocols/raft/watch.hpp"
+#include "sim/protocols/store/check/judge.hpp"
+#include "sim/protocols/store/client.hpp"
+
+namespace lockstep::sim::store {
+
+class Watch : public RaftWatch {
+ public:
+  Watch(const Scenario& scenario, const StoreConfig& config)
+      : RaftWatch(scenario, config), scenario_(scenario) {}
+
+  void stepped(Instant now, NodeId node, const kv::Replica& machine, const Event<Alphabet>& event,
+               const Effects<Alphabet>& effects);
+  void client_stepped(Instant now, NodeId client, const Client::Out& effects);
+  void judge_clients(Instant now, Instant calm_since, const std::vector<HistoryOperation>& history,
+                     const RunOptions& options, Outcome& outcome);
+  void add_witnesses(std::set<std::string>& witnesses) const;
+  void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
+
+ private:
+  void look_at_leases(Instant now, NodeId node, const kv::Store& store);
+
+  const Scenario& scenario_;
+  Journal journal_;
+  Findings findings_;
+  raft::LogIndex applied_;        // by the server that is furthest
+  std::set<kv::LeaseId> leases_;  // in its store then
+};
+
+}  // namespace lockstep::sim::store
