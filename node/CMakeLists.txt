@@ -27,7 +27,9 @@ node_room(files lockstep_node_config lockstep_node_metrics lockstep_node_start l
           OpenSSL::Crypto)
 node_room(membership lockstep_node_config lockstep_net_http lockstep_net_storage lockstep_net_transport)
 node_room(client lockstep_node_config lockstep_net_http lockstep_net_driver)
-node_room(server lockstep_node_config lockstep_node_membership lockstep_node_election lockstep_node_messages lockstep_node_files lockstep_node_metrics lockstep_node_start lockstep_node_dashboard lockstep_net_transport lockstep_net_storage
+node_room(gate lockstep_node_config lockstep_net_http OpenSSL::Crypto)
+node_room(kv lockstep_node_config lockstep_net_http lockstep_net_driver)
+node_room(server lockstep_node_config lockstep_node_gate lockstep_node_kv lockstep_node_membership lockstep_node_election lockstep_node_messages lockstep_node_files lockstep_node_metrics lockstep_node_start lockstep_node_dashboard lockstep_net_transport lockstep_net_storage
           lockstep_net_http lockstep_net_driver)
 set_source_files_properties(server/version.cpp PROPERTIES COMPILE_DEFINITIONS
   "LOCKSTEP_VERSION=\"${PROJECT_VERSION}\";LOCKSTEP_COMMIT=\"${LOCKSTEP_COMMIT}\"")

@@ -15,6 +15,7 @@
 #include "command_line/word.hpp"
 #include "node/config/async_log.hpp"
 #include "node/config/config.hpp"
+#include "node/config/exposure.hpp"
 #include "node/config/keys.hpp"
 #include "node/config/open_files.hpp"
 #include "node/config/processor_quota.hpp"
@@ -35,8 +36,8 @@ constexpr int exit_damaged = 76;
 constexpr int exit_configuration = 78;
 constexpr int exit_hung_up = 128 + SIGHUP;  // as a shell has it; systemd starts the node again
 
-// Segments of the log, peers, strangers at the peers' port, and what is being opened.
-constexpr std::size_t files_besides_clients = 200;
+// Segments of the log, peers, strangers at the peers' port, monitors, and what is being opened.
+constexpr std::size_t files_besides_clients = 330;
 
 constexpr const char* exit_codes = R"(Exit codes:
   0    after SIGTERM
@@ -116,6 +117,8 @@ int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, co
       node->start();
     } catch (const net::StorageFailed&) {
       throw;
+    } catch (const node::ConfigError& error) {
+      return failed(exit_configuration, error.what());
     } catch (const std::bad_alloc&) {
       return failed(exit_configuration,
                     "there is too little memory to start: raise the limit of the process or of the "
@@ -155,6 +158,14 @@ node::Loaded load_and_join(Flags& flags) {
   return node::load_config(flags.file, lockstep_environment(), flags.keys);
 }
 
+void check_https(const node::Config& config) {
+  try {
+    if (const auto shown = node::certificate_for_clients(config)) net::check_certificate(*shown);
+  } catch (const std::runtime_error& error) {
+    throw node::ConfigError(std::string("https: ") + error.what());
+  }
+}
+
 int run(Flags flags) {
   if (flags.version) {
     fmt::print("lockstepd {} ({})\n", node::version_text(), node::commit_text());
@@ -163,6 +174,7 @@ int run(Flags flags) {
   try {
     const node::Loaded loaded = load_and_join(flags);
     auto keyring = keyring_for(loaded.config);
+    if (!flags.print) check_https(loaded.config);
     if (flags.check) {
       const auto flaws = node::flaws_in_certificate(loaded.config, std::time(nullptr));
       if (!flaws.empty()) throw node::ConfigError(node::text_of(flaws, loaded.origins));
@@ -173,6 +185,8 @@ int run(Flags flags) {
       const auto end = node::certificate_end(loaded.config);
       if (const std::string soon = node::ending_soon(end, std::time(nullptr)); !soon.empty())
         fmt::print(stderr, "warning: tls.certificate: {}\n", soon);
+      if (const std::string open = node::exposure_of(loaded.config, false); !open.empty())
+        fmt::print(stderr, "warning: unless its log has tokens, {}\n", open);
     }
     if (flags.print || flags.check) return 0;
     return serve(loaded, std::move(keyring), flags);

@@ -9,7 +9,8 @@ std::string api_url(const Config& config, const Member& member) {
   const auto own = config.advertise.each.find(member.id);
   if (own != config.advertise.each.end()) return own->second;
   if (!config.advertise.all.empty()) return config.advertise.all;
-  return "http://" + net::address_text(member.api.host, member.api.port);
+  return (config.https.enabled ? "https://" : "http://") +
+         net::address_text(member.api.host, member.api.port);
 }
 
 std::vector<std::string> Advertised::urls() const {

@@ -20,7 +20,7 @@ struct Advertised {
   friend bool operator==(const Advertised&, const Advertised&) = default;
 };
 
-// The address before that member, if there is one; else http:// and its API address.
+// The address before that member, if there is one; else its API address, by this one's scheme.
 [[nodiscard]] std::string api_url(const Config& config, const Member& member);
 
 }  // namespace lockstep::node

@@ -252,12 +252,36 @@ class Loader {
       fail("join_key", "is too long; give what lockstepctl members add printed");
   }
 
+  // Whether the files are what they should be, the server says when it reads them.
+  void look_at_https() {
+    Config& config = loaded_.config;
+    HttpsConfig& https = config.https;
+    const bool has_own = !https.certificate.empty() || !https.key.empty();
+    if (!good("https.enabled")) https.enabled = has_own;
+    if (!https.enabled) {
+      if (!https.client_authority.empty())
+        fail("https.client_authority", "needs HTTPS; set https.enabled or https.certificate");
+    } else if (has_own) {
+      if (https.certificate.empty() || https.key.empty())
+        fail(https.key.empty() ? "https.key" : "https.certificate",
+             "is missing; set https.certificate and https.key, or neither");
+    } else if (config.tls) {
+      https.certificate = config.tls->certificate;
+      https.key = config.tls->key;
+    } else {
+      fail("https.enabled", "needs a certificate; set https.certificate and https.key, or tls.*");
+    }
+  }
+
   void look_at_security() {
     Config& config = loaded_.config;
     if (!good("datagrams"))
       config.datagrams = config.datagram_probes = !config.datagram_key.empty();
     if (config.datagrams && config.datagram_key.empty())
       fail("datagrams", "needs datagram_key, the same secret text on every member; set it");
+    if (!config.first_token.empty() && config.first_token.size() < 16)
+      fail("auth.first_token", "is shorter than 16 characters; openssl rand -hex 32 makes one");
+    look_at_https();
     if (!config.tls) return;
     const std::pair<std::string, std::string> files[] = {
         {"tls.certificate", config.tls->certificate},

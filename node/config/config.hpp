@@ -36,6 +36,14 @@ struct Member {
   Address api;   // where clients reach it
 };
 
+// For clients. Once it is loaded, `enabled` says whether there is any, and the files are filled in.
+struct HttpsConfig {
+  bool enabled = false;
+  std::string certificate, key;
+  std::string authority;         // of other members' certificates, for who joins
+  std::string client_authority;  // not empty: clients show a certificate
+};
+
 struct Config {
   NodeId id;
   std::string cluster = "lockstep";
@@ -45,6 +53,7 @@ struct Config {
   std::string join_key;
   std::string join_as;  // PEER/API, with which it logs in there; empty: an operator has added it
   std::optional<Address> listen_peer, listen_api;  // where to bind; the member's own if absent
+  std::optional<Address> listen_monitor;
   std::vector<std::string> names;  // of members to clients, beside `members`; lower case; "*": any
   std::vector<std::string> origins;  // of pages that may ask, as browsers write them
   Advertised advertise;
@@ -56,10 +65,15 @@ struct Config {
   Duration request_timeout = seconds(5);  // of a client's operation
   std::size_t body_bytes = 1024 * 1024;
   std::size_t connections = 4096;
+  std::uint64_t store_bytes = 0;  // 0: by this machine's memory and disk
+  std::size_t watches = 100'000;
   std::uint64_t segment_bytes = 64 * 1024 * 1024;
   std::uint64_t checkpoint_bytes = 4 * 1024 * 1024;
   Duration keep_awake = microseconds(500);  // a processor, after each operation; 0: never
   std::optional<net::TlsFiles> tls;
+  HttpsConfig https;
+  std::string first_token;  // not empty: this member is never open
+  bool insecure = false;    // others may reach it without HTTPS or tokens
   bool datagrams = false;
   bool datagram_probes = false;  // nobody asked for them, so nobody has opened a firewall
   std::string datagram_key;

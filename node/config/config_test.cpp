@@ -188,9 +188,24 @@ TEST_CASE("what is printed can be given again, and says nothing secret") {
 }
 
 TEST_CASE("the example that is delivered loads") {
-  const Loaded loaded = load_config("node/deploy/lockstepd.example.json", {}, {});
+  const File pem("in place of those below /etc");
+  const Loaded loaded = load_config(
+      "node/deploy/lockstepd.example.json", {},
+      {{"tls.certificate", pem.path()}, {"tls.key", pem.path()}, {"tls.authority", pem.path()}});
+  CHECK(loaded.config.https.certificate == pem.path());
   CHECK(loaded.config.members.size() == 3);
   CHECK(loaded.config.kv == kv::Config{});
+}
+
+TEST_CASE("HTTPS has a certificate and its key, and a first token is no short one") {
+  CHECK(holds(errors_of("LOCKSTEP_HTTPS_ENABLED", "true"), "needs a certificate"));
+  CHECK(holds(errors_of("LOCKSTEP_HTTPS_CERTIFICATE", "a.pem"), "https.key: is missing"));
+  CHECK(holds(errors_of("LOCKSTEP_HTTPS_CLIENT_AUTHORITY", "a.pem"), "needs HTTPS"));
+  CHECK(holds(errors_of("LOCKSTEP_AUTH_FIRST_TOKEN", "fifteen-letters"), "shorter than 16"));
+  const Flags own{{"https.certificate", "a.pem"}, {"https.key", "a.key"}};
+  CHECK(load_config("", smallest, own).config.https.enabled);
+  CHECK_FALSE(
+      load_config("", with(smallest, "LOCKSTEP_HTTPS_ENABLED", "false"), own).config.https.enabled);
 }
 
 TEST_CASE("errors name the place, the key and what to do, all of them at once") {

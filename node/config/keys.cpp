@@ -17,6 +17,9 @@ constexpr auto of_node = [](auto member) {
 constexpr auto of_raft = [](auto member) {
   return [member](auto& c) -> auto& { return c.kv.raft.*member; };
 };
+constexpr auto of_https = [](auto member) {
+  return [member](auto& c) -> auto& { return c.https.*member; };
+};
 constexpr auto of_election = [](auto member) {
   return [member](auto& c) -> auto& { return c.election.*member; };
 };
@@ -97,6 +100,15 @@ Key join_key() {
       "join", "HOST:PORT", "the API of a member that tells members and cluster, in their place",
       [](Config& c, const Value& v, Errors& e) { take(v, parse_address(v), c.join.emplace(), e); },
       [](const Config& c) { return c.join ? to_text(*c.join) : "none"; }};
+}
+
+Key monitor_key() {
+  return {"listen.monitor", "HOST:PORT",
+          "a further port for /livez, /readyz and /metrics: plain HTTP, without a token",
+          [](Config& c, const Value& v, Errors& e) {
+            take(v, parse_address(v), c.listen_monitor.emplace(), e);
+          },
+          [](const Config& c) { return c.listen_monitor ? to_text(*c.listen_monitor) : "none"; }};
 }
 
 Key names_key() {
@@ -225,6 +237,7 @@ const std::vector<Key> table{
     data_key(),
     listen_key("listen.peer", &Config::listen_peer, &Member::peer, "where to bind for other nodes"),
     listen_key("listen.api", &Config::listen_api, &Member::api, "where to bind for clients"),
+    monitor_key(),
     names_key(),
     origins_key(),
     advertise_key(),
@@ -271,6 +284,9 @@ const std::vector<Key> table{
     whole_key("raft.snapshot_bytes", 0, tib, of_raft(&raft::Config::snapshot_bytes),
               "written since the last snapshot, or as much as that has: the next one replaces the "
               "log; 0: it grows"),
+    whole_key(
+        "raft.watch_bytes", 4096, 1024 * mib, [](auto& c) -> auto& { return c.kv.watch_bytes; },
+        "of the latest changes, kept for watches that go on or fall behind"),
 
     time_key("request_timeout", of_node(&Config::request_timeout),
              "after which an operation is answered 503 or 504"),
@@ -278,6 +294,9 @@ const std::vector<Key> table{
     whole_key("limits.body_bytes", 1, largest_message, of_node(&Config::body_bytes),
               "the largest body of a request"),
     whole_key("limits.connections", 1, many, of_node(&Config::connections), "of clients at a time"),
+    whole_key("limits.store_bytes", 0, 1024 * tib, of_node(&Config::store_bytes),
+              "beyond it keys are answered 507; 0: by this machine's memory and disk"),
+    whole_key("limits.watches", 2, 10 * many, of_node(&Config::watches), "at a time"),
     whole_key("wal.segment_bytes", mib, 1024 * mib, of_node(&Config::segment_bytes),
               "of a file of the write-ahead log"),
     whole_key("wal.checkpoint_bytes", 4096, tib, of_node(&Config::checkpoint_bytes),
@@ -287,6 +306,21 @@ const std::vector<Key> table{
             "PEM; its name is node-ID; all three files or none"),
     tls_key("tls.key", &net::TlsFiles::key, "PEM; of the certificate"),
     tls_key("tls.authority", &net::TlsFiles::authority, "PEM; who signs every member's"),
+    switch_key("https.enabled", of_https(&HttpsConfig::enabled),
+               "clients speak HTTPS; with tls.certificate, unless https.certificate is set"),
+    text_key("https.certificate", of_https(&HttpsConfig::certificate),
+             "PEM file, with its chain; setting it enables HTTPS"),
+    text_key("https.key", of_https(&HttpsConfig::key), "PEM file; of that certificate"),
+    text_key("https.authority", of_https(&HttpsConfig::authority),
+             "PEM file; who signs the members' https.certificate, for one that joins"),
+    text_key("https.client_authority", of_https(&HttpsConfig::client_authority),
+             "PEM file; clients must show a certificate that it signed"),
+    secret_key("auth.first_token", '!',
+               "expected a text of printable characters, without spaces and accents",
+               of_node(&Config::first_token),
+               "closes the cluster, and is its first admin's token; the same on every member"),
+    switch_key("insecure", of_node(&Config::insecure),
+               "it is meant that other machines reach the API without HTTPS or tokens"),
     switch_key("datagrams", of_node(&Config::datagrams),
                "heartbeats always travel over UDP, or never; unset with a datagram_key: where it "
                "gets through"),
@@ -456,6 +490,7 @@ void take_reloadable(Config& running, const Config& read) {
   running.admin_remote = read.admin_remote;
   running.log_level = read.log_level;
   if (running.tls && read.tls) running.tls = read.tls;
+  if (running.https.enabled && read.https.enabled) running.https = read.https;
 }
 
 std::vector<std::string> differences(const Config& one, const Config& other) {
@@ -464,6 +499,7 @@ std::vector<std::string> differences(const Config& one, const Config& other) {
     // Secrets look alike when they are shown.
     const bool secret_differs =
         (key.name == "datagram_key" && one.datagram_key != other.datagram_key) ||
+        (key.name == "auth.first_token" && one.first_token != other.first_token) ||
         (key.name == "admin.token" && one.admin_token != other.admin_token);
     if (secret_differs || key.show(one) != key.show(other)) names.emplace_back(key.name);
   }

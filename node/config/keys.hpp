@@ -27,7 +27,8 @@ struct Key {
 [[nodiscard]] const std::vector<Key>& keys();
 [[nodiscard]] const Key* find_key(std::string_view name);
 [[nodiscard]] std::vector<std::string> key_names();
-// Takes what may change while a node runs: admin.*, log.level, and tls.* where both have TLS.
+// Takes what may change while a node runs: admin.*, log.level, and the files of tls.* and https.*
+// where both have them.
 void take_reloadable(Config& running, const Config& read);
 // The keys in which two configurations differ.
 [[nodiscard]] std::vector<std::string> differences(const Config& one, const Config& other);

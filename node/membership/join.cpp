@@ -46,9 +46,18 @@ std::optional<Listing> listing_in(const std::string& text, NodeId self) {
   }
 }
 
-net::HttpResult call_member(const Address& at, const net::HttpCall& call) {
+// The members' own authority signs members only, whose certificates need not name their addresses.
+std::optional<net::ClientTrust> trust_of(const Config& config) {
+  const HttpsConfig& https = config.https;
+  if (!https.enabled) return std::nullopt;
+  if (https.authority.empty() && config.tls)
+    return net::ClientTrust{config.tls->authority, https.certificate, https.key, "*"};
+  return net::ClientTrust{https.authority, https.certificate, https.key, ""};
+}
+
+net::HttpResult call_member(const Config& config, const net::HttpCall& call) {
   net::asio::io_context io;
-  net::HttpClient client(io, at.host, at.port);
+  net::HttpClient client(io, config.join->host, config.join->port, trust_of(config));
   net::HttpResult answer;
   client.call(call, join_patience, [&](net::HttpResult result) {
     answer = std::move(result);
@@ -58,8 +67,10 @@ net::HttpResult call_member(const Address& at, const net::HttpCall& call) {
   return answer;
 }
 
-net::HttpResult ask_for_members(const Address& at) {
-  return call_member(at, {.target = "/v1/members"});
+net::HttpResult ask_for_members(const Config& config, const std::string& key) {
+  net::HttpCall call{.target = "/v1/members"};
+  if (!key.empty()) call.headers.emplace_back("Authorization", "Bearer " + key);
+  return call_member(config, call);
 }
 
 template <class Holds>
@@ -83,7 +94,7 @@ std::string log_in(const Config& config) {
       .body = dumped({{"id", config.id.value()}, {"address", config.join_as}, {"new_key", true}})};
   net::HttpResult answer;
   const bool is_decided = holds_soon([&] {
-    answer = call_member(*config.join, call);
+    answer = call_member(config, call);
     return answer.status != 0 && answer.status < 500;
   });
   const Json said = Json::parse(answer.body, nullptr, false);
@@ -111,7 +122,8 @@ std::string key_of_newcomer(const Config& config) {
   files.make_folder(config.data);
   std::string key = log_in(config);
   const bool is_listed = holds_soon([&] {
-    const auto told = listing_in(ask_for_members(*config.join).body, config.id);
+    const auto told =
+        listing_in(ask_for_members(config, key.empty() ? config.admin_token : key).body, config.id);
     return told && told->has_self;
   });
   if (!is_listed)
@@ -121,7 +133,7 @@ std::string key_of_newcomer(const Config& config) {
   return key;
 }
 
-Joined learn_members(const Config& config) {
+Joined learn_members(const Config& config, const std::string& key) {
   net::Files& files = net::real_files();
   const std::string path = config.data + "/joined", at = to_text(*config.join);
   std::optional<Listing> kept;
@@ -129,7 +141,7 @@ Joined learn_members(const Config& config) {
     const auto file = files.open(path);
     kept = listing_in(file->read(0, file->size()), config.id);
   }
-  const net::HttpResult answer = ask_for_members(*config.join);
+  const net::HttpResult answer = ask_for_members(config, key.empty() ? config.admin_token : key);
   const auto told = listing_in(answer.body, config.id);
   const bool is_news = told && told->has_self &&
                        (!kept || (kept->cluster_id == told->cluster_id &&
@@ -138,6 +150,9 @@ Joined learn_members(const Config& config) {
   if (answer.status == 0)
     throw NobodyToJoin(
         fmt::format("join: {}: {}; name the API address of a member that runs", at, answer.error));
+  if (answer.status == 401 || answer.status == 403)
+    throw ConfigError(fmt::format(
+        "join: {} asks for a token; give the --join_key that lockstepctl members add printed", at));
   if (!told)
     throw ConfigError(
         fmt::format("join: {} tells of no cluster that takes members (status {}); name the address "
@@ -158,7 +173,7 @@ Joined learn_members(const Config& config) {
 Joined join(const Config& config) {
   const bool logs_in = !config.join_as.empty() && config.join_key.empty();
   std::string key = logs_in ? key_of_newcomer(config) : "";
-  Joined joined = learn_members(config);
+  Joined joined = learn_members(config, logs_in ? key : config.join_key);
   joined.key = std::move(key);
   return joined;
 }

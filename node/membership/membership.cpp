@@ -8,18 +8,11 @@
 #include "core/base/digest.hpp"
 #include "core/base/sha256.hpp"
 #include "core/wire/codec.hpp"
-#include "net/asio.hpp"
+#include "node/config/exposure.hpp"
 #include "node/config/parse.hpp"
 
 namespace lockstep::node {
 namespace {
-
-bool is_here(const Address& address) {
-  if (address.host == "localhost") return true;
-  net::ErrorCode is_a_name;
-  const auto ip = net::asio::ip::make_address(address.host, is_a_name);
-  return !is_a_name && ip.is_loopback();
-}
 
 std::uint64_t digest_of(const std::vector<Member>& members) {
   Digest digest;
@@ -227,7 +220,21 @@ std::string Membership::refusal_to_found() const {
       return fmt::format("member {} lists other members; give all of them the same list",
                          id.value());
   }
-  return "";
+  return exposure_of(config_, false);
+}
+
+bool Membership::saw_founding() const {
+  if (identity_.is_older() || config_.join || !config_.join_key.empty()) return false;
+  return identity_.goes_by_list() ||
+         (silent().empty() &&
+          std::all_of(introduced_.begin(), introduced_.end(),
+                      [](const auto& one) { return one.second && one.second->waits; }));
+}
+
+bool Membership::has_heard_of_cluster() const {
+  return std::any_of(introduced_.begin(), introduced_.end(), [](const auto& one) {
+    return one.second && one.second->configured != raft::LogIndex();
+  });
 }
 
 std::string Membership::found(const raft::Raft& raft) {

@@ -59,6 +59,15 @@ class Membership {
   void found_when_all_are_there() { asked_ = true; }
   // Whether the machine shall go by the list now; it is durable that it does.
   [[nodiscard]] bool begins(const raft::Raft& raft, Instant now);
+  // Whether this version founds, or has founded, the cluster as far as this start has seen: all
+  // others were empty when they introduced themselves.
+  [[nodiscard]] bool saw_founding() const;
+  // It would found a cluster without an operator's further word.
+  [[nodiscard]] bool means_to_found(const raft::Raft& raft) const {
+    return waits(raft) && (asked_ || implied_);
+  }
+  // Another member said that its log names the members.
+  [[nodiscard]] bool has_heard_of_cluster() const;
   // What an operator has to do before this member can be of use; empty: nothing.
   [[nodiscard]] std::string waits_for(const raft::Raft& raft) const;
   // Where all members are on this machine, how long those are waited for that do not answer.

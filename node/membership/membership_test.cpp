@@ -75,8 +75,24 @@ TEST_CASE("members on this machine found a cluster when all are there, or after 
   CHECK(one.begins(milliseconds(20)));
 }
 
+TEST_CASE("members that others reach found no cluster without protection, but learn from one") {
+  One one("10.0.0.1");
+  CHECK(one.hear(2, one.fresh(2)).empty());
+  CHECK(one.hear(3, one.fresh(3)).empty());
+  CHECK(one.membership.found(one.raft).find("without a token and in clear") != std::string::npos);
+  one.config.first_token = "sixteen-letters-";
+  CHECK(one.membership.found(one.raft).find("set https.certificate") != std::string::npos);
+  CHECK(one.membership.saw_founding());
+  Card old = one.fresh(3);
+  old.waits = false;
+  CHECK(one.hear(3, old).empty());
+  CHECK(one.membership.waits_for(one.raft).find("learns from its cluster") != std::string::npos);
+  CHECK_FALSE(one.membership.saw_founding());
+}
+
 TEST_CASE("members elsewhere wait for an operator, who needs all of them") {
   One one("10.0.0.1");
+  one.config.insecure = true;
   CHECK(one.membership.waits_for(one.raft).find("lockstepctl bootstrap") != std::string::npos);
   one.hear(2, one.fresh(2));
   CHECK_FALSE(one.begins(seconds(60)));

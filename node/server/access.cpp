@@ -60,7 +60,7 @@ Access::Access(const Config& config, LookUp look_up)
 }
 
 Access::Verdict Access::judge(const net::HttpRequest& request, Caller caller) {
-  const bool monitor = caller == Caller::monitor;
+  const bool monitor = caller == Caller::monitor || caller == Caller::scraper;
   const auto* host = request.header("host");
   // Pages cannot set a header that begins like this one, so it is none of theirs that asks.
   const bool surely_no_page = request.header("sec-lockstep-client") != nullptr;

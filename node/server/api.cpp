@@ -2,13 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <utility>
 
 #include "node/config/json.hpp"
 #include "node/election/part.hpp"
 #include "node/files/part.hpp"
+#include "node/guest/answers.hpp"
 #include "node/messages/part.hpp"
+#include "node/start/free_memory.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -32,24 +36,30 @@ class OpenAnswer final : public net::HttpAnswer::Sink {
   std::string origin_;
 };
 
-// A dashboard of another member sends orders here, too, so browsers may pass them on: the token,
+// What can be done there; a browser asks so before a page may PUT, DELETE or set a header. A
+// dashboard of another member sends orders here, too, so browsers may pass them on: the token,
 // which no browser adds by itself, is what protects them.
-net::HttpResponse allow_orders() {
-  return {204,
-          "text/plain",
-          "",
-          {{"Access-Control-Allow-Methods", "POST"},
-           {"Access-Control-Allow-Headers", "authorization, content-type"}}};
+net::HttpResponse options(const Call& call, bool front_end) {
+  const std::string all = methods_beside(call);
+  net::HttpResponse response{
+      204,
+      "text/plain",
+      "",
+      {{"Allow", all},
+       {"Access-Control-Allow-Methods", front_end ? all : all.substr(0, all.find(", OPTIONS"))},
+       {"Access-Control-Allow-Headers",
+        front_end ? "*, authorization" : "authorization, content-type"},
+       {"Access-Control-Max-Age", "600"}}};
+  return response;
 }
 
-// What a browser asks before a front end may PUT, DELETE or set a header.
-net::HttpResponse allow_front_end(const Call& call) {
-  return {204,
-          "text/plain",
-          "",
-          {{"Access-Control-Allow-Methods", methods_beside(call)},
-           {"Access-Control-Allow-Headers", "*, authorization"},
-           {"Access-Control-Max-Age", "600"}}};
+// A snapshot that comes in stands beside the store in memory, with a log behind it; on the disk
+// there are two snapshots and the log between them.
+std::uint64_t capacity_of(const Config& config) {
+  if (config.store_bytes != 0) return config.store_bytes;
+  std::error_code untold;
+  const auto disk = std::filesystem::space(config.data, untold).capacity;
+  return std::min(whole_memory() / 3, untold || disk == 0 ? UINT64_MAX : disk / 4);
 }
 
 net::HttpResponse wrong_method(const Call& call, const std::string& path) {
@@ -71,6 +81,8 @@ Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& g
       store_(store),
       guests_(guests),
       leadership_(leadership),
+      capacity_(capacity_of(config)),
+      watchers_(io, host.replica(), config.watches),
       critical_(leadership == nullptr ? nullptr : &guests.find<ElectionPart>()->election()),
       access_(config, look_up_with(io)),
       pause_(std::move(pause)),
@@ -87,13 +99,20 @@ Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& g
 
 void Api::end_of_burst() {
   while (!ungranted_.empty() && ungranted_.front()()) ungranted_.pop_front();
+  while (!unnamed_.empty() && unnamed_.front()()) unnamed_.pop_front();
   critical_.end_of_burst();
+  door_.end_of_burst();
   reads_.end_of_burst();
+  reads_.end_of_burst();  // what was confirmed may wait for a read in its turn
+  watchers_.end_of_burst();
 }
 
 void Api::send(const std::string& text) {
-  for (const auto& weak : streams_) {
-    if (const auto stream = weak.lock(); stream && stream->open()) stream->send(text);
+  for (const auto& [by, weak] : streams_) {
+    const auto stream = weak.lock();
+    if (!stream) continue;
+    const bool is_let_in = host_.replica().store().tokens().roles_of(by) != nullptr;
+    is_let_in ? stream->send(text) : stream->end();
   }
 }
 
@@ -120,35 +139,102 @@ void Api::handle(Request&& request, net::HttpAnswer answer) {
   }
   if (call == nullptr)
     return answer(refused(404, "there is no " + request.path + "; GET /v1 lists what there is"));
-  if (verdict.front_end) {
-    if (request.method == "OPTIONS") return answer(allow_front_end(*call));
-    // Sent on to the leader, a browser would call its origin "null" there, and be refused.
-    request.query.emplace_back("forward", "1");
-  }
-  if (caller == Caller::admin && request.method == "OPTIONS") return answer(allow_orders());
+  if (request.method == "OPTIONS") return answer(options(*call, verdict.front_end));
   if (!has_method(*call, request.method)) return answer(wrong_method(*call, request.path));
-  if (caller == Caller::admin) {
-    if (auto no = refusal(request)) return answer(std::move(*no));
+  // Sent on to the leader, a browser would call its origin "null" there, and be refused.
+  if (verdict.front_end) request.query.emplace_back("forward", "1");
+  if (awaits_naming(*call, request)) return hold(*call, std::move(request), answer);
+  let_in(*call, std::move(request), answer);
+}
+
+// A new cluster elects first, and names its members and its level a moment later, when all have
+// been heard. A write in between would have no ETag.
+bool Api::awaits_naming(const Call& call, const Request& request) const {
+  if (has_actions() || call.caller != Caller::keys || request.path == "/v1/rpc" ||
+      request.parameter("consistency") != nullptr ||
+      !host_.membership().names_by_itself(host_.raft()))
+    return false;
+  const auto peers = host_.transport().status();
+  return host_.raft().leader() == nobody ||
+         std::all_of(peers.begin(), peers.end(), [](const auto& peer) { return peer.connected; });
+}
+
+void Api::hold(const Call& call, Request&& request, const net::HttpAnswer& answer) {
+  request.seat = nullptr;
+  const Instant until = net::now() + config_.request_timeout;
+  unnamed_.emplace_back([this, &call, answer, until, asked = std::move(request)]() mutable {
+    const bool is_over = retired_ || net::now() >= until;
+    if (!is_over && awaits_naming(call, asked)) return false;
+    if (is_over && host_.raft().leader() == nobody) {
+      answer(answers::failed(std::string(name_of(kv::Reason::never_sent))));
+    } else {
+      let_in(call, std::move(asked), answer);
+    }
+    return true;
+  });
+}
+
+void Api::let_in(const Call& call, Request&& request, const net::HttpAnswer& answer) {
+  const Admission admission = door_.admit(request, call.caller);
+  if (admission.verdict != Admission::Verdict::confirm)
+    return serve(call, request, answer, admission, false);
+  request.seat = nullptr;
+  reads_.confirm([this, &call, answer, first = admission.by,
+                  asked = std::move(request)](bool is_current) mutable {
+    if (!is_current)
+      return answer(
+          answers::failed("no leader says whether a token is needed here, or still good"));
+    serve(call, asked, answer, door_.admit_current(asked, call.caller, first), true);
+  });
+}
+
+void Api::serve(const Call& call, Request& request, const net::HttpAnswer& answer,
+                const Admission& admission, bool is_current) {
+  if (admission.verdict != Admission::Verdict::pass) return answer(admission.refusal);
+  // A client that is sent on leaves its token behind.
+  if (call.caller != Caller::admin && door_.is_closed()) request.query.emplace_back("forward", "1");
+  Exchange exchange{request,
+                    std::string(call.path.name_in(request.path)),
+                    answer,
+                    admission.by,
+                    admission.is_admin,
+                    is_current};
+  try {
+    std::visit([&](auto* handler) { hand_to(handler, exchange); }, call.handler);
+  } catch (const BadWish& bad) {
+    answer(refused(400, bad.what()));
   }
-  Exchange exchange{request, std::string(call->path.name_in(request.path)), answer};
-  std::visit([&](auto* handler) { hand_to(handler, exchange); }, call->handler);
 }
 
-// One that is not accepted is answered as any other request.
-bool Api::accepts_stream(const Request& request) {
-  return request.path == events_stream && access_.judge(request, Caller::client).refusal.empty();
+void Api::handle_monitor(Request&& request, const net::HttpAnswer& answer) {
+  const Call* const call = find_call(request.method, request.path);
+  if (call == nullptr || name_of(call->caller) != name_of(Caller::monitor))
+    return answer(refused(404, "this port has /livez, /readyz and /metrics; ask the API's"));
+  if (!has_method(*call, request.method)) return answer(wrong_method(*call, request.path));
+  serve(*call, request, answer, {}, false);
 }
 
-void Api::stream_opened(std::shared_ptr<net::HttpStream> stream) {
-  std::erase_if(streams_, [](const auto& weak) { return weak.expired(); });
-  streams_.push_back(stream);
-  if (!ticking_) tick();
+void Api::retire() {
+  retired_ = true;
+  watchers_.wake_all();
+}
+
+void Api::stream_events(Exchange& exchange) {
+  if (!exchange.request.websocket)
+    return exchange.answer(refused(426, "this is a WebSocket; connect with one"));
+  net::HttpResponse response{101};
+  response.stream = [this, by = exchange.by](std::shared_ptr<net::HttpStream> stream) {
+    std::erase_if(streams_, [](const auto& one) { return one.second.expired(); });
+    streams_.emplace_back(by, stream);
+    if (!ticking_) tick();
+  };
+  exchange.answer(std::move(response));
 }
 
 // Twice a second, while somebody watches.
 void Api::tick() {
-  std::erase_if(streams_, [](const auto& weak) {
-    const auto stream = weak.lock();
+  std::erase_if(streams_, [](const auto& one) {
+    const auto stream = one.second.lock();
     return !stream || !stream->open();
   });
   ticking_ = !streams_.empty();

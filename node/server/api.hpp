@@ -10,12 +10,15 @@
 #include <string>
 #include <vector>
 
+#include "core/kv/plain.hpp"
 #include "net/http/server.hpp"
 #include "node/config/config.hpp"
 #include "node/guest/part.hpp"
+#include "node/kv/watchers.hpp"
 #include "node/server/access.hpp"
 #include "node/server/calls.hpp"
 #include "node/server/critical_actions.hpp"
+#include "node/server/doorkeeper.hpp"
 #include "node/server/events.hpp"
 #include "node/server/follower_reads.hpp"
 #include "node/server/gateway.hpp"
@@ -34,8 +37,9 @@ class Api final : public Streams {
       const net::LogStore& store, const Guests& guests, const Leadership* leadership, Pause pause);
 
   void handle(net::HttpRequest&& request, net::HttpAnswer answer);
-  [[nodiscard]] bool accepts_stream(const net::HttpRequest& request);
-  void stream_opened(std::shared_ptr<net::HttpStream> stream);
+  // At listen.monitor.
+  void handle_monitor(net::HttpRequest&& request, const net::HttpAnswer& answer);
+  [[nodiscard]] Doorkeeper& doorkeeper() { return door_; }
   void use_counters(std::function<net::HttpCounters()> counters) {
     counters_ = std::move(counters);
   }
@@ -44,13 +48,27 @@ class Api final : public Streams {
   // Goes on with what waits for the disk, a grant or the leader.
   void end_of_burst();
   // No longer ready: load balancers look elsewhere.
-  void retire() { retired_ = true; }
+  void retire();
 
   // What the calls of the node itself (calls.cpp) work with and do.
   [[nodiscard]] const Config& config() const { return config_; }
   [[nodiscard]] Host& host() { return host_; }
   void operate(kv::Operation operation, Exchange& exchange);
+  void read(Exchange& exchange);
   void write(Exchange& exchange);
+  void list(Exchange& exchange);
+  void transact(Exchange& exchange);
+  void watch(std::optional<kv::Span> span, Exchange& exchange);
+  void grant_lease(Exchange& exchange);
+  void keep_alive(Exchange& exchange);
+  void show_lease(Exchange& exchange);
+  void revoke_lease(Exchange& exchange);
+  void lock(Exchange& exchange);
+  void unlock(Exchange& exchange);
+  void list_tokens(Exchange& exchange);
+  void add_token(Exchange& exchange);
+  void revoke_token(Exchange& exchange);
+  void stream_events(Exchange& exchange);
   void run_batch(Exchange& exchange);
   void open_session(Exchange& exchange);
   void run_encoded(Exchange& exchange);
@@ -84,8 +102,15 @@ class Api final : public Streams {
 
  private:
   using Request = net::HttpRequest;
+  // What a result is to the client.
+  using Show = std::function<net::HttpResponse(kv::Result)>;
 
   // api.cpp
+  void let_in(const Call& call, Request&& request, const net::HttpAnswer& answer);
+  [[nodiscard]] bool awaits_naming(const Call& call, const Request& request) const;
+  void hold(const Call& call, Request&& request, const net::HttpAnswer& answer);
+  void serve(const Call& call, Request& request, const net::HttpAnswer& answer,
+             const Admission& admission, bool is_current);
   void hand_to(void (*handler)(Api&, Exchange&), Exchange& exchange);
   template <class Part>
   void hand_to(void (*handler)(Part&, Exchange&), Exchange& exchange);
@@ -94,17 +119,34 @@ class Api final : public Streams {
   [[nodiscard]] bool go_elsewhere(const Exchange& exchange) const;
   [[nodiscard]] bool is_removed(const Exchange& exchange) const;  // and has said so
   [[nodiscard]] bool lacks_room() const;
-  void run(kv::Operation operation, const net::HttpAnswer& answer);
-  void run_once(kv::ClientRequest request, const net::HttpAnswer& answer);
-  void run_all(std::shared_ptr<std::vector<kv::Operation>> operations,
-               std::shared_ptr<std::string> results, const net::HttpAnswer& answer);
+  // From level 4 on, whether it is committed or not: until it is, the leader lets actions wait.
+  [[nodiscard]] bool has_actions() const;
+  [[nodiscard]] bool lacks_actions(const Exchange& exchange) const;  // and has said so
+  [[nodiscard]] Marks marks() const { return Marks(host_.raft().configuration().cluster); }
+  [[nodiscard]] kv::Authorized authorized(kv::TokenId by, kv::Action action) const;
+  // Here or at the leader, as the request's parameters and headers say.
+  void perform(kv::Operation operation, Exchange& exchange, Show show);
+  void read_locally(kv::Operation read, const Exchange& exchange, bool may_be_stale, Show show);
+  void run(kv::Operation operation, const net::HttpAnswer& answer, Show show);
+  void run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Show show);
   void record(bool read, Instant begun);
   // That of its header, if it has one. False: it was refused.
   [[nodiscard]] bool takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence) const;
   void submit(kv::Operation operation, Gateway::Done done);
   void read_here(const net::HttpAnswer& answer, std::function<net::HttpResponse()> show);
 
-  // api_guarded.cpp. The first two have answered where it cannot go on.
+  // api_batch.cpp
+  struct Batch;
+  void run_all(const std::shared_ptr<Batch>& batch);
+
+  // api_rpc.cpp
+  void ask_encoded(kv::Request request, kv::Plain plain, const net::HttpAnswer& answer);
+
+  // api_leases.cpp
+  void try_lock(const kv::Authorized& wish, Instant until, const net::HttpAnswer& answer);
+
+  // api_guarded.cpp. The first three have answered where it cannot go on.
+  [[nodiscard]] bool may_guard(const Exchange& exchange, const std::string& key, bool writes) const;
   [[nodiscard]] bool lacks_level(const Exchange& exchange) const;
   [[nodiscard]] ElectionPart* election_for(const Exchange& exchange) const;
   void show_guarded(const Exchange& exchange, std::function<net::HttpResponse()> show);
@@ -122,9 +164,6 @@ class Api final : public Streams {
   void ping_everybody();
   [[nodiscard]] double round_trip_ms(NodeId peer) const;
 
-  // api_admin.cpp: why an admin call is not let in, or nothing.
-  [[nodiscard]] std::optional<net::HttpResponse> refusal(const Request& request) const;
-
   const Config& config_;
   Host& host_;
   Gateway& gateway_;
@@ -134,8 +173,12 @@ class Api final : public Streams {
   const Guests::Parts& parts_ = guests_.parts();
   const Leadership* leadership_;  // null: no election runs here
   FollowerReads reads_{config_, host_, gateway_};
+  Doorkeeper door_{config_, host_, gateway_, reads_};
+  const std::uint64_t capacity_;  // of the store, in bytes
+  Watchers watchers_;
   CriticalActions critical_;
   std::deque<std::function<bool()>> ungranted_;  // guarded writes; each says whether it went on
+  std::deque<std::function<bool()>> unnamed_;    // requests to a cluster that is being founded
   Access access_;
   Pause pause_;
   std::function<net::HttpCounters()> counters_;
@@ -143,7 +186,7 @@ class Api final : public Streams {
   bool retired_ = false;
   Instant started_;
   std::chrono::system_clock::time_point started_at_;
-  std::vector<std::weak_ptr<net::HttpStream>> streams_;
+  std::vector<std::pair<kv::TokenId, std::weak_ptr<net::HttpStream>>> streams_;
   net::asio::steady_timer ticker_;
   net::asio::steady_timer ping_again_{ticker_.get_executor()};
   bool ticking_ = false;
@@ -154,6 +197,9 @@ class Api final : public Streams {
 // The reply to one attempt, for those who bring their own session, and for operators.
 [[nodiscard]] net::HttpResponse response_of(const kv::Reply& reply);
 [[nodiscard]] net::HttpResponse response_of(const kv::ClientReply& reply);
+[[nodiscard]] net::HttpResponse response_of(const kv::Result& result);
+[[nodiscard]] Json result_json(const kv::Result& result);
+[[nodiscard]] net::HttpResponse no_room();
 // {"outcome":"refused","reason":…}
 [[nodiscard]] net::HttpResponse refused(unsigned status, const std::string& reason);
 

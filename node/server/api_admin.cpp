@@ -1,6 +1,4 @@
 // Api, admin: what only an operator may do.
-#include <openssl/crypto.h>
-
 #include <algorithm>
 #include <charconv>
 #include <cstdlib>
@@ -16,10 +14,6 @@ namespace {
 constexpr std::int64_t longest_ms = 60'000;
 constexpr int exit_killed =
     137;  // as a shell tells SIGKILL, which a container's first process ignores
-
-bool same_secret(const std::string& a, const std::string& b) {
-  return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
-}
 
 net::HttpResponse well_done() { return {200, "application/json", R"({"outcome":"done"})", {}}; }
 
@@ -66,20 +60,6 @@ std::optional<net::LinkFault> fault_of(const Json& json, std::string& wrong) {
 }
 
 }  // namespace
-
-std::optional<net::HttpResponse> Api::refusal(const Request& request) const {
-  if (!request.loopback && !config_.admin_remote)
-    return refused(403, "admin calls come from this machine only; admin.remote allows others");
-  if (config_.admin_token.empty())
-    return refused(403, "no admin.token is configured, so admin calls are refused");
-  const auto* given = request.header("authorization");
-  if (given == nullptr || !same_secret(*given, "Bearer " + config_.admin_token)) {
-    auto response = refused(401, "send Authorization: Bearer and the admin.token");
-    response.headers.emplace_back("WWW-Authenticate", "Bearer");
-    return response;
-  }
-  return std::nullopt;
-}
 
 // A member that a lease binds asks its leader to hand over.
 void Api::campaign(Exchange& exchange) {

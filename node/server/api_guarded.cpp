@@ -9,6 +9,7 @@
 #include "node/config/json_bytes.hpp"
 #include "node/election/part.hpp"
 #include "node/guest/answers.hpp"
+#include "node/kv/told.hpp"
 #include "node/server/api.hpp"
 #include "node/server/fencing_header.hpp"
 
@@ -67,6 +68,14 @@ bool Api::lacks_level(const Exchange& exchange) const {
   return true;
 }
 
+bool Api::may_guard(const Exchange& exchange, const std::string& key, bool writes) const {
+  const kv::Roles* const roles = host_.replica().store().tokens().roles_of(exchange.by);
+  const std::string name = "guarded/" + key;
+  if (roles != nullptr && (writes ? roles->may_write(name) : roles->may_read(name))) return true;
+  exchange.answer(response_of(kv::Refused{kv::Why::forbidden}));
+  return false;
+}
+
 ElectionPart* Api::election_for(const Exchange& exchange) const {
   auto* const part = guests_.find<ElectionPart>();
   if (part == nullptr) exchange.answer(refused(404, std::string(kind_of(Guest::election).missing)));
@@ -92,7 +101,7 @@ void Api::show_guarded(const Exchange& exchange, std::function<net::HttpResponse
 
 void Api::read_guarded(Exchange& exchange) {
   ElectionPart* const part = election_for(exchange);
-  if (part == nullptr) return;
+  if (part == nullptr || !may_guard(exchange, exchange.name, false)) return;
   show_guarded(exchange, [this, part, key = std::move(exchange.name)] {
     return guarded_value(key, host_.replica().store().guarded(),
                          part->election().machine().resource());
@@ -110,6 +119,7 @@ void Api::list_guarded(Exchange& exchange) {
           refused(400, fmt::format("limit is a number from 1 to {}", most_listed)));
   }
   const auto* prefix = exchange.request.parameter("prefix");
+  if (!may_guard(exchange, prefix != nullptr ? *prefix : "", false)) return;
   const auto* after = exchange.request.parameter("after");
   show_guarded(exchange, [this, limit, begin = prefix != nullptr ? *prefix : "",
                           from = after != nullptr ? *after + '\0' : ""] {
@@ -119,7 +129,7 @@ void Api::list_guarded(Exchange& exchange) {
 
 void Api::write_guarded(Exchange& exchange) {
   ElectionPart* const part = election_for(exchange);
-  if (part == nullptr) return;
+  if (part == nullptr || !may_guard(exchange, exchange.name, true)) return;
   net::HttpRequest& request = exchange.request;
   const net::HttpAnswer& answer = exchange.answer;
   const std::size_t most = part->election().machine_config().resource.bytes;

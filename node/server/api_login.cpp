@@ -14,12 +14,13 @@ namespace lockstep::node {
 void Api::log_in(Exchange& exchange) {
   net::HttpRequest& request = exchange.request;
   const bool names_somebody =
-      !request.body.empty() && Json::parse(request.body, nullptr, false) != Json::object();
+      !request.body.empty() && json_of_client(request.body) != Json::object();
   auto* const files = guests_.find<FilesPart>();
   // Who may not log a member out may not undo that either.
-  if (names_somebody || (files != nullptr && files->api().is_logged_out())) {
-    if (auto no = refusal(request)) return exchange.answer(std::move(*no));
-  }
+  if ((names_somebody || (files != nullptr && files->api().is_logged_out())) && !exchange.is_admin)
+    return exchange.answer(door_.is_closed()
+                               ? refused(403, "this takes a token with the role admin")
+                               : no_admin(request, config_));
   if (names_somebody) return admit(exchange);
   if (files == nullptr)
     return exchange.answer(refused(404, std::string(kind_of(FilesPart::kind).missing)));

@@ -139,6 +139,21 @@ std::string Api::metrics_text() const {
   out.value(static_cast<double>(host_.replica().store().data().size()));
   out.metric("lockstep_kv_sessions", "gauge", "Sessions in the store.");
   out.value(static_cast<double>(host_.replica().store().session_count()));
+  const kv::Store& store = host_.replica().store();
+  out.metric("lockstep_store_bytes", "gauge", "What keys and leases weigh; 0 below level 4.");
+  out.value(static_cast<double>(store.stamps().weight()));
+  out.metric("lockstep_store_capacity_bytes", "gauge", "Beyond it writes that add weight get 507.");
+  out.value(static_cast<double>(capacity_));
+  out.metric("lockstep_kv_leases", "gauge", "Leases in the store.");
+  out.value(static_cast<double>(store.leases().size()));
+  out.metric("lockstep_kv_watches", "gauge", "Watches here, and requests that wait for a change.");
+  out.value(static_cast<double>(watchers_.size()));
+  out.metric("lockstep_kv_watches_dropped_total", "counter", "Watches that fell too far behind.");
+  out.value(static_cast<double>(watchers_.dropped()));
+  out.metric("lockstep_http_unauthorized_requests_total", "counter", "Without a good token.");
+  out.value(static_cast<double>(door_.unauthorized()));
+  out.metric("lockstep_http_limited_requests_total", "counter", "Beyond a token's limits: 429.");
+  out.value(static_cast<double>(door_.limited()));
   out.metric("lockstep_kv_follower_reads_total", "counter",
              "Reads answered here at an index that the leader named.");
   out.value(static_cast<double>(reads_.answered()));

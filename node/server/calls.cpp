@@ -26,6 +26,7 @@ std::string list_json(std::size_t largest_body) {
     list.push_back({{"method", call.method},
                     {"path", call.path.text()},
                     {"caller", name_of(call.caller)},
+                    {"role", role_of(call.caller)},
                     {"body_bytes", std::min(call.body_bytes, largest_body)},
                     {"text", call.text}});
   }
@@ -35,51 +36,73 @@ std::string list_json(std::size_t largest_body) {
 // A call is a row here, and one in docs/. What does not fit into the row goes to Api or to the
 // part whose call it is. A narrower path stands before a wider one.
 constexpr Call table[] = {
-    {"GET", "/v1/kv/{key}", Caller::client, no_body, "the value of a key",
-     [](Api& api, Exchange& e) { api.operate(kv::Get{std::move(e.name)}, e); }},
-    {"PUT", "/v1/kv/{key}", Caller::client, any_body, "sets, compares and sets, or appends",
-     [](Api& api, Exchange& e) { api.write(e); }},
-    {"DELETE", "/v1/kv/{key}", Caller::client, no_body, "deletes a key",
-     [](Api& api, Exchange& e) { api.operate(kv::Delete{std::move(e.name)}, e); }},
-    {"POST", "/v1/kv:batch", Caller::client, any_body, "several operations, one after another",
+    {"GET", "/v1/kv/{key}", Caller::keys, no_body, "the value of a key, or its changes",
+     [](Api& api, Exchange& e) { api.read(e); }, "consistency follower forward watch after"},
+    {"PUT", "/v1/kv/{key}", Caller::keys, any_body, "sets, compares and sets, or appends",
+     [](Api& api, Exchange& e) { api.write(e); }, "prev absent append lease ttl forward"},
+    {"DELETE", "/v1/kv/{key}", Caller::keys, no_body, "deletes a key",
+     [](Api& api, Exchange& e) { api.operate(kv::Delete{std::move(e.name)}, e); }, "forward"},
+    {"GET", "/v1/kv", Caller::keys, no_body, "a page of keys, or the changes of a prefix",
+     [](Api& api, Exchange& e) { api.list(e); },
+     "prefix after limit values count consistency follower forward watch"},
+    {"POST", "/v1/kv:transaction", Caller::keys, any_body,
+     "conditions and operations, all or nothing", [](Api& api, Exchange& e) { api.transact(e); }},
+    {"POST", "/v1/kv:batch", Caller::keys, any_body, "several operations, one after another",
      [](Api& api, Exchange& e) { api.run_batch(e); }},
-    {"POST", "/v1/sessions", Caller::client, no_body, "opens a session for exactly-once writes",
+    {"POST", "/v1/sessions", Caller::session, no_body, "opens a session for exactly-once writes",
      [](Api& api, Exchange& e) { api.open_session(e); }},
-    {"POST", "/v1/rpc", Caller::client, any_body, "an encoded kv::Request, answered by a kv::Reply",
+    {"POST", "/v1/rpc", Caller::keys, any_body, "an encoded kv::Request, answered by a kv::Reply",
      [](Api& api, Exchange& e) { api.run_encoded(e); }},
+    {"GET", "/v1/watch", Caller::keys, no_body, "a WebSocket that carries watches",
+     [](Api& api, Exchange& e) { api.watch(std::nullopt, e); }},
+    {"POST", "/v1/leases", Caller::keys, no_body, "grants a lease",
+     [](Api& api, Exchange& e) { api.grant_lease(e); }, "ttl"},
+    {"POST", "/v1/leases/{id}/keep-alive", Caller::keys, no_body, "its time to live begins again",
+     [](Api& api, Exchange& e) { api.keep_alive(e); }},
+    {"GET", "/v1/leases/{id}", Caller::keys, no_body, "what is left of a lease, and its keys",
+     [](Api& api, Exchange& e) { api.show_lease(e); }},
+    {"DELETE", "/v1/leases/{id}", Caller::keys, no_body, "ends a lease, and deletes its keys",
+     [](Api& api, Exchange& e) { api.revoke_lease(e); }},
+    {"POST", "/v1/locks/{name}", Caller::keys, any_body, "takes a lock for a lease",
+     [](Api& api, Exchange& e) { api.lock(e); }, "lease wait"},
+    {"DELETE", "/v1/locks/{name}", Caller::keys, no_body, "gives a lock back",
+     [](Api& api, Exchange& e) { api.unlock(e); }, "lease"},
 
-    {"GET", "/", Caller::client, no_body, "the dashboard",
+    {"GET", "/", Caller::page, no_body, "the dashboard",
      [](Api&, Exchange& e) {
        e.answer({200, "text/html; charset=utf-8", std::string(dashboard_page()), {}});
      }},
-    {"GET", "/v1", Caller::client, no_body, "every call there is",
+    {"GET", "/v1", Caller::page, no_body, "every call there is",
      [](Api& api, Exchange& e) { e.answer(json(list_json(api.config().body_bytes))); }},
+    {"GET", "/v1/openapi.json", Caller::page, no_body, "every call there is, for OpenAPI's tools",
+     [](Api& api, Exchange& e) { e.answer(json(openapi_text(api.config().body_bytes))); }},
     {"GET", "/v1/status", Caller::client, no_body,
      "what this member is, holds and knows of the others",
      [](Api& api, Exchange& e) { e.answer(json(api.status_json())); }},
     {"GET", "/v1/members", Caller::client, no_body, "who the members are, and what changes",
      [](Api& api, Exchange& e) { e.answer(json(api.members_json())); }},
     {"GET", "/v1/ping", Caller::client, no_body, "times one round trip to another member",
-     [](Api& api, Exchange& e) { api.ping(e); }},
-    {"GET", "/v1/log", Caller::client, no_body, "entries of the log",
-     [](Api& api, Exchange& e) { e.answer(json(api.log_json(e.request))); }},
-    {"GET", "/v1/events", Caller::client, no_body, "recent notices",
-     [](Api& api, Exchange& e) { e.answer(json(api.events_json(e.request))); }},
-    {"GET", events_stream, Caller::client, no_body, "a WebSocket: events and status as they come",
-     [](Api&, Exchange& e) { e.answer(refused(426, "this is a WebSocket; connect with one")); }},
+     [](Api& api, Exchange& e) { api.ping(e); }, "to"},
+    {"GET", "/v1/log", Caller::inspector, no_body, "entries of the log",
+     [](Api& api, Exchange& e) { e.answer(json(api.log_json(e.request))); }, "from limit"},
+    {"GET", "/v1/events", Caller::inspector, no_body, "recent notices",
+     [](Api& api, Exchange& e) { e.answer(json(api.events_json(e.request))); }, "after"},
+    {"GET", events_stream, Caller::inspector, no_body,
+     "a WebSocket: events and status as they come",
+     [](Api& api, Exchange& e) { api.stream_events(e); }},
     {"GET", "/livez", Caller::monitor, no_body, "the process answers",
      [](Api&, Exchange& e) {
        e.answer({200, "text/plain", "ok\n", {}});
      }},
     {"GET", "/readyz", Caller::monitor, no_body, "whether it can serve clients, and why not",
-     [](Api& api, Exchange& e) { e.answer(api.ready(e.request)); }},
-    {"GET", "/metrics", Caller::monitor, no_body, "figures for Prometheus",
+     [](Api& api, Exchange& e) { e.answer(api.ready(e.request)); }, "verbose"},
+    {"GET", "/metrics", Caller::scraper, no_body, "figures for Prometheus",
      [](Api& api, Exchange& e) { e.answer(metrics(api.metrics_text())); }},
 
     {"POST", "/v1/admin/campaign", Caller::admin, no_body,
      "this member stands for election at once", [](Api& api, Exchange& e) { api.campaign(e); }},
     {"POST", "/v1/admin/transfer", Caller::admin, no_body, "the leader hands its leadership over",
-     [](Api& api, Exchange& e) { api.transfer(e); }},
+     [](Api& api, Exchange& e) { api.transfer(e); }, "to"},
     {"POST", "/v1/admin/bootstrap", Caller::admin, no_body,
      "founds the cluster with the members of the configuration",
      [](Api& api, Exchange& e) { api.found(e); }},
@@ -96,34 +119,41 @@ constexpr Call table[] = {
      [](Api& api, Exchange& e) { api.read_index(e); }},
     {"POST", "/v1/admin/backup", Caller::admin, no_body,
      "the next part of this member's state at one moment",
-     [](Api& api, Exchange& e) { api.read_backup(e); }},
+     [](Api& api, Exchange& e) { api.read_backup(e); }, "name after part"},
+    {"GET", "/v1/admin/tokens", Caller::admin, no_body, "the tokens, without their secrets",
+     [](Api& api, Exchange& e) { api.list_tokens(e); }},
+    {"POST", "/v1/admin/tokens", Caller::admin, any_body, "adds a token, and tells its secret",
+     [](Api& api, Exchange& e) { api.add_token(e); }},
+    {"DELETE", "/v1/admin/tokens/{name}", Caller::admin, no_body, "revokes a token",
+     [](Api& api, Exchange& e) { api.revoke_token(e); }},
     {"POST", "/v1/admin/faults", Caller::admin, any_body,
      "cuts or slows links, the disk, or the node",
      [](Api& api, Exchange& e) { e.answer(api.set_faults(e.request)); }},
 
-    {"GET", "/v1/election/status", Caller::client, no_body,
+    {"GET", "/v1/election/status", Caller::observer, no_body,
      "what this member knows of the election",
      [](ElectionPart& part, Exchange& e) { e.answer(json(part.api().status_json())); }},
-    {"GET", "/v1/election/events", Caller::client, no_body, "the newest events of its audit trail",
+    {"GET", "/v1/election/events", Caller::inspector, no_body,
+     "the newest events of its audit trail",
      [](ElectionPart& part, Exchange& e) { e.answer(json(part.api().events_json(e.request))); }},
-    {"GET", "/v1/election/metrics", Caller::client, no_body,
+    {"GET", "/v1/election/metrics", Caller::observer, no_body,
      "the election's figures for Prometheus",
      [](ElectionPart& part, Exchange& e) {
        Exposition out;
        part.add_metrics(out);
        e.answer(metrics(out.text()));
      }},
-    {"POST", "/v1/election/start", Caller::client, no_body,
+    {"POST", "/v1/election/start", Caller::inspector, no_body,
      "stands for election unless a leader is heard",
      [](ElectionPart& part, Exchange& e) { part.api().start(e.answer); }},
-    {"GET", "/v1/guarded", Caller::client, no_body, "the guarded values, by key",
-     [](Api& api, Exchange& e) { api.list_guarded(e); }},
-    {"GET", "/v1/guarded/{key}", Caller::client, no_body, "a guarded value and its token",
-     [](Api& api, Exchange& e) { api.read_guarded(e); }},
-    {"POST", "/v1/guarded/{key}", Caller::client, fencing::Limits{}.bytes,
+    {"GET", "/v1/guarded", Caller::guarded, no_body, "the guarded values, by key",
+     [](Api& api, Exchange& e) { api.list_guarded(e); }, "prefix after limit consistency"},
+    {"GET", "/v1/guarded/{key}", Caller::guarded, no_body, "a guarded value and its token",
+     [](Api& api, Exchange& e) { api.read_guarded(e); }, "consistency"},
+    {"POST", "/v1/guarded/{key}", Caller::guarded, fencing::Limits{}.bytes,
      "the elected leader writes a guarded value",
      [](Api& api, Exchange& e) { api.write_guarded(e); }},
-    {"DELETE", "/v1/guarded/{key}", Caller::client, no_body,
+    {"DELETE", "/v1/guarded/{key}", Caller::guarded, no_body,
      "the elected leader deletes a guarded value",
      [](Api& api, Exchange& e) { api.write_guarded(e); }},
     {"POST", "/v1/admin/hand_over", Caller::admin, no_body,
@@ -135,44 +165,38 @@ constexpr Call table[] = {
      "a fault: this member votes twice, and is struck",
      [](ElectionPart& part, Exchange& e) { e.answer(part.api().vote_twice()); }},
 
-    {"GET", "/v1/messages", Caller::client, no_body, "messages in the order of their stamps",
-     [](MessagesPart& part, Exchange& e) { e.answer(part.api().read(e.request)); }},
-    {"POST", "/v1/messages", Caller::client, lamport::Config{}.max_text_bytes, "posts a message",
+    {"GET", "/v1/messages", Caller::messages, no_body, "messages in the order of their stamps",
+     [](MessagesPart& part, Exchange& e) { e.answer(part.api().read(e.request)); }, "after limit"},
+    {"POST", "/v1/messages", Caller::messages, lamport::Config{}.max_text_bytes, "posts a message",
      [](MessagesPart& part, Exchange& e) { part.api().post(e.request, e.answer); }},
-    {"GET", "/v1/lamport", Caller::client, no_body, "what this member's message log is and counts",
+    {"GET", "/v1/lamport", Caller::messages, no_body,
+     "what this member's message log is and counts",
      [](MessagesPart& part, Exchange& e) { e.answer(json(part.api().status_json())); }},
 
-    {"GET", "/v1/directory", Caller::client, no_body, "whom searches go to",
+    {"GET", "/v1/directory", Caller::files, no_body, "whom searches go to",
      [](FilesPart& part, Exchange& e) { e.answer(json(part.api().directory_json())); }},
-    {"POST", "/v1/directory/login", Caller::client, any_body,
+    {"POST", "/v1/directory/login", Caller::files, any_body,
      "logs in at other members; with an address and the token, lets a newcomer in",
-     [](Api& api, Exchange& e) { api.log_in(e); }},
+     [](Api& api, Exchange& e) { api.log_in(e); }, "peer"},
     {"POST", "/v1/admin/logout", Caller::admin, no_body, "this member leaves the search for files",
      [](FilesPart& part, Exchange& e) { part.api().log_out(e.answer); }},
-    {"GET", "/v1/files", Caller::client, no_body, "the files offered here",
-     [](FilesPart& part, Exchange& e) { e.answer(json(part.api().files_json(e.request))); }},
-    {"POST", "/v1/files/index", Caller::client, no_body, "reads the shared folder again",
+    {"GET", "/v1/files", Caller::files, no_body, "the files offered here",
+     [](FilesPart& part, Exchange& e) { e.answer(json(part.api().files_json(e.request))); },
+     "after"},
+    {"POST", "/v1/files/index", Caller::files, no_body, "reads the shared folder again",
      [](FilesPart& part, Exchange& e) { part.api().index(e.answer); }},
-    {"POST", "/v1/files/{name}/fetch", Caller::client, no_body, "fetches a file from other members",
+    {"POST", "/v1/files/{name}/fetch", Caller::files, no_body, "fetches a file from other members",
      [](FilesPart& part, Exchange& e) { part.api().fetch(e.name, e.answer); }},
-    {"GET", "/v1/files/{name}", Caller::client, no_body, "the content of a file offered here",
+    {"GET", "/v1/files/{name}", Caller::files, no_body, "the content of a file offered here",
      [](FilesPart& part, Exchange& e) { e.answer(part.api().content(e.name)); }},
-    {"GET", "/v1/search", Caller::client, no_body, "who has a file",
-     [](FilesPart& part, Exchange& e) { part.api().search(e.request, e.answer); }},
-    {"GET", "/v1/fetches", Caller::client, no_body, "files on their way, and those that came",
+    {"GET", "/v1/search", Caller::files, no_body, "who has a file",
+     [](FilesPart& part, Exchange& e) { part.api().search(e.request, e.answer); },
+     "name words ttl everywhere query"},
+    {"GET", "/v1/fetches", Caller::files, no_body, "files on their way, and those that came",
      [](FilesPart& part, Exchange& e) { e.answer(json(part.api().fetches_json())); }},
 };
 
 }  // namespace
-
-std::string_view name_of(Caller caller) {
-  switch (caller) {
-    case Caller::monitor: return "monitor";
-    case Caller::client: return "client";
-    case Caller::admin: return "admin";
-  }
-  return "";
-}
 
 std::span<const Call> calls() { return table; }
 
@@ -180,7 +204,7 @@ bool has_method(const Call& call, std::string_view method) {
   return call.method == method || (call.method == "GET" && method == "HEAD");
 }
 
-// Some 40 comparisons of which most end at the length; keys and values come first.
+// Some 60 comparisons of which most end at the length; keys and values come first.
 const Call* find_call(std::string_view method, std::string_view path) {
   const Call* near = nullptr;
   for (const Call& call : table) {

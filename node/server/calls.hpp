@@ -1,6 +1,7 @@
 // The HTTP calls of a node. All of them are rows of one table (calls.cpp): what is not there is
-// answered 404, and what is there has a handler. Who may ask, the methods in `Allow`, GET /v1 and
-// the tables of calls in docs/ come from it or are checked against it.
+// answered 404, and what is there has a handler. Who may ask, the methods in `Allow`, GET /v1,
+// the description for OpenAPI and the tables of calls in docs/ come from it or are checked against
+// it.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +11,9 @@
 #include <string_view>
 #include <variant>
 
+#include "core/kv/token.hpp"
 #include "net/http/server.hpp"
+#include "node/gate/caller.hpp"
 
 namespace lockstep::node {
 
@@ -24,14 +27,10 @@ struct Exchange {
   net::HttpRequest& request;
   std::string name;  // what stands for {…} in the path, decoded
   const net::HttpAnswer& answer;
+  kv::TokenId by = kv::anybody;
+  bool is_admin = false;
+  bool is_current = false;  // this member has applied all that was acknowledged before it came
 };
-
-enum class Caller : std::uint8_t {
-  monitor,  // anybody, by any name: it tells no key, value, message or address
-  client,   // by a name that is known, and pages of members
-  admin     // who has the admin.token
-};
-[[nodiscard]] std::string_view name_of(Caller caller);
 
 // "/v1/status", or with one part that stands for any text: "/v1/kv/{key}",
 // "/v1/files/{name}/fetch".
@@ -71,6 +70,7 @@ struct Call {
   std::size_t body_bytes;  // the largest body it takes; any_body: as limits.body_bytes says
   std::string_view text;   // what it does, for people
   Handler handler;
+  std::string_view parameters = {};  // of its query, with a space between two
 };
 inline constexpr std::size_t no_body = 0, any_body = SIZE_MAX;
 inline constexpr const char* events_stream = "/v1/events/stream";  // a WebSocket
@@ -81,5 +81,7 @@ inline constexpr const char* events_stream = "/v1/events/stream";  // a WebSocke
 [[nodiscard]] bool has_method(const Call& call, std::string_view method);
 // "GET, HEAD, PUT, DELETE": what can be done where `call` is.
 [[nodiscard]] std::string methods_beside(const Call& call);
+// OpenAPI 3.0, as JSON.
+[[nodiscard]] std::string openapi_text(std::size_t largest_body);
 
 }  // namespace lockstep::node

@@ -31,7 +31,7 @@ TEST_CASE("a request finds its call, or what else is at its path") {
   CHECK(found("GET", "/v1/files/a/fetch") == "not POST /v1/files/{name}/fetch");
   CHECK(found("GET", "/v1/files/fetch") == "GET /v1/files/{name}");
   CHECK(found("POST", "/v1/files/a") == "not GET /v1/files/{name}");
-  for (const char* path : {"", "/v1/kv", "/v1/", "/v1/status/", "/v1/election", "/v1/messages/1"})
+  for (const char* path : {"", "/v1/kvs", "/v1/", "/v1/status/", "/v1/election", "/v1/messages/1"})
     CHECK_MESSAGE(found("GET", path) == "none", path);
 }
 
@@ -64,7 +64,7 @@ std::string plain(const std::string& call) {
 TEST_CASE("the pages have a row for each call, and no other one") {
   Names written, there;
   for (const char* page : {"docs/node.md", "docs/election.md", "docs/messages.md", "docs/files.md",
-                           "docs/fencing.md"}) {
+                           "docs/fencing.md", "docs/keys.md", "docs/access.md"}) {
     std::ifstream in(page);
     REQUIRE_MESSAGE(in.good(), page);
     static const std::regex row(R"(^\| `((GET|PUT|POST|DELETE) /[^`]*)`)");

@@ -7,7 +7,20 @@
 namespace lockstep::node {
 namespace {
 
+const kv::Transaction* transaction_of(const kv::Operation& operation) {
+  const auto* const asked = std::get_if<kv::Authorized>(&operation);
+  return asked == nullptr ? nullptr : std::get_if<kv::Transaction>(&asked->action);
+}
+
+// One write is called what it is called as a plain one.
+std::string_view word_for(const kv::Transaction& wish) {
+  if (wish.then.size() != 1) return kv::Transaction::name;
+  return wish.conditions.empty() ? name_of(wish.then.front().verb) : kv::CompareAndSet::name;
+}
+
 audit::CriticalAction beginning_of(const kv::Operation& operation) {
+  if (const auto* wish = transaction_of(operation))
+    return {wish->fence->token, kv::key_in(operation), std::string(word_for(*wish)), "begun"};
   if (const auto* guard = std::get_if<kv::Guard>(&operation))
     return {guard->fence.token, guard->key, guard->value ? "guard" : "unguard", "begun"};
   const auto& write = std::get<kv::Fenced>(operation);
@@ -22,6 +35,10 @@ audit::CriticalAction end_of(audit::CriticalAction action, const kv::ClientReply
   } else if (const auto* issued = std::get_if<kv::Issued>(&finished->result)) {
     action.token = issued->token;
     action.outcome = "done";
+  } else if (const auto* committed = std::get_if<kv::Committed>(&finished->result)) {
+    action.outcome = !committed->succeeded                      ? kv::NotSwapped::name
+                     : action.action == kv::CompareAndSet::name ? kv::Swapped::name
+                                                                : kv::Done::name;
   } else {
     action.outcome = std::holds_alternative<kv::FencedOut>(finished->result)
                          ? "fenced"
@@ -31,6 +48,12 @@ audit::CriticalAction end_of(audit::CriticalAction action, const kv::ClientReply
 }
 
 }  // namespace
+
+bool is_critical(const kv::Operation& operation) {
+  const auto* const wish = transaction_of(operation);
+  if (wish == nullptr) return kv::needs_fencing(operation);
+  return wish->fence && !wish->fence->issuer.starts_with(kv::lock_prefix);
+}
 
 bool CriticalActions::begin(kv::Operation operation, Attempt attempt) {
   if (election_ == nullptr) {

@@ -15,6 +15,9 @@ namespace lockstep::node {
 
 class Election;
 
+// A write under a token of the election. Those of locks are clients' own affair.
+[[nodiscard]] bool is_critical(const kv::Operation& operation);
+
 class CriticalActions {
  public:
   using Ended = std::function<void(const kv::ClientReply&)>;
@@ -24,7 +27,7 @@ class CriticalActions {
   // Null: this member runs no election, and keeps no trail.
   explicit CriticalActions(Election* election) : election_(election) {}
 
-  // False, and nothing is done: the trail takes no event now. REQUIRES: kv::Fenced or kv::Guard.
+  // False, and nothing is done: the trail takes no event now. REQUIRES: is_critical().
   [[nodiscard]] bool begin(kv::Operation operation, Attempt attempt);
   void end_of_burst();
 

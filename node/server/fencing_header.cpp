@@ -30,6 +30,10 @@ std::string token_text(const fencing::Token& token) {
 }
 
 kv::Operation fenced(kv::Operation operation, const kv::Fence& fence) {
+  if (auto* asked = std::get_if<kv::Authorized>(&operation)) {
+    if (auto* wish = std::get_if<kv::Transaction>(&asked->action)) wish->fence = fence;
+    return operation;
+  }
   return std::visit(
       [&]<class One>(One& one) -> kv::Operation {
         if constexpr (std::is_convertible_v<One, kv::Write>)

@@ -23,7 +23,7 @@ void FollowerReads::end_of_burst() {
     const Waiting read = std::move(waiting_.front());
     waiting_.pop_front();
     barrier_.give_up(read.ticket);
-    answered_ += is_current ? 1 : 0;
+    answered_ += is_current && read.is_read ? 1 : 0;
     read.then(is_current);
   }
 }

@@ -27,7 +27,11 @@ class FollowerReads {
   // REQUIRES: the log names the members; before that the leader's version may not know the
   // question.
   void wait(Then then) {
-    waiting_.push_back({barrier_.take(), net::now() + timeout_, std::move(then)});
+    waiting_.push_back({barrier_.take(), net::now() + timeout_, std::move(then), true});
+  }
+  // Likewise, for what is no read of a client and is not counted as one.
+  void confirm(Then then) {
+    waiting_.push_back({barrier_.take(), net::now() + timeout_, std::move(then), false});
   }
   void end_of_burst();
 
@@ -38,6 +42,7 @@ class FollowerReads {
     kv::Ticket ticket;
     Instant until;
     Then then;
+    bool is_read;
   };
 
   Duration timeout_;

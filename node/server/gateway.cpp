@@ -67,7 +67,7 @@ void Gateway::answer(RequestId id, kv::ClientReply&& reply) {
   check(running != running_.end(), "an operation is answered once");
   const Done done = std::move(running->second.done);
   running_.erase(running);
-  done(reply);
+  done(std::move(reply));
 }
 
 void Gateway::ask_once(NodeId at, kv::Request request, DoneOnce done) {

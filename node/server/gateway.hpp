@@ -21,7 +21,7 @@ namespace lockstep::node {
 class Gateway final : public net::Outside<kv::Client::Alphabet> {
  public:
   using Ask = std::function<void(NodeId at, std::uint64_t number, kv::Request&&)>;
-  using Done = std::function<void(const kv::ClientReply&)>;
+  using Done = std::function<void(kv::ClientReply&&)>;
   using DoneOnce = std::function<void(std::optional<kv::Reply>&&)>;  // none: no reply in time
 
   Gateway(net::asio::io_context& io, const Config& config, std::uint64_t seed, Ask ask);

@@ -87,6 +87,8 @@ std::size_t value_size(const kv::Reply& reply) {
   const auto* completed = std::get_if<kv::Completed>(&reply);
   if (completed == nullptr) return 0;
   if (const auto* found = std::get_if<kv::Found>(&completed->result)) return found->value.size();
+  if (const auto* page = std::get_if<kv::Page>(&completed->result))
+    return page->items.empty() ? 0 : page->items.front().value.size();
   const auto* refused = std::get_if<kv::NotSwapped>(&completed->result);
   return refused != nullptr && refused->found ? refused->found->size() : 0;
 }

@@ -55,6 +55,8 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void measure_disk();
   // No room, or for a snapshot only.
   [[nodiscard]] bool is_full() const { return store_.is_full(); }
+  // Its log was empty at this start.
+  [[nodiscard]] bool began_empty() const { return began_empty_; }
   [[nodiscard]] const Membership& membership() const { return membership_; }
   // Who there is, and where; `changed` is told when that is another.
   [[nodiscard]] const std::vector<Member>& members() const { return membership_.members(); }
@@ -136,6 +138,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   net::Log& log_;
   OnReply on_reply_;
   std::vector<raft::Record> recovered_;
+  const bool began_empty_ = recovered_.empty();
   Identity identity_;
   Membership membership_;
   net::Driver<kv::Replica> driver_;

@@ -12,6 +12,8 @@
 #include <utility>
 
 #include "net/address.hpp"
+#include "net/storage/folder.hpp"
+#include "node/config/exposure.hpp"
 #include "node/config/keys.hpp"
 #include "node/config/notify.hpp"
 #include "node/keys/certificates.hpp"
@@ -37,15 +39,31 @@ net::StorageOptions storage_options(const Config& config) {
   return options;
 }
 
-net::HttpOptions http_options(const Config& config) {
+net::HttpOptions http_options(const Config& config, const Doorkeeper& door) {
   net::HttpOptions options;
   const Address at = config.listen_api.value_or(config.self().api);
   options.host = at.host;
   options.port = at.port;
   options.body_bytes = config.body_bytes;
   options.connections = config.connections;
+  options.tls = certificate_for_clients(config);
+  options.makes_room = [&door] { return door.is_closed(); };
   return options;
 }
+
+// Whoever holds its connections and says nothing gives way.
+net::HttpOptions monitor_options(const Address& at) {
+  net::HttpOptions options;
+  options.host = at.host;
+  options.port = at.port;
+  options.body_bytes = 1024;
+  options.connections = 64;
+  options.makes_room = [] { return true; };
+  return options;
+}
+
+// In the data folder of a member whose cluster was founded by a version that has tokens.
+constexpr const char* founded_with_tokens = "founded";
 
 // As nohup leaves it.
 bool is_ignored(int signal) {
@@ -62,6 +80,12 @@ Duration patience(const Config& config) {
 }
 
 }  // namespace
+
+std::optional<net::ServerCertificate> certificate_for_clients(const Config& config) {
+  if (!config.https.enabled) return std::nullopt;
+  return net::ServerCertificate{config.https.certificate, config.https.key,
+                                config.https.client_authority};
+}
 
 Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLog& log)
     : config_(config),
@@ -86,7 +110,7 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
       api_(io_, config_, host_, *gateway_, events_, store_.segments(), guests_, leadership_.get(),
            [this](Duration time) { pause_ = time; }),
       http_(
-          io_, http_options(config),
+          io_, http_options(config, api_.doorkeeper()),
           [this](net::HttpRequest&& request, net::HttpAnswer answer) {
             api_.handle(std::move(request), std::move(answer));
           },
@@ -97,10 +121,13 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
   had_terminal_ = !is_ignored(SIGHUP) && has_terminal();
   signals_.add(SIGHUP);
   api_.use_counters([this] { return http_.counters(); });
-  http_.on_stream([this](const net::HttpRequest& request) { return api_.accepts_stream(request); },
-                  [this](const net::HttpRequest&, std::shared_ptr<net::HttpStream> stream) {
-                    api_.stream_opened(std::move(stream));
-                  });
+  if (!config.listen_monitor) return;
+  monitor_.emplace(
+      io_, monitor_options(*config.listen_monitor),
+      [this](net::HttpRequest&& request, const net::HttpAnswer& answer) {
+        api_.handle_monitor(std::move(request), answer);
+      },
+      log);
 }
 
 Node::~Node() {
@@ -116,6 +143,8 @@ void Node::start() {
   await_signals();
   housekeeper_ = std::thread([this] { prepare_segments(); });
   host_.start();
+  api_.doorkeeper().start();
+  look_at_exposure();
   guests_.start();
   for (const auto& [key, reason] : flaws_in_certificate(config_, std::time(nullptr)))
     log_.warning("TLS between members will fail", {{"key", key}, {"reason", reason}});
@@ -128,6 +157,32 @@ void Node::start() {
     log_.info("keeps no processor awake, since the kernel refuses SCHED_IDLE");
   starting_.reset();
   tell_systemd("READY=1");
+}
+
+// Clusters from before there were tokens go on as they are, for good.
+void Node::look_at_exposure() {
+  const bool is_founded = net::real_files().exists(config_.data + "/" + founded_with_tokens);
+  may_see_founding_ = !is_founded && host_.began_empty();
+  if (api_.doorkeeper().is_closed() && !config_.tls && !config_.insecure &&
+      !is_here(config_.listen_peer.value_or(config_.self().peer)))
+    log_.warning(
+        "whoever reaches the port for peers passes for a member, and needs no token; set tls.*");
+  const std::string exposure = exposure_of(config_, api_.doorkeeper().is_closed());
+  if (exposure.empty()) return;
+  if (is_founded || host_.membership().means_to_found(host_.raft())) throw ConfigError(exposure);
+  log_.warning("the API is not protected", {{"reason", exposure}});
+}
+
+void Node::note_founding() {
+  may_see_founding_ = false;
+  if (!host_.membership().saw_founding()) return;
+  try {
+    net::storage::replace_file(net::real_files(), config_.data, founded_with_tokens,
+                               "by a version that has tokens\n");
+  } catch (const net::FileError& error) {
+    log_.warning("later starts will only warn where the API is not protected",
+                 {{"reason", error.what()}});
+  }
 }
 
 int Node::run() {
@@ -145,6 +200,7 @@ bool Node::end_of_burst() {
   guests_.end_of_burst();
   if (leadership_) leadership_->end_of_burst();
   api_.end_of_burst();
+  if (may_see_founding_ && host_.raft().configured_at() != raft::LogIndex()) note_founding();
   if (!host_.leads() && host_.is_shut_out()) gateway_->give_up();
   host_.transport().flush();
   if (store_.segments().wants_segment())
@@ -162,7 +218,10 @@ void Node::reload() {
     take_reloadable(next, read);
     if (const auto flaws = flaws_in_certificate(next, std::time(nullptr)); !flaws.empty())
       throw ConfigError(flaws.front().key + ": " + flaws.front().reason);
+    const auto for_clients = certificate_for_clients(next);
+    if (for_clients) net::check_certificate(*for_clients);
     if (next.tls) host_.transport().renew_tls(*next.tls);
+    if (for_clients) http_.renew_tls(*for_clients);
     const auto changed = differences(config_, next);
     take_reloadable(config_, next);
     log_.set_least(config_.log_level);

@@ -25,6 +25,9 @@
 
 namespace lockstep::node {
 
+// None where they speak plain HTTP.
+[[nodiscard]] std::optional<net::ServerCertificate> certificate_for_clients(const Config& config);
+
 class Node {
  public:
   // The keyring is there where the configuration has an election. Throws net::StorageFailed, or a
@@ -39,6 +42,7 @@ class Node {
   // At SIGHUP; it throws std::runtime_error where there is none to go by. Before start().
   void reads_configuration_by(std::function<Config()> read) { read_ = std::move(read); }
   // Replays the log and tells the service manager that the node is ready. Once, before run().
+  // Throws ConfigError where it would serve other machines without protection.
   void start();
   // Until SIGTERM, SIGINT or the SIGHUP of its terminal, and then until another member leads and
   // what is under way is answered, at most `drain_time`. The signal that ended it. Throws
@@ -51,6 +55,8 @@ class Node {
   bool end_of_burst();
   void await_signals();
   void reload();
+  void look_at_exposure();
+  void note_founding();
   void look_at_certificate();
   void watch_certificate(std::time_t end);
   void end_by(int signal);
@@ -71,10 +77,12 @@ class Node {
   std::unique_ptr<Leadership> leadership_;  // where an election runs
   Api api_;
   net::HttpServer http_;
+  std::optional<net::HttpServer> monitor_;
   net::asio::signal_set signals_;
   net::asio::steady_timer last_call_;
   net::asio::steady_timer certificate_watch_;
   Duration pause_;
+  bool may_see_founding_ = false;
   bool had_terminal_ = false;  // whose end is to be its own
   int ended_by_ = 0;      // a signal; 0: it runs
   bool drained_ = false;  // no client is left

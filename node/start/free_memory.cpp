@@ -61,4 +61,12 @@ std::uint64_t free_memory(const std::string& proc, const std::string& groups) {
   return left;
 }
 
+std::uint64_t whole_memory(const std::string& proc, const std::string& groups) {
+  const auto machine = parse_meminfo(text_of(proc + "/meminfo"));
+  std::uint64_t whole = machine ? machine->total : UINT64_MAX;
+  for (const std::string& group : control_groups(proc + "/self/cgroup", groups))
+    whole = std::min(whole, parse_bytes(text_of(group + "/memory.max")).value_or(whole));
+  return whole;
+}
+
 }  // namespace lockstep::node

@@ -12,4 +12,8 @@ namespace lockstep::node {
 [[nodiscard]] std::uint64_t free_memory(const std::string& proc = "/proc",
                                         const std::string& groups = "/sys/fs/cgroup");
 
+// Bytes that it could have if nobody else had any: the machine's, or its control group's limit.
+[[nodiscard]] std::uint64_t whole_memory(const std::string& proc = "/proc",
+                                         const std::string& groups = "/sys/fs/cgroup");
+
 }  // namespace lockstep::node

@@ -99,12 +99,16 @@ def check_guests(cluster, ctl, folder):
 
 def check_upgrade(cluster, ctl):
     """All members run this version: the log names them, and they are where they were."""
+    check(cluster.get(1, "/v1/kv?forward=1").status == 409, "before that nothing is listed")
     said = ctl("upgrade", "--finish", "--token", TOKEN)
     check(said.code == 0, "the upgrade is finished", said)
 
     def level():
         return {cluster.get(n, "/v1/members").json().get("level") for n in MEMBERS}
-    check(until(lambda: level() == {3}), "all members are at the new level", level())
+    check(until(lambda: level() == {4}), "all members are at the new level", level())
+    lists = [cluster.get(n, "/v1/kv?follower&limit=10000").json().get("keys", []) for n in MEMBERS]
+    check(lists[0] == lists[1] == lists[2] and len({one["etag"] for one in lists[0]}) == 1,
+          "and give all that was there one ETag", lists[0][:3])
 
 
 def check_release(build, release, folder, programs, what):

@@ -1,0 +1,80 @@
+// Api, for client machines (core/kv/client.hpp): their requests and the replies, as they are
+// encoded.
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "core/wire/codec.hpp"
+#include "node/guest/answers.hpp"
+#include "node/kv/told.hpp"
+#include "node/server/api.hpp"
+
+namespace lockstep::node {
+namespace {
+
+// Well within what a client machine waits for one attempt.
+constexpr Duration follow_patience = milliseconds(250);
+
+// Anybody could grant itself a token, or write under one without a trace in the audit trail; and
+// an access token is made where its fields are looked at.
+void refuse_what_has_a_call(const kv::Operation& operation) {
+  const auto* const asked = std::get_if<kv::Authorized>(&operation);
+  if (is_critical(operation))
+    throw BadWish("tokens are not taken here; send Fencing-Token with a write to /v1/kv");
+  if (asked != nullptr && std::holds_alternative<kv::AddToken>(asked->action))
+    throw BadWish("tokens are added by POST /v1/admin/tokens");
+  const std::string& key = key_in(operation);
+  if (asked == nullptr && (key.empty() || key.size() > kv::longest_key))
+    throw BadWish(fmt::format("a key has 1 to {} bytes", kv::longest_key));
+}
+
+}  // namespace
+
+void Api::run_encoded(Exchange& exchange) {
+  if (is_removed(exchange)) return;
+  const net::HttpAnswer& answer = exchange.answer;
+  auto request = wire::decode<kv::Request>(exchange.request.body);
+  auto* const wish = request ? std::get_if<kv::ClientRequest>(&*request) : nullptr;
+  if (wish == nullptr && !(request && std::holds_alternative<kv::OpenSession>(*request)))
+    throw BadWish("the body is no encoded kv::Request of this version");
+  if (wish == nullptr) return ask_encoded(*std::move(request), kv::Plain::none, answer);
+  refuse_what_has_a_call(wish->operation);
+  if (std::holds_alternative<kv::Authorized>(wish->operation) && lacks_actions(exchange)) return;
+  if (!has_actions()) return ask_encoded(*std::move(request), kv::Plain::none, answer);
+
+  const kv::Plain plain = make_action(wish->operation, {});
+  auto& asked = std::get<kv::Authorized>(wish->operation);
+  asked = authorized(exchange.by, std::move(asked.action));
+  asked.own_session = true;
+  const auto no = host_.replica().store().tokens().refusal(asked.by, asked.action);
+  if (no) return answer(response_of(*no));
+  const auto* const follow = std::get_if<kv::Follow>(&asked.action);
+  if (follow == nullptr || !host_.leads() || retired_ || !watchers_.has_room(asked.by))
+    return ask_encoded(*std::move(request), plain, answer);
+  watchers_.await(
+      asked.by, follow->span, follow->after, net::now() + follow_patience,
+      [this, later = *request, answer] { ask_encoded(later, kv::Plain::none, answer); });
+}
+
+void Api::ask_encoded(kv::Request request, kv::Plain plain, const net::HttpAnswer& answer) {
+  const auto* const wish = std::get_if<kv::ClientRequest>(&request);
+  const bool knows_actions = wish != nullptr && plain == kv::Plain::none &&
+                             std::holds_alternative<kv::Authorized>(wish->operation);
+  gateway_.ask_once(
+      config_.id, std::move(request),
+      [answer, plain, knows_actions](std::optional<kv::Reply>&& reply) {
+        if (!reply) return answer(answers::unknown("timed_out"));
+        // Clients of older versions know no such replies, but what a refusal means.
+        if (std::holds_alternative<kv::TooLarge>(*reply)) return answer(response_of(*reply));
+        if (auto* completed = std::get_if<kv::Completed>(&*reply)) {
+          if (!knows_actions && std::holds_alternative<kv::Refused>(completed->result))
+            return answer(response_of(completed->result));
+          completed->result = kv::plain_result(plain, std::move(completed->result));
+        }
+        net::HttpResponse response{200, "application/octet-stream", {}, {}};
+        wire::encode(*reply, response.body);
+        answer(std::move(response));
+      });
+}
+
+}  // namespace lockstep::node

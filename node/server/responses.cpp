@@ -1,0 +1,176 @@
+// What the store replies, as answers of HTTP.
+#include <fmt/format.h>
+
+#include "core/base/overloaded.hpp"
+#include "core/wire/codec.hpp"
+#include "node/config/described_json.hpp"
+#include "node/config/json_bytes.hpp"
+#include "node/guest/answers.hpp"
+#include "node/kv/told.hpp"
+#include "node/server/api.hpp"
+
+namespace lockstep::node {
+namespace {
+
+net::HttpResponse too_large() {
+  return refused(413, "a value has at most 31 MiB; nothing was changed");
+}
+
+const char* why_no_change(raft::NoChange reason) {
+  switch (reason) {
+    case raft::NoChange::nobody_left: return "no voter would be left";
+    case raft::NoChange::unnamed:
+      return "the members of this cluster are those of its configuration; with all of them "
+             "running, say lockstepctl upgrade --finish first";
+    case raft::NoChange::another_pending:
+      return "another change is under way, or the leader is new; ask again in a moment";
+    case raft::NoChange::no_majority:
+      return "of those who would vote too few are there; start them first";
+    case raft::NoChange::named: return "the log names its members already";
+    case raft::NoChange::older_member:
+      return "a member runs a version that cannot read what the log would say; upgrade it first";
+    case raft::NoChange::no_list: return "that is no list of members with this one in it";
+  }
+  return "?";
+}
+
+}  // namespace
+
+net::HttpResponse no_room() {
+  return refused(507,
+                 "the disk of this member is full, and no other one can lead; free some space");
+}
+
+Json result_json(const kv::Result& result) {
+  return std::visit(
+      Overloaded{[](const kv::Done&) {
+                   return Json{{"outcome", "done"}};
+                 },
+                 [](const kv::Found& e) {
+                   Json json{{"outcome", "found"}};
+                   put_bytes(json, "value", e.value);
+                   return json;
+                 },
+                 [](const kv::Missing&) {
+                   return Json{{"outcome", "missing"}};
+                 },
+                 [](const kv::Swapped&) {
+                   return Json{{"outcome", "swapped"}};
+                 },
+                 [](const kv::Issued& e) {
+                   return Json{{"outcome", "done"}, {"token", described_json(e.token)}};
+                 },
+                 [](const kv::FencedOut& e) {
+                   return Json{{"outcome", "fenced"},
+                               {"reason",
+                                "the token is older than the latest grant, or was never given out; "
+                                "nothing was changed. Ask its issuer again"},
+                               {"newest", e.newest.none() ? Json() : described_json(e.newest)}};
+                 },
+                 [](const kv::Refused& e) {
+                   return Json{{"outcome", "refused"}, {"reason", advice_on(e.why)}};
+                 },
+                 // What these say, who asked for them shows (node/kv/told.hpp).
+                 [](const kv::Committed&) {
+                   return Json{{"outcome", "done"}};
+                 },
+                 [](const kv::Page&) {
+                   return Json{{"outcome", "done"}};
+                 },
+                 [](const kv::Followed&) {
+                   return Json{{"outcome", "done"}};
+                 },
+                 [](const kv::NotSwapped& e) {
+                   Json json{{"outcome", "not_swapped"}};
+                   e.found ? put_bytes(json, "found", *e.found) : void(json["found"] = nullptr);
+                   return json;
+                 }},
+      result);
+}
+
+net::HttpResponse response_of(const kv::Result& result) {
+  if (const auto* found = std::get_if<kv::Found>(&result))
+    return {200, "application/octet-stream", found->value, {{"X-Content-Type-Options", "nosniff"}}};
+  if (const auto* no = std::get_if<kv::Refused>(&result)) return response_of(*no);
+  // The commonest answer, without a JSON library between.
+  if (std::holds_alternative<kv::Done>(result))
+    return {200, "application/json", R"({"outcome":"done"})", {}};
+  const unsigned status = std::holds_alternative<kv::Missing>(result)      ? 404
+                          : std::holds_alternative<kv::NotSwapped>(result) ? 412
+                          : std::holds_alternative<kv::FencedOut>(result)  ? 409
+                                                                           : 200;
+  return {status, "application/json", dumped(result_json(result)), {}};
+}
+
+net::HttpResponse response_of(const kv::ClientReply& reply) {
+  return std::visit(Overloaded{[](const kv::Finished& e) { return response_of(e.result); },
+                               [](const kv::Unknown& e) {
+                                 return answers::unknown(std::string(name_of(e.reason)));
+                               },
+                               [](const kv::Failed& e) {
+                                 return e.reason == kv::Reason::rejected
+                                            ? too_large()
+                                            : answers::failed(std::string(name_of(e.reason)));
+                               }},
+                    reply);
+}
+
+net::HttpResponse response_of(const kv::Reply& reply) {
+  return std::visit(
+      Overloaded{
+          [](const kv::Completed& e) { return response_of(e.result); },
+          [](const kv::SessionOpened& e) {
+            return net::HttpResponse{
+                200, "application/json", fmt::format(R"({{"session":{}}})", e.session.value()), {}};
+          },
+          [](const kv::NotLeader&) { return answers::failed("no_leader"); },
+          [](const kv::Busy&) { return answers::failed("busy"); },
+          [](const kv::Stale&) {
+            return refused(409, "this serial was acknowledged, its answer is forgotten");
+          },
+          [](const kv::SessionExpired&) {
+            return refused(410,
+                           "the session is not there any more; open one with POST /v1/sessions");
+          },
+          [](const kv::LeadershipLost&) { return answers::unknown("leadership_lost"); },
+          [](const kv::CampaignStarted&) {
+            return net::HttpResponse{202, "application/json", R"({"outcome":"started"})", {}};
+          },
+          [](const kv::TransferStarted& e) {
+            return net::HttpResponse{
+                202,
+                "application/json",
+                fmt::format(R"({{"outcome":"started","to":{}}})", e.to.value()),
+                {}};
+          },
+          [](const kv::NobodyToLead&) {
+            return refused(409,
+                           "no other member to lead: none was heard lately, or the one named "
+                           "leads or is no member");
+          },
+          [](const kv::TooLarge&) { return too_large(); },
+          [](const kv::ReadReady& e) {
+            return net::HttpResponse{
+                200, "application/json", fmt::format(R"({{"index":{}}})", e.index.value()), {}};
+          },
+          [](const kv::BackupPart& e) {
+            net::HttpResponse response{200, "application/octet-stream", {}, {}};
+            wire::encode(e, response.body);
+            return response;
+          },
+          [](const kv::ChangeBegun& e) {
+            return net::HttpResponse{
+                202,
+                "application/json",
+                fmt::format(R"({{"outcome":"begun","index":{}}})", e.index.value()),
+                {}};
+          },
+          [](const kv::ChangeRefused& e) {
+            // It passes by itself.
+            const bool is_short = e.reason == raft::NoChange::another_pending;
+            return refused(is_short ? 503 : 409, why_no_change(e.reason));
+          }},
+      reply);
+}
+
+}  // namespace lockstep::node
