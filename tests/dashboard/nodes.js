@@ -21,8 +21,8 @@ async function freePorts(count, host) {
 const loopback = () => freePorts(1, '[::1]').then(() => '[::1]', () => '127.0.0.1');
 
 class Nodes {
-  constructor(program, folder, {election = false, messages = false, files = false} = {}) {
-    Object.assign(this, {program, folder, election, messages, files, ids: election ? [1, 2, 3, 4] : [1, 2, 3], processes: new Map(), ports: []});
+  constructor(program, folder, {election = false, messages = false, files = false, flags = () => []} = {}) {
+    Object.assign(this, {program, folder, election, messages, files, flags, ids: election ? [1, 2, 3, 4] : [1, 2, 3], processes: new Map(), ports: []});
   }
   async start(host = '127.0.0.1') {
     this.host = host;
@@ -51,7 +51,7 @@ class Nodes {
     this.processes.set(id, spawn(this.program, ['--id', id, '--members', this.members, '--data', path.join(this.folder, `data-${id}`),
       '--admin.token', adminToken, '--enable_faults', 'true',
       // Browsers and nodes share few cores here: a node that waits for one is not to be taken for dead.
-      '--raft.election_timeout', '400..800 ms', ...this.electionFlags(id), ...this.messagesFlags(), ...this.filesFlags()].map(String), {stdio: ['ignore', log, log]}));
+      '--raft.election_timeout', '400..800 ms', ...this.electionFlags(id), ...this.messagesFlags(), ...this.filesFlags(), ...this.flags(id)].map(String), {stdio: ['ignore', log, log]}));
   }
   address(id) { return `http://${this.host}:${this.ports[id - 1]}/`; }
   kill(id) { this.processes.get(id).kill('SIGKILL'); }

@@ -27,6 +27,7 @@ class Member {
     this.socketTried = -Infinity;
     this.socketSpoke = -Infinity;
     this.asking = false;
+    this.refuses = false;      // it turned the token away when it was last asked for its status
     this.pausedUntil = -Infinity;   // by an order of this page; a paused node may say nothing of it
     this.rate = null;          // commits a second, from two of its statuses
     this.roster = new RosterFacts(this);
@@ -79,7 +80,14 @@ class Member {
   moment(event) { return Date.parse(event.time) + (this.offset || 0); }
 
   async get(path) {
-    const answer = await fetch(this.base + path, {signal: AbortSignal.timeout(1500), cache: 'no-store'});
+    const [place] = path.split('?');
+    if (shutOut() || forbidden.has(place)) throw new Error(`${path} takes another token`);
+    const sent = closedCluster ? token : null;
+    const answer = await fetchWithToken(this.base + path, {signal: AbortSignal.timeout(1500), cache: 'no-store'});
+    if (place === '/v1/status') {
+      this.refuses = answer.status === 401 || (answer.status === 403 && sent !== null);
+      if (this.refuses) turnedAway(this, sent, await reasonIn(answer) || 'status ' + answer.status);
+    } else if (answer.status === 403 && sent !== null && sent === token) forbidden.add(place);
     if (!answer.ok) throw Object.assign(new Error(`${path} answered ${answer.status}`), {status: answer.status});
     return answer.json();
   }
@@ -102,12 +110,12 @@ class Member {
     } catch { /* as above */ } finally { this.asking = false; }
   }
   listen() {
-    if (!watched().includes(this)) return;
+    if (!watched().includes(this) || !mayListen()) return;
     this.socketTried = Date.now();
     const address = new URL(this.base || location.origin);
     address.protocol = address.protocol === 'https:' ? 'wss:' : 'ws:';
     let socket;
-    try { socket = new WebSocket(address.origin + '/v1/events/stream'); } catch { return; }
+    try { socket = new WebSocket(address.origin + '/v1/events/stream' + tokenQuery()); } catch { return; }
     this.socket = socket;
     socket.onopen = () => { this.live = true; this.socketSpoke = Date.now(); this.askEvents(); this.election.askEvents(); this.lamport.askMessages(); };
     socket.onmessage = (message) => {

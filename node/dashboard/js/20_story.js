@@ -90,9 +90,12 @@ function notesOn(all, fresh, leaders, now, first = []) {
   } else if (top && lonely(top, now)) {
     notes.push(`Node ${top.id} hears from too few members to commit anything, and will step down.`);
   }
-  const unheard = all.filter((m) => !m.status);
-  if (unheard.length > 0) notes.push(`${capital(nodes(idsOf(unheard)))} ${verb(unheard, 'has', 'have')} not answered yet.`);
-  const silent = all.filter((m) => m.status && !m.fresh(now) && !m.paused(now));
+  const refusing = all.filter((m) => m.refuses && !m.fresh(now));
+  if (refusing.length > 0) notes.push(`${capital(nodes(idsOf(refusing)))} ${verb(refusing, 'wants', 'want')} ${closedCluster ? 'another' : 'a'} token.`);
+  const unheard = all.filter((m) => !m.status && !m.refuses);
+  const distrust = location.protocol === 'https:' ? ' A member whose certificate this browser does not trust looks the same.' : '';
+  if (unheard.length > 0) notes.push(`${capital(nodes(idsOf(unheard)))} ${verb(unheard, 'has', 'have')} not answered yet.${distrust}`);
+  const silent = all.filter((m) => m.status && !m.fresh(now) && !m.paused(now) && !m.refuses);
   if (silent.length > 0 && fresh.length > 0) {
     notes.push(`${capital(nodes(idsOf(silent)))} ${verb(silent, 'does', 'do')} not answer: what is shown of ${verb(silent, 'it', 'them')} is last known.`);
   }
@@ -130,6 +133,7 @@ function lonely(leader, now) {
 }
 
 function story(now) {
+  if (shutOut()) return {verdict: {tone: 'wait', text: 'This cluster is closed: it tells nothing without a token'}, notes: []};
   const all = inOrder();
   const fresh = all.filter((m) => m.fresh(now));
   const leaders = leadersNow(now);
@@ -138,5 +142,5 @@ function story(now) {
   const verdict = verdictOn(all, fresh, leaders, now);
   const who = leadership(fresh, leaders[0], now);
   // What is wrong with the store goes first.
-  return {verdict: who && verdict.tone === 'good' ? who.verdict : verdict, notes: notesOn(all, fresh, leaders, now, who?.notes)};
+  return {verdict: who && verdict.tone === 'good' ? who.verdict : verdict, notes: [...notesOn(all, fresh, leaders, now, who?.notes), ...tokenNotes()]};
 }

@@ -1,6 +1,5 @@
 // What a reader can do: put and get, and disturb the cluster where the nodes allow it.
 
-let token = null;              // the admin token, in this page's memory only
 let busy = false;              // a command is under way
 const pauseMs = 5000;
 
@@ -24,7 +23,7 @@ async function putOrGet(method) {
   const line = addOutcome(`${method === 'PUT' ? 'Put' : 'Get'} ${key}`);
   const began = performance.now();
   try {
-    const answer = await fetch(`/v1/kv/${encodeURIComponent(key)}?forward=1`,
+    const answer = await fetchWithToken(`/v1/kv/${encodeURIComponent(key)}?forward=1`,
       {method, body: method === 'PUT' ? value : undefined, cache: 'no-store', signal: AbortSignal.timeout(15000)});
     const took = `in ${span(performance.now() - began)}`;
     if (method === 'GET' && answer.ok) tell(line, 'done', `Done ${took}: it is ${readable(new Uint8Array(await answer.arrayBuffer()))}`);
@@ -50,21 +49,6 @@ function tell(line, kind, text) {
 
 // Faults.
 
-// The token, asked for once; null when the reader changed their mind.
-function askToken(complaint) {
-  if (token !== null) return Promise.resolve(token);
-  const dialog = byId('ask');
-  if (complaint) byId('ask-why').textContent = complaint;
-  byId('token').value = '';
-  dialog.returnValue = 'cancel';
-  dialog.showModal();
-  return new Promise((resolve) => {
-    dialog.addEventListener('close', () => {
-      if (dialog.returnValue === 'ok') token = byId('token').value;
-      resolve(token);
-    }, {once: true});
-  });
-}
 class Refusal extends Error {}
 function sendOrder(member, path, body, timeout) {
   return fetch(member.base + path, {method: 'POST', headers: {Authorization: `Bearer ${token}`, ...(body ? {'Content-Type': 'application/json'} : {})},
@@ -134,8 +118,9 @@ async function command(name, subject, outcome = byId('command-outcome')) {
     say(outcome, await orders[name](subject));
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
-    token = null;
-    say(outcome, `Not done: ${error.message}. The next order asks for the token again.`);
+    // In a closed cluster the next status tells whether the token is good for nothing any more.
+    if (!closedCluster) useToken(null);
+    say(outcome, `Not done: ${error.message}.${closedCluster ? '' : ' The next order asks for the token again.'}`);
   } finally {
     busy = false;
     for (const member of inOrder()) member.ask();

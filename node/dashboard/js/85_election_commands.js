@@ -45,11 +45,11 @@ orders.handOver = async () => {
   if (!leader) return 'Not done: nobody leads.';
   return orderText(await order(leader, '/v1/admin/hand_over'), `Node ${leader.id} has resigned in favour of the fittest other member.`);
 };
-// Takes no token: it changes nothing while a leader is heard.
+// Takes no token in an open cluster: it changes nothing while a leader is heard.
 async function stand(member) {
   say(electionOutcome(), `Asking node ${member.id}`);
   try {
-    const answer = await fetch(member.base + '/v1/election/start', {method: 'POST', signal: AbortSignal.timeout(4000)});
+    const answer = await fetchWithToken(member.base + '/v1/election/start', {method: 'POST', signal: AbortSignal.timeout(4000)});
     say(electionOutcome(), answer.ok ? `Node ${member.id} stands for election.` : `Node ${member.id} does not stand: ${await reasonIn(answer) || 'status ' + answer.status}.`);
   } catch { say(electionOutcome(), `Node ${member.id} does not answer.`); }
 }
@@ -63,7 +63,7 @@ async function actOrRead(method) {
   const line = addOutcome(`${method === 'POST' ? 'Write' : 'Read'} ${key}`, byId('guarded-outcomes'));
   const began = performance.now();
   try {
-    const answer = await fetch(`/v1/guarded/${encodeURIComponent(key)}`,
+    const answer = await fetchWithToken(`/v1/guarded/${encodeURIComponent(key)}`,
       {method, body: method === 'POST' ? value : undefined, cache: 'no-store', signal: AbortSignal.timeout(15000)});
     const took = `in ${span(performance.now() - began)}`;
     if (method === 'GET' && answer.ok) {

@@ -14,7 +14,7 @@ async function postMessage() {
   const line = addOutcome(`Post ${text}`, byId('post-outcomes'));
   const began = performance.now();
   try {
-    const answer = await fetch('/v1/messages', {method: 'POST', headers: {'Idempotency-Key': name}, body: text, cache: 'no-store', signal: AbortSignal.timeout(15000)});
+    const answer = await fetchWithToken('/v1/messages', {method: 'POST', headers: {'Idempotency-Key': name}, body: text, cache: 'no-store', signal: AbortSignal.timeout(15000)});
     if (answer.ok) {
       tell(line, 'done', `Done in ${span(performance.now() - began)}, as ${stampOf(await answer.json())}`);
       unsure = null;

@@ -5,6 +5,7 @@ function drawHeadline(now) {
   say(byId('verdict'), verdict.text);
   put(byId('headline'), 'data-tone', verdict.tone);
   list(byId('notes'), notes, (note) => note, (note) => make('li', {}, note));
+  drawToken();
   const status = home.status;
   if (!status) return;
   say(byId('cluster'), `Lockstep, cluster ${status.cluster}`);
@@ -87,6 +88,7 @@ function draw() {
 }
 sawNews = noteLeader;
 watchPointer();
+listenToToken();
 listenToReader();
 listenToRoster();
 listenToElection();
