@@ -78,7 +78,7 @@ def check_listening(build, folder):
     def words(node):
         return ["--listen.peer", f"{hosts[node]}:{cluster.peer[node].rsplit(':', 1)[1]}",
                 "--listen.api", f"{hosts[node]}:{cluster.api[node].rsplit(':', 1)[1]}",
-                "--listen.names", "lab", "--advertise", ",".join(f"{n}=https://kv-{n}.example" for n in hosts)]
+                "--insecure", "--listen.names", "lab", "--advertise", ",".join(f"{n}=https://kv-{n}.example" for n in hosts)]
     cluster = Cluster(build / "lockstepd", folder, host="localhost", words=words)
     with cluster:
         leader = settle(cluster)

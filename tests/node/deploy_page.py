@@ -1,22 +1,25 @@
 #!/usr/bin/env python3
 """node/deploy/README.md, followed to the letter: deploy_page.py BUILD_FOLDER.
 
-Its commands run as root in a mount namespace, where /etc, /usr/local and /var/lib are layers that are thrown away, and the node then runs as
-the service does: as its user, with the certificates and keys of the page. Skipped where that cannot be had.
+Its commands run as root in a mount namespace, where /etc, /usr/local and /var/lib are layers that are thrown away, and in a network of its own with the
+page's three addresses. The nodes run as the service does: as its user, with the certificates, secrets and keys of the page. Skipped where that cannot be had.
 """
 
+import contextlib
+import http.client
 import json
 import os
 import pathlib
 import re
 import shutil
+import ssl
 import subprocess
 import sys
 import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
-from cluster import environment, free_ports, until  # noqa: E402
-from node_test import ask, check, report  # noqa: E402
+from cluster import environment, until  # noqa: E402
+from node_test import check, report  # noqa: E402
 
 DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "node/deploy"
 CONFIG = pathlib.Path("/etc/lockstep/lockstepd.json")
@@ -30,6 +33,7 @@ for folder in etc usr/local var/lib; do
   mount -t overlay overlay -o "lowerdir=/$folder,upperdir=$1/$folder/new,workdir=$1/$folder/work" "/$folder"
 done
 ip link set lo up
+for member in 1 2 3; do ip address add "10.0.0.$member/32" dev lo; done
 shift
 exec "$@"
 """
@@ -47,6 +51,7 @@ def obey(commands, folder, member=1):
     text = re.sub(r"\bnode-N\b", f"node-{member}", text).replace("--node N", f"--node {member}")
     said = subprocess.run(["sh", "-ec", text], cwd=folder, env=ROOTS, capture_output=True, text=True, timeout=60)
     check(said.returncode == 0, "the commands of the page work", (text, said.stdout, said.stderr))
+    return said.stdout
 
 
 def configure(change):
@@ -55,22 +60,66 @@ def configure(change):
     CONFIG.write_text(json.dumps(config))
 
 
-def runs(what):
-    """The check of the page, and the node as the unit starts it."""
-    step = re.search(r"^3\. `(.*?)`", (DEPLOY / "README.md").read_text(), re.M).group(1)
+def ask(member, path, token=None):
+    """The status of an answer over HTTPS; 0 without one."""
+    trust = ssl.create_default_context(cafile="/etc/lockstep/tls/authority.pem")
+    with contextlib.closing(http.client.HTTPSConnection(f"10.0.0.{member}:7000", timeout=10, context=trust)) as connection:
+        try:
+            connection.request("GET", path, headers={"Authorization": f"Bearer {token}"} if token else {})
+            return connection.getresponse().status
+        except (OSError, http.client.HTTPException):
+            return 0
+
+
+@contextlib.contextmanager
+def service(what, member=1, config=CONFIG):
+    """A node as the unit starts it."""
+    unit = (DEPLOY / "lockstepd.service").read_text()
+    start, user, secrets = (re.search(rf"^{key}=-?(.*)$", unit, re.M).group(1) for key in ("ExecStart", "User", "EnvironmentFile"))
+    variables = dict(line.split("=") for line in pathlib.Path(secrets).read_text().split())
+    with tempfile.TemporaryFile("w+") as log:
+        node = subprocess.Popen(["runuser", "-u", user, "--", *start.replace(str(CONFIG), str(config)).split()],
+                                env={**ROOTS, **variables}, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=log)
+        try:
+            up = until(lambda: node.poll() is not None or ask(member, "/livez") == 200) and node.poll() is None
+            check(up, f"{what}: the node runs as {user}", os.pread(log.fileno(), 2000, 0))
+            yield
+        finally:
+            node.terminate()
+            node.wait(20)
+
+
+def check_configuration(what):
+    step = re.search(r"^2\. `(.*?)`", (DEPLOY / "README.md").read_text(), re.M).group(1)
     said = subprocess.run(["sh", "-c", step], env=ROOTS, capture_output=True, text=True, timeout=20)
     check(said.returncode == 0, f"{what}: the configuration is good", said)
-    unit = (DEPLOY / "lockstepd.service").read_text()
-    start = re.search(r"^ExecStart=(.*)$", unit, re.M).group(1)
-    user = re.search(r"^User=(.*)$", unit, re.M).group(1)
-    node = subprocess.Popen(["runuser", "-u", user, "--", *start.split()], env=ROOTS, stdin=subprocess.DEVNULL,
-                            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
-    place = json.loads(CONFIG.read_text())["members"][0]["api"]
-    lives = until(lambda: node.poll() is not None or ask(place, "GET", "/livez").status == 200)
-    up = lives and node.poll() is None
-    node.terminate()
-    errors = node.communicate(timeout=20)[1]
-    check(up, f"{what}: the node runs as {user}", errors[-400:])
+
+
+def state_directory(path):
+    """As StateDirectory= makes it."""
+    os.makedirs(path, mode=0o700)
+    shutil.chown(path, "lockstep", "lockstep")
+
+
+def other_machine(member, install, made):
+    """Its files stand beside those of machine 1; this is its configuration."""
+    obey("".join(line for line in install.splitlines(True) if line.startswith("install") and "node-N" in line), made, member)
+    state_directory(f"/var/lib/lockstep-{member}")
+    config = CONFIG.with_name(f"lockstepd-{member}.json")
+    config.write_text(CONFIG.read_text().replace('"id": 1,\n', f'"id": {member},\n').replace("node-1", f"node-{member}")
+                      .replace("/var/lib/lockstep", f"/var/lib/lockstep-{member}"))
+    config.chmod(0o644)
+    return config
+
+
+def check_founding(found, folder, others):
+    with service("at first"), service("machine 2", 2, others[2]), service("machine 3", 3, others[3]):
+        check(ask(1, "/v1/status") == 401, "it is closed before it is founded")
+        secret = max(obey(found, folder).split() or [""], key=len)
+        for member in (1, 2, 3):
+            check(until(lambda: ask(member, "/readyz") == 200), f"member {member} is ready")
+            check(until(lambda: ask(member, "/v1/kv/shop/a", secret) == 404), "the token of the page reads its keys", secret)
+            check((ask(member, "/v1/kv/bank", secret), ask(member, "/v1/kv/shop/a")) == (403, 401), "no others, and nobody without one")
 
 
 def inside(build):
@@ -78,26 +127,16 @@ def inside(build):
         folder = pathlib.Path(name)
         for file in [*(build / program for program in ("lockstepd", "lockstepctl")), *DEPLOY.iterdir()]:
             shutil.copy(file, folder)
-        obey(blocks("Three machines, step by step")[0], folder)
-        ports = free_ports(6)
-
-        def own_addresses(config):
-            for n, member in enumerate(config["members"]):
-                member.update(peer=f"127.0.0.1:{ports[n]}", api=f"127.0.0.1:{ports[n + 3]}")
-        configure(own_addresses)
-        os.makedirs("/var/lib/lockstep", mode=0o700)  # as StateDirectory= does it
-        shutil.chown("/var/lib/lockstep", "lockstep", "lockstep")
-        runs("at first")
-
-        make, install = blocks("TLS between members")
+        make, install, found = blocks("Three machines, step by step")
         obey(make, folder)
-        obey(install, folder / "tls")
-        tls = "/etc/lockstep/tls"
-        configure(lambda config: config.update(tls={"certificate": f"{tls}/node-1.pem", "key": f"{tls}/node-1.key",
-                                                    "authority": f"{tls}/authority.pem"}))
-        runs("with TLS")
-        key = os.stat(f"{tls}/node-1.key")
+        for file in ("node-1.pem", "node-1.key", "authority.pem", "secrets.env"):
+            shutil.copy(folder / "tls" / file, folder)
+        obey(install, folder)
+        key = os.stat("/etc/lockstep/tls/node-1.key")
         check(key.st_mode & 0o777 == 0o640 and key.st_uid == 0, "the key is for root and the service", oct(key.st_mode))
+        state_directory("/var/lib/lockstep")
+        check_configuration("at first")
+        check_founding(found, folder, {member: other_machine(member, install, folder / "tls") for member in (2, 3)})
 
         obey(blocks("An election beside the store")[0], folder)
         for other in (2, 3):
@@ -105,7 +144,9 @@ def inside(build):
         shutil.copy("/etc/lockstep/election/node-1.pub", "/etc/lockstep/election/keys")
         configure(lambda config: config.update(election={"quorum": "majority", "id_weight": 0, "keys": "/etc/lockstep/election/keys",
                                                          "secret": "/etc/lockstep/election/node-1.secret"}))
-        runs("with an election")
+        check_configuration("with an election")
+        with service("with an election"):
+            check(ask(1, "/v1/election/status") == 401, "which is closed as well")
     return report()
 
 

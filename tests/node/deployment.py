@@ -138,10 +138,29 @@ def check_memory(program, folder):
     manager.socket.close()
 
 
-def check_example(program):
-    said = subprocess.run([program, "--config", DEPLOY / "lockstepd.example.json", "--check-config"],
-                          env=environment(), capture_output=True, text=True, timeout=20)
-    check(said.returncode == 0, "the example is a good configuration", said)
+def certificates(folder, *nodes):
+    return subprocess.run([DEPLOY / "make-certificates.sh", folder, *nodes], capture_output=True, text=True, timeout=60)
+
+
+def check_certificates(folder):
+    made = certificates(folder / "tls", "1=10.0.0.1,kv-1.example,[fd00::1],*.kv.example", "2")
+    check(made.returncode == 0, "certificates are made", made)
+    for node, names in ((1, ", IP Address:10.0.0.1, DNS:kv-1.example, IP Address:FD00:0:0:0:0:0:0:1, DNS:*.kv.example"), (2, "")):
+        said = subprocess.run(["openssl", "x509", "-noout", "-ext", "subjectAltName", "-in", folder / f"tls/node-{node}.pem"],
+                              capture_output=True, text=True, timeout=20)
+        check(said.stdout.endswith(f" DNS:node-{node}{names}\n"), "each names its node, and the hosts that were given", said)
+    for wrong in ("4=", "4=a,,b", "4=10.0.0.1:7000", "4=https://kv.example", "4=10.0.0.256", "4=10.0.1", "4=a\nb", "=a", "4=1::2::3"):
+        said = certificates(folder / "tls", wrong)
+        check(said.returncode == 64 and not list(folder.glob("tls/node-4*")), f"{wrong!r} is refused and leaves nothing", said)
+
+
+def check_example(program, folder):
+    """With the certificates of check_certificates() in place of a machine's."""
+    example = folder / "lockstepd.json"
+    example.write_text((DEPLOY / "lockstepd.example.json").read_text().replace("/etc/lockstep", str(folder)))
+    said = subprocess.run([program, "--config", example, "--check-config"], capture_output=True, text=True, timeout=20,
+                          env=environment({"LOCKSTEP_AUTH_FIRST_TOKEN": "the-first-token-of-a-test"}))
+    check(said.returncode == 0 and "insecure" not in said.stdout + said.stderr, "the example is a good configuration", said)
 
 
 def check_unit(program, folder):
@@ -174,7 +193,8 @@ def main():
         check_hang_up(program, folder)
         check_unwritable(program, folder)
         check_memory(program, folder)
-        check_example(program)
+        check_certificates(folder)
+        check_example(program, folder)
         check_unit(program, folder)
     return report()
 

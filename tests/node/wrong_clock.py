@@ -81,6 +81,7 @@ class Members:
         with open(self.folder / f"log-{node}", "ab") as log:
             self.processes[node] = subprocess.Popen(
                 [*there, self.build / "lockstepd", "--id", str(node), "--members", members, *(["--bootstrap"] if node == 1 else []), "--data", self.folder / f"data-{node}", *PATIENCE,
+                 "--insecure",
                  "--election.quorum", "majority", "--election.profile", "lan", "--election.keys", self.folder / "keys",
                  "--election.secret", self.folder / f"node-{node}.secret"],
                 env=environment(clock), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
