@@ -56,6 +56,8 @@ class HttpClient::Impl : public std::enable_shared_from_this<Impl> {
   void call(HttpCall call, Duration timeout, Piece piece, Done done);
   void close();
 
+  std::vector<std::pair<std::string, std::string>> usual_headers;
+
  private:
   struct Call {
     Call(asio::io_context& io, Duration t, Piece p, Done d)
@@ -86,6 +88,7 @@ class HttpClient::Impl : public std::enable_shared_from_this<Impl> {
 };
 
 void HttpClient::Impl::call(HttpCall call, Duration timeout, Piece piece, Done done) {
+  call.headers.insert(call.headers.end(), usual_headers.begin(), usual_headers.end());
   if (!well_formed(call)) {
     HttpResult result;
     result.error = "the method, the target or a header has a space or a line break in it";
@@ -196,6 +199,10 @@ HttpClient::HttpClient(asio::io_context& io, std::string host, std::uint16_t por
   impl_ = std::make_shared<Impl>(io, std::move(server));
 }
 HttpClient::~HttpClient() { impl_->close(); }
+
+void HttpClient::always_send(std::string name, std::string value) {
+  impl_->usual_headers.emplace_back(std::move(name), std::move(value));
+}
 
 void HttpClient::call(HttpCall call, Duration timeout, Done done) {
   impl_->call(std::move(call), timeout, nullptr, std::move(done));

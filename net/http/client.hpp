@@ -48,6 +48,8 @@ class HttpClient {
   HttpClient(const HttpClient&) = delete;
   HttpClient& operator=(const HttpClient&) = delete;
 
+  // With every call from here on.
+  void always_send(std::string name, std::string value);
   // `done` is called once, later than this returns. An answer has at most 64 MiB.
   void call(HttpCall call, Duration timeout, Done done);
   // For a body that may have no end. With status 200 it goes to `piece` as it comes, the first time

@@ -138,11 +138,7 @@ void Connection::deliver() {
   handshake_ = wants_stream ? std::make_unique<HttpResponse>(answer_handshake(request)) : nullptr;
   state_ = State::handling;
   const std::weak_ptr<Connection> weak = self();
-  HttpAnswer reply(std::make_shared<Reply>(weak, ++request_));
-  if (wants_stream && service_->accepts && service_->accepts(request)) {
-    return reply({.status = 101, .stream = std::bind_front(service_->opened, std::move(request))});
-  }
-  service_->handler(std::move(request), std::move(reply));
+  service_->handler(std::move(request), HttpAnswer(std::make_shared<Reply>(weak, ++request_)));
   if (state_ != State::closed) service_->look_at_seat(*this);
 }
 

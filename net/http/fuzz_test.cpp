@@ -18,7 +18,7 @@ constexpr std::array<std::string_view, 7> seeds = {
     "GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n",
     "HEAD http://h:1/x?y=%41 HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n",
     "PUT /k HTTP/1.1\r\nHost: h\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\nab",
-    "GET /s HTTP/1.1\r\nHost: h\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+    "GET /stream HTTP/1.1\r\nHost: h\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
     "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n\r\n"};
 constexpr std::array<std::string_view, 16> words = {"\r\n",
                                                     "\r\n\r\n",
@@ -80,10 +80,6 @@ TEST_CASE("a mutated request is parsed alike, whole or in pieces") {
 
 TEST_CASE("a mutated request ends in an answer or a close") {
   TestServer server;
-  server.on_io([&] {
-    server.server->on_stream([](const HttpRequest&) { return true; },
-                             [](const HttpRequest&, const std::shared_ptr<HttpStream>&) {});
-  });
   Random random(8);
   const std::uint64_t count = mutation::rounds_wanted(3'000);
   // Many at a time, since each wait for the other thread costs more than a request.

@@ -196,10 +196,6 @@ HttpServer::HttpServer(asio::io_context& io, HttpOptions options, Handler handle
 }
 HttpServer::~HttpServer() { impl_->close(); }
 
-void HttpServer::on_stream(StreamHandler accepts, StreamOpened opened) {
-  impl_->service()->accepts = std::move(accepts);
-  impl_->service()->opened = std::move(opened);
-}
 void HttpServer::renew_tls(const ServerCertificate& certificate) { impl_->renew_tls(certificate); }
 void HttpServer::drain(std::function<void()> done) { impl_->drain(std::move(done)); }
 

@@ -132,9 +132,6 @@ struct HttpCounters {
 class HttpServer {
  public:
   using Handler = std::function<void(HttpRequest&&, HttpAnswer)>;
-  // Whether this request, which asks for a WebSocket, gets one. If not, the handler answers it.
-  using StreamHandler = std::function<bool(const HttpRequest&)>;
-  using StreamOpened = std::function<void(const HttpRequest&, std::shared_ptr<HttpStream>)>;
 
   // Throws std::runtime_error with a sentence for the operator when it cannot listen there, or
   // cannot use a file of `options.tls`.
@@ -143,7 +140,6 @@ class HttpServer {
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
 
-  void on_stream(StreamHandler accepts, StreamOpened opened);
   // For the connections that come from here on; those that stand go on. Throws as the constructor
   // does, and keeps what it had. REQUIRES: it was made with `options.tls`.
   void renew_tls(const ServerCertificate& certificate);

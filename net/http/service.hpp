@@ -60,8 +60,6 @@ struct Service {
 
   const HttpOptions options;
   const HttpServer::Handler handler;
-  HttpServer::StreamHandler accepts;
-  HttpServer::StreamOpened opened;
   Log& log;
   HttpCounters counters;
   bool draining = false;
