@@ -137,6 +137,10 @@ if(LOCKSTEP_NODE)
                                      $<TARGET_FILE_DIR:lockstepctl>)
   add_test(NAME ctl.experiment COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/ctl/experiment_test.py
                                        $<TARGET_FILE_DIR:lockstepctl>)
+  foreach(name keys access)
+    add_test(NAME ctl.${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/ctl/${name}_test.py $<TARGET_FILE_DIR:lockstepctl>)
+  endforeach()
+  set_tests_properties(ctl.keys ctl.access PROPERTIES PROCESSORS 2 TIMEOUT 240)
   set_tests_properties(ctl.audit ctl.election ctl.experiment ctl.keygen ctl.messages PROPERTIES TIMEOUT 180)
   add_test(NAME node COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/node_test.py $<TARGET_FILE_DIR:lockstepd>)
   add_test(NAME node.addresses COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/addresses.py
@@ -173,6 +177,9 @@ if(LOCKSTEP_NODE)
                                          $<TARGET_FILE_DIR:lockstepd>)
   endforeach()
   set_tests_properties(node.access node.keys node.fencing node.guests node.members node.upkeep PROPERTIES TIMEOUT 300)
+  add_test(NAME clients.python COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/clients/python_test.py
+                                       $<TARGET_FILE_DIR:lockstepd>)
+  set_tests_properties(clients.python PROPERTIES PROCESSORS 2 TIMEOUT 300)
   # Needs ../shared beside the checkout.
   add_test(NAME node.released COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/released_test.py
                                       $<TARGET_FILE_DIR:lockstepd>)

@@ -17,8 +17,7 @@ PostingClient::PostingClient(net::asio::io_context& io, const std::vector<Server
       way_(std::move(way)),
       driver_(io, lamport::Client(id, ids_of(servers), config, seed), *this) {
   if (!way_) way_ = [](NodeId, bool, const std::function<void()>& arrive) { arrive(); };
-  for (const Server& server : servers)
-    http_[server.id] = std::make_unique<net::HttpClient>(io, server.host, server.port);
+  for (const Server& server : servers) http_[server.id] = server.place().client(io);
   driver_.start({});
 }
 

@@ -21,7 +21,8 @@ bool is_too_large(unsigned status) { return status == 413 || status == 414 || st
 // A definite no, whoever is leader and however often it is tried. 408, 425 and 429 may pass.
 bool is_refusal(unsigned status) {
   const bool passes = status == 408 || status == 425 || status == 429;
-  return (status >= 300 && status < 500 && !passes) || status == 501 || status == 505;
+  return (status >= 300 && status < 500 && !passes) || status == 501 || status == 505 ||
+         status == 507;
 }
 
 kv::Serial serial_of(const kv::Request& request) {
@@ -45,11 +46,11 @@ class RemoteClient::Impl final : public net::Outside<kv::Client::Alphabet>,
   Impl(net::asio::io_context& io, const std::vector<Server>& servers, kv::ClientConfig config,
        std::uint32_t number, std::uint64_t seed, Road* road)
       : timeout_(config.timeout),
+        shows_token_(!servers.empty() && !servers.front().login.token.empty()),
         road_(road),
         driver_(io, kv::Client(NodeId(client_base + number), ids_of(servers), config, seed),
                 *this) {
-    for (const Server& server : servers)
-      http_[server.id] = std::make_unique<net::HttpClient>(io, server.host, server.port);
+    for (const Server& server : servers) http_[server.id] = server.place().client(io);
   }
 
   void start() { driver_.start({}); }
@@ -106,6 +107,7 @@ class RemoteClient::Impl final : public net::Outside<kv::Client::Alphabet>,
 
   void hear(NodeId from, kv::Serial serial, const net::HttpResult& result) {
     if (is_refusal(result.status)) return refused(from, serial, result);
+    if (result.status == 429) return driver_.receive(from, Message(kv::Reply(kv::Busy{serial})));
     if (result.status != 200) return;
     refused_by_.erase(serial);
     auto reply = wire::decode<kv::Reply>(result.body);
@@ -118,14 +120,23 @@ class RemoteClient::Impl final : public net::Outside<kv::Client::Alphabet>,
 
   void refused(NodeId from, kv::Serial serial, const net::HttpResult& result) {
     refusal_ = {from, result.status, reason_in(result.body)};
+    // Only a leader says that there is no room, so the others would merely send the call back
+    // there.
+    if (result.status == 507 && serial != kv::Serial{})
+      return driver_.receive(from, Message(kv::Reply(kv::TooLarge{serial})));
     auto& by = refused_by_[serial];
-    by.insert(from);
-    const bool everywhere = is_too_large(result.status) || by.size() == http_.size();
+    // A token has the same roles everywhere. Whether it is known may differ for a while: that holds
+    // when it is said twice, even if another server is down.
+    const bool twice = !by.insert(from).second;
+    const bool everywhere = is_too_large(result.status) || result.status == 507 ||
+                            by.size() == http_.size() || (result.status == 403 && shows_token_) ||
+                            (result.status == 401 && twice);
     if (everywhere) refused_by_.erase(serial);
     driver_.receive(from, Message(kv::Rejected{serial, everywhere}));
   }
 
   Duration timeout_;
+  bool shows_token_;
   Road* road_;
   std::map<NodeId, std::unique_ptr<net::HttpClient>> http_;
   std::map<RequestId, Done> waiting_;

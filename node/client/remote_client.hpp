@@ -1,9 +1,11 @@
 // RemoteClient: the client machine of core/kv, driven over HTTP (POST /v1/rpc) against a cluster.
 //
 // Promises what kv::Client does: at most once, and an answer that is Finished, Failed or Unknown. A
-// call that fails, times out, is answered with rubbish or 5xx is a lost message. A server that
-// refuses the call itself (400, 403, 404, 501 …) is left for the next one; when all refuse it, or
-// one says that it is too large, the operation is answered at once, with the reason `rejected`.
+// call that fails, times out, is answered with rubbish or 5xx is a lost message; after 429 it backs
+// off. A server that refuses the call itself (400, 401, 403, 404, 501 …) is left for the next
+// one; when all refuse it, or one says that it is too large, has no room or is beyond the roles of
+// its token, the operation is answered at once, with the reason `rejected`.
+//
 // Used by one thread at a time: that of `io`. Not to be destroyed from within `done`.
 #pragma once
 
@@ -15,6 +17,7 @@
 
 #include "core/kv/client.hpp"
 #include "net/asio.hpp"
+#include "node/client/place.hpp"
 
 namespace lockstep::node {
 
@@ -22,7 +25,13 @@ struct Server {
   NodeId id;
   std::string host;
   std::uint16_t port = 0;
+  bool https = false;
+  Login login = {};
+  [[nodiscard]] Place place() const { return {host, port, https, login}; }
 };
+[[nodiscard]] inline Server server_at(NodeId id, const Place& place) {
+  return {id, place.host, place.port, place.https, place.login};
+}
 [[nodiscard]] std::vector<NodeId> ids_of(const std::vector<Server>& servers);
 
 // What a server said that took a call for none of its own.

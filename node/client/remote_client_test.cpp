@@ -213,6 +213,34 @@ TEST_CASE("a server that refuses is left for the next one") {
   CHECK(stage.store.data().at("k") == "xxxxx");
 }
 
+TEST_CASE("a token that is refused is not tried until the time is over, though a server is down") {
+  for (const unsigned status : {401u, 403u, 507u}) {
+    Stage stage(2);
+    stage.fakes[0]->mood = Fake::Mood::silent;
+    stage.fakes[1]->mood = Fake::Mood::refusing;
+    stage.fakes[1]->refusal = status;
+    auto servers = stage.servers();
+    for (Server& server : servers) server.login.token = "secret";
+    RemoteClient client(stage.io, servers, brief, 1, 1);
+    CHECK(stage.ask(client, kv::Put{"k", "v"}) ==
+          kv::ClientReply(kv::Failed{kv::Reason::rejected}));
+    CHECK(client.refusal().status == status);
+  }
+}
+
+TEST_CASE("a write for which the leader has no room has failed, whoever named that leader") {
+  Stage stage(3);
+  for (const auto& fake : stage.fakes) {
+    fake->mood = Fake::Mood::elsewhere;
+    fake->leader = NodeId(3);
+  }
+  stage.fakes[2]->mood = Fake::Mood::refusing;
+  stage.fakes[2]->refusal = 507;
+  stage.fakes[2]->opens = true;
+  RemoteClient client(stage.io, stage.servers(), brief, 1, 1);
+  CHECK(stage.ask(client, kv::Put{"k", "v"}) == kv::ClientReply(kv::Failed{kv::Reason::rejected}));
+}
+
 TEST_CASE("an answer that may pass is a lost message") {
   for (const unsigned status : {408u, 429u, 500u, 502u, 503u, 504u}) {
     Stage stage(1);

@@ -73,14 +73,14 @@ std::vector<std::uint32_t> others(const Common& common, const Place& place) {
 }
 
 int campaign(const Common& common, const std::string& target) {
-  const std::string& token = token_of(common);
-  return carry_out(
-      common, {.place = place_of(common, target), .target = "/v1/admin/campaign", .token = token},
-      "started");
+  require_token(common);
+  return carry_out(common, {.place = place_of(common, target), .target = "/v1/admin/campaign"},
+                   "started");
 }
 
 int transfer(const Common& common, const std::string& successor) {
-  Order order{.place = {}, .target = "/v1/admin/transfer", .token = token_of(common)};
+  require_token(common);
+  Order order{.place = {}, .target = "/v1/admin/transfer"};
   if (!successor.empty()) {
     const auto to = number_in(successor);
     if (!to) throw Stop(exit_usage, "\"" + successor + "\" is no id of a member");
@@ -93,10 +93,10 @@ int transfer(const Common& common, const std::string& successor) {
 int faults(const Common& common, const FaultWords& words) {
   const std::string wrong = wrong_with(words);
   if (!wrong.empty()) throw Stop(exit_usage, wrong);
-  const std::string& token = token_of(common);
+  require_token(common);
   const Place place = place_of(common, words.target);
   const auto send = [&](const std::string& body) {
-    Order order{.place = place, .target = "/v1/admin/faults", .body = body, .token = token};
+    Order order{.place = place, .target = "/v1/admin/faults", .body = body};
     expect_taken(order, give(common, order));
   };
   if (words.crash) {

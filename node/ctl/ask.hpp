@@ -9,15 +9,11 @@
 
 #include "core/base/time.hpp"
 #include "net/http/target.hpp"
+#include "node/client/place.hpp"
 
 namespace lockstep::ctl {
 
-struct Place {
-  std::string host;
-  std::uint16_t port = 0;
-  [[nodiscard]] std::string text() const;  // "10.0.0.1:7000", "[::1]:7000"
-  friend bool operator==(const Place&, const Place&) = default;
-};
+using node::Place;
 
 struct Question {
   Place place;
@@ -35,10 +31,14 @@ struct Answer {
 };
 
 // An answer for each question, in their order. Waits for all of them, each up to `timeout`, but
-// once there is an answer no longer than `patience` for the others.
+// once there is an answer no longer than `patience` for the others. Who says 429 is asked again
+// within that time. Throws Stop where all who answer refuse the token (401, 403).
 [[nodiscard]] std::vector<Answer> ask(const std::vector<Question>& questions, Duration timeout,
                                       Duration patience);
 [[nodiscard]] Answer ask(const Question& question, Duration timeout);
+
+// Throws Stop, with the server's sentence, if it refuses the token.
+void expect_admitted(const Place& place, const Answer& answer);
 
 using net::percent_encoded;
 

@@ -29,7 +29,8 @@ struct BackupWords {
 
 // Asks again while the member says that it cannot yet.
 std::string insist(const Common& common, const Place& place, const std::string& target) {
-  Order order{.place = place, .target = target, .token = token_of(common)};
+  require_token(common);
+  Order order{.place = place, .target = target};
   const auto end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(common.timeout.ns());
   Answer answer = give(common, order);
   while (answer.status == 503 && std::chrono::steady_clock::now() < end) {

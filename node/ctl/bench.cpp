@@ -4,6 +4,7 @@
 #include <csignal>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -29,6 +30,12 @@ struct BenchWords {
   std::uint32_t value_bytes = 256;
   std::uint32_t keys = 1000;
 };
+
+std::optional<kv::Why> why_refused(const kv::ClientReply& reply) {
+  const auto* const finished = std::get_if<kv::Finished>(&reply);
+  const auto* const refused = finished ? std::get_if<kv::Refused>(&finished->result) : nullptr;
+  return refused ? std::optional(refused->why) : std::nullopt;
+}
 
 class Bench {
  public:
@@ -61,6 +68,10 @@ class Bench {
     open_ = clients_.size();
     for (std::size_t i = 0; i < clients_.size(); ++i)
       clients_[i]->start(kv::Put{key(i % words_.keys), value()}, [this](const auto& reply) {
+        if (const auto why = why_refused(reply)) {
+          throw Stop(exit_refused,
+                     fmt::format("the first put of a client is refused: {}", kv::advice_on(*why)));
+        }
         if (!std::holds_alternative<kv::Finished>(reply)) count_error(reply);
         --open_;
       });
@@ -84,7 +95,9 @@ class Bench {
     client.start(operation(), [this, &client, begin](const kv::ClientReply& reply) {
       --open_;
       last_ = net::now();
-      if (std::holds_alternative<kv::Finished>(reply)) {
+      if (const auto why = why_refused(reply)) {
+        ++errors_[fmt::format("refused:{}", kv::name_of(*why))];
+      } else if (std::holds_alternative<kv::Finished>(reply)) {
         times_.add(last_ - begin);
       } else {
         count_error(reply);

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "node/client/reason.hpp"
-#include "node/config/parse.hpp"
+#include "node/ctl/everybody.hpp"
 #include "node/ctl/exit_codes.hpp"
 
 namespace lockstep::ctl {
@@ -19,14 +19,6 @@ using Json = nlohmann::json;
 // How long servers that have not answered are waited for once one has: theirs may be the address
 // that works from here.
 constexpr Duration patience = milliseconds(100);
-
-std::optional<Place> place_in(const std::string& text) {
-  node::Value value;
-  value.text = text;
-  const auto address = node::parse_address(value);
-  if (!address.value) return std::nullopt;
-  return Place{address.value->host, address.value->port};
-}
 
 Status::Leaders read_leaders(const Json& json) {
   Status::Leaders leaders{
@@ -53,8 +45,8 @@ std::optional<Status> read_status(const Json& json) {
   status.uptime_seconds = json.at("uptime_seconds").get<double>();
   status.sync_p99_ms = json.at("disk").at("sync_p99_ms").get<double>();
   for (const Json& member : json.at("members")) {
-    const auto place = place_in(member.at("api").get<std::string>());
-    if (place) status.members.push_back({member.at("id").get<std::uint32_t>(), *place});
+    status.members.push_back(
+        {member.at("id").get<std::uint32_t>(), member.at("api").get<std::string>()});
     if (member.value("connected", false)) ++status.connected;
   }
   const auto is_self = [&](const Status::Member& member) { return member.id == status.id; };
@@ -68,10 +60,7 @@ std::optional<Status> read_status(const Json& json) {
       "no server answers; is lockstepd running, and are these its API addresses "
       "(--servers or LOCKSTEP_SERVERS)?";
   for (std::size_t i = 0; i < places.size(); ++i) {
-    why += fmt::format("\n  {}: {}", places[i].text(),
-                       answers[i].status == 0
-                           ? answers[i].error
-                           : fmt::format("answers {}, but not as a lockstepd", answers[i].status));
+    why += fmt::format("\n  {}: {}", places[i].text(), why_nothing(answers[i]));
   }
   throw Stop(exit_no_server, why);
 }
@@ -88,25 +77,16 @@ std::optional<Status> parse_status(const std::string& json) {
   }
 }
 
-std::vector<Place> parse_places(const std::string& text) {
-  std::vector<Place> places;
-  for (std::size_t from = 0; from <= text.size();) {
-    const std::size_t comma = std::min(text.find(',', from), text.size());
-    const std::string one = text.substr(from, comma - from);
-    const auto place = place_in(one);
-    if (!place) {
-      throw Stop(exit_usage, fmt::format("servers: \"{}\" is no address; write HOST:PORT,HOST:PORT,"
-                                         "… as in 127.0.0.1:7001",
-                                         one));
-    }
-    if (std::find(places.begin(), places.end(), *place) == places.end()) places.push_back(*place);
-    from = comma + 1;
+std::vector<Place> parse_places(const Common& common, const std::string& text) {
+  try {
+    return node::places_in(text, common.login, node::means_https(common.servers, common.login));
+  } catch (const std::invalid_argument& error) {
+    throw Stop(exit_usage, error.what());
   }
-  return places;
 }
 
 std::vector<Known> discover(const Common& common) {
-  const std::vector<Place> places = parse_places(common.servers);
+  const std::vector<Place> places = parse_places(common, common.servers);
   std::vector<Question> questions;
   for (const Place& place : places) questions.push_back({.place = place, .target = "/v1/status"});
   const std::vector<Answer> answers = ask(questions, common.timeout, patience);
@@ -125,7 +105,9 @@ std::vector<Known> discover(const Common& common) {
                                          status->cluster));
     }
     reached.emplace(status->id, places[i]);
-    for (const auto& member : status->members) members.emplace(member.id, member.api);
+    for (const auto& member : status->members) {
+      if (const auto api = places[i].names(member.api)) members.emplace(member.id, *api);
+    }
   }
   if (!cluster) nobody_answers(places, answers);
   for (const auto& [id, place] : reached) members[id] = place;

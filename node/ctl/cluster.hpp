@@ -25,7 +25,7 @@ struct Stop : std::runtime_error {
 struct Status {
   struct Member {
     std::uint32_t id = 0;
-    Place api;
+    std::string api;  // HOST:PORT
   };
   struct Leaders {
     std::vector<std::pair<std::string, std::uint32_t>> offices;  // and who holds them; 0: nobody
@@ -47,8 +47,8 @@ struct Status {
 // Nothing if it is no status of a lockstepd.
 [[nodiscard]] std::optional<Status> parse_status(const std::string& json);
 
-// "host:port,host:port". Throws Stop.
-[[nodiscard]] std::vector<Place> parse_places(const std::string& text);
+// "HOST:PORT,https://HOST:PORT", with the login of `common`. Throws Stop.
+[[nodiscard]] std::vector<Place> parse_places(const Common& common, const std::string& text);
 
 struct Known {
   std::uint32_t id = 0;  // 0: an address that was given and is no known member's

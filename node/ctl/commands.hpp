@@ -10,12 +10,13 @@
 #include <vector>
 
 #include "core/base/time.hpp"
+#include "node/client/place.hpp"
 
 namespace lockstep::ctl {
 
 struct Common {
-  std::string servers;  // HOST:PORT,…
-  std::string token;    // the servers' admin.token; empty: none
+  std::string servers;  // HOST:PORT,https://HOST:PORT,…
+  node::Login login;
   bool json = false;
   Duration timeout = seconds(5);  // of an operation, and of looking for servers
 };

@@ -69,10 +69,8 @@ int election_start(const Common& common, const std::string& target) {
 }
 
 int election_hand_over(const Common& common) {
-  const std::string& token = token_of(common);
-  return carry_out(common,
-                   {.place = anybody(common), .target = "/v1/admin/hand_over", .token = token},
-                   "started");
+  require_token(common);
+  return carry_out(common, {.place = anybody(common), .target = "/v1/admin/hand_over"}, "started");
 }
 
 int election_guard(const Common& common, const std::string& key,
@@ -91,13 +89,10 @@ int election_guard(const Common& common, const std::string& key,
 
 int election_vitals(const Common& common, const std::string& target,
                     const std::vector<std::string>& vitals) {
-  const std::string& token = token_of(common);
+  require_token(common);
   const std::string body = vitals_json(vitals);
   return carry_out(common,
-                   {.place = place_of(common, target),
-                    .target = "/v1/admin/vitals",
-                    .body = body,
-                    .token = token},
+                   {.place = place_of(common, target), .target = "/v1/admin/vitals", .body = body},
                    "done");
 }
 

@@ -25,6 +25,9 @@ std::string name_of(const Known& server) {
 
 std::string why_nothing(const Answer& answer) {
   if (answer.status == 0) return answer.error;
+  // So a lockstepd refuses: a scheme that it does not speak, a name that is not its own.
+  if (answer.body.starts_with(R"({"outcome":)") && answer.status >= 400)
+    return fmt::format("refuses ({}): {}", answer.status, reason_in(answer));
   return fmt::format("answers {}, but not as a lockstepd", answer.status);
 }
 

@@ -13,6 +13,7 @@ inline constexpr int exit_no_input = 66;
 inline constexpr int exit_no_server = 69;
 inline constexpr int exit_internal = 70;
 inline constexpr int exit_cannot_write = 74;
-inline constexpr int exit_refused = 77;  // by every server that was asked; it did not happen
+inline constexpr int exit_lock_lost = 75;  // and the command that ran under it was ended
+inline constexpr int exit_refused = 77;    // by every server that was asked; it did not happen
 
 }  // namespace lockstep::ctl

@@ -43,18 +43,15 @@ int files_directory(const Common& common, const FilesWords& words) {
 }
 
 int files_login(const Common& common, const FilesWords& words) {
-  const std::string& token = token_of(common);
-  return carry_out(
-      common,
-      {.place = files_place(common, words), .target = "/v1/directory/login", .token = token},
-      "done");
+  require_token(common);
+  return carry_out(common, {.place = files_place(common, words), .target = "/v1/directory/login"},
+                   "done");
 }
 
 int files_logout(const Common& common, const FilesWords& words) {
-  const std::string& token = token_of(common);
-  return carry_out(
-      common, {.place = files_place(common, words), .target = "/v1/admin/logout", .token = token},
-      "done");
+  require_token(common);
+  return carry_out(common, {.place = files_place(common, words), .target = "/v1/admin/logout"},
+                   "done");
 }
 
 int files_list(const Common& common, const FilesWords& words) {

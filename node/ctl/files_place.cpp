@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "node/ctl/everybody.hpp"
 #include "node/ctl/exit_codes.hpp"
 
 namespace lockstep::ctl {
@@ -16,10 +17,10 @@ Place files_place(const Common& common, const FilesWords& words) {
     throw Stop(exit_usage, fmt::format("there is no member {}", words.at));
   }
   std::string why;
-  for (const Place& place : parse_places(common.servers)) {
+  for (const Place& place : parse_places(common, common.servers)) {
     const Answer answer = ask({.place = place, .target = "/livez"}, common.timeout);
     if (answer.status == 200) return place;
-    why = place.text() + ": " + answer.error;
+    why = place.text() + ": " + why_nothing(answer);
   }
   throw Stop(exit_no_server, "no server answers: " + why);
 }
@@ -30,6 +31,7 @@ FilesJson ask_files(const Place& place, const std::string& method, const std::st
   if (answer.status == 0) throw Stop(exit_no_server, place.text() + ": " + answer.error);
   if (answer.status >= 300) {
     const int code = answer.status == 504   ? exit_unknown
+                     : answer.status == 507 ? exit_refused
                      : answer.status >= 500 ? exit_failed
                                             : exit_refused;
     throw Stop(code, fmt::format("{}: ({}) {}", place.text(), answer.status, reason_in(answer)));

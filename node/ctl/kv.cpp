@@ -58,6 +58,16 @@ int print_not_swapped(const Common& common, const kv::NotSwapped& result) {
   return exit_no;
 }
 
+int print_why_not(const Common& common, kv::Why why) {
+  const std::string advice(kv::advice_on(why));
+  if (common.json) {
+    fmt::print("{{\"outcome\":\"refused\",\"why\":\"{}\",\"reason\":{}}}\n", kv::name_of(why),
+               json_text(advice));
+  }
+  fmt::print(stderr, "lockstepctl: refused: {}\n", advice);
+  return exit_refused;
+}
+
 // Of what is sent, without what goes around it.
 std::size_t size_of(const kv::Operation& operation) {
   return std::visit(Overloaded{[](const kv::Put& o) { return o.value.size(); },
@@ -65,9 +75,10 @@ std::size_t size_of(const kv::Operation& operation) {
                                [](const kv::CompareAndSet& o) {
                                  return o.value.size() + o.expected.value_or("").size();
                                },
+                               [&](const kv::Authorized&) { return value_size(operation); },
                                [](const auto&) { return std::size_t{0}; }},
                     operation) +
-         key_in(operation).size();
+         (std::holds_alternative<kv::Authorized>(operation) ? 0 : key_in(operation).size());
 }
 
 int print_result(const Common& common, const kv::Operation& operation, const kv::Result& result) {
@@ -78,6 +89,8 @@ int print_result(const Common& common, const kv::Operation& operation, const kv:
           [&](const kv::Found& found) { return print_found(common, found.value); },
           [&](const kv::Missing&) { return print_missing(common, key_in(operation)); },
           [&](const kv::NotSwapped& r) { return print_not_swapped(common, r); },
+          [&](const kv::Committed&) { return print_word(common, "done"); },
+          [&](const kv::Refused& r) { return print_why_not(common, r.why); },
           [](const auto&) -> int {
             throw Stop(
                 exit_failed,
@@ -153,7 +166,7 @@ int operate(const Common& common, kv::Operation operation) {
 int get_stale(const Common& common, const std::string& key) {
   check_key(key);
   std::vector<Question> questions;
-  for (const Place& place : parse_places(common.servers)) {
+  for (const Place& place : parse_places(common, common.servers)) {
     questions.push_back(
         {.place = place, .target = "/v1/kv/" + percent_encoded(key) + "?consistency=stale"});
   }
@@ -190,19 +203,31 @@ Word get_word(const Common& common) {
   return word;
 }
 
-template <typename Change>
-Word changing_word(const char* name, const char* what, const Common& common) {
-  struct Words {
-    std::string key, value;
-  };
+struct ChangeWords {
+  std::string key, value;
+  Duration ttl;  // 0: none
+};
+
+Word changing_word(const char* name, const char* what, const Common& common,
+                   kv::Operation (*change)(const ChangeWords&), bool takes_ttl) {
   Word word(name, what);
-  auto& words = word.keep<Words>();
+  auto& words = word.keep<ChangeWords>();
   add_key(word, words.key);
   word.argument("VALUE", words.value, "- reads it from stdin");
-  asks_servers(word, common, [&] {
-    return operate(common, Change{words.key, value_of(words.value)});
-  });
+  if (takes_ttl) word.flag("--ttl TIME", ttl_into(words.ttl), "after which the key is deleted");
+  asks_servers(word, common, [&, change] { return operate(common, change(words)); });
   return word;
+}
+
+kv::Operation put_of(const ChangeWords& words) {
+  if (words.ttl == Duration{}) return kv::Put{words.key, value_of(words.value)};
+  return kv::Authorized{
+      .action = kv::Transaction{.then = {{kv::Verb::put, words.key, value_of(words.value)}},
+                                .ttl = words.ttl}};
+}
+
+kv::Operation append_of(const ChangeWords& words) {
+  return kv::Append{words.key, value_of(words.value)};
 }
 
 Word delete_word(const Common& common) {
@@ -238,8 +263,9 @@ Word cas_word(const Common& common) {
 }  // namespace
 
 std::vector<Word> key_words(const Common& common) {
-  return {get_word(common), changing_word<kv::Put>("put", "Set the value", common),
-          delete_word(common), changing_word<kv::Append>("append", "Append to the value", common),
+  return {get_word(common), changing_word("put", "Set the value", common, put_of, true),
+          delete_word(common),
+          changing_word("append", "Append to the value", common, append_of, false),
           cas_word(common)};
 }
 

@@ -8,6 +8,7 @@
 #include <thread>
 #include <vector>
 
+#include "core/raft/configuration.hpp"
 #include "node/config/value.hpp"
 #include "node/ctl/cluster.hpp"
 #include "node/ctl/everybody.hpp"
@@ -93,8 +94,8 @@ int show(const Common& common) {
 }
 
 int change(const Common& common, const Json& body) {
-  Order order{
-      .place = {}, .target = "/v1/admin/members", .body = body.dump(), .token = token_of(common)};
+  require_token(common);
+  Order order{.place = {}, .target = "/v1/admin/members", .body = body.dump()};
   // A leader that has just died is still named for a moment, and a new one asks for another.
   const auto end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(common.timeout.ns());
   Answer answer;
@@ -142,12 +143,22 @@ Json replacement(const MemberWords& words) {
   return {{"remove", ids_in({words.old})}, {"add", members_in({words.fresh})}};
 }
 
+// REQUIRES: raft::naming_level <= level < newest.
+std::string brought_between(std::uint32_t level, std::uint32_t newest) {
+  std::vector<std::string_view> gains;
+  if (level < raft::fencing_level) gains.emplace_back("checks fencing tokens");
+  if (level < raft::revisions_level && newest >= raft::revisions_level)
+    gains.emplace_back("has versions, lists, watches, leases, transactions and tokens");
+  if (newest > raft::newest_level) gains.emplace_back("does what a later lockstepctl can tell");
+  return fmt::format("the store {}", fmt::join(gains, " and "));
+}
+
 int upgrade(const Common& common, bool finish) {
   const Place place = anybody(common);
-  if (finish)
-    return carry_out(common,
-                     {.place = place, .target = "/v1/admin/upgrade", .token = token_of(common)},
-                     "started");
+  if (finish) {
+    require_token(common);
+    return carry_out(common, {.place = place, .target = "/v1/admin/upgrade"}, "started");
+  }
   const Json members = members_at(common, place);
   const auto level = members.value("level", 0U);
   if (common.json) {
@@ -157,11 +168,11 @@ int upgrade(const Common& common, bool finish) {
         "level {}: every member can go back to the version before. With --finish the log "
         "names the members, and none can\n",
         level);
-  } else if (level < members.value("newest_level", level)) {
+  } else if (const auto newest = members.value("newest_level", level); level < newest) {
     fmt::print(
-        "level {}: every member can go back to the version before. With --finish the store checks "
-        "fencing tokens, and none can\n",
-        level);
+        "level {}: every member can go back to the version before. With --finish {}, and none "
+        "can\n",
+        level, brought_between(level, newest));
   } else {
     fmt::print("level {}: nothing to finish\n", level);
   }
@@ -178,10 +189,9 @@ Word with_even(Word word, MemberWords& words) {
 std::vector<Word> member_words(const Common& common) {
   Word bootstrap("bootstrap", "Found the cluster, once, when all its members run");
   asks_servers(bootstrap, common, [&] {
-    return carry_out(
-        common,
-        {.place = anybody(common), .target = "/v1/admin/bootstrap", .token = token_of(common)},
-        "started");
+    const Place place = anybody(common);
+    require_token(common);
+    return carry_out(common, {.place = place, .target = "/v1/admin/bootstrap"}, "started");
   });
 
   Word members("members", "Who the members are, and changes of them");

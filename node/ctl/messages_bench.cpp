@@ -29,8 +29,7 @@ class MessagesBench {
     const std::uint64_t origin = (std::uint64_t{random()} << 32U) | 1U;
     for (std::uint32_t i = 0; i < words.clients; ++i) {
       const node::Server& server = servers[i % servers.size()];
-      clients_.push_back(
-          {std::make_unique<net::HttpClient>(io_, server.host, server.port), origin + i, 0});
+      clients_.push_back({server.place(), server.place().client(io_), origin + i, 0});
     }
   }
 
@@ -47,6 +46,7 @@ class MessagesBench {
 
  private:
   struct Client {
+    Place place;
     std::unique_ptr<net::HttpClient> http;
     std::uint64_t origin = 0, sequence = 0;
   };
@@ -62,6 +62,7 @@ class MessagesBench {
     client.http->call(std::move(call), timeout_, [this, &client, begin](const net::HttpResult& e) {
       --open_;
       last_ = net::now();
+      if (times_.count() == 0) expect_admitted(client.place, {e.status, e.body, {}, {}});
       if (e.status == 200) {
         times_.add(last_ - begin);
       } else {

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <nlohmann/json.hpp>
 #include <random>
+#include <set>
 #include <string>
 #include <thread>
 
@@ -61,23 +62,30 @@ int messages_post(const Common& common, const std::string& text) {
   const std::vector<Known> servers = discover(common);
   const std::string name = fresh_name();
   bool unknown = false;
+  std::set<std::size_t> full;  // places in `servers`
   std::string why;
   for (std::size_t next = 0;; next = (next + 1) % servers.size()) {
     const Duration left = end - net::now();
     if (left <= Duration()) return print_not_posted(common, unknown, why);
     const Place& place = servers[next].place;
-    const Answer answer =
-        ask({.place = place,
-             .method = "POST",
-             .target = "/v1/messages",
-             .headers = {{"Idempotency-Key", name}, {"Content-Type", "text/plain"}},
-             .body = text},
-            left);
+    Answer answer;
+    try {
+      answer = ask({.place = place,
+                    .method = "POST",
+                    .target = "/v1/messages",
+                    .headers = {{"Idempotency-Key", name}, {"Content-Type", "text/plain"}},
+                    .body = text},
+                   left);
+    } catch (const Stop& refusal) {
+      if (unknown) return print_not_posted(common, true, refusal.what());
+      throw;
+    }
     if (answer.status == 200) return print_posted(common, place, answer);
     why = place.text() + ": " +
           (answer.status == 0 ? answer.error
                               : fmt::format("({}) {}", answer.status, reason_in(answer)));
-    if (answer.status >= 400 && answer.status < 500) {
+    if (answer.status == 507) full.insert(next);
+    if ((answer.status >= 400 && answer.status < 500) || full.size() == servers.size()) {
       if (unknown) return print_not_posted(common, true, why);
       throw Stop(exit_refused, "refused by " + why);
     }

@@ -4,8 +4,11 @@
 
 #include <algorithm>
 #include <charconv>
+#include <chrono>
 #include <nlohmann/json.hpp>
+#include <thread>
 
+#include "net/driver/alarm.hpp"
 #include "node/ctl/cluster.hpp"
 #include "node/ctl/exit_codes.hpp"
 
@@ -15,33 +18,31 @@ namespace {
 constexpr int most_redirects = 5;  // leaders change meanwhile, but not that fast
 
 // Whom a redirect names: "http://HOST:PORT/…", or a member by its id, where the address is one for
-// clients outside (https). Throws Stop.
+// clients outside (https), or would lead from HTTPS down to HTTP. Throws Stop.
 Place next_place(const Common& common, const Place& from, const Answer& answer) {
   constexpr std::string_view scheme = "http://";
   const std::string& location = answer.location;
   if (location.starts_with(scheme)) {
-    const std::size_t slash = location.find('/', scheme.size());
-    const auto places = parse_places(
-        location.substr(scheme.size(), std::min(slash, location.size()) - scheme.size()));
-    return places.front();
+    const auto named = from.names(location.substr(0, location.find('/', scheme.size())));
+    if (named) return *named;
   }
   const auto json = nlohmann::json::parse(answer.body, nullptr, false);
   if (!json.is_object() || !json.contains("leader") || !json["leader"].is_number_unsigned())
     throw Stop(exit_failed, from.text() + " passes it on to nowhere");
-  return place_of(common, json["leader"].dump());
+  Place leader = place_of(common, json["leader"].dump());
+  leader.https = leader.https || from.https;
+  return leader;
 }
 
 }  // namespace
 
 Answer give(const Common& common, Order& order) {
   for (int redirects = 0;; ++redirects) {
-    Question question{.place = order.place,
-                      .method = order.method,
-                      .target = order.target,
-                      .headers = {{"Content-Type", order.type}},
-                      .body = order.body};
-    if (!order.token.empty())
-      question.headers.emplace_back("Authorization", "Bearer " + order.token);
+    const Question question{.place = order.place,
+                            .method = order.method,
+                            .target = order.target,
+                            .headers = {{"Content-Type", order.type}},
+                            .body = order.body};
     Answer answer = ask(question, common.timeout);
     if (answer.status != 307) return answer;
     if (redirects == most_redirects)
@@ -50,14 +51,35 @@ Answer give(const Common& common, Order& order) {
   }
 }
 
+Answer give_patiently(const Common& common, const std::vector<Known>& members, Order& order) {
+  const Instant end = net::now() + common.timeout;
+  for (std::size_t next = 0;; ++next) {
+    Answer answer = give(common, order);
+    const bool silent = answer.status == 0 || answer.status == 504;
+    const bool passes = answer.status == 503 || (silent && order.method == "GET");
+    if (!passes || net::now() >= end) return answer;
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    // Of an order that changes something, silence says nothing: only who was there is asked.
+    const Known& other = members[next % members.size()];
+    if (other.answers || order.method == "GET") order.place = other.place;
+  }
+}
+
 void expect_taken(const Order& order, const Answer& answer) {
   if (answer.status == 0) throw Stop(exit_no_server, order.place.text() + ": " + answer.error);
   if (answer.status < 300) return;
-  const bool refused = answer.status == 401 || answer.status == 403 || answer.status == 404 ||
-                       answer.status == 405 || answer.status == 413 || answer.status == 501;
+  expect_admitted(order.place, answer);
+  const bool refused = answer.status == 404 || answer.status == 405 || answer.status == 413 ||
+                       answer.status == 429 || answer.status == 501 || answer.status == 507;
   const int code = refused ? exit_refused : answer.status == 400 ? exit_usage : exit_failed;
   throw Stop(code, fmt::format("{} refuses ({}): {}", order.place.text(), answer.status,
                                reason_in(answer)));
+}
+
+void expect_done(const Order& order, const Answer& answer) {
+  if (answer.status != 409) return expect_taken(order, answer);
+  throw Stop(exit_refused,
+             fmt::format("{} refuses (409): {}", order.place.text(), reason_in(answer)));
 }
 
 int carry_out(const Common& common, Order order, std::string_view word) {
@@ -75,11 +97,11 @@ int print_outcome(const Common& common, std::string_view word, const Place& plac
   return exit_ok;
 }
 
-const std::string& token_of(const Common& common) {
-  if (!common.token.empty()) return common.token;
+void require_token(const Common& common) {
+  if (!common.login.token.empty()) return;
   throw Stop(exit_usage,
-             "admin calls need the servers' admin.token: give it with --token or, "
-             "unseen by others, in LOCKSTEP_ADMIN_TOKEN");
+             "admin calls need an admin's token or the servers' admin.token: give it with --token "
+             "or, unseen by others, in LOCKSTEP_TOKEN or LOCKSTEP_ADMIN_TOKEN");
 }
 
 std::optional<std::uint32_t> number_in(const std::string& text) {
@@ -92,7 +114,7 @@ std::optional<std::uint32_t> number_in(const std::string& text) {
 Place place_of(const Common& common, const std::string& target) {
   const auto id = number_in(target);
   if (!id) {
-    const auto places = parse_places(target);
+    const auto places = parse_places(common, target);
     if (places.size() != 1) throw Stop(exit_usage, "name one server: an id or HOST:PORT");
     return places.front();
   }
@@ -104,8 +126,10 @@ Place place_of(const Common& common, const std::string& target) {
   throw Stop(exit_usage, fmt::format("{} is no member; the members are {}", *id, ids));
 }
 
-Place anybody(const Common& common) {
-  for (const Known& known : discover(common)) {
+Place anybody(const Common& common) { return anybody(discover(common)); }
+
+Place anybody(const std::vector<Known>& members) {
+  for (const Known& known : members) {
     if (known.answers) return known.place;
   }
   throw Stop(exit_no_server, "no server answers");

@@ -13,7 +13,7 @@ namespace lockstep::ctl {
 [[nodiscard]] inline std::vector<node::Server> members(const Common& common) {
   std::vector<node::Server> servers;
   for (const Known& known : discover(common)) {
-    if (known.id != 0) servers.push_back({NodeId(known.id), known.place.host, known.place.port});
+    if (known.id != 0) servers.push_back(node::server_at(NodeId(known.id), known.place));
   }
   return servers;
 }

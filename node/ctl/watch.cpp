@@ -12,6 +12,7 @@
 #include "net/http/client.hpp"
 #include "node/ctl/cluster.hpp"
 #include "node/ctl/exit_codes.hpp"
+#include "node/ctl/key_watch.hpp"
 #include "node/ctl/words.hpp"
 
 namespace lockstep::ctl {
@@ -20,6 +21,8 @@ namespace {
 struct WatchWords {
   std::optional<Duration> bound;  // ends on Ctrl-C otherwise
   bool recent = false;            // what the servers kept from before, too
+  std::optional<std::string> key, prefix;
+  std::string after;
 };
 
 using OrderedJson = nlohmann::ordered_json;
@@ -43,7 +46,7 @@ class Follower {
         json_(common.json),
         wait_(std::min(common.timeout, longest_wait)),
         skip_(!recent),
-        http_(io, server.place.host, server.place.port),
+        http_(server.place.client(io)),
         timer_(io) {
     poll();
   }
@@ -52,7 +55,7 @@ class Follower {
   void poll() {
     net::HttpCall call;
     call.target = fmt::format("/v1/events?after={}", after_ > 0 ? after_ - 1 : 0);
-    http_.call(std::move(call), wait_, [this](const net::HttpResult& result) {
+    http_->call(std::move(call), wait_, [this](const net::HttpResult& result) {
       hear(result);
       timer_.expires_after(pause_between_polls);
       timer_.async_wait([this](net::ErrorCode cancelled) {
@@ -62,6 +65,8 @@ class Follower {
   }
 
   void hear(const net::HttpResult& result) {
+    if (result.status == 429) return;
+    expect_admitted(server_.place, {result.status, result.body, {}, {}});
     if (result.status != 200) {
       return away(result.status == 0 ? result.error : fmt::format("it answers {}", result.status));
     }
@@ -140,11 +145,23 @@ class Follower {
   bool known_ = false;       // it answered, or it was said that it does not
   std::uint64_t after_ = 0;  // number of that event; 0: unknown
   std::string newest_;       // time of the newest event seen; RFC 3339 sorts as text
-  net::HttpClient http_;
+  std::unique_ptr<net::HttpClient> http_;
   net::asio::steady_timer timer_;
 };
 
+void check_together(const WatchWords& words) {
+  if (words.key && words.prefix) throw Stop(exit_usage, "watch a KEY or a --prefix, not both");
+  if (words.key && (words.key->empty() || words.key->size() > 1024))
+    throw Stop(exit_usage, "a key has 1 to 1024 bytes; --prefix '' watches all");
+  const bool of_keys = words.key || words.prefix;
+  if (of_keys && words.recent)
+    throw Stop(exit_usage, "--recent is for the events of members; keys have --after POSITION");
+  if (!of_keys && !words.after.empty())
+    throw Stop(exit_usage, "--after is for keys: name a KEY or a --prefix");
+}
+
 int watch(const Common& common, const WatchWords& words) {
+  check_together(words);
   const std::vector<Known> servers = discover(common);
   net::asio::io_context io;
   net::asio::signal_set signals(io, SIGINT, SIGTERM);
@@ -153,6 +170,11 @@ int watch(const Common& common, const WatchWords& words) {
   if (words.bound) {
     end.expires_after(std::chrono::nanoseconds(words.bound->ns()));
     end.async_wait([&io](net::ErrorCode) { io.stop(); });
+  }
+  if (words.key || words.prefix) {
+    const kv::Span span{words.key ? *words.key : *words.prefix, !words.key};
+    watch_keys(io, common, servers, span, words.after);
+    return exit_ok;
   }
   std::vector<std::unique_ptr<Follower>> followers;
   for (const Known& server : servers)
@@ -164,10 +186,13 @@ int watch(const Common& common, const WatchWords& words) {
 }  // namespace
 
 Word watch_word(const Common& common) {
-  Word word("watch", "Print the events of all members as they come");
+  Word word("watch", "Print the changes of keys as they come, or the events of all members");
   auto& words = word.keep<WatchWords>();
+  word.argument("[KEY]", words.key, "its changes; without it and --prefix, the members' events");
+  word.flag("--prefix PREFIX", words.prefix, "the changes of all keys that begin so");
+  word.flag("--after POSITION", words.after, "those behind it; otherwise from the present on");
   word.flag("--for TIME", time_into(words.bound), "until then; otherwise until Ctrl-C");
-  word.flag("--recent", words.recent, "first what the servers kept from before");
+  word.flag("--recent", words.recent, "of events: first what the servers kept from before");
   asks_servers(word, common, [&] { return watch(common, words); });
   return word;
 }

@@ -16,7 +16,10 @@ using command_line::Word;
 // All refer to `common`, which is set before they run.
 Word status_word(const Common& common);
 std::vector<Word> key_words(const Common& common);  // get, put, delete, append, cas
+Word list_word(const Common& common);
 Word watch_word(const Common& common);
+Word lock_word(const Common& common);
+Word tokens_word(const Common& common);
 std::vector<Word> admin_words(const Common& common);   // transfer, campaign, faults
 std::vector<Word> member_words(const Common& common);  // bootstrap, members, upgrade
 Word election_word(const Common& common);
@@ -42,6 +45,9 @@ template <typename To>
 [[nodiscard]] command_line::Value time_into(To& to) {
   return command_line::read_by([&to](const std::string& text) { to = parse_time(text); });
 }
+
+// Of a lease: seconds, or a time with its unit; from a second to a year.
+[[nodiscard]] command_line::Value ttl_into(Duration& to);
 
 // "-" reads stdin. Throws Stop if that cannot be read.
 [[nodiscard]] std::string value_of(const std::string& word);

@@ -8,22 +8,31 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
 
 from checks import check  # noqa: E402
 from cluster import environment  # noqa: E402
-from flag_tables import SWITCH, One, check_completions, check_lines, check_words  # noqa: E402
+from flag_tables import SWITCH, Many, One, check_completions, check_lines, check_words  # noqa: E402
 from support import ROOT, answer_of  # noqa: E402
 
-COMMON = {"--servers": One("h:1"), "--json": SWITCH, "--token": One("t"), "--timeout": One("5s")}
+COMMON = {"--servers": One("h:1"), "--json": SWITCH, "--token": One("t"), "--timeout": One("5s"),
+          "--authority": One("x"), "--certificate": One("x"), "--key": One("x")}
 AT = {"--at": One("3", "0", "1001", "x")}
 TIME = One("5s", "5", "0s", "2d")
+TTL = One("30s", "0", "999ms", "366d", "x")
 
 # A word, what stands behind it besides flags, and the flags.
 LOCKSTEPCTL = [
     ("status", "", {}),
     ("get", "k", {"--stale": SWITCH}),
-    ("put", "k v", {}),
+    ("put", "k v", {"--ttl": TTL}),
     ("delete", "k", {}),
     ("append", "k v", {}),
     ("cas", "k v w", {"--absent": SWITCH}),
-    ("watch", "", {"--for": TIME, "--recent": SWITCH}),
+    ("list", "app/", {"--values": SWITCH, "--count": SWITCH}),
+    ("watch", "k", {"--for": TIME, "--recent": SWITCH, "--prefix": One("app/"), "--after": One("x")}),
+    ("lock", "name true", {"--ttl": TTL, "--wait": One("0", "5", "2d")}),
+    ("tokens list", "", {}),
+    ("tokens add", "shop", {
+        "--admin": SWITCH, "--read": Many("a/"), "--write": Many("b/"), "--messages": SWITCH, "--files": SWITCH,
+        "--metrics": SWITCH, "--rate": One("5", "0", "x"), "--connections": One("5", "0"), "--bytes": One("5", "0")}),
+    ("tokens revoke", "shop", {}),
     ("transfer", "2", {}),
     ("campaign", "2", {}),
     ("faults", "2", {
@@ -104,6 +113,19 @@ CTL_LINES = [
     ("--timeout 5 get k", 64, "as 500ms or 5s"),
     ("get k --timeout 0s", 64, "as 500ms or 5s"),
     ("watch --for 2d", 64, "as 500ms or 5s"),
+    ("put k v --ttl 30", 64, READ),
+    ("put k v --ttl 10m", 64, READ),
+    ("put k v --ttl 365d", 64, READ),
+    ("append k v --ttl 30", 64, "--ttl"),
+    ("lock name", 64, "COMMAND"),
+    ("lock name -- ls -l --ttl", 64, READ),
+    ("--servers h:1 watch k --prefix p", 64, "not both"),
+    ("--servers h:1 watch --after x", 64, "--after is for keys"),
+    ("--servers h:1 watch k --recent", 64, "--recent is for the events"),
+    ("--servers h:1 list --values --count", 64, "give one"),
+    ("--servers h:1 tokens", 64, "LOCKSTEP_TOKEN"),
+    ("--servers ftp://h:1 get k", 64, "is no address"),
+    ("--servers https://h:1 --authority /nowhere get k", 66, "/nowhere"),
     ("election vitals 2", 64, "VITALS"),
     ("election vitals 2 cpu=1 --json load=1", 64, READ),
     ("wal dump /nowhere", 66, "/nowhere"),

@@ -48,9 +48,7 @@ class Failover {
         old_(members[0].leader),
         load_(io_, survivors_of(common, members), 1, words.within) {
     for (const LogMember& member : members) {
-      const Place& place = member.server.place;
-      watched_.push_back(
-          {member.server, std::make_unique<net::HttpClient>(io_, place.host, place.port)});
+      watched_.push_back({member.server, member.server.place.client(io_)});
       saw(watched_.back(), old_);
     }
   }
@@ -97,10 +95,7 @@ class Failover {
                  "`lockstepctl messages status`");
     const Json fault =
         words_.pause ? Json{{"pause_ms", words_.pause->ns() / 1'000'000}} : Json{{"crash", true}};
-    Order order{.place = leader.server.place,
-                .target = "/v1/admin/faults",
-                .body = fault.dump(),
-                .token = token_of(common_)};
+    Order order{.place = leader.server.place, .target = "/v1/admin/faults", .body = fault.dump()};
     const Answer answer = give(common_, order);
     if (answer.status == 400)
       throw Stop(
@@ -233,7 +228,7 @@ Result Failover::result() const {
 
 Result failover(const Common& common, const FailoverWords& words) {
   if (words.pause > seconds(60)) throw Stop(exit_usage, "--pause: a member pauses for 60s at most");
-  (void)token_of(common);
+  require_token(common);
   Failover experiment(common, words, log_members(common));
   experiment.run();
   return experiment.result();

@@ -74,7 +74,7 @@ Load::Load(net::asio::io_context& io, std::vector<LogMember> members, std::size_
     : members_(std::move(members)) {
   std::vector<node::Server> servers;
   for (const LogMember& one : members_)
-    servers.push_back({NodeId(one.server.id), one.server.place.host, one.server.place.port});
+    servers.push_back(node::server_at(NodeId(one.server.id), one.server.place));
   const lamport::ClientConfig config{.attempt_timeout = seconds(2),
                                      .timeout = patience,
                                      .pause_low = milliseconds(10),

@@ -49,6 +49,7 @@ struct Route {
   std::size_t from, to;  // among the members
   Order order;
   std::unique_ptr<net::HttpClient> http;
+  net::asio::steady_timer pause;                  // where the token has a rate
   std::vector<std::optional<double>> pings = {};  // ms
   std::size_t lost_in_a_row = 0;
   std::string trouble = {};
@@ -62,6 +63,7 @@ struct Route {
       const Answer answer{heard.status, std::move(heard.body), std::move(heard.error), {}};
       if (answer.status == 404)
         throw Stop(exit_refused, order.place.text() + " is of a version without pings; upgrade it");
+      if (answer.status == 429) return ping_later(count, timeout);
       if (answer.status / 100 == 4) expect_taken(order, answer);
       if (answer.status == 200) {
         pings.emplace_back(Json::parse(answer.body).at("round_trip_ms").get<double>());
@@ -72,6 +74,13 @@ struct Route {
         trouble = answer.status == 0 ? answer.error : reason_in(answer);
       }
       ping(count, timeout);
+    });
+  }
+
+  void ping_later(std::size_t count, Duration timeout) {
+    pause.expires_after(std::chrono::milliseconds(100));
+    pause.async_wait([this, count, timeout](net::ErrorCode cancelled) {
+      if (!cancelled) ping(count, timeout);
     });
   }
 };
@@ -121,13 +130,14 @@ Result regions(const Common& common, const RegionsWords& words) {
   net::asio::io_context io(1);
   std::list<Route> routes;
   for (std::size_t from = 0; from < servers.size(); ++from) {
-    const Place place{servers[from].host, servers[from].port};
+    const Place place = servers[from].place();
     for (std::size_t to = 0; to < servers.size(); ++to) {
       if (from == to) continue;
       routes.push_back({from,
                         to,
                         {place, fmt::format("/v1/ping?to={}", servers[to].id.value())},
-                        std::make_unique<net::HttpClient>(io, place.host, place.port)});
+                        place.client(io),
+                        net::asio::steady_timer(io)});
     }
   }
   await_pings(routes, common.timeout);

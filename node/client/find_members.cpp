@@ -1,0 +1,78 @@
+#include "node/client/find_members.hpp"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <nlohmann/json.hpp>
+#include <thread>
+
+#include "net/driver/alarm.hpp"
+#include "node/client/reason.hpp"
+#include "node/client/store_error.hpp"
+
+namespace lockstep::node {
+namespace {
+
+constexpr auto pause_after_429 = std::chrono::milliseconds(100);
+
+// Of GET /v1/status at `asked`, where that member is reached whatever it says of itself.
+std::vector<Server> members_told(const Place& asked, const std::string& body) {
+  std::vector<Server> members;
+  try {
+    const auto status = nlohmann::json::parse(body);
+    for (const auto& member : status.at("members")) {
+      const auto place = member.at("id") == status.at("id")
+                             ? asked
+                             : asked.names(member.at("api").get<std::string>());
+      if (place) members.push_back(server_at(NodeId(member.at("id").get<std::uint32_t>()), *place));
+    }
+  } catch (const nlohmann::json::exception&) {
+    return {};  // the caller says whose answer it was
+  }
+  return members;
+}
+
+struct RollCall {
+  std::vector<Server> members;  // empty: nobody told them
+  std::string troubles;         // a line each
+  bool shut_out = false, too_fast = false;
+};
+
+RollCall call_roll(const std::vector<Place>& places, Duration timeout) {
+  net::asio::io_context io(1);
+  std::vector<std::unique_ptr<net::HttpClient>> clients;
+  RollCall roll;
+  for (const Place& place : places) {
+    clients.push_back(place.client(io));
+    clients.back()->call({.target = "/v1/status"}, timeout, [&](const net::HttpResult& result) {
+      if (result.status == 200) roll.members = members_told(place, result.body);
+      if (!roll.members.empty()) return io.stop();
+      roll.shut_out = roll.shut_out || result.status == 401 || result.status == 403;
+      roll.too_fast = roll.too_fast || result.status == 429;
+      roll.troubles += fmt::format("\n  {}: {}", place.text(),
+                                   result.status == 0     ? result.error
+                                   : result.status == 200 ? "answers, but not as a lockstepd"
+                                                          : reason_in(result.body));
+    });
+  }
+  io.run();
+  return roll;
+}
+
+}  // namespace
+
+std::vector<Server> find_members(const std::vector<Place>& places, Duration timeout) {
+  const Instant end = net::now() + timeout;
+  RollCall roll = call_roll(places, timeout);
+  while (roll.members.empty() && roll.too_fast && net::now() < end) {
+    std::this_thread::sleep_for(pause_after_429);
+    roll = call_roll(places, timeout);
+  }
+  if (!roll.members.empty()) return roll.members;
+  if (roll.shut_out || roll.too_fast)
+    throw StoreError(StoreError::Kind::refused, "the cluster refuses:" + roll.troubles);
+  throw StoreError(StoreError::Kind::unreachable,
+                   "no member answers; are these API addresses of lockstepd?" + roll.troubles);
+}
+
+}  // namespace lockstep::node
