@@ -18,6 +18,7 @@ BenchCluster::BenchCluster(Kind kind, const std::string& folder)
     layout_.elections.push_back(ports_[2 * size + place]);
   }
   std::filesystem::create_directories(folder);
+  if (kind == Kind::https) make_certificate(layout_);
   for (std::size_t place = 0; place < size; ++place) start(place);
   (void)leader();
 }
@@ -34,7 +35,7 @@ std::size_t BenchCluster::leader() const {
     for (std::size_t place = 0; place < size; ++place) {
       if (children_[place]->ended()) continue;
       ++running;
-      if (leads(kind_, port(place))) return place;
+      if (leads(kind_, layout_, place)) return place;
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }

@@ -6,12 +6,14 @@
 namespace lockstep::processes {
 
 // messages: ours as well, whose message log is asked in place of its store.
-enum class Kind : std::uint8_t { lockstep, messages, etcd, zookeeper };
+// https: ours, whose clients speak TLS.
+enum class Kind : std::uint8_t { lockstep, messages, https, etcd, zookeeper };
 inline constexpr Kind other_kinds[] = {Kind::etcd, Kind::zookeeper};  // beside ours
 
 [[nodiscard]] constexpr const char* name_of(Kind kind) {
   return kind == Kind::lockstep   ? "lockstep"
          : kind == Kind::messages ? "messages"
+         : kind == Kind::https    ? "https"
          : kind == Kind::etcd     ? "etcd"
                                   : "zookeeper";
 }

@@ -15,6 +15,7 @@
 #include "command_line/word.hpp"
 #include "processes/bench/clusters.hpp"
 #include "processes/bench/failover.hpp"
+#include "processes/bench/items.hpp"
 #include "processes/bench/loads.hpp"
 #include "processes/bench/measure.hpp"
 #include "processes/bench/table.hpp"
@@ -80,6 +81,34 @@ nlohmann::ordered_json measure_posts(const Flags& flags) {
   return figures;
 }
 
+// On clusters of their own: etcd keeps every value that the loads before have overwritten.
+nlohmann::ordered_json measure_items(const Flags& flags) {
+  const BenchCluster ours(Kind::lockstep, flags.folder + "/items");
+  fill_items(ours.kind(), ours.port(ours.leader()));
+  std::optional<BenchCluster> other;
+  std::vector<const BenchCluster*> views;
+  if (is_installed(Kind::etcd)) {
+    views.push_back(&other.emplace(Kind::etcd, flags.folder + "/etcd-items"));
+    fill_items(other->kind(), other->port(other->leader()));
+  }
+  nlohmann::ordered_json out;
+  for (const Load& load : item_loads) {
+    out[load.name] = measure(load, ours, views, {flags.runs, flags.seconds, flags.folder});
+    print(load, out[load.name], flags);
+  }
+  return out;
+}
+
+nlohmann::ordered_json measure_tls(const Flags& flags) {
+  const BenchCluster https(Kind::https, flags.folder + "/https");
+  const BenchCluster plain(Kind::lockstep, flags.folder + "/plain");
+  fill(https, flags.folder);
+  fill(plain, flags.folder);
+  auto figures = measure_https(https, plain, {flags.runs, flags.seconds, flags.folder});
+  if (!flags.json) fmt::print("{}", https_text_of(figures));
+  return figures;
+}
+
 int run(Flags flags) {
   if (!wrk_is_installed()) {
     fmt::print(stderr,
@@ -107,6 +136,8 @@ int run(Flags flags) {
   const Idle idle = measure_idle(*ours);
   nlohmann::ordered_json out = measure_loads(*ours, flags);
   ours.reset();
+  out.update(measure_items(flags));
+  out[https_load.name] = measure_tls(flags);
   out[post_load.name] = measure_posts(flags);
   // With a log of its own: a node that starts reads all of it.
   BenchCluster killed(Kind::lockstep, folder + "/killed");

@@ -6,8 +6,10 @@
 #include <stdexcept>
 #include <string>
 
+#include "processes/bench/items.hpp"
 #include "processes/bench/scripts.hpp"
 #include "processes/bench/stages.hpp"
+#include "processes/bench/watchers.hpp"
 #include "processes/bench/wrk.hpp"
 #include "processes/bench/zookeeper/keys.hpp"
 #include "processes/bench/zookeeper/load.hpp"
@@ -15,7 +17,8 @@
 namespace lockstep::processes {
 namespace {
 
-constexpr unsigned fill_connections = 64, fill_seconds = 2;
+constexpr Load fill_writes{"fill", 64, true, 0, 0}, fill_reads{"fill", 64, false, 0, 0};
+constexpr unsigned fill_seconds = 2;
 
 double median(std::vector<double> values) {
   std::sort(values.begin(), values.end());
@@ -45,27 +48,32 @@ struct Figures {
   }
 };
 
-LoadResult drive(const BenchCluster& cluster, std::uint16_t port, unsigned connections, bool writes,
+LoadResult drive(const BenchCluster& cluster, std::uint16_t port, const Load& load,
                  unsigned for_seconds, const std::string& folder) {
-  if (cluster.kind() == Kind::zookeeper)
-    return zookeeper::run_load(port, {.connections = connections,
-                                      .writes = writes,
+  const Kind kind = cluster.kind();
+  if (load.work == Work::watch)
+    return run_watchers(kind, port, load.connections, seconds(for_seconds));
+  if (kind == Kind::zookeeper)
+    return zookeeper::run_load(port, {.connections = load.connections,
+                                      .writes = load.writes,
                                       .length = seconds(for_seconds),
                                       .keys = keys,
                                       .value_bytes = value_bytes});
-  return run_wrk(fmt::format("http://127.0.0.1:{}", port), connections, for_seconds,
-                 wrk_script(cluster.kind(), writes), folder);
+  const std::string script = load.work == Work::list          ? wrk_script(page_calls(kind))
+                             : load.work == Work::transaction ? wrk_script(transaction_calls(kind))
+                                                              : wrk_script(kind, load.writes);
+  return run_wrk(fmt::format("{}://127.0.0.1:{}", kind == Kind::https ? "https" : "http", port),
+                 load.connections, for_seconds, script, folder);
 }
 
 // A run in which the lead went elsewhere is done again: a follower sends redirects, which cost
 // nothing and which wrk counts as answers.
-LoadResult drive_leader(const BenchCluster& cluster, unsigned connections, bool writes,
-                        unsigned for_seconds, const std::string& folder) {
+LoadResult drive_leader(const BenchCluster& cluster, const Load& load, unsigned for_seconds,
+                        const std::string& folder) {
   constexpr int tries = 5;
   for (int i = 0; i < tries; ++i) {
     const std::size_t leader = cluster.leader();
-    const LoadResult result =
-        drive(cluster, cluster.port(leader), connections, writes, for_seconds, folder);
+    const LoadResult result = drive(cluster, cluster.port(leader), load, for_seconds, folder);
     if (cluster.leader() == leader) return result;
   }
   throw std::runtime_error(
@@ -79,16 +87,16 @@ LoadResult drive_leader(const BenchCluster& cluster, unsigned connections, bool 
 void fill(const BenchCluster& cluster, const std::string& folder) {
   if (cluster.kind() == Kind::zookeeper)
     zookeeper::create_keys(cluster.port(cluster.leader()), keys, value_bytes);
-  (void)drive_leader(cluster, fill_connections, true, fill_seconds, folder);
+  (void)drive_leader(cluster, fill_writes, fill_seconds, folder);
   if (cluster.kind() == Kind::zookeeper)
-    (void)drive_leader(cluster, fill_connections, false, fill_seconds, folder);
+    (void)drive_leader(cluster, fill_reads, fill_seconds, folder);
 }
 
 nlohmann::ordered_json measure(const Load& load, const BenchCluster& ours,
                                const std::vector<const BenchCluster*>& others,
                                const Effort& effort) {
   const auto run = [&](const BenchCluster& cluster) {
-    return drive_leader(cluster, load.connections, load.writes, effort.seconds, effort.folder);
+    return drive_leader(cluster, load, effort.seconds, effort.folder);
   };
   Figures mine;
   std::vector<Figures> theirs(others.size());
@@ -115,7 +123,22 @@ nlohmann::ordered_json measure(const Load& load, const BenchCluster& ours,
   }
   out["target_per_s"] = nullptr;
   if (load.target_per_s != 0) out["target_per_s"] = load.target_per_s;
-  out["stages"] = ours.kind() == Kind::messages ? spent.post_json() : spent.json(load.writes);
+  if (load.work == Work::one_key)
+    out["stages"] = ours.kind() == Kind::messages ? spent.post_json() : spent.json(load.writes);
+  return out;
+}
+
+nlohmann::ordered_json measure_https(const BenchCluster& https, const BenchCluster& plain,
+                                     const Effort& effort) {
+  Figures with, without;
+  for (int i = 0; i < effort.runs; ++i) {
+    with.add(drive_leader(https, https_load, effort.seconds, effort.folder));
+    without.add(drive_leader(plain, https_load, effort.seconds, effort.folder));
+  }
+  nlohmann::ordered_json out = with.json();
+  out["ratio_plain"] = with.ratio_to(without, false);
+  out["target_plain"] = target_plain;
+  out["plain"] = without.json();
   return out;
 }
 

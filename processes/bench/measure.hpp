@@ -22,9 +22,12 @@ void fill(const BenchCluster& cluster, const std::string& folder);
 // p50_ms, per_s, errors, target_per_s and stages (Stages::json, post_json) of ours; for each other
 // kind its own p50_ms, per_s and errors under its name, and ratio_<name>: how many times as fast we
 // are, null where it was not measured. A ratio is the median of those of runs beside each other: of
-// p50 where Load::by_latency() says so, otherwise of per_s.
+// p50 where Load::by_latency() says so, otherwise of per_s. Only Work::one_key has stages.
 [[nodiscard]] nlohmann::ordered_json measure(const Load& load, const BenchCluster& ours,
                                              const std::vector<const BenchCluster*>& others,
                                              const Effort& effort);
+// https_load likewise: the figures with TLS, those without under plain, ratio_plain, target_plain.
+[[nodiscard]] nlohmann::ordered_json measure_https(const BenchCluster& https,
+                                                   const BenchCluster& plain, const Effort& effort);
 
 }  // namespace lockstep::processes

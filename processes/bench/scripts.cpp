@@ -50,15 +50,8 @@ end
                               writes ? "/v3/kv/put" : "/v3/kv/range");
 }
 
-}  // namespace
-
-std::string wrk_script(Kind kind, bool writes) {
-  check(kind != Kind::zookeeper, "wrk speaks HTTP only");
-  return fmt::format("local value = string.rep('x', {})\n", value_bytes) +
-         (kind == Kind::lockstep   ? lockstep_requests(writes)
-          : kind == Kind::messages ? post_requests()
-                                   : etcd_requests(writes)) +
-         fmt::format(R"(local requests, n = {{}}, 0
+std::string one_after_another(std::size_t requests) {
+  return fmt::format(R"(local requests, n = {{}}, 0
 init = function()
   for i = 1, {0} do requests[i] = request_of(i) end
 end
@@ -67,7 +60,30 @@ request = function()
   return requests[n]
 end
 )",
-                     keys);
+                     requests);
+}
+
+}  // namespace
+
+std::string wrk_script(Kind kind, bool writes) {
+  check(kind != Kind::zookeeper, "wrk speaks HTTP only");
+  return fmt::format("local value = string.rep('x', {})\n", value_bytes) +
+         (kind == Kind::etcd       ? etcd_requests(writes)
+          : kind == Kind::messages ? post_requests()
+                                   : lockstep_requests(writes)) +
+         one_after_another(keys);
+}
+
+std::string wrk_script(const std::vector<net::HttpCall>& calls) {
+  std::string script = "local calls = {\n";
+  for (const net::HttpCall& call : calls)
+    script += fmt::format("{{'{}', [==[{}]==], {}}},\n", call.method, call.target,
+                          call.body.empty() ? "nil" : "[==[" + call.body + "]==]");
+  return script + R"(}
+local function request_of(i)
+  return wrk.format(calls[i][1], calls[i][2], {}, calls[i][3])
+end
+)" + one_after_another(calls.size());
 }
 
 }  // namespace lockstep::processes

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <stdexcept>
 
 #include "net/http/client.hpp"
 #include "processes/bench/zookeeper/server.hpp"
@@ -23,6 +24,9 @@ std::string data_of(const Layout& layout, std::size_t place) {
   return fmt::format("{}/{}", layout.folder, place + 1);
 }
 
+std::string certificate_of(const Layout& layout) { return layout.folder + "/certificate.pem"; }
+std::string private_key_of(const Layout& layout) { return layout.folder + "/key.pem"; }
+
 Program lockstep_server(Kind kind, const Layout& layout, std::size_t place) {
   std::string members;
   for (std::size_t i = 0; i < layout.peers.size(); ++i)
@@ -34,6 +38,10 @@ Program lockstep_server(Kind kind, const Layout& layout, std::size_t place) {
                        "--data", data_of(layout, place),    "--log.level", "warning"};
   if (kind == Kind::messages)
     program.arguments.insert(program.arguments.end(), {"--messages.mode", "replicated"});
+  if (kind == Kind::https)
+    program.arguments.insert(
+        program.arguments.end(),
+        {"--https.certificate", certificate_of(layout), "--https.key", private_key_of(layout)});
   return program;
 }
 
@@ -75,6 +83,7 @@ Program zookeeper_server(const Layout& layout, std::size_t place) {
 Program without_surroundings(Kind kind, const Layout& layout, std::size_t place) {
   switch (kind) {
     case Kind::lockstep:
+    case Kind::https:
     case Kind::messages: return lockstep_server(kind, layout, place);
     case Kind::etcd: return etcd_server(layout, place);
     case Kind::zookeeper: break;
@@ -82,8 +91,9 @@ Program without_surroundings(Kind kind, const Layout& layout, std::size_t place)
   return zookeeper_server(layout, place);
 }
 
-bool lockstep_leads(std::uint16_t port) {
-  const auto status = nlohmann::json::parse(fetch(port, "/v1/status"), nullptr, false);
+bool lockstep_leads(std::uint16_t port, const std::optional<net::ClientTrust>& trust = {}) {
+  const auto answer = call_once(port, {.target = "/v1/status"}, seconds(1), trust);
+  const auto status = nlohmann::json::parse(answer.body, nullptr, false);
   return status.is_object() && status.value("role", "") == "leader";
 }
 
@@ -106,6 +116,17 @@ bool is_installed(Kind kind) {
   return kind != Kind::zookeeper || zookeeper::is_installed();
 }
 
+void make_certificate(const Layout& layout) {
+  const Finished openssl =
+      run_tool({"openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+                "-nodes", "-subj", "/CN=bench", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout",
+                private_key_of(layout), "-out", certificate_of(layout)});
+  if (!std::filesystem::exists(certificate_of(layout)))
+    throw std::runtime_error(
+        fmt::format("no certificate was made in {}; install the Debian package openssl. {}",
+                    layout.folder, openssl.err));
+}
+
 Program server_of(Kind kind, const Layout& layout, std::size_t place) {
   Program program = without_surroundings(kind, layout, place);
   const char* path = std::getenv("PATH");
@@ -114,9 +135,12 @@ Program server_of(Kind kind, const Layout& layout, std::size_t place) {
   return program;
 }
 
-bool leads(Kind kind, std::uint16_t client_port) {
+bool leads(Kind kind, const Layout& layout, std::size_t place) {
+  const std::uint16_t client_port = layout.clients[place];
   switch (kind) {
     case Kind::lockstep: return lockstep_leads(client_port);
+    case Kind::https:
+      return lockstep_leads(client_port, net::ClientTrust{.authority = certificate_of(layout)});
     case Kind::messages: return messages_leads(client_port);
     case Kind::etcd: return etcd_leads(client_port);
     case Kind::zookeeper: break;
@@ -124,15 +148,22 @@ bool leads(Kind kind, std::uint16_t client_port) {
   return zookeeper::leads(client_port);
 }
 
-std::string fetch(std::uint16_t port, const std::string& target, const std::string& body) {
+net::HttpResult call_once(std::uint16_t port, net::HttpCall call, Duration patience,
+                          const std::optional<net::ClientTrust>& trust) {
   net::asio::io_context io;
-  net::HttpClient client(io, "127.0.0.1", port);
+  net::HttpClient client(io, "127.0.0.1", port, trust);
   std::optional<net::HttpResult> answer;
-  client.call({body.empty() ? "GET" : "POST", target, {}, body}, seconds(1),
+  client.call(std::move(call), patience,
               [&](net::HttpResult result) { answer = std::move(result); });
   while (!answer && io.run_one() != 0) {
   }
-  return answer && answer->status == 200 ? answer->body : std::string();
+  return std::move(answer).value_or(net::HttpResult{});
+}
+
+std::string fetch(std::uint16_t port, const std::string& target, const std::string& body) {
+  const auto answer =
+      call_once(port, {body.empty() ? "GET" : "POST", target, {}, body}, seconds(1));
+  return answer.status == 200 ? answer.body : std::string();
 }
 
 }  // namespace lockstep::processes

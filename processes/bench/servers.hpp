@@ -3,9 +3,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "net/http/client.hpp"
 #include "processes/bench/kind.hpp"
 #include "sim/process/child.hpp"
 
@@ -18,11 +20,15 @@ struct Layout {
 };
 
 [[nodiscard]] bool is_installed(Kind kind);
+// One for all servers of Kind::https, signed by itself. Throws std::runtime_error.
+void make_certificate(const Layout& layout);
 // The server at `place`, to be started for the first time or again.
 [[nodiscard]] Program server_of(Kind kind, const Layout& layout, std::size_t place);
 // False as well when nobody answers within a second.
-[[nodiscard]] bool leads(Kind kind, std::uint16_t client_port);
+[[nodiscard]] bool leads(Kind kind, const Layout& layout, std::size_t place);
 
+[[nodiscard]] net::HttpResult call_once(std::uint16_t port, net::HttpCall call, Duration patience,
+                                        const std::optional<net::ClientTrust>& trust = {});
 // GET, or POST where there is a body. Empty when there was no 200 within a second.
 [[nodiscard]] std::string fetch(std::uint16_t port, const std::string& target,
                                 const std::string& body = {});

@@ -35,7 +35,17 @@ std::string text_of(const Load& load, const nlohmann::ordered_json& figures) {
       text += fmt::format(", at least {}{}", target, ratio < target ? "  MISSED" : "");
     text += errors_of(figures[name]);
   }
+  if (!figures.contains("stages")) return text;
   return text + "  " + figures["stages"]["text"].get<std::string>() + "\n";
+}
+
+std::string https_text_of(const nlohmann::ordered_json& figures) {
+  const double ratio = figures["ratio_plain"];
+  return line_of(https_load.name, figures) + errors_of(figures) +
+         line_of("  plain", figures["plain"]) +
+         fmt::format("   {:>6.2f} times, at least {}{}", ratio, target_plain,
+                     ratio < target_plain ? "  MISSED" : "") +
+         errors_of(figures["plain"]);
 }
 
 }  // namespace lockstep::processes

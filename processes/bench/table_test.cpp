@@ -53,6 +53,26 @@ TEST_CASE("what is not installed has no line") {
         "  where the time went\n");
 }
 
+TEST_CASE("a load without stages has no line for them") {
+  auto listed = figures();
+  listed.erase("stages");
+  listed["ratio_zookeeper"] = nullptr;
+  CHECK(text_of(item_loads[0], listed) ==
+        "list           1.000 ms    20000/s\n"
+        "  etcd         1.000 ms     4000/s      5.0 times, at least 4\n");
+}
+
+TEST_CASE("HTTPS stands beside the same without it") {
+  auto https = figures_of(14'000);
+  https["plain"] = figures_of(20'000);
+  https["ratio_plain"] = 0.7;
+  CHECK(https_text_of(https) ==
+        "https_64       1.000 ms    14000/s\n"
+        "  plain        1.000 ms    20000/s     0.70 times, at least 0.75  MISSED\n");
+  https["ratio_plain"] = 0.75;
+  CHECK_FALSE(has(https_text_of(https), "MISSED"));
+}
+
 TEST_CASE("errors stand with the one that made them") {
   auto troubled = figures();
   troubled["zookeeper"]["errors"] = 3;
