@@ -48,14 +48,31 @@ Json draw_verbs(Dice& dice) {
   return mix;
 }
 
+// At the same instants. A script ends, and then nothing but time takes the last lease away.
+void redraw_script(Dice& dice, const Json& mix, Json& script) {
+  std::vector<std::string> verbs;
+  for (const auto& [verb, weight] : mix.items()) verbs.push_back(verb);
+  std::uint32_t count = 0;
+  for (Json& line : script) {
+    line = {{"at", line["at"]}, {"client", line["client"]}};
+    const std::string verb = dice.pick(verbs);
+    const std::string key = dice.pick({"k1", "k1", "k2"});
+    Json value = std::to_string(++count);
+    if (verb == "cas") value = Json::array({std::to_string(dice.between(1, count)), value});
+    line[verb] = verb == "get" || verb == "delete" ? Json(key) : Json{{key, value}};
+  }
+}
+
 void draw_workload(Sketch& sketch) {
-  do {
-    on_raft().draw_workload(sketch);
-  } while (sketch.scenario["workload"].contains("script"));
+  on_raft().draw_workload(sketch);
   Json& load = sketch.scenario["workload"];
   load.erase("value_bytes");
   load["keys"] = sketch.dice.pick({1, 2, 4});
-  load["mix"] = draw_verbs(sketch.dice);
+  const Json mix = draw_verbs(sketch.dice);
+  if (load.contains("script"))
+    redraw_script(sketch.dice, mix, load["script"]);
+  else
+    load["mix"] = mix;
 }
 
 // An operation counts when its last call is answered, and a client may be in the middle of one.

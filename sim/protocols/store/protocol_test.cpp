@@ -17,7 +17,8 @@ Outcome troubled_run(const std::string& mix, const std::string& unsafe) {
       R"("network": {"loss": "1/20"},
          "config": {"lease_ttl": "200 ms", "raft": {"check_quorum": false)" +
           unsafe + R"(}},
-         "workload": {"clients": 4, "think": "10 ms", "keys": 2, "attempt_timeout": "50 ms", "mix": )" +
+         "workload": {"clients": 4, "think": "10 ms", "keys": 2,
+                      "attempt_timeout": "50 ms", "mix": )" +
           mix + R"(},
          "faults": [{"at": "1 s", "partition": [["leader", "c1"], ["rest"]], "for": "1 s"}])",
       of_the_store);
