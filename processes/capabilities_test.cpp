@@ -34,6 +34,14 @@ TEST_CASE("what processes can do is let through") {
     "expect":{"violates":"recovery","recovers_within":"1 s"})")) == "");
 }
 
+TEST_CASE("the store's workloads are let through, but for tokens and a feed that no node has") {
+  const auto of_store = [](const std::string& members) { return refusal(with(members, "store")); };
+  CHECK(of_store(R"(,"config":{"watch_bytes":"8 KiB","raft":{"snapshot_bytes":"1 KiB"}},
+    "workload":{"clients":1,"mix":{"lock":1}},"expect":{"violates":"change missed"})") == "");
+  CHECK(of_store(R"(,"workload":{"clients":1,"mix":{"revoke":1}})").find(": workload: ") == 10);
+  CHECK(of_store(R"(,"config":{"watch_bytes":"300 B"})").find(": config.watch_bytes: ") == 10);
+}
+
 TEST_CASE("what they cannot do is refused with its path") {
   const auto refused = [](const std::string& members, const std::string& path) {
     const std::string text = refusal(with(members));

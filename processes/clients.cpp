@@ -29,7 +29,7 @@ void Clients::start(Protocol& protocol, net::asio::io_context& io,
   for (std::uint32_t c = 0; c < endpoints_.clients; ++c) {
     const std::uint64_t seed =
         mix_seed(scenario_.seed, static_cast<std::uint64_t>(sim::Purpose::client), c + 1);
-    seats_[c].client = protocol.client({io, servers, network, c + 1, seed});
+    seats_[c].client = protocol.client({io, servers, network, c + 1, seed, clock_});
     check(seats_[c].client != nullptr, "a protocol whose scenarios have clients makes them");
   }
   for (const sim::Operation& line : load.script) {

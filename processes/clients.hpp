@@ -24,6 +24,7 @@ struct ClientSetting {
   ClientNetwork& network;    // between it and the nodes
   std::uint32_t number = 0;  // from 1
   std::uint64_t seed = 0;
+  Clock& clock;
 };
 
 class Clients {

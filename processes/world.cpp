@@ -101,11 +101,12 @@ bool ProcessWorld::stable_for_long_enough() const {
 sim::Outcome ProcessWorld::judge() {
   sim::Outcome outcome;
   Conclusion seen = protocol_->conclude(faults_.told(), ended_);
+  const auto& history = clients_.history();
+  protocol_->judge_clients(history, ended_, seen, outcome);
   std::set<std::string> witnesses(seen.witnesses.begin(), seen.witnesses.end());
   witnesses.insert(faults_.witnesses().begin(), faults_.witnesses().end());
   if (network_.lost() > 0) witnesses.insert("message_lost");
   if (network_.doubled() > 0) witnesses.insert("message_duplicated");
-  const auto& history = clients_.history();
   std::vector<sim::Violation>& violations = outcome.violations;
   violations = std::move(seen.violations);
   violations.insert(violations.end(), cluster_.violations().begin(), cluster_.violations().end());
@@ -115,8 +116,6 @@ sim::Outcome ProcessWorld::judge() {
     sim::judge_recovery(scenario_.expect, recovery_, ended_, violations, outcome);
   for (auto& violation : claims_.take()) violations.push_back(std::move(violation));
   claims_.doubt(ended_, outcome);
-  if (protocol_->rules().contains("linearizability"))
-    sim::judge_history(scenario_.expect, history, ended_, violations, outcome);
   outcome.figures.emplace_back("recovery_ms", sim::recovery_ms(recovery_));
   outcome.figures.insert(outcome.figures.end(), seen.figures.begin(), seen.figures.end());
   if (endpoints_.clients > 0) sim::add_client_figures(history, ended_, outcome.figures);

@@ -153,6 +153,9 @@ class Protocol {
   virtual void read_disk(const Home&, const Clock&, Instant /*ended*/) {}
   [[nodiscard]] virtual Conclusion conclude(const std::vector<sim::TracedFault>& faults,
                                             Instant ended) = 0;
+  // Adds what its clients saw to that; a search that gives up makes the outcome undecided.
+  virtual void judge_clients(const std::vector<sim::HistoryOperation>& /*history*/,
+                             Instant /*ended*/, Conclusion&, sim::Outcome&) {}
 };
 
 // REQUIRES: the scenario outlives it. Nothing where lockstepd does not speak it.

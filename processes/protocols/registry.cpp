@@ -4,6 +4,7 @@
 #include "processes/protocols/lamport/protocol.hpp"
 #include "processes/protocols/protocol.hpp"
 #include "processes/protocols/raft/protocol.hpp"
+#include "processes/protocols/store/protocol.hpp"
 
 namespace lockstep::processes {
 namespace {
@@ -23,6 +24,7 @@ constexpr KnownProtocol known_protocols[] = {
     {"advanced_bully", make<AdvancedBullyProtocol>},
     {"lamport", make<LamportProtocol>},
     {"flood", make<FloodProtocol>},
+    {"store", make<StoreProtocol>},
 };
 
 }  // namespace

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """One scenario in both worlds.
 
-worlds.py PROGRAM         eight seconds of killed_every_second, fourteen of fittest_returns, six of the message log
-                          and the six steps of the files against real nodes and in the simulator, then both side by side;
+worlds.py PROGRAM         eight seconds of killed_every_second, fourteen of fittest_returns, six of the message log,
+                          the six steps of the files and twelve seconds of transactions against real nodes and in the simulator, then both side by side;
                           the six drills of the election in both; and what processes cannot do is refused before anything starts
 worlds.py PROGRAM --all   every story of a protocol that real nodes speak which is over within 30 s, and of the advanced Bully
                           and the message log within 60 s, with two seeds, in both; `./lockstep test both_worlds` calls this.
@@ -28,6 +28,7 @@ SHORT = [
      ["--set", "duration=6 s", "--set", "workload.stop=3 s",
       "--set", 'faults=[{"at":"1 s","crash":"coordinator","for":"1500 ms"}]']),
     ("flood/six_steps", "files fetched", []),
+    ("store/append", "availability", []),
 ]
 LONGEST = {"advanced_bully": 60, "lamport": 60}  # seconds of a story; 30 of another protocol
 # What real nodes do by chance only, since they do not start at one instant.

@@ -13,11 +13,14 @@ RaftClient::RaftClient(const sim::Scenario& scenario, const ClientSetting& setti
               setting.seed, this) {}
 
 void RaftClient::start(const sim::HistoryOperation& operation, Answered answered) {
+  call(sim::operation_of(operation), [tell = std::move(answered)](const kv::ClientReply& reply) {
+    tell([&](sim::HistoryOperation& asked) { sim::close_operation(asked, reply); });
+  });
+}
+
+void RaftClient::call(kv::Operation operation, node::RemoteClient::Done done) {
   ++seen_.operations;
-  remote_.start(
-      sim::operation_of(operation), [answered = std::move(answered)](const kv::ClientReply& reply) {
-        answered([&](sim::HistoryOperation& asked) { sim::close_operation(asked, reply); });
-      });
+  remote_.start(std::move(operation), std::move(done));
 }
 
 void RaftClient::to_server(NodeId server, const kv::Request&, std::function<void()> arrive) {

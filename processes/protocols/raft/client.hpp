@@ -18,6 +18,7 @@ class RaftClient final : public Client, private node::Road {
   RaftClient(const sim::Scenario& scenario, const ClientSetting& setting, ClientSightings& seen);
 
   void start(const sim::HistoryOperation& operation, Answered answered) override;
+  void call(kv::Operation operation, node::RemoteClient::Done done);
 
  private:
   void to_server(NodeId server, const kv::Request& request, std::function<void()> arrive) override;

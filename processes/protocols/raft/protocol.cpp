@@ -57,7 +57,7 @@ const Names& RaftProtocol::rules() const {
 
 const Names& RaftProtocol::unknowable() const {
   static const Names names{"vote_refused", "pre_vote_refused", "append_rejected",
-                           "duplicate_suppressed", "records_lost"};
+                           "duplicate_suppressed", "records_lost", "snapshot_installed"};
   return names;
 }
 

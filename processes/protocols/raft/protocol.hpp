@@ -7,7 +7,7 @@
 
 namespace lockstep::processes {
 
-class RaftProtocol final : public Protocol {
+class RaftProtocol : public Protocol {
  public:
   explicit RaftProtocol(const sim::Scenario& scenario)
       : scenario_(scenario), members_(scenario.nodes) {}
@@ -41,6 +41,13 @@ class RaftProtocol final : public Protocol {
   void read_node(NodeProcess& node, std::function<void()> done) override;
   [[nodiscard]] Conclusion conclude(const std::vector<sim::TracedFault>& faults,
                                     Instant ended) override;
+  void judge_clients(const std::vector<sim::HistoryOperation>& history, Instant ended,
+                     Conclusion& conclusion, sim::Outcome& outcome) override {
+    sim::judge_history(scenario_.expect, history, ended, conclusion.violations, outcome);
+  }
+
+ protected:
+  [[nodiscard]] ClientSightings& client_sightings() { return clients_; }
 
  private:
   struct Member {  // as it last said
