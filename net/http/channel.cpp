@@ -11,8 +11,9 @@ bool begins_tls(char first) { return first == '\x15' || first == '\x16'; }
 
 }  // namespace
 
-HttpChannel::HttpChannel(Socket socket, std::unique_ptr<TlsSession> tls)
-    : socket_(std::move(socket)), tls_(std::move(tls)) {}
+HttpChannel::HttpChannel(Socket socket, std::unique_ptr<TlsSession> tls,
+                         std::shared_ptr<Turns> handshakes)
+    : socket_(std::move(socket)), tls_(std::move(tls)), handshakes_(std::move(handshakes)) {}
 
 void HttpChannel::greet() { decrypt({}); }
 
@@ -46,7 +47,12 @@ void HttpChannel::on_read(ErrorCode error, std::size_t count) {
   }
   filled_ = count == read_size_;
   if (filled_) read_size_ = std::min(2 * read_size_, largest_read);
-  tell(ending_ ? Read::some : take(count), count);
+  if (!greeting() || !handshakes_) return tell(ending_ ? Read::some : take(count), count);
+  handshakes_->add([weak = weak_from_this(), count] {
+    const auto self = weak.lock();
+    if (self && self->socket_.is_open())
+      self->tell(self->ending_ ? Read::some : self->take(count), count);
+  });
 }
 
 HttpChannel::Read HttpChannel::take(std::size_t count) {

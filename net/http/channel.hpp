@@ -14,6 +14,7 @@
 
 #include "net/asio.hpp"
 #include "net/http/tls_session.hpp"
+#include "net/http/turns.hpp"
 
 namespace lockstep::net {
 
@@ -44,8 +45,10 @@ class HttpChannel : public std::enable_shared_from_this<HttpChannel> {
   // Of a buffer that is empty; an idle connection holds no more.
   static constexpr std::size_t kept_capacity = 8 * 1024;
 
-  // `tls`: null for none. REQUIRES: the socket does not block.
-  HttpChannel(Socket socket, std::unique_ptr<TlsSession> tls);
+  // `tls`: null for none. `handshakes`: where the steps of its handshake wait; null: nowhere.
+  // REQUIRES: the socket does not block.
+  HttpChannel(Socket socket, std::unique_ptr<TlsSession> tls,
+              std::shared_ptr<Turns> handshakes = nullptr);
 
   void serve(std::weak_ptr<User> user) { user_ = std::move(user); }
   // A client's first word of TLS. The handshake goes on with each read().
@@ -94,6 +97,7 @@ class HttpChannel : public std::enable_shared_from_this<HttpChannel> {
 
   Socket socket_;
   std::unique_ptr<TlsSession> tls_;
+  std::shared_ptr<Turns> handshakes_;
   std::weak_ptr<User> user_;
   boost::beast::flat_buffer arrived_;
   std::string records_;  // what a read with TLS fills

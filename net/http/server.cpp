@@ -97,6 +97,7 @@ class HttpServer::Impl : public std::enable_shared_from_this<Impl> {
   asio::steady_timer retry_;
   asio::steady_timer sweep_;
   std::shared_ptr<Service> service_;
+  std::shared_ptr<Turns> handshakes_ = std::make_shared<Turns>(io_);
   std::function<void()> drained_;
   std::optional<Clock::time_point> logged_;  // when the latest failure to accept was
   bool sweeping_ = false;
@@ -122,7 +123,8 @@ void HttpServer::Impl::welcome(Socket socket) {
   const bool full = open >= service_->options.connections && !service_->make_room();
   if (full) ++service_->counters.refused;
   if (full && open >= service_->options.connections + turned_away_at_once) return;
-  auto channel = std::make_shared<HttpChannel>(std::move(socket), tls_ ? tls_->session() : nullptr);
+  auto channel = std::make_shared<HttpChannel>(std::move(socket), tls_ ? tls_->session() : nullptr,
+                                               handshakes_);
   const auto connection =
       std::make_shared<Connection>(service_, std::move(channel), describe(endpoint));
   service_->add(connection);
