@@ -26,6 +26,18 @@ Transaction transaction_of(Some& write) {
   return wish;
 }
 
+// The only one that could be it.
+Write guess_at(const Transaction& wish) {
+  const Step& step = wish.then.front();
+  if (step.verb == Verb::erase) return Delete{step.key};
+  if (step.verb == Verb::append) return Append{step.key, step.value};
+  if (wish.conditions.empty()) return Put{step.key, step.value};
+  const Condition& expects = wish.conditions.front();
+  return CompareAndSet{step.key,
+                       expects.test == Test::value_is ? std::optional(expects.value) : std::nullopt,
+                       step.value};
+}
+
 }  // namespace
 
 Plain plain_kind(const Operation& operation) {
@@ -51,6 +63,18 @@ Plain make_action(Operation& operation, const Authorized& as) {
   }
   operation = std::move(made);
   return kind;
+}
+
+Operation plain_form(const Operation& operation) {
+  const auto* const asked = std::get_if<Authorized>(&operation);
+  const auto* const wish = asked == nullptr ? nullptr : std::get_if<Transaction>(&asked->action);
+  if (wish == nullptr || wish->then.size() != 1) return operation;
+  const Write write = guess_at(*wish);
+  Operation plain = wish->fence ? Fenced{*wish->fence, write}
+                                : std::visit([](const auto& one) { return Operation(one); }, write);
+  Operation made = plain;
+  make_action(made, *asked);
+  return made == operation ? plain : operation;
 }
 
 Result plain_result(Plain kind, Result result) {

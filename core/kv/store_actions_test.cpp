@@ -34,6 +34,18 @@ TEST_CASE("a plain write is answered as ever, and leaves a revision and a change
                                                  {Revision(19), Happened::erase, "old"}});
 }
 
+TEST_CASE("a plain write is shown as one, and nothing else is") {
+  for (const Operation& plain :
+       {Operation(Put{"a", "1"}), Operation(Delete{"a"}), Operation(CompareAndSet{"a", {}, "1"}),
+        Operation(CompareAndSet{"a", "0", "1"}), Operation(Fenced{{"b", {}}, Append{"a", "1"}})}) {
+    Operation made = plain;
+    make_action(made, {TokenId(7), true, 9, {}});
+    CHECK(plain_form(made) == plain);
+    std::get<Transaction>(std::get<Authorized>(made).action).ttl = seconds(1);
+    CHECK(plain_form(made) == made);
+  }
+}
+
 TEST_CASE("a transaction takes one branch, and each step sees those before it") {
   ActingStore s;
   const Transaction wish{{{"old", Test::revision_is, 13}, {"new", Test::revision_is, 0}},

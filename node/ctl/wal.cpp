@@ -8,6 +8,7 @@
 #include "core/advanced_bully/alphabet.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/flood/records.hpp"
+#include "core/kv/plain.hpp"
 #include "core/kv/protocol.hpp"
 #include "core/lamport/alphabet.hpp"
 #include "core/raft/configuration.hpp"
@@ -39,8 +40,9 @@ std::string entry_text(const raft::Entry& entry) {
   if (!command) return text + fmt::format("{} bytes that are no command", entry.command.size());
   const auto* request = std::get_if<kv::ClientRequest>(&*command);
   if (request == nullptr) return text + to_text(*command);
-  return text + fmt::format("{} of session {} serial {}", to_text(request->operation),
-                            request->session.value(), request->serial.value());
+  return text + fmt::format("{} of session {} serial {}",
+                            to_text(kv::plain_form(request->operation)), request->session.value(),
+                            request->serial.value());
 }
 
 // " snapshot up to 120", " part of 262144 bytes, the last one"

@@ -70,7 +70,7 @@ std::string entry_text(const raft::Entry& entry) {
   const auto command = wire::decode<kv::Command>(entry.command.view());
   if (!command) return fmt::format("{} bytes", entry.command.size());
   const auto* request = std::get_if<kv::ClientRequest>(&*command);
-  return request == nullptr ? to_text(*command) : to_text(request->operation);
+  return request == nullptr ? to_text(*command) : to_text(kv::plain_form(request->operation));
 }
 
 }  // namespace
