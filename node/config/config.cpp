@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 #include <set>
 
@@ -16,7 +17,10 @@ namespace {
 
 // What lockstepctl and ./lockstep read; their children inherit it.
 bool belongs_to_others(const std::string& name) {
-  return name == "LOCKSTEP_SERVERS" || name == "LOCKSTEP_SYSTEM_PATH";
+  constexpr std::array others{"LOCKSTEP_SERVERS",      "LOCKSTEP_SYSTEM_PATH", "LOCKSTEP_TOKEN",
+                              "LOCKSTEP_AUTHORITY",    "LOCKSTEP_CERTIFICATE", "LOCKSTEP_KEY",
+                              "LOCKSTEP_FENCING_TOKEN"};
+  return std::find(others.begin(), others.end(), name) != others.end();
 }
 
 // Takes values from each source in turn, then looks at them together.

@@ -202,6 +202,7 @@ TEST_CASE("HTTPS has a certificate and its key, and a first token is no short on
   CHECK(holds(errors_of("LOCKSTEP_HTTPS_CERTIFICATE", "a.pem"), "https.key: is missing"));
   CHECK(holds(errors_of("LOCKSTEP_HTTPS_CLIENT_AUTHORITY", "a.pem"), "needs HTTPS"));
   CHECK(holds(errors_of("LOCKSTEP_AUTH_FIRST_TOKEN", "fifteen-letters"), "shorter than 16"));
+  CHECK(errors_of("LOCKSTEP_TOKEN", "of lockstepctl in the same shell") == "none");
   const Flags own{{"https.certificate", "a.pem"}, {"https.key", "a.key"}};
   CHECK(load_config("", smallest, own).config.https.enabled);
   CHECK_FALSE(
