@@ -13,9 +13,14 @@ constexpr std::size_t most_of_a_stream = 1000;
 constexpr std::size_t full_backlog = std::size_t{256} * 1024;
 constexpr std::size_t most_text_bytes = std::size_t{4} * 1024 * 1024;
 constexpr Duration longest_round = milliseconds(4), shortest_rest = microseconds(200);
+constexpr std::size_t turns_between_looks = 16;
 constexpr std::uint64_t ticks_between_progress = 5;
 // Longer than an election: who waits that out need not go elsewhere.
 constexpr std::uint64_t most_ticks_without_leader = 3;
+
+bool takes_more(const net::HttpStream& stream) {
+  return stream.open() && stream.backlog() < full_backlog;
+}
 
 std::chrono::nanoseconds as_chrono(Duration time) { return std::chrono::nanoseconds(time.ns()); }
 
@@ -58,8 +63,7 @@ void Watchers::enqueue(std::uint64_t number) {
   const auto found = listeners_.find(number);
   if (found == listeners_.end()) return;
   Listener& listener = found->second;
-  if (listener.is_queued || listener.due.empty() || listener.stream->backlog() >= full_backlog)
-    return;
+  if (listener.is_queued || listener.due.empty() || !takes_more(*listener.stream)) return;
   listener.is_queued = true;
   queue_.push_back(number);
 }
@@ -185,7 +189,9 @@ void Watchers::tell(std::uint64_t number) {
     return end(number, advice_on(kv::Why::unknown_token));
   const Instant until = net::now() + longest_round;
   std::string rest;
-  while (!listener.due.empty() && listener.stream->backlog() < full_backlog) {
+  for (std::size_t turn = 1; !listener.due.empty() && takes_more(*listener.stream); ++turn) {
+    // Each may look through the whole feed.
+    if (turn % turns_between_looks == 0 && net::now() >= until) break;
     const kv::WatchId id = listener.due.front();
     listener.due.pop_front();
     const auto owner = owners_.find(id.value());
@@ -201,8 +207,6 @@ void Watchers::tell(std::uint64_t number) {
       rest.back() = ']';
       say(listener, owner->second.name, "changes", changes_.front()->revision, rest);
       listener.due.push_back(id);
-    } else if (net::now() >= until) {  // each may have looked through the whole feed
-      break;
     }
   }
   enqueue(number);

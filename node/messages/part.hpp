@@ -15,6 +15,8 @@ class MessagesPart final : public GuestPart {
   static constexpr Guest kind = Guest::messages;
   [[nodiscard]] Guest guest() const override { return kind; }
   [[nodiscard]] MessagesApi& api() { return api_; }
+  // Of the messages that it keeps, as messages.keep_bytes counts them.
+  [[nodiscard]] std::uint64_t kept_bytes() const { return host_.machine().log().bytes(); }
   // See lamport::Appoint. REQUIRES: start() was called.
   void appoint(std::optional<NodeId> member) { host_.order(lamport::Appoint{member}); }
   // Appointed or elected. Nothing: none is known, or multicast.

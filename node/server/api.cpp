@@ -219,6 +219,17 @@ void Api::retire() {
   watchers_.wake_all();
 }
 
+// Messages are kept whole by default: one token must not take the memory that all others need.
+void Api::post_message(Exchange& exchange) {
+  const auto* const part = guests_.find<MessagesPart>();
+  if (part != nullptr && door_.is_closed() && config_.messages.machine.keep_bytes == 0 &&
+      part->kept_bytes() + exchange.request.body.size() > capacity_ / 4)
+    return exchange.answer(
+        refused(507, "the messages have a quarter of limits.store_bytes; set messages.keep_bytes"));
+  const auto post = [](MessagesPart& to, Exchange& e) { to.api().post(e.request, e.answer); };
+  hand_to(+post, exchange);
+}
+
 void Api::stream_events(Exchange& exchange) {
   if (!exchange.request.websocket)
     return exchange.answer(refused(426, "this is a WebSocket; connect with one"));

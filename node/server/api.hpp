@@ -68,6 +68,7 @@ class Api final : public Streams {
   void list_tokens(Exchange& exchange);
   void add_token(Exchange& exchange);
   void revoke_token(Exchange& exchange);
+  void post_message(Exchange& exchange);
   void stream_events(Exchange& exchange);
   void run_batch(Exchange& exchange);
   void open_session(Exchange& exchange);

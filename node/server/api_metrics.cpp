@@ -172,6 +172,9 @@ std::string Api::metrics_text() const {
     out.value(static_cast<double>(http.timed_out));
     out.metric("lockstep_http_refused_connections_total", "counter", "Beyond limits.connections.");
     out.value(static_cast<double>(http.refused));
+    out.metric("lockstep_http_evicted_connections_total", "counter",
+               "Without a token, and closed to make room.");
+    out.value(static_cast<double>(http.evicted));
     out.metric("lockstep_http_open_connections", "gauge", "Connections of clients.");
     out.value(static_cast<double>(http.open));
   }

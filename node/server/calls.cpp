@@ -168,7 +168,7 @@ constexpr Call table[] = {
     {"GET", "/v1/messages", Caller::messages, no_body, "messages in the order of their stamps",
      [](MessagesPart& part, Exchange& e) { e.answer(part.api().read(e.request)); }, "after limit"},
     {"POST", "/v1/messages", Caller::messages, lamport::Config{}.max_text_bytes, "posts a message",
-     [](MessagesPart& part, Exchange& e) { part.api().post(e.request, e.answer); }},
+     [](Api& api, Exchange& e) { api.post_message(e); }},
     {"GET", "/v1/lamport", Caller::messages, no_body,
      "what this member's message log is and counts",
      [](MessagesPart& part, Exchange& e) { e.answer(json(part.api().status_json())); }},

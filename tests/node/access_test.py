@@ -6,6 +6,7 @@ import http.client
 import json
 import pathlib
 import re
+import select
 import shutil
 import signal
 import socket
@@ -114,6 +115,8 @@ def check_limits(place, monitor):
     after = [ask(place, method, f"/v1/kv/big{i}", b"x" * size, bearer(TOKEN)).status
              for method, i, size in (("GET", 0, 0), ("DELETE", 0, 0), ("PUT", 2, 40_000))]
     check(after == [200] * 3, "reads and deletes go on, and make room", after)
+    posts = [ask(place, "POST", "/v1/messages", b"x" * 5000, bearer(TOKEN)).status for _ in range(10)]
+    check(posts[:4] == [200] * 4 and posts[-1] == 507, "messages have a quarter of that", posts)
     greedy = add_token(place, "greedy", read=[""])
     with contextlib.ExitStack() as stack:
         streams = [stack.enter_context(Events(place, "/v1/kv/k?watch", greedy)) for _ in range(12)]
@@ -204,6 +207,36 @@ def check_https(build, folder):
         check(until(lambda: ask_securely(renewed, place, "GET", "/v1/kv").status == 401), "a first token stays revoked")
 
 
+def check_handshakes(build, folder):
+    """Strangers who greet all at once wait for one another; who is connected does not wait for them."""
+    keys = folder / "keys"
+    subprocess.run([MAKE_CERTIFICATES, keys, "1=127.0.0.1"], check=True, capture_output=True)
+    words = ["--https.certificate", str(keys / "node-1.pem"), "--https.key", str(keys / "node-1.key")]
+    context, hello = client_of(keys, False), ssl.MemoryBIO()
+    with contextlib.suppress(ssl.SSLWantReadError):  # it has said its first word, and waits for the answer
+        context.wrap_bio(ssl.MemoryBIO(), hello, server_hostname="127.0.0.1").do_handshake()
+    first_word = hello.read()
+    with Cluster(build / "lockstepd", folder, size=1, words=lambda node: words) as cluster, \
+            contextlib.ExitStack() as stack:
+        place = cluster.api[1]
+        until(lambda: ask_securely(context, place, "GET", "/livez").status == 200)
+        strangers = [stack.enter_context(socket.create_connection(place.split(":"))) for _ in range(500)]
+        known = stack.enter_context(contextlib.closing(http.client.HTTPSConnection(place, timeout=30, context=context)))
+        known.request("GET", "/livez")
+        known.getresponse().read()
+        cluster.processes[1].send_signal(signal.SIGSTOP)
+        for stranger in strangers:
+            stranger.sendall(first_word)
+        known.request("GET", "/metrics")
+        cluster.processes[1].send_signal(signal.SIGCONT)
+        known.getresponse().read()
+        cluster.processes[1].send_signal(signal.SIGSTOP)
+        greeted = len(select.select(strangers, [], [], 0)[0])
+        cluster.processes[1].send_signal(signal.SIGCONT)
+        check(greeted < len(strangers), "a request goes before the handshakes that came before it", greeted)
+        check(until(lambda: len(select.select(strangers, [], [], 0)[0]) == len(strangers)), "and all have their turn")
+
+
 def check_exposure(build, folder):
     further = []
     cluster = Cluster(build / "lockstepd", folder, size=1, words=lambda node: further)
@@ -230,7 +263,7 @@ def check_exposure(build, folder):
 
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
-    for one in (check_closing, check_https, check_exposure):
+    for one in (check_closing, check_https, check_handshakes, check_exposure):
         with tempfile.TemporaryDirectory(prefix="lockstep-access-") as name:
             one(build, pathlib.Path(name))
     return report()
