@@ -215,7 +215,7 @@ def check_moves(program, ctl_program, folder):
 
 def check_founding(program, ctl_program, folder):
     """Members that do not all say that they are on this machine wait for an operator."""
-    with Cluster(program, folder, host="127.1") as cluster:
+    with Cluster(program, folder, host="127.1", words=lambda node: ["--insecure"]) as cluster:
         waits = "no cluster is founded; when all members run, say lockstepctl bootstrap once"
         check(until(lambda: all(waits in cluster.log(n) for n in cluster.api)), "they wait and name the command",
               cluster.log(1)[-500:])
