@@ -114,6 +114,11 @@ std::optional<Refused> Store::room_refusal(const Authorized& asked, const Growth
 // Everything that could fail is found out here, before the first step is taken.
 std::optional<Refused> Store::steps_refusal(const Authorized& asked, const std::vector<Step>& steps,
                                             Growth growth) const {
+  // The commonest of all needs no look at the store while there is room for it as a new key.
+  if (const Step* const put = steps.size() == 1 ? steps.data() : nullptr;
+      put != nullptr && takes_lease(*put) && put->value.size() <= largest_value &&
+      !room_refusal(asked, {growth.added + weight_of(put->key, put->value.size())}))
+    return std::nullopt;
   std::vector<Touched> touched;
   std::uint64_t read = 0;
   for (const Step& step : steps) {

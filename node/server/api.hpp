@@ -126,14 +126,14 @@ class Api final : public Streams {
   [[nodiscard]] Marks marks() const { return Marks(host_.raft().configuration().cluster); }
   [[nodiscard]] kv::Authorized authorized(kv::TokenId by, kv::Action action) const;
   // Here or at the leader, as the request's parameters and headers say.
-  void perform(kv::Operation operation, Exchange& exchange, Show show);
+  void perform(kv::Operation&& operation, Exchange& exchange, Show show);
   void read_locally(kv::Operation read, const Exchange& exchange, bool may_be_stale, Show show);
-  void run(kv::Operation operation, const net::HttpAnswer& answer, Show show);
+  void run(kv::Operation&& operation, const net::HttpAnswer& answer, Show show);
   void run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Show show);
   void record(bool read, Instant begun);
   // That of its header, if it has one. False: it was refused.
   [[nodiscard]] bool takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence) const;
-  void submit(kv::Operation operation, Gateway::Done done);
+  void submit(kv::Operation&& operation, Gateway::Done done);
   void read_here(const net::HttpAnswer& answer, std::function<net::HttpResponse()> show);
 
   // api_batch.cpp

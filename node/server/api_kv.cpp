@@ -147,7 +147,7 @@ void Api::operate(kv::Operation operation, Exchange& exchange) {
   });
 }
 
-void Api::perform(kv::Operation operation, Exchange& exchange, Show show) {
+void Api::perform(kv::Operation&& operation, Exchange& exchange, Show show) {
   if (is_removed(exchange)) return;
   const net::HttpRequest& request = exchange.request;
   const net::HttpAnswer& answer = exchange.answer;
@@ -206,7 +206,7 @@ bool Api::takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence)
   return fence && !lacks_level(exchange);
 }
 
-void Api::submit(kv::Operation operation, Gateway::Done done) {
+void Api::submit(kv::Operation&& operation, Gateway::Done done) {
   if (!is_critical(operation)) return gateway_.run(std::move(operation), std::move(done));
   const auto attempt = [this, done](kv::Operation write, const CriticalActions::Ended& ended) {
     gateway_.run(std::move(write), [done, ended](kv::ClientReply&& reply) {
@@ -228,7 +228,7 @@ void Api::record(bool read, Instant begun) {
   (read ? host_.timings().get : host_.timings().put).add(net::now() - begun);
 }
 
-void Api::run(kv::Operation operation, const net::HttpAnswer& answer, Show show) {
+void Api::run(kv::Operation&& operation, const net::HttpAnswer& answer, Show show) {
   const Instant begun = net::now();
   const bool read = kv::is_read(operation);
   submit(std::move(operation),
