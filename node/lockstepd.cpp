@@ -24,6 +24,7 @@
 #include "node/membership/join.hpp"
 #include "node/server/node.hpp"
 #include "node/server/version.hpp"
+#include "node/small_blocks.hpp"
 
 namespace {
 
@@ -115,6 +116,7 @@ int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, co
       });
       mask_hang_up(SIG_UNBLOCK);
       node->start();
+      node::keep_small_blocks();
     } catch (const net::StorageFailed&) {
       throw;
     } catch (const node::ConfigError& error) {

@@ -1,0 +1,69 @@
+#include "node/small_blocks.hpp"
+
+#include <malloc.h>
+
+#include <array>
+#include <cstddef>
+#include <cstdlib>
+#include <new>
+
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+
+void lockstep::node::keep_small_blocks() {}
+
+#else
+
+namespace {
+
+// glibc's blocks hold 24, 40, 56, … bytes.
+constexpr std::size_t step = 16, largest = 1032, kept_bytes = std::size_t{128} * 1024;
+constexpr std::size_t size_class(std::size_t size) { return size <= 24 ? 1 : (size + 7) / step; }
+constexpr std::size_t bytes_of(std::size_t of_class) { return of_class * step + 8; }
+
+struct Block {
+  Block* next;
+};
+struct Shelf {
+  Block* first = nullptr;
+  std::size_t room = 0;  // for so many more
+};
+constinit thread_local std::array<Shelf, size_class(largest) + 1> shelves;
+
+void give_back(void* memory, std::size_t of_class) noexcept {
+  if (of_class >= shelves.size() || shelves[of_class].room == 0) return std::free(memory);
+  Shelf& shelf = shelves[of_class];
+  --shelf.room;
+  shelf.first = new (memory) Block{shelf.first};
+}
+
+}  // namespace
+
+void lockstep::node::keep_small_blocks() {
+  for (std::size_t i = 1; i < shelves.size(); ++i) shelves[i].room = kept_bytes / bytes_of(i);
+}
+
+void* operator new(std::size_t size) {
+  if (size <= largest) {
+    Shelf& shelf = shelves[size_class(size)];
+    if (Block* const block = shelf.first) {
+      shelf.first = block->next;
+      ++shelf.room;
+      return block;
+    }
+    size = bytes_of(size_class(size));
+  }
+  void* const memory = std::malloc(size);
+  if (memory == nullptr) throw std::bad_alloc();
+  return memory;
+}
+
+void operator delete(void* memory, std::size_t size) noexcept {
+  if (memory != nullptr) give_back(memory, size_class(size));
+}
+
+// The class that it is large enough for.
+void operator delete(void* memory) noexcept {
+  if (memory != nullptr) give_back(memory, (malloc_usable_size(memory) - 8) / step);
+}
+
+#endif
