@@ -14,6 +14,7 @@
 #include "net/http/server.hpp"
 #include "node/config/config.hpp"
 #include "node/guest/part.hpp"
+#include "node/kv/throttle.hpp"
 #include "node/kv/watchers.hpp"
 #include "node/server/access.hpp"
 #include "node/server/calls.hpp"
@@ -177,6 +178,7 @@ class Api final : public Streams {
   Doorkeeper door_{config_, host_, gateway_, reads_};
   const std::uint64_t capacity_;  // of the store, in bytes
   Watchers watchers_;
+  Throttle pages_{4, config_.request_timeout};
   CriticalActions critical_;
   std::deque<std::function<bool()>> ungranted_;  // guarded writes; each says whether it went on
   std::deque<std::function<bool()>> unnamed_;    // requests to a cluster that is being founded

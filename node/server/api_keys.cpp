@@ -13,13 +13,17 @@ void Api::list(Exchange& exchange) {
     return watch(kv::Span{prefix == nullptr ? "" : *prefix, true}, exchange);
   }
   if (lacks_actions(exchange)) return;
-  kv::Range range = range_in(exchange.request);
-  const kv::Detail detail = range.detail;
-  perform(authorized(exchange.by, std::move(range)), exchange,
-          [this, detail](const kv::Result& result) {
-            const auto* const page = std::get_if<kv::Page>(&result);
-            return page == nullptr ? response_of(result) : page_response(*page, detail, marks());
-          });
+  pages_.add(net::now(), exchange.answer,
+             [this, range = range_in(exchange.request), request = exchange.request,
+              by = exchange.by](const net::HttpAnswer& answer) mutable {
+               Exchange later{request, {}, answer, by};
+               perform(authorized(by, range), later,
+                       [this, detail = range.detail](const kv::Result& result) {
+                         const auto* const page = std::get_if<kv::Page>(&result);
+                         return page == nullptr ? response_of(result)
+                                                : page_response(*page, detail, marks());
+                       });
+             });
 }
 
 void Api::transact(Exchange& exchange) {

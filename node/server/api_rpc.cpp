@@ -48,12 +48,19 @@ void Api::run_encoded(Exchange& exchange) {
   asked.own_session = true;
   const auto no = host_.replica().store().tokens().refusal(asked.by, asked.action);
   if (no) return answer(response_of(*no));
+  const auto ask_in_turn = [this](const kv::Request& read, const net::HttpAnswer& to) {
+    pages_.add(net::now(), to, [this, read](const net::HttpAnswer& in_turn) {
+      ask_encoded(read, kv::Plain::none, in_turn);
+    });
+  };
+  const auto* const range = std::get_if<kv::Range>(&asked.action);
   const auto* const follow = std::get_if<kv::Follow>(&asked.action);
-  if (follow == nullptr || !host_.leads() || retired_ || !watchers_.has_room(asked.by))
+  if (follow == nullptr && (range == nullptr || !range->span.is_prefix))
     return ask_encoded(*std::move(request), plain, answer);
-  watchers_.await(
-      asked.by, follow->span, follow->after, net::now() + follow_patience,
-      [this, later = *request, answer] { ask_encoded(later, kv::Plain::none, answer); });
+  if (follow == nullptr || !host_.leads() || retired_ || !watchers_.has_room(asked.by))
+    return ask_in_turn(*request, answer);
+  watchers_.await(asked.by, follow->span, follow->after, net::now() + follow_patience,
+                  [ask_in_turn, later = *request, answer] { ask_in_turn(later, answer); });
 }
 
 void Api::ask_encoded(kv::Request request, kv::Plain plain, const net::HttpAnswer& answer) {

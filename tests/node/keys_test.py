@@ -57,6 +57,10 @@ def check_lists(place, follower):
     check(keys[-1].get("key_base64") == "bC//" and keys[-1].get("value_base64") == "//4=", "bytes in base64", keys[-1])
     counted = ask(place, "GET", "/v1/kv?prefix=l/0&count").json()
     check(counted.get("count") == 100 and "keys" not in counted, "a count alone", counted)
+    with concurrent.futures.ThreadPoolExecutor(40) as pool:
+        targets = ["/v1/kv?prefix=l/" + way for way in ("&forward=1", "&follower", "&consistency=stale")] * 40
+        counts = set(pool.map(lambda one: ask(follower, "GET", one).json().get("count"), targets))
+    check(counts == {121}, "many lists at once are all answered", counts)
     for wrong in ("limit=0", "limit=10001", "limit=x", "prefix=" + "k" * 1025, "consistency=none"):
         check(ask(place, "GET", "/v1/kv?" + wrong).status == 400, f"a list refuses {wrong[:20]}")
 
