@@ -4,13 +4,13 @@ Both ends are NaN where the values are too few to tell.
 """
 
 import math
-from typing import Any
+from typing import Any, TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
 from scipy import special
 
-Numbers = NDArray[np.float64]
+Numbers: TypeAlias = NDArray[np.float64]
 TAIL = 0.025
 UNKNOWN = (math.nan, math.nan)
 

@@ -26,7 +26,7 @@ def built_checkout(folder, program, draws):
     shutil.copytree(ROOT / "scenarios", folder / "scenarios")
     (folder / "tools").mkdir()
     shutil.copy(ROOT / "tools/study.sh", folder / "tools")
-    plot = f'PYTHONPATH={shlex.quote(str(ROOT))} exec {PYTHON} -B -m plots "$@"' if draws else "exit"
+    plot = f'PYTHONPATH={shlex.quote(str(ROOT))} exec {PYTHON} -B -m plots "$@"' if draws else "exit 0"
     (folder / "lockstep").write_text(f'#!/bin/bash\n[[ $1 != plot ]] || {plot}\nexec {shlex.quote(program)} "$@"\n')
     (folder / "lockstep").chmod(0o755)
 
