@@ -20,10 +20,8 @@ struct KnownProtocol {
 };
 
 constexpr KnownProtocol known_protocols[] = {
-    {"raft", make<RaftProtocol>},
-    {"advanced_bully", make<AdvancedBullyProtocol>},
-    {"lamport", make<LamportProtocol>},
-    {"flood", make<FloodProtocol>},
+    {"raft", make<RaftProtocol>},       {"advanced_bully", make<AdvancedBullyProtocol>},
+    {"lamport", make<LamportProtocol>}, {"flood", make<FloodProtocol>},
     {"store", make<StoreProtocol>},
 };
 
