@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "node/guest/wall_clock.hpp"
+#include "net/driver/signals_blocked.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -19,22 +20,6 @@ namespace {
 constexpr std::size_t most_at_once = 1000;  // events of one transaction
 
 std::chrono::nanoseconds as_chrono(Duration time) { return std::chrono::nanoseconds(time.ns()); }
-
-// Signals are for the thread that waits for them.
-class SignalsBlocked {
- public:
-  SignalsBlocked() {
-    sigset_t all;
-    sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before_);
-  }
-  ~SignalsBlocked() { pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
-  SignalsBlocked(const SignalsBlocked&) = delete;
-  SignalsBlocked& operator=(const SignalsBlocked&) = delete;
-
- private:
-  sigset_t before_{};
-};
 
 }  // namespace
 
@@ -133,7 +118,7 @@ bool AuditWriter::Work::write(const std::vector<audit::Event>& batch,
 
 AuditWriter::AuditWriter(AuditDatabase database, Options options, Tell tell)
     : work_(std::make_shared<Work>(std::move(database), options, std::move(tell))) {
-  const SignalsBlocked none;
+  const net::SignalsBlocked none;
   std::thread([work = work_] { work->run(); }).detach();
 }
 

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <csignal>
 #include <stdexcept>
 #include <utility>
 
 #include "net/driver/alarm.hpp"
+#include "net/driver/signals_blocked.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -40,22 +40,6 @@ void await_change(RemoteStore& store, const std::string& key, kv::Revision after
     }
   }
 }
-
-// Signals are for the threads of the program; one that is started meanwhile inherits this.
-class SignalsBlocked {
- public:
-  SignalsBlocked() {
-    sigset_t all;
-    sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before_);
-  }
-  ~SignalsBlocked() { pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
-  SignalsBlocked(const SignalsBlocked&) = delete;
-  SignalsBlocked& operator=(const SignalsBlocked&) = delete;
-
- private:
-  sigset_t before_{};
-};
 
 }  // namespace
 
@@ -91,7 +75,7 @@ Lock::Lock(const RemoteStore& store, const std::string& key, kv::Revision revisi
       revision_(revision),
       ttl_(std::chrono::nanoseconds(ttl.ns())),
       until_(asked + ttl_) {
-  const SignalsBlocked blocked;
+  const net::SignalsBlocked blocked;
   keeper_ = std::thread([this, asked] { keep(asked); });
 }
 
