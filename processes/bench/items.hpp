@@ -1,5 +1,5 @@
 // Lists and transactions: the same keys and the same work, in the words of ours and of etcd's
-// gateway. REQUIRES, throughout: Kind::lockstep or Kind::etcd.
+// gateway. REQUIRES, throughout: Kind::lockstep or Kind::etcd. ZooKeeper has zookeeper/items.hpp.
 #pragma once
 
 #include <cstdint>

@@ -33,7 +33,8 @@ inline constexpr Load loads[] = {{"put_1", 1, true, 3, 0},
                                  {"get_1", 1, false, 4, 0},
                                  {"get_64", 64, false, 6, 0}};
 inline constexpr Load post_load{"post_64", 64, true, 0, 0, 10'000};  // of Kind::messages
-// Beside etcd alone: our client of ZooKeeper knows no children, watches or multi.
+// Their targets are against etcd alone: ZooKeeper does other work (zookeeper/items.hpp,
+// watchers.hpp).
 inline constexpr Load item_loads[] = {{"list", 1, false, 4, 0, 0, Work::list},
                                       {"watch", 64, true, 4, 0, 0, Work::watch},
                                       {"transaction", 64, true, 4, 0, 0, Work::transaction}};

@@ -15,7 +15,6 @@
 #include "command_line/word.hpp"
 #include "processes/bench/clusters.hpp"
 #include "processes/bench/failover.hpp"
-#include "processes/bench/items.hpp"
 #include "processes/bench/loads.hpp"
 #include "processes/bench/measure.hpp"
 #include "processes/bench/table.hpp"
@@ -84,12 +83,12 @@ nlohmann::ordered_json measure_posts(const Flags& flags) {
 // On clusters of their own: etcd keeps every value that the loads before have overwritten.
 nlohmann::ordered_json measure_items(const Flags& flags) {
   const BenchCluster ours(Kind::lockstep, flags.folder + "/items");
-  fill_items(ours.kind(), ours.port(ours.leader()));
-  std::optional<BenchCluster> other;
+  fill_for_items(ours, flags.folder);
+  const auto others = others_in(flags.folder + "/others-items");
   std::vector<const BenchCluster*> views;
-  if (is_installed(Kind::etcd)) {
-    views.push_back(&other.emplace(Kind::etcd, flags.folder + "/etcd-items"));
-    fill_items(other->kind(), other->port(other->leader()));
+  for (const auto& other : others) {
+    fill_for_items(*other, flags.folder);
+    views.push_back(other.get());
   }
   nlohmann::ordered_json out;
   for (const Load& load : item_loads) {

@@ -11,6 +11,7 @@
 #include "processes/bench/stages.hpp"
 #include "processes/bench/watchers.hpp"
 #include "processes/bench/wrk.hpp"
+#include "processes/bench/zookeeper/items.hpp"
 #include "processes/bench/zookeeper/keys.hpp"
 #include "processes/bench/zookeeper/load.hpp"
 
@@ -48,17 +49,32 @@ struct Figures {
   }
 };
 
+LoadResult drive_zookeeper(std::uint16_t port, const Load& load, Duration length) {
+  if (load.work == Work::list)
+    return zookeeper::run_lists(port, {.connections = load.connections,
+                                       .length = length,
+                                       .items = item_count,
+                                       .at_once = items_a_page,
+                                       .value_bytes = value_bytes});
+  if (load.work == Work::transaction)
+    return zookeeper::run_transactions(port, {.connections = load.connections,
+                                              .length = length,
+                                              .items = keys,
+                                              .at_once = items_a_transaction,
+                                              .value_bytes = value_bytes});
+  return zookeeper::run_load(port, {.connections = load.connections,
+                                    .writes = load.writes,
+                                    .length = length,
+                                    .keys = keys,
+                                    .value_bytes = value_bytes});
+}
+
 LoadResult drive(const BenchCluster& cluster, std::uint16_t port, const Load& load,
                  unsigned for_seconds, const std::string& folder) {
   const Kind kind = cluster.kind();
   if (load.work == Work::watch)
     return run_watchers(kind, port, load.connections, seconds(for_seconds));
-  if (kind == Kind::zookeeper)
-    return zookeeper::run_load(port, {.connections = load.connections,
-                                      .writes = load.writes,
-                                      .length = seconds(for_seconds),
-                                      .keys = keys,
-                                      .value_bytes = value_bytes});
+  if (kind == Kind::zookeeper) return drive_zookeeper(port, load, seconds(for_seconds));
   const std::string script = load.work == Work::list          ? wrk_script(page_calls(kind))
                              : load.work == Work::transaction ? wrk_script(transaction_calls(kind))
                                                               : wrk_script(kind, load.writes);
@@ -90,6 +106,13 @@ void fill(const BenchCluster& cluster, const std::string& folder) {
   (void)drive_leader(cluster, fill_writes, fill_seconds, folder);
   if (cluster.kind() == Kind::zookeeper)
     (void)drive_leader(cluster, fill_reads, fill_seconds, folder);
+}
+
+void fill_for_items(const BenchCluster& cluster, const std::string& folder) {
+  const std::uint16_t leader = cluster.port(cluster.leader());
+  if (cluster.kind() != Kind::zookeeper) return fill_items(cluster.kind(), leader);
+  zookeeper::create_items(leader, item_count, keys, value_bytes);
+  for (const Load& load : item_loads) (void)drive_leader(cluster, load, fill_seconds, folder);
 }
 
 nlohmann::ordered_json measure(const Load& load, const BenchCluster& ours,

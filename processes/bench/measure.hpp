@@ -18,6 +18,8 @@ struct Effort {
 
 // Every key is there before anything is read or timed, and a JVM has compiled what it runs.
 void fill(const BenchCluster& cluster, const std::string& folder);
+// The same for item_loads.
+void fill_for_items(const BenchCluster& cluster, const std::string& folder);
 
 // p50_ms, per_s, errors, target_per_s and stages (Stages::json, post_json) of ours; for each other
 // kind its own p50_ms, per_s and errors under its name, and ratio_<name>: how many times as fast we

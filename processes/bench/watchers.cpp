@@ -14,6 +14,7 @@
 #include "net/http/client.hpp"
 #include "processes/bench/items.hpp"
 #include "processes/bench/loads.hpp"
+#include "processes/bench/zookeeper/watchers.hpp"
 #include "sim/stats/quantiles.hpp"
 
 namespace lockstep::processes {
@@ -169,6 +170,13 @@ class WatchedPrefix {
 
 LoadResult run_watchers(Kind kind, std::uint16_t port, unsigned window, Duration length) {
   allow_connections(watcher_count + 2 * window);
+  if (kind == Kind::zookeeper)
+    return zookeeper::run_watches(port, {.watchers = watcher_count,
+                                         .window = window,
+                                         .length = length,
+                                         .keys = keys,
+                                         .value_bytes = value_bytes,
+                                         .patience = watchers_patience});
   return WatchedPrefix(kind, port, window).run(length);
 }
 

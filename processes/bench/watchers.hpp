@@ -16,7 +16,8 @@ inline constexpr unsigned watcher_count = 1000;
 
 // With `window` puts under way. per_s: changes that watchers got, from the first put until all have
 // all; p50_ms: from a put until the last watcher has it. Throws std::runtime_error unless every
-// watcher gets as many changes as were put. REQUIRES: Kind::lockstep or Kind::etcd.
+// watcher gets as many changes as were put. REQUIRES: Kind::lockstep, Kind::etcd or
+// Kind::zookeeper.
 [[nodiscard]] LoadResult run_watchers(Kind kind, std::uint16_t port, unsigned window,
                                       Duration length);
 

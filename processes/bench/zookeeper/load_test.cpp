@@ -3,121 +3,18 @@
 #include <doctest/doctest.h>
 
 #include <atomic>
-#include <cmath>
-#include <functional>
-#include <mutex>
 #include <optional>
 #include <set>
-#include <stdexcept>
 #include <string>
-#include <thread>
 #include <utility>
-#include <vector>
 
-#include "net/asio.hpp"
 #include "processes/bench/zookeeper/keys.hpp"
+#include "processes/bench/zookeeper/stand_in_for_tests.hpp"
 
 namespace lockstep::processes::zookeeper {
 namespace {
 
-using namespace std::string_literals;
-using tcp = net::asio::ip::tcp;
-
-constexpr char create = 1, get_data = 4, set_data = 5, sync = 9, ping = 11, close_session = -11;
-
-std::string framed(const std::string& body) {
-  return "\0\0"s + static_cast<char>(body.size() >> 8) + static_cast<char>(body.size() & 0xff) +
-         body;
-}
-
-struct Asked {
-  std::string xid, path;
-  char type = 0;
-};
-
-// Answers that connections get from a server that does as it should.
-std::string well_done(const Asked& asked, std::size_t value_bytes) {
-  std::string body = asked.xid + std::string(12, '\0');
-  if (asked.type == get_data)
-    body += "\0\0\0"s + static_cast<char>(value_bytes) + std::string(value_bytes, 'x') +
-            std::string(68, '\0');
-  return framed(body);
-}
-
-// One that stands in for ZooKeeper: takes as many connections as it is told, a thread for each, and
-// answers what `answer` says, bytes or none; where that is nothing it hangs up.
-class StandIn {
- public:
-  using AnswerTo = std::function<std::optional<std::string>(const Asked&)>;
-
-  StandIn(unsigned connections, AnswerTo answer, std::string session_timeout = "\0\0\x75\x30"s)
-      : answer_(std::move(answer)), timeout_(std::move(session_timeout)) {
-    acceptor_.listen();
-    accepting_ = std::thread([this, connections] {
-      for (unsigned i = 0; i < connections; ++i)
-        serving_.emplace_back([this, socket = acceptor_.accept()]() mutable { serve(socket); });
-    });
-  }
-  // Ends when the clients have gone.
-  ~StandIn() { wait(); }
-  void wait() {
-    if (accepting_.joinable()) accepting_.join();
-    for (auto& thread : serving_)
-      if (thread.joinable()) thread.join();
-  }
-
-  [[nodiscard]] std::uint16_t port() const { return acceptor_.local_endpoint().port(); }
-  // After wait().
-  [[nodiscard]] std::size_t asked(char type) const {
-    std::size_t count = 0;
-    for (const Asked& each : asked_) count += each.type == type ? 1 : 0;
-    return count;
-  }
-  [[nodiscard]] std::set<std::string> paths(char type) const {
-    std::set<std::string> found;
-    for (const Asked& each : asked_)
-      if (each.type == type) found.insert(each.path);
-    return found;
-  }
-
- private:
-  void serve(tcp::socket& socket) try {
-    (void)read_frame(socket);
-    write(socket, framed("\0\0\0\0"s + timeout_ + std::string(8, '\1') + "\0\0\0\0"s));
-    for (;;) {
-      const std::string body = read_frame(socket);
-      Asked asked{body.substr(0, 4), body.size() > 12 ? body.substr(12) : "", body.at(7)};
-      if (!asked.path.empty()) asked.path.resize(static_cast<unsigned char>(body.at(11)));
-      const auto answer = answer_(asked);
-      {
-        const std::lock_guard lock(mutex_);
-        asked_.push_back(asked);
-      }
-      if (!answer) return;
-      write(socket, *answer);
-    }
-  } catch (const boost::system::system_error&) {  // the client has gone
-  }
-  static void write(tcp::socket& socket, const std::string& bytes) {
-    net::asio::write(socket, net::asio::buffer(bytes));
-  }
-  static std::string read_frame(tcp::socket& socket) {
-    unsigned char length[4];
-    net::asio::read(socket, net::asio::buffer(length));
-    std::string body(static_cast<std::size_t>(length[2]) << 8 | length[3], '\0');
-    net::asio::read(socket, net::asio::buffer(body));
-    return body;
-  }
-
-  AnswerTo answer_;
-  std::string timeout_;
-  net::asio::io_context io_;
-  tcp::acceptor acceptor_{io_, {net::asio::ip::address_v4::loopback(), 0}};
-  std::mutex mutex_;
-  std::vector<Asked> asked_;
-  std::vector<std::thread> serving_;
-  std::thread accepting_;
-};
+using namespace stand_in;
 
 Traffic traffic(unsigned connections, bool writes) {
   return {.connections = connections,
@@ -125,19 +22,6 @@ Traffic traffic(unsigned connections, bool writes) {
           .length = milliseconds(100),
           .keys = 5,
           .value_bytes = 8};
-}
-
-std::size_t counted(const LoadResult& result) {
-  return static_cast<std::size_t>(std::lround(result.per_s * 0.1));
-}
-
-std::string what_is_thrown(const std::function<void()>& call) {
-  try {
-    call();
-  } catch (const std::runtime_error& error) {
-    return error.what();
-  }
-  return "nothing";
 }
 
 TEST_CASE("puts: every answer in time counts, over all keys, and sessions are closed") {
@@ -152,7 +36,7 @@ TEST_CASE("puts: every answer in time counts, over all keys, and sessions are cl
   CHECK(server.asked(set_data) <= counted(result) + 3);
   CHECK(server.paths(set_data).size() == 5);
   CHECK(server.asked(close_session) == 3);
-  CHECK(server.asked(sync) + server.asked(get_data) == 0);
+  CHECK(server.asked(stand_in::sync) + server.asked(get_data) == 0);
 }
 
 TEST_CASE("gets: a sync and the getData behind it are one operation") {
@@ -160,10 +44,10 @@ TEST_CASE("gets: a sync and the getData behind it are one operation") {
   const LoadResult result = run_load(server.port(), traffic(2, false));
   server.wait();
   CHECK(result.errors == 0);
-  CHECK(server.asked(sync) == server.asked(get_data));
+  CHECK(server.asked(stand_in::sync) == server.asked(get_data));
   CHECK(server.asked(get_data) >= counted(result));
   CHECK(server.asked(get_data) <= counted(result) + 2);
-  CHECK(server.paths(sync) == server.paths(get_data));
+  CHECK(server.paths(stand_in::sync) == server.paths(get_data));
   CHECK(server.asked(set_data) == 0);
 }
 
@@ -242,6 +126,20 @@ TEST_CASE("a key that cannot be created is told of") {
   });
   CHECK(what_is_thrown([&] { create_keys(server.port(), 3, 8); }) ==
         "ZooKeeper has not created all of 3 znodes: error -110");
+}
+
+TEST_CASE("items are created a hundred at once, and the one to blame is told of") {
+  std::size_t requests = 0;
+  StandIn server(2, [&](const Asked& asked) {
+    if (asked.type != multi) return well_done(asked, 0);
+    if (++requests <= 3) return answer_with(asked, part_head(create) + framed("/p") + parts_end());
+    return answer_with(asked, failed_part(0) + failed_part(-110) + failed_part(-2) + parts_end());
+  });
+  create_items(server.port(), 150, 50, 8);
+  CHECK(what_is_thrown([&] { create_items(server.port(), 150, 50, 8); }) ==
+        "ZooKeeper has not created all of 202 znodes: error -110");
+  server.wait();
+  CHECK(server.asked(multi) == 4);
 }
 
 }  // namespace

@@ -38,19 +38,43 @@ void Session::set(std::string_view path, std::string_view data) {
 }
 
 void Session::sync_and_get(std::string_view path) {
-  getting_ = true;
-  send(sync_request(asked_ + 1, path) + get_data_request(asked_ + 2, path), 2);
+  send(sync_request(asked_ + 1, path) + get_data_request(asked_ + 2, path), 2, Holds::value);
 }
 
-void Session::close() { send(close_request(asked_ + 1), 1); }
+void Session::sync_and_list(std::string_view path) {
+  send(sync_request(asked_ + 1, path) + get_children_request(asked_ + 2, path), 2, Holds::children);
+}
 
-// A few hundred bytes, and nothing else is under way: they fit into the socket's buffer at once.
-void Session::send(const std::string& bytes, std::int32_t requests) {
+void Session::create_all(Paths paths, std::string_view data) {
+  send(create_all_request(asked_ + 1, paths, data), 1, Holds::parts);
+}
+
+void Session::get_all(Paths paths) { send(get_all_request(asked_ + 1, paths), 1, Holds::parts); }
+
+void Session::check_and_set(Paths paths, std::int32_t version, std::string_view data) {
+  send(check_and_set_request(asked_ + 1, paths, version, data), 1, Holds::parts);
+}
+
+void Session::listen(std::string_view path, Hear hear) {
+  hear_ = std::move(hear);
+  send(add_watch_request(asked_ + 1, path), 1);
+}
+
+void Session::close() { send(close_request(asked_ + 1), 1, Holds::farewell); }
+
+void Session::ping() {
+  ErrorCode ignored;  // reading tells of it
+  net::asio::write(socket_, net::asio::buffer(ping_request()), ignored);
+}
+
+// Some ten thousand bytes at most, and nothing else is under way: the socket takes them at once.
+void Session::send(const std::string& bytes, std::int32_t requests, Holds holds) {
   check(asked_ == answered_, "a session does one thing after another");
   asked_ += requests;
+  holds_ = holds;
   ErrorCode error;
   net::asio::write(socket_, net::asio::buffer(bytes), error);
-  if (error) {
+  if (error && !reading_) {  // otherwise reading tells of it
     net::asio::post(socket_.get_executor(),
                     [this, error] { break_off("cannot write: " + error.message()); });
     return;
@@ -66,20 +90,22 @@ void Session::watch() {
   timer_.async_wait([this, asked = asked_](ErrorCode) {
     watching_ = false;
     if (asked_ == answered_) return;
-    ErrorCode ignored;  // reading tells of it
-    if (asked == asked_) net::asio::write(socket_, net::asio::buffer(ping_request()), ignored);
+    if (asked == asked_) ping();
     watch();
   });
 }
 
 void Session::read() {
+  if (std::exchange(reading_, true)) return;
   socket_.async_read_some(net::asio::buffer(chunk_), [this](ErrorCode error, std::size_t count) {
+    reading_ = false;
     if (error) return break_off("the connection ended: " + error.message());
     on_read(count);
   });
 }
 
 void Session::on_read(std::size_t count) {
+  const bool awaited = !opened_ || asked_ != answered_;
   unread_.append(chunk_.data(), count);
   std::string_view rest = unread_;
   Front front;
@@ -91,8 +117,9 @@ void Session::on_read(std::size_t count) {
   if (front.state == Front::State::refused) return break_off("no frame is as long as that");
   unread_.erase(0, unread_.size() - rest.size());
   if (!opened_ || asked_ != answered_) return read();
-  getting_ = false;
-  done_(std::exchange(refused_, false) ? Outcome::refused : Outcome::done);
+  if (holds_ == Holds::farewell) hear_ = nullptr;
+  if (hear_) read();
+  if (awaited) done_(std::exchange(refused_, false) ? Outcome::refused : Outcome::done);
 }
 
 const char* Session::take_welcome(std::string_view body) {
@@ -106,18 +133,46 @@ const char* Session::take_welcome(std::string_view body) {
 const char* Session::take_answer(std::string_view body) {
   const auto answer = answer_of(body);
   if (answer && answer->xid == ping_xid) return nullptr;
+  if (answer && answer->xid == event_xid) return take_event(*answer);
   if (!answer || asked_ == answered_ || answer->xid != answered_ + 1)
     return "an answer to nothing that was asked";
   ++answered_;
-  if (answer->error != 0) {
-    refused_ = true;
-    reason_ = "error " + std::to_string(answer->error);
-  } else if (getting_ && asked_ == answered_) {
-    const auto data = data_of(*answer);
+  if (answer->error != 0) refuse(answer->error);
+  return answer->error == 0 && asked_ == answered_ ? take_contents(*answer) : nullptr;
+}
+
+const char* Session::take_contents(const Answer& answer) {
+  if (holds_ == Holds::value) {
+    const auto data = data_of(answer);
     if (!data) return "a value without its end";
     got_bytes_ = data->size();
+  } else if (holds_ == Holds::children) {
+    auto children = children_of(answer);
+    if (!children) return "a list of children without its end";
+    children_ = std::move(*children);
+  } else if (holds_ == Holds::parts) {
+    auto parts = parts_of(answer);
+    if (!parts) return "an answer to several operations without its end";
+    parts_ = std::move(*parts);
+    for (const Part& part : parts_) {
+      if (part.failed) refuse(part.error);
+      if (part.error != 0) break;  // those behind it only say that they were not tried
+    }
   }
   return nullptr;
+}
+
+const char* Session::take_event(const Answer& answer) {
+  if (!hear_) return "an event of nothing that is watched";
+  const auto event = event_of(answer);
+  if (!event) return "an event without its end";
+  hear_(*event);
+  return nullptr;
+}
+
+void Session::refuse(std::int32_t error) {
+  refused_ = true;
+  reason_ = "error " + std::to_string(error);
 }
 
 void Session::break_off(std::string reason) {

@@ -17,6 +17,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "net/asio.hpp"
 #include "processes/bench/zookeeper/wire.hpp"
@@ -28,6 +29,7 @@ class Session {
   // refused: the server answered with an error; the session lives on. broken: it has ended.
   enum class Outcome : std::uint8_t { done, refused, broken };
   using Done = std::function<void(Outcome)>;
+  using Hear = std::function<void(const Event&)>;
 
   // `done` is called once for each of the calls below, later, from a handler of `io`. Not to be
   // destroyed before `io` has run for the last time.
@@ -43,34 +45,59 @@ class Session {
   // Both requests at once: ZooKeeper keeps the order of a session, so what is got is at least as
   // recent as the sync. It is done when both answers are there.
   void sync_and_get(std::string_view path);
+  void sync_and_list(std::string_view path);  // likewise, for its children
+  // One request each, which is refused when any of its parts fails.
+  void create_all(Paths paths, std::string_view data);
+  void get_all(Paths paths);
+  void check_and_set(Paths paths, std::int32_t version, std::string_view data);
+  // From here to the answer to close(), `hear` gets every event at and below `path`, and `done` is
+  // told of a session that breaks even while nothing is under way.
+  void listen(std::string_view path, Hear hear);
   void close();
 
+  // At any time while it is open; `done` is not called. A session that only listens ends without.
+  void ping();
+
   [[nodiscard]] std::size_t got_bytes() const { return got_bytes_; }  // by the latest sync_and_get
+  // By the latest sync_and_list, in no order.
+  [[nodiscard]] const std::vector<std::string>& children() const { return children_; }
+  // Of the latest request of several operations that was done.
+  [[nodiscard]] const std::vector<Part>& parts() const { return parts_; }
   // Why the latest outcome was not `done`.
   [[nodiscard]] const std::string& reason() const { return reason_; }
 
  private:
-  void send(const std::string& bytes, std::int32_t requests);
+  // What the last answer of what is under way holds.
+  enum class Holds : std::uint8_t { nothing, value, children, parts, farewell };
+
+  void send(const std::string& bytes, std::int32_t requests, Holds holds = Holds::nothing);
   void watch();
   void read();
   void on_read(std::size_t count);
   // What is wrong with a frame; nullptr when nothing is.
   const char* take_welcome(std::string_view body);
   const char* take_answer(std::string_view body);
+  const char* take_contents(const Answer& answer);
+  const char* take_event(const Answer& answer);
+  void refuse(std::int32_t error);
   void break_off(std::string reason);
 
   net::asio::ip::tcp::socket socket_;
   net::asio::steady_timer timer_;
   Done done_;
-  std::array<char, 4096> chunk_;
+  Hear hear_;  // empty unless it listens
+  std::array<char, 65536> chunk_;
   std::string unread_;
   std::string reason_;
   std::size_t got_bytes_ = 0;
+  std::vector<std::string> children_;
+  std::vector<Part> parts_;
+  Holds holds_ = Holds::nothing;
   std::int32_t asked_ = 0, answered_ = 0;  // the latest xids; equal when nothing is under way
   bool opened_ = false;
   bool watching_ = false;  // the timer runs
-  bool getting_ = false;   // the latest answer of what is under way holds a value
-  bool refused_ = false;   // an answer of what is under way was an error
+  bool reading_ = false;
+  bool refused_ = false;  // an answer of what is under way was an error
 };
 
 }  // namespace lockstep::processes::zookeeper

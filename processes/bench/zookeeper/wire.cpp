@@ -5,11 +5,17 @@ namespace {
 
 // ZooDefs.OpCode
 enum class Type : std::int32_t {
+  error = -1,
   create = 1,
   get_data = 4,
   set_data = 5,
+  get_children = 8,
   sync = 9,
   ping = 11,
+  check = 13,
+  multi = 14,
+  multi_read = 22,
+  add_watch = 106,
   close = -11
 };
 
@@ -32,6 +38,11 @@ class Record {
     text_.append(value);
     return *this;
   }
+  // A MultiHeader stands before each operation of several, and one that says "done" behind all.
+  Record& part(Type type) {
+    return number(static_cast<std::int32_t>(type), 4).number(0, 1).number(-1, 4);
+  }
+  Record& no_more_parts() { return number(-1, 4).number(1, 1).number(-1, 4); }
   [[nodiscard]] std::string frame() const { return Record().bytes(text_).text_; }
 
  private:
@@ -72,6 +83,42 @@ class Fields {
 constexpr std::size_t stat_bytes = 68;
 constexpr std::int32_t all_permissions = 31;
 constexpr std::int32_t any_version = -1;
+constexpr std::size_t stat_bytes_before_version = 32;
+constexpr std::int32_t persistent_recursive = 1;  // ZooDefs.AddWatchModes
+constexpr std::int32_t node_data_changed = 3;     // Watcher.Event.EventType
+
+Record& add_creation(Record& record, std::string_view path, std::string_view data) {
+  return record.bytes(path)
+      .bytes(data)
+      .number(1, 4)
+      .number(all_permissions, 4)
+      .bytes("world")
+      .bytes("anyone")
+      .number(0, 4);  // neither ephemeral nor sequential
+}
+
+std::int32_t version_in_stat(Fields& fields) {
+  Fields stat(fields.take(stat_bytes));
+  stat.take(stat_bytes_before_version);
+  return static_cast<std::int32_t>(stat.number(4));
+}
+
+// Nothing for a type that is never asked for among several.
+std::optional<Part> part_in(Fields& fields, Type type) {
+  Part part;
+  if (type == Type::error) {
+    part.failed = true;
+    part.error = static_cast<std::int32_t>(fields.number(4));
+  } else if (type == Type::create) {
+    fields.bytes();  // its path
+  } else if (type == Type::get_data || type == Type::set_data) {
+    if (type == Type::get_data) part.data_bytes = fields.bytes().size();
+    part.version = version_in_stat(fields);
+  } else if (type != Type::check) {
+    return {};
+  }
+  return part;
+}
 
 }  // namespace
 
@@ -87,15 +134,8 @@ std::string connect_request(std::int32_t timeout_ms) {
 }
 
 std::string create_request(std::int32_t xid, std::string_view path, std::string_view data) {
-  return Record(xid, Type::create)
-      .bytes(path)
-      .bytes(data)
-      .number(1, 4)
-      .number(all_permissions, 4)
-      .bytes("world")
-      .bytes("anyone")
-      .number(0, 4)  // neither ephemeral nor sequential
-      .frame();
+  Record record(xid, Type::create);
+  return add_creation(record, path, data).frame();
 }
 
 std::string set_data_request(std::int32_t xid, std::string_view path, std::string_view data) {
@@ -113,6 +153,35 @@ std::string sync_request(std::int32_t xid, std::string_view path) {
 std::string close_request(std::int32_t xid) { return Record(xid, Type::close).frame(); }
 
 std::string ping_request() { return Record(ping_xid, Type::ping).frame(); }
+
+std::string get_children_request(std::int32_t xid, std::string_view path) {
+  return Record(xid, Type::get_children).bytes(path).number(0, 1).frame();  // no watch
+}
+
+std::string add_watch_request(std::int32_t xid, std::string_view path) {
+  return Record(xid, Type::add_watch).bytes(path).number(persistent_recursive, 4).frame();
+}
+
+std::string create_all_request(std::int32_t xid, Paths paths, std::string_view data) {
+  Record record(xid, Type::multi);
+  for (const std::string& path : paths) add_creation(record.part(Type::create), path, data);
+  return record.no_more_parts().frame();
+}
+
+std::string get_all_request(std::int32_t xid, Paths paths) {
+  Record record(xid, Type::multi_read);
+  for (const std::string& path : paths) record.part(Type::get_data).bytes(path).number(0, 1);
+  return record.no_more_parts().frame();
+}
+
+std::string check_and_set_request(std::int32_t xid, Paths paths, std::int32_t version,
+                                  std::string_view data) {
+  Record record(xid, Type::multi);
+  record.part(Type::check).bytes(paths.front()).number(version, 4);
+  for (const std::string& path : paths)
+    record.part(Type::set_data).bytes(path).bytes(data).number(any_version, 4);
+  return record.no_more_parts().frame();
+}
 
 Front front_of(std::string_view bytes) {
   if (bytes.size() < Front::length_bytes) return {};
@@ -151,6 +220,42 @@ std::optional<std::string_view> data_of(const Answer& answer) {
   fields.take(stat_bytes);
   if (!fields.good() || !fields.rest().empty()) return {};
   return data;
+}
+
+std::optional<std::vector<std::string>> children_of(const Answer& answer) {
+  Fields fields(answer.rest);
+  std::vector<std::string> names;
+  for (std::int64_t left = fields.number(4); left > 0 && fields.good(); --left)
+    names.emplace_back(fields.bytes());
+  if (!fields.good() || !fields.rest().empty()) return {};
+  return names;
+}
+
+std::optional<std::vector<Part>> parts_of(const Answer& answer) {
+  Fields fields(answer.rest);
+  std::vector<Part> parts;
+  for (;;) {
+    const auto type = static_cast<Type>(fields.number(4));
+    const bool done = fields.number(1) != 0;
+    fields.number(4);  // an error, which its part repeats
+    if (!fields.good()) return {};
+    if (done) break;
+    const auto part = part_in(fields, type);
+    if (!part) return {};
+    parts.push_back(*part);
+  }
+  if (!fields.rest().empty()) return {};
+  return parts;
+}
+
+std::optional<Event> event_of(const Answer& answer) {
+  Fields fields(answer.rest);
+  Event event;
+  event.data_changed = fields.number(4) == node_data_changed;
+  fields.number(4);  // the state of the connection
+  event.path = fields.bytes();
+  if (!fields.good() || !fields.rest().empty()) return {};
+  return event;
 }
 
 }  // namespace lockstep::processes::zookeeper

@@ -8,8 +8,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace lockstep::processes::zookeeper {
 
@@ -27,6 +29,17 @@ namespace lockstep::processes::zookeeper {
 [[nodiscard]] std::string close_request(std::int32_t xid);  // ends the session
 constexpr std::int32_t ping_xid = -2;                       // of every ping and its answer
 [[nodiscard]] std::string ping_request();
+[[nodiscard]] std::string get_children_request(std::int32_t xid, std::string_view path);
+// A watch that lasts, of `path` and all below it (PERSISTENT_RECURSIVE, since ZooKeeper 3.6).
+[[nodiscard]] std::string add_watch_request(std::int32_t xid, std::string_view path);
+
+// Several operations in one request: multi, which does all or none, and multiRead.
+using Paths = std::span<const std::string>;
+[[nodiscard]] std::string create_all_request(std::int32_t xid, Paths paths, std::string_view data);
+[[nodiscard]] std::string get_all_request(std::int32_t xid, Paths paths);
+// Checks that the first has `version`, then sets all. REQUIRES: there is a first.
+[[nodiscard]] std::string check_and_set_request(std::int32_t xid, Paths paths, std::int32_t version,
+                                                std::string_view data);
 
 // The front of a stream.
 struct Front {
@@ -49,5 +62,24 @@ struct Answer {
 [[nodiscard]] std::optional<Answer> answer_of(std::string_view body);
 // The value that answers a get_data_request; its Stat, which follows, must be there.
 [[nodiscard]] std::optional<std::string_view> data_of(const Answer& answer);
+// The names that answer a get_children_request, in no order.
+[[nodiscard]] std::optional<std::vector<std::string>> children_of(const Answer& answer);
+
+// Of one operation among several. That one failed is told here and not by Answer::error.
+struct Part {
+  bool failed = false;
+  std::int32_t error = 0;      // of one that failed; 0 where a later one is to blame
+  std::size_t data_bytes = 0;  // of a getData
+  std::int32_t version = 0;    // of the znode, after a getData or setData
+  bool operator==(const Part&) const = default;
+};
+[[nodiscard]] std::optional<std::vector<Part>> parts_of(const Answer& answer);
+
+constexpr std::int32_t event_xid = -1;  // of what a watch sends
+struct Event {
+  bool data_changed = false;  // NodeDataChanged, and no other kind
+  std::string_view path;
+};
+[[nodiscard]] std::optional<Event> event_of(const Answer& answer);
 
 }  // namespace lockstep::processes::zookeeper
