@@ -211,6 +211,9 @@ int main(int argc, char** argv) {
   signal(SIGXFSZ, SIG_IGN);  // a limit on file sizes is a full disk, not the end
   // Buffers grow and shrink with every burst; giving their pages back each time costs more.
   mallopt(M_TRIM_THRESHOLD, 4 << 20);
+  // Before there is a second thread. One with its own arena keeps its own memory, and takes 64 MiB
+  // of a limited address space, perhaps just after the start has reckoned with them.
+  mallopt(M_ARENA_MAX, 1);
   command_line::Word program("lockstepd", "One member of a Lockstep cluster.");
   Flags flags;
   program.flag("--config FILE", flags.file, "the configuration; flags go before what it says");

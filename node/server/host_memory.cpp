@@ -16,7 +16,6 @@ void keep_memory_for(std::size_t body_bytes) {
   constexpr std::size_t mebibyte = 1024 * 1024;
   constexpr int default_mmap_max = 65536;
   const std::size_t kept = std::clamp(10 * body_bytes, 4 * mebibyte, 160 * mebibyte);
-  mallopt(M_ARENA_MAX, 1);  // or each thread would keep its own
   mallopt(M_MMAP_THRESHOLD, 32 * mebibyte);
   mallopt(M_TRIM_THRESHOLD, static_cast<int>(kept + 16 * mebibyte));
   if (body_bytes <= mebibyte) return;
