@@ -8,7 +8,7 @@
 namespace lockstep::node {
 namespace {
 
-constexpr std::string_view title = "lockstep hashed files 1";
+constexpr std::string_view first_line = "lockstep hashed files 1";
 
 }  // namespace
 
@@ -16,7 +16,7 @@ constexpr std::string_view title = "lockstep hashed files 1";
 HashedFiles::HashedFiles(std::string path) : path_(std::move(path)) {
   std::ifstream file(path_);
   std::string line;
-  if (!std::getline(file, line) || line != title) return;
+  if (!std::getline(file, line) || line != first_line) return;
   while (std::getline(file, line) && !file.eof()) {
     std::istringstream words(line);
     FileStamp stamp;
@@ -49,7 +49,7 @@ void HashedFiles::save(const std::vector<flood::Listing>& offered) {
   known_ = std::move(kept);
   const std::string next = path_ + ".next";
   std::ofstream file(next, std::ios::trunc);
-  file << title << '\n';
+  file << first_line << '\n';
   for (const auto& [name, known] : known_) {
     file << known.stamp.size << ' ' << known.stamp.changed_ns << ' ' << known.stamp.inode << ' '
          << known.file.hash.hex() << ' ' << name << '\n';

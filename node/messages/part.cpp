@@ -43,8 +43,8 @@ std::string MessagesPart::stream_text() {
 }
 
 void MessagesPart::tell(Streams& streams) {
-  host_.report_to([&streams](std::string kind, std::string text) {
-    streams.add_event(std::move(kind), std::move(text));
+  host_.report_to([&streams](std::string what, std::string text) {
+    streams.add_event(std::move(what), std::move(text));
   });
   host_.watch([this, &streams](lamport::Stamp stamp) {
     if (!streams.watched() || streamed_ >= most_streamed) return;
