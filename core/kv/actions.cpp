@@ -7,8 +7,9 @@ namespace lockstep::kv {
 namespace {
 
 bool has_prefix_of(std::string_view key, const std::vector<std::string>& prefixes) {
-  return std::any_of(prefixes.begin(), prefixes.end(),
-                     [key](const std::string& prefix) { return key.starts_with(prefix); });
+  return std::any_of(prefixes.begin(), prefixes.end(), [key](const std::string& prefix) {
+    return prefix.empty() || key.starts_with(prefix);
+  });
 }
 
 const Span* span_in(const Action& action) {

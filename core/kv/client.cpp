@@ -4,23 +4,24 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/base/in_place.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/kv/store.hpp"
 
 namespace lockstep::kv {
 namespace {
 
-void answer(Client::Out& out, RequestId id, ClientReply reply) {
-  out.emplace_back(Answer<ClientReply>{id, std::move(reply)});
+void answer(Client::Out& out, RequestId id, ClientReply&& reply) {
+  out.emplace_back(std::in_place_type<Answer<ClientReply>>, InPlace([&] {
+                     return Answer<ClientReply>{id, std::move(reply)};
+                   }));
 }
 
 // How much longer than attempt_timeout a request may take because of what it carries. Asked again
 // too soon, a large one only takes the time of the one before it.
-Duration allowance(const kv::Request& request) {
+Duration allowance(const ClientRequest& request) {
   constexpr std::size_t mebibyte = 1024 * 1024;
-  const auto* const asked = std::get_if<ClientRequest>(&request);
-  if (asked == nullptr) return {};
-  const std::size_t size = value_size(asked->operation);
+  const std::size_t size = value_size(request.operation);
   return milliseconds(250) * static_cast<std::int64_t>(size / mebibyte);
 }
 
@@ -39,7 +40,9 @@ Client::Client(NodeId self, std::vector<NodeId> servers, ClientConfig config, st
 void Client::step(Instant now, const Event<Alphabet>& event, Out& out) {
   const Turn turn{now, out};
   std::visit(Overloaded{[&](const Requested<Operation>& e) {
-                          queue_.push_back({e.id, e.request, now + config_.timeout});
+                          queue_.emplace_back(InPlace([&] {
+                            return Queued{e.id, e.request, now + config_.timeout};
+                          }));
                           wake_by(turn, queue_.back().deadline);
                         },
                         [&](const Received<Alphabet::Message>& e) {
@@ -253,7 +256,9 @@ void Client::start_queued(Turn turn) {
   while (!queue_.empty() && started_ < config_.pipeline && window_.size() < widest_window) {
     leave_idle_session(turn.now);
     Queued& next = queue_.front();
-    window_.push_back({next.id, std::move(next.operation), next.deadline, {}});
+    window_.emplace_back(InPlace([&] {
+      return Slot{next.id, std::move(next.operation), next.deadline, {}};
+    }));
     queue_.pop_front();
     ++started_;
     attempt(turn, serial_at(window_.size() - 1));
@@ -271,16 +276,22 @@ void Client::attempt(Turn turn, Serial serial) {
   if (opening_.idle) send(turn, opening_, OpenSession{});
 }
 
-void Client::send(Turn turn, Attempts& attempts, kv::Request request) {
+template <class Wish>
+void Client::send(Turn turn, Attempts& attempts, Wish wish) {
   attempts.idle = false;
   attempts.at = servers_[target_];
   attempts.asked = turn.now;
-  attempts.due = turn.now + config_.attempt_timeout + allowance(request);
-  turn.out.emplace_back(Send<Alphabet::Message>{attempts.at, std::move(request)});
+  attempts.due = turn.now + config_.attempt_timeout;
+  if constexpr (std::is_same_v<Wish, ClientRequest>) attempts.due = attempts.due + allowance(wish);
+  turn.out.emplace_back(std::in_place_type<Send<Alphabet::Message>>, InPlace([&] {
+                          return Send<Alphabet::Message>{
+                              attempts.at,
+                              Alphabet::Message(std::in_place_type<kv::Request>, std::move(wish))};
+                        }));
   wake_by(turn, attempts.due);
 }
 
-void Client::close(Turn turn, Slot& slot, ClientReply reply) {
+void Client::close(Turn turn, Slot& slot, ClientReply&& reply) {
   check(!slot.closed, "an operation is answered once");
   slot.closed = true;
   --started_;

@@ -99,8 +99,9 @@ class Client {
   void attempt(Turn turn, Serial serial);
   void attempt_after_timeout(Turn turn, Attempts& attempts, Serial serial);
   void give_up(Turn turn, const Attempts& attempts);
-  void send(Turn turn, Attempts& attempts, kv::Request request);
-  void close(Turn turn, Slot& slot, ClientReply reply);
+  template <class Wish>
+  void send(Turn turn, Attempts& attempts, Wish wish);
+  void close(Turn turn, Slot& slot, ClientReply&& reply);
   void retire();
   void rotate_from(NodeId server);
   void wake_by(Turn turn, Instant at);

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/base/in_place.hpp"
+
 namespace lockstep::kv {
 namespace {
 
@@ -52,16 +54,20 @@ Plain plain_kind(const Operation& operation) {
 Plain make_action(Operation& operation, const Authorized& as) {
   const Plain kind = plain_kind(operation);
   if (kind == Plain::none) return kind;
-  Authorized made{as.by, as.own_session, as.capacity, {}};
+  const auto become = [&](auto&& action) {
+    operation.emplace<Authorized>(InPlace([&] {
+      return Authorized{as.by, as.own_session, as.capacity, std::forward<decltype(action)>(action)};
+    }));
+  };
   if (auto* get = std::get_if<Get>(&operation)) {
-    made.action = Range{{std::move(get->key)}};
+    become(Range{{std::move(get->key)}});
   } else if (auto* fenced = std::get_if<Fenced>(&operation)) {
-    made.action.emplace<Transaction>(transaction_of(fenced->write)).fence =
-        std::move(fenced->fence);
+    Transaction wish = transaction_of(fenced->write);
+    wish.fence = std::move(fenced->fence);
+    become(std::move(wish));
   } else {
-    made.action = transaction_of(operation);
+    become(transaction_of(operation));
   }
-  operation = std::move(made);
   return kind;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/base/in_place.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/wire/codec.hpp"
 
@@ -21,8 +22,10 @@ raft::Config raft_config(const Config& config) {
   return raft;
 }
 
-void answer(Replica::Out& out, RequestId id, Reply reply) {
-  out.emplace_back(Answer<Reply>{id, std::move(reply)});
+void answer(Replica::Out& out, RequestId id, Reply&& reply) {
+  out.emplace_back(std::in_place_type<Answer<Reply>>, InPlace([&] {
+                     return Answer<Reply>{id, std::move(reply)};
+                   }));
 }
 
 // What Raft takes for the state of a store is one.
@@ -144,7 +147,7 @@ void Replica::read(Instant now, RequestId id, Serial serial, const Operation& re
     return;
   }
   ++last_round_;
-  reads_.push_back({last_round_, id, serial, read});
+  reads_.emplace_back(InPlace([&] { return PendingRead{last_round_, id, serial, read}; }));
   raft_.request(now, last_round_, raft::Read{}, said_);
 }
 
@@ -244,7 +247,7 @@ void Replica::apply_committed(Out& out) {
     const raft::Entry& entry = raft_.log().entry(applied_);
     std::optional<Reply> reply;
     if (entry.kind == raft::EntryKind::command &&
-        wire::decode_into(entry.command.view(), command)) {
+        wire::decode_over(entry.command.view(), command)) {
       reply = store_.apply(applied_, command, &feed_);
       if (const auto* request = std::get_if<ClientRequest>(&command)) underway_.applied(*request);
     }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/kv/sought.hpp"
 #include "core/wire/codec.hpp"
 
 namespace lockstep::kv {
@@ -17,7 +18,7 @@ Stamp stamp_in(std::string_view bytes) {
 }  // namespace
 
 Stamp Stamps::of(std::string_view key) const {
-  const auto found = encoded_.find(key);
+  const auto found = encoded_.find(Sought{key});
   return found == encoded_.end() ? Stamp{since_, {}, anybody} : stamp_in(found->second);
 }
 
@@ -30,9 +31,10 @@ Stamp Stamps::leave(const std::string& key, const std::string* encoded) {
 
 Stamp Stamps::exchange(const std::string& key, const Stamp& stamp) {
   // A snapshot brings them in their order.
-  const bool is_last = encoded_.empty() || encoded_.rbegin()->first < key;
-  std::string& encoded =
-      is_last ? encoded_.try_emplace(encoded_.end(), key)->second : encoded_[key];
+  const bool is_last = encoded_.empty() || encoded_.rbegin()->first < Sought{key};
+  auto at = is_last ? encoded_.end() : encoded_.lower_bound(Sought{key});
+  if (is_last || at->first != key) at = encoded_.try_emplace(at, key);
+  std::string& encoded = at->second;
   const Stamp before = leave(key, encoded.empty() ? nullptr : &encoded);
   encoded.clear();
   wire::encode(stamp, encoded);

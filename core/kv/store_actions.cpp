@@ -5,6 +5,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/kv/plain.hpp"
+#include "core/kv/sought.hpp"
 #include "core/kv/store.hpp"
 
 namespace lockstep::kv {
@@ -48,7 +49,8 @@ Page Store::page(const Range& range, Revision now) const {
   const Span& span = range.span;
   const std::uint32_t most = range.detail == Detail::count ? most_counted : most_listed;
   const std::uint32_t limit = range.limit == 0 ? most : std::min(range.limit, most);
-  auto next = range.after < span.key ? data_.lower_bound(span.key) : data_.upper_bound(range.after);
+  auto next = range.after < Sought{span.key} ? data_.lower_bound(Sought{span.key})
+                                             : data_.upper_bound(range.after);
   for (std::size_t bytes = 0; next != data_.end() && span.has(next->first); ++next) {
     const auto& [key, value] = *next;
     if (range.detail != Detail::count)
@@ -63,6 +65,7 @@ Page Store::page(const Range& range, Revision now) const {
     page.items.push_back({span.is_prefix ? key : std::string(),
                           range.detail == Detail::values ? value : std::string(), stamp.revision,
                           stamp.lease});
+    if (!span.is_prefix) break;
   }
   return page;
 }
@@ -156,7 +159,9 @@ std::optional<Refused> Store::steps_refusal(const Authorized& asked, const std::
 
 void Store::write(const Turn& turn, const Step& step, TokenId by, LeaseId lease) {
   change(step.key);
-  const auto [at, is_new] = data_.try_emplace(step.key);
+  auto at = data_.lower_bound(Sought{step.key});
+  const bool is_new = at == data_.end() || at->first != step.key;
+  if (is_new) at = data_.try_emplace(at, step.key);
   const bool appends = step.verb == Verb::append;
   if (appends) lease = is_new ? LeaseId{} : stamps_.of(step.key).lease;
   const Stamp before = stamps_.exchange(step.key, {turn.revision, lease, by});

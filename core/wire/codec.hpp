@@ -40,6 +40,15 @@ template <class T>
   return reader.complete();
 }
 
+// As decode_into, and the memory within vectors and variants is reused too. REQUIRES: every member
+// of what they hold is described; another one would keep what it had.
+template <class T>
+[[nodiscard]] bool decode_over(std::string_view bytes, T& value) {
+  Reader reader(bytes, true);
+  reader.get(value);
+  return reader.complete();
+}
+
 template <class T>
 [[nodiscard]] std::optional<T> decode(std::string_view bytes) {
   std::optional<T> value(std::in_place);

@@ -128,6 +128,22 @@ TEST_CASE("a count larger than what follows is refused before anything is alloca
   CHECK_FALSE(wire::decode<std::vector<Nothing>>(bytes({1, 1})));
 }
 
+TEST_CASE("what is decoded over another value is what it would be by itself") {
+  using Value = std::variant<std::vector<std::string>, std::optional<std::uint32_t>>;
+  using Texts = std::vector<std::string>;
+  const std::vector<Value> values{Texts{}, Texts{"a"},
+                                  Texts{"a long one that is allocated", "", "c"}, std::optional(7U),
+                                  std::optional<std::uint32_t>()};
+  for (const Value& before : values) {
+    for (const Value& wanted : values) {
+      Value value = before;
+      CHECK(wire::decode_over(encoded(wanted), value));
+      CHECK((value == wanted));
+      CHECK_FALSE(wire::decode_over(encoded(wanted) + "x", value));
+    }
+  }
+}
+
 TEST_CASE("an encoding is appended behind what is there, and decoding reuses its object") {
   std::string out = "before";
   wire::encode(raft::Message(raft::VoteGranted{raft::Term(3)}), out);

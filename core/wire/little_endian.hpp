@@ -2,6 +2,7 @@
 // where a place must be known in advance.
 #pragma once
 
+#include <array>
 #include <concepts>
 #include <cstddef>
 #include <string>
@@ -11,7 +12,9 @@ namespace lockstep::wire {
 
 template <std::unsigned_integral T>
 void append_little_endian(T value, std::string& out) {
-  for (unsigned i = 0; i < sizeof(T); ++i) out += static_cast<char>(value >> (8 * i));
+  std::array<char, sizeof(T)> bytes{};
+  for (unsigned i = 0; i < sizeof(T); ++i) bytes[i] = static_cast<char>(value >> (8 * i));
+  out.append(bytes.data(), bytes.size());
 }
 
 // REQUIRES: at + sizeof(T) <= bytes.size().

@@ -30,7 +30,8 @@ namespace lockstep::wire {
 
 class Reader {
  public:
-  explicit Reader(std::string_view bytes) : source_(bytes) {}
+  // `keeps`: elements and alternatives that are there are written over, and not made anew.
+  explicit Reader(std::string_view bytes, bool keeps = false) : source_(bytes), keeps_(keeps) {}
 
   // Everything was well formed and the input is used up.
   [[nodiscard]] bool complete() const { return source_.complete(); }
@@ -88,10 +89,11 @@ class Reader {
   }
   template <class T>
   void get(std::vector<T>& values) {
-    values.clear();
     const std::size_t size = source_.count();
+    if (!keeps_ || values.size() > size) values.clear();
     values.reserve(size);
-    for (std::size_t i = 0; i < size && source_.good(); ++i) element(values.emplace_back());
+    for (std::size_t i = 0; i < size && source_.good(); ++i)
+      element(i < values.size() ? values[i] : values.emplace_back());
   }
   template <class K, class V>
   void get(FlatMap<K, V>& map) {
@@ -118,7 +120,11 @@ class Reader {
  private:
   template <class T, std::size_t... Is>
   void alternative(T& value, std::size_t index, std::index_sequence<Is...>) {
-    (void)((index == Is && (get(value.template emplace<Is>()), true)) || ...);
+    (void)((index == Is && (get(held<Is>(value)), true)) || ...);
+  }
+  template <std::size_t I, class T>
+  auto& held(T& value) {
+    return keeps_ && value.index() == I ? *std::get_if<I>(&value) : value.template emplace<I>();
   }
   // One that takes no bytes by itself stands as a byte 0.
   template <class T>
@@ -134,6 +140,7 @@ class Reader {
   }
 
   Source source_;
+  bool keeps_;
 };
 
 }  // namespace lockstep::wire

@@ -143,7 +143,7 @@ class Writer {
   [[nodiscard]] const char* end() const { return buffer_.data() + buffer_.size(); }
 
   std::string& out_;
-  std::array<char, 256> buffer_;
+  std::array<char, 1024> buffer_;
   char* at_ = buffer_.data();
 };
 

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/in_place.hpp"
 #include "core/base/machine.hpp"
 #include "core/base/overloaded.hpp"
 #include "net/driver/alarm.hpp"
@@ -53,11 +54,13 @@ class Driver {
   void start(std::vector<typename A::Record> records) {
     step(Started<typename A::Record>{std::move(records)});
   }
-  void receive(NodeId from, typename A::Message message) {
-    step(Received<typename A::Message>{from, std::move(message)});
+  template <class Message = typename A::Message>
+  void receive(NodeId from, Message&& message) {
+    step_with([&] { return Received<typename A::Message>{from, std::forward<Message>(message)}; });
   }
-  void request(RequestId id, typename A::Request request) {
-    step(Requested<typename A::Request>{id, std::move(request)});
+  template <class Request = typename A::Request>
+  void request(RequestId id, Request&& request) {
+    step_with([&] { return Requested<typename A::Request>{id, std::forward<Request>(request)}; });
   }
   void persisted(RecordSeq upto) { step(Persisted{upto}); }
   void sampled(const Vitals& vitals) { step(Sampled{vitals}); }
@@ -67,6 +70,11 @@ class Driver {
   [[nodiscard]] Instant now() const { return net::now() + ahead_; }
 
  private:
+  template <class Make>
+  void step_with(Make make) {
+    step(Event<A>(std::in_place_type<decltype(make())>, InPlace(make)));
+  }
+
   void step(Event<A>&& event) {
     if (stepping_) {
       waiting_.push_back(std::move(event));

@@ -49,7 +49,7 @@ Gateway::Gateway(net::asio::io_context& io, const Config& config, std::uint64_t 
   client_.start({});
 }
 
-void Gateway::run(kv::Operation operation, Done done) {
+void Gateway::run(kv::Operation&& operation, Done done) {
   const std::uint64_t number = ++last_;
   running_.emplace(number, Running{std::move(done), kv::is_read(operation)});
   client_.request(RequestId(number), std::move(operation));

@@ -26,7 +26,7 @@ class Gateway final : public net::Outside<kv::Client::Alphabet> {
 
   Gateway(net::asio::io_context& io, const Config& config, std::uint64_t seed, Ask ask);
 
-  void run(kv::Operation operation, Done done);
+  void run(kv::Operation&& operation, Done done);
   void ask_once(NodeId at, kv::Request request, DoneOnce done);
   // A reply to what `ask` was given.
   void heard(NodeId from, std::uint64_t number, kv::Reply&& reply);
