@@ -38,6 +38,14 @@ void HttpChannel::read() {
                           });
 }
 
+void HttpChannel::read_later() {
+  if (std::exchange(reading_, true)) return;
+  asio::post(executor(), [self = shared_from_this()] {
+    self->reading_ = false;
+    if (self->socket_.is_open()) self->read();
+  });
+}
+
 void HttpChannel::on_read(ErrorCode error, std::size_t count) {
   if (!socket_.is_open()) return;
   if (error == asio::error::eof) return tell(Read::end, 0);

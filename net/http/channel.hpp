@@ -57,6 +57,9 @@ class HttpChannel : public std::enable_shared_from_this<HttpChannel> {
 
   // Once; nothing if a read is under way. Until it ends, arrived() is not to be consumed.
   void read();
+  // The same, after what else is ready to run. Right behind an answer a read finds nothing, and
+  // costs a system call; behind the other answers of a burst the next request is often there.
+  void read_later();
   [[nodiscard]] std::string_view arrived() const;
   void consume(std::size_t count) { arrived_.consume(count); }
   // Nothing more is expected soon: the buffers of a busy time are given back.

@@ -105,14 +105,15 @@ void Connection::pour() {
 
 void Connection::parse() {
   if (channel_->arrived().empty()) return await_bytes();
-  if (!parser_) {
+  const bool begins = !parser_;
+  if (begins) {
     parser_ = std::make_unique<RequestParser>(service_->options);
     continued_ = false;
-    deadline_ = Clock::now() + to_clock(service_->options.header_time);
   }
   channel_->consume(parser_->put(channel_->arrived()));
   if (parser_->refusal().status != 0) return refuse(parser_->refusal());
   if (parser_->complete()) return deliver();
+  if (begins) deadline_ = Clock::now() + to_clock(service_->options.header_time);
   if (parser_->headers_complete() && !continued_) {
     continued_ = true;
     deadline_ = Clock::now() + to_clock(service_->options.body_time);
@@ -130,7 +131,7 @@ void Connection::deliver() {
   old_ = parser_->old();
   HttpRequest request = std::move(parser_->request());
   parser_.reset();
-  head_ = request.method == "HEAD";
+  head_ = request.method == std::string_view("HEAD");
   request.peer = client_.address;
   request.loopback = client_.loopback;
   request.websocket = wants_stream;
@@ -221,7 +222,7 @@ void Connection::await_bytes() {
     return refuse({400, "a line between the chunks of the body is too long"});
   }
   state_ = State::reading;
-  channel_->read();
+  parser_ || request_ == 0 ? channel_->read() : channel_->read_later();
 }
 
 void Connection::on_read(HttpChannel::Read outcome, std::size_t count) {

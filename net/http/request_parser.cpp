@@ -12,6 +12,7 @@ namespace http = boost::beast::http;
 namespace {
 
 constexpr std::size_t reserve_at_once = 64 * 1024;
+constexpr std::size_t usual_headers = 6;
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
@@ -86,7 +87,7 @@ void RequestParser::on_request_impl(http::verb, Text method, Text target, int ve
                   "without two hexadecimal digits",
                   error);
   }
-  request_.target.assign(target.data(), target.size());
+  request_.headers.reserve(usual_headers);
   request_.path = std::move(parsed->path);
   request_.query = std::move(parsed->query);
 }

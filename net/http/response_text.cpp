@@ -1,50 +1,79 @@
 #include "net/http/response_text.hpp"
 
-#include <array>
+#include <algorithm>
 #include <boost/beast/http/status.hpp>
 #include <charconv>
+#include <cstdint>
+#include <cstring>
 
 namespace lockstep::net {
 namespace {
 
-void append_number(std::string& out, std::size_t number) {
-  std::array<char, 20> digits;
-  const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr;
-  out.append(digits.data(), end);
-}
+// Writes into room that was made before: a string's own appends were a tenth of what a get costs.
+class Pen {
+ public:
+  explicit Pen(char* at) : at_(at) {}
+  [[nodiscard]] char* at() const { return at_; }
 
-void append_line(std::string& out, std::string_view name, std::string_view value) {
-  const std::size_t begin = out.size();
-  out.append(name).append(": ").append(value);
-  for (std::size_t i = begin; i < out.size(); ++i) {
-    if (static_cast<unsigned char>(out[i]) < ' ' && out[i] != '\t') out[i] = ' ';
+  [[gnu::always_inline]] Pen& operator<<(std::string_view text) {
+    at_ = std::copy(text.begin(), text.end(), at_);
+    return *this;
   }
-  out.append("\r\n");
-}
+  Pen& operator<<(std::size_t number) {
+    constexpr std::size_t most_digits = 20;
+    at_ = std::to_chars(at_, at_ + most_digits, number).ptr;
+    return *this;
+  }
+  // Nothing in it ends the line.
+  void header(std::string_view name, std::string_view value) {
+    char* next = at_;
+    *this << name << ": " << value;
+    while (at_ - next >= 8 && !has_control(next)) next += 8;
+    for (; next < at_; ++next) {
+      if (static_cast<unsigned char>(*next) < ' ' && *next != '\t') *next = ' ';
+    }
+    *this << "\r\n";
+  }
+
+ private:
+  // Among eight bytes: only one below a space borrows without having had its top bit set.
+  static bool has_control(const char* bytes) {
+    constexpr std::uint64_t each = 0x0101010101010101;
+    std::uint64_t word = 0;
+    std::memcpy(&word, bytes, sizeof word);
+    return ((word - each * ' ') & ~word & each * 0x80) != 0;
+  }
+
+  char* at_;
+};
 
 }  // namespace
 
 void append_response(std::string& out, const HttpResponse& response, const ResponseForm& form) {
-  out.append("HTTP/1.1 ");
-  append_number(out, response.status);
   const auto reason =
       boost::beast::http::obsolete_reason(boost::beast::http::int_to_status(response.status));
-  out.append(" ").append(reason.data(), reason.size()).append("\r\n");
+  constexpr std::size_t own_words = 128;  // more than all that is written here without being given
+  std::size_t room = own_words + reason.size() + response.type.size();
+  for (const auto& [name, value] : response.headers) room += name.size() + value.size() + 4;
+  out.resize(out.size() + room);
+  Pen pen(out.data() + out.size() - room);
+  pen << "HTTP/1.1 " << response.status << " " << std::string_view(reason.data(), reason.size())
+      << "\r\n";
   const bool without_body =
       response.status == 101 || response.status == 204 || response.status == 304;
-  if (!without_body && !response.type.empty()) append_line(out, "Content-Type", response.type);
+  if (!without_body && !response.type.empty()) pen.header("Content-Type", response.type);
   if (!without_body && !form.endless) {
-    out.append("Content-Length: ");
-    append_number(out, response.rest ? response.rest->size() : response.body.size());
-    out.append("\r\n");
+    pen << "Content-Length: " << (response.rest ? response.rest->size() : response.body.size())
+        << "\r\n";
   }
-  for (const auto& [name, value] : response.headers) append_line(out, name, value);
+  for (const auto& [name, value] : response.headers) pen.header(name, value);
   if (!form.keep_alive) {
-    out.append("Connection: close\r\n");
+    pen << "Connection: close\r\n";
   } else if (form.old) {
-    out.append("Connection: keep-alive\r\n");
+    pen << "Connection: keep-alive\r\n";
   }
-  out.append("\r\n");
+  pen << "\r\n";
+  out.resize(static_cast<std::size_t>(pen.at() - out.data()));
   if (!without_body && !form.head && !response.rest) out.append(response.body);
 }
 

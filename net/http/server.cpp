@@ -24,9 +24,10 @@ constexpr std::size_t turned_away_at_once = 64;
 
 template <class List>
 const std::string* find(const List& list, std::string_view name) {
-  const auto found =
-      std::find_if(list.begin(), list.end(), [&](const auto& item) { return item.first == name; });
-  return found == list.end() ? nullptr : &found->second;
+  for (const auto& item : list) {
+    if (item.first == name) return &item.second;
+  }
+  return nullptr;
 }
 
 Acceptor listen(asio::io_context& io, const std::string& host, std::uint16_t port) {

@@ -11,6 +11,11 @@ int hex_digit(char c) {
 }
 
 bool decode(std::string_view text, bool plus_is_space, std::string& out) {
+  constexpr auto none = std::string_view::npos;
+  if (text.find('%') == none && (!plus_is_space || text.find('+') == none)) {
+    out.assign(text);
+    return true;
+  }
   out.clear();
   out.reserve(text.size());
   for (std::size_t i = 0; i < text.size(); ++i) {

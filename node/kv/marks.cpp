@@ -4,15 +4,31 @@
 #include <charconv>
 
 namespace lockstep::node {
+namespace {
 
-// For every answer, so without a library that formats.
+constexpr std::size_t cluster_digits = 16, index_digits = 20;
+constexpr std::size_t longest_mark = cluster_digits + 3 + index_digits;
+
+// For every answer, so without a library that formats. Its end.
+char* write_mark(std::uint64_t cluster, std::uint64_t index, char* at) {
+  for (std::size_t i = cluster_digits; i-- > 0; cluster >>= 4)
+    at[i] = "0123456789abcdef"[cluster & 0xF];
+  at += cluster_digits + std::string_view("-0-").copy(at + cluster_digits, 3);
+  return std::to_chars(at, at + index_digits, index).ptr;
+}
+
+}  // namespace
+
+std::string Marks::etag(std::uint64_t index) const {
+  std::array<char, longest_mark + 2> text{'"'};
+  char* const end = write_mark(cluster_.value(), index, &text[1]);
+  *end = '"';
+  return {text.data(), end + 1};
+}
+
 void Marks::append(std::uint64_t index, std::string& out) const {
-  constexpr std::size_t digits = 16;
-  std::array<char, digits + 3 + 20> text{};
-  for (std::size_t i = 0; i < digits; ++i)
-    text[i] = "0123456789abcdef"[(cluster_.value() >> (4 * (digits - 1 - i))) & 0xF];
-  std::string_view("-0-").copy(&text[digits], 3);
-  out.append(text.data(), std::to_chars(&text[digits + 3], text.data() + text.size(), index).ptr);
+  std::array<char, longest_mark> text{};
+  out.append(text.data(), write_mark(cluster_.value(), index, text.data()));
 }
 
 std::optional<std::uint64_t> Marks::index_in(std::string_view text) const {

@@ -26,6 +26,7 @@ class Marks {
     append(index.value(), out);
     return out;
   }
+  [[nodiscard]] std::string etag(std::uint64_t index) const;  // in quotes
   void append(std::uint64_t index, std::string& out) const;
   // With or without quotes. `foreign` for one of another cluster or group; nothing: it is no mark.
   [[nodiscard]] std::optional<std::uint64_t> index_in(std::string_view text) const;

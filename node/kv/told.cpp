@@ -99,9 +99,8 @@ net::HttpResponse value_response(kv::Item item, std::string_view known, const Ma
   response.headers.emplace_back("X-Content-Type-Options", "nosniff");
   // A stale read after a start may come before revisions have begun here.
   if (item.revision != kv::Revision{}) {
-    std::string& etag = response.headers.emplace_back("ETag", "\"").second;
-    marks.append(item.revision.value(), etag);
-    etag += '"';
+    const std::string& etag =
+        response.headers.emplace_back("ETag", marks.etag(item.revision.value())).second;
     if (known == "*" || known.find(etag) != std::string_view::npos ||
         (!known.empty() && marks.index_in(known) == item.revision.value()))
       response.status = 304;

@@ -64,11 +64,12 @@ Access::Verdict Access::judge(const net::HttpRequest& request, Caller caller) {
   const auto* host = request.header("host");
   // Pages cannot set a header that begins like this one, so it is none of theirs that asks.
   const bool surely_no_page = request.header("sec-lockstep-client") != nullptr;
-  if (host != nullptr && !host->empty() && !monitor && !surely_no_page) {
+  if (host != nullptr && !host->empty() && !monitor && !surely_no_page && *host != last_host_) {
     const std::string name = site_of(*host, "").host;
     if (!is_called(name))
       return {"host: no member is called " + name +
               "; ask by an IP address, or add the name to listen.names of every member"};
+    last_host_ = *host;
   }
   // Admin calls have a token, which no page of others knows.
   const bool admin = caller == Caller::admin;

@@ -55,6 +55,7 @@ class Access {
   std::vector<std::string> names_;                         // of members, in lower case
   std::vector<std::string> origins_;                       // that are advertised
   std::map<std::string, std::set<std::string>> machines_;  // a name's addresses, as last found
+  std::string last_host_;  // that was let in: nearly all requests have the same
 };
 
 // By the system's resolver.

@@ -37,11 +37,10 @@ net::HttpResponse write_response(kv::Plain plain, const kv::Result& result, bool
   if (committed == nullptr) return response_of(result);
   if (!committed->succeeded && plain == kv::Plain::write)
     return {412, "application/json", R"({"outcome":"not_swapped"})"};
-  net::HttpResponse response = response_of(kv::plain_result(plain, result));
+  net::HttpResponse response =
+      response_of(plain == kv::Plain::write ? kv::Done{} : kv::plain_result(plain, result));
   if (!committed->succeeded || !leaves_value) return response;
-  std::string& etag = response.headers.emplace_back("ETag", "\"").second;
-  marks.append(committed->revision.value(), etag);
-  etag += '"';
+  response.headers.emplace_back("ETag", marks.etag(committed->revision.value()));
   if (grants) response.headers.emplace_back("Lockstep-Lease", marks.text(committed->revision));
   return response;
 }

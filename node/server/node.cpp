@@ -91,7 +91,7 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
     : config_(config),
       log_(log),
       starting_(std::in_place, log),
-      io_(1),
+      io_(BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO),  // loop_ lets one thread work at a time
       loop_(io_, patience(config), [this] { return end_of_burst(); }),
       store_(net::real_files(), storage_options(config), log),
       gateway_(std::make_unique<Gateway>(

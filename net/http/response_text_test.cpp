@@ -1,0 +1,33 @@
+#include "net/http/response_text.hpp"
+
+#include <doctest/doctest.h>
+
+namespace lockstep::net {
+namespace {
+
+TEST_CASE("no byte of a header's value ends its line, wherever it stands") {
+  const std::string head = "before HTTP/1.1 204 No Content\r\nName: ";
+  std::size_t wrong = 0;
+  for (unsigned byte = 0; byte < 256; ++byte) {
+    for (std::size_t place = 0; place < 20; ++place) {
+      std::string value(20, 'v');
+      value[place] = static_cast<char>(byte);
+      std::string out = "before ";
+      append_response(out, {.status = 204, .headers = {{"Name", value}}}, {.keep_alive = true});
+      if (byte < ' ' && byte != '\t') value[place] = ' ';
+      if (out != std::string(head).append(value).append("\r\n\r\n")) ++wrong;
+    }
+  }
+  CHECK(wrong == 0);
+}
+
+TEST_CASE("an answer with all that the server adds to it") {
+  std::string out;
+  append_response(out, {511, "text/plain", "why"}, {.keep_alive = true, .old = true});
+  CHECK(out ==
+        "HTTP/1.1 511 Network Authentication Required\r\nContent-Type: text/plain\r\n"
+        "Content-Length: 3\r\nConnection: keep-alive\r\n\r\nwhy");
+}
+
+}  // namespace
+}  // namespace lockstep::net
