@@ -72,17 +72,18 @@ ProtocolFormat format() {
   all.verbs = {"campaign", "transfer_leadership", "snapshot"};
   all.operations = {"put",      "get",   "delete", "cas",  "add",    "list",
                     "transact", "write", "watch",  "lock", "revoke", "use"};
-  all.witnesses = united(all.witnesses,
-                         {"condition_failed", "transaction_refused", "order_searched",
-                          "dependencies_found", "page_continued", "changes_told", "expiry_told",
-                          "watch_too_old", "lease_expired", "lease_prolonged", "write_fenced_out",
-                          "lock_taken_over", "revoked_token_refused", "beyond_roles_refused"});
-  all.rules =
-      united(all.rules, {"strict serializability", "list anomaly", "dependency cycle",
-                         "revision goes back", "read differs", "change missed",
-                         "change out of order", "torn transaction", "change from nowhere",
-                         "lease ends early", "lease never ends", "lease outlives its end",
-                         "older token accepted", "revoked token accepted", "token misjudged"});
+  all.witnesses =
+      united(all.witnesses,
+             {"condition_failed", "transaction_refused", "order_searched", "dependencies_found",
+              "page_continued", "changes_told", "expiry_told", "watch_too_old", "stream_resumed",
+              "stream_too_old", "lease_expired", "lease_prolonged", "write_fenced_out",
+              "lock_taken_over", "revoked_token_refused", "beyond_roles_refused"});
+  all.rules = united(
+      all.rules, {"strict serializability", "list anomaly", "dependency cycle",
+                  "revision goes back", "read differs", "change missed", "change out of order",
+                  "torn transaction", "change from nowhere", "stream differs", "lease ends early",
+                  "lease never ends", "lease outlives its end", "older token accepted",
+                  "revoked token accepted", "token misjudged"});
   add_missing(
       all.figures,
       {{"calls", FigureKind::count, "that clients made of the store; an operation has one or more"},

@@ -37,6 +37,7 @@ TEST_CASE("the store: all workloads run together, and no rule breaks") {
   CHECK(outcome.verdict == RunVerdict::pass);
   for (const char* figure : {"calls_searched", "dependencies", "changes_told"})
     CHECK(outcome.figure(figure) > 0);
+  CHECK(std::count(outcome.witnesses.begin(), outcome.witnesses.end(), "stream_resumed") == 1);
 }
 
 TEST_CASE("the store: without sessions an append is there twice, and a watcher is told so") {

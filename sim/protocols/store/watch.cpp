@@ -4,12 +4,26 @@
 
 namespace lockstep::sim::store {
 
+Watch::Watch(const Scenario& scenario, const StoreConfig& config)
+    : RaftWatch(scenario, config), scenario_(scenario), streams_(config, scenario.seed) {}
+
 void Watch::stepped(Instant now, NodeId node, const kv::Replica& machine,
                     const Event<Alphabet>& event, const Effects<Alphabet>& effects) {
   RaftWatch::stepped(now, node, machine, event, effects);
+  streams_.stepped(now, node, machine);
   if (machine.applied() <= applied_) return;
   applied_ = machine.applied();
   look_at_leases(now, node, machine.store());
+}
+
+void Watch::crashed(Instant now, NodeId node, const kv::Replica& machine) {
+  RaftWatch::crashed(now, node, machine);
+  streams_.crashed(node);
+}
+
+void Watch::refounded(NodeId founder, const std::vector<raft::Record>& records) {
+  RaftWatch::refounded(founder, records);
+  streams_.refounded();
 }
 
 void Watch::look_at_leases(Instant now, NodeId node, const kv::Store& store) {
@@ -51,6 +65,9 @@ void Watch::judge_clients(Instant now, Instant calm_since,
   for (const kv::LeaseId id : leases_) journal_.sighted(now, id, true);
   findings_ =
       judge_calls(scenario_, journal_, history, {now, calm_since, options.search_steps}, outcome);
+  const Findings& pushed = streams_.findings();
+  for (const Violation& one : pushed.violations) findings_.violations.push_back(one);
+  findings_.witnesses.insert(pushed.witnesses.begin(), pushed.witnesses.end());
   violations().insert(violations().end(), findings_.violations.begin(), findings_.violations.end());
 }
 
