@@ -256,6 +256,8 @@ void Connection::flush() {
   channel_->write(out_);
   out_.clear();
   if (channel_->writing()) std::string().swap(out_);  // a slow client is not to cost twice
+  // Smaller ones are left to the next sweep.
+  if (channel_->backlog() >= gathered_bytes) service_->bound_unsent();
 }
 
 void Connection::on_written(ErrorCode error) { error ? close() : advance(); }

@@ -28,6 +28,7 @@ class Connection final : public Session, public HttpChannel::User {
   void sweep(Clock::time_point now) override;
   void drain() override;
   void close() override;
+  [[nodiscard]] const HttpChannel& channel() const override { return *channel_; }
 
  private:
   enum class State : std::uint8_t {

@@ -1,6 +1,7 @@
 #include <doctest/doctest.h>
 #include <sys/resource.h>
 
+#include <deque>
 #include <fstream>
 
 #include "net/http/server_for_tests.hpp"
@@ -143,6 +144,20 @@ TEST_CASE("a client that does not read its answer is closed") {
   REQUIRE(eventually([&] { return server.counters().requests == 1; }));
   CHECK(eventually([&] { return server.counters().open == 0; }));
   CHECK(server.counters().timed_out == 1);
+}
+
+TEST_CASE("of answers that are not read the oldest go, when they are too much together") {
+  HttpOptions options;
+  options.unsent_bytes = std::size_t{70} * 1024 * 1024;
+  TestServer server(options);
+  std::deque<RawClient> clients;
+  for (std::uint64_t count = 1; count <= 5; ++count) {
+    clients.emplace_back(server.port).say("GET /big HTTP/1.1\r\nHost: h\r\n\r\n");
+    REQUIRE(eventually([&] { return server.counters().requests == count; }));
+  }
+  CHECK(server.counters().evicted == 3);
+  CHECK(server.counters().open == 2);
+  CHECK(RawClient(server.port).get("/big").status == 200);
 }
 
 TEST_CASE("two thousand idle connections are cheap and harm nobody") {

@@ -156,6 +156,7 @@ void HttpServer::Impl::sweep_later() {
     if (cancelled) return;
     const auto now = Clock::now();
     self->service_->each([now](Session& session) { session.sweep(now); });
+    self->service_->bound_unsent();
     self->sweep_later();
   });
 }

@@ -116,6 +116,9 @@ struct HttpOptions {
   Duration header_time = seconds(10);  // from the first byte of a request to the end of its headers
   Duration body_time = seconds(30);    // to the end of its body; as long for reading an answer
   Duration idle_time = seconds(120);   // between requests
+  // Of all answers that their sockets have not taken. Beyond it those clients are closed that have
+  // taken nothing for longest, down to the last but one.
+  std::size_t unsent_bytes = std::size_t{256} * 1024 * 1024;
   // HTTPS alone. A handshake has `header_time`; plain HTTP is answered 400, and told to use
   // https://.
   std::optional<ServerCertificate> tls = {};
@@ -126,7 +129,8 @@ struct HttpOptions {
 
 struct HttpCounters {
   std::uint64_t accepted = 0, refused = 0, open = 0, requests = 0, malformed = 0, timed_out = 0;
-  std::uint64_t evicted = 0;  // closed to make room
+  std::uint64_t evicted = 0;  // closed to make room, for a connection or for an answer
+  std::uint64_t failed = 0;   // answers with a status of 500 or more
 };
 
 class HttpServer {

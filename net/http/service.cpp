@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include <algorithm>
+
 #include "core/base/check.hpp"
 
 namespace lockstep::net {
@@ -47,6 +49,22 @@ bool Service::make_room() {
   ++counters.evicted;
   standing.front()->shared_from_this()->close();
   return true;
+}
+
+void Service::bound_unsent() {
+  std::size_t unsent = 0;
+  for (const auto& session : sessions) unsent += session->channel().backlog();
+  if (unsent <= options.unsent_bytes) return;
+  auto slow = sessions;
+  std::erase_if(slow, [](const auto& session) { return session->channel().backlog() == 0; });
+  std::sort(slow.begin(), slow.end(), [](const auto& one, const auto& other) {
+    return one->channel().moved() < other->channel().moved();
+  });
+  for (std::size_t i = 0; i + 1 < slow.size() && unsent > options.unsent_bytes; ++i) {
+    unsent -= slow[i]->channel().backlog();
+    ++counters.evicted;
+    slow[i]->close();
+  }
 }
 
 void Service::each(const std::function<void(Session&)>& visit) {

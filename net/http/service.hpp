@@ -35,6 +35,7 @@ class Session : public std::enable_shared_from_this<Session> {
   virtual void sweep(Clock::time_point now) = 0;  // ends itself where its time is over
   virtual void drain() = 0;                       // ends itself when what is under way is done
   virtual void close() = 0;                       // at once
+  [[nodiscard]] virtual const HttpChannel& channel() const = 0;
 
   std::shared_ptr<void> seat;  // HttpRequest::seat
 
@@ -56,6 +57,8 @@ struct Service {
   void look_at_seat(Session& session);
   // Closes the oldest session without a seat, if the options want that; whether it did.
   [[nodiscard]] bool make_room();
+  // To options.unsent_bytes. Takes time in the number of sessions.
+  void bound_unsent();
   void each(const std::function<void(Session&)>& visit);  // which may remove the one it is given
 
   const HttpOptions options;

@@ -41,6 +41,7 @@ class Stream final : public Session, public HttpStream, public HttpChannel::User
   void sweep(Clock::time_point now) override;
   void drain() override { leave(Goodbye::going_away); }
   void close() override;
+  [[nodiscard]] const HttpChannel& channel() const override { return *channel_; }
 
  private:
   enum class State : std::uint8_t { open, leaving, closed };

@@ -7,31 +7,36 @@
 namespace lockstep::node {
 namespace {
 
-class TicketedAnswer final : public net::HttpAnswer::Sink {
+class WeighedAnswer final : public net::HttpAnswer::Sink {
  public:
-  TicketedAnswer(net::HttpAnswer answer, std::shared_ptr<int> ticket)
-      : answer_(std::move(answer)), ticket_(std::move(ticket)) {}
+  WeighedAnswer(net::HttpAnswer answer, std::shared_ptr<std::size_t> sum, std::size_t weight)
+      : answer_(std::move(answer)), sum_(std::move(sum)), weight_(weight) {
+    *sum_ += weight_;
+  }
+  ~WeighedAnswer() override { *sum_ -= weight_; }
+  WeighedAnswer(const WeighedAnswer&) = delete;
+  WeighedAnswer& operator=(const WeighedAnswer&) = delete;
+
   void send(net::HttpResponse&& response) override { answer_(std::move(response)); }
 
  private:
   net::HttpAnswer answer_;
-  std::shared_ptr<int> ticket_;
+  std::shared_ptr<std::size_t> sum_;
+  std::size_t weight_;
 };
 
 }  // namespace
 
-bool Throttle::has_room() const {
-  return begun_ < most_ && std::cmp_less(ticket_.use_count() - 1, most_);
+bool Throttle::has_room() const { return begun_ < most_ && *under_way_ < most_; }
+
+void Throttle::begin(const net::HttpAnswer& answer, const Work& work, std::size_t weight) {
+  begun_ += weight;
+  work(net::HttpAnswer(std::make_shared<WeighedAnswer>(answer, under_way_, weight)));
 }
 
-void Throttle::begin(const net::HttpAnswer& answer, const Work& work) {
-  ++begun_;
-  work(net::HttpAnswer(std::make_shared<TicketedAnswer>(answer, ticket_)));
-}
-
-void Throttle::add(Instant now, const net::HttpAnswer& answer, Work work) {
-  if (waiting_.empty() && has_room()) return begin(answer, work);
-  waiting_.push_back({now + patience_, answer, std::move(work)});
+void Throttle::add(Instant now, const net::HttpAnswer& answer, Work work, std::size_t weight) {
+  if (waiting_.empty() && has_room()) return begin(answer, work, weight);
+  waiting_.push_back({now + patience_, answer, std::move(work), weight});
 }
 
 bool Throttle::end_of_burst(Instant now) {
@@ -40,9 +45,9 @@ bool Throttle::end_of_burst(Instant now) {
     const Waiting next = std::move(waiting_.front());
     waiting_.pop_front();
     if (now < next.until) {
-      begin(next.answer, next.work);
+      begin(next.answer, next.work, next.weight);
     } else {
-      next.answer(answers::failed("too many lists wait at this member"));
+      next.answer(answers::failed("too many lists or large reads wait at this member"));
     }
   }
   return begun_ > 0;

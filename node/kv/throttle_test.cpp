@@ -33,6 +33,20 @@ TEST_CASE("so many are under way, the next ones wait in order, and not for ever"
   CHECK(statuses->told == std::vector{200U, 503U});
 }
 
+TEST_CASE("one that is heavier than all that is allowed goes, and alone") {
+  const auto statuses = std::make_shared<Statuses>();
+  Throttle throttle(10, seconds(5));
+  std::vector<net::HttpAnswer> under_way;
+  const auto keep = [&](const net::HttpAnswer& answer) { under_way.push_back(answer); };
+  for (const std::size_t weight : {30U, 4U, 4U, 4U, 4U})
+    throttle.add(Instant(), net::HttpAnswer(statuses), keep, weight);
+  CHECK_FALSE(throttle.end_of_burst(Instant()));
+  CHECK(under_way.size() == 1);
+  under_way.clear();
+  CHECK(throttle.end_of_burst(Instant()));
+  CHECK(under_way.size() == 3);
+}
+
 TEST_CASE("what is answered at once is spread over bursts") {
   const auto statuses = std::make_shared<Statuses>();
   Throttle throttle(2, seconds(5));

@@ -106,7 +106,10 @@ void Api::end_of_burst() {
   reads_.end_of_burst();  // what was confirmed may wait for a read in its turn
   watchers_.end_of_burst();
   // By way of the sockets, so that peers have their turn in between.
-  if (pages_.end_of_burst(net::now())) net::asio::post(ticker_.get_executor(), [] {});
+  const Instant now = net::now();
+  for (Throttle* const throttle : {&pages_, &large_reads_}) {
+    if (throttle->end_of_burst(now)) net::asio::post(ticker_.get_executor(), [] {});
+  }
 }
 
 void Api::send(const std::string& text) {

@@ -128,6 +128,9 @@ class Api final : public Streams {
   [[nodiscard]] kv::Authorized authorized(kv::TokenId by, kv::Action action) const;
   // Here or at the leader, as the request's parameters and headers say.
   void perform(kv::Operation&& operation, Exchange& exchange, Show show);
+  void route(kv::Operation&& operation, Exchange& exchange, Show show);
+  // Of the values that it would be told, by what this member has; 0 where they are small.
+  [[nodiscard]] std::size_t large_bytes_read(const kv::Operation& operation) const;
   void read_locally(kv::Operation read, const Exchange& exchange, bool may_be_stale, Show show);
   void run(kv::Operation&& operation, const net::HttpAnswer& answer, Show show);
   void run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Show show);
@@ -179,6 +182,7 @@ class Api final : public Streams {
   const std::uint64_t capacity_;  // of the store, in bytes
   Watchers watchers_;
   Throttle pages_{4, config_.request_timeout};
+  Throttle large_reads_{std::size_t{32} * 1024 * 1024, config_.request_timeout};  // by their bytes
   CriticalActions critical_;
   std::deque<std::function<bool()>> ungranted_;  // guarded writes; each says whether it went on
   std::deque<std::function<bool()>> unnamed_;    // requests to a cluster that is being founded

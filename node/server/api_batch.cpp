@@ -43,6 +43,7 @@ void Api::run_batch(Exchange& exchange) {
   std::optional<kv::Fence> fence;
   if (!takes_fence(exchange, fence)) return;
   const auto batch = std::make_shared<Batch>(Batch{answer});
+  std::size_t bytes = 0;
   for (const Json& one : json["operations"]) {
     auto operation = operation_of(one);
     if (!operation || key_in(*operation).empty() || key_in(*operation).size() > kv::longest_key)
@@ -58,13 +59,19 @@ void Api::run_batch(Exchange& exchange) {
       if (const auto no = host_.replica().store().tokens().refusal(exchange.by, action))
         return answer(response_of(*no));
     }
+    bytes += large_bytes_read(*operation);
     batch->operations.emplace_back(*std::move(operation), plain);
   }
   if (lacks_room()) return answer(no_room());
   if (go_elsewhere(exchange)) return;
   door_.charge(exchange.by, batch->operations.size());
   std::reverse(batch->operations.begin(), batch->operations.end());
-  run_all(batch);
+  if (bytes == 0) return run_all(batch);
+  const auto in_turn = [this, batch](const net::HttpAnswer& to) {
+    batch->answer = to;
+    run_all(batch);
+  };
+  large_reads_.add(net::now(), answer, in_turn, bytes);
 }
 
 void Api::run_all(const std::shared_ptr<Batch>& batch) {

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "core/kv/sought.hpp"
 #include "net/http/target.hpp"
 #include "node/guest/answers.hpp"
 #include "node/kv/told.hpp"
@@ -146,7 +147,41 @@ void Api::operate(kv::Operation operation, Exchange& exchange) {
   });
 }
 
+std::size_t Api::large_bytes_read(const kv::Operation& operation) const {
+  // Smaller ones are 64 MiB when each of 4096 connections reads one.
+  constexpr std::size_t large = std::size_t{16} * 1024;
+  const auto* const asked = std::get_if<kv::Authorized>(&operation);
+  if (asked == nullptr) return 0;
+  std::size_t bytes = 0;
+  const auto add = [&bytes, &data = host_.replica().store().data()](const std::string& key) {
+    if (const auto found = data.find(kv::Sought{key}); found != data.end())
+      bytes += found->second.size();
+  };
+  if (const auto* range = std::get_if<kv::Range>(&asked->action)) {
+    if (!range->span.is_prefix) add(range->span.key);
+  } else if (const auto* wish = std::get_if<kv::Transaction>(&asked->action)) {
+    for (const auto* steps : {&wish->then, &wish->otherwise}) {
+      for (const kv::Step& step : *steps) {
+        if (step.verb == kv::Verb::get) add(step.key);
+      }
+    }
+  }
+  return bytes < large ? 0 : bytes;
+}
+
 void Api::perform(kv::Operation&& operation, Exchange& exchange, Show show) {
+  const std::size_t bytes = large_bytes_read(operation);
+  if (bytes == 0) return route(std::move(operation), exchange, std::move(show));
+  auto in_turn = [this, asked = std::move(operation), shown = std::move(show),
+                  request = exchange.request, by = exchange.by, is_admin = exchange.is_admin,
+                  is_current = exchange.is_current](const net::HttpAnswer& answer) mutable {
+    Exchange later{request, {}, answer, by, is_admin, is_current};
+    route(std::move(asked), later, std::move(shown));
+  };
+  large_reads_.add(net::now(), exchange.answer, std::move(in_turn), bytes);
+}
+
+void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
   if (is_removed(exchange)) return;
   const net::HttpRequest& request = exchange.request;
   const net::HttpAnswer& answer = exchange.answer;

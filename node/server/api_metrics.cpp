@@ -173,7 +173,7 @@ std::string Api::metrics_text() const {
     out.metric("lockstep_http_refused_connections_total", "counter", "Beyond limits.connections.");
     out.value(static_cast<double>(http.refused));
     out.metric("lockstep_http_evicted_connections_total", "counter",
-               "Without a token, and closed to make room.");
+               "Closed to make room: without a token, or with an answer that was not read.");
     out.value(static_cast<double>(http.evicted));
     out.metric("lockstep_http_open_connections", "gauge", "Connections of clients.");
     out.value(static_cast<double>(http.open));

@@ -48,6 +48,12 @@ void Api::run_encoded(Exchange& exchange) {
   asked.own_session = true;
   const auto no = host_.replica().store().tokens().refusal(asked.by, asked.action);
   if (no) return answer(response_of(*no));
+  if (const std::size_t bytes = large_bytes_read(wish->operation); bytes != 0) {
+    const auto ask = [this, plain, later = *request](const net::HttpAnswer& in_turn) {
+      ask_encoded(later, plain, in_turn);
+    };
+    return large_reads_.add(net::now(), answer, ask, bytes);
+  }
   const auto ask_in_turn = [this](const kv::Request& read, const net::HttpAnswer& to) {
     pages_.add(net::now(), to, [this, read](const net::HttpAnswer& in_turn) {
       ask_encoded(read, kv::Plain::none, in_turn);

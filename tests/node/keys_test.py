@@ -2,9 +2,11 @@
 """ETags, lists, watches, leases, locks and transactions of real members (docs/keys.md): keys_test.py BUILD_FOLDER."""
 
 import concurrent.futures
+import contextlib
 import json
 import pathlib
 import random
+import socket
 import sys
 import tempfile
 import time
@@ -192,6 +194,29 @@ def check_restart_and_restore(cluster, build, folder):
         check(ask(place, "GET", "/v1/kv/kept").body == b"1", "and the rest is there")
 
 
+def check_large_reads(build, folder):
+    """200 times 16 MiB, which nobody reads, are not a member's memory."""
+    folder.mkdir()
+    with Cluster(build / "lockstepd", folder, size=1) as cluster, contextlib.ExitStack() as stack:
+        place = cluster.api[settle(cluster)]
+        for _ in range(16):
+            ask(place, "PUT", "/v1/kv/large?append", b"x" * (1 << 20))
+        host, port = place.split(":")
+        reads = json.dumps({"then": [{"get": "large"}]})
+        requests = ("GET /v1/kv/large HTTP/1.1\r\nHost: localhost\r\n\r\n",
+                    f"POST /v1/kv:transaction HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(reads)}\r\n\r\n{reads}")
+        idlers = [stack.enter_context(socket.create_connection((host, int(port)), 30)) for _ in range(200)]
+        for number, idler in enumerate(idlers):
+            idler.sendall(requests[number % 2].encode())
+        for idler in idlers:
+            with contextlib.suppress(ConnectionResetError):  # it was closed for a later one
+                idler.recv(1)
+        told = pathlib.Path(f"/proc/{cluster.processes[1].pid}/status").read_text()
+        most = int(told.split("VmHWM:")[1].split()[0]) // 1024
+        check(most < 1000, "large reads take turns, and answers that nobody reads go", f"{most} MiB")
+        check(len(ask(place, "GET", "/v1/kv/large").body) == 16 << 20, "who reads gets all of it")
+
+
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
     words = ["--raft.watch_bytes", "1000000", "--request_timeout", "3 s"]
@@ -207,6 +232,7 @@ def main():
                 one(place, follower)
             check_cut_off_leader(cluster, leader, follower)
             check_restart_and_restore(cluster, build, pathlib.Path(name))
+        check_large_reads(build, pathlib.Path(name) / "large")
     return report()
 
 
