@@ -187,6 +187,9 @@ int run(Flags flags) {
       const auto end = node::certificate_end(loaded.config);
       if (const std::string soon = node::ending_soon(end, std::time(nullptr)); !soon.empty())
         fmt::print(stderr, "warning: tls.certificate: {}\n", soon);
+      const auto https_end = node::https_certificate_end(loaded.config);
+      if (const std::string soon = node::ending_soon(https_end, std::time(nullptr)); !soon.empty())
+        fmt::print(stderr, "warning: https.certificate: {}\n", soon);
       if (const std::string open = node::exposure_of(loaded.config, false); !open.empty())
         fmt::print(stderr, "warning: unless its log has tokens, {}\n", open);
     }

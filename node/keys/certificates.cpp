@@ -159,6 +159,21 @@ std::optional<std::time_t> certificate_end(const Config& config) {
   return end;
 }
 
+std::optional<std::time_t> https_certificate_end(const Config& config) {
+  if (!config.https.enabled) return std::nullopt;
+  ERR_set_mark();
+  const Chain chain(sk_X509_new_null());
+  const Certificate certificate = read_certificates(config.https.certificate, chain.get());
+  ERR_pop_to_mark();
+  if (!certificate) return std::nullopt;
+  auto first = seconds_of(X509_get0_notAfter(certificate.get()));
+  for (int i = 0; i < sk_X509_num(chain.get()); ++i) {
+    const auto end = seconds_of(X509_get0_notAfter(sk_X509_value(chain.get(), i)));
+    if (end && (!first || *end < *first)) first = end;
+  }
+  return first;
+}
+
 std::string ending_soon(std::optional<std::time_t> end, std::time_t now) {
   if (!end || *end - now > 30 * seconds_a_day) return {};
   const std::time_t days = (*end - now) / seconds_a_day;

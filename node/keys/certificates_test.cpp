@@ -61,6 +61,11 @@ TEST_CASE("its end is known ahead, and said when it is near") {
   CHECK(tells(last_day, "ends on 2027-01-15, within a day"));
   CHECK(ending_soon(std::nullopt, now) == "");
   CHECK_FALSE(certificate_end(Config{}).has_value());
+  CHECK_FALSE(https_certificate_end(config).has_value());
+  config.https.enabled = true;
+  config.https.certificate = shown.files.certificate;
+  CHECK(https_certificate_end(config) >= end);
+  CHECK(https_certificate_end(config) <= now + hour);
   config.tls->authority = shown.files.key;
   CHECK_FALSE(certificate_end(config).has_value());
 }

@@ -14,6 +14,7 @@
 #include "net/http/server.hpp"
 #include "node/config/config.hpp"
 #include "node/guest/part.hpp"
+#include "node/keys/certificates.hpp"
 #include "node/kv/throttle.hpp"
 #include "node/kv/watchers.hpp"
 #include "node/server/access.hpp"
@@ -45,7 +46,7 @@ class Api final : public Streams {
     counters_ = std::move(counters);
   }
   // When peers begin to refuse this member's certificate, in seconds since 1970.
-  void use_certificate_end(std::time_t end) { certificate_end_ = end; }
+  void use_certificate_ends(const CertificateEnds& ends) { certificate_ends_ = ends; }
   // Goes on with what waits for the disk, a grant or the leader.
   void end_of_burst();
   // No longer ready: load balancers look elsewhere.
@@ -189,7 +190,7 @@ class Api final : public Streams {
   Access access_;
   Pause pause_;
   std::function<net::HttpCounters()> counters_;
-  std::optional<std::time_t> certificate_end_;
+  CertificateEnds certificate_ends_;
   bool retired_ = false;
   Instant started_;
   std::chrono::system_clock::time_point started_at_;

@@ -157,10 +157,15 @@ std::string Api::metrics_text() const {
   out.metric("lockstep_kv_follower_reads_total", "counter",
              "Reads answered here at an index that the leader named.");
   out.value(static_cast<double>(reads_.answered()));
-  if (certificate_end_) {
+  if (certificate_ends_.for_peers) {
     out.metric("lockstep_certificate_end_time_seconds", "gauge",
                "Peers refuse this member's certificate from then on, in seconds since 1970.");
-    out.value(static_cast<double>(*certificate_end_));
+    out.value(static_cast<double>(*certificate_ends_.for_peers));
+  }
+  if (certificate_ends_.for_clients) {
+    out.metric("lockstep_https_certificate_end_time_seconds", "gauge",
+               "Clients refuse this member's certificate from then on, in seconds since 1970.");
+    out.value(static_cast<double>(*certificate_ends_.for_clients));
   }
   if (counters_) {
     const net::HttpCounters http = counters_();

@@ -238,19 +238,20 @@ void Node::reload() {
 }
 
 void Node::look_at_certificate() {
-  if (const auto end = certificate_end(config_)) {
-    api_.use_certificate_end(*end);
-    watch_certificate(*end);
-  }
+  const CertificateEnds ends{certificate_end(config_), https_certificate_end(config_)};
+  api_.use_certificate_ends(ends);
+  watch_certificates(ends);
 }
 
-// Of the one that this process has loaded, whatever the file holds by now.
-void Node::watch_certificate(std::time_t end) {
-  const std::string soon = ending_soon(end, std::time(nullptr));
-  if (!soon.empty()) log_.warning("the certificate for peers ends", {{"reason", soon}});
+// Of those that this process has loaded, whatever the files hold by now.
+void Node::watch_certificates(const CertificateEnds& ends) {
+  if (const std::string soon = ending_soon(ends.for_peers, std::time(nullptr)); !soon.empty())
+    log_.warning("the certificate for peers ends", {{"reason", soon}});
+  if (const std::string soon = ending_soon(ends.for_clients, std::time(nullptr)); !soon.empty())
+    log_.warning("the certificate for clients ends", {{"reason", soon}});
   certificate_watch_.expires_after(std::chrono::hours(24));
-  certificate_watch_.async_wait([this, end](const net::ErrorCode& error) {
-    if (!error) watch_certificate(end);
+  certificate_watch_.async_wait([this, ends](const net::ErrorCode& error) {
+    if (!error) watch_certificates(ends);
   });
 }
 

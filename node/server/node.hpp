@@ -58,7 +58,7 @@ class Node {
   void look_at_exposure();
   void note_founding();
   void look_at_certificate();
-  void watch_certificate(std::time_t end);
+  void watch_certificates(const CertificateEnds& ends);
   void end_by(int signal);
   void shut_down();
   void prepare_segments();
