@@ -169,6 +169,7 @@ void Connection::hand_over() {
 
 void Connection::answer(std::uint64_t request, const HttpResponse& response) {
   if (state_ != State::handling || request != request_) return;
+  if (response.status >= 500) ++service_->counters.failed;
   if (response.stream) {
     begin_stream(response);
     return advance();

@@ -268,7 +268,10 @@ void Api::run(kv::Operation&& operation, const net::HttpAnswer& answer, Show sho
   submit(std::move(operation),
          [this, answer, begun, read, shown = std::move(show)](kv::ClientReply&& reply) {
            auto* const finished = std::get_if<kv::Finished>(&reply);
-           if (finished == nullptr) return answer(response_of(reply));
+           if (finished == nullptr) {
+             if (!read) ++host_.timings().failed_writes;
+             return answer(response_of(reply));
+           }
            record(read, begun);
            answer(shown(std::move(finished->result)));
          });

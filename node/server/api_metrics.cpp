@@ -52,6 +52,9 @@ void add_raft(Exposition& out, Host& host) {
           static_cast<double>(timings.committed - timings.committed_at_start));
   counter("lockstep_raft_elections_total", "Elections this member stood in.",
           static_cast<double>(timings.elections));
+  counter("lockstep_failed_writes_total",
+          "Plain writes of clients that no leader answered in time.",
+          static_cast<double>(timings.failed_writes));
   const auto histogram = [&](const char* name, const char* help, const Histogram& times) {
     out.metric(name, "histogram", help);
     out.value(times);
@@ -131,6 +134,10 @@ std::string Api::metrics_text() const {
   out.value(static_cast<double>(store_.bytes_on_disk()));
   out.metric("lockstep_wal_has_room", "gauge", "0 while the disk is full and no write is taken.");
   out.value(host_.is_full() ? 0 : 1);
+  if (const auto free = host_.free_bytes()) {
+    out.metric("lockstep_disk_free_bytes", "gauge", "Left on the file system of the data folder.");
+    out.value(static_cast<double>(*free));
+  }
   out.metric("lockstep_raft_snapshot_index", "gauge", "The last entry in the newest snapshot.");
   out.value(static_cast<double>(host_.raft().snapshot_index().value()));
   out.metric("lockstep_kv_answer_bytes", "gauge", "Bytes of answers that are kept for retries.");
@@ -171,6 +178,8 @@ std::string Api::metrics_text() const {
     const net::HttpCounters http = counters_();
     out.metric("lockstep_http_requests_total", "counter", "Requests of clients.");
     out.value(static_cast<double>(http.requests));
+    out.metric("lockstep_http_failed_requests_total", "counter", "Answered with 500 or more.");
+    out.value(static_cast<double>(http.failed));
     out.metric("lockstep_http_malformed_requests_total", "counter", "What was no proper request.");
     out.value(static_cast<double>(http.malformed));
     out.metric("lockstep_http_timed_out_connections_total", "counter", "Closed for being slow.");

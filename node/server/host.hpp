@@ -53,6 +53,11 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void save() { identity_.save(); }
   // Asks the file system how much the log may take. Any thread may call it.
   void measure_disk();
+  // Of the file system with the data folder, for the log and beside it; nothing until it is known.
+  [[nodiscard]] std::optional<std::uint64_t> free_bytes() const {
+    const std::uint64_t all = capacity_, own = disk_.segments().bytes_on_disk();
+    return all == UINT64_MAX ? std::nullopt : std::optional(all - std::min(all, own));
+  }
   // No room, or for a snapshot only.
   [[nodiscard]] bool is_full() const { return store_.is_full(); }
   // Its log was empty at this start.

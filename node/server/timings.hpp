@@ -18,6 +18,7 @@ struct Timings {
   Histogram step;      // one step of the machine with its effects
   Histogram election;  // from the election alarm to a leader, where this member stood
   std::uint64_t proposals = 0, elections = 0, steps = 0;
+  std::uint64_t failed_writes = 0;       // of clients here: no leader answered in time
   std::uint64_t committed = 0;           // the commit index
   std::uint64_t committed_at_start = 0;  // what the log held then
 };
