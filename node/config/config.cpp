@@ -61,6 +61,7 @@ class Loader {
   }
 
   Loaded finish() {
+    if (loaded_.config.wide_area) take_wide_area_times();
     // What is missing may stand in the part of the file that could not be read.
     if (!unreadable_) look_at_all();
     if (errors_.count() > 0) throw ConfigError(errors_.text());
@@ -77,6 +78,15 @@ class Loader {
 
   void take_word(const Key& key, const std::string& place, const std::string& text) {
     take(key, Value{Value::Kind::word, text, std::string(key.name), place, "", {}});
+  }
+
+  // A round trip of 300 ms fits five times into the shortest wait, and into the spread of the
+  // waits, on which it depends how often two stand at once.
+  void take_wide_area_times() {
+    for (const auto& [name, time] : {std::pair("raft.election_timeout", "1500..3000 ms"),
+                                     std::pair("raft.heartbeat", "150 ms")}) {
+      if (loaded_.origins.at(name) == "default") take_word(*find_key(name), "raft.profile", time);
+    }
   }
 
   void walk(const Value& object) {

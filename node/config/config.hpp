@@ -61,6 +61,7 @@ struct Config {
   ElectionConfig election;
   MessagesConfig messages;
   FilesConfig files;
+  bool wide_area = false;                 // raft.profile, whose times stand in `kv`
   bool follower_reads = false;            // a follower answers linearizable reads itself
   Duration request_timeout = seconds(5);  // of a client's operation
   std::size_t body_bytes = 1024 * 1024;

@@ -77,6 +77,19 @@ const char* const full = R"(// A node.
 }
 )";
 
+TEST_CASE("the profile wan gives the times that nobody gave, before it or behind it") {
+  const Loaded wide = load_config("", smallest, {{"raft.profile", "wan"}});
+  CHECK(wide.config.kv.raft.election_timeout_low == milliseconds(1500));
+  CHECK(wide.config.kv.raft.election_timeout_high == milliseconds(3000));
+  CHECK(wide.config.kv.raft.heartbeat == milliseconds(150));
+  CHECK(wide.origins.at("raft.heartbeat") == "raft.profile");
+  const Loaded own = load_config("", with(smallest, "LOCKSTEP_RAFT_HEARTBEAT", "200 ms"),
+                                 {{"raft.profile", "wan"}});
+  CHECK(own.config.kv.raft.heartbeat == milliseconds(200));
+  CHECK(own.config.kv.raft.election_timeout_low == milliseconds(1500));
+  CHECK(load_config("", smallest, {{"raft.profile", "lan"}}).config.kv == Config().kv);
+}
+
 TEST_CASE("a file with every key") {
   const File file(full);
   const auto [config, origins] = load_config(file.path(), {}, {});

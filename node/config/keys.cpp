@@ -242,6 +242,11 @@ const std::vector<Key> table{
     origins_key(),
     advertise_key(),
 
+    word_key(
+        "raft.profile", {"lan", "wan"},
+        [](const Config& c) { return std::string(c.wide_area ? "wan" : "lan"); },
+        [](Config& c, const std::string& word) { c.wide_area = word == "wan"; },
+        "of the two times below: wan is for members on several continents"),
     election_timeout_key(),
     time_key("raft.heartbeat", of_raft(&raft::Config::heartbeat),
              "between two heartbeats of a leader"),
@@ -472,26 +477,5 @@ const std::vector<Key> table{
 }  // namespace
 
 const std::vector<Key>& keys() { return table; }
-
-const Key* find_key(std::string_view name) {
-  const auto found =
-      std::find_if(table.begin(), table.end(), [&](const Key& key) { return key.name == name; });
-  return found == table.end() ? nullptr : &*found;
-}
-
-std::vector<std::string> key_names() {
-  std::vector<std::string> names;
-  for (const Key& key : table) names.emplace_back(key.name);
-  return names;
-}
-
-std::string variable_of(std::string_view key) {
-  std::string name = "LOCKSTEP_";
-  for (const char c : key) {
-    const bool lower = c >= 'a' && c <= 'z';
-    name += c == '.' ? '_' : lower ? static_cast<char>(c - 'a' + 'A') : c;
-  }
-  return name;
-}
 
 }  // namespace lockstep::node
