@@ -204,7 +204,8 @@ def check_large_reads(build, folder):
         host, port = place.split(":")
         reads = json.dumps({"then": [{"get": "large"}]})
         requests = ("GET /v1/kv/large HTTP/1.1\r\nHost: localhost\r\n\r\n",
-                    f"POST /v1/kv:transaction HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(reads)}\r\n\r\n{reads}")
+                    f"POST /v1/kv:transaction HTTP/1.1\r\nHost: localhost\r\n"
+                    f"Content-Length: {len(reads)}\r\n\r\n{reads}")
         idlers = [stack.enter_context(socket.create_connection((host, int(port)), 30)) for _ in range(200)]
         for number, idler in enumerate(idlers):
             idler.sendall(requests[number % 2].encode())

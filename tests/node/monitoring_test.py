@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Every alert of node/deploy/monitoring is fired by real members in trouble: monitoring_test.py BUILD_FOLDER.
 
-Their /metrics are read before and after the trouble. promtool then plays half an hour in which every minute is like that one.
+Their /metrics are read before and after the trouble. promtool then plays half an hour in which every minute is like
+that one.
 """
 
 import concurrent.futures
@@ -33,7 +34,8 @@ def scrape(places):
     for node, place in places.items():
         reply, target = ask(place, "GET", "/metrics"), f'job="lockstep",instance="n{node}"'
         samples[f"up{{{target}}}"] = float(reply.status == 200)
-        for name, labels, value in re.findall(r"^(\w+)(?:\{(.*)\})? (\S+)$", reply.body.decode() * (reply.status == 200), re.M):
+        text = reply.body.decode() if reply.status == 200 else ""
+        for name, labels, value in re.findall(r"^(\w+)(?:\{(.*)\})? (\S+)$", text, re.M):
             samples[f"{name}{{{target},{labels}}}"] = float(value)
     return samples
 
@@ -68,7 +70,8 @@ def fires(places, *alerts, quiet=(), growing=()):
         return f'ALERTS{{alertstate="firing",alertname="Lockstep{name}",severity=~"{severity or ".*"}"}}'
     before = scrape(places)
     yield
-    play(", ".join(alerts), series_of(before, scrape(places), growing), {query(one): one in alerts for one in (*alerts, *quiet)})
+    questions = {query(one): one in alerts for one in (*alerts, *quiet)}
+    play(", ".join(alerts), series_of(before, scrape(places), growing), questions)
     fired.update(alerts)
 
 
@@ -84,28 +87,32 @@ def put(place, key="k", value=b"v"):
 def check_well(cluster):
     place = cluster.api[settle(cluster)]
     until(lambda: put(place) == 200)
-    until(lambda: {"lockstep_peer_ping_seconds", "lockstep_disk_free_bytes"} <= {name.split("{")[0] for name in scrape(cluster.api)})
+    late = {"lockstep_peer_ping_seconds", "lockstep_disk_free_bytes"}
+    until(lambda: late <= {name.split("{")[0] for name in scrape(cluster.api)})
     before = scrape(cluster.api)
     for _ in range(20):
         put(place)
     series = list(series_of(before, scrape(cluster.api)))
     # How long a sync takes is up to the machine that this runs on.
     play("nothing fires in a cluster that is well", series, {'ALERTS{alertname!~".*Slow|.*Durations"}': False})
-    said = subprocess.run(["promtool", "check", "metrics"], input=ask(place, "GET", "/metrics").body, capture_output=True)
+    metrics = ask(place, "GET", "/metrics").body
+    said = subprocess.run(["promtool", "check", "metrics"], input=metrics, capture_output=True)
     check(said.returncode == 0, "/metrics keeps Prometheus' conventions", said)
     return series
 
 
 def check_dashboard(series):
     panels = json.loads((DEPLOY / "monitoring/dashboard.json").read_text())["panels"]
-    queries = [target["expr"].replace("$job", "lockstep").replace("$__rate_interval", "5m") for one in panels for target in one["targets"]]
+    queries = [target["expr"].replace("$job", "lockstep").replace("$__rate_interval", "5m")
+               for one in panels for target in one["targets"]]
     play("every query of the dashboard has an answer", series, dict.fromkeys(queries, True))
 
 
 def check_slowness(cluster):
     leader = settle(cluster)
     place, other = cluster.api[leader], leader % 3 + 1
-    with fires(cluster.api, "HighFsyncDurations:warning", "HighCommitDurations", "RequestsSlow", "MemberCommunicationSlow"):
+    with fires(cluster.api, "HighFsyncDurations:warning", "HighCommitDurations", "RequestsSlow",
+               "MemberCommunicationSlow"):
         for node in cluster.api:
             order(cluster, node, {"disk_delay_ms": 550})
         for _ in range(3):
@@ -130,20 +137,19 @@ def check_failures(cluster, ctl):
     with fires(cluster.api, "MembersDown", "MemberLags", quiet=["InsufficientMembers", "NoLeader"]):
         cluster.kill(first)
         put(cluster.api[leader])
-        until(lambda: any(name.startswith("lockstep_raft_replication_lag_seconds") and age > 5 for name, age in scrape(cluster.api).items()))
-    with fires(cluster.api, "InsufficientMembers", "NoLeader", "HighNumberOfFailedProposals", "HighNumberOfFailedRequests:warning",
-               "HighNumberOfFailedRequests:critical"):
+        until(lambda: any(name.startswith("lockstep_raft_replication_lag_seconds") and age > 5
+                          for name, age in scrape(cluster.api).items()))
+    with fires(cluster.api, "InsufficientMembers", "NoLeader", "HighNumberOfFailedProposals",
+               "HighNumberOfFailedRequests:warning", "HighNumberOfFailedRequests:critical"):
         cluster.kill(second)
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             list(pool.map(put, [cluster.api[leader]] * 4))
         until(lambda: status(cluster, leader).get("leader") is None)
 
 
-@contextlib.contextmanager
 def alone(program, folder, *words):
     folder.mkdir()
-    with Cluster(program, folder, size=1, words=lambda node: [str(word) for word in words]) as cluster:
-        yield cluster
+    return Cluster(program, folder, size=1, words=lambda node: [str(word) for word in words])
 
 
 def check_room(program, folder):
@@ -158,9 +164,10 @@ def check_room(program, folder):
         place = cluster.api[settle(cluster)]
         for _ in range(130):
             until(lambda: put(place, value=b"x" * (1 << 20)) == 200)
-    with alone(program, folder / "disk") as cluster, fires(cluster.api, "DiskLowSpace"):
+    cramped = alone(program, folder / "disk")
+    cramped.prepare = lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (8 << 20, 8 << 20))  # of one segment, the first
+    with cramped as cluster, fires(cluster.api, "DiskLowSpace"):
         place = cluster.api[settle(cluster)]
-        resource.prlimit(cluster.processes[1].pid, resource.RLIMIT_FSIZE, (8 << 20, 8 << 20))  # no further segment fits
         until(lambda: put(place, value=b"x" * 200_000) == 507)
 
 
@@ -169,8 +176,8 @@ def check_certificate(program, folder):
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-days", "20", "-subj", "/CN=localhost",
                     "-keyout", folder / "key", "-out", folder / "certificate"], capture_output=True, check=True)
     monitor = {1: f"127.0.0.1:{free_ports(1)[0]}"}
-    with alone(program, folder / "https", "--https.certificate", folder / "certificate", "--https.key", folder / "key",
-               "--listen.monitor", monitor[1]) as cluster:
+    with alone(program, folder / "https", "--https.certificate", folder / "certificate",
+               "--https.key", folder / "key", "--listen.monitor", monitor[1]) as cluster:
         with fires(monitor, "CertificateEnds"):
             until(lambda: ask(monitor[1], "GET", "/readyz").status == 200)
         check(until(lambda: "the certificate for clients ends" in cluster.log(1)), "and the log says so", cluster.log(1))
