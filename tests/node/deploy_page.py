@@ -125,7 +125,7 @@ def check_founding(found, folder, others):
 def inside(build):
     with tempfile.TemporaryDirectory(prefix="lockstep-page-") as name:
         folder = pathlib.Path(name)
-        for file in [*(build / program for program in ("lockstepd", "lockstepctl")), *DEPLOY.iterdir()]:
+        for file in [*(build / program for program in ("lockstepd", "lockstepctl")), *filter(os.path.isfile, DEPLOY.iterdir())]:
             shutil.copy(file, folder)
         make, install, found = blocks("Three machines, step by step")
         obey(make, folder)
