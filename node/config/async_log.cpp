@@ -2,8 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <pthread.h>
-#include <signal.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,6 +14,7 @@
 #include <thread>
 #include <utility>
 
+#include "net/driver/signals_blocked.hpp"
 #include "node/config/log_line.hpp"
 
 namespace lockstep::node {
@@ -41,22 +40,6 @@ std::size_t size_of(std::string_view message, const std::vector<net::Field>& fie
   }
   return size;
 }
-
-// Signals belong to other threads, and a closed pipe shall be an error and no SIGPIPE.
-class NoSignals {
- public:
-  NoSignals() {
-    sigset_t all;
-    sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before_);
-  }
-  ~NoSignals() { pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
-  NoSignals(const NoSignals&) = delete;
-  NoSignals& operator=(const NoSignals&) = delete;
-
- private:
-  sigset_t before_{};
-};
 
 }  // namespace
 
@@ -164,7 +147,8 @@ AsyncLog::AsyncLog(int file, Options options)
   if (state_->file < 0)
     throw std::system_error(errno, std::generic_category(), "the log's file cannot be used");
   state_->coloured = !options.json && wants_colour(file);
-  const NoSignals none;
+  // Signals belong to other threads, and a closed pipe shall be an error and no SIGPIPE.
+  const net::SignalsBlocked blocked;
   std::thread([state = state_] { state->run(); }).detach();
 }
 
