@@ -1,8 +1,7 @@
 #include "net/http/service.hpp"
 
-#include <utility>
-
 #include <algorithm>
+#include <utility>
 
 #include "core/base/check.hpp"
 

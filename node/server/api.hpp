@@ -45,7 +45,7 @@ class Api final : public Streams {
   void use_counters(std::function<net::HttpCounters()> counters) {
     counters_ = std::move(counters);
   }
-  // When peers begin to refuse this member's certificate, in seconds since 1970.
+  // When peers and clients begin to refuse this member's certificates, in seconds since 1970.
   void use_certificate_ends(const CertificateEnds& ends) { certificate_ends_ = ends; }
   // Goes on with what waits for the disk, a grant or the leader.
   void end_of_burst();
