@@ -3,8 +3,8 @@
 differ by more than two versions do. Prints, for each rate, this build's to the other's: the geometric mean of the
 rounds, and two standard errors to each side.
 
-`fuzz` and `node` run that bench of both builds. `standing` has the puts and gets of `bench node` against two clusters
-that stay up, a second a round; of the other build it needs lockstepd alone.
+`fuzz` and `node` run that bench of both builds. `standing` has the puts and gets of `bench node`; a round is two fresh
+clusters, loaded in turns of a fifth of a second. Of the other build it needs lockstepd alone.
 
 Exit codes: 0, 2 usage, 70 a bench fails.
 """
@@ -15,10 +15,12 @@ import json
 import math
 import pathlib
 import re
+import signal
 import statistics
 import subprocess
 import sys
 import tempfile
+import time
 import typing
 
 from bench_files import Trouble, until
@@ -27,6 +29,7 @@ from bench_lasting import Nodes
 COMMANDS = {"fuzz": ("lockstep", "bench", "fuzz", "--batches", "1", "--runs", "10"),
             "node": ("lockstep-bench-node", "--runs", "1", "--seconds", "1", "--kills", "0")}
 LOADS = ("put_64", "put_256", "put_1", "get_64", "get_1")  # as in processes/bench/loads.hpp
+TURNS = 10
 SCRIPT = """local requests, n = {}, 0
 init = function(words)
   local value = words[1] == 'PUT' and string.rep('x', 256) or nil
@@ -39,6 +42,7 @@ end
 """
 
 Rates = dict[str, float]
+Measured = typing.TypeVar("Measured")
 
 
 def rates_of_bench(build: pathlib.Path, bench: str) -> Rates:
@@ -49,41 +53,52 @@ def rates_of_bench(build: pathlib.Path, bench: str) -> Rates:
     return {name: load["per_s"] for name, load in told.items() if isinstance(load, dict) and "per_s" in load}
 
 
-def rate_of_load(nodes: Nodes, load: str) -> Rates:
-    """Nothing where a request was refused, as when the leader changed."""
+def rate_of_load(nodes: Nodes, load: str) -> float:
+    """0 where a request was refused, as when the leader changed."""
     method, connections = load.split("_")
-    said = subprocess.run(["wrk", "-t1", f"-c{connections}", "-d1s", "-s", nodes.folder.parent / "load.lua",
-                           f"http://{nodes.api[nodes.leader()]}", "--", method.upper()],
-                          capture_output=True, text=True, check=True).stdout
+    command = ["wrk", "-t1", f"-c{connections}", "-d5s", "-s", str(nodes.folder.parent / "load.lua"),
+               f"http://{nodes.api[nodes.leader()]}", "--", method.upper()]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as wrk:
+        time.sleep(0.17)  # wrk ends at its next tenth of a second, and takes no duration below a second
+        wrk.send_signal(signal.SIGINT)
+        said = wrk.communicate()[0]
     rate = re.search(r"Requests/sec:\s+(\S+)", said)
-    return {load: float(rate[1])} if rate and float(rate[1]) > 0 and "Non-2xx" not in said else {}
+    return float(rate[1]) if rate and "Non-2xx" not in said else 0
 
 
-def compare(measure: typing.Callable[[int], Rates], rounds: int) -> None:
-    """measure(0) is of this build, measure(1) of the other."""
+def in_turns(measure: typing.Callable[[int], Measured], turn: int) -> tuple[Measured, Measured]:
+    """measure(0) is of this build, measure(1) of the other; each is first every other time."""
+    measured = {side: measure(side) for side in (turn % 2, 1 - turn % 2)}
+    return measured[0], measured[1]
+
+
+def standing_round(builds: list[pathlib.Path], load: str, number: int) -> tuple[Rates, Rates]:
+    """Two clusters of one program differ for as long as they stand, so no round has those of another."""
+    with contextlib.ExitStack() as stack:
+        folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="lockstep-bench-")))
+        (folder / "load.lua").write_text(SCRIPT, encoding="ascii")
+        clusters = in_turns(lambda side: stack.enter_context(Nodes(builds[side], folder / str(side))), number)
+        for nodes in clusters:
+            until("the keys are written", lambda: rate_of_load(nodes, "put_64") > 6000)
+        time.sleep(1)  # for the segments that they make ahead
+        turns = [in_turns(lambda side: rate_of_load(clusters[side], load), turn) for turn in range(TURNS)]
+    good = [turn for turn in turns if all(turn)]
+    if len(good) < TURNS / 2:
+        return {}, {}
+    return {load: statistics.mean(turn[0] for turn in good)}, {load: statistics.mean(turn[1] for turn in good)}
+
+
+def compare(rounds: list[tuple[Rates, Rates]]) -> None:
     logarithms: dict[str, list[float]] = {}
-    for turn in range(rounds):
-        measured = {side: measure(side) for side in (turn % 2, 1 - turn % 2)}
-        for name in sorted(measured[0].keys() & measured[1].keys()):
-            logarithms.setdefault(name, []).append(math.log(measured[0][name] / measured[1][name]))
-    if min(map(len, logarithms.values()), default=0) < rounds / 2:
+    for ours, theirs in rounds:
+        for name in sorted(ours.keys() & theirs.keys()):
+            logarithms.setdefault(name, []).append(math.log(ours[name] / theirs[name]))
+    if min(map(len, logarithms.values()), default=0) < len(rounds) / 2:
         raise Trouble("most rounds have no rate of one of the two")
     for name, values in logarithms.items():
         mean, margin = statistics.mean(values), 2 * statistics.stdev(values) / math.sqrt(len(values))
         print(f"{name:<12} {math.exp(mean):.3f}   {math.exp(mean - margin):.3f} to {math.exp(mean + margin):.3f}"
               f"   {len(values)} rounds", flush=True)
-
-
-def compare_standing(builds: list[pathlib.Path], loads: list[str], rounds: int) -> None:
-    """Each load has clusters of its own: a version without snapshots keeps all that it was sent."""
-    for load in loads:
-        with contextlib.ExitStack() as stack:
-            folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="lockstep-bench-")))
-            (folder / "load.lua").write_text(SCRIPT, encoding="ascii")
-            clusters = [stack.enter_context(Nodes(build, folder / str(side))) for side, build in enumerate(builds)]
-            for nodes in clusters:
-                until("the keys are written", lambda: rate_of_load(nodes, "put_64").get("put_64", 0) > 1100)
-            compare(lambda side: rate_of_load(clusters[side], load), rounds)
 
 
 def main() -> int:
@@ -96,9 +111,10 @@ def main() -> int:
     builds = [pathlib.Path(__file__).resolve().parent.parent / "build", flags.other.resolve()]
     try:
         if flags.bench == "standing":
-            compare_standing(builds, flags.loads, flags.rounds)
+            for load in flags.loads:
+                compare([standing_round(builds, load, n) for n in range(flags.rounds)])
         else:
-            compare(lambda side: rates_of_bench(builds[side], flags.bench), flags.rounds)
+            compare([in_turns(lambda side: rates_of_bench(builds[side], flags.bench), n) for n in range(flags.rounds)])
     except (OSError, Trouble, subprocess.CalledProcessError) as error:
         print(f"bench_beside: {error}; build both, and try that program by itself", file=sys.stderr)
         return 70
