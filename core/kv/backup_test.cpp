@@ -78,4 +78,31 @@ TEST_CASE("while clients write, each part of a snapshot goes down with an entry"
   CHECK_FALSE(server.replica.raft().writes_snapshot());
 }
 
+TEST_CASE("a part that keeps a write waiting is a quarter of one that goes down alone") {
+  const auto parts_of_snapshot = [](bool is_written_to) {
+    Config config;
+    config.snapshot_part_bytes = 4000;
+    LoneReplica server(config);
+    const SessionId session = server.open();
+    Serial serial;
+    const auto put = [&](int key, std::size_t bytes) {
+      ++serial;
+      server.ask(ClientRequest{session, serial, serial,
+                               Put{std::to_string(key), std::string(bytes, 'v')}});
+    };
+    for (int key = 0; key < 200; ++key) put(key, 200);
+    Replica::Out begins;
+    server.replica.step(server.now, Requested<Request>{RequestId(1), TakeSnapshot{}}, begins);
+    ++server.written;
+    put(0, 1);
+    const std::size_t records = server.disk.size();
+    std::size_t writes = 0;
+    for (; is_written_to && server.replica.raft().writes_snapshot(); ++writes) put(0, 1);
+    server.pass(config.raft.heartbeat);
+    REQUIRE_FALSE(server.replica.raft().writes_snapshot());
+    return server.disk.size() - records - writes;
+  };
+  CHECK(parts_of_snapshot(true) >= 3 * parts_of_snapshot(false));
+}
+
 }  // namespace lockstep::kv::backup_tests

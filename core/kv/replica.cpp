@@ -34,6 +34,12 @@ bool is_sane(const raft::Message& message) {
   return part == nullptr || wire::decode<std::vector<Saved>>(part->state.view()).has_value();
 }
 
+bool is_snapshot_awaited(const raft::Raft& raft) {
+  const auto members = raft.progress();
+  return std::any_of(members.begin(), members.end(),
+                     [](const raft::Progress& member) { return member.receipt.takes; });
+}
+
 }  // namespace
 
 Replica::Replica(NodeId self, std::vector<NodeId> members, Config config, std::uint64_t seed)
@@ -282,10 +288,8 @@ bool Replica::leaves_disk_to_writes(Instant now) {
     grown_at_ = now;
     return false;
   }
-  const auto members = raft_.progress();
   return now < grown_at_ + config_.raft.heartbeat / 10 && raft_.bytes_ahead_of_snapshot() == 0 &&
-         std::none_of(members.begin(), members.end(),
-                      [](const raft::Progress& member) { return member.receipt.takes; });
+         !is_snapshot_awaited(raft_);
 }
 
 // One part a step, so that nobody waits for all of it.
@@ -299,9 +303,12 @@ void Replica::tend_snapshot(Instant now, Out& out) {
     raft_.begin_snapshot(now, said_);
   } else {
     if (leaves_disk_to_writes(now) || !raft_.wants_part()) return;
-    const std::uint64_t least = config_.snapshot_part_bytes;
+    const std::uint64_t usual = config_.snapshot_part_bytes;
+    // The write that it goes down with waits for all of it.
+    const bool delays_write = grown_at_ == now && !is_snapshot_awaited(raft_);
+    const std::uint64_t least = delays_write ? (usual + 3) / 4 : usual;
     const std::vector<Saved> part =
-        store_.next_part(std::clamp(raft_.bytes_ahead_of_snapshot(), least, 64 * least));
+        store_.next_part(std::clamp(raft_.bytes_ahead_of_snapshot(), least, 64 * usual));
     std::string bytes;
     wire::encode(part, bytes);
     raft_.add_part(now, std::move(bytes), part.empty(), said_);
