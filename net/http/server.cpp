@@ -42,12 +42,15 @@ Acceptor listen(asio::io_context& io, const std::string& host, std::uint16_t por
   }
 }
 
-Client describe(const asio::ip::tcp::endpoint& endpoint) {
+// Who asks one of this machine's addresses from this machine has that address as its own.
+Client describe(const Socket& socket, const asio::ip::tcp::endpoint& endpoint) {
   auto address = endpoint.address();
+  ErrorCode gone;
+  const bool is_own = socket.local_endpoint(gone).address() == address && !gone;
   if (address.is_v6() && address.to_v6().is_v4_mapped()) {
     address = asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
   }
-  return {address.to_string(), address.is_loopback()};
+  return {address.to_string(), is_own || address.is_loopback()};
 }
 
 HttpResponse too_many_connections() {
@@ -124,10 +127,11 @@ void HttpServer::Impl::welcome(Socket socket) {
   const bool full = open >= service_->options.connections && !service_->make_room();
   if (full) ++service_->counters.refused;
   if (full && open >= service_->options.connections + turned_away_at_once) return;
+  Client client = describe(socket, endpoint);
   auto channel = std::make_shared<HttpChannel>(std::move(socket), tls_ ? tls_->session() : nullptr,
                                                handshakes_);
   const auto connection =
-      std::make_shared<Connection>(service_, std::move(channel), describe(endpoint));
+      std::make_shared<Connection>(service_, std::move(channel), std::move(client));
   service_->add(connection);
   sweep_later();
   full ? connection->turn_away(too_many_connections()) : connection->start();

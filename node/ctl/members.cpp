@@ -154,7 +154,8 @@ std::string brought_between(std::uint32_t level, std::uint32_t newest) {
 }
 
 int upgrade(const Common& common, bool finish) {
-  const Place place = anybody(common);
+  // Only the leader's own machine may be let in.
+  const Place place = finish ? best_informed(common) : anybody(common);
   if (finish) {
     require_token(common);
     return carry_out(common, {.place = place, .target = "/v1/admin/upgrade"}, "started");

@@ -60,10 +60,11 @@ def configure(change):
     CONFIG.write_text(json.dumps(config))
 
 
-def ask(member, path, token=None):
+def ask(member, path, token=None, source=""):
     """The status of an answer over HTTPS; 0 without one."""
     trust = ssl.create_default_context(cafile="/etc/lockstep/tls/authority.pem")
-    with contextlib.closing(http.client.HTTPSConnection(f"10.0.0.{member}:7000", timeout=10, context=trust)) as connection:
+    connection = http.client.HTTPSConnection(f"10.0.0.{member}:7000", timeout=10, context=trust, source_address=(source, 0))
+    with contextlib.closing(connection):
         try:
             connection.request("GET", path, headers={"Authorization": f"Bearer {token}"} if token else {})
             return connection.getresponse().status
@@ -116,6 +117,9 @@ def check_founding(found, folder, others):
     with service("at first"), service("machine 2", 2, others[2]), service("machine 3", 3, others[3]):
         check(ask(1, "/v1/status") == 401, "it is closed before it is founded")
         secret = max(obey(found, folder).split() or [""], key=len)
+        admin = pathlib.Path("/etc/lockstep/secrets.env").read_text().split("ADMIN_TOKEN=")[1].strip()
+        answers = [ask(1, "/v1/members", admin, source) for source in ("10.0.0.1", "10.0.0.2")]
+        check(answers[0] == 200 and answers[1] in (401, 403), "the admin token works on the member's machine only", answers)
         for member in (1, 2, 3):
             check(until(lambda: ask(member, "/readyz") == 200), f"member {member} is ready")
             check(until(lambda: ask(member, "/v1/kv/shop/a", secret) == 404), "the token of the page reads its keys", secret)
