@@ -19,7 +19,8 @@ constexpr const char* exit_codes = R"(Exit codes:
   0   done
   1   no: the key is missing, nothing was swapped, the log or a backup is damaged,
       the audit trail was changed, a file that is to be made is there already,
-      an experiment found a flaw, another holds the lock, a position is too old
+      an experiment found a flaw, another holds the lock, a position is too old,
+      a server is not ready
   2   unknown: it may have taken effect, or may yet
   3   failed: no leader answered in time, and nothing was changed;
       of a status: nobody who answers knows a leader
@@ -59,7 +60,7 @@ Word command_line_of(Common& common) {
   const auto add = [&](std::vector<Word> words) {
     std::move(words.begin(), words.end(), std::back_inserter(program.words));
   };
-  add({status_word(common)});
+  add({status_word(common), ready_word(common)});
   add(key_words(common));
   add({list_word(common), watch_word(common), lock_word(common), tokens_word(common)});
   add(admin_words(common));

@@ -15,6 +15,7 @@ using command_line::Word;
 
 // All refer to `common`, which is set before they run.
 Word status_word(const Common& common);
+Word ready_word(const Common& common);
 std::vector<Word> key_words(const Common& common);  // get, put, delete, append, cas
 Word list_word(const Common& common);
 Word watch_word(const Common& common);

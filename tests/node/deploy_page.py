@@ -122,6 +122,8 @@ def check_founding(found, folder, others):
         check(answers[0] == 200 and answers[1] in (401, 403), "the admin token works on the member's machine only", answers)
         for member in (1, 2, 3):
             check(until(lambda: ask(member, "/readyz") == 200), f"member {member} is ready")
+            said = obey(f"lockstepctl --authority authority.pem --servers 10.0.0.{member}:7000 ready", folder)
+            check(said == f"https://10.0.0.{member}:7000: ready\n", "and lockstepctl says so, without a token", said)
             check(until(lambda: ask(member, "/v1/kv/shop/a", secret) == 404), "the token of the page reads its keys", secret)
             check((ask(member, "/v1/kv/bank", secret), ask(member, "/v1/kv/shop/a")) == (403, 401), "no others, and nobody without one")
 
