@@ -9,7 +9,7 @@ function(node_room name)
   add_library(lockstep_node_${name} STATIC ${sources})
   target_link_libraries(lockstep_node_${name} PUBLIC lockstep_asio nlohmann_json::nlohmann_json fmt::fmt ${ARGN})
   if(name STREQUAL config)
-    target_precompile_headers(lockstep_node_config PRIVATE ${CMAKE_SOURCE_DIR}/net/asio.hpp <nlohmann/json.hpp> <fmt/format.h>)
+    target_precompile_headers(lockstep_node_config PRIVATE ${PROJECT_SOURCE_DIR}/net/asio.hpp <nlohmann/json.hpp> <fmt/format.h>)
   else()
     target_precompile_headers(lockstep_node_${name} REUSE_FROM lockstep_node_config)
   endif()
@@ -30,7 +30,8 @@ node_room(membership lockstep_node_config lockstep_net_http lockstep_net_storage
 node_room(client lockstep_node_config lockstep_net_http lockstep_net_driver)
 node_room(gate lockstep_node_config lockstep_net_http OpenSSL::Crypto)
 node_room(kv lockstep_node_config lockstep_net_http lockstep_net_driver)
-node_room(server lockstep_node_config lockstep_node_gate lockstep_node_kv lockstep_node_membership lockstep_node_election lockstep_node_messages lockstep_node_files lockstep_node_metrics lockstep_node_start lockstep_node_dashboard lockstep_net_transport lockstep_net_storage
+node_room(traces lockstep_node_config lockstep_net_http lockstep_net_driver)
+node_room(server lockstep_node_config lockstep_node_traces lockstep_node_gate lockstep_node_kv lockstep_node_membership lockstep_node_election lockstep_node_messages lockstep_node_files lockstep_node_metrics lockstep_node_start lockstep_node_dashboard lockstep_net_transport lockstep_net_storage
           lockstep_net_http lockstep_net_driver)
 set_source_files_properties(server/version.cpp PROPERTIES COMPILE_DEFINITIONS
   "LOCKSTEP_VERSION=\"${PROJECT_VERSION}\";LOCKSTEP_COMMIT=\"${LOCKSTEP_COMMIT}\"")
@@ -56,7 +57,7 @@ room_sources(ctl ${CMAKE_CURRENT_SOURCE_DIR}/ctl)
 add_executable(lockstepctl ${ctl})
 target_link_libraries(lockstepctl PRIVATE lockstep_node_audit lockstep_node_client lockstep_node_config lockstep_node_keys lockstep_net_storage
                                           lockstep_command_line)
-target_precompile_headers(lockstepctl PRIVATE ${CMAKE_SOURCE_DIR}/net/asio.hpp <nlohmann/json.hpp> <fmt/format.h>)
+target_precompile_headers(lockstepctl PRIVATE ${PROJECT_SOURCE_DIR}/net/asio.hpp <nlohmann/json.hpp> <fmt/format.h>)
 compile_together(lockstepctl)
 compile_lightly(lockstepctl)
 set_target_properties(lockstepd lockstepctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

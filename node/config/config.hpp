@@ -81,6 +81,7 @@ struct Config {
   std::string admin_token;    // empty: the admin calls are refused
   bool admin_remote = false;  // admin calls from other machines, too
   bool enable_faults = false;
+  std::optional<Address> trace_collector;  // none: no spans are made
   net::Level log_level = net::Level::info;
   std::string log_format = "auto";  // json, text; auto: text on a terminal
 

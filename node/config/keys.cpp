@@ -111,6 +111,15 @@ Key monitor_key() {
           [](const Config& c) { return c.listen_monitor ? to_text(*c.listen_monitor) : "none"; }};
 }
 
+Key collector_key() {
+  return {"traces.collector", "HOST:PORT",
+          "takes the spans of requests with a traceparent, as OTLP over plain HTTP",
+          [](Config& c, const Value& v, Errors& e) {
+            take(v, parse_address(v), c.trace_collector.emplace(), e);
+          },
+          [](const Config& c) { return c.trace_collector ? to_text(*c.trace_collector) : "none"; }};
+}
+
 Key names_key() {
   return {"listen.names", "NAME,…",
           "further names by which clients ask the members, the same on every member; *: any",
@@ -338,6 +347,7 @@ const std::vector<Key> table{
     switch_key("admin.remote", of_node(&Config::admin_remote), "admin calls from other machines"),
     switch_key("enable_faults", of_node(&Config::enable_faults),
                "POST /v1/admin/faults and /v1/admin/vote_twice work"),
+    collector_key(),
     choice_key("log.level",
                {net::Level::debug, net::Level::info, net::Level::warning, net::Level::error},
                of_node(&Config::log_level), "the least severe lines that are written"),

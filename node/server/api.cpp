@@ -146,6 +146,7 @@ void Api::handle(Request&& request, net::HttpAnswer answer) {
     return answer(refused(404, "there is no " + request.path + "; GET /v1 lists what there is"));
   if (request.method == "OPTIONS") return answer(options(*call, verdict.front_end));
   if (!has_method(*call, request.method)) return answer(wrong_method(*call, request.path));
+  if (tracing_ != nullptr) tracing_->begin(*call, request, answer);
   // Sent on to the leader, a browser would call its origin "null" there, and be refused.
   if (verdict.front_end) request.query.emplace_back("forward", "1");
   if (awaits_naming(*call, request)) return hold(*call, std::move(request), answer);

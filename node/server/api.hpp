@@ -27,6 +27,7 @@
 #include "node/server/guests.hpp"
 #include "node/server/host.hpp"
 #include "node/server/leadership.hpp"
+#include "node/server/tracing.hpp"
 
 namespace lockstep::node {
 
@@ -45,6 +46,7 @@ class Api final : public Streams {
   void use_counters(std::function<net::HttpCounters()> counters) {
     counters_ = std::move(counters);
   }
+  void use_tracing(Tracing& tracing) { tracing_ = &tracing; }
   // When peers and clients begin to refuse this member's certificates, in seconds since 1970.
   void use_certificate_ends(const CertificateEnds& ends) { certificate_ends_ = ends; }
   // Goes on with what waits for the disk, a grant or the leader.
@@ -190,6 +192,7 @@ class Api final : public Streams {
   Access access_;
   Pause pause_;
   std::function<net::HttpCounters()> counters_;
+  Tracing* tracing_ = nullptr;  // null: no collector is named
   CertificateEnds certificate_ends_;
   bool retired_ = false;
   Instant started_;

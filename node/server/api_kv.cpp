@@ -206,6 +206,7 @@ void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
   std::optional<kv::Fence> fence;
   if (go_elsewhere(exchange) || !takes_fence(exchange, fence)) return;
   if (fence) operation = fenced(std::move(operation), *fence);
+  if (tracing_ != nullptr) tracing_->follow_write(request, show);
   const auto* once = request.header("idempotency-key");
   if (once == nullptr) return run(std::move(operation), answer, std::move(show));
   const auto parsed = parse_idempotency_key(*once);

@@ -130,6 +130,7 @@ std::string Api::metrics_text() const {
   host_.replication().add_metrics(out, host_.raft(), net::now());
   add_peers(out, host_);
   for (const auto& part : parts_) part->add_metrics(out);
+  if (tracing_ != nullptr) tracing_->add_metrics(out);
   out.metric("lockstep_wal_bytes", "gauge", "Bytes of the log on disk.");
   out.value(static_cast<double>(store_.bytes_on_disk()));
   out.metric("lockstep_wal_has_room", "gauge", "0 while the disk is full and no write is taken.");

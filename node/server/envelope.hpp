@@ -15,6 +15,7 @@
 #include "core/wire/codec.hpp"
 #include "core/wire/source.hpp"
 #include "node/guest/opinion.hpp"
+#include "node/traces/context.hpp"
 
 namespace lockstep::node {
 
@@ -77,8 +78,20 @@ struct Ping {
 
 using leadership::LeadsLog;  // from level 3 on
 
+// The entry at this index is the write of that span (tracing.hpp). From level 4 on.
+struct Traced {
+  TraceContext parent;
+  std::uint64_t index = 0;
+  static constexpr std::string_view name = "traced";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("parent", self.parent);
+    visit("index", self.index);
+  }
+  friend bool operator==(const Traced&, const Traced&) = default;
+};
+
 // On the wire an alternative is its place here: add at the end only.
-using Envelope = std::variant<raft::Message, Asked, Replied, Parcel, Poll, Ping, LeadsLog>;
+using Envelope = std::variant<raft::Message, Asked, Replied, Parcel, Poll, Ping, LeadsLog, Traced>;
 
 // A parcel without a copy of its message, which may be large.
 struct ParcelView {

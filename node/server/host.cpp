@@ -338,6 +338,7 @@ bool Host::deliver(NodeId from, std::string_view bytes) {
                                     std::move(replied.reply));
                         },
                         [&](LeadsLog) { on_leads_log_(from); },
+                        [&](const Traced& write) { on_traced_(write); },
                         [&](Ping ping) { pings_.hear(net::now(), from, ping); },
                         [&](Poll& poll) { on_poll_(from, std::move(poll)); }, [](const Parcel&) {}},
              *envelope);
@@ -367,9 +368,9 @@ void Host::send(NodeId to, Ping ping) {
   transport_.send(to, net::Channel::reliable, buffer_);
 }
 
-void Host::announce(LeadsLog word) {
+void Host::announce(const Envelope& word) {
   buffer_.clear();
-  wire::encode(Envelope(word), buffer_);
+  wire::encode(word, buffer_);
   for (const Member& member : members()) {
     if (member.id != config_.id) transport_.send(member.id, net::Channel::reliable, buffer_);
   }

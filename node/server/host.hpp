@@ -80,7 +80,8 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void send(NodeId to, Poll&& poll);
   void consent(raft::Consent step);
   // To all others, and from them.
-  void announce(LeadsLog word);
+  void announce(const Envelope& word);
+  void on_traced(std::function<void(const Traced&)> hear) { on_traced_ = std::move(hear); }
   void on_leads_log(std::function<void(NodeId from)> hear) { on_leads_log_ = std::move(hear); }
 
   [[nodiscard]] const kv::Replica& replica() const { return driver_.machine(); }
@@ -151,6 +152,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   std::map<Guest, Deliver> guests_;
   std::function<void(NodeId from, Poll&&)> on_poll_;
   std::function<void(NodeId from)> on_leads_log_ = [](NodeId) {};
+  std::function<void(const Traced&)> on_traced_ = [](const Traced&) {};
   net::Transport transport_;
   net::asio::steady_timer look_again_;  // whether there is a cluster, while it knows none
   net::asio::steady_timer dial_again_;  // elsewhere, whoever does not answer

@@ -121,6 +121,7 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
   had_terminal_ = !is_ignored(SIGHUP) && has_terminal();
   signals_.add(SIGHUP);
   api_.use_counters([this] { return http_.counters(); });
+  if (config.trace_collector) api_.use_tracing(tracing_.emplace(io_, config_, host_, log));
   if (!config.listen_monitor) return;
   monitor_.emplace(
       io_, monitor_options(*config.listen_monitor),
@@ -196,7 +197,9 @@ bool Node::end_of_burst() {
     std::this_thread::sleep_for(std::chrono::nanoseconds(std::exchange(pause_, {}).ns()));
   }
   log_.set_term(host_.raft().term().value());
+  if (tracing_) tracing_->look();
   host_.end_of_burst(loop_);
+  if (tracing_) tracing_->look();
   guests_.end_of_burst();
   if (leadership_) leadership_->end_of_burst();
   api_.end_of_burst();

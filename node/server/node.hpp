@@ -75,6 +75,7 @@ class Node {
   Host host_;
   Guests guests_;
   std::unique_ptr<Leadership> leadership_;  // where an election runs
+  std::optional<Tracing> tracing_;
   Api api_;
   net::HttpServer http_;
   std::optional<net::HttpServer> monitor_;
