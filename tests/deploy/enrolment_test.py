@@ -1,0 +1,96 @@
+#!/usr/bin/env python3
+"""What a machine in a cloud asks of its cluster, and does to its disk (node/deploy/member), case by case."""
+
+import pathlib
+import sys
+import tempfile
+import unittest
+import unittest.mock
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "node/deploy/member"))
+import disk  # noqa: E402
+from enrolment import entry, has_to_log_in, newest, next_change  # noqa: E402
+from system import NotYet, Wrong, run  # noqa: E402
+
+
+def wanted(*members):
+    return {n: f"10.0.0.{n}" for n in members}
+
+
+def view(voters, learners=(), lost=(), **more):
+    members = [entry(n, host) | {"role": "learner" if n in learners else "voter", "counts": n not in lost}
+               for n, host in wanted(*voters, *learners).items()]
+    return {"cluster_id": "a", "index": 1, "changing": False, "change": "done", "change_waits_for": None,
+            "members": members} | more
+
+
+class Enrolment(unittest.TestCase):
+    def test_the_latest_list_of_a_founded_cluster_counts(self):
+        self.assertIsNone(newest({1: view([1], cluster_id=None)}))
+        self.assertEqual(newest({1: view([1], index=7), 2: view([1], index=9), 3: view([], cluster_id=None, index=11)}),
+                         2)
+        self.assertRaises(Wrong, newest, {1: view([1]), 2: view([2], cluster_id="b")})
+
+    def test_a_newcomer_logs_in_and_one_that_lost_its_folder_does_not(self):
+        self.assertTrue(has_to_log_in(4, view([1, 2, 3])) and has_to_log_in(4, view([1, 2, 3], [4])))
+        self.assertFalse(has_to_log_in(3, view([1, 2, 3])) or has_to_log_in(3, view([1, 2], [3], lost=[3])))
+
+    def test_a_newcomer_takes_the_vote_of_one_that_is_gone_and_leaves_spares_alone(self):
+        self.assertEqual(next_change(4, wanted(1, 2, 4), view([1, 2, 3], [4, 9])), {"promote": [4], "remove": [3]})
+
+    def test_two_newcomers_vote_together(self):
+        self.assertRaisesRegex(NotYet, "5 have come", next_change, 4, wanted(1, 2, 3, 4, 5), view([1, 2, 3], [4]))
+        self.assertEqual(next_change(5, wanted(1, 2, 3, 4, 5), view([1, 2, 3], [4, 5])),
+                         {"promote": [4, 5], "remove": []})
+
+    def test_an_old_description_changes_no_voters(self):
+        self.assertIsNone(next_change(1, wanted(1, 2, 3), view([1, 2, 4])))
+        self.assertRaises(Wrong, next_change, 3, wanted(1, 2, 3), view([1, 2, 4]))
+        self.assertRaises(NotYet, next_change, 1, wanted(1, 2, 3), view([2, 4], [1], lost=[1]))
+        self.assertRaises(NotYet, next_change, 4, wanted(1, 2, 4), view([1, 2, 3], [4], changing=True))
+
+    def test_a_member_tells_its_address(self):
+        self.assertEqual(next_change(1, {1: "10.9.9.9"}, view([1, 2, 3])), {"address": [entry(1, "10.9.9.9")]})
+
+
+class Disk(unittest.TestCase):
+    """On a file, with the real blkid and mkfs; nothing is mounted."""
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.device, self.said = self.folder / "disk", []
+        for name in ("DATA", "FSTAB", "GUARD"):
+            self.enterContext(unittest.mock.patch.object(disk, name, self.folder / name))
+        self.enterContext(unittest.mock.patch.dict("os.environ", PATH="/usr/sbin:/usr/bin:/sbin:/bin"))
+        self.enterContext(unittest.mock.patch.object(disk, "run", self.run_or_note))
+        self.enterContext(unittest.mock.patch("shutil.chown"))
+        disk.DATA.mkdir()
+        disk.FSTAB.write_text("/dev/root / ext4 rw 0 1\n")
+        self.device.write_bytes(bytes(16 << 20))
+
+    def run_or_note(self, *words):
+        self.said.append(words[0])
+        return run(*words) if words[0] == "mkfs.ext4" else ""
+
+    def test_a_blank_disk_is_formatted_once(self):
+        for _ in range(3):
+            disk.mount_disk(self.device)
+        self.assertEqual((self.said.count("mkfs.ext4"), self.said.count("mount")), (1, 3))
+        self.assertEqual([line.split()[1] for line in disk.FSTAB.read_text().splitlines()], ["/", str(disk.DATA)])
+
+    def test_one_that_holds_something_else_is_left_alone(self):
+        self.device.chmod(0o600)
+        run("mkswap", self.device)
+        before = self.device.read_bytes()
+        self.assertRaisesRegex(Wrong, "holds swap", disk.mount_disk, self.device)
+        self.assertEqual(self.device.read_bytes(), before)
+
+    def test_files_are_not_hidden_and_a_disk_is_waited_for(self):
+        self.assertRaises(NotYet, disk.mount_disk, self.folder / "absent")
+        (disk.DATA / "segment-00000001").touch()
+        self.assertRaises(Wrong, disk.mount_disk, self.device)
+        self.assertNotIn("mount", self.said)
+
+
+if __name__ == "__main__":
+    unittest.main()
