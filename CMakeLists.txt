@@ -2,10 +2,10 @@ cmake_minimum_required(VERSION 3.25)
 project(lockstep VERSION 0.1.0 LANGUAGES CXX)
 
 option(LOCKSTEP_SIMGRID "Build the SimGrid fabric" ON)
-option(LOCKSTEP_NODE "Build the node: net, lockstepd, lockstepctl" ON)
-option(LOCKSTEP_TESTS "Build the tests" ON)
+option(LOCKSTEP_NODE "Build the node: net, lockstepd, lockstepctl" ${PROJECT_IS_TOP_LEVEL})
+option(LOCKSTEP_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 
-if(NOT CMAKE_BUILD_TYPE)
+if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 find_program(CCACHE ccache)
@@ -60,7 +60,7 @@ endfunction()
 # say of a failed check where this machine keeps its sources.
 add_library(lockstep_flags INTERFACE)
 target_compile_features(lockstep_flags INTERFACE cxx_std_20)
-set(ours -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
+set(ours -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ 12 sees overlapping copies in plain string concatenation (GCC bug 105651), and uninitialised
   # memory in optionals that hold nothing (GCC bug 80635).
@@ -68,9 +68,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # A twentieth of a compilation was the compiler's own collecting of garbage, which half a gigabyte makes rare.
   list(APPEND ours "SHELL:--param ggc-min-heapsize=524288")
 endif()
-target_compile_options(lockstep_flags INTERFACE "$<BUILD_INTERFACE:-Wall;-Wextra;-Wpedantic;-Wconversion;-Wshadow;-Werror=switch>"
-                                                -ffp-contract=off "$<BUILD_INTERFACE:${ours}>")
-target_include_directories(lockstep_flags INTERFACE $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}>
+if(PROJECT_IS_TOP_LEVEL)
+  set(warnings -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror=switch)
+endif()
+target_compile_options(lockstep_flags INTERFACE "$<BUILD_INTERFACE:${warnings}>" -ffp-contract=off "$<BUILD_INTERFACE:${ours}>")
+target_include_directories(lockstep_flags INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
                                                     $<INSTALL_INTERFACE:include/lockstep>)
 
 # A room is a library of the sources below its folder; tests stand beside what they test as *_test.cpp.
@@ -84,7 +86,7 @@ function(room_tests out folder)
   set(${out} ${sources} PARENT_SCOPE)
 endfunction()
 
-execute_process(COMMAND git describe --always --dirty --abbrev=12 --exclude=* WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
+execute_process(COMMAND git describe --always --dirty --abbrev=12 --exclude=* WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
                 OUTPUT_VARIABLE LOCKSTEP_COMMIT OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 if(NOT LOCKSTEP_COMMIT)
   set(LOCKSTEP_COMMIT unknown)
@@ -104,22 +106,13 @@ if(LOCKSTEP_TESTS)
   add_subdirectory(property_tests)
 endif()
 
-# For programs with protocols of their own in them (docs/porting.md): find_package(Lockstep), and link Lockstep::program.
-include(CMakePackageConfigHelpers)
-set(package lib/cmake/Lockstep)
-install(TARGETS lockstep_flags lockstep_core lockstep_command_line lockstep_sim lockstep_results lockstep_program
-        EXPORT Lockstep ARCHIVE DESTINATION lib/lockstep)
-set_target_properties(lockstep_program PROPERTIES EXPORT_NAME program)
-install(EXPORT Lockstep NAMESPACE Lockstep:: FILE LockstepTargets.cmake DESTINATION ${package})
-install(DIRECTORY core command_line sim DESTINATION include/lockstep
-        FILES_MATCHING PATTERN "*.hpp" PATTERN "*.ipp" PATTERN "*_for_tests*" EXCLUDE)
-write_basic_package_version_file(LockstepConfigVersion.cmake COMPATIBILITY SameMinorVersion)
-install(FILES tools/LockstepConfig.cmake ${CMAKE_CURRENT_BINARY_DIR}/LockstepConfigVersion.cmake DESTINATION ${package})
-install(TARGETS lockstep RUNTIME DESTINATION bin)
-if(LOCKSTEP_SIMGRID)
-  install(TARGETS lockstep-simgrid LIBRARY DESTINATION lib/lockstep)
-endif()
-if(LOCKSTEP_NODE)
-  install(TARGETS lockstepd lockstepctl lockstep-processes RUNTIME DESTINATION bin)
-  install(FILES clients/python/lockstep_client.py DESTINATION share/lockstep/python)
+# The same names for who takes this by FetchContent and by find_package.
+foreach(library core program)
+  add_library(Lockstep::${library} ALIAS lockstep_${library})
+  set_target_properties(lockstep_${library} PROPERTIES EXPORT_NAME ${library})
+endforeach()
+if(PROJECT_IS_TOP_LEVEL)
+  include(packaging/install.cmake)
+else()
+  set_property(DIRECTORY PROPERTY EXCLUDE_FROM_ALL ON)
 endif()

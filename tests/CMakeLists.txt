@@ -181,6 +181,10 @@ if(LOCKSTEP_NODE)
   add_test(NAME clients.python COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/clients/python_test.py
                                        $<TARGET_FILE_DIR:lockstepd>)
   set_tests_properties(clients.python PROPERTIES PROCESSORS 2 TIMEOUT 300)
+  add_test(NAME node.enrolment COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/deploy/enrolment_test.py)
+  # The short part of ./lockstep test deploy.
+  add_test(NAME packages COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/deploy/packages_test.py)
+  set_tests_properties(packages PROPERTIES RUN_SERIAL TRUE SKIP_RETURN_CODE 77 TIMEOUT 900)
   # Needs ../shared beside the checkout.
   add_test(NAME node.released COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/released_test.py
                                       $<TARGET_FILE_DIR:lockstepd>)

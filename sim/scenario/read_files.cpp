@@ -17,6 +17,12 @@ namespace {
 
 namespace fs = std::filesystem;
 
+// Where `cmake --install` has put them, seen from lib/lockstep/lockstep.
+fs::path installed_scenarios() {
+  std::error_code none;
+  return fs::read_symlink("/proc/self/exe", none).parent_path() / "../../share/lockstep/scenarios";
+}
+
 bool stays_below(const fs::path& name) {
   return name.is_relative() && !name.empty() &&
          std::find(name.begin(), name.end(), "..") == name.end();
@@ -103,7 +109,8 @@ std::optional<std::string> found_from(const std::string& wanted, const std::stri
   const fs::path folder = fs::path(file).parent_path();
   for (const fs::path& place :
        {folder / name_of_copy(wanted), folder / wanted, folder / ".." / wanted,
-        fs::path("scenarios") / wanted, fs::path(wanted), folder / "../.." / wanted}) {
+        fs::path("scenarios") / wanted, fs::path(wanted), folder / "../.." / wanted,
+        installed_scenarios() / wanted}) {
     std::error_code error;
     const fs::path candidate = place.lexically_normal();
     if (fs::is_regular_file(candidate, error)) return candidate.string();

@@ -25,6 +25,11 @@ DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "node/deploy"
 CONFIG = pathlib.Path("/etc/lockstep/lockstepd.json")
 SKIPPED = 77
 ROOTS = environment({"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"})
+# What the package does; `./lockstep test deploy` installs the real one.
+PACKAGE = """install -m 755 lockstepd lockstepctl /usr/local/bin/
+useradd --system --no-create-home --shell /usr/sbin/nologin lockstep
+install -d -m 755 /etc/lockstep /etc/lockstep/tls
+"""
 LAYERS = """
 set -e
 mount -t tmpfs tmpfs "$1"
@@ -46,8 +51,8 @@ def blocks(title):
 
 
 def obey(commands, folder, member=1):
-    """As a reader does it who is machine 1, where packages are installed already."""
-    text = re.sub(r"^apt-get .*\n", "", commands, flags=re.M)
+    """As a reader does it who is machine 1."""
+    text = re.sub(r"^apt-get .*\n", PACKAGE, commands, flags=re.M).replace("/usr/share/lockstep/", "")
     text = re.sub(r"\bnode-N\b", f"node-{member}", text).replace("--node N", f"--node {member}")
     said = subprocess.run(["sh", "-ec", text], cwd=folder, env=ROOTS, capture_output=True, text=True, timeout=60)
     check(said.returncode == 0, "the commands of the page work", (text, said.stdout, said.stderr))

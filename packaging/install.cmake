@@ -1,0 +1,46 @@
+# What `cmake --install` puts where. Each component is a Debian package (packaging/debian/rules).
+
+# A link at PLACE below the prefix.
+function(install_link place target component)
+  get_filename_component(folder ${place} DIRECTORY)
+  install(CODE "file(MAKE_DIRECTORY \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${folder}\")
+                file(CREATE_LINK ${target} \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${place}\" SYMBOLIC)
+                list(APPEND CMAKE_INSTALL_MANIFEST_FILES \"\${CMAKE_INSTALL_PREFIX}/${place}\")" COMPONENT ${component})
+endfunction()
+
+install(TARGETS lockstep RUNTIME DESTINATION lib/lockstep COMPONENT lockstep)
+install(PROGRAMS packaging/lockstep.sh DESTINATION share/lockstep RENAME lockstep COMPONENT lockstep)
+install_link(bin/lockstep ../share/lockstep/lockstep lockstep)
+install(PROGRAMS tools/study.sh DESTINATION share/lockstep/tools COMPONENT lockstep)
+install(DIRECTORY scenarios plots DESTINATION share/lockstep COMPONENT lockstep PATTERN __pycache__ EXCLUDE PATTERN .gitignore EXCLUDE)
+install(FILES README.md CITATION.cff DESTINATION share/doc/lockstep COMPONENT lockstep)
+install(DIRECTORY docs DESTINATION share/doc/lockstep COMPONENT lockstep)
+install_link(share/doc/lockstep/scenarios ../../lockstep/scenarios lockstep)
+if(LOCKSTEP_SIMGRID)
+  install(TARGETS lockstep-simgrid LIBRARY DESTINATION lib/lockstep COMPONENT lockstep)
+endif()
+
+if(LOCKSTEP_NODE)
+  install(TARGETS lockstep-processes RUNTIME DESTINATION lib/lockstep COMPONENT lockstep)
+  install(TARGETS lockstepd lockstepctl RUNTIME DESTINATION bin COMPONENT lockstep-node)
+  # lockstep-processes starts what lies beside it.
+  install_link(lib/lockstep/lockstepd ../../bin/lockstepd lockstep-node)
+  install(FILES clients/python/lockstep_client.py DESTINATION share/lockstep/python COMPONENT lockstep-node)
+  install(PROGRAMS node/deploy/make-certificates.sh DESTINATION share/lockstep COMPONENT lockstep-node)
+  install(FILES node/deploy/lockstepd.example.json DESTINATION share/lockstep COMPONENT lockstep-node)
+  install(DIRECTORY node/deploy/monitoring DESTINATION share/lockstep COMPONENT lockstep-node)
+  install(DIRECTORY node/deploy/member DESTINATION share/lockstep COMPONENT lockstep-node USE_SOURCE_PERMISSIONS
+          FILES_MATCHING PATTERN "*.py" PATTERN __pycache__ EXCLUDE)
+endif()
+
+# For programs with protocols of their own in them (docs/porting.md): find_package(Lockstep), and link Lockstep::program.
+include(CMakePackageConfigHelpers)
+set(package lib/cmake/Lockstep)
+install(TARGETS lockstep_flags lockstep_core lockstep_command_line lockstep_sim lockstep_results lockstep_program
+        EXPORT Lockstep ARCHIVE DESTINATION lib/lockstep COMPONENT lockstep-dev)
+install(EXPORT Lockstep NAMESPACE Lockstep:: FILE LockstepTargets.cmake DESTINATION ${package} COMPONENT lockstep-dev)
+install(DIRECTORY core command_line sim DESTINATION include/lockstep COMPONENT lockstep-dev
+        FILES_MATCHING PATTERN "*.hpp" PATTERN "*.ipp" PATTERN "*_for_tests*" EXCLUDE)
+write_basic_package_version_file(LockstepConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+install(FILES tools/LockstepConfig.cmake ${CMAKE_CURRENT_BINARY_DIR}/LockstepConfigVersion.cmake DESTINATION ${package}
+        COMPONENT lockstep-dev)

@@ -1,0 +1,58 @@
+#!/usr/bin/env bash
+# `lockstep` where it is installed: the words of ./lockstep that need no checkout. It lies in share/lockstep, beside
+# scenarios and plots; the programs lie in lib/lockstep and bin.
+set -uo pipefail
+
+share=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")") || exit 70
+prefix=${share%/*/*}
+program=$prefix/lib/lockstep/lockstep
+
+refuse() {
+  printf 'lockstep: %s\n' "$2" >&2
+  exit "$1"
+}
+
+needs_node() { [[ -x $prefix/bin/lockstepd ]] || refuse 70 'this takes real nodes; install the package lockstep-node'; }
+
+# The stories that came along are called as in a checkout, unless this folder has a file of that name.
+words=()
+for word in "$@"; do
+  if [[ $word == scenarios/* && ! -e $word && -e $share/$word && ${words[*]: -1} != --out ]]; then word=$share/$word; fi
+  words+=("$word")
+done
+set -- "${words[@]}"
+
+case ${1:-} in
+  help | -h | --help)
+    "$program" --help | sed '/^Words, each/a\
+  demo                      A Raft leader is cut off: the story, the verdict, and a report.\
+  plot                      Draw a figure.\
+  study                     From a question to its figure.'
+    ;;
+  demo) exec "$program" run "$share/scenarios/raft/leader_partitioned.json" --fabric simgrid "${@:2}" ;;
+  list)
+    if (($# == 1)) && [[ ! -d scenarios ]]; then cd -- "$share" || exit 70; fi
+    exec "$program" "$@"
+    ;;
+  plot)
+    # Debian's packages belong to Debian's Python. -P: a folder "plots" of the caller is not ours.
+    PATH=/usr/bin:$PATH
+    python3 -c 'import importlib.util as u, sys; sys.exit(not all(map(u.find_spec, sys.argv[1:])))' \
+      matplotlib pandas scipy 2>/dev/null ||
+      refuse 70 'figures take Python; apt-get install python3-matplotlib python3-pandas python3-scipy'
+    PYTHONPATH=$share exec python3 -B -P -m plots "$@"
+    ;;
+  study) exec "$share/tools/study.sh" "${@:2}" ;;
+  node | ctl)
+    needs_node
+    exec "$prefix/bin/lockstep${1/node/d}" "${@:2}"
+    ;;
+  --completion) exec "$program" "$@" demo plot study node ctl ;;
+  test | new | install | package | mutants | reproduce) refuse 64 "$1 works on the sources; say ./lockstep $1 in a checkout" ;;
+  *)
+    [[ ! "${1:-} ${2:-}" =~ ^bench\ (node|files|sharing|watches|lasting)$ ]] ||
+      refuse 64 "bench $2 is not installed; say ./lockstep bench $2 in a checkout"
+    [[ ! "$*" =~ --on[\ =]processes ]] || needs_node
+    exec "$program" "$@"
+    ;;
+esac

@@ -1,0 +1,74 @@
+#!/usr/bin/env python3
+"""The short part of `./lockstep test deploy`: the packages are built and unpacked, and their programs work outside of
+the checkout; a project takes the library from a git URL. It needs no root and no network."""
+
+import pathlib
+import re
+import shutil
+import sys
+import tempfile
+
+from support import ROOT, attempt, check, must, report
+
+SKIPPED = 77
+PROGRAM = """#include "core/wire/crc32c.hpp"
+int main() { return lockstep::wire::crc32c("123456789") == 0xE3069283 ? 0 : 1; }
+"""
+
+
+def check_packages(folder):
+    root, home = folder / "root", folder / "home"
+    packages = must(ROOT / "lockstep", "package", "--out", folder, cwd=folder).split()
+    check(sorted(name.split("_")[0] for name in packages) == ["lockstep", "lockstep-dev", "lockstep-node"], "three",
+          packages)
+    home.mkdir()
+
+    def unpack(name):
+        must("dpkg-deb", "--extract", next(folder.glob(f"{name}_*.deb")), root)
+
+    def lockstep(*words):
+        return attempt(root / "usr/bin/lockstep", *words, cwd=home)
+    unpack("lockstep")
+    check("verdict: pass" in lockstep("demo").stdout and list(home.glob("results/runs/**/report.html")),
+          "the demo leaves its report below the current folder")
+    story = lockstep("list").stdout.split()[0]
+    check(lockstep("validate", story).returncode == 0, "a story is called as the list has it", story)
+    (home / "mine.json").write_text((ROOT / "scenarios/lamport/paper_regions.json").read_text())
+    check(lockstep("validate", "mine.json").returncode == 0, "one's own finds the platforms")
+    check("failover" in lockstep("study").stdout, "the studies are there")
+    check("lockstep-node" in lockstep("run", story, "--on", "processes").stderr, "real nodes are another package")
+    check(lockstep("test").returncode == lockstep("no-such-word").returncode == 64, "what cannot be is refused")
+    unpack("lockstep-node")
+    check(lockstep("ctl", "--servers", "127.0.0.1:1", "ready").returncode == 1, "nobody is ready at port 1")
+    started = re.findall(r"^ExecStart=(?:/usr/bin/python3 -B )?(\S+)", "".join(
+        unit.read_text() for unit in root.glob("lib/systemd/system/*")), re.M)
+    check(len(started) == 2 and all((root / path[1:]).is_file() for path in started), "the units start what is there",
+          started)
+
+
+def check_fetch_content(folder):
+    """As docs/packages.md has it."""
+    lines = re.search(r"```cmake\n(.*?)```", (ROOT / "docs/packages.md").read_text(), re.S)[1]
+    (folder / "CMakeLists.txt").write_text(
+        f"cmake_minimum_required(VERSION 3.25)\nproject(mine CXX)\nadd_executable(mine main.cpp)\n{lines}")
+    (folder / "main.cpp").write_text(PROGRAM)
+    commit = must("git", "-C", ROOT, "rev-parse", "HEAD").strip()
+    must("cmake", "-S", folder, "-B", folder / "build", "-G", "Ninja", f"-DLOCKSTEP_URL=file://{ROOT}",
+         f"-DLOCKSTEP_COMMIT={commit}")
+    built = must("ninja", "-C", folder / "build", "-j2")
+    check(attempt(folder / "build/mine").returncode == 0, "a program has the core from a git URL")
+    check("lockstep_sim" not in built, "and builds no more than it links")
+
+
+def main():
+    if not shutil.which("dh") or not (ROOT / "build/lockstepd").exists() or not (ROOT / ".git").exists():
+        print("skipped: it takes debhelper, and a clone in which ./lockstep has built; ./lockstep test packages does")
+        return SKIPPED
+    for trial in (check_packages, check_fetch_content):
+        with tempfile.TemporaryDirectory(prefix="lockstep-packages-") as name:
+            trial(pathlib.Path(name))
+    return report()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
