@@ -1,0 +1,48 @@
+mock_provider "aws" {
+  source = "./tests/mocks"
+}
+
+variables {
+  package = "main.tf"
+}
+
+run "three_members" {
+  assert {
+    condition     = [for address in aws_eip.member : address.region] == ["us-east-2", "eu-west-1", "ap-northeast-1"]
+    error_message = "Each member stands in its region."
+  }
+  assert {
+    condition     = alltrue([for member in module.member : strcontains(yamldecode(member.start_up).bootcmd[0][4], "\"profile\":\"wan\"")])
+    error_message = "Between continents the default times would elect without end."
+  }
+  assert {
+    condition     = strcontains(module.member[1].start_up, "nvme-Amazon_Elastic_Block_Store_vol0123")
+    error_message = "The disk is found by its id, since the numbers of NVMe devices change."
+  }
+  assert {
+    condition     = length(module.member[1].start_up) < 16384
+    error_message = "AWS takes 16 KiB of user data."
+  }
+}
+
+run "without_machines_the_addresses_stay" {
+  variables {
+    running = false
+  }
+  assert {
+    condition     = length(output.addresses) == 3
+    error_message = "The members' logs name these addresses."
+  }
+}
+
+run "a_token_in_the_settings_is_refused" {
+  command = plan
+  module {
+    source = "../../modules/start_up"
+  }
+  variables {
+    fetch_package = []
+    member        = { id = 1, members = {}, hosts = [], disk = "", fetch_secret = [], settings = { admin = { token = "secret" } } }
+  }
+  expect_failures = [var.member]
+}

@@ -1,0 +1,142 @@
+# One member on Google Cloud: machine, disk, addresses and firewall. It is in no managed group, which would replace all
+# voters at once.
+
+data "google_compute_zones" "here" {
+  region = var.region
+}
+
+locals {
+  name    = "${var.name}-${var.id}"
+  address = var.members[var.id]
+}
+
+resource "google_compute_subnetwork" "member" {
+  name          = local.name
+  region        = var.region
+  network       = var.network
+  ip_cidr_range = "${cidrhost("${local.address}/24", 0)}/24"
+}
+
+resource "google_compute_address" "inside" {
+  name         = "${local.name}-inside"
+  region       = var.region
+  address_type = "INTERNAL"
+  subnetwork   = google_compute_subnetwork.member.id
+  address      = local.address
+}
+
+resource "google_compute_address" "outside" {
+  name   = local.name
+  region = var.region
+}
+
+resource "google_compute_firewall" "ports" {
+  for_each = {
+    peers = { ports = ["7000", "7100"], from = [for address in var.members : "${address}/32"] }
+    api   = { ports = ["7000"], from = var.clients }
+    # Google's load balancers and their health checks, and `gcloud compute ssh --tunnel-through-iap`.
+    balancer = { ports = ["7000", "7200"], from = ["130.211.0.0/22", "35.191.0.0/16"] }
+    ssh      = { ports = ["22"], from = ["35.235.240.0/20"] }
+  }
+  name          = "${local.name}-${each.key}"
+  network       = var.network
+  target_tags   = [local.name]
+  source_ranges = each.value.from
+  # Without a source a rule is for everybody.
+  disabled = length(each.value.from) == 0
+
+  allow {
+    protocol = "tcp"
+    ports    = each.value.ports
+  }
+}
+
+# A zone that the region gains moves nothing; another region is another disk.
+resource "google_compute_disk" "data" {
+  name = "${local.name}-data"
+  zone = data.google_compute_zones.here.names[var.id % length(data.google_compute_zones.here.names)]
+  type = "pd-ssd"
+  size = var.disk_gb
+
+  lifecycle {
+    ignore_changes       = [zone]
+    replace_triggered_by = [google_compute_address.outside.region]
+  }
+}
+
+module "start_up" {
+  source        = "../start_up"
+  fetch_package = ["gcloud", "storage", "cp", var.package]
+  member = {
+    id           = var.id
+    members      = var.members
+    hosts        = concat([google_compute_address.outside.address], var.hosts)
+    disk         = "/dev/disk/by-id/google-lockstep"
+    fetch_secret = ["gcloud", "secrets", "versions", "access", "latest", "--secret", var.secret]
+    settings     = var.settings
+  }
+}
+
+resource "google_compute_instance" "member" {
+  count        = var.running ? 1 : 0
+  name         = local.name
+  zone         = google_compute_disk.data.zone
+  machine_type = var.machine_type
+  tags         = [local.name]
+  # Debian's images here have no cloud-init. A change of this takes effect at the next boot; one of
+  # metadata_startup_script would replace the machine.
+  metadata = { startup-script = module.start_up.script }
+
+  boot_disk {
+    initialize_params {
+      image = "debian-cloud/debian-12"
+    }
+  }
+  attached_disk {
+    source      = google_compute_disk.data.id
+    device_name = "lockstep"
+  }
+  network_interface {
+    subnetwork = google_compute_subnetwork.member.id
+    network_ip = google_compute_address.inside.address
+    access_config {
+      nat_ip = google_compute_address.outside.address
+    }
+  }
+  service_account {
+    email  = var.service_account
+    scopes = ["cloud-platform"]
+  }
+
+  # These would stop or replace all machines in one apply. They count for the next machine, by -replace.
+  lifecycle {
+    ignore_changes = [boot_disk, machine_type]
+  }
+}
+
+# For a load balancer. A machine that is deleted leaves the group, and the next one of its name has to enter it.
+resource "google_compute_network_endpoint_group" "member" {
+  name         = local.name
+  zone         = google_compute_disk.data.zone
+  network      = var.network
+  subnetwork   = google_compute_subnetwork.member.id
+  default_port = 7000
+
+  # The balancer lets go of it before it is deleted.
+  lifecycle {
+    create_before_destroy = true
+  }
+}
+
+resource "google_compute_network_endpoint" "member" {
+  count                  = var.running ? 1 : 0
+  network_endpoint_group = google_compute_network_endpoint_group.member.name
+  zone                   = google_compute_disk.data.zone
+  instance               = google_compute_instance.member[0].name
+  ip_address             = local.address
+  port                   = 7000
+
+  lifecycle {
+    replace_triggered_by = [google_compute_instance.member[count.index].instance_id]
+  }
+}

@@ -1,0 +1,69 @@
+variable "name" {
+  description = "Of the cluster; the machine is NAME-ID."
+  type        = string
+}
+
+variable "id" {
+  description = "Of this member."
+  type        = number
+}
+
+variable "region" {
+  description = "Where it stands."
+  type        = string
+}
+
+variable "members" {
+  description = "By id, the address at which the others reach each member."
+  type        = map(string)
+}
+
+variable "clients" {
+  description = "Networks that may reach the API."
+  type        = list(string)
+}
+
+variable "hosts" {
+  description = "Further names and addresses by which clients ask, for the certificate."
+  type        = list(string)
+}
+
+variable "running" {
+  description = "false: there is no machine; disk and address stay."
+  type        = bool
+}
+
+variable "machine_type" {
+  description = "A third of its memory is what the store can hold."
+  type        = string
+}
+
+variable "disk_gb" {
+  description = "Of the data disk; a quarter is what the store can hold."
+  type        = number
+}
+
+variable "settings" {
+  description = "Further keys of lockstepd.json."
+  type        = any
+}
+
+variable "network" {
+  description = "The cluster's, in which this member gets a subnetwork."
+  type        = string
+}
+
+variable "service_account" {
+  description = "Which may read package and secret."
+  type        = string
+}
+
+variable "package" {
+  description = "gs://BUCKET/OBJECT of the package lockstep-node."
+  type        = string
+}
+
+variable "secret" {
+  description = "Its name in the project's Secret Manager."
+  type        = string
+}
