@@ -1,0 +1,14 @@
+# Of ./lockstep package --image, in a registry of yours.
+image: ""
+# Odd. It counts when the cluster is founded, and the chart refuses another number afterwards.
+members: 3
+# The Secret with authority.pem, node-N.pem, node-N.key, first-token and admin-token; the release's name unless said.
+secret: ""
+# Of each member. A quarter of it, and a third of its memory, is what the store can hold.
+storage: 20Gi
+storageClass: ""
+memory: 2Gi
+# No two members stand where this label of nodes is alike; "": anywhere.
+apart: kubernetes.io/hostname
+# Further keys of the configuration, such as raft.profile: wan.
+settings: {}
