@@ -1,0 +1,156 @@
+"""Three machines of one's own: node/deploy/README.md by hand, an upgrade from the released version, and Ansible."""
+
+import json
+import lzma
+import re
+import shutil
+
+from machines import Machine
+from support import ROOT, LeftOut, Reader, blocks, check, must, need, package, script, wait_for
+
+PAGE = "node/deploy/README.md"
+RELEASED = ROOT.parent / "shared/released/f885ff7"
+CONFIG = "/etc/lockstep/lockstepd.json"
+
+
+def three_machines(folder):
+    machines = {n: Machine(folder / f"machines/kv-{n}").create([f"10.0.0.{n}"]) for n in (1, 2, 3)}
+    for machine in machines.values():
+        machine.boot()
+    return machines
+
+
+def give(machine, *files):
+    for file in files:
+        shutil.copy(file, machine.root / "srv")
+
+
+def is_ready(machine, member, scheme="https"):
+    return machine.attempt(f"curl --fail --insecure {scheme}://10.0.0.{member}:7000/readyz").returncode == 0
+
+
+def await_all(machines, scheme="https"):
+    wait_for("all members are ready", lambda: all(is_ready(one, n, scheme) for n, one in machines.items()))
+
+
+def step(number):
+    return re.search(rf"^{number}\. `(.*?)`", (ROOT / PAGE).read_text(), re.M)[1]
+
+
+def check_backup_and_restore(machines, login):
+    """All three folders are lost; docs/operating.md brings the keys back."""
+    backup, restore = blocks("docs/operating.md", "Back up and restore")
+    machines[1].run(f"{login}lockstepctl put kept 1\n{backup}lockstepctl put later 2\n"
+                    "chown lockstep /var/backups/monday")
+    for machine in machines.values():
+        machine.run("systemctl stop lockstepd; find /var/lib/lockstep -mindepth 1 -delete")
+    machines[1].run(f"{restore}systemctl start lockstepd")
+    wait_for("the restored member is ready", lambda: is_ready(machines[1], 1))
+    added = json.loads(machines[1].run(f"{login}lockstepctl --json members add " + " ".join(
+        f"{n}=10.0.0.{n}:7100/10.0.0.{n}:7000" for n in (2, 3))))
+    for one in added["join"]:
+        machines[one["id"]].run(f"echo LOCKSTEP_JOIN_KEY={one['key']} >>/etc/lockstep/secrets.env\n"
+                                "systemctl start lockstepd")
+    wait_for("three vote again", lambda: machines[1].run(f"{login}lockstepctl members").count(" voter\n") == 3)
+    check(machines[3].run(f"{login}lockstepctl list").split() == ["kept"], "what was backed up is there, and no more")
+
+
+def check_purge(machines):
+    left = "ls /var/lib/lockstep/segment-* /etc/lockstep/secrets.env"
+    machines[1].run(f"apt-get purge -y lockstep-node; {left}\n"
+                    "test ! -e /usr/bin/lockstepd -a ! -e /etc/default/lockstepd")
+    check(not is_ready(machines[1], 1), "a purge ends the node, and leaves its data")
+    machines[1].run("apt-get install -y ./lockstep-node_*.deb")
+    await_all(machines)
+    machines[2].run("echo lockstep-node lockstep-node/purge-data boolean true | debconf-set-selections\n"
+                    "apt-get purge -y lockstep-node")
+    check(machines[2].attempt("test -e /var/lib/lockstep -o -e /etc/lockstep").returncode == 1, "unless it is told")
+
+
+def check_three_machines(folder):
+    reader, machines = Reader(folder), three_machines(folder)
+    make, install, found = blocks(PAGE, "Three machines, step by step")
+    reader.follow(f"cd node/deploy\n{make}")
+    made = reader.checkout / "node/deploy/tls"
+    for n, machine in machines.items():
+        give(machine, package("lockstep-node"), made / "authority.pem", made / "secrets.env", *made.glob(f"node-{n}.*"))
+        installs, configures = install.replace("node-N", f"node-{n}").split("\n", 1)
+        machine.run(installs)
+        check(machine.run("systemctl start lockstepd; systemctl show --value -p ActiveState lockstepd") == "inactive\n",
+              "without a configuration the node does not start")
+        machine.run(f"{configures}sed -i 's/^  \"id\": 1/  \"id\": {n}/; s/node-1/node-{n}/' {CONFIG}")
+        machine.run(f"{step(2)}\n{step(3)}")
+    machines[1].run(found)
+    await_all(machines)
+    login = "".join(line for line in found.splitlines(True) if line.startswith("export"))
+    check("Client" in machines[1].run("python3 -c 'import lockstep_client; print(dir(lockstep_client))'"),
+          "Python has it")
+    check_backup_and_restore(machines, login)
+    machines[3].switch_off(in_order=False)
+    machines[3].boot()
+    await_all(machines)
+    check_purge(machines)
+
+
+def install_released(machine, member):
+    """As that version's own page has it."""
+    def released(name):
+        return must("git", "-C", ROOT, "show", f"{RELEASED.name}:node/deploy/{name}")
+    for program in ("lockstepd", "lockstepctl"):
+        (machine.root / "srv" / program).write_bytes(lzma.decompress((RELEASED / f"{program}.xz").read_bytes()))
+    for name in ("lockstepd.example.json", "lockstepd.service"):
+        (machine.root / "srv" / name).write_text(released(name))
+    machine.run(re.search(r"```sh\n(.*?)```", released("README.md"), re.S)[1] +
+                f"sed -i 's/^  \"id\": 1/  \"id\": {member}/' {CONFIG}\n"
+                "echo LOCKSTEP_ADMIN_TOKEN=of-this-trial >/etc/lockstep/secrets.env\n"
+                "systemctl daemon-reload && systemctl enable --now lockstepd")
+
+
+def check_upgrade(folder):
+    if not RELEASED.exists():
+        raise LeftOut("it takes the released programs, in ../shared/released")
+    machines = three_machines(folder)
+    for n, machine in machines.items():
+        install_released(machine, n)
+    await_all(machines, "http")
+    ctl = "lockstepctl --servers 10.0.0.1:7000,10.0.0.2:7000,10.0.0.3:7000"
+    machines[1].run(f"{ctl} put before-1 kept")
+    for n, machine in machines.items():
+        give(machine, package("lockstep-node"))
+        machine.run(blocks(PAGE, "Upgrades: one node at a time")[0])
+        await_all(machines, "http")
+        runs = machine.run("readlink /proc/$(systemctl show --value -p MainPID lockstepd)/exe")
+        check(runs == "/usr/bin/lockstepd\n", f"member {n} runs the package's program", runs)
+        machines[3].run(f"{ctl} put before-{n + 1} kept")
+    finish = f"{ctl} --token of-this-trial upgrade --finish"
+    wait_for("the leader's machine finishes it",
+             lambda: any(one.attempt(finish).returncode == 0 for one in machines.values()))
+    wait_for("the level is raised", lambda: "nothing to finish" in machines[1].run(f"{ctl} upgrade"))
+    check(machines[2].run(f"{ctl} list").split() == [f"before-{n}" for n in (1, 2, 3, 4)], "every write is there")
+    started = machines[1].run("systemctl show -p MainPID lockstepd")
+    machines[1].run("apt-get install -y --reinstall ./lockstep-node_*.deb")
+    check(machines[1].run("systemctl show -p MainPID lockstepd") != started, "a further package restarts the node")
+    machines[1].switch_off()
+    machines[1].boot()
+    await_all(machines, "http")
+
+
+def check_ansible(folder):
+    need("ansible-playbook")
+    reader = Reader(folder, ANSIBLE_SSH_PIPELINING="1", ANSIBLE_SSH_TRANSFER_METHOD="piped", ANSIBLE_REMOTE_USER="root")
+    machines = three_machines(folder)
+    # Its last two words are the host and the command.
+    script(reader.tools / "ssh", '#!/bin/bash\ncase ${@: -2:1} in\n' + "".join(
+        f'{one.name}) exec {" ".join(map(str, one.words("")))} "${{@: -1}}" ;;\n'
+        for one in machines.values()) + "esac\n")
+    install, change = blocks("node/deploy/ansible/README.md")
+    reader.follow(install)
+    await_all(machines)
+    said = reader.follow(change)
+    check(all('"warning"' in one.run(f"cat {CONFIG}") for one in machines.values()), "settings reach every member",
+          said)
+    check(reader.follow(change).count("changed=0") == 3, "said again, it changes nothing")
+    wrong = reader.attempt(change.replace("warning", "loud"))
+    check(wrong.returncode != 0 and "log.level" in wrong.stdout, "a wrong setting is refused", wrong.stdout[-800:])
+    check(not any("loud" in one.run(f"cat {CONFIG}") for one in machines.values()), "and is written nowhere")
+    await_all(machines)

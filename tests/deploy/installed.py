@@ -1,0 +1,52 @@
+"""The packages and the sources, as somebody takes them who has no checkout: docs/packages.md."""
+
+import shutil
+import sys
+
+from support import PACKAGES, ROOT, attempt, blocks, check, must, need
+
+PAGE = "docs/packages.md"
+
+
+def check_lintian(_):
+    said = attempt("lintian", "--allow-root", "--fail-on", "error", *sorted(PACKAGES.glob("*.deb")))
+    print(said.stdout, end="")
+    check(said.returncode == 0, "lintian finds no error", said.stderr)
+
+
+def check_bare_root(folder):
+    root = folder / "root"
+    must(ROOT / "packaging/debian_root.sh", root, "--variant=apt", timeout=1800)
+    for name in ("proc", "dev"):
+        must("mount", "--rbind", f"/{name}", root / name)
+    shutil.copy("/etc/hosts", root / "etc")
+    shutil.copytree(PACKAGES, root / "home/build/packages", ignore=shutil.ignore_patterns("*.tar"))
+    must(ROOT / "lockstep", "new", "my_ring", "--outside", root / "home/my_ring")
+    (root / "etc/apt/apt.conf.d/small").write_text('APT::Install-Recommends "false";\n')
+
+    def inside(commands):
+        return must("chroot", root, "env", "-i", "-C", "/home", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/tmp",
+                    "DEBIAN_FRONTEND=noninteractive", "bash", "-ec", commands, timeout=1800)
+    _, install = blocks(PAGE, "Debian packages")
+    said = inside(f"apt-get update\n{install}")
+    check(said.count("verdict: pass") == 2 and list(root.glob("home/results/runs/**/report.html")),
+          "the demo runs, and its results lie below the current folder", said[-1500:])
+    check("verdict: pass" in inside("lockstep run scenarios/raft/leader_partitioned.json --on processes"),
+          "a story runs on real nodes")
+    inside("apt-get install -y cmake make g++ doctest-dev man-db")
+    check("--servers" in inside("man lockstepctl") and "--seeds" in inside("man lockstep"), "the manual pages open")
+    built = inside("cd my_ring; cmake -S . -B build; cmake --build build -j2 --target lockstep\n"
+                   "build/lockstep run first.json")
+    check("verdict: pass" in built, "a protocol of one's own builds with lockstep-dev", built[-1500:])
+
+
+def check_alerts(_):
+    need("promtool")
+    print(must(sys.executable, "-B", ROOT / "tests/node/monitoring_test.py", ROOT / "build"), end="")
+    check(attempt("promtool", "check", "rules", ROOT / "node/deploy/monitoring/rules.yml").returncode == 0, "the rules")
+
+
+def check_sources(folder):
+    """What is committed, since a URL has nothing else."""
+    must("git", "clone", "--quiet", f"file://{ROOT}", folder / "clone")
+    check("verdict: pass" in must("./lockstep", "demo", cwd=folder / "clone", timeout=3600), "a clone builds its demo")
