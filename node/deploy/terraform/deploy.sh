@@ -65,7 +65,9 @@ apply
 
 fill_secret
 eval "$(output read_secret)" >"$work/secret"
-openssl x509 -in "$work/secret" -out authority.pem
+# Clients may be reading it.
+openssl x509 -in "$work/secret" -out authority.pem.new
+mv authority.pem.new authority.pem
 sed -n 's/^LOCKSTEP_ADMIN_TOKEN=/Authorization: Bearer /p' "$work/secret" >"$work/header"
 IFS=, read -ra servers <<<"$(output servers)"
 ids=$(output ids | tr , '\n' | sort -n | paste -sd,)
