@@ -6,6 +6,7 @@ import json
 import os
 import re
 import threading
+import time
 
 from cloud import real_terraform
 from experiments import SETTINGS, compare_with_simulator, delay_links
@@ -98,9 +99,26 @@ def check_boots(folder, machine):
              lambda: machine.attempt("curl -f http://127.0.0.1:7200/readyz").returncode == 0)
 
 
+def check_renewal(machine):
+    """Of a certificate that ends in 100 days; the trial stands in for the time that has gone by."""
+    own = "/etc/lockstep/tls/member.pem"
+    machine.run(f"openssl x509 -x509toreq -in {own} -key {own} -copy_extensions copyall |"
+                "openssl x509 -req -CA /cloud/secret -copy_extensions copyall -days 100 -out soon.pem\n"
+                f"openssl pkey -in {own} >>soon.pem; cat soon.pem >{own}; systemctl restart lockstepd")
+
+    def days_left():
+        said = machine.attempt("curl http://127.0.0.1:7200/metrics").stdout
+        end = re.search(r"^lockstep_certificate_end_time_seconds (\S+)", said, re.M)
+        return end and round((float(end[1]) - time.time()) / 86400)
+    check(days_left() == 100, "the node runs with a certificate that ends", days_left())
+    machine.run("systemctl start lockstep-member")
+    wait_for("it runs with a new one", lambda: days_left() == 825)
+
+
 def check_day_two(cloud, folder, reader, writer):
     machines = machines_in(folder)
     check_boots(folder, machines["m1"])
+    check_renewal(machines["m1"])
     disk = Disk(folder / "disk-2").uuid()
     reader.follow(blocks(f"{PAGES}/examples/{cloud}_three_regions/README.md", "Replace a machine")[0])
     check(Disk(folder / "disk-2").uuid() == disk and writer.voters() == [1, 2, 3],
@@ -116,6 +134,11 @@ def check_day_two(cloud, folder, reader, writer):
     reader.follow(blocks(f"{PAGES}/README.md", "A new member in the place of one")[0])
     check(writer.voters() == [1, 2, 4], "a new member takes the vote of a dead one by itself", writer.voters())
     check_boots_of_newcomer(machines_in(folder)["m4"])
+    if cloud == "aws":
+        first, second, new = REGIONS[cloud]
+        reader.follow(f"echo 'regions = {json.dumps([first, second, '', new, first, second])}' >more.auto.tfvars\n"
+                      "../../deploy.sh")
+        check(writer.voters() == [1, 2, 4, 5, 6], "two further regions make five members", writer.voters())
 
 
 def check_boots_of_newcomer(machine):
