@@ -11,15 +11,22 @@ if ((EUID != 0)); then
   complain 'the machines of this test are containers, which take root; say it with sudo'
   exit 64
 fi
+cd -- "$root" || exit 70
 take_lock
 for group in package image deploy; do install_packages "$group"; done
-# Debian has none of these, or starts a server with it. Without them the trials that need them are left out, and named.
+# Debian has none of these. Without them the trials that need them are left out, and named.
 if [[ ! -e $tools/complete ]] && command -v micromamba >/dev/null; then
   rm -rf -- "$tools"
-  run_step plain 'installing Terraform, Helm, Kubernetes and promtool from conda-forge' conda micromamba create --yes --prefix "$tools" \
+  run_step plain 'installing Terraform, Helm and Kubernetes from conda-forge' conda micromamba create --yes --prefix "$tools" \
     --override-channels --channel conda-forge terraform 'terraform-provider-google=7' 'terraform-provider-aws=6' \
-    kubernetes-helm kubernetes-client kubernetes-server prometheus || failed 'installing from conda-forge' conda 'micromamba create'
+    kubernetes-helm kubernetes-client kubernetes-server || failed 'installing from conda-forge' conda 'micromamba create'
   : >"$tools/complete"
+fi
+# Installed, the package would start a server.
+if [[ ! -x $root/build/deploy/prometheus/usr/bin/promtool ]]; then
+  run_step plain 'unpacking promtool' promtool "${build_env[@]}" sh -ec 'mkdir -p build/deploy && cd build/deploy
+    apt-get download prometheus; dpkg-deb --extract prometheus_*.deb prometheus; rm prometheus_*.deb' ||
+    failed 'unpacking promtool' promtool 'apt-get download prometheus'
 fi
 release_lock
 "$root/lockstep" package --image >/dev/null || exit

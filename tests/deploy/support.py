@@ -16,7 +16,7 @@ __all__ = ["check", "environment", "report", "until"]
 
 PACKAGES, CACHE = ROOT / "build/packages", ROOT / "build/deploy"
 TOOLS = CACHE / "tools"
-PATH = f"{ROOT / 'build'}:/usr/sbin:/usr/bin:/sbin:/bin:{TOOLS / 'bin'}:{os.environ['PATH']}"
+PATH = f"{ROOT / 'build'}:/usr/sbin:/usr/bin:/sbin:/bin:{TOOLS}/bin:{CACHE}/prometheus/usr/bin:{os.environ['PATH']}"
 
 
 class Failed(Exception):
