@@ -1,6 +1,7 @@
 #include "core/raft/log.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -85,11 +86,22 @@ void Log::drop_until(LogIndex base) {
   const auto count = static_cast<std::ptrdiff_t>(base.value() - base_.value());
   base_term_ = term_at(base);
   gone_ = end_of(base);
-  entries_.erase(entries_.begin(), entries_.begin() + count);
+  std::vector<Entry> kept(std::make_move_iterator(entries_.begin() + count),
+                          std::make_move_iterator(entries_.end()));
+  entries_.erase(entries_.begin() + count, entries_.end());
+  if (count > 0) dropped_ = std::move(entries_);
+  entries_ = std::move(kept);
   ends_.erase(ends_.begin(), ends_.begin() + count);
-  entries_.shrink_to_fit();
   ends_.shrink_to_fit();
   base_ = base;
+}
+
+void Log::free_some() {
+  constexpr std::size_t at_a_time = 1024;
+  if (dropped_.size() > at_a_time)
+    dropped_.resize(dropped_.size() - at_a_time);
+  else
+    dropped_ = std::vector<Entry>();
 }
 
 }  // namespace lockstep::raft

@@ -72,6 +72,10 @@ class Log {
   void truncate_from(LogIndex from);
   // The entries up to `base` go. REQUIRES: base() <= base, holds(base), they are committed.
   void drop_until(LogIndex base);
+  // Their memory goes some at a time, with each call of this: millions at once would silence a
+  // server for longer than an election timeout.
+  void free_some();
+  [[nodiscard]] std::size_t unfreed() const { return dropped_.size(); }
 
   // What was dropped before the base makes no difference.
   friend bool operator==(const Log& a, const Log& b) {
@@ -92,6 +96,7 @@ class Log {
   std::uint64_t gone_ = 0;  // end_of(base_)
   std::vector<Entry> entries_;
   std::vector<std::uint64_t> ends_;
+  std::vector<Entry> dropped_;  // and not freed yet
 };
 
 }  // namespace lockstep::raft

@@ -119,3 +119,18 @@ TEST_CASE("a log refuses what only a bug could ask") {
   CHECK_THROWS_AS(log.truncate_from(LogIndex(3)), CheckFailed);
   CHECK_NOTHROW(log.truncate_from(LogIndex(2)));
 }
+
+TEST_CASE("dropped entries are gone at once, and their memory a thousand at a time") {
+  Log log;
+  for (int i = 0; i < 2500; ++i) log.append(entry(Term(1), 4));
+  log.drop_until(LogIndex(2499));
+  Log rest(LogIndex(2499), Term(1));
+  rest.append(entry(Term(1), 4));
+  for (const std::size_t left : {2499U, 1475U, 451U, 0U, 0U}) {
+    CHECK(log.unfreed() == left);
+    CHECK(log == rest);
+    CHECK(log.total_bytes() == rest.total_bytes());
+    log.drop_until(log.base());
+    log.free_some();
+  }
+}

@@ -183,6 +183,7 @@ void Raft::settle(Turn& turn) {
 
 // Term, vote and entries that changed in a step go into one record.
 void Raft::finish(Turn& turn) {
+  if (log_.unfreed() > 0) log_.free_some();
   if (!turn.changed()) return;
   Persist<Record> persist;
   Record& record = persist.records.emplace_back();
