@@ -156,8 +156,11 @@ void Dial::write(Outbox& outbox, PeerStatus& status) {
   check(idle(), "one write at a time");
   status.sent_messages += outbox.take(out_, bytes_a_write);
   status.sent_bytes += out_.size();
+  // Where more waits, written() goes on with it after others have had their turn.
+  const std::size_t taken = outbox.empty() ? stream_->write_at_once(out_) : 0;
+  if (taken == out_.size()) return;
   writing_ = true;
-  stream_->write(out_, shared_from_this());
+  stream_->write(std::string_view(out_).substr(taken), shared_from_this());
 }
 
 void Dial::written(const ErrorCode& error) {

@@ -21,7 +21,7 @@ class Dial final : public StreamUser, public std::enable_shared_from_this<Dial> 
    public:
     virtual void connected(std::uint32_t protocol) = 0;
     virtual void older() = 0;  // the peer knows the oldest protocol only: dial again, with that
-    virtual void ready() = 0;  // a write is done, the next one may start
+    virtual void ready() = 0;  // a write that had to wait is done, the next one may start
     virtual void lost(Complaint why) = 0;
 
    protected:

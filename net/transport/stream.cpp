@@ -1,5 +1,7 @@
 #include "net/transport/stream.hpp"
 
+#include <sys/socket.h>
+
 #include <netinet/tcp.h>
 
 namespace lockstep::net {
@@ -25,6 +27,11 @@ class Plain final : public Stream {
     asio::async_write(
         socket_, asio::buffer(bytes.data(), bytes.size()),
         [user = std::move(user)](const ErrorCode& error, std::size_t) { user->written(error); });
+  }
+  std::size_t write_at_once(std::string_view bytes) override {
+    const ssize_t taken =
+        ::send(socket_.native_handle(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    return taken < 0 ? 0 : static_cast<std::size_t>(taken);
   }
   [[nodiscard]] std::optional<std::string> not_node(NodeId) const override { return std::nullopt; }
   [[nodiscard]] std::string explain(const ErrorCode& error) const override {

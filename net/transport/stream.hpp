@@ -39,6 +39,9 @@ class Stream {
   virtual void read_some(std::span<char> into, User user) = 0;
   // All of it; `bytes` stay where they are until written() says so.
   virtual void write(std::string_view bytes, User user) = 0;
+  // How many of them the kernel takes without waiting, which saves the answer its turn; may be 0.
+  // An error is left for write() to meet.
+  [[nodiscard]] virtual std::size_t write_at_once(std::string_view /*bytes*/) { return 0; }
   // Why the other side is not that node; only after opened() without an error.
   [[nodiscard]] virtual std::optional<std::string> not_node(NodeId id) const = 0;
   // For a log; more than error.message() where the stream knows more.
