@@ -22,10 +22,12 @@ EventLoop::EventLoop(asio::io_context& io, Duration patience, std::function<bool
 EventLoop::~EventLoop() { check(!other_.joinable(), "a loop ends before it is destroyed"); }
 
 void EventLoop::burst(bool patient) {
-  const std::size_t first = busy_     ? io_.poll_one()
-                            : patient ? io_.run_one()
-                                      : io_.run_one_for(chrono_of(patience_));
-  if (first != 0) go_on();
+  constexpr std::uint64_t between_looks = 8;  // bursts
+  if ((std::exchange(was_away_, false) || busy_) && io_.poll_one() != 0) {
+    go_on();
+  } else if (!busy_ && (patient ? io_.run_one() : io_.run_one_for(chrono_of(patience_))) != 0) {
+    if (++lonely_ < between_looks || lonely_ % between_looks == 0) go_on();
+  }
   busy_ = end_of_burst_();
 }
 
@@ -34,6 +36,7 @@ void EventLoop::go_on() {
   constexpr int glance = 64;  // handlers between two looks at the clock
   const Instant begun = now();
   for (int i = 1; io_.poll_one() != 0; ++i) {
+    lonely_ = 0;
     if (i % glance == 0 && now() - begun >= patience_) return;
   }
 }
@@ -79,6 +82,7 @@ void EventLoop::away(const std::function<void()>& work) {
   away_ = false;
   if (comes_) asio::post(io_, [] {});  // it may sleep
   work_.lock();
+  was_away_ = true;
   if (std::exchange(stood_in_, false)) asio::post(io_, [] {});
   if (failure) std::rethrow_exception(failure);
 }

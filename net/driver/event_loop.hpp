@@ -24,6 +24,8 @@ class EventLoop {
  public:
   // `end_of_burst` is called when no handler is ready, before the thread sleeps, and once in every
   // `patience` or so while there always is one; it says whether it left something to do at once.
+  // To see that none is ready takes a system call: where burst after burst had one handler, most go
+  // without that look, but not one for which something has come while the thread was away.
   EventLoop(asio::io_context& io, Duration patience, std::function<bool()> end_of_burst);
   ~EventLoop();
   EventLoop(const EventLoop&) = delete;
@@ -55,6 +57,8 @@ class EventLoop {
   std::atomic<bool> comes_{false};  // the other one wants to work, or does
   std::atomic<std::int64_t> away_since_{0};
   std::exception_ptr failure_;  // of the stand-in
+  std::uint64_t lonely_ = 0;    // bursts in a row that had one handler
+  bool was_away_ = false;       // at the end of the latest burst
   bool busy_ = false;           // end_of_burst left something to do
   std::mutex sleep_;
   std::condition_variable wake_;

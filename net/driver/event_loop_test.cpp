@@ -5,6 +5,7 @@
 #include <chrono>
 #include <stdexcept>
 #include <thread>
+#include <vector>
 
 #include "net/driver/alarm.hpp"
 
@@ -27,6 +28,37 @@ TEST_CASE("handlers run in bursts, and what end_of_burst leaves is gone back to 
   loop.run();
   CHECK(handled == 3);
   CHECK(bursts >= 5);
+}
+
+// How many handlers each burst has, when `first` bursts had one and then `crowd` come at once.
+std::vector<int> bursts_of_a_crowd(std::size_t first, int crowd, bool goes_away) {
+  asio::io_context io;
+  std::vector<int> sizes;
+  int handled = 0, waiting = 1;
+  const auto handler = [&] { ++handled, --waiting; };
+  EventLoop* self = nullptr;
+  const auto end_of_burst = [&] {
+    sizes.push_back(std::exchange(handled, 0));
+    if (sizes.size() <= first) waiting = sizes.size() < first ? 1 : crowd;
+    for (int i = 0; sizes.size() <= first && i < waiting; ++i) asio::post(io, handler);
+    if (goes_away && sizes.size() == first) self->away([] {});
+    if (waiting == 0) self->stop();
+    return false;
+  };
+  EventLoop loop(io, seconds(60), end_of_burst);
+  self = &loop;
+  asio::post(io, handler);
+  loop.run();
+  return {sizes.begin() + static_cast<std::ptrdiff_t>(first), sizes.end()};
+}
+
+TEST_CASE(
+    "after bursts of one handler a crowd is noticed within eight, and at once if it came "
+    "meanwhile") {
+  CHECK(bursts_of_a_crowd(7, 20, false) == std::vector{20});
+  CHECK(bursts_of_a_crowd(8, 20, false) == std::vector{1, 1, 1, 1, 1, 1, 1, 13});
+  CHECK(bursts_of_a_crowd(21, 20, false) == std::vector{1, 1, 18});
+  CHECK(bursts_of_a_crowd(8, 20, true) == std::vector{20});
 }
 
 TEST_CASE("handlers that never end do not keep the end of a burst away") {
