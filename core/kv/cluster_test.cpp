@@ -33,7 +33,6 @@ class Small {
       : weather_(weather), random_(seed), disks_(servers), epochs_(servers), asked_(servers) {
     for (std::uint32_t n = 1; n <= servers; ++n) members_.emplace_back(n);
     for (std::uint32_t n = 0; n < servers; ++n) {
-      servers_.push_back(make(n));
       start(n);
     }
     for (std::uint32_t c = 0; c < clients; ++c) {
@@ -54,7 +53,6 @@ class Small {
       item.mapped()();
       if (weather_.crashes_per_mille > 0 && random_.chance({weather_.crashes_per_mille, 1000})) {
         const auto n = static_cast<std::uint32_t>(random_.below(servers_.size()));
-        servers_[n] = make(n);
         ++epochs_[n];
         asked_[n] = 0;
         start(n);
@@ -67,17 +65,33 @@ class Small {
   std::vector<Replica>& servers() { return servers_; }
   std::vector<Client>& clients() { return clients_; }
   std::map<RequestId, ClientReply> answers;
+  int put_off = 0;  // steps after which a twin had applied less
 
  private:
   using NodeEvent = Event<Replica::Alphabet>;
   using ClientEvent = Event<Client::Alphabet>;
 
-  Replica make(std::uint32_t n) {
+  void start(std::uint32_t n) {
     Config config;
     config.sessions = weather_.sessions;
-    return Replica(NodeId(n + 1), members_, config, random_.next());
+    const std::uint64_t seed = random_.next();
+    for (auto* const all : {&servers_, &twins_}) {
+      config.acknowledges_first = all == &twins_;
+      const Replica made(NodeId(n + 1), members_, config, seed);
+      all->resize(std::max<std::size_t>(all->size(), n + 1), made);
+      (*all)[n] = made;
+    }
+    step_server(n, Started<raft::Record>{disks_[n]});
   }
-  void start(std::uint32_t n) { step_server(n, Started<raft::Record>{disks_[n]}); }
+  void step_twin(std::uint32_t n, const NodeEvent& event, const Replica::Out& expected) {
+    Replica::Out out;
+    twins_[n].step(now_, event, out);
+    CHECK(out == expected);
+    if (twins_[n].applied() < servers_[n].applied())
+      ++put_off;
+    else
+      CHECK(twins_[n].store() == servers_[n].store());
+  }
   void at(Instant when, auto what) { agenda_.emplace(std::tuple(when, ++order_), std::move(what)); }
   void travel(auto arrive) {
     if (random_.chance(weather_.loss)) return;
@@ -88,6 +102,7 @@ class Small {
   void step_server(std::uint32_t n, NodeEvent event) {
     Effects<Replica::Alphabet> out;
     servers_[n].step(now_, event, out);
+    step_twin(n, event, out);
     const auto life = epochs_[n];
     for (auto& effect : out) {
       std::visit(
@@ -166,6 +181,7 @@ class Small {
   std::vector<std::uint32_t> epochs_;
   std::vector<std::uint64_t> asked_;  // records to persist in this life
   std::vector<Replica> servers_;
+  std::vector<Replica> twins_;  // acknowledge first, and do nothing else differently
   std::vector<Client> clients_;
 };
 
@@ -183,6 +199,7 @@ std::map<std::string, int> append_in(Weather weather, std::uint64_t seed) {
   cluster.calm();
   cluster.run_for(seconds(30));
   CHECK(cluster.answers.size() == 3 * rounds);
+  CHECK(cluster.put_off > 0);
   for (const auto& [id, reply] : cluster.answers) {
     CHECK(reply == ClientReply(Finished{Done{}}));
   }

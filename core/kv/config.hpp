@@ -36,6 +36,9 @@ struct Config {
   Duration session_idle = usual_session_idle;
   std::uint64_t max_answer_bytes = 64 * 1024 * 1024;
   std::uint64_t watch_bytes = 16 * 1024 * 1024;  // of the latest changes, kept for watches
+  // A follower applies what an append commits at the event after the Persisted of its entries, so
+  // that the leader does not wait for that. For a driver that then says Persisted once more.
+  bool acknowledges_first = false;
   friend bool operator==(const Config&, const Config&) = default;
 };
 

@@ -56,6 +56,8 @@ Replica::Replica(raft::Member self, const std::vector<NodeId>& members, Config c
 
 void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
   Asker asker;
+  const bool was_applied = applied_ == raft_.commit();
+  const raft::LogIndex last = raft_.log().last_index();
   if (backup_ && now >= backup_->asked + backup_patience) end_backup();
   std::visit(
       Overloaded{[&](const Received<raft::Message>& e) {
@@ -72,6 +74,9 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
       event);
   forward(asker, out);
   if (raft_.has_arrived()) take_snapshot();
+  if (config_.acknowledges_first &&
+      puts_off_applying(event, was_applied && last < raft_.log().last_index()))
+    return;
   if (applied_ != raft_.commit()) apply_committed(out);
   if (office_ != raft::Term{}) leave_office(out);
   if (reads_ready_) answer_reads(out);
@@ -243,6 +248,17 @@ Replica::PendingRead* Replica::waiting_read(RequestId round) {
       reads_.begin(), reads_.end(), round,
       [](const PendingRead& read, RequestId wanted) { return read.round < wanted; });
   return at != reads_.end() && at->round == round ? &*at : nullptr;
+}
+
+// Only where a step has nothing else left to do.
+bool Replica::puts_off_applying(const Event<Alphabet>& event, bool took_entries) {
+  const bool acknowledges =
+      std::exchange(put_off_, false) && std::holds_alternative<Persisted>(event);
+  if (applied_ == raft_.commit() || raft_.role() != raft::RoleName::follower ||
+      office_ != raft::Term{} || raft_.writes_snapshot())
+    return false;
+  put_off_ = took_entries;
+  return took_entries || acknowledges;
 }
 
 void Replica::apply_committed(Out& out) {

@@ -48,7 +48,8 @@ class Replica {
 
   [[nodiscard]] const raft::Raft& raft() const { return raft_; }
   [[nodiscard]] const Store& store() const { return store_; }
-  [[nodiscard]] raft::LogIndex applied() const { return applied_; }  // == raft().commit()
+  // == raft().commit(), but for Config::acknowledges_first.
+  [[nodiscard]] raft::LogIndex applied() const { return applied_; }
   [[nodiscard]] const Feed& feed() const { return feed_; }
   // What a read comes to in the store as it is here, however old that is. REQUIRES: is_read().
   [[nodiscard]] Result look(const Operation& read) const;
@@ -91,6 +92,7 @@ class Replica {
   void forward(const Asker& asker, Out& out);
   void hear(const Asker& asker, RequestId id, const raft::Reply& reply, Out& out);
   [[nodiscard]] PendingRead* waiting_read(RequestId round);
+  bool puts_off_applying(const Event<Alphabet>& event, bool took_entries);
   void apply_committed(Out& out);
   void leave_office(Out& out);
   void take_snapshot();
@@ -110,6 +112,7 @@ class Replica {
   raft::Term began_revisions_;   // in which it proposed that
   std::optional<Store> coming_;  // of a snapshot that is not whole yet
   raft::LogIndex applied_;
+  bool put_off_ = false;              // applying, by the latest step, which took entries
   raft::Term office_;                 // in which it took a write as the leader; 0: in none
   Underway underway_;                 // while it holds that office
   std::vector<PendingWrite> writes_;  // indices ascend, all above applied_

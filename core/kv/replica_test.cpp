@@ -327,6 +327,37 @@ TEST_CASE("a follower applies what the leader committed and answers nobody") {
   CHECK(server.replica.store().read("k") == Result(Found{"vw"}));
 }
 
+TEST_CASE(
+    "a follower that acknowledges first applies at the next event, or the one after its disk's") {
+  Config config;
+  config.acknowledges_first = true;
+  Replica replica(NodeId(1), all_three, config, 7);
+  const auto applied_after = [&](const Event<Replica::Alphabet>& event) {
+    Replica::Out out;
+    replica.step({}, event, out);
+    return replica.applied().value();
+  };
+  // Commits all that came before.
+  const auto append = [&](std::size_t entries) {
+    const raft::Log& log = replica.raft().log();
+    const raft::Entry noop{raft::Term(1), raft::EntryKind::noop, ""};
+    return Received<raft::Message>{NodeId(2), raft::AppendEntries{noop.term,
+                                                                  log.last_index(),
+                                                                  log.last_term(),
+                                                                  log.last_index(),
+                                                                  {},
+                                                                  std::vector(entries, noop)}};
+  };
+  CHECK(applied_after(Started<raft::Record>{}) == 0);
+  CHECK(applied_after(append(1)) == 0);
+  CHECK(applied_after(append(1)) == 0);
+  CHECK(applied_after(Persisted{RecordSeq(2)}) == 0);
+  CHECK(applied_after(Persisted{RecordSeq(2)}) == 1);
+  CHECK(applied_after(append(1)) == 1);
+  CHECK(applied_after(append(1)) == 3);
+  CHECK(applied_after(append(0)) == 4);
+}
+
 TEST_CASE("a restarted server has the store again once it learns what is committed") {
   Server server;
   server.lead();

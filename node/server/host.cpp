@@ -71,7 +71,7 @@ Duration silence_of(const kv::Config& config) {
 }
 
 kv::Config replica_config(kv::Config config, const Identity& identity) {
-  config.raft.asks_consent = true;
+  config.raft.asks_consent = config.acknowledges_first = true;
   // A full disk may not have taken the promise.
   if (identity.silence() < silence_of(config)) config.reads = kv::Reads::read_index;
   return config;
@@ -209,16 +209,20 @@ kv::RaiseLevel Host::naming() const {
 }
 
 void Host::end_of_burst(net::EventLoop& loop) {
-  look_at_disk();
   transport_.flush();
   replication_.look_at(raft(), net::now());
-  if (loop.is_away() || !disk_.has_work()) return;
+  if (!loop.is_away() && disk_.has_work()) write_log(loop);
+  look_at_disk();
+}
+
+void Host::write_log(net::EventLoop& loop) {
   auto batch = disk_.take();
   const Instant begun = net::now();
   const bool has_own = waiting_ > 0;
   if (has_own) {
     timings_.queue.add(begun - waiting_since_);
-    timings_.batch.add(microseconds(static_cast<std::int64_t>(std::exchange(waiting_, 0))));
+    latest_batch_ = std::exchange(waiting_, 0);
+    timings_.batch.add(microseconds(static_cast<std::int64_t>(latest_batch_)));
     idle_guard_.touch();
   }
   loop.away([&, delay = disk_delay_] {
@@ -230,6 +234,8 @@ void Host::end_of_burst(net::EventLoop& loop) {
   if (!has_own) return;
   timings_.sync.add(latest_sync_);
   driver_.persisted(RecordSeq(store_.durable()));
+  transport_.flush();  // a leader waits for it
+  if (replica().applied() < raft().commit()) driver_.persisted(RecordSeq(store_.durable()));
   store_.release(replica().released().value());
 }
 
@@ -446,6 +452,8 @@ void Host::send(NodeId to, raft::Message&& message) {
 }
 
 void Host::persist(std::vector<raft::Record>&& records) {
+  // While writes come one by one, no other is waited for: the followers' disks are the longest way.
+  if (waiting_ == 0 && latest_batch_ == 1 && leads()) transport_.flush();
   if (waiting_ == 0) waiting_since_ = net::now();
   for (const raft::Record& record : records) {
     buffer_.clear();

@@ -124,6 +124,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void hear(NodeId from, raft::Message&& message);
   void send(NodeId to, Ping ping);
   void hear_part(NodeId from);
+  void write_log(net::EventLoop& loop);
   void look_at_disk();
   [[nodiscard]] bool has_room() const { return store_.has_room(); }
   [[nodiscard]] net::Introductions introductions();
@@ -166,6 +167,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   std::string buffer_;
   Instant waiting_since_;  // of the first record that waits
   std::uint64_t waiting_ = 0;
+  std::uint64_t latest_batch_ = 0;  // so many went down together
   Duration disk_delay_, latest_sync_;
   std::atomic<std::uint64_t> capacity_ = UINT64_MAX;  // for all segments; unknown: no end
   enum class Room : std::uint8_t { ample, for_snapshot, none };
