@@ -162,7 +162,8 @@ class Loader {
     std::vector<std::uint32_t> ids;
     for (const Member& member : config.members) ids.push_back(member.id.value());
     if (std::find(ids.begin(), ids.end(), config.id.value()) == ids.end()) {
-      return fail("id", fmt::format("{} is not one of the members {}; add it there, or choose one",
+      return fail("id", fmt::format("{} is not one of the members {}; add it there, or choose one. "
+                                    "A member that joins has join in place of members",
                                     config.id.value(), fmt::join(ids, ", ")));
     }
     look_at_addresses();

@@ -1,6 +1,5 @@
 """Three machines of one's own: node/deploy/README.md by hand, an upgrade from the released version, and Ansible."""
 
-import json
 import lzma
 import re
 import shutil
@@ -37,22 +36,13 @@ def step(number):
     return re.search(rf"^{number}\. `(.*?)`", (ROOT / PAGE).read_text(), re.M)[1]
 
 
-def check_backup_and_restore(machines, login):
-    """All three folders are lost; docs/operating.md brings the keys back."""
-    backup, restore = blocks("docs/operating.md", "Back up and restore")
-    machines[1].run(f"{login}lockstepctl put kept 1\n{backup}lockstepctl put later 2\n"
-                    "chown lockstep /var/backups/monday")
-    for machine in machines.values():
-        machine.run("systemctl stop lockstepd; find /var/lib/lockstep -mindepth 1 -delete")
-    machines[1].run(f"{restore}systemctl start lockstepd")
-    wait_for("the restored member is ready", lambda: is_ready(machines[1], 1))
-    added = json.loads(machines[1].run(f"{login}lockstepctl --json members add " + " ".join(
-        f"{n}=10.0.0.{n}:7100/10.0.0.{n}:7000" for n in (2, 3))))
-    for one in added["join"]:
-        machines[one["id"]].run(f"echo LOCKSTEP_JOIN_KEY={one['key']} >>/etc/lockstep/secrets.env\n"
-                                "systemctl start lockstepd")
-    wait_for("three vote again", lambda: machines[1].run(f"{login}lockstepctl members").count(" voter\n") == 3)
-    check(machines[3].run(f"{login}lockstepctl list").split() == ["kept"], "what was backed up is there, and no more")
+def check_firewall(machines):
+    """The trial itself is at an address outside."""
+    def reaches(port):
+        return attempt("timeout", "2", "bash", "-c", f"</dev/tcp/10.0.0.1/{port}").returncode == 0
+    check(reaches(7000) and reaches(7100), "without rules anybody reaches both ports")
+    machines[1].run(f"systemctl start nftables\n{blocks(PAGE, 'Ports')[0]}")
+    check(not reaches(7000) and not reaches(7100) and is_ready(machines[2], 1), "with them only who is named")
 
 
 def check_purge(machines):
@@ -82,10 +72,9 @@ def check_three_machines(folder):
         machine.run(f"{step(2)}\n{step(3)}")
     machines[1].run(found)
     await_all(machines)
-    login = "".join(line for line in found.splitlines(True) if line.startswith("export"))
     check("Client" in machines[1].run("python3 -c 'import lockstep_client; print(dir(lockstep_client))'"),
           "Python has it")
-    check_backup_and_restore(machines, login)
+    check_firewall(machines)
     machines[3].switch_off(in_order=False)
     machines[3].boot()
     await_all(machines)

@@ -18,6 +18,7 @@ import tempfile
 import time
 
 import by_hand
+import day_two
 import in_a_cloud
 import in_containers
 import installed
@@ -28,6 +29,7 @@ from support import Failed, LeftOut, check, must, report
 CONNECTED = {"lintian": installed.check_lintian, "bare": installed.check_bare_root, "sources": installed.check_sources,
              "alerts": installed.check_alerts, "terraform": in_a_cloud.check_modules}
 APART = {"by_hand": by_hand.check_three_machines, "upgrade": by_hand.check_upgrade, "ansible": by_hand.check_ansible,
+         "day_two": day_two.check_day_two,
          "gcp": functools.partial(in_a_cloud.follow_pages, "gcp"),
          "aws": functools.partial(in_a_cloud.follow_pages, "aws"),
          "compose": in_containers.check_compose, "kubernetes": in_containers.check_chart}
