@@ -5,7 +5,7 @@ import re
 import shutil
 
 from machines import Machine
-from support import ROOT, LeftOut, Reader, blocks, check, must, need, package, script, wait_for
+from support import ROOT, LeftOut, Reader, attempt, blocks, check, must, need, package, script, wait_for
 
 PAGE = "node/deploy/README.md"
 RELEASED = ROOT.parent / "shared/released/f885ff7"
