@@ -11,6 +11,7 @@ import time
 from cloud import real_terraform
 from experiments import SETTINGS, compare_with_simulator, delay_links
 from machines import Disk, machines_in
+from replacements import check_script_replaces_nothing
 from support import ROOT, Reader, blocks, check, must, need, script, wait_for
 
 PAGES = "node/deploy/terraform"
@@ -27,6 +28,7 @@ def check_modules(folder):
             real_terraform("init")
             check("Warning" not in real_terraform("validate"), f"{cloud}: nothing is deprecated")
             check(re.search(r"Success! [1-9]", real_terraform("test")), f"{cloud}: its tests pass")
+        check_script_replaces_nothing(cloud, reader.checkout / PAGES)
 
 
 class Writer(threading.Thread):

@@ -1,0 +1,85 @@
+"""What a change of the start-up script replaces, as the clouds' own providers plan it. They plan from a state that
+mocks made, in a network namespace without any way out."""
+
+import contextlib
+import json
+import pathlib
+import re
+
+from cloud import TERRAFORM, real_terraform
+from support import check, must
+
+PROVIDERS = {
+    "gcp": ("google", 'access_token = "none"\nproject = "my-project"'),
+    "aws": ("aws", 'access_key = "none"\nsecret_key = "none"\nskip_credentials_validation = true\n'
+                   'skip_requesting_account_id = true\nskip_metadata_api_check = true')}
+# Google's provider asks who it is, and tries that for minutes unless the error is one that cannot pass.
+NO_WAY_OUT = {"HTTPS_PROXY": "http://127.0.0.1:99999"}
+# What would be asked of the cloud.
+LOOKED_UP = {"data.google_compute_zones.here.names": '["zone-a"]', "data.aws_ami.debian.id": '"ami-1"',
+             "data.aws_ec2_instance_type_offerings.zones.locations": '["zone-a"]'}
+# Mocks leave the providers' defaults out of the state, and for these that alone is a reason to replace.
+DEFAULTS = {'"google_compute_address" "outside"': 'address_type = "EXTERNAL"',
+            '"google_compute_network_endpoint_group" "member"': 'network_endpoint_type = "GCE_VM_IP_PORT"',
+            '"aws_iam_role" "member"': 'path = "/"', '"aws_iam_instance_profile" "member"': 'path = "/"',
+            '"aws_vpc" "member"': 'instance_tenancy = "default"', '"aws_subnet" "member"': "ipv6_native = false",
+            '"aws_security_group" "ports"': 'description = "Managed by Terraform"'}
+# What others write, and are surprised by: a pattern in the module, and what takes its place.
+MISTAKES = {"gcp": (r"metadata = \{ startup-script = (\S+) \}", r"metadata_startup_script = \1"),
+            "aws": (r"(  lifecycle \{\n    ignore_changes = \[ami, instance_type,) user_data,",
+                    r"  user_data_replace_on_change = true\n\1")}
+TEST = """
+mock_provider "{name}" {{
+  alias = "mocked"
+  source = "./tests/mocks"
+}}
+provider "{name}" {{
+  region = "{region}"
+  {login}
+}}
+variables {{
+  project = "my-project"
+  package = "main.tf"
+}}
+run "made" {{
+  providers = {{ {name} = {name}.mocked }}
+}}
+run "changed" {{
+  command = plan
+  plan_options {{ refresh = false }}
+  variables {{ settings = {{ log = {{ level = "debug" }} }} }}
+}}
+"""
+
+
+def make_offline(file):
+    text = re.sub(r"^data .*?^}\n", "", file.read_text(), flags=re.S | re.M)
+    for reference, value in LOOKED_UP.items():
+        text = text.replace(reference, value)
+    for resource, default in DEFAULTS.items():
+        text = text.replace(f"{resource} {{\n", f"{resource} {{\n  {default}\n")
+    file.write_text(text)
+
+
+def replaced_by_the_change():
+    said = must("unshare", "--net", "terraform", "test", "-json", "-verbose", "-filter=tests/change.tftest.hcl",
+                env=TERRAFORM | NO_WAY_OUT, timeout=300)
+    plan, = (line["test_plan"] for line in map(json.loads, said.splitlines()) if line["type"] == "test_plan")
+    return {one["address"]: one["change"].get("replace_paths") for one in plan["resource_changes"]
+            if "delete" in one["change"]["actions"]}
+
+
+def check_script_replaces_nothing(cloud, modules):
+    """`modules` is a copy of node/deploy/terraform, and is changed."""
+    module, (name, login) = modules / f"modules/{cloud}_member/main.tf", PROVIDERS[cloud]
+    make_offline(module)
+    with contextlib.chdir(modules / f"examples/{cloud}_three_regions"):
+        make_offline(pathlib.Path("main.tf"))
+        pathlib.Path("tests/change.tftest.hcl").write_text(TEST.format(name=name, login=login, region="us-east-2"))
+        real_terraform("init")
+        replaced = replaced_by_the_change()
+        check(not replaced, f"{cloud}: a change of the start-up script replaces nothing", replaced)
+        module.write_text(re.sub(*MISTAKES[cloud], module.read_text()))
+        replaced = replaced_by_the_change()
+        check(sum("_instance." in address for address in replaced) == 3,
+              f"{cloud}: with the usual mistake it replaces three machines", replaced)
