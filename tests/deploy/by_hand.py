@@ -43,6 +43,8 @@ def check_firewall(machines):
     check(reaches(7000) and reaches(7100), "without rules anybody reaches both ports")
     machines[1].run(f"systemctl start nftables\n{blocks(PAGE, 'Ports')[0]}")
     check(not reaches(7000) and not reaches(7100) and is_ready(machines[2], 1), "with them only who is named")
+    refused = machines[1].attempt("curl --max-time 2 http://127.0.0.1:7000/").returncode
+    check(refused == 7, "a machine still reaches its own loopback, where nobody listens here", refused)
 
 
 def check_purge(machines):
