@@ -8,7 +8,9 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
+#include <thread>
 
 #include "net/storage/blocks.hpp"
 
@@ -154,9 +156,10 @@ class RealFiles : public Files {
 
   // A file system that tells its disk of freed blocks (mounted with `discard`) holds up every sync
   // meanwhile, so they are freed in steps: once the name is gone for good, and if it was the only
-  // one.
+  // one. After each the disk is left to the others, or a write would wait for a step at each turn.
   void remove_durably(const std::string& folder, const std::string& name) override {
-    constexpr off_t step = 2 * 1024 * 1024;
+    constexpr off_t step = 512 * 1024;
+    constexpr std::chrono::nanoseconds longest_rest = std::chrono::milliseconds(2);
     const std::string path = folder + "/" + name;
     // Both first: without descriptors to spare nothing has changed.
     const int directory = descriptor(folder, O_RDONLY | O_DIRECTORY);
@@ -168,8 +171,11 @@ class RealFiles : public Files {
     struct stat is {};
     if (::fstat(number, &is) != 0) fail("fstat", path);
     for (off_t size = is.st_size - step; is.st_nlink == 0 && size > 0; size -= step) {
+      const auto begun = std::chrono::steady_clock::now();
       if (retried([&] { return ::ftruncate(number, size); }) != 0) fail("ftruncate", path);
       file.sync();
+      const std::chrono::nanoseconds took = std::chrono::steady_clock::now() - begun;
+      std::this_thread::sleep_for(std::min(2 * took, longest_rest));
     }
   }
 
