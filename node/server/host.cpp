@@ -209,6 +209,7 @@ kv::RaiseLevel Host::naming() const {
 }
 
 void Host::end_of_burst(net::EventLoop& loop) {
+  burst_requests_ = 0;
   transport_.flush();
   replication_.look_at(raft(), net::now());
   if (!loop.is_away() && disk_.has_work()) write_log(loop);
@@ -321,6 +322,9 @@ void Host::request(RequestId id, kv::Request&& request) {
     timings_.proposals += after.value() - before.value();
     proposed_.emplace_back(after, net::now());
   }
+  // In a long burst the followers work on its beginning while the rest is read.
+  constexpr std::uint32_t between_flushes = 24;
+  if (++burst_requests_ % between_flushes == 0) transport_.flush();
 }
 
 bool Host::deliver(NodeId from, std::string_view bytes) {
