@@ -78,8 +78,9 @@ LoadResult drive(const BenchCluster& cluster, std::uint16_t port, const Load& lo
   const std::string script = load.work == Work::list          ? wrk_script(page_calls(kind))
                              : load.work == Work::transaction ? wrk_script(transaction_calls(kind))
                                                               : wrk_script(kind, load.writes);
-  return run_wrk(fmt::format("{}://127.0.0.1:{}", kind == Kind::https ? "https" : "http", port),
-                 load.connections, for_seconds, script, folder);
+  const auto run = load.once_connected ? run_wrk_connected : run_wrk;
+  return run(fmt::format("{}://127.0.0.1:{}", kind == Kind::https ? "https" : "http", port),
+             load.connections, for_seconds, script, folder);
 }
 
 // A run in which the lead went elsewhere is done again: a follower sends redirects, which cost

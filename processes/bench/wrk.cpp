@@ -24,18 +24,45 @@ std::uint64_t count_of(const std::string& text, const char* pattern) {
   return std::regex_search(text, found, std::regex(pattern)) ? std::stoull(found[1]) : 0;
 }
 
+std::string output_of_wrk(const std::string& url, unsigned connections, unsigned seconds,
+                          const std::string& script, const std::string& folder) {
+  const std::string file = folder + "/load.lua";
+  std::ofstream(file) << script;
+  const Finished wrk =
+      run_tool({"wrk", "-t1", fmt::format("-c{}", connections), fmt::format("-d{}s", seconds),
+                "--timeout", "10s", "--latency", "-s", file, url});
+  return wrk.out + wrk.err;
+}
+
 }  // namespace
 
 bool wrk_is_installed() { return is_in_path("wrk"); }
 
 LoadResult run_wrk(const std::string& url, unsigned connections, unsigned seconds,
                    const std::string& script, const std::string& folder) {
-  const std::string file = folder + "/load.lua";
-  std::ofstream(file) << script;
-  const Finished wrk =
-      run_tool({"wrk", "-t1", fmt::format("-c{}", connections), fmt::format("-d{}s", seconds),
-                "--timeout", "10s", "--latency", "-s", file, url});
-  return parse_wrk(wrk.out + wrk.err);
+  return parse_wrk(output_of_wrk(url, connections, seconds, script, folder));
+}
+
+// A connection asks again when it is answered, and Lua's clock has whole seconds.
+LoadResult run_wrk_connected(const std::string& url, unsigned connections, unsigned seconds,
+                             const std::string& script, const std::string& folder) {
+  const std::string counting = fmt::format(R"(local ask, from, loader = request, os.time() + {}
+counted = 0
+request = function()
+  local second = os.time() - from
+  if second >= 0 and second < {} then counted = counted + 1 end
+  return ask()
+end
+setup = function(thread) loader = thread end
+done = function() print('Counted: ' .. loader:get('counted')) end
+)",
+                                           connect_seconds + 1, seconds);
+  const std::string output =
+      output_of_wrk(url, connections, connect_seconds + 1 + seconds, script + counting, folder);
+  LoadResult result = parse_wrk(output);
+  result.per_s = static_cast<double>(count_of(output, R"(Counted: (\d+))")) / seconds;
+  if (result.per_s == 0) throw std::runtime_error("wrk counted no answer: " + output);
+  return result;
 }
 
 LoadResult parse_wrk(std::string_view output) {
