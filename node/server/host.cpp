@@ -209,7 +209,7 @@ kv::RaiseLevel Host::naming() const {
 }
 
 void Host::end_of_burst(net::EventLoop& loop) {
-  burst_requests_ = 0;
+  if (burst_requests_ > 0) latest_requests_ = std::exchange(burst_requests_, 0);
   transport_.flush();
   replication_.look_at(raft(), net::now());
   if (!loop.is_away() && disk_.has_work()) write_log(loop);
@@ -322,9 +322,11 @@ void Host::request(RequestId id, kv::Request&& request) {
     timings_.proposals += after.value() - before.value();
     proposed_.emplace_back(after, net::now());
   }
-  // In a long burst the followers work on its beginning while the rest is read.
-  constexpr std::uint32_t between_flushes = 24;
-  if (++burst_requests_ % between_flushes == 0) transport_.flush();
+  // In a long burst the followers work on its beginning while the rest is read; and while requests
+  // come one by one, no other is waited for.
+  constexpr std::uint32_t between_flushes = 32;
+  if (++burst_requests_ % between_flushes == 0 || (burst_requests_ == 1 && latest_requests_ == 1))
+    transport_.flush();
 }
 
 bool Host::deliver(NodeId from, std::string_view bytes) {
@@ -405,6 +407,7 @@ void Host::hear(NodeId from, raft::Message&& message) {
   driver_.receive(from, std::move(message));
   timings_.step.add(net::now() - begun);
   ++timings_.steps;
+  if (is_heartbeat) transport_.flush();  // reads wait for the answer
   if (raft().configured_at() == raft::LogIndex()) name_members(begun);
 }
 

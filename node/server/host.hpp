@@ -168,7 +168,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   Instant waiting_since_;  // of the first record that waits
   std::uint64_t waiting_ = 0;
   std::uint64_t latest_batch_ = 0;  // so many went down together
-  std::uint32_t burst_requests_ = 0;
+  std::uint32_t burst_requests_ = 0, latest_requests_ = 0;  // of the latest burst that had any
   Duration disk_delay_, latest_sync_;
   std::atomic<std::uint64_t> capacity_ = UINT64_MAX;  // for all segments; unknown: no end
   enum class Room : std::uint8_t { ample, for_snapshot, none };
