@@ -9,10 +9,10 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "tests/ctl"), str(ROOT / "tests/node")]
-from cluster import environment, until  # noqa: E402
+from cluster import TOKEN, Cluster, Ctl, environment, until  # noqa: E402
 from node_test import check, report  # noqa: E402
 
-__all__ = ["check", "environment", "report", "until"]
+__all__ = ["TOKEN", "Cluster", "Ctl", "check", "environment", "report", "until"]
 
 PACKAGES, CACHE = ROOT / "build/packages", ROOT / "build/deploy"
 TOOLS = CACHE / "tools"

@@ -17,6 +17,7 @@ import sys
 import tempfile
 import time
 
+import arm64
 import by_hand
 import day_two
 import in_a_cloud
@@ -27,7 +28,7 @@ from support import Failed, LeftOut, check, must, report
 
 # These may fetch packages of Debian, or providers; the others have a network of their own, which leads nowhere else.
 CONNECTED = {"lintian": installed.check_lintian, "bare": installed.check_bare_root, "sources": installed.check_sources,
-             "alerts": installed.check_alerts, "terraform": in_a_cloud.check_modules}
+             "alerts": installed.check_alerts, "terraform": in_a_cloud.check_modules, "arm64": arm64.check_arm64}
 APART = {"by_hand": by_hand.check_three_machines, "upgrade": by_hand.check_upgrade, "ansible": by_hand.check_ansible,
          "day_two": day_two.check_day_two,
          "gcp": functools.partial(in_a_cloud.follow_pages, "gcp"),
