@@ -21,10 +21,13 @@ using namespace lockstep::kv;
 namespace {
 
 struct Weather {
-  Ratio loss, duplicate;
+  Ratio loss = {}, duplicate = {};
   Duration slowest = milliseconds(5);
   std::uint32_t crashes_per_mille = 0;  // a step
   bool sessions = true;
+  // Then the servers themselves acknowledge first, and have no twins: theirs would begin later. One
+  // hears nothing in every other second, and needs a snapshot afterwards.
+  bool snapshots = false;
 };
 
 class Small {
@@ -60,24 +63,35 @@ class Small {
     }
     now_ = end;
   }
-  void calm() { weather_ = {}; }
+  void calm() { weather_ = {.snapshots = weather_.snapshots}; }
+  // Snapshots take a log that names its members.
+  void name_members() {
+    for (std::uint32_t n = 0; n < servers_.size(); ++n)
+      step_server(n, Requested<Request>{unheard, NameMembers{raft::ClusterId(7), {}}});
+  }
 
   std::vector<Replica>& servers() { return servers_; }
   std::vector<Client>& clients() { return clients_; }
   std::map<RequestId, ClientReply> answers;
-  int put_off = 0;  // steps after which a twin had applied less
+  int put_off = 0;    // steps after which one that acknowledges first had applied less
+  int installed = 0;  // last parts of snapshots that were sent
 
  private:
+  static constexpr RequestId unheard{0};
   using NodeEvent = Event<Replica::Alphabet>;
   using ClientEvent = Event<Client::Alphabet>;
 
   void start(std::uint32_t n) {
     Config config;
     config.sessions = weather_.sessions;
+    config.raft.snapshot_bytes = 200;
+    config.snapshot_part_bytes = 64;
     const std::uint64_t seed = random_.next();
+    const raft::Member self{NodeId(n + 1), raft::FolderId(n + 1)};
     for (auto* const all : {&servers_, &twins_}) {
-      config.acknowledges_first = all == &twins_;
-      const Replica made(NodeId(n + 1), members_, config, seed);
+      config.acknowledges_first = all == &twins_ || weather_.snapshots;
+      const Replica made = weather_.snapshots ? Replica(self, members_, config, seed)
+                                              : Replica(self.node, members_, config, seed);
       all->resize(std::max<std::size_t>(all->size(), n + 1), made);
       (*all)[n] = made;
     }
@@ -87,10 +101,16 @@ class Small {
     Replica::Out out;
     twins_[n].step(now_, event, out);
     CHECK(out == expected);
+    CHECK(servers_[n].applied() == servers_[n].raft().commit());
     if (twins_[n].applied() < servers_[n].applied())
       ++put_off;
     else
       CHECK(twins_[n].store() == servers_[n].store());
+  }
+  void compare_with_others(const Replica& server) {
+    if (server.applied() < server.raft().commit()) ++put_off;
+    const Data& data = server.store().data();
+    CHECK(data_after_.emplace(server.applied(), data).first->second == data);
   }
   void at(Instant when, auto what) { agenda_.emplace(std::tuple(when, ++order_), std::move(what)); }
   void travel(auto arrive) {
@@ -102,12 +122,19 @@ class Small {
   void step_server(std::uint32_t n, NodeEvent event) {
     Effects<Replica::Alphabet> out;
     servers_[n].step(now_, event, out);
-    step_twin(n, event, out);
+    if (weather_.snapshots)
+      compare_with_others(servers_[n]);
+    else
+      step_twin(n, event, out);
     const auto life = epochs_[n];
     for (auto& effect : out) {
       std::visit(
           Overloaded{[&](Send<raft::Message>& send) {
                        const auto to = send.to.value() - 1;
+                       if (weather_.snapshots && to == 0 && now_.ns() / 1'000'000'000 % 2 == 1)
+                         return;
+                       const raft::SnapshotPart* const part = raft::part_in(send.message);
+                       if (part != nullptr && part->last) ++installed;
                        travel([this, n, to, message = wire_trip(send.message)] {
                          step_server(to, Received<raft::Message>{NodeId(n + 1), message});
                        });
@@ -126,6 +153,7 @@ class Small {
                        });
                      },
                      [&](Answer<Reply>& answer) {
+                       if (answer.id == unheard) return;
                        const auto c = static_cast<std::uint32_t>(answer.id.value() >> 40);
                        travel([this, n, c, reply = wire_trip(answer.reply)] {
                          step_client(c, Received<Client::Alphabet::Message>{NodeId(n + 1), reply});
@@ -134,7 +162,6 @@ class Small {
                      [](auto&) {}},
           effect);
     }
-    CHECK(servers_[n].applied() == servers_[n].raft().commit());
   }
   void step_client(std::uint32_t c, ClientEvent event) {
     Effects<Client::Alphabet> out;
@@ -183,6 +210,7 @@ class Small {
   std::vector<Replica> servers_;
   std::vector<Replica> twins_;  // acknowledge first, and do nothing else differently
   std::vector<Client> clients_;
+  std::map<raft::LogIndex, Data> data_after_;
 };
 
 // Every client appends "<client>.<n>;" to one key; how often each stands there in the end.
@@ -194,12 +222,14 @@ std::map<std::string, int> append_in(Weather weather, std::uint64_t seed) {
       const std::string mark = std::to_string(c) + "." + std::to_string(i) + ";";
       cluster.ask(c, RequestId(c * 1000 + i), Append{"k", mark});
     }
+    if (weather.snapshots) cluster.name_members();
     cluster.run_for(milliseconds(100));
   }
   cluster.calm();
   cluster.run_for(seconds(30));
   CHECK(cluster.answers.size() == 3 * rounds);
   CHECK(cluster.put_off > 0);
+  CHECK((cluster.installed > 0) == weather.snapshots);
   for (const auto& [id, reply] : cluster.answers) {
     CHECK(reply == ClientReply(Finished{Done{}}));
   }
@@ -236,6 +266,18 @@ TEST_CASE("loss, duplication and crashes do not make an append count twice") {
     CAPTURE(seed);
     const Weather storm{
         .loss = {1, 5}, .duplicate = {1, 5}, .slowest = milliseconds(80), .crashes_per_mille = 1};
+    CHECK(most(append_in(storm, seed)) == 1);
+  }
+}
+
+TEST_CASE("servers that acknowledge first agree after each entry while snapshots come and go") {
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    CAPTURE(seed);
+    const Weather storm{.loss = {1, 5},
+                        .duplicate = {1, 5},
+                        .slowest = milliseconds(20),
+                        .crashes_per_mille = 1,
+                        .snapshots = true};
     CHECK(most(append_in(storm, seed)) == 1);
   }
 }
