@@ -36,7 +36,7 @@ std::shared_ptr<SSL_CTX> make_context(const SSL_METHOD* method) {
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET);
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-  // An idle connection would hold 34 KiB otherwise.
+  // An idle connection would hold 34 KiB otherwise. A busy one takes this back (tls_session.cpp).
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
   // OpenSSL would ask for a passphrase on the terminal, and wait.
   SSL_CTX_set_default_passwd_cb(context, [](char*, int, int, void*) { return -1; });

@@ -3,12 +3,22 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include <atomic>
 #include <new>
 #include <utility>
 
 #include "net/http/tls_context.hpp"
 
 namespace lockstep::net {
+namespace {
+
+// OpenSSL frees a session's 34 KiB after each record, and allocates them for the next. Sessions
+// that have read this many keep theirs, as long as all of those hold less than 9 MiB.
+constexpr std::uint64_t records_of_busy = 64;
+constexpr int most_that_keep = 256;
+std::atomic<int> sessions_that_keep = 0;
+
+}  // namespace
 
 // OpenSSL's own memory BIOs copy once more, and keep the largest size that they ever had.
 struct TlsSession::Ends {
@@ -55,6 +65,17 @@ TlsSession::TlsSession(SSL_CTX& context, bool serves, const std::string& announc
   if (!announced.empty() && SSL_set_tlsext_host_name(ssl_.get(), announced.c_str()) != 1) fail();
 }
 
+TlsSession::~TlsSession() {
+  if (keeps_buffers_) --sessions_that_keep;
+}
+
+void TlsSession::keep_buffers() {
+  if (keeps_buffers_ || sessions_that_keep >= most_that_keep) return;
+  ++sessions_that_keep;
+  keeps_buffers_ = true;
+  SSL_clear_mode(ssl_.get(), SSL_MODE_RELEASE_BUFFERS);
+}
+
 std::size_t TlsSession::decrypt(std::string_view& records, std::span<char, largest_record> text,
                                 std::string& wire) {
   if (state_ == State::ended || state_ == State::failed) return 0;
@@ -65,6 +86,7 @@ std::size_t TlsSession::decrypt(std::string_view& records, std::span<char, large
   const int outcome = SSL_read_ex(ssl_.get(), text.data(), text.size(), &count);
   records = std::exchange(records_, {});
   if (state_ == State::greeting && SSL_is_init_finished(ssl_.get()) == 1) state_ = State::open;
+  if (outcome == 1 && ++records_read_ % records_of_busy == 0) keep_buffers();
   if (outcome == 1) return count;
   const int why = SSL_get_error(ssl_.get(), outcome);
   if (why == SSL_ERROR_ZERO_RETURN && state_ == State::open) {

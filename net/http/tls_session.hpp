@@ -28,6 +28,7 @@ class TlsSession {
   TlsSession(ssl_ctx_st& context, bool serves, const std::string& announced);
   TlsSession(const TlsSession&) = delete;
   TlsSession& operator=(const TlsSession&) = delete;
+  ~TlsSession();
 
   // Each of these appends to `wire` what is to be sent.
   //
@@ -47,12 +48,15 @@ class TlsSession {
 
   [[nodiscard]] bool may_speak() const { return state_ == State::open || state_ == State::ended; }
   void fail();
+  void keep_buffers();
 
   std::unique_ptr<ssl_st, void (*)(ssl_st*)> ssl_;
   std::string_view records_;  // these two: during a call
   std::string* wire_ = nullptr;
   State state_ = State::greeting;
   std::string failure_;
+  std::uint64_t records_read_ = 0;
+  bool keeps_buffers_ = false;
 };
 
 }  // namespace lockstep::net
