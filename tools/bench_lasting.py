@@ -181,10 +181,18 @@ def measure_long(nodes: Nodes, flags: argparse.Namespace) -> dict[str, float]:
             "restart_s": nodes.start_again(emptied=False)}
 
 
+def usual_p99_ms(load: SteadyLoad) -> float:
+    """The middle one of three stretches: one stall here would make any snapshot look harmless."""
+    stretches = []
+    for _ in range(3):
+        time.sleep(5)
+        stretches.append(load.take_p99_ms())
+    return sorted(stretches)[1]
+
+
 def measure_snapshot(nodes: Nodes, load: SteadyLoad) -> dict[str, float]:
     leader = nodes.leader()
-    time.sleep(10)
-    before, memory = load.take_p99_ms(), [nodes.memory(leader)]
+    before, memory = usual_p99_ms(load), [nodes.memory(leader)]
     order = urllib.request.Request(f"http://{nodes.api[leader]}/v1/admin/snapshot", method="POST",
                                    headers={"Authorization": f"Bearer {TOKEN}"})
     begun = time.monotonic()
