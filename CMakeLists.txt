@@ -93,6 +93,7 @@ if(NOT LOCKSTEP_COMMIT)
 endif()
 
 add_subdirectory(core)
+add_subdirectory(allocator)
 add_subdirectory(command_line)
 add_subdirectory(sim)
 if(LOCKSTEP_NODE)

@@ -1,4 +1,4 @@
-#include "node/small_blocks.hpp"
+#include "allocator/small_blocks.hpp"
 
 #include <malloc.h>
 
@@ -9,7 +9,7 @@
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 
-void lockstep::node::keep_small_blocks() {}
+void lockstep::allocator::keep_small_blocks() {}
 
 #else
 
@@ -38,7 +38,7 @@ void give_back(void* memory, std::size_t of_class) noexcept {
 
 }  // namespace
 
-void lockstep::node::keep_small_blocks() {
+void lockstep::allocator::keep_small_blocks() {
   for (std::size_t i = 1; i < shelves.size(); ++i) shelves[i].room = kept_bytes / bytes_of(i);
 }
 

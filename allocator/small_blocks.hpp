@@ -2,14 +2,14 @@
 //
 // A burst of requests frees hundreds of blocks of a few sizes, and glibc keeps seven of each at
 // hand; the rest went through its bins, a tenth of all that a put costs. Only the environment can
-// raise that number, so lockstepd replaces operator new. The memory stays glibc's, whose trimming
-// the node relies on: 8 MiB at most are held back.
+// raise that number, so a program that is built with small_blocks.cpp has its operator new. The
+// memory stays glibc's, whose trimming the node relies on: 8 MiB at most are held back.
 #pragma once
 
-namespace lockstep::node {
+namespace lockstep::allocator {
 
 // From here on, in the calling thread, which lives as long as the process. Nothing with a
 // sanitizer.
 void keep_small_blocks();
 
-}  // namespace lockstep::node
+}  // namespace lockstep::allocator

@@ -48,9 +48,8 @@ add_custom_command(
 add_library(lockstep_node_dashboard STATIC ${dashboard})
 target_link_libraries(lockstep_node_dashboard PUBLIC lockstep_core)
 
-add_executable(lockstepd lockstepd.cpp small_blocks.cpp)
-set_source_files_properties(small_blocks.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
-target_link_libraries(lockstepd PRIVATE lockstep_node_server lockstep_command_line)
+add_executable(lockstepd lockstepd.cpp)
+target_link_libraries(lockstepd PRIVATE lockstep_allocator lockstep_node_server lockstep_command_line)
 target_precompile_headers(lockstepd REUSE_FROM lockstep_node_config)
 add_subdirectory(client/example)
 room_sources(ctl ${CMAKE_CURRENT_SOURCE_DIR}/ctl)

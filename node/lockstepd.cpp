@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "allocator/small_blocks.hpp"
 #include "command_line/word.hpp"
 #include "node/config/async_log.hpp"
 #include "node/config/config.hpp"
@@ -24,7 +25,6 @@
 #include "node/membership/join.hpp"
 #include "node/server/node.hpp"
 #include "node/server/version.hpp"
-#include "node/small_blocks.hpp"
 
 namespace {
 
@@ -116,7 +116,7 @@ int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, co
       });
       mask_hang_up(SIG_UNBLOCK);
       node->start();
-      node::keep_small_blocks();
+      allocator::keep_small_blocks();
     } catch (const net::StorageFailed&) {
       throw;
     } catch (const node::ConfigError& error) {

@@ -49,7 +49,7 @@ list(REMOVE_ITEM program ${results} ${CMAKE_CURRENT_SOURCE_DIR}/program/main.cpp
 add_library(lockstep_program STATIC ${program})
 target_link_libraries(lockstep_program PUBLIC lockstep_results lockstep_command_line)
 add_executable(lockstep program/main.cpp)
-target_link_libraries(lockstep PRIVATE lockstep_program)
+target_link_libraries(lockstep PRIVATE lockstep_allocator lockstep_program)
 compile_together(lockstep_results lockstep_program)
 compile_lightly(lockstep_results lockstep_program lockstep)
 # What others are measured against is compiled as they are.

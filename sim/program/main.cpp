@@ -1,4 +1,8 @@
 // lockstep: runs scenario files in the simulator.
+#include "allocator/small_blocks.hpp"
 #include "sim/program/program.hpp"
 
-int main(int argc, char** argv) { return lockstep::sim::program(argc, argv); }
+int main(int argc, char** argv) {
+  lockstep::allocator::keep_small_blocks();
+  return lockstep::sim::program(argc, argv);
+}
