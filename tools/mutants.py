@@ -24,7 +24,8 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 PATCHES = ROOT / "property_tests" / "mutants"
 FORMATS = ROOT / "sim" / "protocols"
 SCRATCH = ROOT / "build" / "mutants"
-SOURCES = ("CMakeLists.txt", "core", "command_line", "sim")  # what the program is built from
+# What the program is built from.
+SOURCES = ("CMakeLists.txt", "packaging/install.cmake", "core", "allocator", "command_line", "sim")
 FIELDS = ("Title", "Kind", "Rule", "Source")
 OPTIONAL = {"Protocol": "raft"}  # which `lockstep fuzz` attacks it, and whose rules are checked
 KINDS = ("safety", "liveness")
@@ -137,11 +138,11 @@ class Workshop:
     """A copy of the sources and its build, to which one patch at a time is applied. Both are put
     back from copies, so a mutant costs the files that it changes and the link."""
 
-    def __init__(self, jobs):
+    def __init__(self, jobs, folder=SCRATCH):
         self.jobs = jobs
-        self.tree, self.build = SCRATCH / "tree", SCRATCH / "build"
-        self.plain = SCRATCH / "plain"
-        SCRATCH.mkdir(parents=True, exist_ok=True)
+        self.tree, self.build = folder / "tree", folder / "build"
+        self.plain = folder / "plain"
+        folder.mkdir(parents=True, exist_ok=True)
 
     @property
     def program(self):
@@ -154,9 +155,7 @@ class Workshop:
                                   stdout=out, stderr=subprocess.STDOUT).returncode
         return code == 0, log
 
-    def prepare(self):
-        if self.plain.exists():
-            mirror(self.plain, self.build)
+    def configure(self):
         mirror(ROOT, self.tree, tracked())
         if not (self.build / "build.ninja").exists():
             subprocess.run(["cmake", "-S", str(self.tree), "-B", str(self.build), "-G", "Ninja",
@@ -164,6 +163,11 @@ class Workshop:
                             "-DLOCKSTEP_TESTS=OFF", "-DLOCKSTEP_NODE=OFF", "-DLOCKSTEP_SIMGRID=OFF",
                             "-DLOCKSTEP_CORE_BY_FILE=ON"],
                            check=True, stdout=subprocess.DEVNULL)
+
+    def prepare(self):
+        if self.plain.exists():
+            mirror(self.plain, self.build)
+        self.configure()
         good, log = self._ninja()
         if not good:
             raise SetUpError(f"the sources do not build; see {log}")

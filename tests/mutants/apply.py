@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The planted bugs are whole and apply to these sources; known-bad patches are told apart.
+"""The planted bugs are whole and apply to these sources, whose copy can be configured; known-bad patches are told apart.
 
   tests/mutants/apply.py
 """
@@ -12,7 +12,7 @@ sys.dont_write_bytecode = True
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.insert(0, str(ROOT / "tools"))
 
-from mutants import PATCHES, Patch, PatchError, read_patches  # noqa: E402
+from mutants import PATCHES, Patch, PatchError, Workshop, read_patches  # noqa: E402
 
 ONE = "Title: t\nKind: safety\nRule: log matching\nSource: s\n\nwhat is wrong,\nin two lines.\n\n"
 DIFF = """diff --git a/a.txt b/a.txt
@@ -69,6 +69,7 @@ def main():
                 failures.append(f"{label}: expected a refusal that names '{part}', got {said}")
         if (folder / "a.txt").read_text(encoding="utf-8") != "one\ntwo\n":
             failures.append("checking a patch applies it")
+        Workshop(1, folder / "workshop").configure()  # raises where the copy lacks a file of the build
     for failure in failures:
         print(failure)
     print(f"mutants: {len(read_patches(PATCHES))} patches, {len(BAD)} bad cases, {len(failures)} failures")
