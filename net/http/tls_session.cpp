@@ -82,7 +82,7 @@ std::size_t TlsSession::decrypt(std::string_view& records, std::span<char, large
   records_ = records;
   wire_ = &wire;
   std::size_t count = 0;
-  ERR_clear_error();
+  if (ERR_peek_error() != 0) ERR_clear_error();  // which takes long even where there is none
   const int outcome = SSL_read_ex(ssl_.get(), text.data(), text.size(), &count);
   records = std::exchange(records_, {});
   if (state_ == State::greeting && SSL_is_init_finished(ssl_.get()) == 1) state_ = State::open;
