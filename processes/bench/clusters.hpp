@@ -22,6 +22,9 @@ class BenchCluster {
   [[nodiscard]] std::uint16_t port(std::size_t place) const { return layout_.clients.at(place); }
   // Which one leads; waits for one, at most thirty seconds: a JVM takes its time to start.
   [[nodiscard]] std::size_t leader() const;
+  [[nodiscard]] std::uint64_t committed(std::size_t place) const {
+    return committed_by(kind_, layout_, place);
+  }
   [[nodiscard]] pid_t process(std::size_t place) const { return children_[place]->id(); }
   void kill(std::size_t place) { children_[place]->kill(); }
   void start(std::size_t place);

@@ -20,7 +20,6 @@ struct Load {
   double target_zookeeper;  // the same of ZooKeeper; 0: none
   double target_per_s = 0;  // answers a second, whatever others do; 0: none
   Work work = Work::one_key;
-  bool once_connected = false;  // the rate is taken when the connections stand
 
   [[nodiscard]] constexpr double target(Kind other) const {
     return other == Kind::etcd ? target_etcd : target_zookeeper;
@@ -40,7 +39,7 @@ inline constexpr Load item_loads[] = {{"list", 1, false, 4, 0, 0, Work::list},
                                       {"watch", 64, true, 4, 0, 0, Work::watch},
                                       {"transaction", 64, true, 4, 0, 0, Work::transaction}};
 // Of Kind::https. Its 64 handshakes can take seconds, which a client pays once.
-inline constexpr Load https_load{"https_64", 64, true, 0, 0, 0, Work::one_key, true};
+inline constexpr Load https_load{"https_64", 64, true, 0, 0};
 inline constexpr double target_plain = 0.75;  // of it, to the same without TLS
 inline constexpr unsigned value_bytes = 256;
 inline constexpr unsigned keys = 1000;

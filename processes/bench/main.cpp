@@ -25,6 +25,7 @@ namespace {
 
 struct Flags {
   bool json = false;
+  bool https = false;
   int runs = 3;
   unsigned seconds = 5;
   int kills = 50;
@@ -99,11 +100,7 @@ nlohmann::ordered_json measure_items(const Flags& flags) {
 }
 
 nlohmann::ordered_json measure_tls(const Flags& flags) {
-  const BenchCluster https(Kind::https, flags.folder + "/https");
-  const BenchCluster plain(Kind::lockstep, flags.folder + "/plain");
-  fill(https, flags.folder);
-  fill(plain, flags.folder);
-  auto figures = measure_https(https, plain, {flags.runs, flags.seconds, flags.folder});
+  auto figures = measure_https({flags.runs, flags.seconds, flags.folder});
   if (!flags.json) fmt::print("{}", https_text_of(figures));
   return figures;
 }
@@ -131,6 +128,11 @@ int run(Flags flags) {
     }
   } const remove{folder};
 
+  if (flags.https) {
+    const nlohmann::ordered_json alone{{https_load.name, measure_tls(flags)}};
+    if (flags.json) fmt::print("{}\n", alone.dump());
+    return 0;
+  }
   std::optional<BenchCluster> ours(std::in_place, Kind::lockstep, folder + "/lockstep");
   const Idle idle = measure_idle(*ours);
   nlohmann::ordered_json out = measure_loads(*ours, flags);
@@ -172,6 +174,7 @@ int main(int argc, char** argv) {
       "installed.");
   lockstep::processes::Flags flags;
   program.flag("--json", flags.json, "print one JSON object");
+  program.flag("--https", flags.https, "only what HTTPS costs");
   program.flag("--runs N", within(flags.runs, 1, 99),
                "measurements of each load; medians are printed");
   program.flag("--seconds N", within(flags.seconds, 1, 600), "of one measurement");

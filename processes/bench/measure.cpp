@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <stdexcept>
 #include <string>
 
@@ -69,6 +70,10 @@ LoadResult drive_zookeeper(std::uint16_t port, const Load& load, Duration length
                                     .value_bytes = value_bytes});
 }
 
+std::string url_of(Kind kind, std::uint16_t port) {
+  return fmt::format("{}://127.0.0.1:{}", kind == Kind::https ? "https" : "http", port);
+}
+
 LoadResult drive(const BenchCluster& cluster, std::uint16_t port, const Load& load,
                  unsigned for_seconds, const std::string& folder) {
   const Kind kind = cluster.kind();
@@ -78,9 +83,7 @@ LoadResult drive(const BenchCluster& cluster, std::uint16_t port, const Load& lo
   const std::string script = load.work == Work::list          ? wrk_script(page_calls(kind))
                              : load.work == Work::transaction ? wrk_script(transaction_calls(kind))
                                                               : wrk_script(kind, load.writes);
-  const auto run = load.once_connected ? run_wrk_connected : run_wrk;
-  return run(fmt::format("{}://127.0.0.1:{}", kind == Kind::https ? "https" : "http", port),
-             load.connections, for_seconds, script, folder);
+  return run_wrk(url_of(kind, port), load.connections, for_seconds, script, folder);
 }
 
 // A run in which the lead went elsewhere is done again: a follower sends redirects, which cost
@@ -152,12 +155,29 @@ nlohmann::ordered_json measure(const Load& load, const BenchCluster& ours,
   return out;
 }
 
-nlohmann::ordered_json measure_https(const BenchCluster& https, const BenchCluster& plain,
-                                     const Effort& effort) {
+nlohmann::ordered_json measure_https(const Effort& effort) {
+  const auto rival = [](const BenchCluster& cluster, std::size_t leader) {
+    return Rival{url_of(cluster.kind(), cluster.port(leader)),
+                 [&cluster, leader] { return cluster.committed(leader); }};
+  };
+  constexpr int most_repeated = 4;
   Figures with, without;
-  for (int i = 0; i < effort.runs; ++i) {
-    with.add(drive_leader(https, https_load, effort.seconds, effort.folder));
-    without.add(drive_leader(plain, https_load, effort.seconds, effort.folder));
+  // Two clusters of one program differ for as long as they stand, so no run has those of another.
+  for (int run = 0; std::ssize(with.per_s) < effort.runs; ++run) {
+    if (run == effort.runs + most_repeated)
+      throw std::runtime_error(
+          "the leaders keep changing; measure when this machine has less to do");
+    const std::string folder = effort.folder + "/tls";
+    std::filesystem::remove_all(folder);
+    const BenchCluster https(Kind::https, folder + "/https");
+    const BenchCluster plain(Kind::lockstep, folder + "/plain");
+    const std::size_t one = https.leader(), other = plain.leader();
+    const auto results =
+        run_wrk_in_turns({rival(https, one), rival(plain, other)}, https_load.connections,
+                         effort.seconds, wrk_script(Kind::lockstep, https_load.writes), folder);
+    if (https.leader() != one || plain.leader() != other) continue;
+    with.add(results[0]);
+    without.add(results[1]);
   }
   nlohmann::ordered_json out = with.json();
   out["ratio_plain"] = with.ratio_to(without, false);

@@ -28,8 +28,8 @@ void fill_for_items(const BenchCluster& cluster, const std::string& folder);
 [[nodiscard]] nlohmann::ordered_json measure(const Load& load, const BenchCluster& ours,
                                              const std::vector<const BenchCluster*>& others,
                                              const Effort& effort);
-// https_load likewise: the figures with TLS, those without under plain, ratio_plain, target_plain.
-[[nodiscard]] nlohmann::ordered_json measure_https(const BenchCluster& https,
-                                                   const BenchCluster& plain, const Effort& effort);
+// https_load likewise, on clusters of its own: the figures with TLS, those without under plain,
+// ratio_plain, target_plain.
+[[nodiscard]] nlohmann::ordered_json measure_https(const Effort& effort);
 
 }  // namespace lockstep::processes

@@ -91,10 +91,13 @@ Program without_surroundings(Kind kind, const Layout& layout, std::size_t place)
   return zookeeper_server(layout, place);
 }
 
-bool lockstep_leads(std::uint16_t port, const std::optional<net::ClientTrust>& trust = {}) {
-  const auto answer = call_once(port, {.target = "/v1/status"}, seconds(1), trust);
+// An empty object when nobody answers within a second.
+nlohmann::json lockstep_status(Kind kind, const Layout& layout, std::size_t place) {
+  std::optional<net::ClientTrust> trust;
+  if (kind == Kind::https) trust = {.authority = certificate_of(layout)};
+  const auto answer = call_once(layout.clients[place], {.target = "/v1/status"}, seconds(1), trust);
   const auto status = nlohmann::json::parse(answer.body, nullptr, false);
-  return status.is_object() && status.value("role", "") == "leader";
+  return status.is_object() ? status : nlohmann::json::object();
 }
 
 bool messages_leads(std::uint16_t port) {
@@ -138,14 +141,20 @@ Program server_of(Kind kind, const Layout& layout, std::size_t place) {
 bool leads(Kind kind, const Layout& layout, std::size_t place) {
   const std::uint16_t client_port = layout.clients[place];
   switch (kind) {
-    case Kind::lockstep: return lockstep_leads(client_port);
-    case Kind::https:
-      return lockstep_leads(client_port, net::ClientTrust{.authority = certificate_of(layout)});
+    case Kind::lockstep:
+    case Kind::https: return lockstep_status(kind, layout, place).value("role", "") == "leader";
     case Kind::messages: return messages_leads(client_port);
     case Kind::etcd: return etcd_leads(client_port);
     case Kind::zookeeper: break;
   }
   return zookeeper::leads(client_port);
+}
+
+std::uint64_t committed_by(Kind kind, const Layout& layout, std::size_t place) {
+  const nlohmann::json status = lockstep_status(kind, layout, place);
+  if (status.contains("log")) return status["log"].at("commit");
+  throw std::runtime_error(fmt::format("the server at {} tells no status; see {}.log",
+                                       address(layout.clients[place]), data_of(layout, place)));
 }
 
 net::HttpResult call_once(std::uint16_t port, net::HttpCall call, Duration patience,

@@ -26,6 +26,8 @@ void make_certificate(const Layout& layout);
 [[nodiscard]] Program server_of(Kind kind, const Layout& layout, std::size_t place);
 // False as well when nobody answers within a second.
 [[nodiscard]] bool leads(Kind kind, const Layout& layout, std::size_t place);
+// The commit index of a server of ours. Throws std::runtime_error when it does not tell.
+[[nodiscard]] std::uint64_t committed_by(Kind kind, const Layout& layout, std::size_t place);
 
 [[nodiscard]] net::HttpResult call_once(std::uint16_t port, net::HttpCall call, Duration patience,
                                         const std::optional<net::ClientTrust>& trust = {});

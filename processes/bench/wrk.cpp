@@ -2,9 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
+#include <csignal>
 #include <fstream>
+#include <optional>
 #include <regex>
 #include <stdexcept>
+#include <thread>
 
 #include "sim/process/programs.hpp"
 
@@ -24,14 +28,20 @@ std::uint64_t count_of(const std::string& text, const char* pattern) {
   return std::regex_search(text, found, std::regex(pattern)) ? std::stoull(found[1]) : 0;
 }
 
-std::string output_of_wrk(const std::string& url, unsigned connections, unsigned seconds,
-                          const std::string& script, const std::string& folder) {
+std::vector<std::string> wrk_command(const std::string& url, unsigned connections, unsigned seconds,
+                                     const std::string& script, const std::string& folder) {
   const std::string file = folder + "/load.lua";
   std::ofstream(file) << script;
-  const Finished wrk =
-      run_tool({"wrk", "-t1", fmt::format("-c{}", connections), fmt::format("-d{}s", seconds),
-                "--timeout", "10s", "--latency", "-s", file, url});
-  return wrk.out + wrk.err;
+  return {"wrk",
+          "-t1",
+          fmt::format("-c{}", connections),
+          fmt::format("-d{}s", seconds),
+          "--timeout",
+          "10s",
+          "--latency",
+          "-s",
+          file,
+          url};
 }
 
 }  // namespace
@@ -40,29 +50,54 @@ bool wrk_is_installed() { return is_in_path("wrk"); }
 
 LoadResult run_wrk(const std::string& url, unsigned connections, unsigned seconds,
                    const std::string& script, const std::string& folder) {
-  return parse_wrk(output_of_wrk(url, connections, seconds, script, folder));
+  const Finished wrk = run_tool(wrk_command(url, connections, seconds, script, folder));
+  return parse_wrk(wrk.out + wrk.err);
 }
 
-// A connection asks again when it is answered, and Lua's clock has whole seconds.
-LoadResult run_wrk_connected(const std::string& url, unsigned connections, unsigned seconds,
-                             const std::string& script, const std::string& folder) {
-  const std::string counting = fmt::format(R"(local ask, from, loader = request, os.time() + {}
-counted = 0
-request = function()
-  local second = os.time() - from
-  if second >= 0 and second < {} then counted = counted + 1 end
-  return ask()
-end
-setup = function(thread) loader = thread end
-done = function() print('Counted: ' .. loader:get('counted')) end
-)",
-                                           connect_seconds + 1, seconds);
-  const std::string output =
-      output_of_wrk(url, connections, connect_seconds + 1 + seconds, script + counting, folder);
-  LoadResult result = parse_wrk(output);
-  result.per_s = static_cast<double>(count_of(output, R"(Counted: (\d+))")) / seconds;
-  if (result.per_s == 0) throw std::runtime_error("wrk counted no answer: " + output);
-  return result;
+std::array<LoadResult, 2> run_wrk_in_turns(const std::array<Rival, 2>& rivals, unsigned connections,
+                                           unsigned seconds, const std::string& script,
+                                           const std::string& folder) {
+  using Clock = std::chrono::steady_clock;
+  constexpr std::chrono::milliseconds connecting(3000), turn(200);
+  constexpr unsigned turns_a_second = 5, spare_seconds = 600;
+  struct Side {
+    ScratchFile output;
+    std::optional<Child> wrk;
+    std::uint64_t before = 0;
+    std::chrono::duration<double> had{};
+    ~Side() {
+      if (wrk) wrk->send(SIGCONT);  // or it would not hear that it is to end
+    }
+  };
+  std::array<Side, 2> sides;
+  for (std::size_t i = 0; i < sides.size(); ++i) {
+    Side& side = sides[i];
+    side.wrk.emplace(
+        wrk_command(rivals[i].url, connections, 2 * seconds + spare_seconds, script, folder),
+        Streams{.out = side.output.descriptor(), .err = side.output.descriptor()});
+    std::this_thread::sleep_for(connecting);
+    side.wrk->send(SIGSTOP);
+  }
+  for (std::size_t i = 0; i < sides.size(); ++i) sides[i].before = rivals[i].served();
+  for (unsigned i = 0; i < 2 * turns_a_second * seconds; ++i) {
+    Side& side = sides[(i + i / 2) % 2];  // each is first every other time
+    const auto begun = Clock::now();
+    side.wrk->send(SIGCONT);
+    std::this_thread::sleep_for(turn);
+    side.wrk->send(SIGSTOP);
+    side.had += Clock::now() - begun;
+  }
+  std::array<LoadResult, 2> results;
+  for (std::size_t i = 0; i < sides.size(); ++i) {
+    Side& side = sides[i];
+    const std::uint64_t served = rivals[i].served() - side.before;
+    side.wrk->send(SIGCONT);
+    // It tells what it has measured when this reaches its main thread, which the first need not.
+    for (; !side.wrk->ended(); std::this_thread::sleep_for(turn)) side.wrk->send(SIGINT);
+    results[i] = parse_wrk(side.output.content());
+    results[i].per_s = static_cast<double>(served) / side.had.count();
+  }
+  return results;
 }
 
 LoadResult parse_wrk(std::string_view output) {

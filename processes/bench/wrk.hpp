@@ -1,6 +1,9 @@
 // One load of wrk (Debian package) against one server, and what it measured.
 #pragma once
 
+#include <array>
+#include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -16,13 +19,17 @@ namespace lockstep::processes {
 [[nodiscard]] LoadResult run_wrk(const std::string& url, unsigned connections, unsigned seconds,
                                  const std::string& script, const std::string& folder);
 
-// The same, but the rate is of `seconds` that begin when wrk has run for `connect_seconds` or up to
-// one more: wrk's own includes the time in which it makes its connections. REQUIRES: the script
-// defines request() and neither setup() nor done().
-[[nodiscard]] LoadResult run_wrk_connected(const std::string& url, unsigned connections,
-                                           unsigned seconds, const std::string& script,
-                                           const std::string& folder);
-inline constexpr unsigned connect_seconds = 3;
+struct Rival {
+  std::string url;
+  std::function<std::uint64_t()> served;  // requests so far, as the server counts them
+};
+// The same for two servers, which have their `seconds` in turns of a fifth of a second: a shared
+// machine changes its pace from one second to the next. Their connections stand before the first
+// turn, and stay: while one has its turn the other's wrk is stopped.
+[[nodiscard]] std::array<LoadResult, 2> run_wrk_in_turns(const std::array<Rival, 2>& rivals,
+                                                         unsigned connections, unsigned seconds,
+                                                         const std::string& script,
+                                                         const std::string& folder);
 
 // What wrk prints at the end. Throws std::runtime_error when that is not it.
 [[nodiscard]] LoadResult parse_wrk(std::string_view output);

@@ -68,7 +68,7 @@ PROCESSES = [
 ]
 BENCH_NODE = [
     ("", "", {"--json": SWITCH, "--runs": One("5", "0", "100"), "--seconds": One("5", "0", "601"),
-          "--kills": One("5", "-1", "10001"), "--folder": One("x")}),
+          "--kills": One("5", "-1", "10001"), "--folder": One("x"), "--https": SWITCH}),
 ]
 
 # A whole line, its exit code, and what stdout (after 0) or stderr says.
