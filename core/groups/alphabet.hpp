@@ -1,0 +1,121 @@
+// What a node of many groups hears, says and writes.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "core/groups/calls.hpp"
+#include "core/raft/alphabet.hpp"
+
+namespace lockstep::groups {
+
+// Names a call at the node that makes it, over all its attempts and that node's restarts.
+using Ticket = Strong<struct TicketTag>;
+
+struct GroupMessage {
+  GroupId group;
+  raft::Message message;
+  static constexpr std::string_view name = "group_message";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("group", self.group);
+    visit("message", self.message);
+  }
+  friend bool operator==(const GroupMessage&, const GroupMessage&) = default;
+};
+// What the groups of one node have to say to those of another in one step.
+struct Parcel {
+  std::vector<GroupMessage> messages;
+  static constexpr std::string_view name = "parcel";
+  static constexpr void fields(auto& self, auto&& visit) { visit("messages", self.messages); }
+  friend bool operator==(const Parcel&, const Parcel&) = default;
+};
+struct Ask {
+  Ticket ticket;
+  GroupId group;
+  Call word;
+  static constexpr std::string_view name = "ask";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("ticket", self.ticket);
+    visit("group", self.group);
+    visit("word", self.word);
+  }
+  friend bool operator==(const Ask&, const Ask&) = default;
+};
+struct Told {
+  Ticket ticket;
+  GroupId group;
+  Outcome answer;
+  static constexpr std::string_view name = "told";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("ticket", self.ticket);
+    visit("group", self.group);
+    visit("answer", self.answer);
+  }
+  friend bool operator==(const Told&, const Told&) = default;
+};
+using Message = std::variant<Parcel, Ask, Told>;
+
+struct Record {
+  GroupId group;
+  raft::Record record;
+  static constexpr std::string_view name = "group_record";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("group", self.group);
+    visit("record", self.record);
+  }
+  friend bool operator==(const Record&, const Record&) = default;
+};
+
+struct Notice {
+  GroupId group;
+  raft::Notice notice;
+  static constexpr std::string_view name = "group_notice";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("group", self.group);
+    visit("notice", self.notice);
+  }
+  friend bool operator==(const Notice&, const Notice&) = default;
+};
+
+enum class Timer : std::uint8_t { alarm };
+constexpr std::string_view name_of(Timer /*any*/) { return "alarm"; }
+constexpr std::size_t enumerator_count(Timer /*any*/) { return 1; }
+
+// The node is about to end: it hands over every group that it leads. HandedOver, when it leads
+// none or Config::patience() has passed. After as long they begin to come back.
+struct HandOver {
+  static constexpr std::string_view name = "hand_over";
+  static constexpr void fields(auto& /*self*/, auto&& /*visit*/) {}
+  friend bool operator==(const HandOver&, const HandOver&) = default;
+};
+struct HandedOver {
+  std::uint32_t left = 0;  // groups that it still leads
+  static constexpr std::string_view name = "handed_over";
+  static constexpr void fields(auto& self, auto&& visit) { visit("left", self.left); }
+  friend bool operator==(const HandedOver&, const HandedOver&) = default;
+};
+// No group answered within Config::patience(). It may yet take effect.
+struct Unanswered {
+  static constexpr std::string_view name = "unanswered";
+  static constexpr void fields(auto& /*self*/, auto&& /*visit*/) {}
+  friend bool operator==(const Unanswered&, const Unanswered&) = default;
+};
+
+// The first two as a kv::Client sends them. TakeSnapshot is for all groups here, and not answered.
+using Request = std::variant<kv::ClientRequest, kv::OpenSession, ChangeMap, ReadMap, HandOver,
+                             raft::TakeSnapshot>;
+using Reply = std::variant<kv::Reply, MapChanged, ShardMap, Done, HandedOver, Unanswered>;
+
+struct Alphabet {
+  using Message = groups::Message;
+  using Request = groups::Request;
+  using Reply = groups::Reply;
+  using Record = groups::Record;
+  using Timer = groups::Timer;
+  using Notice = groups::Notice;
+};
+
+}  // namespace lockstep::groups

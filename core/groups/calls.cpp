@@ -1,0 +1,35 @@
+#include "core/groups/calls.hpp"
+
+#include <utility>
+
+#include "core/base/overloaded.hpp"
+
+namespace lockstep::groups {
+
+Destination destination_of(const Call& call) {
+  const auto first_of = [](const auto& all, const auto& key_of) {
+    return all.empty() ? Destination(map_group) : Destination(key_of(all.front()));
+  };
+  const auto itself = [](const std::string& key) { return key; };
+  const auto its_key = [](const Intent& intent) { return intent.key; };
+  return std::visit(Overloaded{[&](const kv::ClientRequest& one) {
+                                 return first_of(keys_of(one.operation), itself);
+                               },
+                               [&](const Prepare& one) { return first_of(one.keys, itself); },
+                               [&](const Commit& one) { return first_of(one.intents, its_key); },
+                               [](const Release& one) { return Destination(one.key); },
+                               [](const Touch& one) { return Destination(one.group); },
+                               [](const Take& one) { return Destination(one.move.to); },
+                               [](const Install& one) { return Destination(one.move.to); },
+                               []<class Other>(const Other& one) {
+                                 if constexpr (requires { one.id.home; })
+                                   return Destination(one.id.home);
+                                 else if constexpr (requires { one.move.from; })
+                                   return Destination(one.move.from);
+                                 else
+                                   return Destination(map_group);
+                               }},
+                    call);
+}
+
+}  // namespace lockstep::groups

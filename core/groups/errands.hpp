@@ -1,0 +1,67 @@
+// Errands: the calls that a group's state asks of whoever leads it, to carry moves and transactions
+// to their end.
+//
+// An errand keeps nothing that matters. When it ends early, or its leader does, the next look at
+// the state begins it anew; two that run side by side do no harm.
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "core/groups/state.hpp"
+
+namespace lockstep::groups {
+
+// What tells an errand from all others of a node.
+struct Duty {
+  enum class Kind : std::uint8_t { steer, clean, fetch, gather, complete, inquire, touch };
+  GroupId group;
+  Kind kind = Kind::touch;
+  std::uint64_t number = 0;  // of the move, or the lock's ticket
+  TransactionId transaction = {};
+  std::string key = {};  // of the lock
+  friend bool operator==(const Duty&, const Duty&) = default;
+  friend std::strong_ordering operator<=>(const Duty&, const Duty&) = default;
+};
+
+// Locks with a ticket up to `old_locks` have been there for so long that their home is asked.
+[[nodiscard]] std::vector<Duty> duties_of(GroupId group, const State& state,
+                                          kv::Revision old_locks);
+
+class Errand {
+ public:
+  // REQUIRES: a duty of that state, or to touch the group.
+  Errand(Duty duty, const State& state);
+
+  [[nodiscard]] const Duty& duty() const { return duty_; }
+  [[nodiscard]] Call first() const;
+  // After the outcome of the latest call, or none; nothing: it has ended.
+  [[nodiscard]] std::optional<Call> next(const std::optional<Outcome>& outcome);
+
+  friend bool operator==(const Errand&, const Errand&) = default;
+
+ private:
+  [[nodiscard]] std::optional<Call> last(Call call);
+  [[nodiscard]] std::optional<Call> fetch(const std::optional<Outcome>& outcome);
+  [[nodiscard]] std::optional<Call> gather(const std::optional<Outcome>& outcome);
+  [[nodiscard]] std::optional<Call> complete(const std::optional<Outcome>& outcome);
+
+  Duty duty_;
+  bool ends_ = false;  // with the latest call
+
+  Move move_;
+  Cursor cursor_;
+  bool freezes_ = false;  // after the latest call
+
+  OpenTransaction transaction_;    // of its decision, what is not handed out yet
+  std::vector<std::string> keys_;  // that are not locked yet
+  std::vector<LockedKey> locked_;
+  bool has_skipped_ = false;  // a key whose group does not answer
+};
+
+}  // namespace lockstep::groups

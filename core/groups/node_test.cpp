@@ -1,0 +1,152 @@
+#include "core/groups/node.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <deque>
+
+#include "core/groups/founding.hpp"
+
+namespace lockstep::groups {
+namespace {
+
+static_assert(Machine<Node>);
+
+// Three nodes with the map and nine groups on each. Messages and syncs take no time.
+struct ThreeNodes {
+  struct Seat {
+    Node node;
+    std::vector<Record> disk;
+    RecordSeq written = {};
+    SetTimer<Timer> alarm = {};
+  };
+  Config config{.raft = {}, .map_members = {NodeId(1), NodeId(2), NodeId(3)}, .limits = {}};
+  std::vector<raft::Member> members;
+  std::vector<Seat> seats;
+  std::deque<std::pair<std::size_t, Event<Alphabet>>> waiting;
+  std::vector<Reply> replies;
+  std::size_t parcels = 0;
+  Instant now;
+
+  ThreeNodes() {
+    config.raft.snapshot_bytes = 4096;
+    ShardMap map;
+    for (std::uint32_t id = 0; id < 10; ++id) {
+      std::vector<NodeId>& those = map.groups[GroupId(id)].members = config.map_members;
+      std::rotate(those.begin(), those.begin() + id % 3, those.end());
+    }
+    map.shards[""] = {GroupId(1), {}};
+    for (const NodeId id : config.map_members) members.push_back({id, FolderId(id.value())});
+    for (std::vector<Record>& disk : founding_records(map, members)) {
+      waiting.emplace_back(seats.size(), Started<Record>{disk});
+      seats.push_back({Node(members[seats.size()], config, seats.size()), std::move(disk)});
+    }
+    run(seconds(2));
+  }
+
+  void step(std::size_t place, const Event<Alphabet>& event) {
+    Seat& seat = seats[place];
+    Node::Out out;
+    seat.node.step(now, event, out);
+    int persists = 0;
+    for (const auto& effect : out) {
+      if (const auto* send = std::get_if<Send<Message>>(&effect)) {
+        parcels += std::holds_alternative<Parcel>(send->message) ? 1U : 0U;
+        waiting.emplace_back(send->to.value() - 1,
+                             Received<Message>{members[place].node, send->message});
+      } else if (const auto* persist = std::get_if<Persist<Record>>(&effect)) {
+        REQUIRE(++persists == 1);
+        seat.disk.insert(seat.disk.end(), persist->records.begin(), persist->records.end());
+        seat.written = RecordSeq(seat.written.value() + persist->records.size());
+        waiting.emplace_back(place, Persisted{seat.written});
+      } else if (const auto* alarm = std::get_if<SetTimer<Timer>>(&effect)) {
+        seat.alarm = *alarm;
+      } else if (const auto* answer = std::get_if<Answer<Reply>>(&effect)) {
+        replies.push_back(answer->reply);
+      }
+    }
+  }
+  void run(Duration length) {
+    for (const Instant end = now + length;;) {
+      for (; !waiting.empty(); waiting.pop_front())
+        step(waiting.front().first, waiting.front().second);
+      const auto first =
+          std::min_element(seats.begin(), seats.end(),
+                           [](const Seat& a, const Seat& b) { return a.alarm.at < b.alarm.at; });
+      now = std::min(first->alarm.at, end);
+      if (first->alarm.at > end) return;
+      waiting.emplace_back(first - seats.begin(), TimerFired<Timer>{{}, first->alarm.epoch});
+    }
+  }
+  Reply ask(Request request, Duration patience = milliseconds(20)) {
+    replies.clear();
+    waiting.emplace_back(0, Requested<Request>{RequestId(1), std::move(request)});
+    run(patience);
+    REQUIRE(replies.size() == 1);
+    return replies.front();
+  }
+  [[nodiscard]] std::vector<std::uint32_t> led() const {
+    return {seats[0].node.groups_led(), seats[1].node.groups_led(), seats[2].node.groups_led()};
+  }
+};
+
+TEST_CASE_FIXTURE(ThreeNodes, "leaders are spread, and a heartbeat is a parcel and its answer") {
+  CHECK(led() == std::vector<std::uint32_t>{4, 3, 3});
+  parcels = 0;
+  run(config.raft.heartbeat * 10);
+  CHECK(parcels == 10 * 6 * 2);
+}
+
+TEST_CASE_FIXTURE(ThreeNodes,
+                  "a node that hands over has time to end before its groups come back") {
+  CHECK(ask(HandOver{}, config.patience() / 2) == Reply(HandedOver{0}));
+  CHECK(led().front() == 0);
+  run(config.patience());
+  CHECK(led() == std::vector<std::uint32_t>{4, 3, 3});
+}
+
+TEST_CASE_FIXTURE(ThreeNodes,
+                  "quiet groups do not keep the log, and what is left of it is enough") {
+  const kv::SessionId session =
+      std::get<kv::SessionOpened>(std::get<kv::Reply>(ask(kv::OpenSession{}))).session;
+  for (kv::Serial serial(1); serial <= kv::Serial(300); ++serial) {
+    CHECK(ask(kv::ClientRequest{session, serial, serial, kv::Put{"k", std::string(1000, 'v')}}) ==
+          Reply(kv::Reply(kv::Completed{serial, kv::Done{}})));
+  }
+  run(seconds(1));
+  const Seat& seat = seats[2];
+  const auto kept =
+      static_cast<std::ptrdiff_t>(seat.written.value() - seat.node.released().value() + 1);
+  CHECK(kept < 120);
+  const std::vector<Record> rest(seat.disk.end() - kept, seat.disk.end());
+  REQUIRE(flaw_in(rest).empty());
+  Node again(members[2], config, 9);
+  Node::Out out;
+  again.step(now, Started<Record>{rest}, out);
+  CHECK(again.groups().size() == 10);
+  CHECK(again.replica(GroupId(1))->state().shards().store().data().at("k").size() == 1000);
+  const RecordSeq written = seat.written;
+  run(seconds(5));
+  CHECK(seat.written == written);
+}
+
+TEST_CASE("each group hears in its own numbers what is durable, and the oldest need decides") {
+  constexpr GroupId a(1), b(2);
+  LogShares log;
+  log.found(b, 100);
+  for (const GroupId group : {a, b, a, a, b}) log.wrote(group, 10);
+  auto told = log.persisted(RecordSeq(3));
+  CHECK((told.size() == 2 && told[a] == RecordSeq(2) && told[b] == RecordSeq(1)));
+  told = log.persisted(RecordSeq(4));
+  CHECK((told.size() == 1 && told[a] == RecordSeq(3)));
+  log.release(a, RecordSeq(3));
+  CHECK(log.released() == RecordSeq(0));
+  CHECK((log.bytes_kept_by(a) == 20 && log.bytes_kept_by(b) == 150));
+  log.release(b, RecordSeq(1));
+  CHECK(log.released() == RecordSeq(2));
+  log.release(b, RecordSeq(2));
+  CHECK(log.released() == RecordSeq(4));
+}
+
+}  // namespace
+}  // namespace lockstep::groups

@@ -1,0 +1,179 @@
+#include "core/groups/replica.hpp"
+
+#include <algorithm>
+
+#include "core/base/check.hpp"
+#include "core/wire/codec.hpp"
+
+namespace lockstep::groups {
+namespace {
+
+bool may_call_for_errand(const Call& call, const Outcome& outcome) {
+  return std::holds_alternative<Underway>(outcome) || std::holds_alternative<Decide>(call) ||
+         std::holds_alternative<Take>(call) || std::holds_alternative<ChangeMap>(call) ||
+         std::holds_alternative<Publish>(call) || std::holds_alternative<EndMove>(call);
+}
+
+}  // namespace
+
+Replica::Replica(GroupId group, raft::Member self, const Config& config, std::uint64_t seed)
+    : group_(group),
+      limits_(config.limits),
+      piece_bytes_(config.piece_bytes),
+      raft_(self, config.raft, seed),
+      state_(group, config.limits) {}
+
+void Replica::start(Instant now, const std::vector<raft::Record>& records, Out& out) {
+  raft_.start(now, records, out.raft);
+  finish(now, out);
+}
+
+void Replica::receive(Instant now, NodeId from, const raft::Message& message, Out& out) {
+  raft_.receive(now, from, message, out.raft);
+  finish(now, out);
+}
+
+void Replica::fire(Instant now, raft::Timer timer, TimerEpoch epoch, Out& out) {
+  raft_.fire(now, timer, epoch, out.raft);
+  finish(now, out);
+}
+
+void Replica::persisted(Instant now, RecordSeq upto, Out& out) {
+  raft_.persisted(now, upto, out.raft);
+  finish(now, out);
+}
+
+void Replica::order(Instant now, const raft::Request& request, Out& out) {
+  raft_.request(now, RequestId{}, request, out.raft);
+  finish(now, out);
+}
+
+void Replica::ask(Instant now, Asker asker, const Call& call, Out& out) {
+  const Way way = way_of(call);
+  if (way != Way::any_state && !leads()) return answer(asker, NotLeader{raft_.leader()}, out);
+  if (way == Way::any_state || way == Way::own_state)
+    return answer(asker, state_.look(call, piece_bytes_), out);
+  if (way == Way::read_index) {
+    reads_.emplace(++last_read_, std::pair(asker, call));
+    raft_.request(now, last_read_, raft::Read{}, out.raft);
+  } else {
+    propose(now, asker, call, out);
+  }
+  finish(now, out);
+}
+
+void Replica::propose(Instant now, Asker asker, const Call& call, Out& out) {
+  office_ = raft_.term();
+  if (proposed_.contains(asker)) return;
+  if (auto outcome = state_.settled(call)) return answer(asker, *std::move(outcome), out);
+  raft::Propose wish;
+  wire::encode(call, wish.command);
+  const raft::LogIndex before = raft_.log().last_index();
+  raft_.request(now, RequestId{}, std::move(wish), out.raft);
+  if (raft_.log().last_index() == before) return answer(asker, Later{Delay::busy}, out);
+  writes_.push_back({before.next(), asker});
+  proposed_.insert(asker);
+}
+
+void Replica::answer(Asker asker, Outcome outcome, Out& out) {
+  if (auto* underway = std::get_if<Underway>(&outcome))
+    waiting_.emplace(std::move(underway->id), asker);
+  else
+    out.answers.emplace_back(asker, std::move(outcome));
+}
+
+void Replica::finish(Instant now, Out& out) {
+  // First: what is at the index of a write may be another leader's entry by now.
+  if (office_ != raft::Term{} && (!leads() || raft_.term() != office_)) leave_office(out);
+  if (raft_.has_arrived()) take_snapshot();
+  if (applied_ != raft_.commit()) apply_committed(out);
+  answer_reads(out);
+  tend_snapshot(now, out);
+}
+
+void Replica::leave_office(Out& out) {
+  const NotLeader refusal{raft_.leader()};
+  for (const Write& write : writes_) out.answers.emplace_back(write.asker, refusal);
+  for (const auto& one : waiting_) out.answers.emplace_back(one.second, refusal);
+  writes_.clear();
+  proposed_.clear();
+  waiting_.clear();
+  office_ = raft::Term{};
+}
+
+void Replica::take_snapshot() {
+  const raft::Raft::Arrived arrived = raft_.take_arrived();
+  if (arrived.begins) coming_.emplace(group_, limits_);
+  for (const Bytes& part : arrived.parts)
+    check(coming_->restore(part.view()), "a snapshot holds the state of a group");
+  if (!arrived.ends) return;
+  state_ = *std::exchange(coming_, std::nullopt);
+  applied_ = arrived.index;
+}
+
+void Replica::apply_committed(Out& out) {
+  while (applied_ < raft_.commit()) {
+    const raft::Entry& entry = raft_.log().entry(++applied_);
+    if (entry.kind != raft::EntryKind::command) continue;
+    const auto call = wire::decode<Call>(entry.command.view());
+    check(call.has_value(), "a group's log holds calls of this version");
+    Outcome outcome = state_.apply(applied_, *call);
+    if (!leads()) continue;
+    out.has_errands = out.has_errands || may_call_for_errand(*call, outcome);
+    if (!waiting_.empty()) tell_waiting(*call, outcome, out);
+    if (writes_.empty() || writes_.front().index != applied_) continue;
+    proposed_.erase(writes_.front().asker);
+    answer(writes_.front().asker, std::move(outcome), out);
+    writes_.pop_front();
+  }
+}
+
+// After an abort, and when the home has left, they ask again.
+void Replica::tell_waiting(const Call& call, const Outcome& outcome, Out& out) {
+  const auto tell = [&](const auto& is_concerned, const Outcome& told) {
+    std::erase_if(waiting_, [&](const auto& one) {
+      if (is_concerned(one.first)) out.answers.emplace_back(one.second, told);
+      return is_concerned(one.first);
+    });
+  };
+  if (const auto* decide = std::get_if<Decide>(&call)) {
+    if (std::holds_alternative<kv::Reply>(outcome))
+      tell([&](const TransactionId& id) { return id == decide->id; }, outcome);
+  } else if (const auto* abort = std::get_if<Abort>(&call)) {
+    tell([&](const TransactionId& id) { return id == abort->id; }, Later{Delay::locked});
+  } else if (std::holds_alternative<Freeze>(call)) {
+    tell([&](const TransactionId& id) { return !state_.shards().serves(id.home); },
+         Later{Delay::moving});
+  }
+}
+
+void Replica::answer_reads(Out& out) {
+  std::erase_if(out.raft, [&](const Effect<raft::Alphabet>& effect) {
+    const auto* const said = std::get_if<Answer<raft::Reply>>(&effect);
+    if (said == nullptr) return false;
+    if (const auto read = reads_.extract(said->id)) {
+      const bool is_ready = std::holds_alternative<raft::ReadReady>(said->reply);
+      const auto& [asker, call] = read.mapped();
+      answer(asker, is_ready ? state_.look(call, piece_bytes_) : NotLeader{raft_.leader()}, out);
+    }
+    return true;
+  });
+}
+
+// One part a step, so that nobody waits for all of it.
+void Replica::tend_snapshot(Instant now, Out& out) {
+  if (!raft_.receives_snapshot()) coming_.reset();
+  if (!raft_.writes_snapshot()) {
+    state_.end_scan();
+    if (!raft_.wants_snapshot(now)) return;
+    state_.begin_scan();
+    raft_.begin_snapshot(now, out.raft);
+  } else if (raft_.wants_part()) {
+    std::string part = state_.next_part(
+        std::clamp(raft_.bytes_ahead_of_snapshot(), piece_bytes_, 64 * piece_bytes_));
+    const bool is_last = part.empty();
+    raft_.add_part(now, std::move(part), is_last, out.raft);
+  }
+}
+
+}  // namespace lockstep::groups

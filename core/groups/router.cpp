@@ -1,0 +1,162 @@
+#include "core/groups/router.hpp"
+
+#include <algorithm>
+
+#include "core/base/check.hpp"
+
+namespace lockstep::groups {
+
+Router::Router(const Config& config, std::uint64_t seed)
+    : attempt_timeout_(config.attempt_timeout()),
+      patience_(config.patience()),
+      heartbeat_(config.raft.heartbeat),
+      random_(seed),
+      // An answer to an earlier incarnation must not be taken for one to this.
+      map_ticket_(random_.below(std::uint64_t{1} << 62)),
+      last_(map_ticket_) {
+  check(!config.map_members.empty(), "a router knows whom to ask for the map");
+  groups_[map_group] = {config.map_members, config.map_members.front()};
+  map_reads_ = random_.below(config.map_members.size());
+}
+
+Ticket Router::call(Instant now, Call call, Out& out) {
+  Destination destination = destination_of(call);
+  open_.emplace(++last_, Open{std::move(call), std::move(destination), now + patience_});
+  attempt(now, last_, out);
+  return last_;
+}
+
+void Router::cancel(Ticket ticket) {
+  if (const auto open = open_.extract(ticket)) agenda_.erase({open.mapped().due, ticket});
+}
+
+std::optional<GroupId> Router::group_for(const Destination& destination) const {
+  const auto* const key = std::get_if<std::string>(&destination);
+  const Owner owner = key != nullptr ? owners_.at(*key) : Owner{};
+  if (key != nullptr && owner.since == MapNumber{}) return std::nullopt;
+  const GroupId group = key != nullptr ? owner.group : std::get<GroupId>(destination);
+  return groups_.contains(group) ? std::optional(group) : std::nullopt;
+}
+
+void Router::attempt(Instant now, Ticket ticket, Out& out) {
+  Open& open = open_.at(ticket);
+  const auto group = group_for(open.destination);
+  if (!group) {
+    read_map(now, out);
+    return back_off(now, ticket);
+  }
+  open.group = *group;
+  open.at = groups_[*group].target;
+  out.asks.emplace_back(open.at, Ask{ticket, *group, open.call});
+  wait(ticket, now + attempt_timeout_);
+}
+
+void Router::wait(Ticket ticket, Instant until) {
+  Open& open = open_.at(ticket);
+  agenda_.erase({open.due, ticket});
+  open.due = std::min(until, open.deadline);
+  agenda_.emplace(open.due, ticket);
+}
+
+void Router::back_off(Instant now, Ticket ticket) {
+  Open& open = open_.at(ticket);
+  open.at = nobody;
+  open.followed = false;
+  const Duration usual = heartbeat_ / 5 * (std::int64_t{1} << std::min(open.refusals++, 3U));
+  wait(ticket, now + random_.between(usual / 2, usual) + nanoseconds(1));
+}
+
+// Unless another call has found a better one meanwhile.
+void Router::pass_over(GroupId group, NodeId member) {
+  Members& members = groups_[group];
+  if (members.target != member) return;
+  const auto place = std::find(members.all.begin(), members.all.end(), member);
+  const bool wraps = members.all.end() - place <= 1;
+  members.target = wraps ? members.all.front() : *std::next(place);
+}
+
+void Router::hear(Instant now, NodeId from, const Told& told, Out& out) {
+  if (const auto* map = std::get_if<ShardMap>(&told.answer)) learn(now, *map, out);
+  const auto* const elsewhere = std::get_if<Elsewhere>(&told.answer);
+  if (elsewhere != nullptr) learn(elsewhere->range, elsewhere->owner);
+  const auto open = open_.find(told.ticket);
+  if (open == open_.end()) return;
+  const bool is_refusal = elsewhere != nullptr || std::holds_alternative<Later>(told.answer) ||
+                          std::holds_alternative<NotLeader>(told.answer);
+  if (!is_refusal) {
+    cancel(told.ticket);
+    out.ended.emplace_back(told.ticket, told.answer);
+  } else if (from == open->second.at && told.group == open->second.group) {
+    refused(now, told.ticket, told.answer, out);
+  }
+}
+
+void Router::refused(Instant now, Ticket ticket, const Outcome& refusal, Out& out) {
+  Open& open = open_.at(ticket);
+  if (group_for(open.destination) != open.group) return attempt(now, ticket, out);
+  if (std::holds_alternative<Elsewhere>(refusal)) read_map(now, out);
+  if (const auto* other = std::get_if<NotLeader>(&refusal)) {
+    const std::vector<NodeId>& members = groups_[open.group].all;
+    const bool has_hint =
+        other->leader != open.at && std::count(members.begin(), members.end(), other->leader) > 0;
+    if (has_hint)
+      groups_[open.group].target = other->leader;
+    else
+      pass_over(open.group, open.at);
+    // Two that name each other are asked in turn, with pauses.
+    if (has_hint && !std::exchange(open.followed, true)) return attempt(now, ticket, out);
+  }
+  back_off(now, ticket);
+}
+
+std::optional<Instant> Router::due() const {
+  return agenda_.empty() ? std::nullopt : std::optional(agenda_.begin()->first);
+}
+
+void Router::fire(Instant now, Out& out) {
+  while (!agenda_.empty() && agenda_.begin()->first <= now) {
+    const Ticket ticket = agenda_.begin()->second;
+    Open& open = open_.at(ticket);
+    if (open.at != nobody) {
+      pass_over(open.group, open.at);
+      read_map(now, out);
+    }
+    open.followed = false;
+    if (now < open.deadline) {
+      attempt(now, ticket, out);
+    } else {
+      cancel(ticket);
+      out.ended.emplace_back(ticket, std::nullopt);
+    }
+  }
+}
+
+// From each member in turn: one that is cut off answers for ever with what it had.
+void Router::read_map(Instant now, Out& out) {
+  if (map_asked_ && now < *map_asked_ + heartbeat_) return;
+  map_asked_ = now;
+  const std::vector<NodeId>& members = groups_[map_group].all;
+  out.asks.emplace_back(members[map_reads_++ % members.size()],
+                        Ask{map_ticket_, map_group, ReadMap{number_}});
+}
+
+void Router::learn(const KeyRange& range, Owner owner) {
+  owners_.each(range, [&](const KeyRange& part, Owner known) {
+    if (known.since < owner.since) owners_.assign(part, owner);
+  });
+}
+
+void Router::learn(Instant now, const ShardMap& map, Out& out) {
+  if (map.number <= number_) return;
+  const bool is_first = std::exchange(number_, map.number) == MapNumber{};
+  for (const auto& [id, group] : map.groups) {
+    if (!group.members.empty()) groups_.insert(id, {group.members, group.members.front()});
+  }
+  for (const auto& [first, owner] : map.shards) learn(map.shard_of(first), owner);
+  for (const auto& [ticket, open] : open_) {
+    const bool has_waited = is_first && open.at == nobody;
+    if (has_waited || group_for(open.destination) != open.group) attempt(now, ticket, out);
+  }
+}
+
+}  // namespace lockstep::groups

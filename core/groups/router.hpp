@@ -1,0 +1,88 @@
+// Router: takes a call to the leader of the group that it is for, and brings back the outcome.
+//
+// All that it knows is a cache, of owners and of leaders. An owner gives way to one with a higher
+// number only, so the word of a replica that lags changes nothing. A leader is dropped when it
+// refuses or is silent; silence also makes it read the map again, since that group may be gone for
+// good. News are followed at once; otherwise it waits, a fifth of a heartbeat at first. Calls do
+// not wait for one another.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "core/base/random.hpp"
+#include "core/groups/alphabet.hpp"
+#include "core/groups/config.hpp"
+
+namespace lockstep::groups {
+
+class Router {
+ public:
+  struct Out {
+    std::vector<std::pair<NodeId, Ask>> asks;
+    // No refusal; none: Config::patience() has passed.
+    std::vector<std::pair<Ticket, std::optional<Outcome>>> ended;
+  };
+
+  // REQUIRES: every incarnation has another seed.
+  Router(const Config& config, std::uint64_t seed);
+
+  // It ends in a later step, once, unless it is cancelled.
+  [[nodiscard]] Ticket call(Instant now, Call call, Out& out);
+  void cancel(Ticket ticket);
+  void hear(Instant now, NodeId from, const Told& told, Out& out);
+  // Call fire() then; earlier does no harm.
+  [[nodiscard]] std::optional<Instant> due() const;
+  void fire(Instant now, Out& out);
+
+  [[nodiscard]] Owner owner_of(const std::string& key) const { return owners_.at(key); }
+
+  friend bool operator==(const Router&, const Router&) = default;
+
+ private:
+  struct Open {
+    Call call;
+    Destination destination;
+    Instant deadline;
+    Instant due = {};
+    GroupId group = {};  // of the latest attempt,
+    NodeId at = {};      // whose answer is awaited; nobody between attempts
+    std::uint32_t refusals = 0;
+    bool followed = false;  // that attempt followed a hint
+    friend bool operator==(const Open&, const Open&) = default;
+  };
+  struct Members {
+    std::vector<NodeId> all;
+    NodeId target;  // is asked next
+    friend bool operator==(const Members&, const Members&) = default;
+  };
+
+  [[nodiscard]] std::optional<GroupId> group_for(const Destination& destination) const;
+  void attempt(Instant now, Ticket ticket, Out& out);
+  void wait(Ticket ticket, Instant until);
+  void back_off(Instant now, Ticket ticket);
+  void pass_over(GroupId group, NodeId member);
+  void refused(Instant now, Ticket ticket, const Outcome& refusal, Out& out);
+  void learn(const KeyRange& range, Owner owner);
+  void learn(Instant now, const ShardMap& map, Out& out);
+  void read_map(Instant now, Out& out);
+
+  Duration attempt_timeout_, patience_, heartbeat_;
+  Random random_;
+  Ticket map_ticket_;  // of every ReadMap; calls have those above it
+  Ticket last_;
+  std::map<Ticket, Open> open_;
+  std::set<std::pair<Instant, Ticket>> agenda_;  // one for each of those
+
+  MapNumber number_;  // of the latest map that it has read
+  Intervals<Owner> owners_;
+  FlatMap<GroupId, Members> groups_;
+  std::optional<Instant> map_asked_;
+  std::uint64_t map_reads_ = 0;
+};
+
+}  // namespace lockstep::groups

@@ -1,0 +1,104 @@
+#include "core/groups/sessions.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/kv/store.hpp"
+
+namespace lockstep::groups {
+namespace {
+
+std::uint64_t weight_of(const KeptAnswer& answer) {
+  constexpr std::uint64_t around = 32;
+  std::uint64_t bytes = around + answer.key.size();
+  if (const auto* refused = std::get_if<kv::NotSwapped>(&answer.result))
+    bytes += refused->found ? refused->found->size() : 0;
+  if (const auto* committed = std::get_if<kv::Committed>(&answer.result)) {
+    for (const kv::Item& item : committed->found) bytes += around + item.value.size();
+  }
+  return bytes;
+}
+
+}  // namespace
+
+std::optional<kv::Reply> Sessions::recall(const kv::ClientRequest& request) const {
+  if (request.session <= ended) return kv::SessionExpired{request.serial, request.session};
+  const Session* const session = open.find(request.session);
+  if (session == nullptr) return std::nullopt;
+  if (request.serial < session->acknowledged_below) return kv::Stale{request.serial};
+  const KeptAnswer* const answer = session->answers.find(request.serial);
+  if (answer == nullptr) return std::nullopt;
+  return kv::Completed{request.serial, answer->result};
+}
+
+void Sessions::remember(const kv::ClientRequest& request, KeptAnswer answer) {
+  if (request.session <= ended) return;
+  Session& session = open[request.session];
+  acknowledge(session, std::min(request.acknowledged_below, request.serial));
+  keep(session, request.serial, std::move(answer));
+}
+
+Sessions Sessions::of(const KeyRange& range) const {
+  Sessions part{ended, {}};
+  for (const auto& [id, session] : open) {
+    Session& copy = part.open[id];
+    // Even without an answer in the range: a late copy of an acknowledged write may follow the key.
+    copy.acknowledged_below = session.acknowledged_below;
+    for (const auto& [serial, answer] : session.answers) {
+      if (range.has(answer.key)) part.keep(copy, serial, answer);
+    }
+  }
+  return part;
+}
+
+void Sessions::absorb(const Sessions& other) {
+  end_up_to(other.ended);
+  for (const auto& [id, theirs] : other.open) {
+    if (id <= ended) continue;
+    Session& session = open[id];
+    acknowledge(session, theirs.acknowledged_below);
+    for (const auto& [serial, answer] : theirs.answers) keep(session, serial, answer);
+  }
+}
+
+void Sessions::drop(const KeyRange& range) {
+  const auto goes = [&](const auto& one) { return range.has(one.second.key); };
+  for (auto& one : open) {
+    auto& answers = one.second.answers;
+    for (const auto& answer : answers) bytes -= goes(answer) ? weight_of(answer.second) : 0;
+    answers.erase(std::remove_if(answers.begin(), answers.end(), goes), answers.end());
+  }
+}
+
+void Sessions::trim(const SessionLimits& limits) {
+  while (open.size() > limits.sessions || bytes > limits.answer_bytes)
+    end_up_to(open.begin()->first);
+}
+
+void Sessions::acknowledge(Session& session, kv::Serial below) {
+  if (below <= session.acknowledged_below) return;
+  session.acknowledged_below = below;
+  const auto live = session.answers.lower_bound(below);
+  for (auto one = session.answers.begin(); one != live; ++one) bytes -= weight_of(one->second);
+  session.answers.erase(session.answers.begin(), live);
+}
+
+void Sessions::keep(Session& session, kv::Serial serial, KeptAnswer answer) {
+  const std::uint64_t weight = weight_of(answer);
+  if (serial < session.acknowledged_below || !session.answers.insert(serial, std::move(answer)))
+    return;
+  bytes += weight;
+  if (session.answers.size() > kv::widest_window)
+    acknowledge(session, session.answers.begin()->first.next());
+}
+
+void Sessions::end_up_to(kv::SessionId last) {
+  ended = std::max(ended, last);
+  auto live = open.begin();
+  for (; live != open.end() && live->first <= ended; ++live) {
+    for (const auto& one : live->second.answers) bytes -= weight_of(one.second);
+  }
+  open.erase(open.begin(), live);
+}
+
+}  // namespace lockstep::groups

@@ -1,0 +1,149 @@
+#include "core/groups/shards.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/overloaded.hpp"
+
+namespace lockstep::groups {
+namespace {
+
+Outcome completed(const kv::ClientRequest& request, kv::Result result) {
+  return kv::Reply(kv::Completed{request.serial, std::move(result)});
+}
+
+}  // namespace
+
+std::string_view name_of(Stage stage) {
+  switch (stage) {
+    case Stage::absent: return "absent";
+    case Stage::arriving: return "arriving";
+    case Stage::serving: return "serving";
+    case Stage::leaving: return "leaving";
+    case Stage::frozen: return "frozen";
+  }
+  return "?";
+}
+
+Shards::Shards(GroupId self, SessionLimits limits)
+    : self_(self), limits_(limits), store_({.deduplicate = false}) {}
+
+std::optional<Outcome> Shards::refusal(const std::string& key) const {
+  const Holding holding = tables_.holdings.at(key);
+  if (holding.is_served()) return std::nullopt;
+  if (holding.stage == Stage::arriving) return Later{Delay::moving};
+  return Elsewhere{tables_.holdings.around(key), {holding.to, holding.number}};
+}
+
+bool Shards::serves_all(const std::vector<std::string>& keys) const {
+  return std::all_of(keys.begin(), keys.end(), [this](const auto& key) { return serves(key); });
+}
+
+std::optional<Outcome> Shards::settled(const Call& call) const {
+  if (const auto* request = std::get_if<kv::ClientRequest>(&call)) return settled_write(*request);
+  const Destination destination = destination_of(call);
+  const auto* const key = std::get_if<std::string>(&destination);
+  if (key == nullptr) return settled_step(call);
+  if (auto refused = refusal(*key)) return refused;
+  const auto* const prepare = std::get_if<Prepare>(&call);
+  if (prepare != nullptr && !may_lock(prepare->id, *key)) return Later{Delay::locked};
+  return std::nullopt;
+}
+
+std::optional<Outcome> Shards::settled_write(const kv::ClientRequest& request) const {
+  const std::vector<std::string> keys = keys_of(request.operation);
+  if (keys.empty()) return completed(request, kv::Refused{kv::Why::malformed});
+  if (auto refused = refusal(keys.front())) return refused;
+  if (auto known = tables_.belongings.sessions.recall(request)) return *std::move(known);
+  // Even where its keys have all come here meanwhile.
+  if (const TransactionId* const id = underway(request, keys.front())) return Underway{*id};
+  const auto is_locked = [this](const auto& key) { return tables_.belongings.locks.contains(key); };
+  if (serves_all(keys) && std::any_of(keys.begin(), keys.end(), is_locked))
+    return Later{Delay::locked};
+  return std::nullopt;
+}
+
+Outcome Shards::look(const Call& call, std::size_t bytes) const {
+  if (const auto* request = std::get_if<kv::ClientRequest>(&call)) return read(*request);
+  if (const auto* asked = std::get_if<ReadPiece>(&call)) return piece(*asked, bytes);
+  const TransactionId& id = std::get<Inquire>(call).id;
+  if (auto refused = refusal(id.home)) return *std::move(refused);
+  return tables_.belongings.transactions.contains(id) ? Outcome(Pending{}) : Gone{};
+}
+
+Outcome Shards::read(const kv::ClientRequest& request) const {
+  const std::vector<std::string> keys = keys_of(request.operation);
+  if (keys.empty()) return completed(request, kv::Refused{kv::Why::malformed});
+  if (auto refused = refusal(keys.front())) return *std::move(refused);
+  // Its transaction may be decided, and seen elsewhere.
+  if (tables_.belongings.locks.contains(keys.front())) return Later{Delay::locked};
+  const auto* const asked = std::get_if<kv::Authorized>(&request.operation);
+  if (asked == nullptr) return completed(request, store_.read(keys.front()));
+  return completed(request, store_.page(std::get<kv::Range>(asked->action), tables_.revision));
+}
+
+Outcome Shards::apply(const Call& call) {
+  if (auto outcome = settled(call)) return *std::move(outcome);
+  return std::visit(
+      [this](const auto& one) -> Outcome {
+        if constexpr (requires { this->perform(one); })
+          return this->perform(one);
+        else
+          return Done{};
+      },
+      call);
+}
+
+Outcome Shards::perform(const Found& found) {
+  store_.apply(++tables_.revision, kv::BeginRevisions{});
+  for (const KeyRange& range : found.ranges)
+    tables_.holdings.assign(range, {Stage::serving, MapNumber(1), self_});
+  return Done{};
+}
+
+Outcome Shards::perform(const kv::ClientRequest& request) {
+  const std::vector<std::string> keys = keys_of(request.operation);
+  if (!serves_all(keys)) {
+    const TransactionId id{keys.front(), self_, ++tables_.revision};
+    tables_.belongings.transactions.insert(id, {request});
+    return Underway{id};
+  }
+  kv::Reply reply = store_.apply(++tables_.revision, request);
+  for (const std::string& key : keys) changed(key);
+  remember(request, keys.front(), std::get<kv::Completed>(reply).result);
+  return reply;
+}
+
+void Shards::write(const std::string& key, const std::optional<std::string>& value) {
+  kv::Operation operation = value ? kv::Operation(kv::Put{key, *value}) : kv::Delete{key};
+  store_.apply(++tables_.revision, kv::ClientRequest{{}, {}, {}, std::move(operation)});
+  changed(key);
+}
+
+void Shards::changed(const std::string& key) {
+  if (tails_.empty()) return;
+  const Holding holding = tables_.holdings.at(key);
+  if (holding.stage == Stage::leaving) tails_[holding.number].note(key, tables_.revision);
+}
+
+void Shards::remember(const kv::ClientRequest& request, const std::string& key, kv::Result result) {
+  tables_.belongings.sessions.remember(request, {key, std::move(result)});
+  tables_.belongings.sessions.trim(limits_);
+}
+
+Shards::SavedTails Shards::tails() const {
+  SavedTails saved;
+  for (const auto& [move, tail] : tails_)
+    saved[move].assign(tail.changes().begin(), tail.changes().end());
+  return saved;
+}
+
+void Shards::restore(Tables tables, const SavedTails& tails) {
+  tables_ = std::move(tables);
+  for (const auto& [move, changes] : tails) {
+    Tail& tail = tails_[move];
+    for (const auto& [at, key] : changes) tail.note(key, at);
+  }
+}
+
+}  // namespace lockstep::groups

@@ -1,0 +1,145 @@
+// Shards: the state of a group that holds keys. A kv::Store with the values, and beside it which
+// ranges the group serves since which number, what is on its way in or out, sessions, locks and the
+// transactions that are at home here.
+//
+// Promises that equal calls in equal order give equal states and outcomes, that it reads and writes
+// a key only while it serves it and nobody has locked it, and that the number of a key never falls.
+// Revisions are the group's own count. A key that arrives gets a new one, above all that it has
+// had.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/groups/calls.hpp"
+#include "core/groups/tail.hpp"
+#include "core/kv/store.hpp"
+
+namespace lockstep::groups {
+
+// absent -> arriving -> serving -> leaving -> frozen -> absent. What is leaving is still served.
+enum class Stage : std::uint8_t { absent, arriving, serving, leaving, frozen };
+[[nodiscard]] std::string_view name_of(Stage stage);
+constexpr std::size_t enumerator_count(Stage /*any*/) { return 5; }
+
+struct Holding {
+  Stage stage = Stage::absent;
+  MapNumber number;  // of the latest move that concerned it here
+  GroupId to;        // where that move goes
+  static constexpr std::string_view name = "holding";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("stage", self.stage);
+    visit("number", self.number);
+    visit("to", self.to);
+  }
+  friend bool operator==(const Holding&, const Holding&) = default;
+
+  [[nodiscard]] bool is_served() const {
+    return stage == Stage::serving || stage == Stage::leaving;
+  }
+};
+
+struct Arrival {
+  Move move;
+  Cursor cursor;
+  static constexpr std::string_view name = "arrival";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("move", self.move);
+    visit("cursor", self.cursor);
+  }
+  friend bool operator==(const Arrival&, const Arrival&) = default;
+};
+
+// All but the store and the tails.
+struct Tables {
+  kv::Revision revision;
+  Intervals<Holding> holdings;
+  FlatMap<MapNumber, Arrival> arrivals;
+  Belongings belongings;
+  static constexpr std::string_view name = "tables";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("revision", self.revision);
+    visit("holdings", self.holdings);
+    visit("arrivals", self.arrivals);
+    visit("belongings", self.belongings);
+  }
+  friend bool operator==(const Tables&, const Tables&) = default;
+};
+
+class Shards {
+ public:
+  using SavedTails = FlatMap<MapNumber, std::vector<Tail::Change>>;
+
+  Shards(GroupId self, SessionLimits limits);
+
+  // The outcome of a call that needs no entry. Whatever this says of an older state of the group is
+  // still true, or a refusal.
+  [[nodiscard]] std::optional<Outcome> settled(const Call& call) const;
+  // A read: of a client, an Inquire, or a ReadPiece of about so many bytes.
+  [[nodiscard]] Outcome look(const Call& call, std::size_t bytes) const;
+  // A call that is not for such a group changes nothing.
+  Outcome apply(const Call& call);
+
+  [[nodiscard]] const Tables& tables() const { return tables_; }
+  [[nodiscard]] const kv::Store& store() const { return store_; }
+  [[nodiscard]] bool serves(const std::string& key) const {
+    return tables_.holdings.at(key).is_served();
+  }
+  [[nodiscard]] Belongings belongings_of(const KeyRange& range) const;
+
+  // For snapshots: tables() and these when a scan of the store begins, then its parts.
+  [[nodiscard]] SavedTails tails() const;
+  [[nodiscard]] kv::Store& scanned_store() { return store_; }
+  void restore(Tables tables, const SavedTails& tails);
+
+  friend bool operator==(const Shards&, const Shards&) = default;
+
+ private:
+  // shards.cpp
+  [[nodiscard]] std::optional<Outcome> refusal(const std::string& key) const;
+  [[nodiscard]] std::optional<Outcome> settled_write(const kv::ClientRequest& request) const;
+  [[nodiscard]] Outcome read(const kv::ClientRequest& request) const;
+  [[nodiscard]] bool serves_all(const std::vector<std::string>& keys) const;
+  Outcome perform(const Found& found);
+  Outcome perform(const kv::ClientRequest& request);
+  void write(const std::string& key, const std::optional<std::string>& value);
+  void changed(const std::string& key);
+  void remember(const kv::ClientRequest& request, const std::string& key, kv::Result result);
+
+  // shards_moves.cpp
+  [[nodiscard]] bool has_reached(const Move& move, Stage stage) const;
+  [[nodiscard]] std::optional<Outcome> settled_step(const Call& call) const;
+  [[nodiscard]] Outcome piece(const ReadPiece& asked, std::size_t bytes) const;
+  void copy_keys(const KeyRange& range, std::size_t bytes, Piece& piece) const;
+  void copy_tail(const Tail& tail, std::size_t bytes, Piece& piece) const;
+  void enter(const Move& move, Stage stage);
+  Outcome perform(const Take& asked);
+  Outcome perform(const Lend& asked);
+  Outcome perform(const Install& asked);
+  Outcome perform(const Freeze& asked);
+  Outcome perform(const Drop& asked);
+
+  // shards_transactions.cpp
+  [[nodiscard]] const TransactionId* underway(const kv::ClientRequest& request,
+                                              const std::string& home) const;
+  [[nodiscard]] bool may_lock(const TransactionId& id, const std::string& key) const;
+  Outcome perform(const Prepare& asked);
+  Outcome perform(const Decide& asked);
+  Outcome perform(const Abort& asked);
+  Outcome perform(const Commit& asked);
+  Outcome perform(const Forget& asked);
+  Outcome perform(const Release& asked);
+
+  GroupId self_;
+  SessionLimits limits_;
+  Tables tables_;
+  FlatMap<MapNumber, Tail> tails_;  // of what is leaving or frozen
+  kv::Store store_;
+};
+
+}  // namespace lockstep::groups

@@ -1,0 +1,86 @@
+// Shards: the home of transactions over groups, and a participant in them (transactions.hpp). Each
+// call's first key is served here.
+#include <utility>
+
+#include "core/groups/shards.hpp"
+
+namespace lockstep::groups {
+
+// The home.
+
+const TransactionId* Shards::underway(const kv::ClientRequest& request,
+                                      const std::string& home) const {
+  const auto& all = tables_.belongings.transactions;
+  if (all.empty()) return nullptr;
+  for (auto one = all.lower_bound({home, {}, {}}); one != all.end() && one->first.home == home;
+       ++one) {
+    const kv::ClientRequest& begun = one->second.request;
+    if (begun.session == request.session && begun.serial == request.serial) return &one->first;
+  }
+  return nullptr;
+}
+
+Outcome Shards::perform(const Decide& asked) {
+  OpenTransaction* const open = tables_.belongings.transactions.find(asked.id);
+  if (open == nullptr || !open->decision.empty()) return Gone{};
+  open->decision = asked.intents;
+  remember(open->request, asked.id.home, asked.result);
+  return kv::Reply(kv::Completed{open->request.serial, asked.result});
+}
+
+Outcome Shards::perform(const Abort& asked) {
+  const OpenTransaction* const open = tables_.belongings.transactions.find(asked.id);
+  if (open == nullptr || !open->decision.empty()) return Gone{};
+  tables_.belongings.transactions.erase(asked.id);
+  return Done{};
+}
+
+Outcome Shards::perform(const Forget& asked) {
+  tables_.belongings.transactions.erase(asked.id);
+  return Done{};
+}
+
+// A participant.
+
+bool Shards::may_lock(const TransactionId& id, const std::string& key) const {
+  const Lock* const lock = tables_.belongings.locks.find(key);
+  return serves(key) && (lock == nullptr || lock->holder == id);
+}
+
+Outcome Shards::perform(const Prepare& asked) {
+  Prepared prepared;
+  ++tables_.revision;
+  std::uint64_t bytes = 0;
+  for (const std::string& key : asked.keys) {
+    if (!may_lock(asked.id, key)) break;
+    kv::Item item = store_.item(key);
+    bytes += item.value.size();
+    if (bytes > kv::largest_value) break;  // the answer is one message
+    item.key = key;
+    tables_.belongings.locks.insert(key, {asked.id, tables_.revision});
+    prepared.keys.push_back({std::move(item), tables_.belongings.locks[key].ticket});
+  }
+  return prepared;
+}
+
+Outcome Shards::perform(const Commit& asked) {
+  Confirmed confirmed;
+  for (const Intent& intent : asked.intents) {
+    if (!serves(intent.key)) break;
+    ++confirmed.count;
+    const Lock* const lock = tables_.belongings.locks.find(intent.key);
+    if (lock == nullptr || *lock != Lock{asked.id, intent.ticket}) continue;
+    tables_.belongings.locks.erase(intent.key);
+    if (intent.writes) write(intent.key, intent.value);
+  }
+  return confirmed;
+}
+
+Outcome Shards::perform(const Release& asked) {
+  const Lock* const lock = tables_.belongings.locks.find(asked.key);
+  if (lock == nullptr || lock->holder != asked.id) return Gone{};
+  tables_.belongings.locks.erase(asked.key);
+  return Done{};
+}
+
+}  // namespace lockstep::groups

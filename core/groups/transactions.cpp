@@ -1,0 +1,73 @@
+#include "core/groups/transactions.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/kv/store.hpp"
+
+namespace lockstep::groups {
+namespace {
+
+std::vector<std::string> keys_in(const kv::Action& action) {
+  if (!kv::is_well_formed(action)) return {};
+  if (const auto* range = std::get_if<kv::Range>(&action);
+      range != nullptr && !range->span.is_prefix)
+    return {range->span.key};
+  const auto* const wish = std::get_if<kv::Transaction>(&action);
+  if (wish == nullptr || wish->fence || wish->ttl != Duration{}) return {};
+  std::vector<std::string> keys;
+  for (const kv::Condition& one : wish->conditions) keys.push_back(one.key);
+  for (const kv::Step& step : wish->then) keys.push_back(step.key);
+  for (const kv::Step& step : wish->otherwise) keys.push_back(step.key);
+  std::sort(keys.begin(), keys.end());
+  keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+  return keys;
+}
+
+kv::Store store_of(const std::vector<LockedKey>& locked) {
+  std::vector<kv::Saved> values, stamps{kv::SavedRevisions{kv::Revision(1)}};
+  for (const LockedKey& one : locked) {
+    if (one.item.revision == kv::Revision{}) continue;
+    values.emplace_back(kv::SavedValue{one.item.key, one.item.value});
+    stamps.emplace_back(kv::SavedStamp{one.item.key, {one.item.revision, {}, {}}});
+  }
+  kv::Store store({.deduplicate = false});
+  store.restore(std::move(values));
+  store.restore(std::move(stamps));
+  return store;
+}
+
+}  // namespace
+
+std::vector<std::string> keys_of(const kv::Operation& operation) {
+  if (const auto* asked = std::get_if<kv::Authorized>(&operation)) return keys_in(asked->action);
+  if (kv::needs_fencing(operation)) return {};
+  const std::string& key = kv::key_in(operation);
+  if (key.empty() || key.size() > kv::longest_key) return {};
+  return {key};
+}
+
+Decide decide(const TransactionId& id, const kv::ClientRequest& request,
+              const std::vector<LockedKey>& locked) {
+  kv::Store store = store_of(locked);
+  Decide decision{id, std::get<kv::Completed>(store.apply(no_common_revision, request)).result, {}};
+  std::uint64_t bytes = 0;
+  for (const LockedKey& one : locked) {
+    kv::Item after = store.item(one.item.key);
+    Intent& intent = decision.intents.emplace_back(
+        Intent{one.item.key, one.ticket, after.revision != one.item.revision});
+    if (!intent.writes || after.revision == kv::Revision{}) continue;
+    bytes += after.value.size();
+    intent.value = std::move(after.value);
+  }
+  if (const auto* committed = std::get_if<kv::Committed>(&decision.result)) {
+    for (const kv::Item& item : committed->found) bytes += item.value.size();
+  }
+  // The decision is one entry, and holds whole values: an append to a long one makes it long.
+  if (bytes <= kv::largest_value) return decision;
+  decision.result = kv::Refused{kv::Why::too_large};
+  for (Intent& intent : decision.intents) intent = {intent.key, intent.ticket};
+  return decision;
+}
+
+}  // namespace lockstep::groups

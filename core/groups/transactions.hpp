@@ -1,0 +1,181 @@
+// Transactions over groups: two-phase commit whose every step is an entry of some group's log
+// (Gray and Lamport, 2006; Spanner: Corbett and others, 2012).
+//
+// The owner of a transaction's first key is its home. It writes the transaction down, locks the
+// keys in ascending order wherever they are, so that no two wait for each other, and decides. The
+// decision is the moment of effect: nobody reads a key while it is locked. Then the writes are
+// handed out, and when all are confirmed the home forgets. What is not written down at its home has
+// no more writes to hand out (presumed abort), which is how a lock that was left over is released.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/groups/keys.hpp"
+#include "core/kv/protocol.hpp"
+
+namespace lockstep::groups {
+
+// Never used twice: a client that asks again after an abort begins another one.
+struct TransactionId {
+  std::string home;  // its first key
+  GroupId group;     // that wrote it down,
+  kv::Revision at;   // and when
+  static constexpr std::string_view name = "transaction_id";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("home", self.home);
+    visit("group", self.group);
+    visit("at", self.at);
+  }
+  friend bool operator==(const TransactionId&, const TransactionId&) = default;
+  friend std::strong_ordering operator<=>(const TransactionId&, const TransactionId&) = default;
+};
+
+struct Lock {
+  TransactionId holder;
+  // When it was taken. A late Prepare may lock the key again after its Commit, under another one.
+  kv::Revision ticket;
+  static constexpr std::string_view name = "lock";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("holder", self.holder);
+    visit("ticket", self.ticket);
+  }
+  friend bool operator==(const Lock&, const Lock&) = default;
+};
+
+// What becomes of one locked key.
+struct Intent {
+  std::string key;
+  kv::Revision ticket;
+  bool writes = false;
+  std::optional<std::string> value = {};  // none: it is deleted
+  static constexpr std::string_view name = "intent";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("key", self.key);
+    visit("ticket", self.ticket);
+    visit("writes", self.writes);
+    visit("value", self.value);
+  }
+  friend bool operator==(const Intent&, const Intent&) = default;
+};
+
+struct OpenTransaction {
+  kv::ClientRequest request;
+  std::vector<Intent> decision = {};  // keys ascend; empty: it is not decided
+  static constexpr std::string_view name = "open_transaction";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("request", self.request);
+    visit("decision", self.decision);
+  }
+  friend bool operator==(const OpenTransaction&, const OpenTransaction&) = default;
+};
+
+// To the owner of the first key, who locks as many as it can, from the front: Prepared.
+struct Prepare {
+  TransactionId id;
+  std::vector<std::string> keys;
+  static constexpr std::string_view name = "prepare";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("keys", self.keys);
+  }
+  friend bool operator==(const Prepare&, const Prepare&) = default;
+};
+struct LockedKey {
+  kv::Item item;  // with its key
+  kv::Revision ticket;
+  static constexpr std::string_view name = "locked_key";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("item", self.item);
+    visit("ticket", self.ticket);
+  }
+  friend bool operator==(const LockedKey&, const LockedKey&) = default;
+};
+struct Prepared {
+  std::vector<LockedKey> keys;
+  static constexpr std::string_view name = "prepared";
+  static constexpr void fields(auto& self, auto&& visit) { visit("keys", self.keys); }
+  friend bool operator==(const Prepared&, const Prepared&) = default;
+};
+
+// To the home. Of several Decide and Abort the first one counts.
+struct Decide {
+  TransactionId id;
+  kv::Result result;
+  std::vector<Intent> intents;
+  static constexpr std::string_view name = "decide";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("result", self.result);
+    visit("intents", self.intents);
+  }
+  friend bool operator==(const Decide&, const Decide&) = default;
+};
+struct Abort {
+  TransactionId id;
+  static constexpr std::string_view name = "abort";
+  static constexpr void fields(auto& self, auto&& visit) { visit("id", self.id); }
+  friend bool operator==(const Abort&, const Abort&) = default;
+};
+
+// To the owner of the first key, who carries out as many as it serves, from the front: Confirmed.
+struct Commit {
+  TransactionId id;
+  std::vector<Intent> intents;
+  static constexpr std::string_view name = "commit";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("intents", self.intents);
+  }
+  friend bool operator==(const Commit&, const Commit&) = default;
+};
+struct Confirmed {
+  std::uint32_t count = 0;
+  static constexpr std::string_view name = "confirmed";
+  static constexpr void fields(auto& self, auto&& visit) { visit("count", self.count); }
+  friend bool operator==(const Confirmed&, const Confirmed&) = default;
+};
+// To the home, when all are.
+struct Forget {
+  TransactionId id;
+  static constexpr std::string_view name = "forget";
+  static constexpr void fields(auto& self, auto&& visit) { visit("id", self.id); }
+  friend bool operator==(const Forget&, const Forget&) = default;
+};
+
+// A read at the home: Pending, or Gone for good.
+struct Inquire {
+  TransactionId id;
+  static constexpr std::string_view name = "inquire";
+  static constexpr void fields(auto& self, auto&& visit) { visit("id", self.id); }
+  friend bool operator==(const Inquire&, const Inquire&) = default;
+};
+// To the owner of the key, after Gone.
+struct Release {
+  TransactionId id;
+  std::string key;
+  static constexpr std::string_view name = "release";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("key", self.key);
+  }
+  friend bool operator==(const Release&, const Release&) = default;
+};
+
+// The keys of an operation, ascending, each once. Empty for what groups do not serve: lists,
+// watches, leases, tokens, fences, and what is malformed.
+[[nodiscard]] std::vector<std::string> keys_of(const kv::Operation& operation);
+
+// Keys of several groups have no revision in common. It stands for that of the transaction, and of
+// what it reads after writing it; no key ever has it.
+inline constexpr kv::Revision no_common_revision{~std::uint64_t{0}};
+
+// What the transaction comes to, as one store would have it. REQUIRES: `locked` are its keys.
+[[nodiscard]] Decide decide(const TransactionId& id, const kv::ClientRequest& request,
+                            const std::vector<LockedKey>& locked);
+
+}  // namespace lockstep::groups
