@@ -9,7 +9,7 @@
 // defined in sim/protocols/NAME/protocol.cpp.
 #define LOCKSTEP_PROTOCOLS(ours)                                                             \
   ours(raft) ours(bully) ours(advanced_bully) ours(lamport) ours(flood) ours(raft_and_flood) \
-      ours(one_leader) ours(store)
+      ours(one_leader) ours(store) ours(groups)
 
 namespace lockstep::sim {
 

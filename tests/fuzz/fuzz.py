@@ -24,8 +24,8 @@ try:
 except ImportError:
     jsonschema = None
 
-PROTOCOLS = ("raft", "bully", "store")
-FIXED = {"raft": 1500, "bully": 3000, "store": 500}
+PROTOCOLS = ("raft", "bully", "store", "groups")
+FIXED = {"raft": 1500, "bully": 3000, "store": 500, "groups": 500}
 
 
 def campaign(program, protocol, *more, limit=120):

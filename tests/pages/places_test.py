@@ -88,7 +88,8 @@ def check_claims(checks):
     for branch in schema["allOf"]:
         protocol = branch["if"]["properties"]["protocol"].get("const")
         expect = branch["then"]["properties"].get("expect", {}).get("properties")
-        if not expect or protocol in ("raft_and_flood", "one_leader", "store"):  # they have the words of their parts
+        # They have the words of their parts, or a page of their own.
+        if not expect or protocol in ("raft_and_flood", "one_leader", "store", "groups"):
             continue
         for key in ("sometimes", "violates"):
             allowed = words_of(expect[key], schema["definitions"])

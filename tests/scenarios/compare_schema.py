@@ -100,7 +100,8 @@ def words_of(schema):
 
 
 def undocumented(schema):
-    text = "".join(page.read_text(encoding="utf-8") for page in (PAGE, PAGE.with_name("claims.md")))
+    pages = (PAGE, PAGE.with_name("claims.md"), PAGE.with_name("groups.md"))
+    text = "".join(page.read_text(encoding="utf-8") for page in pages)
     code = re.findall(r"`[^`]*`", text.replace("\n", " "))
     known = set(span.strip("`") for span in code) | set(re.findall(r"\w+", " ".join(code)))
     return [f"{PAGE}: {word!r} is not explained" for word in sorted(words_of(schema) - known)]

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "core/kv/client.hpp"
+#include "sim/protocols/store/check/journal.hpp"
 #include "sim/protocols/store/jobs/worker.hpp"
 
 namespace lockstep::sim::store {
@@ -73,5 +74,13 @@ class Client {
   Paused paused_;
   TimerEpoch pause_epoch_;
 };
+
+inline void write_down(Journal& journal, Instant now, NodeId client,
+                       const Client::Alphabet::Notice& notice) {
+  if (const auto* called = std::get_if<Called>(&notice))
+    journal.sent(now, client, called->number, called->call);
+  else if (const auto* replied = std::get_if<Replied>(&notice))
+    journal.ended(now, client, replied->number, replied->reply);
+}
 
 }  // namespace lockstep::sim::store

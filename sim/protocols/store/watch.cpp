@@ -51,11 +51,7 @@ void Watch::look_at_leases(Instant now, NodeId node, const kv::Store& store) {
 void Watch::client_stepped(Instant now, NodeId client, const Client::Out& effects) {
   for (const auto& effect : effects) {
     const auto* const told = std::get_if<Notify<Client::Alphabet::Notice>>(&effect);
-    if (told == nullptr) continue;
-    if (const auto* called = std::get_if<Called>(&told->notice))
-      journal_.sent(now, client, called->number, called->call);
-    else if (const auto* replied = std::get_if<Replied>(&told->notice))
-      journal_.ended(now, client, replied->number, replied->reply);
+    if (told != nullptr) write_down(journal_, now, client, told->notice);
   }
 }
 

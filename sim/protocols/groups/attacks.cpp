@@ -1,0 +1,120 @@
+// Timings, networks and disks are drawn as for Raft; here it is the groups, what the clients do,
+// and changes of the map all the time.
+#include "sim/protocols/groups/attacks.hpp"
+
+#include <algorithm>
+
+#include "sim/fuzz/estimates.hpp"
+#include "sim/protocols/groups/plan.hpp"
+#include "sim/protocols/raft/attacks.hpp"
+#include "sim/protocols/sides.hpp"
+
+namespace lockstep::sim::sharded {
+namespace {
+
+const Attacks& of_raft() {
+  static const Attacks attacks = raft_attacks();
+  return attacks;
+}
+
+void draw_settings(Sketch& sketch) {
+  of_raft().draw_settings(sketch);
+  Dice& dice = sketch.dice;
+  Stage& stage = sketch.stage;
+  Json raft = sketch.scenario.value("config", Json::object());
+  sketch.scenario.erase("setup");
+  for (const char* key :
+       {"members", "named", "consent_every", "reads", "session_idle", "max_answer_bytes",
+        "max_uncommitted_bytes", "max_entries_in_flight", "max_bytes_in_flight"})
+    raft.erase(key);
+  raft["snapshot_bytes"] = dice.pick({"300 B", "2 KiB", "64 KiB"});
+  stage.members_change = stage.members_change_often = stage.members_are_listed = false;
+  stage.disks_are_named = stage.may_refound = stage.clocks_keep_time = false;
+  stage.always_told = nullptr;
+  Json& config = sketch.scenario["config"] = {{"raft", raft}};
+  const std::uint32_t alone = stage.nodes > 3 && dice.one_in(3) ? 1 : 0;
+  if (alone > 0) config["coordinators"] = alone;
+  if (dice.one_in(4)) config["replicas"] = dice.between(1, stage.nodes - alone);
+  config["groups"] = dice.pick({2, 2, 3, 4});
+  config["shards"] = dice.between(1, 6);
+  if (!dice.one_in(3)) config["piece_bytes"] = dice.pick({"1 B", "60 B", "400 B"});
+  if (dice.one_in(4)) config["spread_leaders"] = false;
+  // A write whose session ends has no known outcome.
+  if (!sketch.owes && dice.one_in(3)) config["max_sessions"] = dice.pick({1, 2, 3});
+}
+
+Json draw_mix(Dice& dice) {
+  switch (dice.below(4)) {
+    case 0: return {{"transact", 1}};
+    case 1: return {{"append", 2}, {"get", 1}};
+    case 2: return {{"put", 2}, {"get", 3}, {"cas", 1}, {"delete", 2}};
+    default: return {{"transact", 4}, {"append", 1}, {"get", 1}, {"delete", 1}};
+  }
+}
+
+void draw_workload(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  const Duration beat = sketch.stage.beat;
+  const std::uint32_t pipeline = dice.pick({1U, 1U, 2U});
+  const Duration think = beat * (sketch.stage.clients * pipeline);
+  sketch.scenario["workload"] = {{"clients", sketch.stage.clients},
+                                 {"pipeline", pipeline},
+                                 {"keys", dice.pick({2, 3, 6})},
+                                 {"think", dice.span(think / 12, think / 2)},
+                                 {"mix", draw_mix(dice)},
+                                 {"timeout", to_text(beat * 30)},
+                                 {"attempt_timeout", dice.span(beat / 2, beat * 3)},
+                                 {"backoff", to_text(beat / 20) + ".." + to_text(beat / 2)}};
+  for (std::uint32_t left = dice.pick({2U, 6U, 16U}); left > 0; --left) {
+    const Duration at = sketch.calm * dice.between(1, 1000) / 1000;
+    const char* const verb =
+        dice.pick({"move_shard", "move_shard", "move_shard", "move_shard", "split_shard",
+                   "merge_shards", "join_group", "leave_group"});
+    sketch.scenario["faults"].push_back({{"at", to_text(at)}, {verb, "random"}});
+  }
+}
+
+// Whoever is lost may be of the smallest group, or the only coordinator.
+bool goes_on(const Scenario& scenario, std::size_t lost) {
+  const Plan plan = plan_of(scenario);
+  const auto has_majority = [lost](const auto& one) {
+    return 2 * lost < one.second.members.size();
+  };
+  return lost < plan.coordinators.size() &&
+         std::all_of(plan.map.groups.begin(), plan.map.groups.end(), has_majority);
+}
+
+// A move is some dozen calls one after another, and a transaction may have to be given up first.
+std::optional<Duration> owes(const Scenario& scenario, const Harms& harms) {
+  if (harms.one_way) return std::nullopt;
+  const auto one_call = of_raft().owes(side_of(scenario, "raft"), harms);
+  if (!one_call) return std::nullopt;
+  const Duration way = longest_message(scenario, harms.calm) + longest_of(scenario.disk.latency);
+  return *one_call + plan_of(scenario).node.patience() * 3 + way * 200;
+}
+
+}  // namespace
+
+Attacks attacks() {
+  Attacks all{
+      .survives = usual({"partition", "cut", "isolate", "swizzle", "clog", "lose", "duplicate",
+                         "corrupt", "reorder", "delay", "slow_link", "slow_disk", "stall_disk",
+                         "fail_sync", "crash", "pause", "clock", "heal", "restart"}),
+      .unreachable = of_raft().unreachable,
+      .roles = {"leader", "follower"},
+      .draw_settings = draw_settings,
+      .draw_workload = draw_workload,
+      .linearizable = true,
+      .goes_on = goes_on,
+      .owes = owes};
+  for (const char* verb : {"move_shard", "balance", "hand_over", "snapshot"})
+    all.survives.push_back(told(verb));
+  for (const char* witness :
+       {"throttled", "kept_silent", "start_refused", "bit_flipped", "misdirected"})
+    all.unreachable.push_back({witness, "the campaigns of raft draw it"});
+  all.unreachable.push_back({"wiped", "the members of a group do not change"});
+  all.unreachable.push_back({"disk_full", "a node of many groups is not told of it"});
+  return all;
+}
+
+}  // namespace lockstep::sim::sharded

@@ -1,0 +1,10 @@
+// How many groups are attacked, and what they owe.
+#pragma once
+
+#include "sim/fuzz/attacks.hpp"
+
+namespace lockstep::sim::sharded {
+
+[[nodiscard]] Attacks attacks();
+
+}  // namespace lockstep::sim::sharded

@@ -1,0 +1,69 @@
+#include "sim/protocols/groups/format.hpp"
+
+#include <algorithm>
+
+#include "sim/protocols/groups/plan.hpp"
+#include "sim/protocols/raft/format.hpp"
+#include "sim/protocols/sides.hpp"
+
+namespace lockstep::sim::sharded {
+namespace {
+
+void judge_parts(const Value& config, const Value& setup, std::uint32_t nodes) {
+  Reader settings(config);
+  Reader changes(setup);
+  const Plan plan = read_plan(settings, nodes);
+  (void)read_changes(changes, &plan.map);
+}
+
+std::vector<std::string> rules() {
+  std::vector<std::string> of_raft = raft_format().rules;
+  std::erase_if(of_raft, [](const std::string& rule) {
+    return rule == "stale lease" || rule == "steady leader" || rule == "follower left behind";
+  });
+  return united(of_raft, {"two groups serve", "number falls", "lost in transit", "stray key",
+                          "torn transaction", "list anomaly", "dependency cycle", "move never ends",
+                          "lock never ends"});
+}
+
+}  // namespace
+
+ProtocolFormat format() {
+  using enum FigureKind;
+  return ProtocolFormat{
+      .name = "groups",
+      .read_config = [](Reader& config, std::uint32_t nodes) { (void)read_plan(config, nodes); },
+      .read_setup = [](Reader& setup,
+                       std::uint32_t /*nodes*/) { (void)read_changes(setup, nullptr); },
+      .judge_parts = judge_parts,
+      .has_clients = true,
+      .has_records = true,
+      .roles = {"leader", "follower"},
+      .verbs = {"move_shard", "split_shard", "merge_shards", "join_group", "leave_group", "balance",
+                "hand_over", "snapshot"},
+      .messages = {{"parcel", {}}, {"ask", {"group", "ticket"}}, {"told", {"group", "ticket"}}},
+      .operations = {"put", "get", "delete", "append", "cas", "transact"},
+      .witnesses = with_those_of_the_world(
+          {"shard_moved", "shard_split", "shards_merged", "tail_copied", "answer_moved",
+           "lock_moved", "transaction_moved", "mover_changed", "transaction_over_groups",
+           "transaction_aborted", "stray_lock_released", "session_ended", "snapshot_installed",
+           "quiet_group_renewed", "leadership_transferred", "client_retried"},
+          true),
+      .rules = rules(),
+      .other_roles = {"coordinator"},
+      .state = {{"groups_led"},
+                {"keys"},
+                {"locks"},
+                {"map_number"},
+                {"owner", StateField::Kind::table},
+                {"shares", StateField::Kind::table}},
+      .figures = {{"moves", count, "of shards, that have come to their end"},
+                  {"longest_move_ms", duration, "from the map's word until the old copy was gone"},
+                  {"longest_pause_ms", duration, "in which nobody served a shard that moved"},
+                  {"transactions", count, "over groups, that were decided"},
+                  {"aborts", count, "of such; their clients ask again"},
+                  {"most_groups_led", count, "by one node, in the end"},
+                  {"parcels", count, "that nodes sent one another for their groups"}}};
+}
+
+}  // namespace lockstep::sim::sharded

@@ -1,0 +1,78 @@
+#include "sim/protocols/groups/operator.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "core/text/to_text.hpp"
+
+namespace lockstep::sim::sharded {
+
+Operator::Operator(Console<groups::Node>& console, const Scenario& scenario, const Plan& plan)
+    : console_(console), scenario_(scenario), plan_(plan), random_(scenario.seed) {}
+
+void Operator::begin() {
+  if (next_ < plan_.changes.size()) ask_at(std::max(console_.now(), plan_.changes[next_].at));
+}
+
+void Operator::ask_at(Instant when) {
+  console_.at(when, [this, attempt = ++attempts_] {
+    if (attempt != attempts_) return;
+    const std::uint32_t node = plan_.coordinators[attempt % plan_.coordinators.size()].value() - 1;
+    const bool is_up = console_.machine(node) != nullptr;
+    if (is_up) console_.request(node, groups::ChangeMap{plan_.changes[next_].wish});
+    ask_at(console_.now() + (is_up ? plan_.node.patience() : plan_.node.raft.heartbeat));
+  });
+}
+
+void Operator::hears(std::uint32_t /*node*/, const groups::Reply& reply) {
+  const auto* const told = std::get_if<groups::MapChanged>(&reply);
+  if (told == nullptr || next_ == plan_.changes.size()) return;
+  const PlannedChange& change = plan_.changes[next_];
+  if (told->asked.wish != change.wish || console_.now() < change.at) return;
+  if (told->refusal == groups::NoChange::moving)
+    return ask_at(console_.now() + plan_.node.raft.heartbeat);
+  if (told->refusal)
+    console_.narrate(nullptr, "the map refuses " + to_text(change.wish) + ": " +
+                                  std::string(name_of(*told->refusal)));
+  ++next_;
+  ++attempts_;
+  begin();
+}
+
+bool Operator::takes(std::uint32_t node, std::string_view verb) {
+  if (verb == "hand_over" || verb == "snapshot") return false;
+  const groups::ShardMap* const map = newest_map();
+  console_.request(node, groups::ChangeMap{draw(verb, map != nullptr ? *map : plan_.map)});
+  return true;
+}
+
+const groups::ShardMap* Operator::newest_map() const {
+  const groups::ShardMap* newest = nullptr;
+  for (const NodeId member : plan_.node.map_members) {
+    const groups::Node* const node = console_.machine(member.value() - 1);
+    const groups::Replica* const replica =
+        node != nullptr ? node->replica(groups::map_group) : nullptr;
+    if (replica == nullptr) continue;
+    const groups::ShardMap& map = replica->state().map();
+    if (map.number > (newest != nullptr ? newest->number : groups::MapNumber{})) newest = &map;
+  }
+  return newest;
+}
+
+groups::Wish Operator::draw(std::string_view verb, const groups::ShardMap& map) {
+  const auto count = static_cast<std::uint32_t>(map.groups.size() - 1);
+  const GroupId group(1 + static_cast<std::uint32_t>(random_.below(count)));
+  std::string key = "k" + std::to_string(1 + random_.below(std::max(scenario_.workload.keys, 1U)));
+  if (random_.below(2) == 0) key += "/";  // before its lists
+  if (verb == "move_shard") {
+    const bool stays = map.shards.find(map.shard_of(key).from)->group == group;
+    return groups::MoveShard{key, stays ? GroupId(1 + group.value() % count) : group};
+  }
+  if (verb == "split_shard") return groups::SplitShard{key};
+  if (verb == "merge_shards") return groups::MergeShards{map.shard_of(key).from};
+  if (verb == "join_group") return groups::JoinGroup{group};
+  if (verb == "leave_group") return groups::LeaveGroup{group};
+  return groups::Balance{};
+}
+
+}  // namespace lockstep::sim::sharded

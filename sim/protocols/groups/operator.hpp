@@ -1,0 +1,37 @@
+// Operator: makes the changes of `setup.changes`, one after another and each until the map has it,
+// and draws those that verbs ask for.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "core/groups/node.hpp"
+#include "sim/protocols/groups/plan.hpp"
+#include "sim/world/console.hpp"
+
+namespace lockstep::sim::sharded {
+
+class Operator {
+ public:
+  Operator(Console<groups::Node>& console, const Scenario& scenario, const Plan& plan);
+
+  void begin();
+  bool takes(std::uint32_t node, std::string_view verb);
+  void hears(std::uint32_t node, const groups::Reply& reply);
+
+ private:
+  void ask_at(Instant when);
+  [[nodiscard]] const groups::ShardMap* newest_map() const;
+  [[nodiscard]] groups::Wish draw(std::string_view verb, const groups::ShardMap& map);
+
+  Console<groups::Node>& console_;
+  const Scenario& scenario_;
+  const Plan& plan_;
+  Random random_;
+  std::size_t next_ = 0;        // of plan_.changes
+  std::uint64_t attempts_ = 0;  // so far; a later one makes those void that are planned
+};
+
+}  // namespace lockstep::sim::sharded

@@ -1,0 +1,220 @@
+#include "sim/protocols/groups/plan.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+
+#include "core/kv/actions.hpp"
+#include "sim/protocols/raft/format.hpp"
+#include "sim/scenario/parse_parts.hpp"
+
+namespace lockstep::sim::sharded {
+namespace {
+
+constexpr std::uint64_t most_groups = 4096;
+
+raft::Config read_raft(Reader& config) {
+  Reader raft = config.object("raft");
+  for (const char* key : {"members", "named", "consent_every", "reads", "lease_margin_percent",
+                          "sessions", "session_idle", "max_answer_bytes"}) {
+    if (raft.has(key))
+      raft.need(key).fail_at_key("only the protocols raft and store have this; leave it out");
+  }
+  return read_raft_config(raft).raft;
+}
+
+// Deals nodes to groups in turn, and the seats to those that have fewest.
+class Dealer {
+ public:
+  Dealer(std::uint32_t servers, std::uint32_t replicas) : seats_(servers), replicas_(replicas) {}
+
+  std::vector<NodeId> deal() {
+    std::vector<NodeId> members;
+    for (std::uint32_t i = 0; i < replicas_; ++i)
+      members.emplace_back(static_cast<std::uint32_t>(next_++ % seats_.size()) + 1);
+    const auto seat = std::min_element(members.begin(), members.end(), [this](NodeId a, NodeId b) {
+      return seats_[a.value() - 1] < seats_[b.value() - 1];
+    });
+    ++seats_[seat->value() - 1];
+    std::rotate(members.begin(), seat, members.end());
+    return members;
+  }
+
+ private:
+  std::vector<std::uint32_t> seats_;
+  std::uint32_t replicas_;
+  std::uint64_t next_ = 0;
+};
+
+std::vector<NodeId> read_members(const Value& list, std::uint32_t nodes, std::uint32_t servers) {
+  std::vector<NodeId> members;
+  for (const Value& item : list.items()) {
+    const NodeId node = read_node(item, nodes);
+    if (node.value() > servers)
+      item.fail("is one of the coordinators, which hold no group; name a lower node");
+    if (std::count(members.begin(), members.end(), node) > 0)
+      item.fail("is a member already; name each once");
+    members.push_back(node);
+  }
+  if (members.empty()) list.fail("a group needs a member; name one, or leave the list out");
+  return members;
+}
+
+void read_groups(Reader& config, std::uint32_t nodes, std::uint32_t servers,
+                 groups::ShardMap& map) {
+  Dealer dealer(servers, static_cast<std::uint32_t>(
+                             config.integer("replicas", std::min(3U, servers), 1, servers)));
+  const auto add = [&](groups::Group group) {
+    map.groups[GroupId(static_cast<std::uint32_t>(map.groups.size() + 1))] = std::move(group);
+  };
+  const auto given = config.take("groups");
+  if (!given || !given->json().is_object()) {
+    const std::uint64_t count = given ? given->integer(1, most_groups) : 2;
+    for (std::uint64_t i = 1; i <= count; ++i) add({fmt::format("g{}", i), dealer.deal()});
+  } else {
+    for (const auto& [label, value] : given->members()) {
+      if (label == "map") value.fail_at_key("is the group that holds the map; choose another name");
+      Reader group = value.object();
+      const auto members = group.take("members");
+      add({label, members ? read_members(*members, nodes, servers) : dealer.deal(),
+           group.boolean("joined", true)});
+      group.finish();
+    }
+    const auto is_joined = [](const auto& one) { return one.second.joined; };
+    if (std::none_of(map.groups.begin(), map.groups.end(), is_joined))
+      given->fail("no group is joined, so none could hold a key; join one");
+  }
+  const auto members = config.take("map_members");
+  map.groups[groups::map_group] = {
+      "map", members ? read_members(*members, nodes, servers) : dealer.deal(), false};
+}
+
+GroupId read_group(const Value& value, const groups::ShardMap* map) {
+  if (map == nullptr) return GroupId(value.string().empty() ? 0 : 1);
+  std::vector<std::string> labels;
+  for (const auto& [id, group] : map->groups) {
+    if (id != groups::map_group) labels.push_back(group.label);
+  }
+  return GroupId(static_cast<std::uint32_t>(value.choice(labels) + 1));
+}
+
+void read_shards(Reader& config, Plan& plan) {
+  const auto given = config.take("shards");
+  if (!given || !given->json().is_object()) {
+    const std::uint64_t usual = plan.map.groups.size() - 1;
+    plan.even_shards =
+        static_cast<std::uint32_t>(given ? given->integer(1, groups::most_shards) : usual);
+    return;
+  }
+  for (const auto& [first, group] : given->members()) {
+    if (first.size() > kv::longest_key || plan.map.shards.size() == groups::most_shards)
+      group.fail_at_key(
+          fmt::format("there are {} shards at most, with keys of {} bytes; shorten it",
+                      groups::most_shards, kv::longest_key));
+    plan.map.shards[first] = {read_group(group, &plan.map), {}};
+  }
+  if (!plan.map.shards.contains(""))
+    given->fail(R"(no shard has the lowest keys; add one that begins at "")");
+}
+
+void divide_keys(Plan& plan, std::uint32_t keys) {
+  std::vector<std::string> sorted;
+  for (std::uint32_t key = 1; key <= keys; ++key) sorted.push_back(fmt::format("k{}", key));
+  std::sort(sorted.begin(), sorted.end());
+  std::vector<GroupId> joined;
+  for (const auto& [id, group] : plan.map.groups) {
+    if (group.joined) joined.push_back(id);
+  }
+  const auto key_at = [&](std::uint64_t shard) { return sorted[shard * keys / plan.even_shards]; };
+  for (std::uint32_t shard = 0; shard < plan.even_shards; ++shard) {
+    std::string first = shard == 0 ? "" : key_at(shard);
+    // More shards than keys: between a key and its lists.
+    if (shard > 0 && first == key_at(shard - 1)) first += fmt::format(".{:05}", shard);
+    plan.map.shards[first] = {joined[shard % joined.size()], {}};
+  }
+}
+
+std::string read_boundary(const Value& value) {
+  std::string key = value.string();
+  if (key.empty() || key.size() > kv::longest_key)
+    value.fail(fmt::format("wants a key of 1 to {} bytes", kv::longest_key));
+  return key;
+}
+
+groups::Wish read_wish(Reader& line, const groups::ShardMap* map) {
+  std::vector<groups::Wish> said;
+  if (const auto key = line.take("move"))
+    said.emplace_back(groups::MoveShard{key->string(), read_group(line.need("to"), map)});
+  if (const auto key = line.take("split"))
+    said.emplace_back(groups::SplitShard{read_boundary(*key)});
+  if (const auto key = line.take("merge"))
+    said.emplace_back(groups::MergeShards{read_boundary(*key)});
+  if (const auto group = line.take("join"))
+    said.emplace_back(groups::JoinGroup{read_group(*group, map)});
+  if (const auto group = line.take("leave"))
+    said.emplace_back(groups::LeaveGroup{read_group(*group, map)});
+  if (line.boolean("balance", false)) said.emplace_back(groups::Balance{});
+  line.finish();
+  if (said.size() != 1) line.fail("wants one of move, split, merge, join, leave and balance");
+  return said.front();
+}
+
+Plan read_config_of(const Scenario& scenario) {
+  const Document document = Document::from_text(scenario.file, scenario.config);
+  Reader config(document);
+  return read_plan(config, scenario.nodes);
+}
+
+}  // namespace
+
+Plan read_plan(Reader& config, std::uint32_t nodes) {
+  Plan plan;
+  groups::Config& node = plan.node;
+  node.raft = read_raft(config);
+  node.piece_bytes = config.size("piece_bytes", node.piece_bytes);
+  if (node.piece_bytes == 0 || node.piece_bytes > kv::page_bytes)
+    config.fail("piece_bytes", "must be from 1 B to 4 MiB");
+  node.spreads_leaders = config.boolean("spread_leaders", true);
+  node.limits.sessions =
+      static_cast<std::uint32_t>(config.integer("max_sessions", node.limits.sessions, 1, 1U << 20));
+  node.limits.answer_bytes = config.size("max_answer_bytes", node.limits.answer_bytes);
+  const auto alone = static_cast<std::uint32_t>(config.integer("coordinators", 0, 0, nodes - 1));
+  for (std::uint32_t n = alone == 0 ? 1 : nodes - alone + 1; n <= nodes; ++n)
+    plan.coordinators.emplace_back(n);
+  read_groups(config, nodes, nodes - alone, plan.map);
+  node.map_members = plan.map.groups[groups::map_group].members;
+  read_shards(config, plan);
+  config.finish();
+  return plan;
+}
+
+std::vector<PlannedChange> read_changes(Reader& setup, const groups::ShardMap* map) {
+  std::vector<PlannedChange> changes;
+  if (const auto list = setup.take("changes")) {
+    for (const Value& item : list->items()) {
+      Reader line = item.object();
+      const Instant at = Instant() + line.need("at").duration();
+      if (!changes.empty() && at < changes.back().at)
+        line.fail("at", "is before the change above it; they are made in their order");
+      changes.push_back({at, read_wish(line, map)});
+    }
+  }
+  setup.finish();
+  return changes;
+}
+
+Plan plan_of(const Scenario& scenario) {
+  Plan plan = read_config_of(scenario);
+  if (plan.even_shards > 0) divide_keys(plan, std::max(scenario.workload.keys, 1U));
+  const Document document = Document::from_text(scenario.file, scenario.setup);
+  Reader setup(document);
+  plan.changes = read_changes(setup, &plan.map);
+  return plan;
+}
+
+std::vector<NodeId> coordinators_of(const Scenario& scenario) {
+  return read_config_of(scenario).coordinators;
+}
+
+}  // namespace lockstep::sim::sharded

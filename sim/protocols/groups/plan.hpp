@@ -1,0 +1,36 @@
+// Plan: what `config` and `setup` of a scenario with many groups say. docs/groups.md has the keys.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "core/groups/config.hpp"
+#include "core/groups/shard_map.hpp"
+#include "sim/scenario/reader.hpp"
+
+namespace lockstep::sim::sharded {
+
+using groups::GroupId;
+
+struct PlannedChange {
+  Instant at;
+  groups::Wish wish;
+};
+
+struct Plan {
+  groups::Config node;
+  groups::ShardMap map;              // the first one, without its numbers
+  std::uint32_t even_shards = 0;     // > 0: the map lacks them; so many divide the workload's keys
+  std::vector<NodeId> coordinators;  // whom clients ask
+  std::vector<PlannedChange> changes;
+};
+
+// These refuse what is wrong, with its place. Without a map, names of groups are not looked up.
+[[nodiscard]] Plan read_plan(Reader& config, std::uint32_t nodes);
+[[nodiscard]] std::vector<PlannedChange> read_changes(Reader& setup, const groups::ShardMap* map);
+
+// With its shards and changes.
+[[nodiscard]] Plan plan_of(const Scenario& scenario);
+[[nodiscard]] std::vector<NodeId> coordinators_of(const Scenario& scenario);
+
+}  // namespace lockstep::sim::sharded

@@ -1,0 +1,49 @@
+#include "sim/protocols/groups/plan.hpp"
+
+#include <doctest/doctest.h>
+
+#include "sim/scenario/parse.hpp"
+
+namespace lockstep::sim::sharded {
+namespace {
+
+Plan planned(const std::string& keys) {
+  return plan_of(parse_scenario(
+      "story.json",
+      R"({"format": 1, "title": "t", "protocol": "groups", "nodes": 7, )" + keys + "}"));
+}
+
+TEST_CASE("groups are dealt to the nodes, and shards divide the workload's keys") {
+  const Plan plan = planned(R"("config": {"groups": 4, "shards": 5, "coordinators": 1},
+                               "workload": {"clients": 1, "keys": 3})");
+  std::string members, shards;
+  for (const auto& [id, group] : plan.map.groups) {
+    members += " " + group.label + "=";
+    for (const NodeId member : group.members) members += std::to_string(member.value());
+  }
+  for (const auto& [first, owner] : plan.map.shards)
+    shards += " " + first + "=" + std::to_string(owner.group.value());
+  CHECK(members == " map=312 g1=123 g2=456 g3=231 g4=564");
+  CHECK(shards == " =1 k1.00001=2 k2=3 k2.00003=4 k3=1");
+  CHECK(plan.coordinators == std::vector{NodeId(7)});
+}
+
+TEST_CASE("what cannot be a cluster of groups is refused at its place") {
+  const std::pair<const char*, const char*> cases[] = {
+      {R"("config": {"groups": {"a": {"joined": false}}})", "no group is joined"},
+      {R"("config": {"groups": {"map": {}}})", "choose another name"},
+      {R"("config": {"groups": {"a": {"members": ["n1", "n1"]}}})", "a member already"},
+      {R"("config": {"coordinators": 1, "map_members": ["n7"]})", "one of the coordinators"},
+      {R"("config": {"map_members": []})", "needs a member"},
+      {R"("config": {"shards": {"m": "g1"}})", "no shard has the lowest keys"},
+      {R"("config": {"shards": {"": "g3"}})", "is not known"},
+      {R"("config": {"raft": {"reads": "lease"}})", "leave it out"},
+      {R"("setup": {"changes": [{"at": "1 s", "join": "g9"}]})", "is not known"},
+      {R"("setup": {"changes": [{"at": "1 s"}]})", "wants one of"},
+      {R"("setup": {"changes": [{"at": "1 s", "split": ""}]})", "wants a key"}};
+  for (const auto& one : cases)
+    CHECK_THROWS_WITH_AS(planned(one.first), doctest::Contains(one.second), ScenarioError);
+}
+
+}  // namespace
+}  // namespace lockstep::sim::sharded

@@ -1,0 +1,238 @@
+#include "sim/protocols/groups/watch.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <iterator>
+
+#include "core/groups/founding.hpp"
+#include "core/wire/codec.hpp"
+#include "sim/protocols/raft/format.hpp"
+#include "sim/protocols/store/check/list_append.hpp"
+#include "sim/world/verdict.hpp"
+
+namespace lockstep::sim::sharded {
+namespace {
+
+bool are_equal(const groups::State& a, const groups::State& b) {
+  const kv::Store& one = a.shards().store();
+  const kv::Store& other = b.shards().store();
+  return a.head() == b.head() && one.data() == other.data() &&
+         std::all_of(one.data().begin(), one.data().end(), [&](const auto& row) {
+           return one.stamps().of(row.first) == other.stamps().of(row.first);
+         });
+}
+
+}  // namespace
+
+Watch::Watch(const Scenario& scenario, const Plan& plan)
+    : scenario_(scenario), waiting_(scenario.nodes), durable_(scenario.nodes) {
+  for (const auto& one : plan.map.groups)
+    twins_.push_back({RaftRules(scenario.nodes), groups::State(one.first, plan.node.limits)});
+}
+
+void Watch::started(Instant now, NodeId node, const std::vector<groups::Record>& durable) {
+  waiting_[node.value() - 1].clear();
+  durable_[node.value() - 1] = {};
+  for (const auto& [group, records] : groups::by_group(durable)) {
+    Twin& twin = twins_[group.value()];
+    twin.rules.started(now, node, records, raft_member(node, 0, scenario_.nodes).folder);
+    twin.members[node] = {};
+  }
+  changed_ = true;
+}
+
+void Watch::crashed(Instant /*now*/, NodeId /*node*/, const groups::Node& /*machine*/) {
+  changed_ = true;
+}
+
+FlatMap<GroupId, Watch::Deeds> Watch::sort_out(NodeId node, const Event<groups::Alphabet>& event,
+                                               const groups::Node::Out& effects) {
+  FlatMap<GroupId, Deeds> deeds;
+  std::deque<GroupId>& waiting = waiting_[node.value() - 1];
+  if (const auto* down = std::get_if<Persisted>(&event)) {
+    for (RecordSeq& durable = durable_[node.value() - 1]; durable < down->upto; ++durable) {
+      Twin& twin = twins_[waiting.front().value()];
+      twin.rules.told_durable(node, ++twin.members[node].durable);
+      deeds[waiting.front()];
+      waiting.pop_front();
+    }
+  }
+  for (const auto& effect : effects) {
+    if (const auto* persist = std::get_if<Persist<groups::Record>>(&effect)) {
+      for (const groups::Record& one : persist->records) {
+        waiting.push_back(one.group);
+        deeds[one.group].persisted.push_back(one.record);
+      }
+    } else if (const auto* notify = std::get_if<Notify<groups::Notice>>(&effect)) {
+      deeds[notify->notice.group];
+      look_at(notify->notice);
+    } else if (const auto* send = std::get_if<Send<groups::Message>>(&effect)) {
+      const auto* const parcel = std::get_if<groups::Parcel>(&send->message);
+      if (parcel == nullptr) continue;
+      ++parcels_;
+      for (const groups::GroupMessage& one : parcel->messages)
+        deeds[one.group].sent.emplace_back(send->to, &one.message);
+    }
+  }
+  return deeds;
+}
+
+void Watch::stepped(Instant now, NodeId node, const groups::Node& machine,
+                    const Event<groups::Alphabet>& event, const groups::Node::Out& effects) {
+  auto deeds = sort_out(node, event, effects);
+  if (std::holds_alternative<Started<groups::Record>>(event)) {
+    for (const GroupId group : machine.groups()) deeds[group];
+  }
+  for (const auto& [group, done] : deeds) look_at(now, node, group, *machine.replica(group), done);
+  take_findings();
+}
+
+void Watch::look_at(const groups::Notice& notice) {
+  if (std::holds_alternative<raft::Committed>(notice.notice)) return;
+  changed_ = true;
+  auto& witnesses = rules_.findings().witnesses;
+  const auto* const down = std::get_if<raft::SteppedDown>(&notice.notice);
+  if (down != nullptr && down->reason == raft::StepDown::transferred)
+    witnesses.insert("leadership_transferred");
+  const groups::State& state = twins_[notice.group.value()].state;
+  if (std::holds_alternative<raft::BecameLeader>(notice.notice) &&
+      !(state.map().moves.empty() && state.shards().tables().arrivals.empty()))
+    witnesses.insert("mover_changed");
+}
+
+void Watch::look_at(Instant now, NodeId node, GroupId group, const groups::Replica& replica,
+                    const Deeds& deeds) {
+  const raft::Raft& raft = replica.raft();
+  Twin& twin = twins_[group.value()];
+  twin.rules.stepped(now, node,
+                     {raft.term(), raft.vote(), raft.role(), raft.commit(), raft.log().last_index(),
+                      raft.log().last_term()},
+                     deeds.persisted);
+  twin.rules.goes_by(now, node, raft.configured_at());
+  for (const auto& [to, message] : deeds.sent) twin.rules.sent(now, node, to, *message);
+  if (twin.rules.found()) report(group, twin.rules.take());
+  catch_up(now, group, raft);
+
+  Seen& seen = twin.members[node];
+  const raft::Term term = raft.log().term_at(raft.commit());
+  changed_ = std::exchange(seen.committed_in, term) != term || changed_;
+  if (std::exchange(seen.snapshot, raft.snapshot_index()) != raft.snapshot_index())
+    seen.is_unchecked = true;
+  if (raft.receives_snapshot()) rules_.findings().witnesses.insert("snapshot_installed");
+  if (seen.is_unchecked && raft.commit() == twin.applied) {
+    seen.is_unchecked = false;
+    compare(now, node, group, replica);
+  }
+}
+
+void Watch::catch_up(Instant now, GroupId group, const raft::Raft& raft) {
+  Twin& twin = twins_[group.value()];
+  // Who is ahead of its log has broken a rule of Raft.
+  while (twin.applied < raft.commit() && twin.applied >= raft.log().base()) {
+    const raft::Entry& entry = raft.log().entry(++twin.applied);
+    const auto call = entry.kind == raft::EntryKind::command
+                          ? wire::decode<groups::Call>(entry.command.view())
+                          : std::nullopt;
+    if (!call) continue;
+    twin.state.apply(twin.applied, *call);
+    const groups::Shards& shards = twin.state.shards();
+    if (group == groups::map_group)
+      rules_.mapped(now, twin.state.map());
+    else
+      rules_.applied(now, {group, shards.tables(), shards.store().data()}, *call);
+    if (std::holds_alternative<groups::Touch>(*call))
+      rules_.findings().witnesses.insert("quiet_group_renewed");
+  }
+}
+
+void Watch::compare(Instant now, NodeId node, GroupId group, const groups::Replica& replica) {
+  const Twin& twin = twins_[group.value()];
+  if (are_equal(replica.state(), twin.state)) return;
+  report(group, {{"state machine safety",
+                  fmt::format("n{} has another state after entry {} than the entries give",
+                              node.value(), twin.applied.value()),
+                  node, now}});
+}
+
+void Watch::report(GroupId group, std::vector<Violation> found) {
+  for (Violation& one : found) {
+    one.text = fmt::format("in group {}: {}", group.value(), one.text);
+    violations_.push_back(std::move(one));
+  }
+}
+
+void Watch::take_findings() {
+  const auto& found = rules_.findings().violations;
+  for (; reported_ < found.size(); ++reported_) violations_.push_back(found[reported_]);
+}
+
+void Watch::client_stepped(Instant now, NodeId client, const Client::Out& effects) {
+  for (const auto& effect : effects) {
+    const auto* const told = std::get_if<Notify<Client::Alphabet::Notice>>(&effect);
+    if (told != nullptr) store::write_down(journal_, now, client, told->notice);
+  }
+}
+
+bool Watch::settled(const Cluster<groups::Node>& cluster) const {
+  std::set<GroupId> led;
+  for (const groups::Node* const node : cluster.machines) {
+    if (node == nullptr) continue;
+    for (const GroupId group : node->groups()) {
+      const raft::Raft& raft = node->replica(group)->raft();
+      if (node->replica(group)->leads() && raft.log().term_at(raft.commit()) == raft.term())
+        led.insert(group);
+    }
+  }
+  return led.size() == twins_.size();
+}
+
+void Watch::finished(Instant now, const Cluster<groups::Node>& cluster) {
+  for (std::uint32_t n = 0; n < cluster.machines.size(); ++n) {
+    const groups::Node* const node = cluster.machines[n];
+    if (node == nullptr) continue;
+    most_led_ = std::max(most_led_, node->groups_led());
+    for (const GroupId group : node->groups()) {
+      const groups::Replica& replica = *node->replica(group);
+      if (replica.raft().commit() == twins_[group.value()].applied)
+        compare(now, NodeId(n + 1), group, replica);
+    }
+  }
+}
+
+void Watch::judge_clients(Instant now, Instant calm_since,
+                          const std::vector<HistoryOperation>& history, const RunOptions& options,
+                          Outcome& outcome) {
+  const auto& bound = scenario_.expect.recovers_within;
+  if (bound && now - calm_since >= *bound) rules_.overdue(now, now - *bound);
+  std::vector<const store::Call*> on_lists;
+  for (const store::Call& call : journal_.calls()) on_lists.push_back(&call);
+  store::check_list_appends(on_lists, rules_.findings());
+  take_findings();
+  std::vector<HistoryOperation> on_registers;
+  std::copy_if(history.begin(), history.end(), std::back_inserter(on_registers),
+               [](const HistoryOperation& one) { return one.verb != "transact"; });
+  judge_history(scenario_.expect, on_registers, now, violations_, outcome, options.search_steps);
+}
+
+void Watch::add_witnesses(std::set<std::string>& witnesses) const {
+  witnesses.insert(rules_.findings().witnesses.begin(), rules_.findings().witnesses.end());
+  witnesses.erase("dependencies_found");
+}
+
+void Watch::add_figures(std::vector<std::pair<std::string, double>>& figures) const {
+  const Rules::Counts& counts = rules_.counts();
+  const auto of_moves = [&](Duration time) {
+    return counts.moves > 0 ? time.milliseconds() : std::nan("");
+  };
+  figures.emplace_back("moves", static_cast<double>(counts.moves));
+  figures.emplace_back("longest_move_ms", of_moves(counts.longest_move));
+  figures.emplace_back("longest_pause_ms", of_moves(counts.longest_pause));
+  figures.emplace_back("transactions", static_cast<double>(counts.transactions));
+  figures.emplace_back("aborts", static_cast<double>(counts.aborts));
+  figures.emplace_back("most_groups_led", most_led_);
+  figures.emplace_back("parcels", static_cast<double>(parcels_));
+}
+
+}  // namespace lockstep::sim::sharded

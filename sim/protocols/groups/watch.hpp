@@ -1,0 +1,85 @@
+// What the simulator watches in many groups: Raft's rules in each of them, and a twin of each
+// group's state, which is given every entry when it is first committed. The rules of shards are
+// checked on the twins, and the replicas are compared with them.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/groups/node.hpp"
+#include "sim/protocols/groups/client.hpp"
+#include "sim/protocols/groups/plan.hpp"
+#include "sim/protocols/groups/rules.hpp"
+#include "sim/protocols/raft/rules.hpp"
+#include "sim/protocols/store/check/journal.hpp"
+#include "sim/world/nodes.hpp"
+#include "sim/world/outcome.hpp"
+#include "sim/world/simulated.hpp"
+
+namespace lockstep::sim::sharded {
+
+class Watch : public PlainWatch {
+ public:
+  Watch(const Scenario& scenario, const Plan& plan);
+
+  void started(Instant now, NodeId node, const std::vector<groups::Record>& durable);
+  void stepped(Instant now, NodeId node, const groups::Node& machine,
+               const Event<groups::Alphabet>& event, const groups::Node::Out& effects);
+  void crashed(Instant now, NodeId node, const groups::Node& machine);
+  void client_stepped(Instant now, NodeId client, const Client::Out& effects);
+  // Every group has a leader that has committed in its term.
+  [[nodiscard]] bool settled(const Cluster<groups::Node>& cluster) const;
+  void finished(Instant now, const Cluster<groups::Node>& cluster);
+  void judge_clients(Instant now, Instant calm_since, const std::vector<HistoryOperation>& history,
+                     const RunOptions& options, Outcome& outcome);
+
+  [[nodiscard]] std::string take_news() { return rules_.take_news(); }
+  void add_witnesses(std::set<std::string>& witnesses) const;
+  void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
+
+ private:
+  struct Seen {
+    RecordSeq durable;
+    raft::LogIndex snapshot;
+    raft::Term committed_in;
+    bool is_unchecked = false;  // since it read a snapshot
+  };
+  struct Twin {
+    RaftRules rules;
+    groups::State state;
+    raft::LogIndex applied = {};
+    FlatMap<NodeId, Seen> members = {};
+  };
+  // What one step did in one group.
+  struct Deeds {
+    std::vector<raft::Record> persisted;
+    std::vector<std::pair<NodeId, const raft::Message*>> sent;
+  };
+
+  [[nodiscard]] FlatMap<GroupId, Deeds> sort_out(NodeId node, const Event<groups::Alphabet>& event,
+                                                 const groups::Node::Out& effects);
+  void look_at(const groups::Notice& notice);
+  void look_at(Instant now, NodeId node, GroupId group, const groups::Replica& replica,
+               const Deeds& deeds);
+  void catch_up(Instant now, GroupId group, const raft::Raft& raft);
+  void compare(Instant now, NodeId node, GroupId group, const groups::Replica& replica);
+  void report(GroupId group, std::vector<Violation> found);
+  void take_findings();
+
+  const Scenario& scenario_;
+  std::vector<Twin> twins_;  // by the group's id
+  std::vector<std::deque<GroupId>>
+      waiting_;                     // of each node: whose the records are that are not down
+  std::vector<RecordSeq> durable_;  // of each node
+  Rules rules_;
+  std::size_t reported_ = 0;  // of its violations
+  store::Journal journal_;
+  std::uint64_t parcels_ = 0;
+  std::uint32_t most_led_ = 0;
+};
+
+}  // namespace lockstep::sim::sharded
