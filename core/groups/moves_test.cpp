@@ -64,6 +64,10 @@ TEST_CASE_FIXTURE(TwoGroups, "no step is taken before its turn") {
   ask(left, Lend{out});
   CHECK(ask(left, Drop{out}) == Outcome(Later{Delay::moving}));
   CHECK(get(left, "d") == "none");
+  ask(right, Take{out});
+  const Install first{out, std::get<Piece>(ask(left, ReadPiece{out, {}}))};
+  CHECK(ask(right, first) == Outcome(Done{}));
+  CHECK(ask(right, first) == Outcome(Gone{}));
 }
 
 TEST_CASE_FIXTURE(TwoGroups, "a write that is repeated behind its key takes effect once") {
