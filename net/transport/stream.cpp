@@ -70,4 +70,13 @@ void tune(tcp::socket& socket) {
 #endif
 }
 
+void acknowledge_and_delay([[maybe_unused]] tcp::socket& socket) {
+#ifdef TCP_QUICKACK
+  using QuickAck = asio::detail::socket_option::boolean<IPPROTO_TCP, TCP_QUICKACK>;
+  ErrorCode ignored;  // as above
+  socket.set_option(QuickAck(true), ignored);
+  socket.set_option(QuickAck(false), ignored);
+#endif
+}
+
 }  // namespace lockstep::net

@@ -54,4 +54,8 @@ class Stream {
 // bytes on their way to it (TCP_USER_TIMEOUT where there is one).
 void tune(asio::ip::tcp::socket& socket);
 
+// What has arrived is acknowledged now, and what comes next not before this is called again, or
+// TCP's own limits of time and bytes are reached.
+void acknowledge_and_delay(asio::ip::tcp::socket& socket);
+
 }  // namespace lockstep::net

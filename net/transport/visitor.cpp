@@ -62,6 +62,13 @@ void Visitor::arrived(const ErrorCode& error, std::size_t bytes) {
   }
   inbox_.arrived(bytes);
   if (!take_messages() && phase_ == Phase::member) shared_.received_part(*member_);
+  // No answer goes back on this connection, so TCP would acknowledge each message with a packet of
+  // its own, inside the read. Its first window of ten packets must not fill meanwhile.
+  constexpr std::uint32_t acknowledged_together = 4;
+  if (phase_ == Phase::member && unacknowledged_ >= acknowledged_together) {
+    unacknowledged_ = 0;
+    acknowledge_and_delay(stream_->socket());
+  }
   if (phase_ == Phase::stranger || phase_ == Phase::member) read();
 }
 
@@ -75,6 +82,7 @@ bool Visitor::take_messages() {
     }
     const auto* payload = std::get_if<std::string_view>(&next);
     if (payload == nullptr) break;
+    ++unacknowledged_;
     if (phase_ == Phase::stranger) {
       greeted(*payload);
     } else if (!shared_.received(*member_, Channel::reliable, *payload)) {

@@ -57,6 +57,7 @@ class Visitor final : public StreamUser, public std::enable_shared_from_this<Vis
   Member* member_ = nullptr;  // once accepted
   std::uint64_t incarnation_ = 0;
   Inbox inbox_;
+  std::uint32_t unacknowledged_ = 0;  // messages
   std::string out_;
 };
 
