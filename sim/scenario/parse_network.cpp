@@ -85,6 +85,7 @@ Network read_network(Reader reader, const ParseContext& context) {
 Disk read_disk(Reader reader) {
   Disk disk;
   disk.latency = reader.latency("latency", disk.latency);
+  if (const auto bandwidth = reader.take("bandwidth")) disk.bandwidth = bandwidth->bandwidth();
   disk.lies = reader.boolean("lies", disk.lies);
   reader.finish();
   return disk;

@@ -59,6 +59,7 @@ struct Disk {
   Latency latency{Latency::Shape::constant, Duration(0), Duration(0), 0};
   bool lies =
       false;  // says "durable" at once; a crash still loses what the latency had not let through
+  std::uint64_t bandwidth = 0;  // bits a second; 0: a sync takes its latency alone
   friend bool operator==(const Disk&, const Disk&) = default;
 };
 

@@ -45,6 +45,12 @@ class NodeDisk {
     return true;
   }
   [[nodiscard]] RecordSeq issued() const { return issued_; }
+  // Of the records that the running sync takes, as they are encoded.
+  [[nodiscard]] std::uint64_t bytes_in_sync() const {
+    std::string encoded;
+    for (std::size_t i = 0; i < in_sync_; ++i) wire::encode(waiting_[i], encoded);
+    return encoded.size();
+  }
   [[nodiscard]] bool busy() const { return in_sync_ > 0; }
 
   // A sync that began when `upto` was the last record issued has ended. True when another must

@@ -225,7 +225,10 @@ void World<P>::begin_sync(std::uint32_t n) {
   const Duration latency = node.disk.faults.latency
                                ? *node.disk.faults.latency
                                : draw_latency(usual, disk_random_);
-  plan(now_ + latency, SyncEnds{n, node.incarnation, node.disk.issued()});
+  const std::uint64_t bandwidth = scenario_.disk.bandwidth;
+  const Duration writing =
+      bandwidth == 0 ? Duration() : transmission_time(node.disk.bytes_in_sync(), bandwidth);
+  plan(now_ + latency + writing, SyncEnds{n, node.incarnation, node.disk.issued()});
 }
 
 template <class P>

@@ -206,6 +206,14 @@ TEST_CASE("a slow disk takes the fault's latency for syncs that begin, until the
   CHECK(told.of("n2", "persisted") == Lines{"40 ms n2 persisted 1"});
 }
 
+TEST_CASE("a disk with a bandwidth takes longer for what goes down together") {
+  Scenario scenario = two_nodes();
+  scenario.disk.bandwidth = 8000;  // a byte a millisecond
+  scenario.faults = {tell(10, 1, "write a"), tell(11, 1, "write b"), tell(12, 1, "write c")};
+  CHECK(play(scenario).of("n1", "persisted") ==
+        Lines{"27 ms n1 persisted 1", "51 ms n1 persisted 3"});
+}
+
 TEST_CASE("a slow link delays both directions") {
   Scenario scenario = two_nodes();
   scenario.config = R"({"echo": 1})";
