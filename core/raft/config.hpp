@@ -22,6 +22,10 @@ struct Config {
   // A leader whose oldest write is not down after the longest election timeout steps down, and
   // nobody whose disk is as slow stands for election. With majorities of such disks nobody leads.
   bool check_disk = true;
+  // Unsafe, for experiments: a leader does without the members that it has not heard for an
+  // election timeout. Two leaders may then commit different entries, and the one that is deposed
+  // stays behind for good.
+  bool dynamic_quorum = false;
 
   std::uint32_t max_entries_per_message = 256;             // > 0
   std::uint64_t max_bytes_per_message = 256 * 1024;        // one larger entry still travels, alone

@@ -19,6 +19,7 @@
 #pragma once
 
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <span>
 #include <string>
@@ -304,6 +305,8 @@ class Raft {
   [[nodiscard]] auto reached(ValueOf value_of) const {
     const auto& members = std::get<Leader>(role_).members;
     return electorate_.reached([&](std::size_t place, FolderId folder) {
+      if (config_.dynamic_quorum && members[place].heard <= gone_until_)
+        return value_of(electorate_.own_place());
       return electorate_.is_same(folder, members[place].folder) ? value_of(place)
                                                                 : decltype(value_of(place)){};
     });
@@ -333,6 +336,8 @@ class Raft {
   bool was_named_ = false;  // its log has named members, in this incarnation: it makes promises
   Instant started_;
   Instant followed_;      // when it last heard a leader, of any term, or started
+  // Config::dynamic_quorum: who was last heard by then does not count.
+  Instant gone_until_{std::numeric_limits<std::int64_t>::min()};
   TimerEpoch heartbeat_;  // of the latest heartbeat alarm
   Durability durability_;
   bool disk_full_ = false;

@@ -14,6 +14,11 @@ void Raft::set_heartbeat_timer(Turn& turn, Duration wait) {
 }
 
 void Raft::on_heartbeat(Turn& turn) {
+  if (config_.dynamic_quorum) {
+    gone_until_ = turn.now - config_.election_timeout_low;
+    advance_commit(turn);
+    confirm_reads(turn);
+  }
   if (config_.check_quorum && !quorum_is_fresh(turn.now))
     return step_down(turn, StepDown::lost_quorum);
   if (disk_is_stalled(turn.now)) return step_down(turn, StepDown::stalled_disk);

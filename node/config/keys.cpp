@@ -265,6 +265,8 @@ const std::vector<Key> table{
                "a leader that hears no majority steps down"),
     switch_key("raft.check_disk", of_raft(&raft::Config::check_disk),
                "a leader whose disk keeps it waiting for an election timeout steps down"),
+    switch_key("raft.dynamic_quorum", of_raft(&raft::Config::dynamic_quorum),
+               "unsafe, for experiments: a leader does without silent members, and loses writes"),
     switch_key("raft.sticky", of_raft(&raft::Config::sticky),
                "votes are refused while a leader is heard"),
     choice_key(

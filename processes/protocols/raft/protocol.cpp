@@ -34,6 +34,7 @@ Settings RaftProtocol::settings() const {
   flag("raft.sticky", raft.sticky, usual.raft.sticky);
   flag("raft.check_quorum", raft.check_quorum, usual.raft.check_quorum);
   flag("raft.check_disk", raft.check_disk, usual.raft.check_disk);
+  flag("raft.dynamic_quorum", raft.dynamic_quorum, false);
   if (config.reads != usual.reads) settings.emplace_back("raft.reads", name_of(config.reads));
   flag("raft.sessions", config.sessions, usual.sessions);
   count("raft.max_entries_per_message", raft.max_entries_per_message,

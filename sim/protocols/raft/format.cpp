@@ -126,6 +126,7 @@ RaftSettings read_raft_config(Reader& config, std::uint32_t nodes) {
   settings.raft.sticky = config.boolean("sticky", settings.raft.sticky);
   settings.raft.check_quorum = config.boolean("check_quorum", settings.raft.check_quorum);
   settings.raft.check_disk = config.boolean("check_disk", settings.raft.check_disk);
+  settings.raft.dynamic_quorum = config.boolean("dynamic_quorum", false);
   const auto reads = config.choice("reads", {"read_index", "local", "lease"}, 0);
   settings.read_index = reads != 1;
   settings.raft.leases = reads == 2;
