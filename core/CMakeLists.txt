@@ -11,5 +11,5 @@ if(NOT LOCKSTEP_CORE_BY_FILE)
   compile_together(ACROSS_FOLDERS lockstep_core)
   set_source_files_properties(${groups} PROPERTIES UNITY_GROUP groups)
 endif()
-# In an object of their own, which lockstepd does not link.
+# In an object of their own: the rest of core takes long enough.
 target_sources(lockstep_core PRIVATE ${groups})

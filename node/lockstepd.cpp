@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <ctime>
+#include <filesystem>
 #include <map>
 #include <new>
 #include <optional>
@@ -54,7 +55,7 @@ constexpr const char* exit_codes = R"(Exit codes:
 struct Flags {
   std::string file;
   std::vector<std::pair<std::string, std::string>> keys;
-  bool bootstrap = false, check = false, print = false, version = false;
+  bool bootstrap = false, coordinator = false, check = false, print = false, version = false;
 };
 
 std::map<std::string, std::string> lockstep_environment() {
@@ -83,6 +84,7 @@ void mask_hang_up(int how) {
 int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, const Flags& flags) {
   mask_hang_up(SIG_BLOCK);
   node::Config config = loaded.config;
+  config.groups.is_coordinator = flags.coordinator;
   const bool terminal = isatty(STDERR_FILENO) != 0;
   const bool json = config.log_format == "json" || (config.log_format == "auto" && !terminal);
   node::AsyncLog::Options options;
@@ -144,6 +146,45 @@ int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, co
   }
 }
 
+// What a coordinator keeps there is of no use to its next start.
+class Scratch {
+ public:
+  Scratch() {
+    std::error_code untold;
+    path_ = (std::filesystem::temp_directory_path(untold) / "lockstep-coordinator-XXXXXX").string();
+    if (untold || mkdtemp(path_.data()) == nullptr)
+      throw node::ConfigError("--coordinator: no temporary folder can be made; set TMPDIR");
+  }
+  Scratch(const Scratch&) = delete;
+  Scratch& operator=(const Scratch&) = delete;
+  ~Scratch() {
+    std::error_code left;  // to whoever cleans there
+    std::filesystem::remove_all(path_, left);
+  }
+  [[nodiscard]] const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+};
+
+void become_coordinator(Flags& flags, const Scratch& scratch) {
+  flags.keys.emplace_back("data", scratch.path());
+  flags.keys.emplace_back("id", "1000");
+  const char* const needs =
+      "--coordinator: needs --join, the API of a member, and --join_as PEER/API, its own addresses";
+  node::Config config;
+  try {
+    config = node::load_config(flags.file, lockstep_environment(), flags.keys).config;
+  } catch (const node::ConfigError& error) {
+    throw node::ConfigError(fmt::format("{}\n{}", error.what(), needs));
+  }
+  if (!config.join || config.join_as.empty()) throw node::ConfigError(needs);
+  if (!config.groups.hold.empty())
+    throw node::ConfigError("--coordinator: holds no group; leave groups.hold out");
+  if (!flags.check && !flags.print)
+    flags.keys.back().second = std::to_string(node::id_to_join_with(config).value());
+}
+
 // What the cluster tells counts as if it had been given as flags.
 node::Loaded load_and_join(Flags& flags) {
   node::Loaded loaded = node::load_config(flags.file, lockstep_environment(), flags.keys);
@@ -174,6 +215,8 @@ int run(Flags flags) {
     return 0;
   }
   try {
+    std::optional<Scratch> scratch;
+    if (flags.coordinator) become_coordinator(flags, scratch.emplace());
     const node::Loaded loaded = load_and_join(flags);
     auto keyring = keyring_for(loaded.config);
     if (!flags.print) check_https(loaded.config);
@@ -222,6 +265,8 @@ int main(int argc, char** argv) {
   program.flag("--config FILE", flags.file, "the configuration; flags go before what it says");
   program.flag("--bootstrap", flags.bootstrap,
                "found the cluster, once: at its first start, at one member");
+  program.flag("--coordinator", flags.coordinator,
+               "route clients to the groups of the cluster at --join, and keep nothing");
   program.flag("--check-config", flags.check,
                "say what is wrong with the configuration; exit 0 or 78");
   program.flag("--print-config", flags.print, "every value and where it came from");

@@ -50,7 +50,7 @@ case ${1:-} in
   --completion) exec "$program" "$@" demo plot study node ctl ;;
   test | new | install | package | mutants | reproduce) refuse 64 "$1 works on the sources; say ./lockstep $1 in a checkout" ;;
   *)
-    [[ ! "${1:-} ${2:-}" =~ ^bench\ (node|files|sharing|watches|lasting)$ ]] ||
+    [[ ! "${1:-} ${2:-}" =~ ^bench\ (node|files|sharing|watches|lasting|groups)$ ]] ||
       refuse 64 "bench $2 is not installed; say ./lockstep bench $2 in a checkout"
     [[ ! "$*" =~ --on[\ =]processes ]] || needs_node
     exec "$program" "$@"

@@ -70,7 +70,8 @@ void look_at_claims(const sim::Expect& expect, const Protocol& protocol, const R
            "'" + expect.violates + "' cannot be seen from outside a node; it wants the simulator");
   const sim::RunClaims& claims = expect.claims;
   if ((!claims.states.empty() && !protocol.fields()) || !claims.messages.empty() ||
-      !claims.answers.empty() || !claims.unseen.empty() || claims.recovers_each_within)
+      (!claims.answers.empty() && !protocol.judges_answers()) || !claims.unseen.empty() ||
+      claims.recovers_each_within)
     refuse("expect",
            "states, never, messages, answers and recovers_each_within are judged in the simulator; "
            "leave them out");
@@ -122,6 +123,7 @@ std::vector<std::string> differences(const sim::Scenario& scenario) {
   if (scenario.network.fifo)
     list.emplace_back("network.ordering: kept between nodes, not between clients and nodes");
   if (scenario.network.bandwidth) list.emplace_back("network.bandwidth: not limited");
+  if (scenario.disk.bandwidth) list.emplace_back("disk.bandwidth: this machine's own");
   if (std::max(scenario.disk.latency.low, scenario.disk.latency.high) > Duration(0))
     list.emplace_back("disk.latency: this machine's own; a crash loses nothing that was written");
   for (const sim::Fault& fault : scenario.faults) {
@@ -132,6 +134,19 @@ std::vector<std::string> differences(const sim::Scenario& scenario) {
   const auto own = protocol_of(scenario)->differences();
   list.insert(list.end(), own.begin(), own.end());
   return list;
+}
+
+sim::RunClaims real_claims(sim::RunClaims claims, const Protocol& protocol,
+                           const std::vector<sim::HistoryOperation>& history) {
+  const Names unmeasured = protocol.unmeasured();
+  std::erase_if(claims.figures, [&](const auto& one) { return unmeasured.contains(one.first); });
+  for (sim::AnswerClaim& claim : claims.answers) {
+    const auto asked = std::find_if(history.begin(), history.end(), [&](const auto& one) {
+      return one.client == claim.client && one.invoked >= claim.at;
+    });
+    if (asked != history.end()) claim.at = asked->invoked;
+  }
+  return claims;
 }
 
 Duration delay_between_nodes(const sim::Latency& latency) {

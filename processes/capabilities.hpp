@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "processes/protocols/protocol.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace lockstep::processes {
@@ -16,5 +17,10 @@ void require_possible(const sim::Scenario& scenario);
 
 // What every message between two nodes is late: the middle of the scenario's latency.
 [[nodiscard]] Duration delay_between_nodes(const sim::Latency& latency);
+
+// Without those of figures that nobody measures; an answer is that to the operation which was asked
+// for next after its instant.
+[[nodiscard]] sim::RunClaims real_claims(sim::RunClaims claims, const Protocol& protocol,
+                                         const std::vector<sim::HistoryOperation>& history);
 
 }  // namespace lockstep::processes

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "processes/capabilities.hpp"
 #include "sim/claims/run_check.hpp"
 #include "sim/scenario/figures.hpp"
 #include "sim/world/verdict.hpp"
@@ -120,7 +121,8 @@ sim::Outcome ProcessWorld::judge() {
   outcome.figures.insert(outcome.figures.end(), seen.figures.begin(), seen.figures.end());
   if (endpoints_.clients > 0) sim::add_client_figures(history, ended_, outcome.figures);
   sim::name_instants(scenario_, outcome);
-  sim::judge_claims(scenario_.expect.claims, history, witnesses, ended_, violations, outcome);
+  sim::judge_claims(real_claims(scenario_.expect.claims, *protocol_, history), history, witnesses,
+                    ended_, violations, outcome);
   sim::settle_verdict(scenario_.expect, violations, witnesses, outcome, protocol_->unknowable());
   // What the nodes sent one another is not counted; the names are the simulator's.
   auto place = outcome.figures.begin();

@@ -172,11 +172,11 @@ if(LOCKSTEP_NODE)
                                     $<TARGET_FILE_DIR:lockstepd>)
   add_test(NAME node.fencing COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/fencing_test.py
                                      $<TARGET_FILE_DIR:lockstepd>)
-  foreach(script keys access monitoring traces)
+  foreach(script keys groups access monitoring traces)
     add_test(NAME node.${script} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/node/${script}_test.py
                                          $<TARGET_FILE_DIR:lockstepd>)
   endforeach()
-  set_tests_properties(node.access node.keys node.fencing node.guests node.members node.traces node.upkeep PROPERTIES TIMEOUT 300)
+  set_tests_properties(node.access node.keys node.groups node.fencing node.guests node.members node.traces node.upkeep PROPERTIES TIMEOUT 300)
   set_tests_properties(node.monitoring PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300)
   add_test(NAME clients.python COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/clients/python_test.py
                                        $<TARGET_FILE_DIR:lockstepd>)

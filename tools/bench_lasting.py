@@ -136,18 +136,19 @@ class Nodes:
 
 
 class SteadyLoad:
-    """RATE writes a second. Each is timed from when it was due, so a stall counts for all that it holds up."""
+    """RATE writes a second, or the share of fewer writers. Each is timed from when it was due, so a stall counts for
+    all that it holds up."""
 
-    def __init__(self, api: str) -> None:
-        self.api, self.over, self.failed = api, threading.Event(), 0
+    def __init__(self, api: str, key: str = "steady", writers: int = WRITERS) -> None:
+        self.api, self.key, self.over, self.failed = api, key, threading.Event(), 0
         self.times: list[float] = []
-        self.threads = [threading.Thread(target=self.write, args=(n,)) for n in range(WRITERS)]
+        self.threads = [threading.Thread(target=self.write, args=(n,)) for n in range(writers)]
 
     def write(self, number: int) -> None:
         connection, due = http.client.HTTPConnection(self.api, timeout=30), time.monotonic() + number / RATE
         while not self.over.wait(max(0.0, due - time.monotonic())):
             try:
-                connection.request("PUT", f"/v1/kv/steady-{number}?forward=1", b"v" * 256)
+                connection.request("PUT", f"/v1/kv/{self.key}-{number}?forward=1", b"v" * 256)
                 with connection.getresponse() as answer:
                     answer.read()
                     self.failed += answer.status != 200

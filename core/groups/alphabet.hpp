@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/roster.hpp"
 #include "core/groups/calls.hpp"
 #include "core/raft/alphabet.hpp"
 
@@ -60,10 +61,12 @@ using Message = std::variant<Parcel, Ask, Told>;
 
 struct Record {
   GroupId group;
+  FolderId folder;  // of the replica; 0: it is dropped, with all records of the group before this
   raft::Record record;
   static constexpr std::string_view name = "group_record";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("group", self.group);
+    visit("folder", self.folder);
     visit("record", self.record);
   }
   friend bool operator==(const Record&, const Record&) = default;
@@ -85,7 +88,8 @@ constexpr std::string_view name_of(Timer /*any*/) { return "alarm"; }
 constexpr std::size_t enumerator_count(Timer /*any*/) { return 1; }
 
 // The node is about to end: it hands over every group that it leads. HandedOver, when it leads
-// none or Config::patience() has passed. After as long they begin to come back.
+// none that another node has, or Config::patience() has passed. After as long they begin to come
+// back.
 struct HandOver {
   static constexpr std::string_view name = "hand_over";
   static constexpr void fields(auto& /*self*/, auto&& /*visit*/) {}
@@ -104,10 +108,11 @@ struct Unanswered {
   friend bool operator==(const Unanswered&, const Unanswered&) = default;
 };
 
-// The first two as a kv::Client sends them. TakeSnapshot is for all groups here, and not answered.
+// The first two as a kv::Client sends them. TakeSnapshot is for all groups here, and a Roster says
+// which nodes there are; neither is answered. KeysOf has a kv::Reply.
 using Request = std::variant<kv::ClientRequest, kv::OpenSession, ChangeMap, ReadMap, HandOver,
-                             raft::TakeSnapshot>;
-using Reply = std::variant<kv::Reply, MapChanged, ShardMap, Done, HandedOver, Unanswered>;
+                             raft::TakeSnapshot, Roster, Survey, KeysOf, EndLease, Abort>;
+using Reply = std::variant<kv::Reply, MapChanged, ShardMap, Done, HandedOver, Unanswered, Report>;
 
 struct Alphabet {
   using Message = groups::Message;

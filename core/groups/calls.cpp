@@ -18,11 +18,17 @@ Destination destination_of(const Call& call) {
                                [&](const Prepare& one) { return first_of(one.keys, itself); },
                                [&](const Commit& one) { return first_of(one.intents, its_key); },
                                [](const Release& one) { return Destination(one.key); },
-                               [](const Touch& one) { return Destination(one.group); },
+                               [](const Raise& one) { return Destination(one.key); },
+                               [](const Placed& /*one*/) { return Destination(map_group); },
+
                                [](const Take& one) { return Destination(one.move.to); },
                                [](const Install& one) { return Destination(one.move.to); },
                                []<class Other>(const Other& one) {
-                                 if constexpr (requires { one.id.home; })
+                                 if constexpr (requires { one.group; })
+                                   return Destination(one.group);
+                                 else if constexpr (requires { one.range; })
+                                   return Destination(one.range.from);
+                                 else if constexpr (requires { one.id.home; })
                                    return Destination(one.id.home);
                                  else if constexpr (requires { one.move.from; })
                                    return Destination(one.move.from);

@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "core/groups/moves.hpp"
+#include "core/groups/placement.hpp"
+#include "core/groups/scans.hpp"
 
 namespace lockstep::groups {
 
@@ -30,8 +32,12 @@ struct Found {
 // Any member of the map group answers, with what it has: a ShardMap, or Done where that is no news.
 struct ReadMap {
   MapNumber known = {};
+  bool is_fresh = false;  // the leader does, with one that is as new as the call
   static constexpr std::string_view name = "read_map";
-  static constexpr void fields(auto& self, auto&& visit) { visit("known", self.known); }
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("known", self.known);
+    visit("is_fresh", self.is_fresh);
+  }
   friend bool operator==(const ReadMap&, const ReadMap&) = default;
 };
 // An entry that does nothing: a group writes a snapshot only where there is a new one.
@@ -45,7 +51,8 @@ struct Touch {
 // In the log an alternative is its place here: add at the end only.
 using Call = std::variant<kv::ClientRequest, kv::OpenSession, Found, Touch, ReadMap, ChangeMap,
                           Take, Lend, ReadPiece, Install, Freeze, Publish, Drop, EndMove, Prepare,
-                          Decide, Abort, Commit, Forget, Inquire, Release>;
+                          Decide, Abort, Commit, Forget, Inquire, Release, Scan, Raise, EndLease,
+                          Weigh, Place, Placed, AskPlace, Survey>;
 
 // The key whose owner a call is for, or else the group. A call without any key names the map group.
 using Destination = std::variant<std::string, GroupId>;
@@ -120,7 +127,8 @@ struct Underway {
   friend bool operator==(const Underway&, const Underway&) = default;
 };
 
-using Outcome = std::variant<NotLeader, Elsewhere, Later, kv::Reply, Done, Pending, Gone, ShardMap,
-                             MapChanged, Piece, Prepared, Confirmed, Underway>;
+using Outcome =
+    std::variant<NotLeader, Elsewhere, Later, kv::Reply, Done, Pending, Gone, ShardMap, MapChanged,
+                 Piece, Prepared, Confirmed, Underway, Scanned, SplitShard, Report>;
 
 }  // namespace lockstep::groups

@@ -12,12 +12,21 @@ namespace lockstep::groups {
 struct Config {
   raft::Config raft;                // of every group
   std::vector<NodeId> map_members;  // whom it asks for the first map; not empty
+  std::vector<NodeId> nodes = {};   // and whom else, until a Roster says so
   SessionLimits limits;
+  std::uint64_t watch_bytes = std::uint64_t{1024} * 1024;  // of each group's latest changes
+  bool holds_groups = true;                                // false: it is a coordinator for good
   // Of a shard that moves, and of a snapshot. A larger value still travels, alone.
   std::uint64_t piece_bytes = std::uint64_t{64} * 1024;
+  // Of each move while it copies and while it drops, which leaves the disks to clients; 0: any.
+  std::uint64_t move_bytes_per_s = 0;
   bool spreads_leaders = true;  // a leader hands over to its group's first member
   friend bool operator==(const Config&, const Config&) = default;
 
+  [[nodiscard]] Duration time_for_piece() const {
+    if (move_bytes_per_s == 0) return {};
+    return nanoseconds(static_cast<std::int64_t>(piece_bytes * 1'000'000'000 / move_bytes_per_s));
+  }
   // After so long without an answer a call goes to another member.
   [[nodiscard]] Duration attempt_timeout() const { return raft.election_timeout_low; }
   // And after so long it is given up: time for an election, and one that fails.

@@ -23,6 +23,9 @@ std::vector<Duty> duties_of(GroupId group, const State& state, kv::Revision old_
   std::vector<Duty> duties;
   for (const PendingMove& one : state.map().moves)
     duties.push_back({group, one.published ? clean : steer, one.move.number.value()});
+  for (const auto& [id, one] : state.map().groups) {
+    if (one.changed != MapNumber{}) duties.push_back({group, place, id.value()});
+  }
   const Shards& shards = state.shards();
   for (const auto& one : shards.tables().arrivals)
     duties.push_back({group, fetch, one.first.value()});
@@ -45,6 +48,11 @@ Errand::Errand(Duty duty, const State& state) : duty_(std::move(duty)) {
     for (const PendingMove& one : state.map().moves) {
       if (one.move.number == number) move_ = one.move;
     }
+  } else if (duty_.kind == place) {
+    const GroupId id(static_cast<std::uint32_t>(duty_.number));
+    only_ = Place{id, state.map().groups.find(id)->changed, state.map().groups.find(id)->members};
+  } else if (duty_.kind == divide) {
+    only_ = Weigh{state.map().shard_of(duty_.key), state.map().split_bytes};
   } else if (duty_.kind == fetch) {
     move_ = tables.arrivals.find(number)->move;
     cursor_ = tables.arrivals.find(number)->cursor;
@@ -62,6 +70,8 @@ Call Errand::first() const {
     case Duty::Kind::gather: return Prepare{duty_.transaction, keys_};
     case Duty::Kind::complete: return Commit{duty_.transaction, transaction_.decision};
     case Duty::Kind::inquire: return Inquire{duty_.transaction};
+    case Duty::Kind::place:
+    case Duty::Kind::divide: return only_;
     case Duty::Kind::touch: break;
   }
   return Touch{duty_.group};
@@ -88,9 +98,23 @@ std::optional<Call> Errand::next(const std::optional<Outcome>& outcome) {
     case Duty::Kind::inquire:
       if (told<Gone>(outcome) != nullptr) return last(Release{duty_.transaction, duty_.key});
       break;
+    case Duty::Kind::place:
+      if (told<Done>(outcome) != nullptr)
+        return last(Placed{std::get<Place>(only_).group, std::get<Place>(only_).number});
+      break;
+    case Duty::Kind::divide:
+      if (const auto* split = told<SplitShard>(outcome)) return ChangeMap{*split};
+      if (told<MapChanged>(outcome) != nullptr) return last(ChangeMap{Balance{}});
+      break;
     case Duty::Kind::touch: break;
   }
   return std::nullopt;
+}
+
+// Not with the tail, which grows meanwhile.
+bool Errand::may_rest_before(const Call& next) const {
+  return std::holds_alternative<Drop>(next) ||
+         (std::holds_alternative<ReadPiece>(next) && cursor_.pieces > 0 && cursor_.copied == 0);
 }
 
 std::optional<Call> Errand::fetch(const std::optional<Outcome>& outcome) {

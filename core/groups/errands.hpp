@@ -1,5 +1,5 @@
-// Errands: the calls that a group's state asks of whoever leads it, to carry moves and transactions
-// to their end.
+// Errands: the calls that a group's state asks of whoever leads it, to carry moves, transactions
+// and changes of members to their end.
 //
 // An errand keeps nothing that matters. When it ends early, or its leader does, the next look at
 // the state begins it anew; two that run side by side do no harm.
@@ -19,12 +19,22 @@ namespace lockstep::groups {
 
 // What tells an errand from all others of a node.
 struct Duty {
-  enum class Kind : std::uint8_t { steer, clean, fetch, gather, complete, inquire, touch };
+  enum class Kind : std::uint8_t {
+    steer,
+    clean,
+    fetch,
+    gather,
+    complete,
+    inquire,
+    touch,
+    place,
+    divide
+  };
   GroupId group;
   Kind kind = Kind::touch;
-  std::uint64_t number = 0;  // of the move, or the lock's ticket
+  std::uint64_t number = 0;  // of the move or of the group, or the lock's ticket
   TransactionId transaction = {};
-  std::string key = {};  // of the lock
+  std::string key = {};  // of the lock, or the first of the shard
   friend bool operator==(const Duty&, const Duty&) = default;
   friend std::strong_ordering operator<=>(const Duty&, const Duty&) = default;
 };
@@ -35,13 +45,16 @@ struct Duty {
 
 class Errand {
  public:
-  // REQUIRES: a duty of that state, or to touch the group.
+  // REQUIRES: a duty of that state, to touch the group, or to divide a shard of its map.
   Errand(Duty duty, const State& state);
 
   [[nodiscard]] const Duty& duty() const { return duty_; }
   [[nodiscard]] Call first() const;
   // After the outcome of the latest call, or none; nothing: it has ended.
   [[nodiscard]] std::optional<Call> next(const std::optional<Outcome>& outcome);
+
+  // Whether that call is one more piece of bulk, which nobody waits for.
+  [[nodiscard]] bool may_rest_before(const Call& next) const;
 
   friend bool operator==(const Errand&, const Errand&) = default;
 
@@ -53,6 +66,8 @@ class Errand {
 
   Duty duty_;
   bool ends_ = false;  // with the latest call
+
+  Call only_;  // of those that have no more than it and what follows from its outcome
 
   Move move_;
   Cursor cursor_;

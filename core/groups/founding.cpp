@@ -33,20 +33,47 @@ std::vector<std::vector<Record>> founding_records(ShardMap map,
     wire::encode(Call(Found{group.members.front(), ranges[id], id == map_group ? map : ShardMap{}}),
                  command);
     record.entries.push_back({record.term, raft::EntryKind::command, std::move(command)});
-    for (const NodeId member : group.members) records[places[member]].push_back({id, record});
+    for (const NodeId member : group.members)
+      records[places[member]].push_back({id, nodes[places[member]].folder, record});
   }
   return records;
 }
 
-FlatMap<GroupId, std::vector<raft::Record>> by_group(const std::vector<Record>& records) {
-  FlatMap<GroupId, std::vector<raft::Record>> groups;
-  for (const Record& one : records) groups[one.group].push_back(one.record);
+void deal(ShardMap& map, const std::vector<NodeId>& nodes, std::size_t replicas) {
+  FlatMap<NodeId, std::size_t> seats;
+  for (const NodeId node : nodes) seats[node] = 0;
+  std::size_t next = 0;
+  const auto fill = [&](std::vector<NodeId>& members) {
+    if (!members.empty()) return;
+    while (members.size() < replicas) members.push_back(nodes[next++ % nodes.size()]);
+    const auto seat = std::min_element(members.begin(), members.end(),
+                                       [&](NodeId a, NodeId b) { return seats[a] < seats[b]; });
+    ++seats[*seat];
+    std::rotate(members.begin(), seat, members.end());
+  };
+  for (auto& [id, group] : map.groups) {
+    if (id != map_group) fill(group.members);
+  }
+  fill(map.groups[map_group].members);
+}
+
+FlatMap<GroupId, Kept> by_group(const std::vector<Record>& records) {
+  FlatMap<GroupId, Kept> groups;
+  for (const Record& one : records) {
+    if (one.folder == FolderId{}) {
+      groups.erase(one.group);
+      continue;
+    }
+    Kept& kept = groups[one.group];
+    kept.folder = one.folder;
+    kept.records.push_back(one.record);
+  }
   return groups;
 }
 
 std::string flaw_in(const std::vector<Record>& records) {
   for (const auto& [group, own] : by_group(records)) {
-    if (const std::string flaw = raft::flaw_in(own); !flaw.empty())
+    if (const std::string flaw = raft::flaw_in(own.records); !flaw.empty())
       return "group " + std::to_string(group.value()) + ": " + flaw;
   }
   return {};

@@ -15,8 +15,16 @@ namespace lockstep::groups {
 [[nodiscard]] std::vector<std::vector<Record>> founding_records(
     ShardMap map, const std::vector<raft::Member>& nodes);
 
-[[nodiscard]] FlatMap<GroupId, std::vector<raft::Record>> by_group(
-    const std::vector<Record>& records);
+// Gives so many members to each group that has none, the map group last: nodes in turn, and each
+// seat to who has fewest. REQUIRES: 0 < replicas <= nodes.size().
+void deal(ShardMap& map, const std::vector<NodeId>& nodes, std::size_t replicas);
+
+// What a log has of a replica that is not dropped.
+struct Kept {
+  FolderId folder;
+  std::vector<raft::Record> records;
+};
+[[nodiscard]] FlatMap<GroupId, Kept> by_group(const std::vector<Record>& records);
 
 // Why a node must not start from these; empty when it can.
 [[nodiscard]] std::string flaw_in(const std::vector<Record>& records);

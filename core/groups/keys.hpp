@@ -2,11 +2,13 @@
 // every key by such ranges.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <iterator>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "core/base/flat_map.hpp"
 #include "core/base/strong.hpp"
@@ -20,6 +22,10 @@ inline constexpr GroupId map_group{0};
 // Counts the changes of the map from 1. A move is known by the number of the change that began it.
 using MapNumber = Strong<struct MapNumberTag>;
 
+[[nodiscard]] inline bool is_among(const std::vector<NodeId>& nodes, NodeId node) {
+  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+}
+
 // Keys compare as bytes do.
 struct KeyRange {
   std::string from;
@@ -31,6 +37,8 @@ struct KeyRange {
   }
   friend bool operator==(const KeyRange&, const KeyRange&) = default;
 
+  // Whether a part of it that ends at that key, as `to` would say it, is all the rest.
+  [[nodiscard]] bool ends_by(std::string_view end) const { return end.empty() || !has(end); }
   [[nodiscard]] bool has(std::string_view key) const {
     return from <= key && (to.empty() || key < to);
   }

@@ -6,9 +6,13 @@
 
 namespace lockstep::groups {
 
-void LogShares::found(GroupId group, std::uint64_t bytes) {
-  shares_[group];
-  bytes_ += bytes;
+void LogShares::end(GroupId group) {
+  shares_.erase(group);
+  find_oldest();
+}
+
+bool LogShares::is_down(GroupId group) const {
+  return std::find(waiting_.begin(), waiting_.end(), group) == waiting_.end();
 }
 
 void LogShares::wrote(GroupId group, std::uint64_t bytes) {
@@ -38,7 +42,11 @@ void LogShares::release(GroupId group, RecordSeq below) {
   check(count <= share.kept.size(), "what is released was written");
   share.kept.erase(share.kept.begin(), share.kept.begin() + static_cast<std::ptrdiff_t>(count));
   share.released = below;
-  released_ = oldest_of(share).in_log;
+  find_oldest();
+}
+
+void LogShares::find_oldest() {
+  released_ = RecordSeq(durable_.value() + waiting_.size() + 1);
   for (const auto& one : shares_) released_ = std::min(released_, oldest_of(one.second).in_log);
 }
 

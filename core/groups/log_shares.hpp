@@ -14,8 +14,14 @@ namespace lockstep::groups {
 
 class LogShares {
  public:
-  // A record of an earlier incarnation. REQUIRES: nothing was written yet.
-  void found(GroupId group, std::uint64_t bytes);
+  // Records of earlier incarnations, and a group that needs some. REQUIRES: nothing was written
+  // yet.
+  void found(std::uint64_t bytes) { bytes_ += bytes; }
+  void found(GroupId group) { shares_[group]; }
+  // A group that has no records so far, and one that needs none any more.
+  void begin(GroupId group) { shares_[group].released = RecordSeq(1); }
+  void end(GroupId group);  // REQUIRES: is_down(group)
+  [[nodiscard]] bool is_down(GroupId group) const;
   void wrote(GroupId group, std::uint64_t bytes);
   // Everything of the log up to there is durable: what the groups that it concerns are to be told.
   // REQUIRES: so much was written.
@@ -42,6 +48,7 @@ class LogShares {
     friend bool operator==(const Share&, const Share&) = default;
   };
   [[nodiscard]] Place oldest_of(const Share& share) const;
+  void find_oldest();
 
   FlatMap<GroupId, Share> shares_;
   std::deque<GroupId> waiting_;  // of the records that are not durable, oldest first

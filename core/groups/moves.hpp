@@ -19,6 +19,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/groups/feed.hpp"
 #include "core/groups/sessions.hpp"
 #include "core/groups/shard_map.hpp"
 #include "core/groups/transactions.hpp"
@@ -44,10 +45,14 @@ struct Cursor {
 struct Row {
   std::string key;
   std::optional<std::string> value;  // none: it is deleted
+  kv::Revision revision = {};
+  kv::LeaseId lease = {};
   static constexpr std::string_view name = "row";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("key", self.key);
     visit("value", self.value);
+    visit("revision", self.revision);
+    visit("lease", self.lease);
   }
   friend bool operator==(const Row&, const Row&) = default;
 };
@@ -72,6 +77,7 @@ struct Piece {
   kv::Revision revision;                // the old owner's: the new one goes on above it
   bool caught_up = false;               // nothing has changed behind `to`
   std::optional<Belongings> last = {};  // it is frozen as well, so nothing will
+  History history = {};                 // with the last one, for those who watch
   static constexpr std::string_view name = "piece";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("from", self.from);
@@ -80,6 +86,7 @@ struct Piece {
     visit("revision", self.revision);
     visit("caught_up", self.caught_up);
     visit("last", self.last);
+    visit("history", self.history);
   }
   friend bool operator==(const Piece&, const Piece&) = default;
 };

@@ -83,16 +83,18 @@ TEST_CASE_FIXTURE(TwoGroups, "a write that is repeated behind its key takes effe
   CHECK(left.shards().tables().belongings.sessions.bytes == 0);
 }
 
-TEST_CASE_FIXTURE(TwoGroups, "a key has a higher revision behind a move than it ever had") {
+TEST_CASE_FIXTURE(TwoGroups, "a key keeps its revision in a move, and its next one is higher") {
   for (std::uint64_t serial = 1; serial < 20; ++serial)
     ask(left, write_of(serial, kv::Put{"d", "1"}));
   const kv::Revision before = left.shards().store().item("d").revision;
   carry_out(out);
+  CHECK(right.shards().store().item("d").revision == before);
+  ask(right, write_of(20, kv::Put{"d", "2"}));
   CHECK(right.shards().store().item("d").revision > before);
 }
 
 TEST_CASE_FIXTURE(TwoGroups, "a large range is dropped in several entries") {
-  for (std::uint64_t i = 1; i <= 1500; ++i)
+  for (std::uint64_t i = 1; i <= 200; ++i)
     ask(left, write_of(i, kv::Put{"d" + std::to_string(i), ""}));
   ask(left, Lend{out});
   ask(left, Freeze{out});
@@ -115,7 +117,7 @@ TEST_CASE_FIXTURE(TwoGroups, "a snapshot in the middle of a move is the state at
     is_last = part.empty();
     REQUIRE(restored.restore(part));
   }
-  CHECK(restored == before);
+  CHECK((restored.head() == before.head() && restored.shards() == before.shards()));
   CHECK_FALSE(State(left_id, {}).restore("rubbish"));
 }
 

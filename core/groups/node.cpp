@@ -26,7 +26,13 @@ std::uint64_t payload_of(const raft::Message& message) {
 
 }  // namespace
 
-Node::Node(raft::Member self, Config config, std::uint64_t seed)
+bool needs_room(const raft::Message& message) {
+  const auto* const append = std::get_if<raft::AppendEntries>(&message);
+  return append != nullptr ? !append->entries.empty()
+                           : std::holds_alternative<raft::InstallSnapshot>(message);
+}
+
+Node::Node(NodeId self, Config config, std::uint64_t seed)
     : self_(self),
       config_(std::move(config)),
       seed_(seed),
@@ -58,51 +64,100 @@ void Node::step(Instant now, const Event<Alphabet>& event, Out& out) {
                           if (e.epoch == epoch_) ring(turn);
                         },
                         [&](const Requested<Request>& e) { serve(turn, e.id, e.request); },
-                        [&](const Persisted& e) {
-                          for (const auto& [group, upto] : log_.persisted(e.upto)) {
-                            Replica& replica = hosted_.at(group).replica;
-                            replica.persisted(now, upto, turn.said);
-                            collect(turn, group, replica);
-                          }
-                        },
-                        [](const Sampled& /*vitals*/) {}},
+                        [&](const Persisted& e) { persisted(turn, e.upto); },
+                        [&](const Sampled& e) { fill_disk(turn, e.vitals.disk_full); }},
              event);
   settle(turn);
   finish(turn);
 }
 
 void Node::start(Turn& turn, const std::vector<Record>& records) {
-  for (const Record& one : records) log_.found(one.group, payload_of(one.record.entries));
-  for (const auto& [group, own] : by_group(records)) {
-    Hosted fresh{Replica(group, self_, config_, mix_seed(seed_, group.value()))};
-    Replica& replica = hosted_.emplace(group, std::move(fresh)).first->second.replica;
-    replica.start(turn.now, own, turn.said);
-    collect(turn, group, replica);
+  for (const Record& one : records) log_.found(payload_of(one.record.entries));
+  const auto kept = by_group(records);
+  for (const auto& one : kept) log_.found(one.first);
+  for (const auto& [group, own] : kept) host(turn, group, own.folder, own.records);
+}
+
+Node::Hosted& Node::host(Turn& turn, GroupId group, FolderId folder,
+                         const std::vector<raft::Record>& records) {
+  Hosted fresh{Replica(group, {self_, folder}, config_, mix_seed(seed_, group.value())), turn.now};
+  Hosted& hosted = hosted_.emplace(group, std::move(fresh)).first->second;
+  hosted.replica.start(turn.now, records, turn.said);
+  collect(turn, group, hosted.replica);
+  if (!upkeep_) upkeep_ = alarms_.beat_after(turn.now);
+  return hosted;
+}
+
+void Node::persisted(Turn& turn, RecordSeq upto) {
+  for (const auto& [group, own] : log_.persisted(upto)) {
+    if (const auto hosted = hosted_.find(group); hosted != hosted_.end()) {
+      hosted->second.replica.persisted(turn.now, own, turn.said);
+      collect(turn, group, hosted->second.replica);
+    } else if (log_.is_down(group)) {
+      log_.end(group);
+      dropped_.erase(group);
+    }
   }
-  if (!hosted_.empty()) upkeep_ = alarms_.beat_after(turn.now);
+}
+
+void Node::fill_disk(Turn& turn, bool full) {
+  is_full_ = full;
+  for (auto& [group, hosted] : hosted_) {
+    hosted.replica.disk_filled(turn.now, full, turn.said);
+    collect(turn, group, hosted.replica);
+  }
+}
+
+void Node::receive(Turn& turn, NodeId from, const GroupMessage& one) {
+  if (is_full_ && needs_room(one.message)) return;
+  const bool is_leaders = std::holds_alternative<raft::AppendEntries>(one.message) ||
+                          std::holds_alternative<raft::InstallSnapshot>(one.message);
+  const auto found = hosted_.find(one.group);
+  if (found == hosted_.end()) {
+    if (!is_leaders || !config_.holds_groups || is_full_ || dropped_.contains(one.group)) return;
+    log_.begin(one.group);
+  }
+  Hosted& hosted = found != hosted_.end()
+                       ? found->second
+                       : host(turn, one.group, FolderId(mix_seed(~seed_, ++made_) | 1), {});
+  if (is_leaders) {
+    hosted.heard = turn.now;
+    hosted.asks.reset();
+  }
+  // A seat that gives its office away is about to end, and does not want it back.
+  if (std::holds_alternative<raft::TimeoutNow>(one.message) &&
+      from == hosted.replica.state().seat())
+    hosted.hands_over_from = turn.now + config_.patience();
+  hosted.replica.receive(turn.now, from, one.message, turn.said);
+  collect(turn, one.group, hosted.replica);
 }
 
 void Node::receive(Turn& turn, NodeId from, const Message& message) {
   if (const auto* parcel = std::get_if<Parcel>(&message)) {
-    for (const GroupMessage& one : parcel->messages) {
-      const auto hosted = hosted_.find(one.group);
-      if (hosted == hosted_.end()) continue;
-      Replica& replica = hosted->second.replica;
-      // A seat that gives its office away is about to end, and does not want it back.
-      if (std::holds_alternative<raft::TimeoutNow>(one.message) && from == replica.state().seat())
-        hosted->second.hands_over_from = turn.now + config_.patience();
-      replica.receive(turn.now, from, one.message, turn.said);
-      collect(turn, one.group, replica);
-    }
+    for (const GroupMessage& one : parcel->messages) receive(turn, from, one);
   } else if (const auto* ask = std::get_if<Ask>(&message)) {
-    const auto hosted = hosted_.find(ask->group);
-    if (hosted == hosted_.end())
-      return send(turn, from, Told{ask->ticket, ask->group, NotLeader{}});
-    hosted->second.replica.ask(turn.now, {from, ask->ticket}, ask->word, turn.said);
-    collect(turn, ask->group, hosted->second.replica);
+    receive(turn, from, *ask);
   } else {
     router_.hear(turn.now, from, std::get<Told>(message), turn.routed);
   }
+}
+
+void Node::receive(Turn& turn, NodeId from, const Ask& ask) {
+  const auto found = hosted_.find(ask.group);
+  if (found == hosted_.end()) return send(turn, from, Told{ask.ticket, ask.group, NotLeader{}});
+  Hosted& hosted = found->second;
+  const auto* const request = std::get_if<kv::ClientRequest>(&ask.word);
+  const auto* const asked =
+      request != nullptr ? std::get_if<kv::Authorized>(&request->operation) : nullptr;
+  if (asked != nullptr && asked->capacity != 0 && weight_ > asked->capacity / 2) {
+    kv::ClientRequest narrower = *request;
+    std::get<kv::Authorized>(narrower.operation).capacity -=
+        std::min(asked->capacity - 1, weight_ - hosted.weight);
+    hosted.replica.ask(turn.now, {from, ask.ticket}, std::move(narrower), turn.said);
+  } else {
+    hosted.replica.ask(turn.now, {from, ask.ticket}, ask.word, turn.said);
+  }
+  collect(turn, ask.group, hosted.replica);
 }
 
 void Node::ring(Turn& turn) {
@@ -121,22 +176,23 @@ void Node::ring(Turn& turn) {
 // After each call of a replica.
 void Node::collect(Turn& turn, GroupId group, const Replica& replica) {
   for (auto& effect : turn.said.raft) {
-    std::visit(Overloaded{[&](Send<raft::Message>& e) {
-                            pack(turn, e.to, {group, std::move(e.message)});
-                          },
-                          [&](SetTimer<raft::Timer>& e) { alarms_.set(turn.now, group, e); },
-                          [&](CancelTimer<raft::Timer>& e) { alarms_.cancel(group, e.timer); },
-                          [&](Persist<raft::Record>& e) {
-                            for (raft::Record& record : e.records) {
-                              log_.wrote(group, payload_of(record.entries));
-                              turn.records.push_back({group, std::move(record)});
-                            }
-                          },
-                          [&](Notify<raft::Notice>& e) {
-                            turn.out.emplace_back(Notify<Notice>{{group, e.notice}});
-                          },
-                          [](Answer<raft::Reply>& /*taken*/) {}},
-               effect);
+    std::visit(
+        Overloaded{[&](Send<raft::Message>& e) {
+                     pack(turn, e.to, {group, std::move(e.message)});
+                   },
+                   [&](SetTimer<raft::Timer>& e) { alarms_.set(turn.now, group, e); },
+                   [&](CancelTimer<raft::Timer>& e) { alarms_.cancel(group, e.timer); },
+                   [&](Persist<raft::Record>& e) {
+                     for (raft::Record& record : e.records) {
+                       log_.wrote(group, payload_of(record.entries));
+                       turn.records.push_back({group, replica.raft().folder(), std::move(record)});
+                     }
+                   },
+                   [&](Notify<raft::Notice>& e) {
+                     turn.out.emplace_back(Notify<Notice>{{group, e.notice}});
+                   },
+                   [](Answer<raft::Reply>& /*taken*/) {}},
+        effect);
   }
   for (auto& [asker, outcome] : turn.said.answers)
     send(turn, asker.first, Told{asker.second, group, std::move(outcome)});
@@ -158,7 +214,7 @@ void Node::pack(Turn& turn, NodeId to, GroupMessage message) const {
 }
 
 void Node::send(Turn& turn, NodeId to, Message message) const {
-  if (to == self_.node)
+  if (to == self_)
     turn.to_itself.push_back(std::move(message));
   else
     turn.out.emplace_back(Send<Message>{to, std::move(message)});
@@ -172,8 +228,7 @@ void Node::settle(Turn& turn) {
     for (auto& [ticket, outcome] : std::exchange(turn.routed.ended, {}))
       ended(turn, ticket, std::move(outcome));
     for (auto& [to, ask] : std::exchange(turn.routed.asks, {})) send(turn, to, std::move(ask));
-    for (const Message& message : std::exchange(turn.to_itself, {}))
-      receive(turn, self_.node, message);
+    for (const Message& message : std::exchange(turn.to_itself, {})) receive(turn, self_, message);
   }
 }
 

@@ -1,13 +1,14 @@
 // Node: any number of Raft groups on one log, and a coordinator in front of all groups, as a
-// Machine. Its groups are those that its records name; with none it is a coordinator alone, and
-// keeps nothing.
+// Machine. Its groups are those that its records name, and those whose leaders send it entries
+// (placement.hpp); with none it is a coordinator alone, and keeps nothing.
 //
 // Promises that a step persists once for all groups, and sends each peer one parcel unless that
 // would be larger than Raft lets a message be. A group that is quiet writes a snapshot when its
 // records keep too much of the others' on the disk; that takes a majority of it.
 //
-// To a kv::Client every node is a server that leads. What groups do not serve (keys_of()) is
-// refused as malformed.
+// To a kv::Client every node is a server that leads. What is neither about certain keys
+// (keys_of()) nor for a Walk is refused as malformed. While its disk is full it takes no entries.
+// The capacity of a write is that of all groups of its leader's node.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +23,12 @@
 #include "core/groups/log_shares.hpp"
 #include "core/groups/replica.hpp"
 #include "core/groups/router.hpp"
+#include "core/groups/walk.hpp"
 
 namespace lockstep::groups {
+
+// Whether its receiver would write more than a vote.
+[[nodiscard]] bool needs_room(const raft::Message& message);
 
 class Node {
  public:
@@ -31,7 +36,7 @@ class Node {
   using Out = Effects<Alphabet>;
 
   // REQUIRES: no flaw in config.raft, nor in the records that it is started with (founding.hpp).
-  Node(raft::Member self, Config config, std::uint64_t seed);
+  Node(NodeId self, Config config, std::uint64_t seed);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 
@@ -46,8 +51,11 @@ class Node {
  private:
   struct Hosted {
     Replica replica;
+    Instant heard;                    // a leader's append, or that it leads itself
+    std::optional<Ticket> asks = {};  // whether it is a member, and has heard none since
     // Marks that the upkeep leaves for its next turn.
     raft::LogIndex commit = {};
+    std::uint64_t weight = 0;
     kv::Revision old_locks = {}, newer_locks = {};
     Instant locks_marked = {};
     Instant hands_over_from = {};
@@ -68,12 +76,19 @@ class Node {
   struct Client {
     RequestId id;
     std::optional<kv::Serial> serial;  // none: an operator
+    std::optional<Walk> walk = {};
     friend bool operator==(const Client&, const Client&) = default;
   };
 
   // node.cpp
   void start(Turn& turn, const std::vector<Record>& records);
   void receive(Turn& turn, NodeId from, const Message& message);
+  void receive(Turn& turn, NodeId from, const GroupMessage& one);
+  Hosted& host(Turn& turn, GroupId group, FolderId folder,
+               const std::vector<raft::Record>& records);
+  void persisted(Turn& turn, RecordSeq upto);
+  void fill_disk(Turn& turn, bool full);
+  void receive(Turn& turn, NodeId from, const Ask& ask);
   void ring(Turn& turn);
   void collect(Turn& turn, GroupId group, const Replica& replica);
   void pack(Turn& turn, NodeId to, GroupMessage message) const;
@@ -84,6 +99,9 @@ class Node {
   // node_calls.cpp
   void serve(Turn& turn, RequestId id, const Request& request);
   void ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome);
+  void serve(Turn& turn, RequestId id, const kv::ClientRequest& request);
+  void walk(Turn& turn, Client client);
+  void answer(Turn& turn, Client client, std::optional<Outcome> outcome);
   void begin_errands(Turn& turn, GroupId group);
   void begin_errand(Turn& turn, const Duty& duty);
 
@@ -91,13 +109,20 @@ class Node {
   void keep_up(Turn& turn);
   void mark_locks(Instant now, Hosted& hosted) const;
   void spread(Turn& turn, GroupId group, Hosted& hosted);
+  void mind_members(Turn& turn, GroupId group, Hosted& hosted);
+  void drop(Turn& turn, Ticket asked);
+  void weigh_shard(Turn& turn, const ShardMap& map);
   void hand_over(Turn& turn);
   void shorten_log(Turn& turn);
 
-  raft::Member self_;
+  NodeId self_;
   Config config_;
   std::uint64_t seed_;
   std::map<GroupId, Hosted> hosted_;
+  std::set<GroupId> dropped_;  // until that is durable
+  std::uint64_t made_ = 0;     // replicas
+  bool is_full_ = false;
+  std::uint64_t weight_ = 0;  // of all its groups' keys, at the latest upkeep
   LogShares log_;
   Alarms alarms_;
   std::optional<Instant> upkeep_;  // with each heartbeat, where it has groups
@@ -108,6 +133,11 @@ class Node {
   std::map<Ticket, Client> clients_;
   std::map<Ticket, Errand> errands_;
   std::set<Duty> duties_;  // of those
+
+  // By the map's leader, one shard after another: the latest, when, and how many there were then.
+  std::string weighed_;
+  Instant weighed_at_;
+  std::size_t weighed_of_ = 0;
 
   std::vector<RequestId> leaving_;  // who asked it to hand over
   Instant leaves_until_;

@@ -24,19 +24,25 @@ Reply reply_of(Outcome outcome) {
 
 }  // namespace
 
+void Node::serve(Turn& turn, RequestId id, const kv::ClientRequest& request) {
+  if (auto wide = Walk::of(request.operation))
+    return walk(turn, {id, request.serial, std::move(wide)});
+  if (auto refusal = refusal_of(request))
+    turn.out.emplace_back(Answer<Reply>{id, *std::move(refusal)});
+  else
+    clients_.emplace(router_.call(turn.now, request, turn.routed), Client{id, request.serial});
+}
+
 void Node::serve(Turn& turn, RequestId id, const Request& request) {
   const auto route = [&](Call call, std::optional<kv::Serial> serial) {
     clients_.emplace(router_.call(turn.now, std::move(call), turn.routed), Client{id, serial});
   };
-  std::visit(Overloaded{[&](const kv::ClientRequest& asked) {
-                          if (auto refusal = refusal_of(asked))
-                            turn.out.emplace_back(Answer<Reply>{id, *std::move(refusal)});
-                          else
-                            route(asked, asked.serial);
-                        },
+  std::visit(Overloaded{[&](const kv::ClientRequest& asked) { serve(turn, id, asked); },
                         [&](const kv::OpenSession& asked) { route(asked, kv::Serial{}); },
-                        [&](const ChangeMap& asked) { route(asked, std::nullopt); },
-                        [&](const ReadMap& asked) { route(asked, std::nullopt); },
+                        [&](const KeysOf& asked) {
+                          walk(turn, {id, kv::Serial{}, Walk(asked)});
+                        },
+                        [&](const Roster& roster) { router_.know(roster.nodes()); },
                         [&](const HandOver& /*asked*/) {
                           leaving_.push_back(id);
                           leaves_until_ = turn.now + config_.patience();
@@ -44,31 +50,53 @@ void Node::serve(Turn& turn, RequestId id, const Request& request) {
                         },
                         [&](const raft::TakeSnapshot& asked) {
                           for (auto& [group, hosted] : hosted_) {
-                            hosted.replica.order(turn.now, asked, turn.said);
+                            if (!is_full_) hosted.replica.order(turn.now, asked, turn.said);
                             collect(turn, group, hosted.replica);
                           }
-                        }},
+                        },
+                        [&](const auto& asked) { route(asked, std::nullopt); }},
              request);
 }
 
+void Node::walk(Turn& turn, Client client) {
+  const Ticket ticket = router_.call(turn.now, client.walk->first(), turn.routed);
+  clients_.emplace(ticket, std::move(client));
+}
+
+void Node::answer(Turn& turn, Client client, std::optional<Outcome> outcome) {
+  Reply reply = Unanswered{};
+  if (outcome && !client.walk) {
+    reply = reply_of(*std::move(outcome));
+  } else if (auto next = outcome ? client.walk->next(*std::move(outcome)) : std::nullopt) {
+    if (auto* const call = std::get_if<Call>(&*next)) {
+      clients_.emplace(router_.call(turn.now, std::move(*call), turn.routed), std::move(client));
+      return;
+    }
+    reply = kv::Reply(kv::Completed{*client.serial, std::get<kv::Result>(*std::move(next))});
+  }
+  // A client's word for "it may yet take effect".
+  if (client.serial && !std::holds_alternative<kv::Reply>(reply))
+    reply = kv::Reply(kv::LeadershipLost{*client.serial});
+  turn.out.emplace_back(Answer<Reply>{client.id, std::move(reply)});
+}
+
 void Node::ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome) {
-  if (const auto client = clients_.extract(ticket)) {
-    const auto [id, serial] = client.mapped();
-    Reply reply = outcome ? reply_of(*std::move(outcome)) : Unanswered{};
-    // A client's word for "it may yet take effect".
-    if (serial && !std::holds_alternative<kv::Reply>(reply))
-      reply = kv::Reply(kv::LeadershipLost{*serial});
-    turn.out.emplace_back(Answer<Reply>{id, std::move(reply)});
+  if (auto client = clients_.extract(ticket)) {
+    answer(turn, std::move(client.mapped()), std::move(outcome));
   } else if (auto errand = errands_.extract(ticket)) {
     const Duty& duty = errand.mapped().duty();
-    auto call =
-        hosted_.at(duty.group).replica.leads() ? errand.mapped().next(outcome) : std::nullopt;
+    const Replica* const own = replica(duty.group);
+    auto call = own != nullptr && own->leads() ? errand.mapped().next(outcome) : std::nullopt;
     if (!call) {
       duties_.erase(duty);
       return;
     }
-    errand.key() = router_.call(turn.now, *std::move(call), turn.routed);
+    const Duration rest =
+        errand.mapped().may_rest_before(*call) ? config_.time_for_piece() : Duration();
+    errand.key() = router_.call(turn.now, *std::move(call), turn.routed, rest);
     errands_.insert(std::move(errand));
+  } else if (outcome == Outcome(Gone{})) {
+    drop(turn, ticket);
   }
 }
 

@@ -39,7 +39,7 @@ struct ThreeNodes {
     for (const NodeId id : config.map_members) members.push_back({id, FolderId(id.value())});
     for (std::vector<Record>& disk : founding_records(map, members)) {
       waiting.emplace_back(seats.size(), Started<Record>{disk});
-      seats.push_back({Node(members[seats.size()], config, seats.size()), std::move(disk)});
+      seats.push_back({Node(members[seats.size()].node, config, seats.size()), std::move(disk)});
     }
     run(seconds(2));
   }
@@ -120,7 +120,7 @@ TEST_CASE_FIXTURE(ThreeNodes,
   CHECK(kept < 120);
   const std::vector<Record> rest(seat.disk.end() - kept, seat.disk.end());
   REQUIRE(flaw_in(rest).empty());
-  Node again(members[2], config, 9);
+  Node again(members[2].node, config, 9);
   Node::Out out;
   again.step(now, Started<Record>{rest}, out);
   CHECK(again.groups().size() == 10);
@@ -130,10 +130,48 @@ TEST_CASE_FIXTURE(ThreeNodes,
   CHECK(seat.written == written);
 }
 
+TEST_CASE_FIXTURE(ThreeNodes, "a replica that is removed is dropped, and comes back as another") {
+  const GroupId group(1);
+  const FolderId before = seats[1].node.replica(group)->raft().folder();
+  ask(kv::ClientRequest{kv::SessionId(1), kv::Serial(1), {}, kv::Put{"k", "v"}});
+  ask(ChangeMap{RemoveReplica{group, NodeId(2)}});
+  run(config.patience() * 2);
+  CHECK(seats[1].node.replica(group) == nullptr);
+  CHECK_FALSE(by_group(seats[1].disk).contains(group));
+  CHECK(std::get<Report>(ask(Survey{group}, seconds(1))).voters ==
+        std::vector{NodeId(1), NodeId(3)});
+  ask(ChangeMap{AddReplica{group, NodeId(2)}});
+  run(seconds(1));
+  const Replica& again = *seats[1].node.replica(group);
+  CHECK(again.raft().folder() != before);
+  CHECK(again.state().shards().store().data().at("k") == "v");
+  CHECK(std::get<ShardMap>(ask(ReadMap{{}, true})).groups[group].changed == MapNumber{});
+  CHECK(flaw_in(seats[1].disk).empty());
+}
+
+TEST_CASE("the replicas of a node that is vacated go to who has fewest, or away") {
+  ShardMap map{MapNumber(1), {}, {}, {}};
+  const NodeId a(1), b(2), c(3);
+  map.groups[GroupId(0)].members = {a, b, c};
+  map.groups[GroupId(1)].members = {a};
+  map.groups[GroupId(2)].members = {b};
+  CHECK(change(map, {Vacate{a, {a}}}) == NoChange::last_replica);
+  CHECK(change(map, {RemoveReplica{GroupId(1), a}}) == NoChange::last_replica);
+  CHECK_FALSE(change(map, {Vacate{a, {a, b, c}}}));
+  CHECK(map.groups[GroupId(0)].members == std::vector{b, c});
+  CHECK(map.groups[GroupId(1)].members == std::vector{c});
+  end_change(map, GroupId(0), MapNumber(2));
+  end_change(map, GroupId(1), MapNumber(2));
+  CHECK(map.needs(a));
+  end_change(map, GroupId(1), MapNumber(3));
+  CHECK_FALSE(map.needs(a));
+}
+
 TEST_CASE("each group hears in its own numbers what is durable, and the oldest need decides") {
   constexpr GroupId a(1), b(2);
   LogShares log;
-  log.found(b, 100);
+  log.found(100);
+  log.found(b);
   for (const GroupId group : {a, b, a, a, b}) log.wrote(group, 10);
   auto told = log.persisted(RecordSeq(3));
   CHECK((told.size() == 2 && told[a] == RecordSeq(2) && told[b] == RecordSeq(1)));

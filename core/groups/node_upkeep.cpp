@@ -1,5 +1,5 @@
-// Node: what it looks after with each heartbeat. Errands that are left, where the leaders sit, and
-// the length of the log.
+// Node: what it looks after with each heartbeat. Errands that are left, who the members are, where
+// the leaders sit, the weight of shards, and the length of the log.
 #include <algorithm>
 
 #include "core/groups/node.hpp"
@@ -10,16 +10,23 @@ namespace {
 // What a Touch and the beginning of a snapshot take, generously. Without it the snapshots of many
 // small groups would call for one another without end.
 constexpr std::uint64_t bytes_to_renew = 1024;
+// Further groups wait with their snapshots, or clients would wait behind all of them.
+constexpr std::uint64_t bytes_at_once = std::uint64_t{4} * 1024 * 1024;
 constexpr std::uint32_t most_doublings = 6;
 
 }  // namespace
 
 void Node::keep_up(Turn& turn) {
+  weight_ = 0;
   for (auto& [group, hosted] : hosted_) {
+    weight_ += hosted.weight = hosted.replica.state().shards().store().stamps().weight();
     mark_locks(turn.now, hosted);
     if (hosted.replica.leads()) begin_errands(turn, group);
+    mind_members(turn, group, hosted);
     if (config_.spreads_leaders) spread(turn, group, hosted);
   }
+  if (const Replica* const map = replica(map_group); map != nullptr && map->leads())
+    weigh_shard(turn, map->state().map());
   if (!leaving_.empty()) hand_over(turn);
   shorten_log(turn);
 }
@@ -31,6 +38,47 @@ void Node::mark_locks(Instant now, Hosted& hosted) const {
       std::exchange(hosted.newer_locks, hosted.replica.state().shards().tables().revision);
 }
 
+// Who is removed is not told so: it asks when it has heard no leader for long.
+void Node::mind_members(Turn& turn, GroupId group, Hosted& hosted) {
+  if (hosted.replica.leads()) {
+    hosted.heard = turn.now;
+    hosted.asks.reset();
+    if (auto change = hosted.replica.change_to_make()) {
+      hosted.replica.order(turn.now, *std::move(change), turn.said);
+      collect(turn, group, hosted.replica);
+    }
+  } else if (turn.now >= hosted.heard + config_.patience()) {
+    hosted.heard = turn.now;
+    hosted.asks = router_.call(turn.now, AskPlace{group, self_}, turn.routed);
+  }
+}
+
+// It has acknowledged nothing since it asked, so no later change of members rests on it.
+void Node::drop(Turn& turn, Ticket asked) {
+  const auto hosted = std::find_if(hosted_.begin(), hosted_.end(),
+                                   [asked](const auto& one) { return one.second.asks == asked; });
+  if (hosted == hosted_.end()) return;
+  const GroupId group = hosted->first;
+  hosted_.erase(hosted);
+  std::erase(turn.with_errands, group);
+  for (const raft::Timer timer : {raft::Timer::election, raft::Timer::heartbeat})
+    alarms_.cancel(group, timer);
+  dropped_.insert(group);
+  log_.wrote(group, 0);
+  turn.records.push_back({group, {}, {}});
+}
+
+// Weighing walks over keys, so it is rare unless the last one was too heavy.
+void Node::weigh_shard(Turn& turn, const ShardMap& map) {
+  const bool is_due =
+      map.shards.size() != weighed_of_ || turn.now >= weighed_at_ + config_.patience();
+  if (map.split_bytes == 0 || !is_due) return;
+  weighed_ = map.shard_of(weighed_).to;
+  weighed_at_ = turn.now;
+  weighed_of_ = map.shards.size();
+  begin_errand(turn, {map_group, Duty::Kind::divide, 0, {}, weighed_});
+}
+
 // A seat that cannot keep the office gets it ever more rarely: each try holds writes up.
 void Node::spread(Turn& turn, GroupId group, Hosted& hosted) {
   const raft::Raft& raft = hosted.replica.raft();
@@ -38,7 +86,7 @@ void Node::spread(Turn& turn, GroupId group, Hosted& hosted) {
   const raft::LogIndex commit = std::exchange(hosted.commit, raft.commit());
   if (turn.now < hosted.hands_over_from || seat == nobody) return;
   if (raft.leader() == seat) hosted.hand_overs = 0;
-  if (!hosted.replica.leads() || seat == self_.node || raft.successor() != nobody) return;
+  if (!hosted.replica.leads() || seat == self_ || raft.successor() != nobody) return;
   const auto place = std::find(raft.members().begin(), raft.members().end(), seat);
   if (place == raft.members().end()) return;
   const raft::Progress& progress =
@@ -54,7 +102,10 @@ void Node::spread(Turn& turn, GroupId group, Hosted& hosted) {
 
 void Node::hand_over(Turn& turn) {
   const std::uint32_t left = groups_led();
-  if (left == 0 || turn.now >= leaves_until_) {
+  const auto has_heir = [](const auto& one) {
+    return one.second.replica.leads() && one.second.replica.raft().members().size() > 1;
+  };
+  if (std::none_of(hosted_.begin(), hosted_.end(), has_heir) || turn.now >= leaves_until_) {
     for (const RequestId id : std::exchange(leaving_, {}))
       turn.out.emplace_back(Answer<Reply>{id, HandedOver{left}});
     return;
@@ -68,14 +119,18 @@ void Node::hand_over(Turn& turn) {
 
 // Renewing all groups writes no more than half of what it frees.
 void Node::shorten_log(Turn& turn) {
-  if (config_.raft.snapshot_bytes == 0) return;
+  if (config_.raft.snapshot_bytes == 0 || is_full_) return;
   std::uint64_t live = 0;
   for (const auto& one : hosted_)
     live += bytes_to_renew + one.second.replica.raft().bytes_for_snapshot();
   const std::uint64_t bound = 2 * std::max(live, config_.raft.snapshot_bytes);
+  std::uint64_t begun = 0;
   for (auto& [group, hosted] : hosted_) {
     const raft::Raft& raft = hosted.replica.raft();
-    if (log_.bytes_kept_by(group) <= bound || raft.writes_snapshot()) continue;
+    if (log_.bytes_kept_by(group) <= bound) continue;
+    if (begun > bytes_at_once) return;
+    begun += raft.bytes_for_snapshot();
+    if (raft.writes_snapshot()) continue;
     if (raft.snapshot_index() == raft.commit()) {
       begin_errand(turn, {group, Duty::Kind::touch});
     } else {

@@ -20,8 +20,9 @@ Replica::Replica(GroupId group, raft::Member self, const Config& config, std::ui
     : group_(group),
       limits_(config.limits),
       piece_bytes_(config.piece_bytes),
+      watch_bytes_(config.watch_bytes),
       raft_(self, config.raft, seed),
-      state_(group, config.limits) {}
+      state_(group, config.limits, watch_bytes_) {}
 
 void Replica::start(Instant now, const std::vector<raft::Record>& records, Out& out) {
   raft_.start(now, records, out.raft);
@@ -43,6 +44,44 @@ void Replica::persisted(Instant now, RecordSeq upto, Out& out) {
   finish(now, out);
 }
 
+void Replica::disk_filled(Instant now, bool full, Out& out) {
+  raft_.disk_filled(now, full, out.raft);
+  finish(now, out);
+}
+
+bool Replica::knows_all_committed() const {
+  return leads() && raft_.log().term_at(raft_.commit()) == raft_.term();
+}
+
+std::optional<raft::ChangeMembers> Replica::change_to_make() const {
+  const Place& place = state_.place();
+  if (place.number == MapNumber{} || !knows_all_committed()) return std::nullopt;
+  const raft::Configuration& is = raft_.configuration();
+  raft::ChangeMembers change{place.members, {}, {}, false, true};
+  for (const NodeId node : raft_.members()) {
+    if (is.names(node) && !is_among(place.members, node)) change.remove.push_back(node);
+  }
+  const bool is_done = change.remove.empty() && is.voters.size() == place.members.size() &&
+                       !is.is_joint() && raft_.configured_at() <= raft_.commit();
+  return is_done ? std::nullopt : std::optional(std::move(change));
+}
+
+Outcome Replica::look(const Call& call) const {
+  const raft::Configuration& is = raft_.configuration();
+  if (const auto* asked = std::get_if<AskPlace>(&call)) {
+    const bool stays = is.names(asked->node) || is_among(state_.place().members, asked->node) ||
+                       raft_.commit() < raft_.configured_at();
+    return stays ? Outcome(Pending{}) : Gone{};
+  }
+  if (!std::holds_alternative<Survey>(call)) return state_.look(call, piece_bytes_);
+  const kv::Store& store = state_.shards().store();
+  Report report{raft_.self(), raft_.term().value(), raft_.commit().value(),  {},
+                {},           store.data().size(),  store.stamps().weight(), operations_};
+  for (const raft::Member& voter : is.voters) report.voters.push_back(voter.node);
+  for (const raft::Member& learner : is.learners) report.learners.push_back(learner.node);
+  return report;
+}
+
 void Replica::order(Instant now, const raft::Request& request, Out& out) {
   raft_.request(now, RequestId{}, request, out.raft);
   finish(now, out);
@@ -51,8 +90,8 @@ void Replica::order(Instant now, const raft::Request& request, Out& out) {
 void Replica::ask(Instant now, Asker asker, const Call& call, Out& out) {
   const Way way = way_of(call);
   if (way != Way::any_state && !leads()) return answer(asker, NotLeader{raft_.leader()}, out);
-  if (way == Way::any_state || way == Way::own_state)
-    return answer(asker, state_.look(call, piece_bytes_), out);
+  if (way == Way::any_state || way == Way::own_state) return answer(asker, look(call), out);
+  operations_ += std::holds_alternative<kv::ClientRequest>(call) ? 1 : 0;
   if (way == Way::read_index) {
     reads_.emplace(++last_read_, std::pair(asker, call));
     raft_.request(now, last_read_, raft::Read{}, out.raft);
@@ -65,6 +104,10 @@ void Replica::ask(Instant now, Asker asker, const Call& call, Out& out) {
 void Replica::propose(Instant now, Asker asker, const Call& call, Out& out) {
   office_ = raft_.term();
   if (proposed_.contains(asker)) return;
+  const auto* const place = std::get_if<Place>(&call);
+  if (place != nullptr && place->number <= state_.place().number && knows_all_committed() &&
+      !change_to_make())
+    return answer(asker, Done{}, out);
   if (auto outcome = state_.settled(call)) return answer(asker, *std::move(outcome), out);
   raft::Propose wish;
   wire::encode(call, wish.command);
@@ -103,7 +146,7 @@ void Replica::leave_office(Out& out) {
 
 void Replica::take_snapshot() {
   const raft::Raft::Arrived arrived = raft_.take_arrived();
-  if (arrived.begins) coming_.emplace(group_, limits_);
+  if (arrived.begins) coming_.emplace(group_, limits_, watch_bytes_);
   for (const Bytes& part : arrived.parts)
     check(coming_->restore(part.view()), "a snapshot holds the state of a group");
   if (!arrived.ends) return;
@@ -154,7 +197,7 @@ void Replica::answer_reads(Out& out) {
     if (const auto read = reads_.extract(said->id)) {
       const bool is_ready = std::holds_alternative<raft::ReadReady>(said->reply);
       const auto& [asker, call] = read.mapped();
-      answer(asker, is_ready ? state_.look(call, piece_bytes_) : NotLeader{raft_.leader()}, out);
+      answer(asker, is_ready ? look(call) : NotLeader{raft_.leader()}, out);
     }
     return true;
   });

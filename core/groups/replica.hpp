@@ -36,12 +36,17 @@ class Replica {
   void receive(Instant now, NodeId from, const raft::Message& message, Out& out);
   void fire(Instant now, raft::Timer timer, TimerEpoch epoch, Out& out);
   void persisted(Instant now, RecordSeq upto, Out& out);
+  void disk_filled(Instant now, bool full, Out& out);
   void ask(Instant now, Asker asker, const Call& call, Out& out);
   // What comes of it shows in raft().
   void order(Instant now, const raft::Request& request, Out& out);
 
   [[nodiscard]] const raft::Raft& raft() const { return raft_; }
   [[nodiscard]] bool leads() const { return raft_.role() == raft::RoleName::leader; }
+  // It leads, and has committed in its term.
+  [[nodiscard]] bool knows_all_committed() const;
+  // What is left to do until Raft's voters are those of the state's place, where it leads.
+  [[nodiscard]] std::optional<raft::ChangeMembers> change_to_make() const;
   // After the entry at raft().commit().
   [[nodiscard]] const State& state() const { return state_; }
 
@@ -54,6 +59,7 @@ class Replica {
     friend bool operator==(const Write&, const Write&) = default;
   };
 
+  [[nodiscard]] Outcome look(const Call& call) const;
   void propose(Instant now, Asker asker, const Call& call, Out& out);
   void answer(Asker asker, Outcome outcome, Out& out);
   void finish(Instant now, Out& out);
@@ -66,7 +72,7 @@ class Replica {
 
   GroupId group_;
   SessionLimits limits_;
-  std::uint64_t piece_bytes_;
+  std::uint64_t piece_bytes_, watch_bytes_;
   raft::Raft raft_;
   State state_;
   std::optional<State> coming_;  // of a snapshot that is not whole yet
@@ -79,6 +85,7 @@ class Replica {
 
   std::map<RequestId, std::pair<Asker, Call>> reads_;
   RequestId last_read_;
+  std::uint64_t operations_ = 0;
 };
 
 }  // namespace lockstep::groups

@@ -13,16 +13,20 @@ Router::Router(const Config& config, std::uint64_t seed)
       random_(seed),
       // An answer to an earlier incarnation must not be taken for one to this.
       map_ticket_(random_.below(std::uint64_t{1} << 62)),
-      last_(map_ticket_) {
+      last_(map_ticket_),
+      nodes_(config.nodes) {
   check(!config.map_members.empty(), "a router knows whom to ask for the map");
   groups_[map_group] = {config.map_members, config.map_members.front()};
   map_reads_ = random_.below(config.map_members.size());
 }
 
-Ticket Router::call(Instant now, Call call, Out& out) {
+Ticket Router::call(Instant now, Call call, Out& out, Duration after) {
   Destination destination = destination_of(call);
-  open_.emplace(++last_, Open{std::move(call), std::move(destination), now + patience_});
-  attempt(now, last_, out);
+  open_.emplace(++last_, Open{std::move(call), std::move(destination), now + after + patience_});
+  if (after > Duration())
+    wait(last_, now + after);
+  else
+    attempt(now, last_, out);
   return last_;
 }
 
@@ -97,12 +101,13 @@ void Router::refused(Instant now, Ticket ticket, const Outcome& refusal, Out& ou
   if (std::holds_alternative<Elsewhere>(refusal)) read_map(now, out);
   if (const auto* other = std::get_if<NotLeader>(&refusal)) {
     const std::vector<NodeId>& members = groups_[open.group].all;
-    const bool has_hint =
-        other->leader != open.at && std::count(members.begin(), members.end(), other->leader) > 0;
-    if (has_hint)
+    const bool has_hint = other->leader != open.at && is_among(members, other->leader);
+    if (has_hint) {
       groups_[open.group].target = other->leader;
-    else
+    } else {
       pass_over(open.group, open.at);
+      read_map(now, out);
+    }
     // Two that name each other are asked in turn, with pauses.
     if (has_hint && !std::exchange(open.followed, true)) return attempt(now, ticket, out);
   }
@@ -138,6 +143,9 @@ void Router::read_map(Instant now, Out& out) {
   const std::vector<NodeId>& members = groups_[map_group].all;
   out.asks.emplace_back(members[map_reads_++ % members.size()],
                         Ask{map_ticket_, map_group, ReadMap{number_}});
+  if (nodes_.empty()) return;
+  if (const NodeId other = nodes_[map_reads_ % nodes_.size()]; !is_among(members, other))
+    out.asks.emplace_back(other, Ask{map_ticket_, map_group, ReadMap{number_}});
 }
 
 void Router::learn(const KeyRange& range, Owner owner) {
@@ -150,7 +158,11 @@ void Router::learn(Instant now, const ShardMap& map, Out& out) {
   if (map.number <= number_) return;
   const bool is_first = std::exchange(number_, map.number) == MapNumber{};
   for (const auto& [id, group] : map.groups) {
-    if (!group.members.empty()) groups_.insert(id, {group.members, group.members.front()});
+    if (group.members.empty()) continue;
+    Members& known = groups_[id];
+    known.all = group.members;
+    known.all.insert(known.all.end(), group.leaving.begin(), group.leaving.end());
+    if (!is_among(known.all, known.target)) known.target = known.all.front();
   }
   for (const auto& [first, owner] : map.shards) learn(map.shard_of(first), owner);
   for (const auto& [ticket, open] : open_) {

@@ -2,9 +2,9 @@
 //
 // All that it knows is a cache, of owners and of leaders. An owner gives way to one with a higher
 // number only, so the word of a replica that lags changes nothing. A leader is dropped when it
-// refuses or is silent; silence also makes it read the map again, since that group may be gone for
-// good. News are followed at once; otherwise it waits, a fifth of a heartbeat at first. Calls do
-// not wait for one another.
+// refuses or is silent; without a hint that also makes it read the map again, since that group may
+// have other members, or be gone for good. News are followed at once; otherwise it waits, a fifth
+// of a heartbeat at first. Calls do not wait for one another.
 #pragma once
 
 #include <cstdint>
@@ -32,12 +32,15 @@ class Router {
   Router(const Config& config, std::uint64_t seed);
 
   // It ends in a later step, once, unless it is cancelled.
-  [[nodiscard]] Ticket call(Instant now, Call call, Out& out);
+  [[nodiscard]] Ticket call(Instant now, Call call, Out& out, Duration after = {});
   void cancel(Ticket ticket);
   void hear(Instant now, NodeId from, const Told& told, Out& out);
   // Call fire() then; earlier does no harm.
   [[nodiscard]] std::optional<Instant> due() const;
   void fire(Instant now, Out& out);
+
+  // Who else may have the map: its members may all be others than it knows.
+  void know(std::vector<NodeId> nodes) { nodes_ = std::move(nodes); }
 
   [[nodiscard]] Owner owner_of(const std::string& key) const { return owners_.at(key); }
 
@@ -81,6 +84,7 @@ class Router {
   MapNumber number_;  // of the latest map that it has read
   Intervals<Owner> owners_;
   FlatMap<GroupId, Members> groups_;
+  std::vector<NodeId> nodes_;
   std::optional<Instant> map_asked_;
   std::uint64_t map_reads_ = 0;
 };

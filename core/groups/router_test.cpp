@@ -46,6 +46,16 @@ struct Routed {
   }
 };
 
+TEST_CASE_FIXTURE(Routed, "a call for later is made then, with all of its patience") {
+  router.cancel(ticket);
+  ticket = router.call(now, Touch{GroupId(2)}, out, seconds(9));
+  CHECK(asked().empty());
+  CHECK(when_due() == "touch@4");
+  CHECK(now.since_start() == seconds(9));
+  while (out.ended.empty()) when_due();
+  CHECK(now.since_start() == seconds(9) + config.patience());
+}
+
 TEST_CASE_FIXTURE(Routed, "a hint is followed at once, and the next one after a pause") {
   CHECK(after(1, NotLeader{NodeId(3)}) == "client_request@3");
   CHECK(after(1, NotLeader{NodeId(2)}).empty());

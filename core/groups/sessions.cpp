@@ -21,9 +21,14 @@ std::uint64_t weight_of(const KeptAnswer& answer) {
 
 }  // namespace
 
+SessionName session_of(const kv::ClientRequest& request) {
+  const auto* const asked = std::get_if<kv::Authorized>(&request.operation);
+  return {request.session, asked != nullptr && asked->own_session ? asked->by : kv::the_members};
+}
+
 std::optional<kv::Reply> Sessions::recall(const kv::ClientRequest& request) const {
   if (request.session <= ended) return kv::SessionExpired{request.serial, request.session};
-  const Session* const session = open.find(request.session);
+  const Session* const session = open.find(session_of(request));
   if (session == nullptr) return std::nullopt;
   if (request.serial < session->acknowledged_below) return kv::Stale{request.serial};
   const KeptAnswer* const answer = session->answers.find(request.serial);
@@ -33,7 +38,7 @@ std::optional<kv::Reply> Sessions::recall(const kv::ClientRequest& request) cons
 
 void Sessions::remember(const kv::ClientRequest& request, KeptAnswer answer) {
   if (request.session <= ended) return;
-  Session& session = open[request.session];
+  Session& session = open[session_of(request)];
   acknowledge(session, std::min(request.acknowledged_below, request.serial));
   keep(session, request.serial, std::move(answer));
 }
@@ -54,7 +59,7 @@ Sessions Sessions::of(const KeyRange& range) const {
 void Sessions::absorb(const Sessions& other) {
   end_up_to(other.ended);
   for (const auto& [id, theirs] : other.open) {
-    if (id <= ended) continue;
+    if (id.id <= ended) continue;
     Session& session = open[id];
     acknowledge(session, theirs.acknowledged_below);
     for (const auto& [serial, answer] : theirs.answers) keep(session, serial, answer);
@@ -72,7 +77,7 @@ void Sessions::drop(const KeyRange& range) {
 
 void Sessions::trim(const SessionLimits& limits) {
   while (open.size() > limits.sessions || bytes > limits.answer_bytes)
-    end_up_to(open.begin()->first);
+    end_up_to(open.begin()->first.id);
 }
 
 void Sessions::acknowledge(Session& session, kv::Serial below) {
@@ -95,7 +100,7 @@ void Sessions::keep(Session& session, kv::Serial serial, KeptAnswer answer) {
 void Sessions::end_up_to(kv::SessionId last) {
   ended = std::max(ended, last);
   auto live = open.begin();
-  for (; live != open.end() && live->first <= ended; ++live) {
+  for (; live != open.end() && live->first.id <= ended; ++live) {
     for (const auto& one : live->second.answers) bytes -= weight_of(one.second);
   }
   open.erase(open.begin(), live);

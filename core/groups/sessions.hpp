@@ -1,13 +1,14 @@
 // Sessions: what one group knows of clients' sessions, so that a write takes effect once although
 // its key moves between the attempts.
 //
-// The map group gives out the ids; a group learns of a session with its first write. Each answer is
-// kept with a key of its operation, the one by which the operation is routed, and goes where that
-// key goes. Sessions end in the order of their ids, so that "has ended" is one number which can
-// travel as well: a group that forgot a session's answers must not hand over a key to one that
+// Ids come from one log, and ascend; a group learns of a session with its first write. Each answer
+// is kept with a key of its operation, the one by which the operation is routed, and goes where
+// that key goes. Sessions end in the order of their ids, so that "has ended" is one number which
+// can travel as well: a group that forgot a session's answers must not hand over a key to one that
 // still takes the session for whole.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -24,6 +25,20 @@ struct SessionLimits {
   std::uint64_t answer_bytes = std::uint64_t{16} * 1024 * 1024;
   friend bool operator==(const SessionLimits&, const SessionLimits&) = default;
 };
+
+// A client that brings its own session has it under its token, and reads no other one's answers.
+struct SessionName {
+  kv::SessionId id;
+  kv::TokenId owner = kv::the_members;
+  static constexpr std::string_view name = "session_name";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("owner", self.owner);
+  }
+  friend bool operator==(const SessionName&, const SessionName&) = default;
+  friend std::strong_ordering operator<=>(const SessionName&, const SessionName&) = default;
+};
+[[nodiscard]] SessionName session_of(const kv::ClientRequest& request);
 
 struct KeptAnswer {
   std::string key;
@@ -49,7 +64,7 @@ struct Session {
 
 struct Sessions {
   kv::SessionId ended;  // this one and all below it
-  FlatMap<kv::SessionId, Session> open;
+  FlatMap<SessionName, Session> open;
   std::uint64_t bytes = 0;  // about what the answers take
   static constexpr std::string_view name = "sessions";
   static constexpr void fields(auto& self, auto&& visit) {

@@ -14,6 +14,18 @@ std::string_view recalled(const Sessions& sessions, std::uint64_t session, std::
   return reply ? alternative_name(*reply) : "new";
 }
 
+TEST_CASE("a session that a token brings is not that of another one, nor the members'") {
+  const auto of = [](std::uint64_t token, bool own) {
+    return kv::ClientRequest{
+        kv::SessionId(3), kv::Serial(1), {}, kv::Authorized{kv::TokenId(token), own, 0, {}}};
+  };
+  Sessions sessions;
+  sessions.remember(of(7, true), {"x", kv::Done{}});
+  CHECK(sessions.recall(of(7, true)).has_value());
+  CHECK_FALSE(sessions.recall(of(8, true)).has_value());
+  CHECK_FALSE(sessions.recall(of(7, false)).has_value());
+}
+
 TEST_CASE("a session that one group has ended is over wherever its keys go") {
   Sessions one, other;
   other.remember(in_session(3, 1), {"x", kv::Done{}});

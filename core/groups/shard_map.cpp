@@ -87,6 +87,57 @@ std::optional<NoChange> grant(ShardMap& map, const LeaveGroup& wish) {
   return share(map, wish.group, false);
 }
 
+void place(ShardMap& map, Group& group, std::vector<NodeId> members) {
+  if (members == group.members) return;
+  group.leaving.insert(group.leaving.end(), group.members.begin(), group.members.end());
+  std::erase_if(group.leaving, [&](NodeId node) { return is_among(members, node); });
+  group.members = std::move(members);
+  group.changed = ++map.number;
+}
+
+std::optional<NoChange> grant(ShardMap& map, const AddReplica& wish) {
+  Group* const group = map.groups.find(wish.group);
+  if (group == nullptr) return NoChange::no_such_group;
+  std::vector<NodeId> members = group->members;
+  if (!is_among(members, wish.node)) members.push_back(wish.node);
+  place(map, *group, std::move(members));
+  return std::nullopt;
+}
+
+std::optional<NoChange> grant(ShardMap& map, const RemoveReplica& wish) {
+  Group* const group = map.groups.find(wish.group);
+  if (group == nullptr) return NoChange::no_such_group;
+  std::vector<NodeId> members = group->members;
+  std::erase(members, wish.node);
+  if (members.empty()) return NoChange::last_replica;
+  place(map, *group, std::move(members));
+  return std::nullopt;
+}
+
+std::optional<NoChange> grant(ShardMap& map, const Vacate& wish) {
+  const auto is_another = [&](NodeId node) { return node != wish.node; };
+  if (std::none_of(wish.others.begin(), wish.others.end(), is_another))
+    return NoChange::last_replica;
+  FlatMap<NodeId, std::size_t> held;
+  for (const auto& one : map.groups) {
+    for (const NodeId member : one.second.members) ++held[member];
+  }
+  for (auto& one : map.groups) {
+    std::vector<NodeId> members = one.second.members;
+    if (!is_among(members, wish.node)) continue;
+    NodeId heir = nobody;
+    for (const NodeId other : wish.others) {
+      const std::size_t has = held[other];
+      if (!is_among(members, other) && (heir == nobody || has < held[heir])) heir = other;
+    }
+    ++held[heir];
+    std::replace(members.begin(), members.end(), wish.node, heir);
+    std::erase(members, nobody);
+    place(map, one.second, std::move(members));
+  }
+  return std::nullopt;
+}
+
 auto pending_move(ShardMap& map, MapNumber number) {
   return std::find_if(map.moves.begin(), map.moves.end(),
                       [number](const PendingMove& one) { return one.move.number == number; });
@@ -98,6 +149,12 @@ KeyRange ShardMap::shard_of(const std::string& key) const {
   auto next = shards.lower_bound(key);
   if (next != shards.end() && next->first == key) ++next;
   return {std::prev(next)->first, next == shards.end() ? std::string() : next->first};
+}
+
+bool ShardMap::needs(NodeId node) const {
+  return std::any_of(groups.begin(), groups.end(), [node](const auto& one) {
+    return is_among(one.second.members, node) || is_among(one.second.leaving, node);
+  });
 }
 
 const PendingMove* ShardMap::move_of(const std::string& first) const {
@@ -116,6 +173,7 @@ std::string_view name_of(NoChange reason) {
     case NoChange::apart: return "apart";
     case NoChange::last_group: return "last_group";
     case NoChange::too_many_shards: return "too_many_shards";
+    case NoChange::last_replica: return "last_replica";
   }
   return "?";
 }
@@ -138,8 +196,17 @@ void end_move(ShardMap& map, MapNumber move) {
   const auto pending = pending_move(map, move);
   if (pending == map.moves.end() || !pending->published) return;
   map.moves.erase(pending);
+  ++map.moved;
   ++map.number;
   keep_balancing(map);
+}
+
+void end_change(ShardMap& map, GroupId group, MapNumber changed) {
+  Group* const found = map.groups.find(group);
+  if (found == nullptr || found->changed != changed || changed == MapNumber{}) return;
+  found->changed = {};
+  found->leaving.clear();
+  ++map.number;
 }
 
 }  // namespace lockstep::groups

@@ -25,11 +25,15 @@ struct Group {
   std::string label;
   std::vector<NodeId> members;  // the first one leads where it can
   bool joined = true;           // balancing gives it a share
+  MapNumber changed = {};       // the members are others since then, and the group's log lacks that
+  std::vector<NodeId> leaving = {};  // may be members until it has it
   static constexpr std::string_view name = "group";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("label", self.label);
     visit("members", self.members);
     visit("joined", self.joined);
+    visit("changed", self.changed);
+    visit("leaving", self.leaving);
   }
   friend bool operator==(const Group&, const Group&) = default;
 };
@@ -76,6 +80,9 @@ struct ShardMap {
   FlatMap<std::string, Owner> shards;  // by their first keys, of which one is empty
   std::vector<PendingMove> moves;
   bool balancing = false;  // moves begin by themselves until the shares are even
+  std::uint64_t split_bytes =
+      0;                    // a shard that weighs more is split, and shares are evened; 0: never
+  std::uint64_t moved = 0;  // shards, so far
   static constexpr std::string_view name = "shard_map";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("number", self.number);
@@ -83,11 +90,15 @@ struct ShardMap {
     visit("shards", self.shards);
     visit("moves", self.moves);
     visit("balancing", self.balancing);
+    visit("split_bytes", self.split_bytes);
+    visit("moved", self.moved);
   }
   friend bool operator==(const ShardMap&, const ShardMap&) = default;
 
   // The shard that the key is in. REQUIRES: number > 0.
   [[nodiscard]] KeyRange shard_of(const std::string& key) const;
+  // Whether some group has that node for a member, or may still have.
+  [[nodiscard]] bool needs(NodeId node) const;
   // Null where the shard with this first key is not moving.
   [[nodiscard]] const PendingMove* move_of(const std::string& first) const;
 };
@@ -136,7 +147,41 @@ struct Balance {
   static constexpr void fields(auto& /*self*/, auto&& /*visit*/) {}
   friend bool operator==(const Balance&, const Balance&) = default;
 };
-using Wish = std::variant<MoveShard, SplitShard, MergeShards, JoinGroup, LeaveGroup, Balance>;
+// Of any group, the map's too.
+struct AddReplica {
+  GroupId group;
+  NodeId node;
+  static constexpr std::string_view name = "add_replica";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("group", self.group);
+    visit("node", self.node);
+  }
+  friend bool operator==(const AddReplica&, const AddReplica&) = default;
+};
+struct RemoveReplica {
+  GroupId group;
+  NodeId node;
+  static constexpr std::string_view name = "remove_replica";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("group", self.group);
+    visit("node", self.node);
+  }
+  friend bool operator==(const RemoveReplica&, const RemoveReplica&) = default;
+};
+// Each of its replicas goes to that one of the others which has fewest, or, where all have one of
+// that group, away.
+struct Vacate {
+  NodeId node;
+  std::vector<NodeId> others;
+  static constexpr std::string_view name = "vacate";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("node", self.node);
+    visit("others", self.others);
+  }
+  friend bool operator==(const Vacate&, const Vacate&) = default;
+};
+using Wish = std::variant<MoveShard, SplitShard, MergeShards, JoinGroup, LeaveGroup, Balance,
+                          AddReplica, RemoveReplica, Vacate>;
 
 struct ChangeMap {
   Wish wish;
@@ -156,15 +201,18 @@ enum class NoChange : std::uint8_t {
   moving,         // wait until that has ended
   apart,          // the two shards are in different groups: move one first
   last_group,     // that has a share
-  too_many_shards
+  too_many_shards,
+  last_replica
 };
 [[nodiscard]] std::string_view name_of(NoChange reason);
-constexpr std::size_t enumerator_count(NoChange /*any*/) { return 7; }
+constexpr std::size_t enumerator_count(NoChange /*any*/) { return 8; }
 
-// REQUIRES, of all three: map.number > 0.
+// REQUIRES, of all four: map.number > 0.
 [[nodiscard]] std::optional<NoChange> change(ShardMap& map, const ChangeMap& asked);
 // The steps of a move that the map takes; nothing happens where it is not their turn.
 void publish(ShardMap& map, MapNumber move);
 void end_move(ShardMap& map, MapNumber move);
+// The group's log has the members that it was given at that number.
+void end_change(ShardMap& map, GroupId group, MapNumber changed);
 
 }  // namespace lockstep::groups

@@ -41,10 +41,13 @@ bool Shards::serves_all(const std::vector<std::string>& keys) const {
 
 std::optional<Outcome> Shards::settled(const Call& call) const {
   if (const auto* request = std::get_if<kv::ClientRequest>(&call)) return settled_write(*request);
+  if (const auto* end = std::get_if<EndLease>(&call)) return settled_end(end->lease);
   const Destination destination = destination_of(call);
   const auto* const key = std::get_if<std::string>(&destination);
   if (key == nullptr) return settled_step(call);
   if (auto refused = refusal(*key)) return refused;
+  const auto* const raise = std::get_if<Raise>(&call);
+  if (raise != nullptr && raise->to <= tables_.revision) return Done{};
   const auto* const prepare = std::get_if<Prepare>(&call);
   if (prepare != nullptr && !may_lock(prepare->id, *key)) return Later{Delay::locked};
   return std::nullopt;
@@ -63,9 +66,11 @@ std::optional<Outcome> Shards::settled_write(const kv::ClientRequest& request) c
   return std::nullopt;
 }
 
-Outcome Shards::look(const Call& call, std::size_t bytes) const {
+Outcome Shards::look(const Call& call, std::size_t bytes, const Feed& feed) const {
   if (const auto* request = std::get_if<kv::ClientRequest>(&call)) return read(*request);
-  if (const auto* asked = std::get_if<ReadPiece>(&call)) return piece(*asked, bytes);
+  if (const auto* asked = std::get_if<ReadPiece>(&call)) return piece(*asked, bytes, feed);
+  if (const auto* asked = std::get_if<Scan>(&call)) return scan(*asked, feed);
+  if (const auto* asked = std::get_if<Weigh>(&call)) return weigh(*asked);
   const TransactionId& id = std::get<Inquire>(call).id;
   if (auto refused = refusal(id.home)) return *std::move(refused);
   return tables_.belongings.transactions.contains(id) ? Outcome(Pending{}) : Gone{};
@@ -82,11 +87,13 @@ Outcome Shards::read(const kv::ClientRequest& request) const {
   return completed(request, store_.page(std::get<kv::Range>(asked->action), tables_.revision));
 }
 
-Outcome Shards::apply(const Call& call) {
+Outcome Shards::apply(const Call& call, Feed& feed) {
   if (auto outcome = settled(call)) return *std::move(outcome);
   return std::visit(
-      [this](const auto& one) -> Outcome {
-        if constexpr (requires { this->perform(one); })
+      [&](const auto& one) -> Outcome {
+        if constexpr (requires { this->perform(one, feed); })
+          return this->perform(one, feed);
+        else if constexpr (requires { this->perform(one); })
           return this->perform(one);
         else
           return Done{};
@@ -101,23 +108,27 @@ Outcome Shards::perform(const Found& found) {
   return Done{};
 }
 
-Outcome Shards::perform(const kv::ClientRequest& request) {
+Outcome Shards::perform(const kv::ClientRequest& request, Feed& feed) {
   const std::vector<std::string> keys = keys_of(request.operation);
   if (!serves_all(keys)) {
     const TransactionId id{keys.front(), self_, ++tables_.revision};
     tables_.belongings.transactions.insert(id, {request});
     return Underway{id};
   }
-  kv::Reply reply = store_.apply(++tables_.revision, request);
+  kv::Reply reply = apply_unjudged(store_, ++tables_.revision, request, feed.inlet());
+  feed.take_in();
   for (const std::string& key : keys) changed(key);
   remember(request, keys.front(), std::get<kv::Completed>(reply).result);
   return reply;
 }
 
-void Shards::write(const std::string& key, const std::optional<std::string>& value) {
-  kv::Operation operation = value ? kv::Operation(kv::Put{key, *value}) : kv::Delete{key};
-  store_.apply(++tables_.revision, kv::ClientRequest{{}, {}, {}, std::move(operation)});
-  changed(key);
+void Shards::write(const Row& row, kv::Feed* feed) {
+  kv::Transaction wish;
+  wish.then.push_back(row.value ? kv::Step{kv::Verb::put, row.key, *row.value, row.lease}
+                                : kv::Step{kv::Verb::erase, row.key});
+  apply_unjudged(store_, row.revision, {{}, {}, {}, kv::Authorized{.action = std::move(wish)}},
+                 feed);
+  changed(row.key);
 }
 
 void Shards::changed(const std::string& key) {

@@ -4,8 +4,7 @@
 //
 // Promises that equal calls in equal order give equal states and outcomes, that it reads and writes
 // a key only while it serves it and nobody has locked it, and that the number of a key never falls.
-// Revisions are the group's own count. A key that arrives gets a new one, above all that it has
-// had.
+// A key keeps its revision and its lease when it moves (scans.hpp).
 #pragma once
 
 #include <cstddef>
@@ -80,10 +79,10 @@ class Shards {
   // The outcome of a call that needs no entry. Whatever this says of an older state of the group is
   // still true, or a refusal.
   [[nodiscard]] std::optional<Outcome> settled(const Call& call) const;
-  // A read: of a client, an Inquire, or a ReadPiece of about so many bytes.
-  [[nodiscard]] Outcome look(const Call& call, std::size_t bytes) const;
+  // A read; a piece has about so many bytes. `feed`, here and below, is this state's.
+  [[nodiscard]] Outcome look(const Call& call, std::size_t bytes, const Feed& feed) const;
   // A call that is not for such a group changes nothing.
-  Outcome apply(const Call& call);
+  Outcome apply(const Call& call, Feed& feed);
 
   [[nodiscard]] const Tables& tables() const { return tables_; }
   [[nodiscard]] const kv::Store& store() const { return store_; }
@@ -91,6 +90,8 @@ class Shards {
     return tables_.holdings.at(key).is_served();
   }
   [[nodiscard]] Belongings belongings_of(const KeyRange& range) const;
+  // That it has keys of, or has had; ascending.
+  [[nodiscard]] std::vector<kv::LeaseId> leases() const;
 
   // For snapshots: tables() and these when a scan of the store begins, then its parts.
   [[nodiscard]] SavedTails tails() const;
@@ -106,21 +107,22 @@ class Shards {
   [[nodiscard]] Outcome read(const kv::ClientRequest& request) const;
   [[nodiscard]] bool serves_all(const std::vector<std::string>& keys) const;
   Outcome perform(const Found& found);
-  Outcome perform(const kv::ClientRequest& request);
-  void write(const std::string& key, const std::optional<std::string>& value);
+  Outcome perform(const kv::ClientRequest& request, Feed& feed);
+  void write(const Row& row, kv::Feed* feed = nullptr);
   void changed(const std::string& key);
   void remember(const kv::ClientRequest& request, const std::string& key, kv::Result result);
 
   // shards_moves.cpp
   [[nodiscard]] bool has_reached(const Move& move, Stage stage) const;
   [[nodiscard]] std::optional<Outcome> settled_step(const Call& call) const;
-  [[nodiscard]] Outcome piece(const ReadPiece& asked, std::size_t bytes) const;
+  [[nodiscard]] Outcome piece(const ReadPiece& asked, std::size_t bytes, const Feed& feed) const;
+  [[nodiscard]] Row row_of(const std::string& key) const;
   void copy_keys(const KeyRange& range, std::size_t bytes, Piece& piece) const;
   void copy_tail(const Tail& tail, std::size_t bytes, Piece& piece) const;
   void enter(const Move& move, Stage stage);
   Outcome perform(const Take& asked);
   Outcome perform(const Lend& asked);
-  Outcome perform(const Install& asked);
+  Outcome perform(const Install& asked, Feed& feed);
   Outcome perform(const Freeze& asked);
   Outcome perform(const Drop& asked);
 
@@ -131,9 +133,21 @@ class Shards {
   Outcome perform(const Prepare& asked);
   Outcome perform(const Decide& asked);
   Outcome perform(const Abort& asked);
-  Outcome perform(const Commit& asked);
+  Outcome perform(const Commit& asked, Feed& feed);
   Outcome perform(const Forget& asked);
   Outcome perform(const Release& asked);
+
+  // shards_scans.cpp
+  [[nodiscard]] KeyRange served_part(const KeyRange& range) const;
+  [[nodiscard]] KeyRange unlocked_part(const KeyRange& range) const;
+  [[nodiscard]] Outcome scan(const Scan& asked, const Feed& feed) const;
+  [[nodiscard]] Outcome list(const KeyRange& part, const kv::Range& wish) const;
+  [[nodiscard]] Outcome list(const KeyRange& part, KeysOf wish) const;
+  [[nodiscard]] Outcome weigh(const Weigh& asked) const;
+  [[nodiscard]] std::vector<std::string> writable_keys_of(kv::LeaseId lease) const;
+  [[nodiscard]] std::optional<Outcome> settled_end(kv::LeaseId lease) const;
+  Outcome perform(const Raise& asked);
+  Outcome perform(const EndLease& asked, Feed& feed);
 
   GroupId self_;
   SessionLimits limits_;

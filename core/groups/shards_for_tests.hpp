@@ -17,7 +17,7 @@ inline kv::ClientRequest write_of(std::uint64_t serial, kv::Operation operation)
 // At first `left` has the keys below "m", and `right` the others.
 struct TwoGroups {
   static constexpr GroupId left_id{1}, right_id{2};
-  State left{left_id, {}}, right{right_id, {}};
+  State left{left_id, {}, 4096}, right{right_id, {}, 4096};
   Move out{MapNumber(2), {"c", "f"}, left_id, right_id};
   Move back{MapNumber(5), {"c", "f"}, right_id, left_id};
   std::size_t piece_bytes = 1;

@@ -8,7 +8,9 @@ namespace lockstep::groups {
 namespace {
 
 // By one entry, so that nobody waits long for it.
-constexpr std::size_t most_dropped = 1024;
+constexpr std::size_t most_dropped = 128;
+// Of the changes that go with a range: nobody serves it while they travel.
+constexpr std::uint64_t history_bytes = std::uint64_t{512} * 1024;
 
 std::size_t size_of(const Row& row) {
   constexpr std::size_t around = 8;
@@ -62,7 +64,7 @@ Outcome Shards::perform(const Lend& asked) {
   return Done{};
 }
 
-Outcome Shards::piece(const ReadPiece& asked, std::size_t bytes) const {
+Outcome Shards::piece(const ReadPiece& asked, std::size_t bytes, const Feed& feed) const {
   if (!has_reached(asked.move, Stage::leaving)) return Later{Delay::moving};
   const Tail* const tail = tails_.find(asked.move.number);
   if (tail == nullptr) return Gone{};
@@ -72,9 +74,17 @@ Outcome Shards::piece(const ReadPiece& asked, std::size_t bytes) const {
     copy_keys(asked.move.range, bytes, piece);
   else
     copy_tail(*tail, bytes, piece);
-  if (piece.caught_up && has_reached(asked.move, Stage::frozen))
+  if (piece.caught_up && has_reached(asked.move, Stage::frozen)) {
     piece.last = belongings_of(asked.move.range);
+    piece.history = feed.history_of(asked.move.range, history_bytes);
+  }
   return piece;
+}
+
+Row Shards::row_of(const std::string& key) const {
+  kv::Item item = store_.item(key);
+  if (item.revision == kv::Revision{}) return {key, std::nullopt};
+  return {key, std::move(item.value), item.revision, item.lease};
 }
 
 void Shards::copy_keys(const KeyRange& range, std::size_t bytes, Piece& piece) const {
@@ -82,7 +92,7 @@ void Shards::copy_keys(const KeyRange& range, std::size_t bytes, Piece& piece) c
   std::size_t size = 0;
   auto next = data.lower_bound(std::max(range.from, piece.from.key));
   for (; next != data.end() && range.has(next->first); ++next) {
-    Row row{next->first, next->second};
+    Row row = row_of(next->first);
     size += size_of(row);
     if (size > bytes && !piece.rows.empty()) {
       piece.to.key = next->first;
@@ -98,8 +108,7 @@ void Shards::copy_tail(const Tail& tail, std::size_t bytes, Piece& piece) const 
   auto next = tail.changes().lower_bound({piece.from.revision, piece.from.key});
   for (; next != tail.changes().end(); ++next) {
     const auto& [revision, key] = *next;
-    const auto found = store_.data().find(key);
-    Row row{key, found == store_.data().end() ? std::nullopt : std::optional(found->second)};
+    Row row = row_of(key);
     size += size_of(row);
     if (size > bytes && !piece.rows.empty()) return;
     piece.rows.push_back(std::move(row));
@@ -131,7 +140,7 @@ Outcome Shards::perform(const Drop& asked) {
     const auto next = store_.data().lower_bound(range.from);
     if (next == store_.data().end() || !range.has(next->first)) break;
     if (dropped == most_dropped) return Pending{};
-    write(std::string(next->first), std::nullopt);
+    write({next->first, std::nullopt});
   }
   Belongings& own = tables_.belongings;
   own.sessions.drop(range);
@@ -150,10 +159,10 @@ Outcome Shards::perform(const Take& asked) {
   return Pending{};
 }
 
-Outcome Shards::perform(const Install& asked) {
+Outcome Shards::perform(const Install& asked, Feed& feed) {
   const Piece& piece = asked.piece;
   tables_.revision = std::max(tables_.revision, piece.revision);
-  for (const Row& row : piece.rows) write(row.key, row.value);
+  for (const Row& row : piece.rows) write(row);
   tables_.arrivals[asked.move.number].cursor = piece.to;
   if (!piece.last) return Done{};
   Belongings& own = tables_.belongings;
@@ -161,6 +170,7 @@ Outcome Shards::perform(const Install& asked) {
   own.sessions.trim(limits_);
   for (const auto& [key, lock] : piece.last->locks) own.locks[key] = lock;
   for (const auto& [id, transaction] : piece.last->transactions) own.transactions[id] = transaction;
+  feed.inherit(asked.move.range, piece.history);
   tables_.arrivals.erase(asked.move.number);
   enter(asked.move, Stage::serving);
   return Done{};

@@ -1,5 +1,6 @@
 // Shards: the home of transactions over groups, and a participant in them (transactions.hpp). Each
 // call's first key is served here.
+#include <algorithm>
 #include <utility>
 
 #include "core/groups/shards.hpp"
@@ -15,7 +16,8 @@ const TransactionId* Shards::underway(const kv::ClientRequest& request,
   for (auto one = all.lower_bound({home, {}, {}}); one != all.end() && one->first.home == home;
        ++one) {
     const kv::ClientRequest& begun = one->second.request;
-    if (begun.session == request.session && begun.serial == request.serial) return &one->first;
+    if (session_of(begun) == session_of(request) && begun.serial == request.serial)
+      return &one->first;
   }
   return nullptr;
 }
@@ -58,12 +60,13 @@ Outcome Shards::perform(const Prepare& asked) {
     if (bytes > kv::largest_value) break;  // the answer is one message
     item.key = key;
     tables_.belongings.locks.insert(key, {asked.id, tables_.revision});
-    prepared.keys.push_back({std::move(item), tables_.belongings.locks[key].ticket});
+    prepared.keys.push_back(
+        {std::move(item), tables_.belongings.locks[key].ticket, store_.stamps().weight()});
   }
   return prepared;
 }
 
-Outcome Shards::perform(const Commit& asked) {
+Outcome Shards::perform(const Commit& asked, Feed& feed) {
   Confirmed confirmed;
   for (const Intent& intent : asked.intents) {
     if (!serves(intent.key)) break;
@@ -71,8 +74,11 @@ Outcome Shards::perform(const Commit& asked) {
     const Lock* const lock = tables_.belongings.locks.find(intent.key);
     if (lock == nullptr || *lock != Lock{asked.id, intent.ticket}) continue;
     tables_.belongings.locks.erase(intent.key);
-    if (intent.writes) write(intent.key, intent.value);
+    tables_.revision = std::max(tables_.revision.next(), intent.revision);
+    if (intent.writes)
+      write({intent.key, intent.value, intent.revision, intent.lease}, feed.inlet());
   }
+  feed.take_in();
   return confirmed;
 }
 

@@ -1,42 +1,62 @@
 #include "core/groups/state.hpp"
 
+#include <type_traits>
 #include <utility>
 #include <vector>
 
+#include "core/base/overloaded.hpp"
 #include "core/wire/codec.hpp"
 
 namespace lockstep::groups {
 
+namespace {
+
+template <class Kind, class... Those>
+constexpr bool is_one_of = (std::is_same_v<Kind, Those> || ...);
+
+}  // namespace
+
 Way way_of(const Call& call) {
-  if (std::holds_alternative<ReadMap>(call)) return Way::any_state;
-  if (std::holds_alternative<ReadPiece>(call)) return Way::own_state;
-  const auto* const request = std::get_if<kv::ClientRequest>(&call);
-  const bool reads =
-      request != nullptr ? kv::is_read(request->operation) : std::holds_alternative<Inquire>(call);
-  return reads ? Way::read_index : Way::entry;
+  return std::visit(
+      Overloaded{[](const kv::ClientRequest& one) {
+                   return kv::is_read(one.operation) ? Way::read_index : Way::entry;
+                 },
+                 [](const ReadMap& one) { return one.is_fresh ? Way::read_index : Way::any_state; },
+                 []<class Kind>(const Kind& /*one*/) {
+                   if (is_one_of<Kind, ReadPiece, Weigh, Survey>) return Way::own_state;
+                   return is_one_of<Kind, Inquire, Scan, AskPlace> ? Way::read_index : Way::entry;
+                 }},
+      call);
 }
 
 std::optional<Outcome> State::settled(const Call& call) const {
-  if (seat_ == nobody) return Later{Delay::busy};
+  if (seat() == nobody) return Later{Delay::busy};
   if (std::holds_alternative<Found>(call)) return Gone{};
+  const auto* const place = std::get_if<Place>(&call);
+  if (place != nullptr && (place->number <= place_.number || place->members.empty()))
+    return Pending{};
   return shards_.settled(call);
 }
 
 Outcome State::look(const Call& call, std::size_t bytes) const {
-  if (seat_ == nobody) return Later{Delay::busy};
+  if (seat() == nobody) return Later{Delay::busy};
   const auto* const read = std::get_if<ReadMap>(&call);
-  if (read == nullptr) return shards_.look(call, bytes);
+  if (read == nullptr) return shards_.look(call, bytes, feed_);
   return read->known < map_.number ? Outcome(map_) : Done{};
 }
 
 Outcome State::apply(raft::LogIndex index, const Call& call) {
   const auto* const found = std::get_if<Found>(&call);
-  if ((found == nullptr) == (seat_ == nobody) || way_of(call) != Way::entry) return Gone{};
+  if ((found == nullptr) == (seat() == nobody) || way_of(call) != Way::entry) return Gone{};
   if (found != nullptr) {
-    seat_ = found->seat;
+    place_ = {self_, {}, {found->seat}};
     map_ = found->map;
   }
-  return self_ == map_group ? apply_to_map(index, call) : shards_.apply(call);
+  if (const auto* place = std::get_if<Place>(&call)) {
+    if (!settled(call)) place_ = *place;
+    return Pending{};
+  }
+  return self_ == map_group ? apply_to_map(index, call) : shards_.apply(call, feed_);
 }
 
 Outcome State::apply_to_map(raft::LogIndex index, const Call& call) {
@@ -48,6 +68,7 @@ Outcome State::apply_to_map(raft::LogIndex index, const Call& call) {
   }
   if (const auto* step = std::get_if<Publish>(&call)) publish(map_, step->move);
   if (const auto* step = std::get_if<EndMove>(&call)) end_move(map_, step->move);
+  if (const auto* step = std::get_if<Placed>(&call)) end_change(map_, step->group, step->number);
   return Done{};
 }
 
@@ -80,7 +101,8 @@ bool State::restore(std::string_view part) {
   }
   auto head = wire::decode<Head>(part);
   if (!head) return false;
-  seat_ = head->seat;
+  place_ = std::move(head->place);
+  feed_.begin_after(head->tables.revision);
   map_ = std::move(head->map);
   shards_.restore(std::move(head->tables), head->tails);
   return true;

@@ -12,13 +12,13 @@ namespace lockstep::groups {
 
 // The first part of a snapshot. The others are those of a kv::Store, and the last one is empty.
 struct Head {
-  NodeId seat;
+  Place place;
   ShardMap map;
   Tables tables;
   Shards::SavedTails tails;
   static constexpr std::string_view name = "head";
   static constexpr void fields(auto& self, auto&& visit) {
-    visit("seat", self.seat);
+    visit("place", self.place);
     visit("map", self.map);
     visit("tables", self.tables);
     visit("tails", self.tails);
@@ -37,17 +37,23 @@ enum class Way : std::uint8_t {
 
 class State {
  public:
-  State(GroupId self, SessionLimits limits) : self_(self), shards_(self, limits) {}
+  State(GroupId self, SessionLimits limits, std::uint64_t feed_bytes = 0)
+      : self_(self), shards_(self, limits), feed_(feed_bytes) {}
 
-  // As those of Shards. REQUIRES: the call's way is that of an entry, or, for look(), is not.
+  // As those of Shards. REQUIRES: the call's way is that of an entry, or, for look(), is not
+  // and is not about Raft's members.
   [[nodiscard]] std::optional<Outcome> settled(const Call& call) const;
   [[nodiscard]] Outcome look(const Call& call, std::size_t bytes) const;
   Outcome apply(raft::LogIndex index, const Call& call);
 
-  [[nodiscard]] NodeId seat() const { return seat_; }  // nobody until it is founded
+  // Nobody until it is founded.
+  [[nodiscard]] NodeId seat() const {
+    return place_.members.empty() ? nobody : place_.members.front();
+  }
+  [[nodiscard]] const Place& place() const { return place_; }
   [[nodiscard]] const ShardMap& map() const { return map_; }
   [[nodiscard]] const Shards& shards() const { return shards_; }
-  [[nodiscard]] Head head() const { return {seat_, map_, shards_.tables(), shards_.tails()}; }
+  [[nodiscard]] Head head() const { return {place_, map_, shards_.tables(), shards_.tails()}; }
 
   // The state as it is now, in parts of about so many bytes, while it goes on.
   void begin_scan();
@@ -62,9 +68,10 @@ class State {
   Outcome apply_to_map(raft::LogIndex index, const Call& call);
 
   GroupId self_;
-  NodeId seat_;
+  Place place_;
   ShardMap map_;
   Shards shards_;
+  Feed feed_;
   std::string untold_head_;  // of the scan
   bool has_head_ = false;    // of what is restored
 };

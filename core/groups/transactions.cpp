@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/kv/store.hpp"
-
 namespace lockstep::groups {
 namespace {
 
@@ -14,8 +12,10 @@ std::vector<std::string> keys_in(const kv::Action& action) {
       range != nullptr && !range->span.is_prefix)
     return {range->span.key};
   const auto* const wish = std::get_if<kv::Transaction>(&action);
-  if (wish == nullptr || wish->fence || wish->ttl != Duration{}) return {};
+  if (wish == nullptr || wish->ttl != Duration{}) return {};
   std::vector<std::string> keys;
+  if (wish->fence && !wish->fence->issuer.starts_with(kv::lock_prefix)) return {};
+  if (wish->fence) keys.push_back(wish->fence->issuer);
   for (const kv::Condition& one : wish->conditions) keys.push_back(one.key);
   for (const kv::Step& step : wish->then) keys.push_back(step.key);
   for (const kv::Step& step : wish->otherwise) keys.push_back(step.key);
@@ -24,14 +24,20 @@ std::vector<std::string> keys_in(const kv::Action& action) {
   return keys;
 }
 
+void introduce(kv::Store& store, kv::LeaseId lease) {
+  if (lease != kv::LeaseId{} && store.leases().find(lease) == nullptr)
+    store.restore({kv::SavedLease{lease, {kv::longest_ttl, kv::anybody}}});
+}
+
 kv::Store store_of(const std::vector<LockedKey>& locked) {
   std::vector<kv::Saved> values, stamps{kv::SavedRevisions{kv::Revision(1)}};
+  kv::Store store({.deduplicate = false});
   for (const LockedKey& one : locked) {
     if (one.item.revision == kv::Revision{}) continue;
+    introduce(store, one.item.lease);
     values.emplace_back(kv::SavedValue{one.item.key, one.item.value});
-    stamps.emplace_back(kv::SavedStamp{one.item.key, {one.item.revision, {}, {}}});
+    stamps.emplace_back(kv::SavedStamp{one.item.key, {one.item.revision, one.item.lease, {}}});
   }
-  kv::Store store({.deduplicate = false});
   store.restore(std::move(values));
   store.restore(std::move(stamps));
   return store;
@@ -47,15 +53,40 @@ std::vector<std::string> keys_of(const kv::Operation& operation) {
   return {key};
 }
 
+kv::Reply apply_unjudged(kv::Store& store, kv::Revision revision, const kv::ClientRequest& request,
+                         kv::Feed* feed) {
+  kv::Command command = request;
+  if (auto* const asked =
+          std::get_if<kv::Authorized>(&std::get<kv::ClientRequest>(command).operation)) {
+    asked->by = kv::anybody;
+    if (const auto* wish = std::get_if<kv::Transaction>(&asked->action)) {
+      for (const kv::Step& step : wish->then) introduce(store, step.lease);
+      for (const kv::Step& step : wish->otherwise) introduce(store, step.lease);
+    }
+  }
+  return store.apply(revision, command, feed);
+}
+
 Decide decide(const TransactionId& id, const kv::ClientRequest& request,
               const std::vector<LockedKey>& locked) {
   kv::Store store = store_of(locked);
-  Decide decision{id, std::get<kv::Completed>(store.apply(no_common_revision, request)).result, {}};
+  kv::Revision revision;
+  std::uint64_t fullest = 0;
+  for (const LockedKey& one : locked) {
+    revision = std::max(revision, one.ticket.next());
+    fullest = std::max(fullest, one.weight);
+  }
+  // It may grow by what the fullest of its groups may.
+  kv::ClientRequest own = request;
+  if (std::uint64_t& capacity = std::get<kv::Authorized>(own.operation).capacity; capacity != 0)
+    capacity = store.stamps().weight() + capacity - std::min(capacity - 1, fullest);
+  Decide decision{
+      id, std::get<kv::Completed>(apply_unjudged(store, revision, own, nullptr)).result, {}};
   std::uint64_t bytes = 0;
   for (const LockedKey& one : locked) {
     kv::Item after = store.item(one.item.key);
-    Intent& intent = decision.intents.emplace_back(
-        Intent{one.item.key, one.ticket, after.revision != one.item.revision});
+    Intent& intent = decision.intents.emplace_back(Intent{
+        one.item.key, one.ticket, after.revision != one.item.revision, {}, revision, after.lease});
     if (!intent.writes || after.revision == kv::Revision{}) continue;
     bytes += after.value.size();
     intent.value = std::move(after.value);

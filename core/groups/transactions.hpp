@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "core/groups/keys.hpp"
-#include "core/kv/protocol.hpp"
+#include "core/kv/store.hpp"
 
 namespace lockstep::groups {
 
@@ -53,12 +53,16 @@ struct Intent {
   kv::Revision ticket;
   bool writes = false;
   std::optional<std::string> value = {};  // none: it is deleted
+  kv::Revision revision = {};             // of the transaction: above all its tickets
+  kv::LeaseId lease = {};
   static constexpr std::string_view name = "intent";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("key", self.key);
     visit("ticket", self.ticket);
     visit("writes", self.writes);
     visit("value", self.value);
+    visit("revision", self.revision);
+    visit("lease", self.lease);
   }
   friend bool operator==(const Intent&, const Intent&) = default;
 };
@@ -88,10 +92,12 @@ struct Prepare {
 struct LockedKey {
   kv::Item item;  // with its key
   kv::Revision ticket;
+  std::uint64_t weight = 0;  // of all that its group has
   static constexpr std::string_view name = "locked_key";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("item", self.item);
     visit("ticket", self.ticket);
+    visit("weight", self.weight);
   }
   friend bool operator==(const LockedKey&, const LockedKey&) = default;
 };
@@ -166,13 +172,13 @@ struct Release {
   friend bool operator==(const Release&, const Release&) = default;
 };
 
-// The keys of an operation, ascending, each once. Empty for what groups do not serve: lists,
-// watches, leases, tokens, fences, and what is malformed.
+// The keys of an operation, ascending, each once, with the lock that fences it. Empty for what is
+// not about certain keys, asks for a new lease, has another fence, or is malformed.
 [[nodiscard]] std::vector<std::string> keys_of(const kv::Operation& operation);
 
-// Keys of several groups have no revision in common. It stands for that of the transaction, and of
-// what it reads after writing it; no key ever has it.
-inline constexpr kv::Revision no_common_revision{~std::uint64_t{0}};
+// Tokens and leases are judged before a group is asked: its store takes any.
+kv::Reply apply_unjudged(kv::Store& store, kv::Revision revision, const kv::ClientRequest& request,
+                         kv::Feed* feed);
 
 // What the transaction comes to, as one store would have it. REQUIRES: `locked` are its keys.
 [[nodiscard]] Decide decide(const TransactionId& id, const kv::ClientRequest& request,

@@ -19,7 +19,7 @@ TEST_CASE_FIXTURE(TwoGroups, "a transaction over two groups is seen whole or not
   CHECK(ask(left, request) == begun);
   CHECK(run_errand(left, left_id) == "prepare prepare decide");
   CHECK(ask(left, request) ==
-        Outcome(kv::Reply(kv::Completed{request.serial, kv::Committed{no_common_revision}})));
+        Outcome(kv::Reply(kv::Completed{request.serial, kv::Committed{kv::Revision(4)}})));
   CHECK(ask(right, write_of(2, kv::Put{"x", "no"})) == Outcome(Later{Delay::locked}));
   std::string seen;
   const auto look = [&](const Call& /*call*/) {
@@ -41,7 +41,7 @@ TEST_CASE_FIXTURE(TwoGroups, "conditions in one group decide what is written in 
   ask(left, request);
   run_errand(left, left_id);
   run_errand(left, left_id);
-  const kv::Committed expected{no_common_revision, false, {{"", "1", revision, {}}}};
+  const kv::Committed expected{kv::Revision(5), false, {{"", "1", revision, {}}}};
   CHECK(ask(left, request) == Outcome(kv::Reply(kv::Completed{request.serial, expected})));
   CHECK(left.shards().store().data().empty());
   CHECK(right.shards().store().item("x").revision == revision);
@@ -80,7 +80,7 @@ TEST_CASE_FIXTURE(TwoGroups,
   run_errand(left, left_id);
   CHECK(ask(left, Abort{id}) == Outcome(Gone{}));
   carry_out(out);
-  CHECK(duties_of(left_id, left, no_common_revision).empty());
+  CHECK(duties_of(left_id, left, kv::Revision(1000)).empty());
   CHECK(get(right, "d") == "later");
   CHECK(run_errand(right, right_id) == "commit forget");
   CHECK(std::holds_alternative<kv::Reply>(ask(right, request)));
@@ -90,8 +90,7 @@ TEST_CASE_FIXTURE(TwoGroups,
 TEST_CASE_FIXTURE(TwoGroups, "what groups do not serve is refused") {
   const kv::Step put{kv::Verb::put, "a", "1"};
   for (const kv::Operation& operation : std::vector<kv::Operation>{
-           kv::Put{"", "1"}, kv::Grant{}, kv::Authorized{.action = kv::Range{{"a", true}}},
-           kv::Authorized{.action = kv::GrantLease{seconds(1)}},
+           kv::Put{"", "1"}, kv::Grant{}, kv::Authorized{.action = kv::GrantLease{seconds(1)}},
            kv::Authorized{.action = kv::Transaction{}},
            kv::Authorized{.action = kv::Transaction{.then = {put}, .ttl = seconds(1)}}}) {
     CHECK(ask(left, write_of(1, operation)) ==

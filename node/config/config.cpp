@@ -154,6 +154,7 @@ class Loader {
       if (has_members && loaded_.config.election.mode) look_at_election();
       if (has_members && loaded_.config.messages.on) look_at_messages();
       if (has_members && loaded_.config.files.on) look_at_files();
+      look_at_groups(has_members && !loaded_.config.join);
     }
   }
 
@@ -257,6 +258,23 @@ class Loader {
     const Config& config = loaded_.config;
     if (const auto flaw = flood::refusal(config.files.machine); !flaw.empty())
       fail("files.mode", std::string(flaw));
+  }
+
+  void look_at_groups(bool founds) {
+    const Config& config = loaded_.config;
+    const GroupsConfig& groups = config.groups;
+    if (groups.count > 0 && !groups.shards.empty())
+      fail("groups.count", "and groups.shards are two ways to say it; leave one out");
+    if (!groups.members.empty() && !groups.is_on())
+      fail("groups.members", "needs groups.shards or groups.count; set one");
+    for (const auto& [name, ids] : groups.members) {
+      for (const NodeId id : ids) {
+        const auto is_it = [id](const Member& member) { return member.id == id; };
+        if (founds && std::none_of(config.members.begin(), config.members.end(), is_it))
+          fail("groups.members",
+               fmt::format("{} of {} is not in members; name one that is", id.value(), name));
+      }
+    }
   }
 
   void look_at_joining() {

@@ -17,6 +17,7 @@
 #include "node/config/advertise.hpp"
 #include "node/config/election.hpp"
 #include "node/config/files.hpp"
+#include "node/config/groups.hpp"
 #include "node/config/messages.hpp"
 
 namespace lockstep::node {
@@ -61,6 +62,7 @@ struct Config {
   ElectionConfig election;
   MessagesConfig messages;
   FilesConfig files;
+  GroupsConfig groups;
   bool wide_area = false;                 // raft.profile, whose times stand in `kv`
   bool follower_reads = false;            // a follower answers linearizable reads itself
   Duration request_timeout = seconds(5);  // of a client's operation

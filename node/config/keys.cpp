@@ -488,6 +488,13 @@ const std::vector<Key> table{
 
 }  // namespace
 
-const std::vector<Key>& keys() { return table; }
+const std::vector<Key>& keys() {
+  static const std::vector<Key> all = [] {
+    std::vector<Key> both = table;
+    for (Key& key : group_keys()) both.push_back(std::move(key));
+    return both;
+  }();
+  return all;
+}
 
 }  // namespace lockstep::node

@@ -25,6 +25,7 @@ struct Key {
 };
 
 [[nodiscard]] const std::vector<Key>& keys();
+[[nodiscard]] std::vector<Key> group_keys();  // among them
 [[nodiscard]] const Key* find_key(std::string_view name);
 [[nodiscard]] std::vector<std::string> key_names();
 // Takes what may change while a node runs: admin.*, log.level, and the files of tls.* and https.*

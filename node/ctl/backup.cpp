@@ -11,10 +11,12 @@
 
 #include "core/kv/protocol.hpp"
 #include "core/wire/codec.hpp"
+#include "node/ctl/all_keys.hpp"
 #include "node/ctl/cluster.hpp"
 #include "node/ctl/exit_codes.hpp"
 #include "node/ctl/new_cluster.hpp"
 #include "node/ctl/order.hpp"
+#include "node/ctl/servers.hpp"
 #include "node/ctl/words.hpp"
 #include "node/guest/true_random.hpp"
 
@@ -67,21 +69,74 @@ void print_summary(const Common& common, const std::string& file, const BackupSu
   }
 }
 
+AllKeys keys_of_groups(const Common& common, const BackupWords& words) {
+  require_token(common);
+  if (words.local)
+    throw Stop(exit_usage, "no member of this cluster need have all its keys; leave --local out");
+  try {
+    node::RemoteStore store(members(common), common.timeout);
+    return read_all_keys(store);
+  } catch (const node::StoreError& error) {
+    throw Stop(exit_failed,
+               fmt::format("{}; a backup needs every group, and raft.watch_bytes for what is "
+                           "written during one page",
+                           error.what()));
+  }
+}
+
+// Leases end with a restore, and their keys with them.
+void write_keys(BackupWriter& writer, AllKeys&& keys) {
+  constexpr std::size_t part_bytes = 1 << 20;
+  while (!keys.items.empty()) {
+    std::vector<kv::Saved> part;
+    for (std::size_t bytes = 0; !keys.items.empty() && bytes < part_bytes;) {
+      auto one = keys.items.extract(keys.items.begin());
+      if (one.mapped().lease != kv::LeaseId()) continue;
+      bytes += one.key().size() + one.mapped().value.size();
+      part.emplace_back(kv::SavedValue{std::move(one.key()), std::move(one.mapped().value)});
+    }
+    std::string encoded;
+    wire::encode(part, encoded);
+    if (!part.empty()) writer.add(encoded);
+  }
+}
+
+// The store's own key is how the groups were founded.
+void write_without_keys(BackupWriter& writer, std::string_view state, const Place& place) {
+  auto part = wire::decode<std::vector<kv::Saved>>(state);
+  if (!part) throw no_member_at(place);
+  std::erase_if(*part, [](const kv::Saved& one) {
+    return std::holds_alternative<kv::SavedValue>(one) ||
+           std::holds_alternative<kv::SavedStamp>(one);
+  });
+  std::string encoded;
+  wire::encode(*part, encoded);
+  if (!part->empty()) writer.add(encoded);
+}
+
 int backup(const Common& common, const BackupWords& words) {
   BackupWriter writer(words.file);
   const Place place = words.at.empty() ? anybody(common) : place_of(common, words.at);
   const auto status =
       parse_status(ask({.place = place, .target = "/v1/status"}, common.timeout).body);
   if (!status) throw no_member_at(place);
-  const std::string target = fmt::format("/v1/admin/backup?name={}&after={}", node::true_random(),
-                                         words.local ? 0 : read_index(common, place));
+  const bool has_groups = nlohmann::json::parse(status->json).value("groups", false);
+  AllKeys keys = has_groups ? keys_of_groups(common, words) : AllKeys();
+  const std::string target =
+      fmt::format("/v1/admin/backup?name={}&after={}{}", node::true_random(),
+                  words.local ? 0 : read_index(common, place), has_groups ? "&without_keys" : "");
   for (std::uint64_t number = 0;; ++number) {
     const auto part = wire::decode<kv::BackupPart>(
         insist(common, place, fmt::format("{}&part={}", target, number)));
     if (!part) throw no_member_at(place);
-    if (number == 0) writer.begin({status->cluster, part->index, part->term, std::time(nullptr)});
+    if (number == 0) {
+      writer.begin(
+          {status->cluster, std::max(part->index, keys.position), part->term, std::time(nullptr)});
+      write_keys(writer, std::exchange(keys, {}));
+    }
     if (part->state.empty()) break;
-    writer.add(part->state.view());
+    has_groups ? write_without_keys(writer, part->state.view(), place)
+               : writer.add(part->state.view());
   }
   print_summary(common, words.file, writer.finish());
   return exit_ok;

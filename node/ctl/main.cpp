@@ -65,6 +65,7 @@ Word command_line_of(Common& common) {
   add({list_word(common), watch_word(common), lock_word(common), tokens_word(common)});
   add(admin_words(common));
   add(member_words(common));
+  add(group_words(common));
   add({election_word(common), messages_word(common), files_word(common), bench_word(common),
        experiment_word(common), wal_word(common), backup_word(common), restore_word(common),
        recover_word(), audit_word(common), keygen_word(common)});

@@ -19,6 +19,7 @@
 #include "node/ctl/exit_codes.hpp"
 #include "node/ctl/new_cluster.hpp"
 #include "node/ctl/words.hpp"
+#include "node/groups/founding.hpp"
 #include "node/guest/records.hpp"
 
 namespace lockstep::ctl {
@@ -109,6 +110,11 @@ int recover(const RecoverWords& words) {
   std::vector<Survivor> all;
   for (const std::string& folder : words.folders) all.push_back(read(folder));
   refuse_others(all);
+  if (node::has_groups(all.front().members.cluster))
+    throw Stop(
+        exit_no_input,
+        "the keys of this cluster are in groups, which are not recovered from folders; start "
+        "a majority of each group, or restore a backup");
   const Survivor& newest = *std::max_element(all.begin(), all.end(), is_older);
   std::vector<std::vector<std::string>> rows{{"MEMBER", "LAST ENTRY", "OF TERM", "FOLDER"}};
   for (const Survivor& one : all)

@@ -12,6 +12,7 @@
 #include "core/kv/protocol.hpp"
 #include "core/lamport/alphabet.hpp"
 #include "core/raft/configuration.hpp"
+#include "core/groups/alphabet.hpp"
 #include "core/raft/snapshot.hpp"
 #include "core/text/to_text.hpp"
 #include "core/wire/codec.hpp"
@@ -117,16 +118,31 @@ std::string describe_files(std::string_view bytes) {
                     *record);
 }
 
+// "group 2 term 3 vote n2 entries 7..9"
+std::string describe_groups(std::string_view bytes) {
+  const auto one = wire::decode<groups::Record>(bytes);
+  if (!one) return "is no record of groups, of this version";
+  if (one->folder == FolderId()) return fmt::format("group {} is dropped", one->group.value());
+  const raft::Record& record = one->record;
+  const std::uint64_t first = record.first.value();
+  return fmt::format(
+      "group {} term {} vote {}{}", one->group.value(), record.term.value(),
+      display_name(record.vote),
+      first == 0 ? snapshot_text(record)
+                 : fmt::format(" entries {}..{}", first, first + record.entries.size() - 1));
+}
+
 // By their ids, from the first.
 struct LoggedMachine {
   std::string_view name;
   std::string (*describe)(std::string_view);
 };
-constexpr std::array<LoggedMachine, 4> logged_machines{
+constexpr std::array<LoggedMachine, 5> logged_machines{
     {{"store", describe},
      {name_of(node::Guest::election), describe_election},
      {name_of(node::Guest::messages), describe_messages},
-     {name_of(node::Guest::files), describe_files}}};
+     {name_of(node::Guest::files), describe_files},
+     {name_of(node::Guest::groups), describe_groups}}};
 
 // In format 2 with whose it is: "term 3 vote n2 (store 17)".
 std::string describe_any(const net::storage::Tagged& record, std::uint32_t format) {

@@ -37,6 +37,8 @@ Word keygen_word(const Common& common);
 
 inline constexpr const char* server_meaning = "its id, or HOST:PORT";
 
+[[nodiscard]] std::vector<Word> group_words(const Common& common);
+
 // The word does this once it is known which servers to ask.
 void asks_servers(Word& word, const Common& common, std::function<int()> action);
 

@@ -9,7 +9,7 @@
 namespace lockstep::node {
 
 // By their place on the wire: add at the end only.
-enum class Guest : std::uint8_t { election, messages, files };
+enum class Guest : std::uint8_t { election, messages, files, groups };
 
 struct GuestKind {
   std::string_view name;     // in /v1/status, and of its folder below `data`
@@ -20,7 +20,8 @@ namespace guests {
 inline constexpr GuestKind kinds[] = {
     {"election", "this node runs no election; election.quorum turns it on"},
     {"messages", "this node keeps no messages; messages.mode turns them on"},
-    {"files", "this node shares no files; files.mode turns that on"}};
+    {"files", "this node shares no files; files.mode turns that on"},
+    {"groups", "this cluster is one group; groups.shards or groups.count founds one of many"}};
 }  // namespace guests
 
 constexpr std::size_t enumerator_count(Guest) { return std::size(guests::kinds); }

@@ -64,7 +64,7 @@ class GuestPart {
   virtual void lay_down() {}
 
   virtual void add_metrics(Exposition& out) const = 0;
-  // What the streams hear twice a second: {"NAME":{…}}.
+  // What the streams hear twice a second: {"NAME":{…}}, or nothing.
   [[nodiscard]] virtual std::string stream_text() = 0;
   // Who hears of what happens here. Outlives this.
   virtual void tell(Streams& streams) = 0;

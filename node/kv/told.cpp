@@ -138,17 +138,25 @@ Outline::Outline(const kv::Transaction& wish)
       then_grants(grants_lease(wish.ttl, wish.then)),
       otherwise_grants(grants_lease(wish.ttl, wish.otherwise)) {}
 
+kv::LeaseId lease_granted(const kv::Committed& committed, std::size_t gets) {
+  return committed.found.size() > gets ? committed.found.back().lease
+                                       : kv::LeaseId(committed.revision.value());
+}
+
 net::HttpResponse transaction_response(const kv::Committed& committed, const Outline& outline,
                                        const Marks& marks) {
   const std::vector<bool>& gets = committed.succeeded ? outline.then : outline.otherwise;
-  if (std::cmp_not_equal(std::count(gets.begin(), gets.end(), true), committed.found.size()))
+  const auto got = static_cast<std::size_t>(std::count(gets.begin(), gets.end(), true));
+  const bool names_lease =
+      (outline.then_grants || outline.otherwise_grants) && committed.found.size() == got + 1;
+  if (got != committed.found.size() && !names_lease)
     return net::refusal_response(409, "that Idempotency-Key was used for something else");
   net::HttpResponse response;
   std::string& out = response.body;
   out.append(R"({"outcome":"done","succeeded":)").append(committed.succeeded ? "true" : "false");
   append_mark("position", committed.revision, marks, out);
   if (committed.succeeded ? outline.then_grants : outline.otherwise_grants)
-    append_mark("lease", committed.revision, marks, out);
+    append_mark("lease", lease_granted(committed, got), marks, out);
   out += R"(,"results":[)";
   auto found = committed.found.begin();
   for (const bool is_get : gets) {

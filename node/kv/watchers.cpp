@@ -18,6 +18,8 @@ constexpr std::uint64_t ticks_between_progress = 5;
 // Longer than an election: who waits that out need not go elsewhere.
 constexpr std::uint64_t most_ticks_without_leader = 3;
 
+constexpr const char* too_many = "too many watches: 1000 a WebSocket, limits.watches a member";
+
 bool takes_more(const net::HttpStream& stream) {
   return stream.open() && stream.backlog() < full_backlog;
 }
@@ -34,7 +36,7 @@ bool Watchers::has_room(kv::TokenId by) const {
 
 kv::WatchId Watchers::add(kv::Span span, kv::Revision after, Owner owner) {
   ++counts_[owner.by];
-  watches_.add(++last_watch_, std::move(span), after);
+  source_->add(++last_watch_, std::move(span), after);
   owners_.emplace(last_watch_.value(), std::move(owner));
   make_due(last_watch_);
   return last_watch_;
@@ -42,7 +44,7 @@ kv::WatchId Watchers::add(kv::Span span, kv::Revision after, Owner owner) {
 
 Watchers::Owner Watchers::remove(kv::WatchId id) {
   Owner owner = std::move(owners_.extract(id.value()).mapped());
-  watches_.remove(id);
+  source_->remove(id);
   if (--counts_.at(owner.by) == 0) counts_.erase(owner.by);
   if (owner.listener == 0) {
     deadlines_.erase({owner.until, id});
@@ -100,19 +102,41 @@ void Watchers::hear(std::uint64_t number, const std::string& message) {
   // Or who wishes and cancels without reading would pile them up.
   if (listener.due.size() > 2 * most_of_a_stream)
     std::erase_if(listener.due, [this](kv::WatchId id) { return !owners_.contains(id.value()); });
-  if (wish.span) begin(number, wish);
+  listener.beginning.erase(wish.name);
+  if (wish.span) wish.after ? begin(number, wish) : begin_at_present(number, std::move(wish));
+}
+
+void Watchers::begin_at_present(std::uint64_t number, WatchWish wish) {
+  Listener& listener = listeners_.at(number);
+  const kv::Span span = wish.span.value();
+  if (listener.beginning.size() >= most_of_a_stream)
+    return say_why(listener, wish.name, "ended", too_many);
+  if (const auto no = replica_.store().tokens().refusal(listener.by, kv::Follow{span, {}}))
+    return say_why(listener, wish.name, "ended", advice_on(no->why));
+  const kv::WatchId id = listener.beginning[wish.name] = ++last_watch_;
+  source_->present(span, [this, number, id,
+                          later = std::move(wish)](std::optional<kv::Revision> present) mutable {
+    const auto found = listeners_.find(number);
+    if (found == listeners_.end()) return;
+    const auto waiting = found->second.beginning.find(later.name);
+    if (waiting == found->second.beginning.end() || waiting->second != id) return;
+    found->second.beginning.erase(waiting);
+    later.after = present;
+    present ? begin(number, later)
+            : say_why(found->second, later.name, "ended",
+                      "a group of these keys has no leader; wish it again");
+  });
 }
 
 void Watchers::begin(std::uint64_t number, const WatchWish& wish) {
   Listener& listener = listeners_.at(number);
-  const kv::Revision after = wish.after.value_or(replica_.applied());
+  const kv::Revision after = wish.after.value();
   if (const auto no =
           replica_.store().tokens().refusal(listener.by, kv::Follow{*wish.span, after})) {
     say_why(listener, wish.name, "ended", advice_on(no->why));
   } else if (listener.named.size() >= most_of_a_stream || !has_room(listener.by)) {
-    say_why(listener, wish.name, "ended",
-            "too many watches: 1000 a WebSocket, limits.watches a member");
-  } else if (after.value() == Marks::foreign || after < replica_.feed().horizon()) {
+    say_why(listener, wish.name, "ended", too_many);
+  } else if (after.value() == Marks::foreign || source_->is_forgotten(after)) {
     say_why(listener, wish.name, "too_old", advice_on(kv::Why::too_old));
   } else {
     say(listener, wish.name, "watching", after);
@@ -173,7 +197,7 @@ const std::string& Watchers::text_of(const kv::Change& change) {
     text_bytes_ = 0;
   }
   auto& [revision, text] = texts_[&change];
-  if (revision == change.revision) return text;
+  if (revision == change.revision && source_->are_shared()) return text;
   revision = change.revision;
   text.clear();
   append_change(change, marks(), text);
@@ -196,7 +220,7 @@ void Watchers::tell(std::uint64_t number) {
     listener.due.pop_front();
     const auto owner = owners_.find(id.value());
     if (owner == owners_.end()) continue;
-    const kv::Watches::Next next = watches_.next(id, replica_.feed(), changes_);
+    const kv::Watches::Next next = source_->next(id, changes_);
     if (next == kv::Watches::Next::too_old) {
       ++dropped_;
       say_why(listener, remove(id).name, "too_old", advice_on(kv::Why::too_old));
@@ -229,7 +253,7 @@ void Watchers::tell_all() {
 }
 
 void Watchers::end_of_burst() {
-  for (const kv::WatchId id : watches_.notice(replica_.feed(), replica_.applied())) make_due(id);
+  for (const kv::WatchId id : source_->notice()) make_due(id);
   if (!deadlines_.empty()) end_waits();
   if (!queue_.empty() && !is_resting_) tell_all();
 }
@@ -260,9 +284,9 @@ void Watchers::look_after(std::uint64_t number, bool tells_progress) {
   if (!is_full && !tells_progress) return;
   bool is_lost = false;
   for (const auto& [name, id] : listener.named) {
-    const kv::Revision position = watches_.position(id);
+    const kv::Revision position = source_->position(id);
     if (!is_full) say(listener, name, "progress", position);
-    if (!is_full || position >= replica_.feed().horizon()) continue;
+    if (!is_full || !source_->is_forgotten(position)) continue;
     say_why(listener, name, "too_old", advice_on(kv::Why::too_old));
     ++dropped_;
     is_lost = true;
@@ -281,8 +305,7 @@ void Watchers::await(kv::TokenId by, kv::Span span, kv::Revision after, Instant 
 
 void Watchers::end_waits() {
   for (const kv::WatchId id : std::exchange(due_waits_, {})) {
-    if (owners_.contains(id.value()) &&
-        watches_.next(id, replica_.feed(), changes_) != kv::Watches::Next::nothing)
+    if (owners_.contains(id.value()) && source_->next(id, changes_) != kv::Watches::Next::nothing)
       remove(id).then();
   }
   const Instant now = net::now();

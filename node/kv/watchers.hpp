@@ -1,6 +1,6 @@
 // Watchers: the streams that follow keys at this member, and requests that wait for a change.
 //
-// What each watch is owed, core/kv/watches.hpp knows; this says it, as fast as each client reads.
+// What each watch is owed, changes.hpp knows; this says it, as fast as each client reads.
 // A stream holds a quarter of a mebibyte and one event at most. Telling takes half of the thread's
 // time at most, a few milliseconds at once, so writes and heartbeats go on beside any number.
 #pragma once
@@ -17,10 +17,9 @@
 #include <unordered_map>
 #include <vector>
 
-#include "core/kv/replica.hpp"
-#include "core/kv/watches.hpp"
 #include "net/asio.hpp"
 #include "net/http/server.hpp"
+#include "node/kv/changes.hpp"
 #include "node/kv/wishes.hpp"
 
 namespace lockstep::node {
@@ -31,7 +30,10 @@ class Watchers {
   Watchers(net::asio::io_context& io, const kv::Replica& replica, std::size_t most)
       : replica_(replica), most_(most), ticker_(io), rest_(io), alarm_(io) {}
 
-  [[nodiscard]] std::size_t size() const { return watches_.size(); }
+  [[nodiscard]] std::size_t size() const { return owners_.size(); }
+  // In place of the store's own. REQUIRES: there is no watch yet.
+  void use(std::unique_ptr<Changes> source) { source_ = std::move(source); }
+  [[nodiscard]] Changes& source() { return *source_; }
   [[nodiscard]] std::uint64_t dropped() const { return dropped_; }
   // For one more of that token.
   [[nodiscard]] bool has_room(kv::TokenId by) const;
@@ -55,6 +57,8 @@ class Watchers {
     std::map<std::string, kv::WatchId, std::less<>> named = {};
     std::deque<kv::WatchId> due = {};  // some may be cancelled
     bool is_queued = false;
+    // Wishes that wait for the present, by name; each has a number.
+    std::map<std::string, kv::WatchId, std::less<>> beginning = {};
   };
   // A listener's watch, or a wait.
   struct Owner {
@@ -70,6 +74,7 @@ class Watchers {
   Owner remove(kv::WatchId id);
   void hear(std::uint64_t number, const std::string& message);
   void begin(std::uint64_t number, const WatchWish& wish);
+  void begin_at_present(std::uint64_t number, WatchWish wish);
   void close(std::uint64_t number);
   void end(std::uint64_t number, std::string_view reason);
   void make_due(kv::WatchId id);
@@ -87,9 +92,9 @@ class Watchers {
 
   const kv::Replica& replica_;
   const std::size_t most_;
-  kv::Watches watches_;
+  std::unique_ptr<Changes> source_ = std::make_unique<OwnChanges>(replica_);
   kv::WatchId last_watch_;
-  std::unordered_map<std::uint64_t, Owner> owners_;  // by the ids of watches_
+  std::unordered_map<std::uint64_t, Owner> owners_;  // by the ids of the source's watches
   std::map<kv::TokenId, std::size_t> counts_;
   std::map<std::uint64_t, Listener> listeners_;
   std::uint64_t last_listener_ = 0;

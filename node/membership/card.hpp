@@ -16,7 +16,7 @@ struct Card {
   raft::LogIndex configured;                 // where its newest configuration stands
   Start start;
   bool waits = false;         // its log is empty, and it does not know whether there is a cluster
-  std::uint64_t members = 0;  // a digest of the ids in its configuration file
+  std::uint64_t members = 0;  // a digest of the ids and groups in its configuration file
   std::string at;             // "PEER/API", where it is reached
   std::string key;            // that it was added with; empty: none
   static constexpr std::string_view name = "card";

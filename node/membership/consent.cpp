@@ -60,11 +60,26 @@ std::string obstacle_of(Guest guest, const Roster& roster, const Seats& next, co
          "lockstepctl messages status";
 }
 
+// The map's leader speaks for all of them.
+std::string obstacle_of_groups(const Opinions& all) {
+  std::string why;
+  for (const auto& [node, opinions] : all) {
+    for (const Opinion& opinion : opinions) {
+      if (opinion.guest != Guest::groups) continue;
+      if (opinion.consents) return "";
+      if (!opinion.lacks.empty()) return opinion.lacks;
+      why = "the group map has no leader; start a majority of its members";
+    }
+  }
+  return why;
+}
+
 }  // namespace
 
 std::string obstacle_to_step(const Roster& roster, const Seats& next, const Opinions& opinions) {
-  const std::string why = obstacle_of(Guest::election, roster, next, opinions);
-  return why.empty() ? obstacle_of(Guest::messages, roster, next, opinions) : why;
+  std::string why = obstacle_of(Guest::election, roster, next, opinions);
+  if (why.empty()) why = obstacle_of(Guest::messages, roster, next, opinions);
+  return why.empty() ? obstacle_of_groups(opinions) : why;
 }
 
 }  // namespace lockstep::node

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <chrono>
+#include <cstdlib>
 #include <optional>
 #include <thread>
 #include <utility>
@@ -11,6 +12,8 @@
 #include "net/storage/folder.hpp"
 #include "node/config/json.hpp"
 #include "node/config/parse.hpp"
+#include "node/groups/founding.hpp"
+#include "node/guest/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -176,6 +179,38 @@ Joined join(const Config& config) {
   Joined joined = learn_members(config, logs_in ? key : config.join_key);
   joined.key = std::move(key);
   return joined;
+}
+
+// Drawn, since several may ask at once.
+NodeId id_to_join_with(const Config& config) {
+  const std::string at = to_text(config.join.value());
+  net::HttpResult answer;
+  std::optional<Listing> told;
+  const bool is_decided = holds_soon([&] {
+    answer = ask_for_members(config, config.admin_token);
+    told = listing_in(answer.body, nobody);
+    return told || answer.status == 401 || answer.status == 403;
+  });
+  if (!is_decided)
+    throw NobodyToJoin(fmt::format(
+        "join: no cluster answers at {}; name the API address of a member that runs", at));
+  if (!told)
+    throw ConfigError(fmt::format("join: {} asks for a token; set LOCKSTEP_ADMIN_TOKEN", at));
+  if (!has_groups(raft::ClusterId(std::strtoull(told->cluster_id.c_str(), nullptr, 16))))
+    throw ConfigError(fmt::format(
+        "--coordinator: the cluster at {} is one group; ask its members themselves", at));
+  const std::string members = "," + told->joined.members + ",";
+  const std::size_t own = members.find("=" + config.join_as + ",");
+  if (own != std::string::npos)
+    return NodeId(
+        static_cast<std::uint32_t>(std::stoul(members.substr(members.rfind(',', own) + 1))));
+  const std::uint64_t first = true_random();
+  for (std::uint64_t n = 0; n < 500; ++n) {
+    const auto id = static_cast<std::uint32_t>(501 + (first % 500 + n) % 500);
+    if (members.find(fmt::format(",{}=", id)) == std::string::npos) return NodeId(id);
+  }
+  throw ConfigError(
+      "--coordinator: there are 500; remove those that are gone with lockstepctl members remove");
 }
 
 }  // namespace lockstep::node

@@ -28,4 +28,8 @@ struct NobodyToJoin : std::runtime_error {
 // REQUIRES: config.join.
 [[nodiscard]] Joined join(const Config& config);
 
+// For a coordinator: the id that its address has in that cluster, or a free one above 500. Throws
+// likewise, and where the cluster has no groups.
+[[nodiscard]] NodeId id_to_join_with(const Config& config);
+
 }  // namespace lockstep::node

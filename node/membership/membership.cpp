@@ -9,14 +9,19 @@
 #include "core/base/sha256.hpp"
 #include "core/wire/codec.hpp"
 #include "node/config/exposure.hpp"
+#include "node/config/keys.hpp"
 #include "node/config/parse.hpp"
+#include "node/guest/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
 
-std::uint64_t digest_of(const std::vector<Member>& members) {
+std::uint64_t digest_of(const Config& config) {
   Digest digest;
-  for (const Member& member : members) digest.word(member.id.value());
+  for (const Member& member : config.members) digest.word(member.id.value());
+  if (!config.groups.is_on()) return digest.value();
+  for (const char* key : {"shards", "count", "split_bytes", "replicas", "members"})
+    digest.bytes(find_key(std::string("groups.") + key)->show(config));
   return digest.value();
 }
 
@@ -60,7 +65,7 @@ Membership::Membership(const Config& config, Identity& identity, net::Log& log)
       implied_(!config.join && config.join_key.empty() &&
                std::all_of(config.members.begin(), config.members.end(),
                            [](const Member& member) { return is_here(member.peer); })),
-      digest_(digest_of(config.members)),
+      digest_(digest_of(config)),
       members_(config.members) {}
 
 std::vector<net::Peer> Membership::peers() const {
@@ -217,7 +222,7 @@ std::string Membership::refusal_to_found() const {
       return fmt::format("member {} has a log already; this one learns from its cluster",
                          id.value());
     if (card->members != digest_)
-      return fmt::format("member {} lists other members; give all of them the same list",
+      return fmt::format("member {} lists other members or groups; give all of them the same list",
                          id.value());
   }
   return exposure_of(config_, false);
@@ -301,6 +306,15 @@ std::string Membership::refusal_to_finish(const raft::Raft& raft) const {
                          member.id.value());
   }
   return "";
+}
+
+// Keys that are in the store would be out of reach.
+raft::ClusterId Membership::new_id(const raft::Raft& raft) const {
+  bool has_groups = config_.groups.is_on() && !identity_.is_older();
+  for (raft::LogIndex at(1); has_groups && at <= raft.log().last_index(); ++at)
+    has_groups = raft.log().entry(at).kind != raft::EntryKind::command;
+  const std::uint64_t odd = true_random() | 3;
+  return raft::ClusterId(has_groups ? odd - 1 : odd);
 }
 
 std::vector<raft::Contact> Membership::contacts() const {

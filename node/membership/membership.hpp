@@ -81,6 +81,8 @@ class Membership {
   // The newest that all members who introduced themselves know.
   [[nodiscard]] std::uint32_t common_level() const;
   [[nodiscard]] std::vector<raft::Contact> contacts() const;
+  // Drawn; it says whether the cluster has groups (node/groups/founding.hpp).
+  [[nodiscard]] raft::ClusterId new_id(const raft::Raft& raft) const;
 
  private:
   [[nodiscard]] bool waits(const raft::Raft& raft) const;

@@ -73,7 +73,7 @@ net::HttpResponse wrong_method(const Call& call, const std::string& path) {
 
 Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway,
          Events& events, const net::LogStore& store, const Guests& guests,
-         const Leadership* leadership, Pause pause)
+         const Leadership* leadership, Pause pause, net::Log& log)
     : config_(config),
       host_(host),
       gateway_(gateway),
@@ -81,6 +81,7 @@ Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& g
       store_(store),
       guests_(guests),
       leadership_(leadership),
+      coordinator_(io, config, host, gateway, reads_, *guests.find<GroupsPart>(), log),
       capacity_(capacity_of(config)),
       watchers_(io, host.replica(), config.watches),
       critical_(leadership == nullptr ? nullptr : &guests.find<ElectionPart>()->election()),
@@ -98,6 +99,11 @@ Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& g
 }
 
 void Api::end_of_burst() {
+  coordinator_.end_of_burst();
+  if (!polls_changes_ && has_groups(host_.raft().configuration().cluster)) {
+    polls_changes_ = true;
+    watchers_.use(coordinator_.changes());
+  }
   while (!ungranted_.empty() && ungranted_.front()()) ungranted_.pop_front();
   while (!unnamed_.empty() && unnamed_.front()()) unnamed_.pop_front();
   critical_.end_of_burst();
@@ -259,7 +265,9 @@ void Api::tick() {
   std::string status = status_json();
   status.insert(status.size() - 1, R"(,"rates":)" + rates_json());
   send(R"({"status":)" + status + "}");
-  for (const auto& part : parts_) send(part->stream_text());
+  for (const auto& part : parts_) {
+    if (const std::string text = part->stream_text(); !text.empty()) send(text);
+  }
   ticker_.expires_after(std::chrono::milliseconds(500));
   ticker_.async_wait([this](const net::ErrorCode& error) {
     if (!error) tick();

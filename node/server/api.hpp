@@ -13,12 +13,14 @@
 #include "core/kv/plain.hpp"
 #include "net/http/server.hpp"
 #include "node/config/config.hpp"
+#include "node/groups/shown.hpp"
 #include "node/guest/part.hpp"
 #include "node/keys/certificates.hpp"
 #include "node/kv/throttle.hpp"
 #include "node/kv/watchers.hpp"
 #include "node/server/access.hpp"
 #include "node/server/calls.hpp"
+#include "node/server/coordinator.hpp"
 #include "node/server/critical_actions.hpp"
 #include "node/server/doorkeeper.hpp"
 #include "node/server/events.hpp"
@@ -37,7 +39,8 @@ class Api final : public Streams {
   using Pause = std::function<void(Duration)>;
 
   Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway, Events& events,
-      const net::LogStore& store, const Guests& guests, const Leadership* leadership, Pause pause);
+      const net::LogStore& store, const Guests& guests, const Leadership* leadership, Pause pause,
+      net::Log& log);
 
   void handle(net::HttpRequest&& request, net::HttpAnswer answer);
   // At listen.monitor.
@@ -92,6 +95,10 @@ class Api final : public Streams {
   void found(Exchange& exchange);
   void finish_upgrade(Exchange& exchange);
   void change_members(Exchange& exchange);
+  void show_groups(Exchange& exchange);
+  void show_leaders(Exchange& exchange);
+  void show_cluster(Exchange& exchange);
+  void change_groups(Exchange& exchange);
   void log_in(Exchange& exchange);
   void take_snapshot(Exchange& exchange);
   void read_index(Exchange& exchange);
@@ -137,6 +144,8 @@ class Api final : public Streams {
   void read_locally(kv::Operation read, const Exchange& exchange, bool may_be_stale, Show show);
   void run(kv::Operation&& operation, const net::HttpAnswer& answer, Show show);
   void run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Show show);
+  // One attempt: in the groups, or else at that member.
+  void ask_once(NodeId at, kv::Request request, Gateway::DoneOnce done);
   void record(bool read, Instant begun);
   // That of its header, if it has one. False: it was refused.
   [[nodiscard]] bool takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence) const;
@@ -160,6 +169,18 @@ class Api final : public Streams {
   void show_guarded(const Exchange& exchange, std::function<net::HttpResponse()> show);
   void run_guarded(kv::Guard guard, const net::HttpAnswer& answer);
 
+  // api_groups.cpp
+  [[nodiscard]] bool lacks_groups(const Exchange& exchange) const;  // and has said so
+  void hand_groups_over(const Exchange& exchange);
+  void survey(const net::HttpAnswer& answer, const std::function<Json(const Overview&)>& show,
+              bool is_fresh = true);
+  void unless_replicas_stay(std::vector<NodeId> leaving, const net::HttpAnswer& answer,
+                            std::function<void()> then);
+
+  // api_keys.cpp
+  void open_watch(const WatchWish& first, kv::TokenId by, bool is_websocket,
+                  const net::HttpAnswer& answer);
+
   // api_login.cpp
   void admit(Exchange& exchange);
 
@@ -182,6 +203,8 @@ class Api final : public Streams {
   const Leadership* leadership_;  // null: no election runs here
   FollowerReads reads_{config_, host_, gateway_};
   Doorkeeper door_{config_, host_, gateway_, reads_};
+  Coordinator coordinator_;
+  bool polls_changes_ = false;
   const std::uint64_t capacity_;  // of the store, in bytes
   Watchers watchers_;
   Throttle pages_{4, config_.request_timeout};

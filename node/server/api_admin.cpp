@@ -73,6 +73,7 @@ void Api::campaign(Exchange& exchange) {
 
 // Any member passes the order on to the leader.
 void Api::transfer(Exchange& exchange) {
+  if (exchange.request.parameter("groups") != nullptr) return hand_groups_over(exchange);
   const net::HttpAnswer& answer = exchange.answer;
   kv::TransferLeadership wish;
   if (const auto* to = exchange.request.parameter("to")) {

@@ -32,6 +32,7 @@ void Api::take_snapshot(Exchange& exchange) {
   const net::HttpAnswer& answer = exchange.answer;
   if (host_.is_full())
     return answer(refused(507, "the disk of this member is full; free some space"));
+  if (coordinator_.part().runs()) coordinator_.part().ask(raft::TakeSnapshot{});
   gateway_.ask_once(config_.id, kv::TakeSnapshot{}, [answer](std::optional<kv::Reply>&& reply) {
     answer(reply ? response_of(*reply) : refused(504, "nothing is known of it yet; look at it"));
   });
@@ -54,6 +55,10 @@ void Api::read_index(Exchange& exchange) {
 }
 
 void Api::read_backup(Exchange& exchange) {
+  if (coordinator_.has_groups() && exchange.request.parameter("without_keys") == nullptr)
+    return exchange.answer(refused(409,
+                                   "the keys of this cluster are in groups, and not in these "
+                                   "parts; use lockstepctl backup of this version"));
   const net::HttpAnswer& answer = exchange.answer;
   std::uint64_t name = 0, part = 0, after = 0;
   if (!read_parameter(exchange.request, "name", name) ||

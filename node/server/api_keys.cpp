@@ -52,27 +52,34 @@ void Api::watch(std::optional<kv::Span> span, Exchange& exchange) {
     const kv::Replica& replica = host_.replica();
     if (!is_current || !replica.store().has_revisions())
       return answer(answers::failed("no_leader"));
-    first.after = first.after.value_or(replica.applied());
-    if (first.span) {
-      if (const auto no = replica.store().tokens().refusal(by, kv::Follow{*first.span, {}}))
-        return answer(response_of(*no));
-      if (first.after->value() == Marks::foreign || *first.after < replica.feed().horizon())
-        return answer(response_of(kv::Refused{kv::Why::too_old}));
-      if (!watchers_.has_room(by))
-        return answer(
-            answers::failed("this member has limits.watches, or this token half of them"));
-    }
-    net::HttpResponse response{101};
-    if (!is_websocket)  // the second header keeps nginx from gathering events
-      response = {200,
-                  "text/event-stream",
-                  "",
-                  {{"Cache-Control", "no-store"}, {"X-Accel-Buffering", "no"}}};
-    response.stream = [this, first, by, is_websocket](std::shared_ptr<net::HttpStream> stream) {
-      watchers_.open(std::move(stream), is_websocket, by, first);
-    };
-    answer(std::move(response));
+    if (!first.span) return open_watch(first, by, is_websocket, answer);
+    if (const auto no = replica.store().tokens().refusal(by, kv::Follow{*first.span, {}}))
+      return answer(response_of(*no));
+    if (first.after) return open_watch(first, by, is_websocket, answer);
+    watchers_.source().present(*first.span, [this, first, by, is_websocket,
+                                             answer](std::optional<kv::Revision> present) mutable {
+      first.after = present;
+      present ? open_watch(first, by, is_websocket, answer) : answer(answers::failed("no_leader"));
+    });
   });
+}
+
+void Api::open_watch(const WatchWish& first, kv::TokenId by, bool is_websocket,
+                     const net::HttpAnswer& answer) {
+  if (first.span && first.after) {
+    if (first.after->value() == Marks::foreign || watchers_.source().is_forgotten(*first.after))
+      return answer(response_of(kv::Refused{kv::Why::too_old}));
+    if (!watchers_.has_room(by))
+      return answer(answers::failed("this member has limits.watches, or this token half of them"));
+  }
+  net::HttpResponse response{101};
+  if (!is_websocket)  // the second header keeps nginx from gathering events
+    response = {
+        200, "text/event-stream", "", {{"Cache-Control", "no-store"}, {"X-Accel-Buffering", "no"}}};
+  response.stream = [this, first, by, is_websocket](std::shared_ptr<net::HttpStream> stream) {
+    watchers_.open(std::move(stream), is_websocket, by, first);
+  };
+  answer(std::move(response));
 }
 
 }  // namespace lockstep::node

@@ -42,7 +42,8 @@ net::HttpResponse write_response(kv::Plain plain, const kv::Result& result, bool
       response_of(plain == kv::Plain::write ? kv::Done{} : kv::plain_result(plain, result));
   if (!committed->succeeded || !leaves_value) return response;
   response.headers.emplace_back("ETag", marks.etag(committed->revision.value()));
-  if (grants) response.headers.emplace_back("Lockstep-Lease", marks.text(committed->revision));
+  if (grants)
+    response.headers.emplace_back("Lockstep-Lease", marks.text(lease_granted(*committed, 0)));
   return response;
 }
 
@@ -55,6 +56,8 @@ bool Api::go_elsewhere(const Exchange& exchange) const {
   const bool one_for_all = !config_.advertise.all.empty();
   if (host_.leads() || leader == nobody || one_for_all || request.parameter("forward") != nullptr)
     return false;
+  // Clients of groups may reach nobody but coordinators.
+  if (coordinator_.has_groups() && !request.path.starts_with("/v1/admin/")) return false;
   for (const Member& member : host_.members()) {
     if (member.id != leader) continue;
     net::HttpResponse response{
@@ -153,7 +156,9 @@ std::size_t Api::large_bytes_read(const kv::Operation& operation) const {
   const auto* const asked = std::get_if<kv::Authorized>(&operation);
   if (asked == nullptr) return 0;
   std::size_t bytes = 0;
-  const auto add = [&bytes, &data = host_.replica().store().data()](const std::string& key) {
+  const auto add = [this, &bytes](const std::string& key) {
+    const groups::Shards* const shards = coordinator_.shards_with(key);
+    const kv::Data& data = (shards != nullptr ? shards->store() : host_.replica().store()).data();
     if (const auto found = data.find(kv::Sought{key}); found != data.end())
       bytes += found->second.size();
   };
@@ -194,8 +199,14 @@ void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
   const auto* consistency = request.parameter("consistency");
   if (consistency != nullptr && *consistency != "linearizable" && *consistency != "stale")
     return answer(refused(400, "consistency is linearizable or stale"));
+  const bool is_stale = consistency != nullptr && *consistency == "stale";
+  if (kv::is_read(operation) && coordinator_.takes(operation)) {
+    auto seen = is_stale && !Doorkeeper::is_revocable(exchange.by) ? coordinator_.look(operation)
+                                                                   : std::nullopt;
+    return seen ? answer(show(*std::move(seen)))
+                : run(std::move(operation), answer, std::move(show));
+  }
   if (kv::is_read(operation)) {
-    const bool is_stale = consistency != nullptr && *consistency == "stale";
     const bool here = config_.follower_reads || request.parameter("follower") != nullptr;
     if (is_stale || (here && !host_.leads() && host_.raft().level() >= raft::naming_level))
       return read_locally(std::move(operation), exchange, is_stale, std::move(show));
@@ -238,10 +249,16 @@ bool Api::takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence)
   if (!fence)
     exchange.answer(
         refused(400, "Fencing-Token is EPOCH.NUMBER or ISSUER:EPOCH.NUMBER, such as 9.2"));
+  if (fence && coordinator_.has_groups() && !fence->issuer.starts_with(kv::lock_prefix)) {
+    exchange.answer(refused(
+        409, "keys in groups take the Fencing-Token of a lock only; use one, or a guarded value"));
+    return false;
+  }
   return fence && !lacks_level(exchange);
 }
 
 void Api::submit(kv::Operation&& operation, Gateway::Done done) {
+  if (coordinator_.takes(operation)) return coordinator_.run(std::move(operation), std::move(done));
   if (!is_critical(operation)) return gateway_.run(std::move(operation), std::move(done));
   const auto attempt = [this, done](kv::Operation write, const CriticalActions::Ended& ended) {
     gateway_.run(std::move(write), [done, ended](kv::ClientReply&& reply) {
@@ -278,14 +295,25 @@ void Api::run(kv::Operation&& operation, const net::HttpAnswer& answer, Show sho
          });
 }
 
+void Api::ask_once(NodeId at, kv::Request request, Gateway::DoneOnce done) {
+  auto* const asked = std::get_if<kv::ClientRequest>(&request);
+  if (asked != nullptr && coordinator_.takes(asked->operation))
+    return coordinator_.ask_once(std::move(*asked), std::move(done));
+  // Any member of a cluster of groups is one that leads, to a client.
+  const NodeId leader = host_.raft().leader();
+  gateway_.ask_once(coordinator_.has_groups() && leader != nobody ? leader : at, std::move(request),
+                    std::move(done));
+}
+
 void Api::run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Show show) {
   const NodeId leader = host_.raft().leader();
-  if (leader == nobody) return answer(answers::failed("no_leader"));
+  if (leader == nobody && !coordinator_.takes(request.operation))
+    return answer(answers::failed("no_leader"));
   kv::Operation operation = std::exchange(request.operation, {});
   auto attempt = [this, leader, request, answer, shown = std::move(show)](
                      kv::Operation write, const CriticalActions::Ended& ended) mutable {
     request.operation = std::move(write);
-    gateway_.ask_once(
+    ask_once(
         leader, std::move(request), [answer, ended, shown](std::optional<kv::Reply>&& reply) {
           auto* const completed = reply ? std::get_if<kv::Completed>(&*reply) : nullptr;
           if (ended)
@@ -300,7 +328,7 @@ void Api::run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Sho
 }
 
 void Api::open_session(Exchange& exchange) {
-  if (is_removed(exchange)) return;
+  if (is_removed(exchange) || (coordinator_.has_groups() && lacks_actions(exchange))) return;
   const net::HttpAnswer& answer = exchange.answer;
   if (go_elsewhere(exchange)) return;
   const NodeId leader = host_.raft().leader();

@@ -24,14 +24,13 @@ kv::LeaseId holder_in(const net::HttpRequest& request, const Marks& marks) {
 }
 
 net::HttpResponse lease_response(const kv::Store& store, kv::LeaseId id, kv::TokenId by,
-                                 const Marks& marks) {
+                                 const Marks& marks, std::vector<std::string> all) {
   const kv::Roles* const roles = store.tokens().roles_of(by);
   const kv::Lease* const lease = store.leases().find(id);
   if (roles == nullptr) return response_of(kv::Refused{kv::Why::unknown_token});
   if (lease == nullptr) return response_of(kv::Refused{kv::Why::no_lease});
   if (!roles->admin && lease->owner != by && lease->owner != kv::anybody)
     return response_of(kv::Refused{kv::Why::forbidden});
-  std::vector<std::string> all = store.leases().keys_of(id, most_keys_shown + 1);
   const bool more = all.size() > most_keys_shown;
   if (more) all.pop_back();
   Json keys = Json::array();
@@ -76,9 +75,23 @@ void Api::revoke_lease(Exchange& exchange) {
 
 void Api::show_lease(Exchange& exchange) {
   if (is_removed(exchange) || lacks_actions(exchange)) return;
-  read_here(exchange.answer, [this, id = lease_in(exchange.name, marks()), by = exchange.by] {
-    return lease_response(host_.replica().store(), id, by, marks());
-  });
+  const kv::LeaseId id = lease_in(exchange.name, marks());
+  const auto show = [this, id, by = exchange.by](std::vector<std::string> keys) {
+    return lease_response(host_.replica().store(), id, by, marks(), std::move(keys));
+  };
+  if (!coordinator_.has_groups())
+    return read_here(exchange.answer, [this, id, show] {
+      return show(host_.replica().store().leases().keys_of(id, most_keys_shown + 1));
+    });
+  static_assert(groups::most_leased == most_keys_shown);
+  coordinator_.read(groups::KeysOf{id},
+                    [this, show, answer = exchange.answer](std::optional<kv::Result>&& result) {
+                      if (!result) return answer(answers::failed("timed_out"));
+                      std::vector<std::string> keys;
+                      for (kv::Item& item : std::get<kv::Page>(*result).items)
+                        keys.push_back(std::move(item.key));
+                      read_here(answer, [show, keys] { return show(keys); });
+                    });
 }
 
 void Api::lock(Exchange& exchange) {
@@ -100,7 +113,7 @@ void Api::lock(Exchange& exchange) {
 
 // Each change of the lock's key is worth another try, and so is the end of the wait.
 void Api::try_lock(const kv::Authorized& wish, Instant until, const net::HttpAnswer& answer) {
-  gateway_.run(wish, [this, wish, until, answer](const kv::ClientReply& reply) {
+  submit(wish, [this, wish, until, answer](const kv::ClientReply& reply) {
     const auto* const finished = std::get_if<kv::Finished>(&reply);
     const auto* const tried =
         finished == nullptr ? nullptr : std::get_if<kv::Committed>(&finished->result);

@@ -125,17 +125,18 @@ void Api::change_members(Exchange& exchange) {
           fmt::format("lockstepd --id {} --join {} --join_key {} --data FOLDER", member.id.value(),
                       net::address_text(here.host, here.port), key)}});
   }
-  gateway_.ask_once(
-      leader, request_for(wish, keys, is, host_.members()),
-      [answer, join](std::optional<kv::Reply>&& reply) {
-        if (!reply) return answer(refused(504, "nothing is known of it yet; look at it"));
-        const auto* const begun = std::get_if<kv::ChangeBegun>(&*reply);
-        if (begun == nullptr) return answer(response_of(*reply));
-        answer({202,
-                "application/json",
-                dumped({{"outcome", "begun"}, {"index", begun->index.value()}, {"join", join}}),
-                {}});
-      });
+  const raft::ChangeMembers request = request_for(wish, keys, is, host_.members());
+  unless_replicas_stay(wish.remove, answer, [this, leader, request, answer, join] {
+    gateway_.ask_once(leader, request, [answer, join](std::optional<kv::Reply>&& reply) {
+      if (!reply) return answer(refused(504, "nothing is known of it yet; look at it"));
+      const auto* const begun = std::get_if<kv::ChangeBegun>(&*reply);
+      if (begun == nullptr) return answer(response_of(*reply));
+      answer({202,
+              "application/json",
+              dumped({{"outcome", "begun"}, {"index", begun->index.value()}, {"join", join}}),
+              {}});
+    });
+  });
 }
 
 }  // namespace lockstep::node

@@ -37,6 +37,7 @@ void Api::run_encoded(Exchange& exchange) {
   auto* const wish = request ? std::get_if<kv::ClientRequest>(&*request) : nullptr;
   if (wish == nullptr && !(request && std::holds_alternative<kv::OpenSession>(*request)))
     throw BadWish("the body is no encoded kv::Request of this version");
+  if (coordinator_.has_groups() && lacks_actions(exchange)) return;
   if (wish == nullptr) return ask_encoded(*std::move(request), kv::Plain::none, answer);
   refuse_what_has_a_call(wish->operation);
   if (std::holds_alternative<kv::Authorized>(wish->operation) && lacks_actions(exchange)) return;
@@ -63,7 +64,8 @@ void Api::run_encoded(Exchange& exchange) {
   const auto* const follow = std::get_if<kv::Follow>(&asked.action);
   if (follow == nullptr && (range == nullptr || !range->span.is_prefix))
     return ask_encoded(*std::move(request), plain, answer);
-  if (follow == nullptr || !host_.leads() || retired_ || !watchers_.has_room(asked.by))
+  if (follow == nullptr || !host_.leads() || coordinator_.has_groups() || retired_ ||
+      !watchers_.has_room(asked.by))
     return ask_in_turn(*request, answer);
   watchers_.await(asked.by, follow->span, follow->after, net::now() + follow_patience,
                   [ask_in_turn, later = *request, answer] { ask_in_turn(later, answer); });
@@ -73,21 +75,20 @@ void Api::ask_encoded(kv::Request request, kv::Plain plain, const net::HttpAnswe
   const auto* const wish = std::get_if<kv::ClientRequest>(&request);
   const bool knows_actions = wish != nullptr && plain == kv::Plain::none &&
                              std::holds_alternative<kv::Authorized>(wish->operation);
-  gateway_.ask_once(
-      config_.id, std::move(request),
-      [answer, plain, knows_actions](std::optional<kv::Reply>&& reply) {
-        if (!reply) return answer(answers::unknown("timed_out"));
-        // Clients of older versions know no such replies, but what a refusal means.
-        if (std::holds_alternative<kv::TooLarge>(*reply)) return answer(response_of(*reply));
-        if (auto* completed = std::get_if<kv::Completed>(&*reply)) {
-          if (!knows_actions && std::holds_alternative<kv::Refused>(completed->result))
-            return answer(response_of(completed->result));
-          completed->result = kv::plain_result(plain, std::move(completed->result));
-        }
-        net::HttpResponse response{200, "application/octet-stream", {}, {}};
-        wire::encode(*reply, response.body);
-        answer(std::move(response));
-      });
+  ask_once(config_.id, std::move(request),
+           [answer, plain, knows_actions](std::optional<kv::Reply>&& reply) {
+             if (!reply) return answer(answers::unknown("timed_out"));
+             // Clients of older versions know no such replies, but what a refusal means.
+             if (std::holds_alternative<kv::TooLarge>(*reply)) return answer(response_of(*reply));
+             if (auto* completed = std::get_if<kv::Completed>(&*reply)) {
+               if (!knows_actions && std::holds_alternative<kv::Refused>(completed->result))
+                 return answer(response_of(completed->result));
+               completed->result = kv::plain_result(plain, std::move(completed->result));
+             }
+             net::HttpResponse response{200, "application/octet-stream", {}, {}};
+             wire::encode(*reply, response.body);
+             answer(std::move(response));
+           });
 }
 
 }  // namespace lockstep::node

@@ -142,6 +142,13 @@ std::string Api::status_json() const {
     const auto guest = static_cast<Guest>(place);
     json[std::string(name_of(guest))] = guests_.find(guest) != nullptr;
   }
+  json["groups"] = coordinator_.has_groups();
+  if (coordinator_.has_groups()) {
+    const GroupsPart::Sums sums = coordinator_.part().sums();
+    json["kv"]["keys"] = sums.keys;
+    json["replicas"] = {
+        {"count", sums.replicas}, {"led", sums.led}, {"bytes", sums.bytes}, {"locks", sums.locks}};
+  }
   if (leadership_ != nullptr) json["leaders"] = leadership_->json();
   return dumped(json);
 }
@@ -188,7 +195,8 @@ net::HttpResponse Api::ready(const Request& request) const {
   const bool replicated =
       messages != nullptr && config_.messages.machine.mode == lamport::Mode::replicated;
   const bool takes_posts = !replicated || messages->leader();
-  const bool good = leader && room && !behind && !retired_ && takes_posts;
+  const bool routes = !coordinator_.has_groups() || coordinator_.part().runs();
+  const bool good = leader && room && !behind && !retired_ && takes_posts && routes;
   std::string text = good ? "ready\n" : "not ready\n";
   if (request.parameter("verbose") != nullptr || !good) {
     text = line(leader, "leader", "known",
@@ -197,6 +205,7 @@ net::HttpResponse Api::ready(const Request& request) const {
            line(!behind, "log", "keeps up", "behind the leader, and comes no nearer") +
            line(!retired_, "running", "yes", "shutting down");
     if (replicated) text += line(takes_posts, "messages", "leader known", "no leader known");
+    if (coordinator_.has_groups()) text += line(routes, "groups", "known", "not known yet");
   }
   return {good ? 200U : 503U, "text/plain", std::move(text), {}};
 }

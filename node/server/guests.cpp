@@ -5,6 +5,7 @@
 
 #include "node/election/part.hpp"
 #include "node/files/part.hpp"
+#include "node/groups/part.hpp"
 #include "node/messages/part.hpp"
 
 namespace lockstep::node {
@@ -36,6 +37,8 @@ Guests::Guests(const GuestPart::Setting& node, std::optional<quorum::Keyring> ke
   if (node.config.files.on)
     parts_.push_back(std::make_unique<FilesPart>(node, carry_for(Guest::files),
                                                  [&host] { host.transport().flush(); }));
+  parts_.push_back(
+      std::make_unique<GroupsPart>(node, carry_for(Guest::groups), [&host] { host.keep_awake(); }));
   for (const auto& part : parts_) {
     host.take_in(part->guest(), [&part = *part](NodeId from, std::string_view message) {
       return part.deliver(from, message);

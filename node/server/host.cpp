@@ -205,7 +205,7 @@ void Host::name_members(Instant now) {
 }
 
 kv::RaiseLevel Host::naming() const {
-  return {membership_.common_level(), {raft::ClusterId(true_random() | 1), membership_.contacts()}};
+  return {membership_.common_level(), {membership_.new_id(raft()), membership_.contacts()}};
 }
 
 void Host::end_of_burst(net::EventLoop& loop) {

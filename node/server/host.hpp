@@ -95,6 +95,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void delay_disk(Duration by) { disk_delay_ = by; }
   [[nodiscard]] Duration disk_delay() const { return disk_delay_; }
   [[nodiscard]] const net::IdleGuard& idle_guard() const { return idle_guard_; }
+  void keep_awake() { idle_guard_.touch(); }
   [[nodiscard]] net::Transport& transport() { return transport_; }
   [[nodiscard]] const ReplicationWatch& replication() const { return replication_; }
   [[nodiscard]] const Timings& timings() const { return timings_; }

@@ -108,7 +108,7 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
                       ? std::make_unique<Leadership>(config_, host_, *gateway_, guests_, events_)
                       : nullptr),
       api_(io_, config_, host_, *gateway_, events_, store_.segments(), guests_, leadership_.get(),
-           [this](Duration time) { pause_ = time; }),
+           [this](Duration time) { pause_ = time; }, log),
       http_(
           io_, http_options(config, api_.doorkeeper()),
           [this](net::HttpRequest&& request, net::HttpAnswer answer) {
@@ -146,6 +146,7 @@ void Node::start() {
   host_.start();
   api_.doorkeeper().start();
   look_at_exposure();
+  look_at_groups();
   guests_.start();
   for (const auto& [key, reason] : flaws_in_certificate(config_, std::time(nullptr)))
     log_.warning("TLS between members will fail", {{"key", key}, {"reason", reason}});
@@ -172,6 +173,17 @@ void Node::look_at_exposure() {
   if (exposure.empty()) return;
   if (is_founded || host_.membership().means_to_found(host_.raft())) throw ConfigError(exposure);
   log_.warning("the API is not protected", {{"reason", exposure}});
+}
+
+void Node::look_at_groups() const {
+  const raft::ClusterId id = host_.raft().configuration().cluster;
+  const bool is_one = id != raft::ClusterId()
+                          ? !has_groups(id)
+                          : !has_groups(host_.membership().new_id(host_.raft()));
+  if (config_.groups.is_on() && is_one)
+    throw ConfigError(
+        "groups: this cluster was founded as one group, and stays so; leave groups.* out, or found "
+        "another cluster with empty folders and copy the keys");
 }
 
 void Node::note_founding() {
@@ -209,7 +221,9 @@ bool Node::end_of_burst() {
   if (store_.segments().wants_segment())
     wake_.notify_one();  // a snapshot fills one in less than a step
   const bool more = !loop_.is_away() && store_.has_work();
-  if (drained_ && host_.raft().successor() == nobody && !more) loop_.stop();
+  if (drained_ && host_.raft().successor() == nobody && !more &&
+      !guests_.find<GroupsPart>()->hands_over())
+    loop_.stop();
   return more;
 }
 

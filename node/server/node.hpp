@@ -56,6 +56,7 @@ class Node {
   void await_signals();
   void reload();
   void look_at_exposure();
+  void look_at_groups() const;
   void note_founding();
   void look_at_certificate();
   void watch_certificates(const CertificateEnds& ends);

@@ -108,6 +108,10 @@ class Protocol {
   // Witnesses that cannot be seen from outside a node, and so never count.
   [[nodiscard]] virtual const Names& unknowable() const = 0;
 
+  // Figures of which that holds; what is claimed of them is not judged.
+  [[nodiscard]] virtual Names unmeasured() const { return {}; }
+  [[nodiscard]] virtual bool judges_answers() const { return false; }
+
   // Puts there what a node needs before its first start; what it is to be told of that.
   [[nodiscard]] virtual Settings prepare(const Home&) const { return {}; }
   // A node starts: what it said of its state before is void.

@@ -1,6 +1,7 @@
 // The protocols that lockstepd speaks.
 #include "processes/protocols/advanced_bully/protocol.hpp"
 #include "processes/protocols/flood/protocol.hpp"
+#include "processes/protocols/groups/protocol.hpp"
 #include "processes/protocols/lamport/protocol.hpp"
 #include "processes/protocols/protocol.hpp"
 #include "processes/protocols/raft/protocol.hpp"
@@ -22,7 +23,7 @@ struct KnownProtocol {
 constexpr KnownProtocol known_protocols[] = {
     {"raft", make<RaftProtocol>},       {"advanced_bully", make<AdvancedBullyProtocol>},
     {"lamport", make<LamportProtocol>}, {"flood", make<FloodProtocol>},
-    {"store", make<StoreProtocol>},
+    {"store", make<StoreProtocol>},     {"groups", make<GroupsProtocol>},
 };
 
 }  // namespace

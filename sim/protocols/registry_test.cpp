@@ -68,8 +68,10 @@ TEST_CASE(
     "and rules") {
   for (const Protocol& protocol : protocols()) {
     std::string page = text_of("docs/scenarios.md");
-    const std::string own = "docs/" + protocol.format.name + ".md";
-    if (std::filesystem::exists(own)) page += text_of(own.c_str());
+    for (const char* ending : {".md", "_simulated.md"}) {
+      const std::string own = "docs/" + protocol.format.name + ending;
+      if (std::filesystem::exists(own)) page += text_of(own.c_str());
+    }
     for (char& c : page) c = c == '\n' ? ' ' : c;  // a rule may be broken between two lines
     const auto stands = [&](const std::string& word) {
       return page.find("`" + word + "`") != std::string::npos;

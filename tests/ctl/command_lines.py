@@ -33,6 +33,9 @@ LOCKSTEPCTL = [
         "--admin": SWITCH, "--read": Many("a/"), "--write": Many("b/"), "--messages": SWITCH, "--files": SWITCH,
         "--metrics": SWITCH, "--rate": One("5", "0", "x"), "--connections": One("5", "0"), "--bytes": One("5", "0")}),
     ("tokens revoke", "shop", {}),
+    *((word, given, {"--detach": SWITCH}) for word, given in (
+        ("groups add", "g1 2"), ("groups remove", "g1 2"), ("groups vacate", "2"), ("groups join", "g1"),
+        ("groups leave", "g1"), ("split", "k"), ("merge", "k"), ("move", "k g1"), ("balance", ""))),
     ("transfer", "2", {}),
     ("campaign", "2", {}),
     ("faults", "2", {

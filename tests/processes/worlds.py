@@ -29,6 +29,7 @@ SHORT = [
       "--set", 'faults=[{"at":"1 s","crash":"coordinator","for":"1500 ms"}]']),
     ("flood/six_steps", "files fetched", []),
     ("store/append", "availability", []),
+    ("groups/groups_apart", "availability", []),
 ]
 LONGEST = {"advanced_bully": 60, "lamport": 60}  # seconds of a story; 30 of another protocol
 # What real nodes do by chance only, since they do not start at one instant.

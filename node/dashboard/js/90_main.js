@@ -79,6 +79,7 @@ function draw() {
   drawFiles(now);
   if (drawn++ % 2 === 0) {
     takeSample(now);
+    drawGroups(now);
     drawTime(now);
     drawElections(now);
     drawEvents();

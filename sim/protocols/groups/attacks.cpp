@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/fuzz/draw_members.hpp"
 #include "sim/fuzz/estimates.hpp"
 #include "sim/protocols/groups/plan.hpp"
 #include "sim/protocols/raft/attacks.hpp"
@@ -29,7 +30,8 @@ void draw_settings(Sketch& sketch) {
     raft.erase(key);
   raft["snapshot_bytes"] = dice.pick({"300 B", "2 KiB", "64 KiB"});
   stage.members_change = stage.members_change_often = stage.members_are_listed = false;
-  stage.disks_are_named = stage.may_refound = stage.clocks_keep_time = false;
+  stage.may_refound = stage.clocks_keep_time = false;
+  stage.disks_are_named = !sketch.owes && dice.one_in(2);
   stage.always_told = nullptr;
   Json& config = sketch.scenario["config"] = {{"raft", raft}};
   const std::uint32_t alone = stage.nodes > 3 && dice.one_in(3) ? 1 : 0;
@@ -38,9 +40,15 @@ void draw_settings(Sketch& sketch) {
   config["groups"] = dice.pick({2, 2, 3, 4});
   config["shards"] = dice.between(1, 6);
   if (!dice.one_in(3)) config["piece_bytes"] = dice.pick({"1 B", "60 B", "400 B"});
+  if (config.contains("piece_bytes") && dice.one_in(2)) config["move_bytes_per_s"] = "40 KiB";
   if (dice.one_in(4)) config["spread_leaders"] = false;
+  if (dice.one_in(8)) config["split_bytes"] = "1500 B";
+  if (dice.one_in(4)) config["watch_bytes"] = "1 KiB";
   // A write whose session ends has no known outcome.
   if (!sketch.owes && dice.one_in(3)) config["max_sessions"] = dice.pick({1, 2, 3});
+  // Last: `config` points into the scenario.
+  if (dice.one_in(2))
+    sketch.scenario["setup"] = {{"watchers", dice.between(1, 2)}, {"leases", dice.one_in(2)}};
 }
 
 Json draw_mix(Dice& dice) {
@@ -69,7 +77,12 @@ void draw_workload(Sketch& sketch) {
     const Duration at = sketch.calm * dice.between(1, 1000) / 1000;
     const char* const verb =
         dice.pick({"move_shard", "move_shard", "move_shard", "move_shard", "split_shard",
-                   "merge_shards", "join_group", "leave_group"});
+                   "merge_shards", "join_group", "leave_group", "abort"});
+    sketch.scenario["faults"].push_back({{"at", to_text(at)}, {verb, "random"}});
+  }
+  for (std::uint32_t left = dice.pick({0U, 0U, 2U, 8U}); left > 0; --left) {
+    const Duration at = sketch.calm * dice.between(1, 1000) / 1000;
+    const char* const verb = dice.pick({"add_replica", "add_replica", "remove_replica", "vacate"});
     sketch.scenario["faults"].push_back({{"at", to_text(at)}, {verb, "random"}});
   }
 }
@@ -77,6 +90,12 @@ void draw_workload(Sketch& sketch) {
 // Whoever is lost may be of the smallest group, or the only coordinator.
 bool goes_on(const Scenario& scenario, std::size_t lost) {
   const Plan plan = plan_of(scenario);
+  const auto changes_members = [](const Fault& fault) {
+    const auto* const said = std::get_if<Tell>(&fault.action);
+    return said != nullptr && (said->verb.ends_with("_replica") || said->verb == "vacate");
+  };
+  if (std::any_of(scenario.faults.begin(), scenario.faults.end(), changes_members))
+    return lost == 0;
   const auto has_majority = [lost](const auto& one) {
     return 2 * lost < one.second.members.size();
   };
@@ -96,24 +115,23 @@ std::optional<Duration> owes(const Scenario& scenario, const Harms& harms) {
 }  // namespace
 
 Attacks attacks() {
-  Attacks all{
-      .survives = usual({"partition", "cut", "isolate", "swizzle", "clog", "lose", "duplicate",
-                         "corrupt", "reorder", "delay", "slow_link", "slow_disk", "stall_disk",
-                         "fail_sync", "crash", "pause", "clock", "heal", "restart"}),
-      .unreachable = of_raft().unreachable,
-      .roles = {"leader", "follower"},
-      .draw_settings = draw_settings,
-      .draw_workload = draw_workload,
-      .linearizable = true,
-      .goes_on = goes_on,
-      .owes = owes};
+  Attacks all{.survives = usual({"partition", "cut",       "isolate",    "swizzle",   "clog",
+                                 "lose",      "duplicate", "corrupt",    "reorder",   "delay",
+                                 "slow_link", "slow_disk", "stall_disk", "full_disk", "fail_sync",
+                                 "crash",     "pause",     "clock",      "heal",      "restart"}),
+              .unreachable = of_raft().unreachable,
+              .roles = {"leader", "follower"},
+              .draw_settings = draw_settings,
+              .draw_workload = draw_workload,
+              .linearizable = true,
+              .goes_on = goes_on,
+              .owes = owes};
   for (const char* verb : {"move_shard", "balance", "hand_over", "snapshot"})
     all.survives.push_back(told(verb));
   for (const char* witness :
        {"throttled", "kept_silent", "start_refused", "bit_flipped", "misdirected"})
     all.unreachable.push_back({witness, "the campaigns of raft draw it"});
-  all.unreachable.push_back({"wiped", "the members of a group do not change"});
-  all.unreachable.push_back({"disk_full", "a node of many groups is not told of it"});
+  all.survives.push_back(faults_of_members().front());  // wipe
   return all;
 }
 

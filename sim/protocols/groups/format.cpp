@@ -13,7 +13,7 @@ void judge_parts(const Value& config, const Value& setup, std::uint32_t nodes) {
   Reader settings(config);
   Reader changes(setup);
   const Plan plan = read_plan(settings, nodes);
-  (void)read_changes(changes, &plan.map);
+  (void)read_setup(changes, &plan.map, nodes);
 }
 
 std::vector<std::string> rules() {
@@ -23,10 +23,23 @@ std::vector<std::string> rules() {
   });
   return united(of_raft, {"two groups serve", "number falls", "lost in transit", "stray key",
                           "torn transaction", "list anomaly", "dependency cycle", "move never ends",
-                          "lock never ends"});
+                          "lock never ends", "change never ends", "revision falls", "wrong page",
+                          "wrong changes", "lease outlives"});
 }
 
 }  // namespace
+
+std::string field_of(const groups::ShardMap& map, const std::string& name) {
+  if (name == "map_number") return std::to_string(map.number.value());
+  const std::string word = name.substr(name.find('.') + 1);
+  const auto label_of = [&](const groups::Owner& owner) {
+    return map.groups.find(owner.group)->label;
+  };
+  if (name.starts_with("owner.")) return label_of(*map.shards.find(map.shard_of(word).from));
+  return std::to_string(std::count_if(map.shards.begin(), map.shards.end(), [&](const auto& one) {
+    return label_of(one.second) == word;
+  }));
+}
 
 ProtocolFormat format() {
   using enum FigureKind;
@@ -34,25 +47,31 @@ ProtocolFormat format() {
       .name = "groups",
       .read_config = [](Reader& config, std::uint32_t nodes) { (void)read_plan(config, nodes); },
       .read_setup = [](Reader& setup,
-                       std::uint32_t /*nodes*/) { (void)read_changes(setup, nullptr); },
+                       std::uint32_t nodes) { (void)read_setup(setup, nullptr, nodes); },
       .judge_parts = judge_parts,
       .has_clients = true,
       .has_records = true,
       .roles = {"leader", "follower"},
       .verbs = {"move_shard", "split_shard", "merge_shards", "join_group", "leave_group", "balance",
-                "hand_over", "snapshot"},
+                "add_replica", "remove_replica", "vacate", "abort", "hand_over", "snapshot"},
       .messages = {{"parcel", {}}, {"ask", {"group", "ticket"}}, {"told", {"group", "ticket"}}},
       .operations = {"put", "get", "delete", "append", "cas", "transact"},
       .witnesses = with_those_of_the_world(
-          {"shard_moved", "shard_split", "shards_merged", "tail_copied", "answer_moved",
-           "lock_moved", "transaction_moved", "mover_changed", "transaction_over_groups",
-           "transaction_aborted", "stray_lock_released", "session_ended", "snapshot_installed",
-           "quiet_group_renewed", "leadership_transferred", "client_retried"},
+          {"shard_moved",         "shard_split",         "shards_merged",
+           "tail_copied",         "answer_moved",        "lock_moved",
+           "transaction_moved",   "mover_changed",       "transaction_over_groups",
+           "transaction_aborted", "stray_lock_released", "session_ended",
+           "snapshot_installed",  "quiet_group_renewed", "leadership_transferred",
+           "client_retried",      "members_changed",     "replica_made",
+           "replica_dropped",     "listed_over_groups",  "followed_over_move",
+           "lease_ended"},
           true),
       .rules = rules(),
       .other_roles = {"coordinator"},
       .state = {{"groups_led"},
+                {"replicas"},
                 {"keys"},
+                {"bytes"},
                 {"locks"},
                 {"map_number"},
                 {"owner", StateField::Kind::table},

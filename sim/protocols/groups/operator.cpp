@@ -1,6 +1,7 @@
 #include "sim/protocols/groups/operator.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 #include "core/text/to_text.hpp"
@@ -8,10 +9,20 @@
 namespace lockstep::sim::sharded {
 
 Operator::Operator(Console<groups::Node>& console, const Scenario& scenario, const Plan& plan)
-    : console_(console), scenario_(scenario), plan_(plan), random_(scenario.seed) {}
+    : console_(console),
+      scenario_(scenario),
+      plan_(plan),
+      random_(scenario.seed),
+      visitors_(console, scenario, plan) {}
 
 void Operator::begin() {
-  if (next_ < plan_.changes.size()) ask_at(std::max(console_.now(), plan_.changes[next_].at));
+  visitors_.begin();
+  go_on();
+}
+
+void Operator::go_on() {
+  if (next_ < plan_.setup.changes.size())
+    ask_at(std::max(console_.now(), plan_.setup.changes[next_].at));
 }
 
 void Operator::ask_at(Instant when) {
@@ -19,15 +30,16 @@ void Operator::ask_at(Instant when) {
     if (attempt != attempts_) return;
     const std::uint32_t node = plan_.coordinators[attempt % plan_.coordinators.size()].value() - 1;
     const bool is_up = console_.machine(node) != nullptr;
-    if (is_up) console_.request(node, groups::ChangeMap{plan_.changes[next_].wish});
+    if (is_up) console_.request(node, groups::ChangeMap{plan_.setup.changes[next_].wish});
     ask_at(console_.now() + (is_up ? plan_.node.patience() : plan_.node.raft.heartbeat));
   });
 }
 
 void Operator::hears(std::uint32_t /*node*/, const groups::Reply& reply) {
+  visitors_.hears(reply);
   const auto* const told = std::get_if<groups::MapChanged>(&reply);
-  if (told == nullptr || next_ == plan_.changes.size()) return;
-  const PlannedChange& change = plan_.changes[next_];
+  if (told == nullptr || next_ == plan_.setup.changes.size()) return;
+  const PlannedChange& change = plan_.setup.changes[next_];
   if (told->asked.wish != change.wish || console_.now() < change.at) return;
   if (told->refusal == groups::NoChange::moving)
     return ask_at(console_.now() + plan_.node.raft.heartbeat);
@@ -36,19 +48,39 @@ void Operator::hears(std::uint32_t /*node*/, const groups::Reply& reply) {
                                   std::string(name_of(*told->refusal)));
   ++next_;
   ++attempts_;
-  begin();
+  go_on();
 }
 
 bool Operator::takes(std::uint32_t node, std::string_view verb) {
   if (verb == "hand_over" || verb == "snapshot") return false;
+  if (verb == "abort") {
+    abort_all(node);
+    return true;
+  }
   const groups::ShardMap* const map = newest_map();
-  console_.request(node, groups::ChangeMap{draw(verb, map != nullptr ? *map : plan_.map)});
+  console_.request(node, groups::ChangeMap{draw_wish(verb, map != nullptr ? *map : plan_.map,
+                                                     scenario_, plan_, random_)});
   return true;
+}
+
+// As the late word of a leader that has given them up, which faults bring about very rarely.
+void Operator::abort_all(std::uint32_t asked) {
+  std::set<groups::TransactionId> open;
+  for (const NodeId member : plan_.node.nodes) {
+    const groups::Node* const node = console_.machine(member.value() - 1);
+    if (node == nullptr) continue;
+    for (const GroupId group : node->groups()) {
+      for (const auto& one :
+           node->replica(group)->state().shards().tables().belongings.transactions)
+        open.insert(one.first);
+    }
+  }
+  for (const groups::TransactionId& id : open) console_.request(asked, groups::Abort{id});
 }
 
 const groups::ShardMap* Operator::newest_map() const {
   const groups::ShardMap* newest = nullptr;
-  for (const NodeId member : plan_.node.map_members) {
+  for (const NodeId member : plan_.node.nodes) {
     const groups::Node* const node = console_.machine(member.value() - 1);
     const groups::Replica* const replica =
         node != nullptr ? node->replica(groups::map_group) : nullptr;
@@ -59,11 +91,12 @@ const groups::ShardMap* Operator::newest_map() const {
   return newest;
 }
 
-groups::Wish Operator::draw(std::string_view verb, const groups::ShardMap& map) {
+groups::Wish draw_wish(std::string_view verb, const groups::ShardMap& map, const Scenario& scenario,
+                       const Plan& plan, Random& random) {
   const auto count = static_cast<std::uint32_t>(map.groups.size() - 1);
-  const GroupId group(1 + static_cast<std::uint32_t>(random_.below(count)));
-  std::string key = "k" + std::to_string(1 + random_.below(std::max(scenario_.workload.keys, 1U)));
-  if (random_.below(2) == 0) key += "/";  // before its lists
+  const GroupId group(1 + static_cast<std::uint32_t>(random.below(count)));
+  std::string key = "k" + std::to_string(1 + random.below(std::max(scenario.workload.keys, 1U)));
+  if (random.below(2) == 0) key += "/";  // before its lists
   if (verb == "move_shard") {
     const bool stays = map.shards.find(map.shard_of(key).from)->group == group;
     return groups::MoveShard{key, stays ? GroupId(1 + group.value() % count) : group};
@@ -72,6 +105,13 @@ groups::Wish Operator::draw(std::string_view verb, const groups::ShardMap& map) 
   if (verb == "merge_shards") return groups::MergeShards{map.shard_of(key).from};
   if (verb == "join_group") return groups::JoinGroup{group};
   if (verb == "leave_group") return groups::LeaveGroup{group};
+  const std::vector<NodeId>& nodes = plan.node.nodes;
+  const GroupId any(static_cast<std::uint32_t>(random.below(count + 1)));
+  const std::vector<NodeId>& members = map.groups.find(any)->members;
+  if (verb == "add_replica") return groups::AddReplica{any, nodes[random.below(nodes.size())]};
+  if (verb == "remove_replica")
+    return groups::RemoveReplica{any, members[random.below(members.size())]};
+  if (verb == "vacate") return groups::Vacate{members[random.below(members.size())], nodes};
   return groups::Balance{};
 }
 

@@ -9,9 +9,14 @@
 
 #include "core/groups/node.hpp"
 #include "sim/protocols/groups/plan.hpp"
+#include "sim/protocols/groups/visitors.hpp"
 #include "sim/world/console.hpp"
 
 namespace lockstep::sim::sharded {
+
+// What a verb asks for.
+[[nodiscard]] groups::Wish draw_wish(std::string_view verb, const groups::ShardMap& map,
+                                     const Scenario& scenario, const Plan& plan, Random& random);
 
 class Operator {
  public:
@@ -22,15 +27,17 @@ class Operator {
   void hears(std::uint32_t node, const groups::Reply& reply);
 
  private:
+  void go_on();
+  void abort_all(std::uint32_t asked);
   void ask_at(Instant when);
   [[nodiscard]] const groups::ShardMap* newest_map() const;
-  [[nodiscard]] groups::Wish draw(std::string_view verb, const groups::ShardMap& map);
 
   Console<groups::Node>& console_;
   const Scenario& scenario_;
   const Plan& plan_;
   Random random_;
-  std::size_t next_ = 0;        // of plan_.changes
+  Visitors visitors_;
+  std::size_t next_ = 0;        // of the changes
   std::uint64_t attempts_ = 0;  // so far; a later one makes those void that are planned
 };
 

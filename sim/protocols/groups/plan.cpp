@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string>
 
+#include "core/groups/founding.hpp"
 #include "core/kv/actions.hpp"
 #include "sim/protocols/raft/format.hpp"
 #include "sim/scenario/parse_parts.hpp"
@@ -24,29 +25,6 @@ raft::Config read_raft(Reader& config) {
   return read_raft_config(raft).raft;
 }
 
-// Deals nodes to groups in turn, and the seats to those that have fewest.
-class Dealer {
- public:
-  Dealer(std::uint32_t servers, std::uint32_t replicas) : seats_(servers), replicas_(replicas) {}
-
-  std::vector<NodeId> deal() {
-    std::vector<NodeId> members;
-    for (std::uint32_t i = 0; i < replicas_; ++i)
-      members.emplace_back(static_cast<std::uint32_t>(next_++ % seats_.size()) + 1);
-    const auto seat = std::min_element(members.begin(), members.end(), [this](NodeId a, NodeId b) {
-      return seats_[a.value() - 1] < seats_[b.value() - 1];
-    });
-    ++seats_[seat->value() - 1];
-    std::rotate(members.begin(), seat, members.end());
-    return members;
-  }
-
- private:
-  std::vector<std::uint32_t> seats_;
-  std::uint32_t replicas_;
-  std::uint64_t next_ = 0;
-};
-
 std::vector<NodeId> read_members(const Value& list, std::uint32_t nodes, std::uint32_t servers) {
   std::vector<NodeId> members;
   for (const Value& item : list.items()) {
@@ -63,31 +41,30 @@ std::vector<NodeId> read_members(const Value& list, std::uint32_t nodes, std::ui
 
 void read_groups(Reader& config, std::uint32_t nodes, std::uint32_t servers,
                  groups::ShardMap& map) {
-  Dealer dealer(servers, static_cast<std::uint32_t>(
-                             config.integer("replicas", std::min(3U, servers), 1, servers)));
+  const std::uint64_t replicas = config.integer("replicas", std::min(3U, servers), 1, servers);
+  const auto members_in = [&](const std::optional<Value>& list) {
+    return list ? read_members(*list, nodes, servers) : std::vector<NodeId>();
+  };
   const auto add = [&](groups::Group group) {
     map.groups[GroupId(static_cast<std::uint32_t>(map.groups.size() + 1))] = std::move(group);
   };
   const auto given = config.take("groups");
   if (!given || !given->json().is_object()) {
     const std::uint64_t count = given ? given->integer(1, most_groups) : 2;
-    for (std::uint64_t i = 1; i <= count; ++i) add({fmt::format("g{}", i), dealer.deal()});
+    for (std::uint64_t i = 1; i <= count; ++i) add({fmt::format("g{}", i), {}});
   } else {
     for (const auto& [label, value] : given->members()) {
       if (label == "map") value.fail_at_key("is the group that holds the map; choose another name");
       Reader group = value.object();
-      const auto members = group.take("members");
-      add({label, members ? read_members(*members, nodes, servers) : dealer.deal(),
-           group.boolean("joined", true)});
+      add({label, members_in(group.take("members")), group.boolean("joined", true)});
       group.finish();
     }
     const auto is_joined = [](const auto& one) { return one.second.joined; };
     if (std::none_of(map.groups.begin(), map.groups.end(), is_joined))
       given->fail("no group is joined, so none could hold a key; join one");
   }
-  const auto members = config.take("map_members");
-  map.groups[groups::map_group] = {
-      "map", members ? read_members(*members, nodes, servers) : dealer.deal(), false};
+  map.groups[groups::map_group] = {"map", members_in(config.take("map_members")), false};
+  groups::deal(map, roster_of(servers).nodes(), replicas);
 }
 
 GroupId read_group(const Value& value, const groups::ShardMap* map) {
@@ -142,7 +119,16 @@ std::string read_boundary(const Value& value) {
   return key;
 }
 
-groups::Wish read_wish(Reader& line, const groups::ShardMap* map) {
+// Here the map group may be named as well.
+template <class Wish>
+Wish read_replica(const Value& node, Reader& line, const groups::ShardMap* map,
+                  std::uint32_t nodes) {
+  const Value group = line.need("of");
+  return {group.string() == "map" ? groups::map_group : read_group(group, map),
+          read_node(node, nodes)};
+}
+
+groups::Wish read_wish(Reader& line, const groups::ShardMap* map, std::uint32_t nodes) {
   std::vector<groups::Wish> said;
   if (const auto key = line.take("move"))
     said.emplace_back(groups::MoveShard{key->string(), read_group(line.need("to"), map)});
@@ -155,8 +141,14 @@ groups::Wish read_wish(Reader& line, const groups::ShardMap* map) {
   if (const auto group = line.take("leave"))
     said.emplace_back(groups::LeaveGroup{read_group(*group, map)});
   if (line.boolean("balance", false)) said.emplace_back(groups::Balance{});
+  if (const auto node = line.take("add_replica"))
+    said.emplace_back(read_replica<groups::AddReplica>(*node, line, map, nodes));
+  if (const auto node = line.take("remove_replica"))
+    said.emplace_back(read_replica<groups::RemoveReplica>(*node, line, map, nodes));
   line.finish();
-  if (said.size() != 1) line.fail("wants one of move, split, merge, join, leave and balance");
+  if (said.size() != 1)
+    line.fail(
+        "wants one of move, split, merge, join, leave, balance, add_replica and remove_replica");
   return said.front();
 }
 
@@ -175,6 +167,7 @@ Plan read_plan(Reader& config, std::uint32_t nodes) {
   node.piece_bytes = config.size("piece_bytes", node.piece_bytes);
   if (node.piece_bytes == 0 || node.piece_bytes > kv::page_bytes)
     config.fail("piece_bytes", "must be from 1 B to 4 MiB");
+  node.move_bytes_per_s = config.size("move_bytes_per_s", 0);
   node.spreads_leaders = config.boolean("spread_leaders", true);
   node.limits.sessions =
       static_cast<std::uint32_t>(config.integer("max_sessions", node.limits.sessions, 1, 1U << 20));
@@ -184,24 +177,30 @@ Plan read_plan(Reader& config, std::uint32_t nodes) {
     plan.coordinators.emplace_back(n);
   read_groups(config, nodes, nodes - alone, plan.map);
   node.map_members = plan.map.groups[groups::map_group].members;
+  node.nodes = roster_of(nodes - alone).nodes();
+  node.watch_bytes = config.size("watch_bytes", node.watch_bytes);
+  plan.map.split_bytes = config.size("split_bytes", 0);
   read_shards(config, plan);
   config.finish();
   return plan;
 }
 
-std::vector<PlannedChange> read_changes(Reader& setup, const groups::ShardMap* map) {
-  std::vector<PlannedChange> changes;
+Setup read_setup(Reader& setup, const groups::ShardMap* map, std::uint32_t nodes) {
+  Setup read{{},
+             static_cast<std::uint32_t>(setup.integer("watchers", 0, 0, 100)),
+             setup.boolean("leases", false)};
+  std::vector<PlannedChange>& changes = read.changes;
   if (const auto list = setup.take("changes")) {
     for (const Value& item : list->items()) {
       Reader line = item.object();
       const Instant at = Instant() + line.need("at").duration();
       if (!changes.empty() && at < changes.back().at)
         line.fail("at", "is before the change above it; they are made in their order");
-      changes.push_back({at, read_wish(line, map)});
+      changes.push_back({at, read_wish(line, map, nodes)});
     }
   }
   setup.finish();
-  return changes;
+  return read;
 }
 
 Plan plan_of(const Scenario& scenario) {
@@ -209,7 +208,7 @@ Plan plan_of(const Scenario& scenario) {
   if (plan.even_shards > 0) divide_keys(plan, std::max(scenario.workload.keys, 1U));
   const Document document = Document::from_text(scenario.file, scenario.setup);
   Reader setup(document);
-  plan.changes = read_changes(setup, &plan.map);
+  plan.setup = read_setup(setup, &plan.map, scenario.nodes);
   return plan;
 }
 

@@ -1,4 +1,5 @@
-// Plan: what `config` and `setup` of a scenario with many groups say. docs/groups.md has the keys.
+// Plan: what `config` and `setup` of a scenario with many groups say. docs/groups_simulated.md has
+// the keys.
 #pragma once
 
 #include <cstdint>
@@ -17,19 +18,25 @@ struct PlannedChange {
   groups::Wish wish;
 };
 
+struct Setup {
+  std::vector<PlannedChange> changes;
+  std::uint32_t watchers = 0;  // visitors.hpp
+  bool leases = false;
+};
+
 struct Plan {
   groups::Config node;
   groups::ShardMap map;              // the first one, without its numbers
   std::uint32_t even_shards = 0;     // > 0: the map lacks them; so many divide the workload's keys
   std::vector<NodeId> coordinators;  // whom clients ask
-  std::vector<PlannedChange> changes;
+  Setup setup;
 };
 
 // These refuse what is wrong, with its place. Without a map, names of groups are not looked up.
 [[nodiscard]] Plan read_plan(Reader& config, std::uint32_t nodes);
-[[nodiscard]] std::vector<PlannedChange> read_changes(Reader& setup, const groups::ShardMap* map);
+[[nodiscard]] Setup read_setup(Reader& setup, const groups::ShardMap* map, std::uint32_t nodes);
 
-// With its shards and changes.
+// With its shards and its setup.
 [[nodiscard]] Plan plan_of(const Scenario& scenario);
 [[nodiscard]] std::vector<NodeId> coordinators_of(const Scenario& scenario);
 

@@ -16,20 +16,11 @@
 namespace lockstep::sim {
 namespace {
 
-// "owner.KEY" and "shares.GROUP", by the map of a member of the map group.
-std::string map_field(const groups::Node& node, const std::string& name) {
-  const groups::Replica* const replica = node.replica(groups::map_group);
-  if (replica == nullptr || replica->state().seat() == nobody) return "none";
-  const groups::ShardMap& map = replica->state().map();
-  if (name == "map_number") return to_text(map.number);
-  const std::string word = name.substr(name.find('.') + 1);
-  const auto label_of = [&](const groups::Owner& owner) {
-    return map.groups.find(owner.group)->label;
-  };
-  if (name.starts_with("owner.")) return label_of(*map.shards.find(map.shard_of(word).from));
-  return std::to_string(std::count_if(map.shards.begin(), map.shards.end(), [&](const auto& one) {
-    return label_of(one.second) == word;
-  }));
+std::size_t snapshot_bytes_of(groups::State state) {
+  std::size_t bytes = 0;
+  state.begin_scan();
+  while (const std::size_t part = state.next_part(kv::page_bytes).size()) bytes += part;
+  return bytes;
 }
 
 struct SimulatedGroups {
@@ -42,9 +33,22 @@ struct SimulatedGroups {
   static constexpr bool has_registers = false;  // not only: the watch judges them with the rest
 
   static Config config(const Scenario& scenario) { return sharded::plan_of(scenario); }
-  static Machine make(NodeId node, const Scenario& scenario, const Config& plan,
+  static Machine make(NodeId node, const Scenario& /*scenario*/, const Config& plan,
                       std::uint64_t seed) {
-    return {raft_member(node, 0, scenario.nodes), plan.node, seed};
+    groups::Config own = plan.node;
+    own.holds_groups = groups::is_among(own.nodes, node);
+    return {node, std::move(own), seed};
+  }
+  // The machine sorts out what is in a parcel.
+  static constexpr bool hears_full_disk = true;
+  static bool needs_room(const groups::Message& message) {
+    const auto* const parcel = std::get_if<groups::Parcel>(&message);
+    return parcel != nullptr &&
+           std::all_of(parcel->messages.begin(), parcel->messages.end(),
+                       [](const auto& one) { return groups::needs_room(one.message); });
+  }
+  static std::optional<groups::Reply> busy(const groups::Request& /*asked*/) {
+    return std::nullopt;
   }
   static std::vector<std::vector<groups::Record>> initial_records(const Scenario& scenario) {
     return groups::founding_records(config(scenario).map,
@@ -61,12 +65,19 @@ struct SimulatedGroups {
   }
   static std::string field(const Machine& node, const std::string& name) {
     if (name == "groups_led") return std::to_string(node.groups_led());
-    if (name != "keys" && name != "locks") return map_field(node, name);
+    if (name == "replicas") return std::to_string(node.groups().size());
+    if (name != "keys" && name != "locks" && name != "bytes") {
+      const groups::Replica* const own = node.replica(groups::map_group);
+      return own == nullptr || own->state().seat() == nobody
+                 ? "none"
+                 : sharded::field_of(own->state().map(), name);
+    }
     std::size_t count = 0;
     for (const groups::GroupId group : node.groups()) {
       const groups::Shards& shards = node.replica(group)->state().shards();
-      count +=
-          name == "keys" ? shards.store().data().size() : shards.tables().belongings.locks.size();
+      if (name == "bytes") count += snapshot_bytes_of(node.replica(group)->state());
+      if (name == "keys") count += shards.store().data().size();
+      if (name == "locks") count += shards.tables().belongings.locks.size();
     }
     return std::to_string(count);
   }

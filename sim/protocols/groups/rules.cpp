@@ -44,7 +44,7 @@ groups::Belongings belongings_in(const groups::Belongings& all, const KeyRange& 
 bool forgets(const groups::Sessions& before, const groups::Sessions& after) {
   if (after.ended < before.ended) return true;
   return std::any_of(before.open.begin(), before.open.end(), [&](const auto& one) {
-    if (one.first <= after.ended) return false;
+    if (one.first.id <= after.ended) return false;
     const groups::Session* const kept = after.open.find(one.first);
     if (kept == nullptr || kept->acknowledged_below < one.second.acknowledged_below) return true;
     return std::any_of(one.second.answers.begin(), one.second.answers.end(), [&](const auto& told) {
@@ -64,6 +64,13 @@ void Rules::applied(Instant now, const GroupView& group, const groups::Call& cal
   const auto* const install = std::get_if<groups::Install>(&call);
   if (install != nullptr && install->piece.from.copied > 0 && !install->piece.rows.empty())
     findings_.witnesses.insert("tail_copied");
+  // Nor does that of the pieces which a new owner has.
+  for (const auto& [move, arrival] : group.tables.arrivals) {
+    if (std::exchange(pieces_[move], arrival.cursor.pieces) > arrival.cursor.pieces)
+      findings_.broke(
+          "number falls",
+          fmt::format("move {} goes back to piece {}", move.value(), arrival.cursor.pieces), now);
+  }
   if (const auto* prepare = std::get_if<groups::Prepare>(&call)) {
     for (const std::string& key : prepare->keys) follow_lock(now, group, key);
   } else if (const auto* commit = std::get_if<groups::Commit>(&call)) {
@@ -176,6 +183,14 @@ void Rules::mapped(Instant now, const groups::ShardMap& map) {
     tell(fmt::format("{} begin to move from {} to {}", text_of(one.move.range),
                      map.groups.find(one.move.from)->label, map.groups.find(one.move.to)->label));
   }
+  for (const auto& [id, group] : map.groups) {
+    if (group.changed != groups::MapNumber{}) {
+      changing_.emplace(id, now);
+    } else if (changing_.erase(id) > 0) {
+      findings_.witnesses.insert("members_changed");
+      tell(fmt::format("{} has the members {}", group.label, to_text(group.members)));
+    }
+  }
   map_ = map;
 }
 
@@ -240,6 +255,12 @@ void Rules::overdue(Instant now, Instant since) {
       findings_.broke("move never ends",
                       fmt::format("move {} is under way since {}", move.value(), to_text(begun)),
                       now);
+  }
+  for (const auto& [group, begun] : changing_) {
+    if (begun < since)
+      findings_.broke(
+          "change never ends",
+          fmt::format("group {} changes its members since {}", group.value(), to_text(begun)), now);
   }
   for (const auto& [key, held] : locks_) {
     if (held.since < since)

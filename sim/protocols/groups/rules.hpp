@@ -33,7 +33,7 @@ class Rules {
   // The call was applied, and left the group so.
   void applied(Instant now, const GroupView& group, const groups::Call& call);
   void mapped(Instant now, const groups::ShardMap& map);
-  // Rules: move never ends, lock never ends. Of what was begun before `since`.
+  // Rules: move never ends, change never ends, lock never ends. Of what was begun before `since`.
   void overdue(Instant now, Instant since);
 
   [[nodiscard]] store::Findings& findings() { return findings_; }
@@ -65,8 +65,10 @@ class Rules {
   std::map<GroupId, groups::Intervals<groups::Holding>> holdings_;
   groups::Intervals<GroupId> servers_;  // the map group: nobody
   std::map<groups::MapNumber, Frozen> frozen_;
+  std::map<groups::MapNumber, std::uint64_t> pieces_;  // installed
   groups::ShardMap map_;
   std::map<groups::MapNumber, Instant> moving_;  // since
+  std::map<GroupId, Instant> changing_;          // likewise, its members
   std::map<std::string, Held> locks_;
   std::map<groups::TransactionId, bool> open_;      // whether it is decided
   std::map<std::string, groups::Intent> promised_;  // by a decision, and not carried out

@@ -49,7 +49,7 @@ struct Shown {
 
 TEST_CASE_FIXTURE(Shown, "a move breaks a rule when it loses, doubles or leaves anything") {
   lock();
-  groups::Session& session = tables[1].belongings.sessions.open[kv::SessionId(1)];
+  groups::Session& session = tables[1].belongings.sessions.open[{kv::SessionId(1)}];
   session = {kv::Serial(2), {}};
   session.answers[kv::Serial(2)] = {"d", {}};
   enter(1, Stage::frozen, 2);
@@ -61,8 +61,8 @@ TEST_CASE_FIXTURE(Shown, "a move breaks a rule when it loses, doubles or leaves 
   SUBCASE("a value") { data[2]["d"] = "0"; }
   SUBCASE("a lock") { copy.locks.clear(); }
   SUBCASE("a transaction") { copy.transactions.clear(); }
-  SUBCASE("an answer") { copy.sessions.open[kv::SessionId(1)].answers.clear(); }
-  SUBCASE("an acknowledgement") { copy.sessions.open[kv::SessionId(1)].acknowledged_below = {}; }
+  SUBCASE("an answer") { copy.sessions.open[{kv::SessionId(1)}].answers.clear(); }
+  SUBCASE("an acknowledgement") { copy.sessions.open[{kv::SessionId(1)}].acknowledged_below = {}; }
   SUBCASE("the old owner goes on") {
     enter(1, Stage::leaving, 2);
     expected = "two groups serve, lost in transit";
@@ -70,6 +70,13 @@ TEST_CASE_FIXTURE(Shown, "a move breaks a rule when it loses, doubles or leaves 
   SUBCASE("the old copy stays") {
     enter(1, Stage::absent, 2);
     expected = "stray key";
+  }
+  SUBCASE("a piece is installed again") {
+    for (const std::uint64_t pieces : {2U, 1U}) {
+      tables[2].arrivals[groups::MapNumber(2)].cursor.pieces = pieces;
+      show(2, groups::Touch{});
+    }
+    expected = "number falls";
   }
   SUBCASE("an older move is taken up") {
     enter(2, Stage::arriving, 3);
@@ -107,12 +114,12 @@ TEST_CASE_FIXTURE(Shown, "a transaction is torn unless it is locked, decided, wr
 TEST_CASE_FIXTURE(Shown, "moves and locks are overdue by their age") {
   lock();
   groups::ShardMap map{groups::MapNumber(2), {}, {}, {{{groups::MapNumber(2), {}, {}, {}}}}};
-  map.groups[groups::map_group];
+  map.groups[groups::map_group].changed = map.number;
   rules.mapped({}, map);
   rules.overdue(store::at_ms(5), {});
   CHECK(broken().empty());
   rules.overdue(store::at_ms(5), store::at_ms(1));
-  CHECK(broken() == "move never ends, lock never ends");
+  CHECK(broken() == "move never ends, change never ends, lock never ends");
 }
 
 }  // namespace

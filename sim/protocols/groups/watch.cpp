@@ -8,12 +8,15 @@
 
 #include "core/groups/founding.hpp"
 #include "core/wire/codec.hpp"
-#include "sim/protocols/raft/format.hpp"
+#include "sim/protocols/groups/visitors.hpp"
 #include "sim/protocols/store/check/list_append.hpp"
 #include "sim/world/verdict.hpp"
 
 namespace lockstep::sim::sharded {
 namespace {
+
+// Even, and far above the nodes' own.
+constexpr FolderId no_replica{std::uint64_t{1} << 62};
 
 bool are_equal(const groups::State& a, const groups::State& b) {
   const kv::Store& one = a.shards().store();
@@ -27,7 +30,10 @@ bool are_equal(const groups::State& a, const groups::State& b) {
 }  // namespace
 
 Watch::Watch(const Scenario& scenario, const Plan& plan)
-    : scenario_(scenario), waiting_(scenario.nodes), durable_(scenario.nodes) {
+    : scenario_(scenario),
+      has_visitors_(plan.setup.watchers > 0 || plan.setup.leases),
+      waiting_(scenario.nodes),
+      durable_(scenario.nodes) {
   for (const auto& one : plan.map.groups)
     twins_.push_back({RaftRules(scenario.nodes), groups::State(one.first, plan.node.limits)});
 }
@@ -35,10 +41,15 @@ Watch::Watch(const Scenario& scenario, const Plan& plan)
 void Watch::started(Instant now, NodeId node, const std::vector<groups::Record>& durable) {
   waiting_[node.value() - 1].clear();
   durable_[node.value() - 1] = {};
-  for (const auto& [group, records] : groups::by_group(durable)) {
-    Twin& twin = twins_[group.value()];
-    twin.rules.started(now, node, records, raft_member(node, 0, scenario_.nodes).folder);
-    twin.members[node] = {};
+  const auto kept = groups::by_group(durable);
+  for (std::uint32_t id = 0; id < twins_.size(); ++id) {
+    Twin& twin = twins_[id];
+    if (const groups::Kept* const own = kept.find(GroupId(id))) {
+      twin.rules.started(now, node, own->records, own->folder);
+      twin.members[node] = {own->folder};
+    } else if (twin.members.erase(node)) {
+      twin.rules.started(now, node, {}, no_replica);
+    }
   }
   changed_ = true;
 }
@@ -50,23 +61,30 @@ void Watch::crashed(Instant /*now*/, NodeId /*node*/, const groups::Node& /*mach
 FlatMap<GroupId, Watch::Deeds> Watch::sort_out(NodeId node, const Event<groups::Alphabet>& event,
                                                const groups::Node::Out& effects) {
   FlatMap<GroupId, Deeds> deeds;
-  std::deque<GroupId>& waiting = waiting_[node.value() - 1];
+  auto& waiting = waiting_[node.value() - 1];
   if (const auto* down = std::get_if<Persisted>(&event)) {
     for (RecordSeq& durable = durable_[node.value() - 1]; durable < down->upto; ++durable) {
-      Twin& twin = twins_[waiting.front().value()];
-      twin.rules.told_durable(node, ++twin.members[node].durable);
-      deeds[waiting.front()];
+      const auto [group, folder] = waiting.front();
       waiting.pop_front();
+      if (folder == FolderId{}) continue;
+      Twin& twin = twins_[group.value()];
+      twin.rules.told_durable(node, ++twin.members[node].durable);
+      deeds[group];
     }
   }
   for (const auto& effect : effects) {
     if (const auto* persist = std::get_if<Persist<groups::Record>>(&effect)) {
       for (const groups::Record& one : persist->records) {
-        waiting.push_back(one.group);
+        waiting.emplace_back(one.group, one.folder);
+        if (one.folder == FolderId{}) rules_.findings().witnesses.insert("replica_dropped");
         deeds[one.group].persisted.push_back(one.record);
       }
     } else if (const auto* notify = std::get_if<Notify<groups::Notice>>(&effect)) {
-      deeds[notify->notice.group];
+      Deeds& done = deeds[notify->notice.group];
+      if (const auto* committed = std::get_if<raft::Committed>(&notify->notice.notice))
+        done.committed = committed->index;
+      if (std::holds_alternative<raft::ConfigurationChanged>(notify->notice.notice))
+        done.before_change = done.committed;
       look_at(notify->notice);
     } else if (const auto* send = std::get_if<Send<groups::Message>>(&effect)) {
       const auto* const parcel = std::get_if<groups::Parcel>(&send->message);
@@ -85,8 +103,27 @@ void Watch::stepped(Instant now, NodeId node, const groups::Node& machine,
   if (std::holds_alternative<Started<groups::Record>>(event)) {
     for (const GroupId group : machine.groups()) deeds[group];
   }
-  for (const auto& [group, done] : deeds) look_at(now, node, group, *machine.replica(group), done);
+  for (const auto& [group, done] : deeds) {
+    if (const auto* const replica = machine.replica(group))
+      look_at(now, node, group, *replica, done);
+  }
+  if (has_visitors_) follow_visitors(now, event, effects);
   take_findings();
+}
+
+void Watch::follow_visitors(Instant now, const Event<groups::Alphabet>& event,
+                            const groups::Node::Out& effects) {
+  if (const auto* requested = std::get_if<Requested<groups::Request>>(&event)) {
+    const auto* const asked = std::get_if<kv::ClientRequest>(&requested->request);
+    if (asked != nullptr && asked->serial > visitors_serials)
+      ledger_.asked(asked->serial, std::get<kv::Authorized>(asked->operation).action);
+  }
+  for (const auto& effect : effects) {
+    const auto* const answer = std::get_if<Answer<groups::Reply>>(&effect);
+    const auto* const reply = answer != nullptr ? std::get_if<kv::Reply>(&answer->reply) : nullptr;
+    const auto* const done = reply != nullptr ? std::get_if<kv::Completed>(reply) : nullptr;
+    if (done != nullptr && done->serial > visitors_serials) ledger_.answered(now, *done);
+  }
 }
 
 void Watch::look_at(const groups::Notice& notice) {
@@ -106,10 +143,21 @@ void Watch::look_at(Instant now, NodeId node, GroupId group, const groups::Repli
                     const Deeds& deeds) {
   const raft::Raft& raft = replica.raft();
   Twin& twin = twins_[group.value()];
-  twin.rules.stepped(now, node,
-                     {raft.term(), raft.vote(), raft.role(), raft.commit(), raft.log().last_index(),
-                      raft.log().last_term()},
-                     deeds.persisted);
+  if (twin.members[node].folder != raft.folder()) {
+    twin.rules.started(now, node, {}, raft.folder());
+    twin.members[node] = {raft.folder()};
+    rules_.findings().witnesses.insert("replica_made");
+  }
+  // A node's step may be several of Raft: what is committed behind a change is judged by the new
+  // members.
+  const raft::LogIndex before = std::exchange(twin.members[node].commit, raft.commit());
+  RaftView view{
+      raft.term(),           raft.vote(), raft.role(), raft.commit(), raft.log().last_index(),
+      raft.log().last_term()};
+  if (deeds.before_change && replica.leads()) view.commit = std::max(before, *deeds.before_change);
+  twin.rules.stepped(now, node, view, deeds.persisted);
+  view.commit = raft.commit();
+  twin.rules.stepped(now, node, view, {});
   twin.rules.goes_by(now, node, raft.configured_at());
   for (const auto& [to, message] : deeds.sent) twin.rules.sent(now, node, to, *message);
   if (twin.rules.found()) report(group, twin.rules.take());
@@ -142,6 +190,7 @@ void Watch::catch_up(Instant now, GroupId group, const raft::Raft& raft) {
       rules_.mapped(now, twin.state.map());
     else
       rules_.applied(now, {group, shards.tables(), shards.store().data()}, *call);
+    if (has_visitors_ && group != groups::map_group) ledger_.applied(now, group, shards, *call);
     if (std::holds_alternative<groups::Touch>(*call))
       rules_.findings().witnesses.insert("quiet_group_renewed");
   }
@@ -206,6 +255,7 @@ void Watch::judge_clients(Instant now, Instant calm_since,
                           Outcome& outcome) {
   const auto& bound = scenario_.expect.recovers_within;
   if (bound && now - calm_since >= *bound) rules_.overdue(now, now - *bound);
+  ledger_.judge();
   std::vector<const store::Call*> on_lists;
   for (const store::Call& call : journal_.calls()) on_lists.push_back(&call);
   store::check_list_appends(on_lists, rules_.findings());

@@ -12,6 +12,7 @@
 
 #include "core/groups/node.hpp"
 #include "sim/protocols/groups/client.hpp"
+#include "sim/protocols/groups/ledger.hpp"
 #include "sim/protocols/groups/plan.hpp"
 #include "sim/protocols/groups/rules.hpp"
 #include "sim/protocols/raft/rules.hpp"
@@ -25,6 +26,8 @@ namespace lockstep::sim::sharded {
 class Watch : public PlainWatch {
  public:
   Watch(const Scenario& scenario, const Plan& plan);
+  Watch(const Watch&) = delete;
+  Watch& operator=(const Watch&) = delete;
 
   void started(Instant now, NodeId node, const std::vector<groups::Record>& durable);
   void stepped(Instant now, NodeId node, const groups::Node& machine,
@@ -43,9 +46,11 @@ class Watch : public PlainWatch {
 
  private:
   struct Seen {
-    RecordSeq durable;
-    raft::LogIndex snapshot;
-    raft::Term committed_in;
+    FolderId folder;
+    RecordSeq durable = {};
+    raft::LogIndex snapshot = {};
+    raft::Term committed_in = {};
+    raft::LogIndex commit = {};
     bool is_unchecked = false;  // since it read a snapshot
   };
   struct Twin {
@@ -58,10 +63,14 @@ class Watch : public PlainWatch {
   struct Deeds {
     std::vector<raft::Record> persisted;
     std::vector<std::pair<NodeId, const raft::Message*>> sent;
+    raft::LogIndex committed;                     // as its notices have told so far
+    std::optional<raft::LogIndex> before_change;  // and had, when its members changed
   };
 
   [[nodiscard]] FlatMap<GroupId, Deeds> sort_out(NodeId node, const Event<groups::Alphabet>& event,
                                                  const groups::Node::Out& effects);
+  void follow_visitors(Instant now, const Event<groups::Alphabet>& event,
+                       const groups::Node::Out& effects);
   void look_at(const groups::Notice& notice);
   void look_at(Instant now, NodeId node, GroupId group, const groups::Replica& replica,
                const Deeds& deeds);
@@ -71,11 +80,13 @@ class Watch : public PlainWatch {
   void take_findings();
 
   const Scenario& scenario_;
+  bool has_visitors_;
   std::vector<Twin> twins_;  // by the group's id
-  std::vector<std::deque<GroupId>>
-      waiting_;                     // of each node: whose the records are that are not down
+  // Of each node: whose the records are that are not down.
+  std::vector<std::deque<std::pair<GroupId, FolderId>>> waiting_;
   std::vector<RecordSeq> durable_;  // of each node
   Rules rules_;
+  Ledger ledger_{rules_.findings()};
   std::size_t reported_ = 0;  // of its violations
   store::Journal journal_;
   std::uint64_t parcels_ = 0;

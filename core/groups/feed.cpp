@@ -1,0 +1,108 @@
+#include "core/groups/feed.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace lockstep::groups {
+namespace {
+
+auto first_above(auto& changes, kv::Revision revision) {
+  return std::partition_point(changes.begin(), changes.end(), [revision](const kv::Change& one) {
+    return one.revision <= revision;
+  });
+}
+
+}  // namespace
+
+std::uint64_t size_of(const kv::Change& change) {
+  constexpr std::uint64_t around = 128;
+  return around + change.key.size() + change.value.size();
+}
+
+void shorten(kv::Followed& followed) {
+  std::uint64_t bytes = 0;
+  for (const kv::Change& change : followed.changes) {
+    bytes += size_of(change);
+    if (bytes >= kv::page_bytes) followed.upto = std::min(followed.upto, change.revision);
+  }
+  followed.changes.erase(first_above(followed.changes, followed.upto), followed.changes.end());
+}
+
+void Feed::take_in(kv::Happened deletion) {
+  for (auto next = inlet_.after({}); next != inlet_.end(); ++next) {
+    const bool is_last = changes_.empty() || changes_.back().revision <= next->revision;
+    kv::Change& change =
+        *changes_.insert(is_last ? changes_.end() : first_above(changes_, next->revision), *next);
+    if (change.what == kv::Happened::erase) change.what = deletion;
+    bytes_ += size_of(change);
+  }
+  inlet_.begin_after({});
+  forget_oldest();
+}
+
+void Feed::forget_oldest() {
+  for (; bytes_ > limit_; changes_.pop_front()) {
+    const kv::Change& oldest = changes_.front();
+    bytes_ -= size_of(oldest);
+    if (horizons_.at(oldest.key) < oldest.revision)
+      horizons_.assign(horizons_.around(oldest.key), oldest.revision);
+  }
+}
+
+void Feed::begin_after(kv::Revision revision) {
+  changes_.clear();
+  bytes_ = 0;
+  horizons_.assign({}, revision);
+}
+
+kv::Revision Feed::horizon_of(const KeyRange& range) const {
+  kv::Revision highest;
+  horizons_.each(range, [&](const KeyRange& /*part*/, kv::Revision horizon) {
+    highest = std::max(highest, horizon);
+  });
+  return highest;
+}
+
+kv::Result Feed::follow(const KeyRange& range, kv::Revision after, kv::Revision upto) const {
+  if (after < horizon_of(range)) return kv::Refused{kv::Why::too_old};
+  kv::Followed followed{std::max(after, upto)};
+  std::uint64_t bytes = 0;
+  for (auto next = first_above(changes_, after);
+       next != changes_.end() && next->revision <= followed.upto; ++next) {
+    if (!range.has(next->key)) continue;
+    followed.changes.push_back(*next);
+    bytes += size_of(*next);
+    if (bytes >= kv::page_bytes) followed.upto = next->revision;
+  }
+  return followed;
+}
+
+History Feed::history_of(const KeyRange& range, std::uint64_t bytes) const {
+  History history{horizon_of(range), {}};
+  std::uint64_t size = 0;
+  for (auto next = changes_.rbegin(); next != changes_.rend() && next->revision > history.horizon;
+       ++next) {
+    if (!range.has(next->key)) continue;
+    size += size_of(*next);
+    if (size > bytes)
+      history.horizon = next->revision;
+    else
+      history.changes.push_back(*next);
+  }
+  std::reverse(history.changes.begin(), history.changes.end());
+  return history;
+}
+
+void Feed::inherit(const KeyRange& range, const History& history) {
+  std::erase_if(changes_, [&](const kv::Change& one) { return range.has(one.key); });
+  const auto added =
+      changes_.insert(changes_.end(), history.changes.begin(), history.changes.end());
+  std::inplace_merge(changes_.begin(), added, changes_.end(),
+                     [](const auto& a, const auto& b) { return a.revision < b.revision; });
+  bytes_ = 0;
+  for (const kv::Change& change : changes_) bytes_ += size_of(change);
+  horizons_.assign(range, history.horizon);
+  forget_oldest();
+}
+
+}  // namespace lockstep::groups

@@ -1,0 +1,137 @@
+// Shards: what a group says of its part of a range, and the keys of leases (scans.hpp).
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "core/groups/shards.hpp"
+
+namespace lockstep::groups {
+namespace {
+
+constexpr std::size_t any_number = std::numeric_limits<std::size_t>::max();
+
+}  // namespace
+
+// REQUIRES: its first key is served.
+KeyRange Shards::served_part(const KeyRange& range) const {
+  std::string to = tables_.holdings.around(range.from).to;
+  while (!range.ends_by(to) && serves(to)) to = tables_.holdings.around(to).to;
+  return {range.from, range.ends_by(to) ? range.to : to};
+}
+
+// Waiting until there is no lock in the whole part could take for ever.
+KeyRange Shards::unlocked_part(const KeyRange& range) const {
+  const auto lock = tables_.belongings.locks.lower_bound(range.from);
+  const bool ends_there = lock != tables_.belongings.locks.end() && range.has(lock->first);
+  return {range.from, ends_there ? lock->first : range.to};
+}
+
+Outcome Shards::scan(const Scan& asked, const Feed& feed) const {
+  if (auto refused = refusal(asked.range.from)) return *std::move(refused);
+  if (tables_.revision < asked.floor) return Pending{};
+  const KeyRange part = served_part(asked.range);
+  if (std::holds_alternative<AskRevision>(asked.question))
+    return Scanned{self_, part.to, tables_.revision, kv::Done{}};
+  const auto* const wish = std::get_if<kv::Follow>(&asked.question);
+  if (wish == nullptr) {
+    // Of a locked key neither the value nor the lease is known.
+    if (tables_.belongings.locks.contains(part.from)) return Later{Delay::locked};
+    const auto* const keys = std::get_if<kv::Range>(&asked.question);
+    return keys != nullptr ? list(unlocked_part(part), *keys)
+                           : list(unlocked_part(part), std::get<KeysOf>(asked.question));
+  }
+  // A lock's transaction may have any revision above its ticket.
+  kv::Revision closed = tables_.revision;
+  const auto& locks = tables_.belongings.locks;
+  for (auto lock = locks.lower_bound(part.from); lock != locks.end() && part.has(lock->first);
+       ++lock)
+    closed = std::min(closed, lock->second.ticket);
+  return Scanned{self_, part.to, tables_.revision, feed.follow(part, wish->after, closed)};
+}
+
+Outcome Shards::list(const KeyRange& part, const kv::Range& wish) const {
+  kv::Page page{tables_.revision};
+  const bool has_values = wish.detail == kv::Detail::values;
+  const kv::Data& data = store_.data();
+  auto next = data.lower_bound(part.from);
+  for (std::size_t bytes = 0; next != data.end() && part.has(next->first); ++next) {
+    const auto& [key, value] = *next;
+    if (wish.detail != kv::Detail::count) bytes += key.size() + (has_values ? value.size() : 0);
+    if (page.count > 0 && (page.count >= wish.limit || bytes > kv::page_bytes)) {
+      page.more_after = std::prev(next)->first;
+      break;
+    }
+    ++page.count;
+    if (wish.detail == kv::Detail::count) continue;
+    const kv::Stamp stamp = store_.stamps().of(key);
+    page.items.push_back({key, has_values ? value : std::string(), stamp.revision, stamp.lease});
+  }
+  if (page.count > page.items.size()) page.items.push_back({std::prev(next)->first, {}, {}, {}});
+  return Scanned{self_, part.to, tables_.revision, std::move(page)};
+}
+
+Outcome Shards::list(const KeyRange& part, KeysOf wish) const {
+  kv::Page page{tables_.revision};
+  for (std::string& key : store_.leases().keys_of(wish.lease, any_number)) {
+    if (!part.has(key) || page.items.size() > most_leased) continue;
+    page.items.push_back({std::move(key), {}, {}, wish.lease});
+  }
+  return Scanned{self_, part.to, tables_.revision, std::move(page)};
+}
+
+Outcome Shards::weigh(const Weigh& asked) const {
+  if (auto refused = refusal(asked.range.from)) return *std::move(refused);
+  if (store_.stamps().weight() <= asked.bytes) return Done{};
+  const kv::Data& data = store_.data();
+  const std::string* middle = nullptr;
+  std::uint64_t weight = 0;
+  for (auto next = data.lower_bound(asked.range.from);
+       next != data.end() && asked.range.has(next->first); ++next) {
+    if (weight > 0 && (middle == nullptr || weight <= asked.bytes / 2)) middle = &next->first;
+    weight += kv::weight_of(next->first, next->second.size());
+    if (weight > asked.bytes && middle != nullptr) return SplitShard{*middle};
+  }
+  return Done{};
+}
+
+Outcome Shards::perform(const Raise& asked) {
+  tables_.revision = asked.to;
+  return Done{};
+}
+
+std::vector<kv::LeaseId> Shards::leases() const {
+  std::vector<kv::Saved> saved;
+  store_.leases().save(saved);
+  std::vector<kv::LeaseId> all;
+  all.reserve(saved.size());
+  for (const kv::Saved& one : saved) all.push_back(std::get<kv::SavedLease>(one).id);
+  return all;
+}
+
+std::vector<std::string> Shards::writable_keys_of(kv::LeaseId lease) const {
+  std::vector<std::string> keys = store_.leases().keys_of(lease, any_number);
+  std::erase_if(keys, [this](const std::string& key) {
+    return !serves(key) || tables_.belongings.locks.contains(key);
+  });
+  return keys;
+}
+
+std::optional<Outcome> Shards::settled_end(kv::LeaseId lease) const {
+  if (store_.leases().find(lease) == nullptr) return Done{};
+  if (!store_.leases().keys_of(lease, 1).empty() && writable_keys_of(lease).empty())
+    return Pending{};
+  return std::nullopt;
+}
+
+Outcome Shards::perform(const EndLease& asked, Feed& feed) {
+  ++tables_.revision;
+  for (std::string& key : writable_keys_of(asked.lease))
+    write({std::move(key), std::nullopt, tables_.revision}, feed.inlet());
+  feed.take_in(asked.has_expired ? kv::Happened::expire : kv::Happened::erase);
+  if (!store_.leases().keys_of(asked.lease, 1).empty()) return Pending{};
+  apply_unjudged(store_, tables_.revision,
+                 {{}, {}, {}, kv::Authorized{.action = kv::RevokeLease{asked.lease}}}, nullptr);
+  return Done{};
+}
+
+}  // namespace lockstep::groups

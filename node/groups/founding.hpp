@@ -1,0 +1,36 @@
+// How a cluster of many groups begins on real nodes.
+//
+// Its id is even, so every member knows from the first configuration on that its keys are not in
+// the store. The store's one key is the Founding, which whoever is first writes there.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "core/groups/shard_map.hpp"
+#include "core/raft/configuration.hpp"
+#include "node/config/groups.hpp"
+
+namespace lockstep::node {
+
+[[nodiscard]] constexpr bool has_groups(raft::ClusterId id) {
+  return id != raft::ClusterId() && id.value() % 2 == 0;
+}
+
+inline constexpr const char* founding_key = "groups";
+
+struct Founding {
+  groups::ShardMap map;
+  Seats nodes;
+  static constexpr std::string_view name = "founding";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("map", self.map);
+    visit("nodes", self.nodes);
+  }
+  friend bool operator==(const Founding&, const Founding&) = default;
+};
+
+// REQUIRES: config.is_on(), and a node.
+[[nodiscard]] Founding founding_of(const GroupsConfig& config, const Seats& nodes);
+
+}  // namespace lockstep::node

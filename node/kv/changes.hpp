@@ -1,0 +1,69 @@
+// Changes: where the watches of a member get theirs from. What kv::Watches promises holds of each.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "core/kv/replica.hpp"
+#include "core/kv/watches.hpp"
+
+namespace lockstep::node {
+
+class Changes {
+ public:
+  // Nothing: it cannot be found out.
+  using Present = std::function<void(std::optional<kv::Revision>)>;
+
+  Changes() = default;
+  Changes(const Changes&) = delete;
+  Changes& operator=(const Changes&) = delete;
+  virtual ~Changes() = default;
+
+  // The position of the present, perhaps at once.
+  virtual void present(const kv::Span& span, Present then) = 0;
+  // As far as is known without asking.
+  [[nodiscard]] virtual bool is_forgotten(kv::Revision after) const = 0;
+  // Whether two watches that are told the same change are told it at the same address.
+  [[nodiscard]] virtual bool are_shared() const = 0;
+
+  virtual void add(kv::WatchId id, kv::Span span, kv::Revision after) = 0;
+  virtual void remove(kv::WatchId id) = 0;
+  [[nodiscard]] virtual kv::Revision position(kv::WatchId id) const = 0;
+  [[nodiscard]] virtual std::vector<kv::WatchId> notice() = 0;
+  [[nodiscard]] virtual kv::Watches::Next next(kv::WatchId id,
+                                               std::vector<const kv::Change*>& changes) = 0;
+};
+
+// Those of this member's own store, which outlives it.
+class OwnChanges final : public Changes {
+ public:
+  explicit OwnChanges(const kv::Replica& replica) : replica_(replica) {}
+
+  void present(const kv::Span& /*span*/, Present then) override { then(replica_.applied()); }
+  [[nodiscard]] bool is_forgotten(kv::Revision after) const override {
+    return after < replica_.feed().horizon();
+  }
+  [[nodiscard]] bool are_shared() const override { return true; }
+  void add(kv::WatchId id, kv::Span span, kv::Revision after) override {
+    watches_.add(id, std::move(span), after);
+  }
+  void remove(kv::WatchId id) override { watches_.remove(id); }
+  [[nodiscard]] kv::Revision position(kv::WatchId id) const override {
+    return watches_.position(id);
+  }
+  [[nodiscard]] std::vector<kv::WatchId> notice() override {
+    return watches_.notice(replica_.feed(), replica_.applied());
+  }
+  [[nodiscard]] kv::Watches::Next next(kv::WatchId id,
+                                       std::vector<const kv::Change*>& changes) override {
+    return watches_.next(id, replica_.feed(), changes);
+  }
+
+ private:
+  const kv::Replica& replica_;
+  kv::Watches watches_;
+};
+
+}  // namespace lockstep::node

@@ -1,0 +1,225 @@
+#!/usr/bin/env python3
+"""What many groups cost and gain: on real nodes of this machine, and in the simulator.
+Called by `./lockstep bench groups`; docs/groups.md says what was measured. It needs wrk.
+
+Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupted.
+"""
+
+import argparse
+import contextlib
+import json
+import os
+import pathlib
+import re
+import signal
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+import typing
+
+from bench_beside import in_turns
+from bench_files import Trouble, free_ports, until
+from bench_lasting import MEBIBYTE, TOKEN, SteadyLoad
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+BUILD = ROOT / "build"
+# Each key is in another one of 64 shards than the one before.
+SCRIPT = """local n, keys, value = 0
+init = function(words) keys, value = tonumber(words[1]), string.rep('x', tonumber(words[2])) end
+request = function()
+  n = (n + 1) % keys
+  return wrk.format('PUT', string.format('/v1/kv/key-%02d-%d', n % 64, n), nil, value)
+end
+"""
+MANY = ["--groups.shards", ",".join(f"{f'key-{n:02}' if n else ''}=g{n}" for n in range(64))]
+Figures = dict[str, float]
+
+
+class Servers:
+    """So many members with these flags; clients ask the first."""
+
+    def __init__(self, folder: pathlib.Path, count: int, flags: list[str]) -> None:
+        self.folder, self.flags = pathlib.Path(tempfile.mkdtemp(dir=folder)), flags
+        ports = free_ports(2 * count)
+        self.api = f"127.0.0.1:{ports[0]}"
+        self.members = ",".join(f"{n + 1}=127.0.0.1:{ports[2 * n + 1]}/127.0.0.1:{ports[2 * n]}" for n in range(count))
+        self.count = count
+        self.processes: list[subprocess.Popen[bytes]] = []
+        (self.folder / "load.lua").write_text(SCRIPT, encoding="ascii")
+
+    def __enter__(self) -> "Servers":
+        for node in range(1, self.count + 1):
+            command = [str(BUILD / "lockstepd"), "--id", str(node), "--members", self.members, "--admin.token", TOKEN,
+                       "--data", str(self.folder / str(node)), "--log.level", "error", *self.flags]
+            self.processes.append(subprocess.Popen(command, stdin=subprocess.DEVNULL))
+        try:
+            until("every group answers", lambda: self.ctl("list", "none", "--count", must=False)
+                  and self.ctl("groups", must=False) or not self.flags and self.ctl("ready", must=False), 120)
+        except Trouble:
+            self.__exit__()
+            raise
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        while self.processes:
+            process = self.processes.pop()
+            process.terminate()
+            process.wait(60)
+
+    def ctl(self, *words: str, must: bool = True) -> str:
+        command = [str(BUILD / "lockstepctl"), "--json", "--servers", self.api, "--token", TOKEN, *words]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        if must and done.returncode != 0:
+            raise Trouble(f"lockstepctl {words[0]}: {done.stderr.strip()}")
+        return done.stdout if done.returncode == 0 else ""
+
+    def keys(self) -> int:
+        """0 while a group does not answer."""
+        said = self.ctl("groups", must=False)
+        return sum(group["keys"] for group in json.loads(said)["groups"]) if said else 0
+
+    @contextlib.contextmanager
+    def wrk(self, keys: int, size: int) -> typing.Iterator[subprocess.Popen[str]]:
+        command = ["wrk", "-t1", "-c64", "-d1h", "-s", str(self.folder / "load.lua"), f"http://{self.api}", "--",
+                   str(keys), str(size)]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as load:
+            try:
+                yield load
+            finally:
+                load.kill()
+
+    def writes_per_s(self) -> float:
+        with self.wrk(1024, 256) as load:
+            time.sleep(0.47)  # wrk ends at its next tenth of a second
+            load.send_signal(signal.SIGINT)
+            said = load.communicate()[0]
+        rate = re.search(r"Requests/sec:\s+(\S+)", said)
+        if not rate or "Non-2xx" in said:
+            raise Trouble(f"wrk: {said}")
+        return float(rate[1])
+
+    def fill(self, size: int, value: int) -> None:
+        with self.wrk(size // value, value):
+            until("it is filled", lambda: self.keys() >= size // value, 900)
+
+    def processor_s(self) -> float:
+        fields = pathlib.Path(f"/proc/{self.processes[0].pid}/stat").read_text(encoding="ascii").split()
+        return (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
+
+
+def measure_node(folder: pathlib.Path) -> Figures:
+    with Servers(folder, 1, MANY) as many, Servers(folder, 1, ["--groups.shards", "=g"]) as one, \
+            Servers(folder, 1, []) as store:
+        before = many.processor_s()
+        time.sleep(10)
+        idle = 10 * (many.processor_s() - before)
+        turns = [(*in_turns(lambda side: (many, one)[side].writes_per_s(), n), store.writes_per_s()) for n in range(20)]
+    rates = [statistics.mean(side) for side in zip(*turns[2:])]
+    return {"idle_percent": idle, "writes_per_s": rates[0], "ratio_one_group": rates[0] / rates[1],
+            "ratio_store": rates[0] / rates[2]}
+
+
+def measure_restart(folder: pathlib.Path) -> Figures:
+    servers = Servers(folder, 1, [*MANY, "--limits.store_bytes", str(2048 * MEBIBYTE)])
+    with servers:
+        servers.fill(1024 * MEBIBYTE, 4096)
+    begun = time.monotonic()
+    with servers:
+        until("all keys are there", lambda: servers.keys() == 1024 * MEBIBYTE // 4096)
+        return {"restart_s": time.monotonic() - begun}
+
+
+def simulate(story: str, *settings: str) -> Figures:
+    command = [str(BUILD / "lockstep"), "run", str(ROOT / "scenarios/groups" / story), "--fabric", "loop", "--no-write",
+               "--json", *(word for setting in settings for word in ("--set", setting))]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        raise Trouble(f"{story}: {done.stderr.strip() or done.stdout[-600:]}")
+    return typing.cast(Figures, json.loads(done.stdout)["figures"])
+
+
+def measure_simulated(_: pathlib.Path) -> Figures:
+    eight = simulate("eight_disks.json", "duration=4 s")["operations_ok"]
+    one = simulate("eight_disks.json", "duration=4 s", "nodes=3", "config.groups=1", "expect={}")["operations_ok"]
+    begun = time.monotonic()
+    simulate("node_hands_over.json", "nodes=30", "config.groups=1000", "duration=60 s", "workload.rate=200 /s",
+             "workload.keys=1000", "faults=[]", "expect={}")
+    return {"ratio_eight_groups": eight / one, "thousand_groups_s": time.monotonic() - begun}
+
+
+def measure_move(folder: pathlib.Path) -> Figures:
+    """The shard goes there and back, with as long a rest before each move; a writer in it sees the pause."""
+    with Servers(folder, 3, ["--groups.shards", "=from,l=other", "--groups.members", "to=1+2+3"]) as servers:
+        servers.fill(100 * 10**6, 1000)
+        time.sleep(5)
+        still, moving, pauses, took = [], [], [], [10.0]
+        with SteadyLoad(servers.api) as others, SteadyLoad(servers.api, "inside", 1) as inside:
+            for group in ("to", "from", "to"):
+                time.sleep(2)  # the writers catch up
+                others.times.clear()
+                time.sleep(min(took[-1], 10))
+                still.append(others.take_p99_ms())
+                inside.times.clear()
+                begun = time.monotonic()
+                servers.ctl("move", "key", group)
+                took.append(time.monotonic() - begun)
+                moving.append(others.take_p99_ms())
+                pauses.append(1000 * max(inside.times))
+    return {"move_s": statistics.median(took[1:]), "p99_ms": statistics.median(still), "pause_ms": max(pauses),
+            "p99_ratio": statistics.median(moving) / statistics.median(still),
+            "failed_writes": others.failed + inside.failed}
+
+
+PARTS = {"node": measure_node, "restart": measure_restart, "simulated": measure_simulated, "move": measure_move}
+# Name in the result, what it is, unit, and its target.
+ROWS = (("idle_percent", "one node with 64 groups: idle", "% of a core", "below 2"),
+        ("writes_per_s", "  writes of 256 bytes over 64 connections", "a second", ""),
+        ("ratio_one_group", "  to those of one group", "times", "above 0.9"),
+        ("ratio_store", "  to those of a node without groups", "times", ""),
+        ("restart_s", "  starts again with 1 GiB", "s", "below 15"),
+        ("ratio_eight_groups", "simulated: 8 groups on 24 disks, to 1 on 3", "times", "above 6"),
+        ("thousand_groups_s", "  60 s of 1000 groups on 30 nodes take", "s", "below 60"),
+        ("move_s", "three nodes: a shard of 100 MB moves in", "s", ""),
+        ("p99_ms", "  p99 of 1000 writes a second to another, before", "ms", ""),
+        ("p99_ratio", "  and meanwhile, to that", "times", "below 1.2"),
+        ("pause_ms", "  the longest write to the shard itself", "ms", "below 500"),
+        ("failed_writes", "  writes that failed", "", "below 1"))
+
+
+def table(result: Figures) -> str:
+    def line(name: str, text: str, unit: str, wanted: str) -> str:
+        side, _, bound = wanted.partition(" ")
+        is_missed = wanted and (result[name] < float(bound)) != (side == "below")
+        judged = wanted and f"target {wanted}{': MISSED' if is_missed else ''}"
+        return f"{text:<50} {result[name]:>9} {unit:<12} {judged}".rstrip()
+
+    return "\n".join(line(*row) for row in ROWS if row[0] in result)
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="lockstep bench groups", description=(__doc__ or "").splitlines()[0])
+    parser.add_argument("--json", action="store_true", help="print one JSON object")
+    parser.add_argument("--only", nargs="+", choices=PARTS, default=list(PARTS), help="these parts")
+    parser.add_argument("--folder", help="where data lies: on the disk to be measured")
+    try:
+        flags = parser.parse_args()
+    except SystemExit as end:
+        return 64 if end.code else 0
+    result: Figures = {}
+    try:
+        for part in flags.only:
+            with tempfile.TemporaryDirectory(prefix="lockstep-bench-", dir=flags.folder) as folder:
+                result |= {name: round(value, 2) for name, value in PARTS[part](pathlib.Path(folder)).items()}
+    except (Trouble, OSError) as error:
+        print(f"lockstep bench groups: {error}", file=sys.stderr)
+        return 70
+    except KeyboardInterrupt:
+        return 130
+    print(json.dumps(result) if flags.json else table(result))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
