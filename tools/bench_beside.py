@@ -105,9 +105,11 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("bench", choices=[*COMMANDS, "standing"])
     parser.add_argument("other", type=pathlib.Path, help="the folder with the other build's programs")
-    parser.add_argument("--rounds", type=int, default=20, choices=range(10, 1001), metavar="10..1000")
+    parser.add_argument("--rounds", type=int, default=20, metavar="10..1000")
     parser.add_argument("--loads", nargs="+", choices=LOADS, default=list(LOADS), help="of `standing`")
     flags = parser.parse_args()
+    if not 10 <= flags.rounds <= 1000:
+        parser.error("--rounds: say 10 to 1000")
     builds = [pathlib.Path(__file__).resolve().parent.parent / "build", flags.other.resolve()]
     try:
         if flags.bench == "standing":
