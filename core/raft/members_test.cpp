@@ -241,6 +241,28 @@ TEST_CASE("who is removed stands until that is committed: nobody else may have t
   CHECK_FALSE(stands_in_time(server));
 }
 
+TEST_CASE("who is removed and yet elected hands over once that is committed") {
+  NamedServer server;
+  Configuration without = three();
+  without.outgoing = without.voters;
+  without.voters = {{n2, f2}, {n3, f3}};
+  Configuration settled = without;
+  settled.outgoing.clear();
+  server.receive(n2, append(2, 1, 1, {entry_of(Term(2), without), entry_of(Term(2), settled)}, 2));
+  server.down();
+  server.now = server.now + seconds(1);
+  server.step(TimerFired<Timer>{Timer::election, TimerEpoch(1)});
+  server.down();
+  server.hear(n2, f2, VoteGranted{server.raft.term()});
+  server.hear(n3, f3, VoteGranted{server.raft.term()});
+  server.down();
+  REQUIRE(server.raft.role() == RoleName::leader);
+  CHECK(server.raft.successor() == nobody);
+  server.all_accept({{n2, f2}, {n3, f3}});
+  CHECK(server.raft.successor() == n2);
+  CHECK(server.raft.configuration() == settled);
+}
+
 TEST_CASE("a read does not wait for somebody who has gone") {
   NamedServer server({founding_record({{{n1, f1}, {n2, f2}}, {}, {}, {}})});
   server.step(Requested<Request>{RequestId(1), Campaign{}});

@@ -183,7 +183,9 @@ void Raft::change_members(Turn& turn, bool consented) {
   auto* leader = std::get_if<Leader>(&role_);
   if (!leader || !leader->changes || configured_at() == LogIndex{} || !may_change()) return;
   const Configuration next = next_configuration(turn.now);
-  if (next == configuration()) {
+  // Also one that was elected before it knew that its removal is committed.
+  const bool goes = !lists(nodes_of(next.voters), self_);
+  if (next == configuration() && !goes) {
     // Somebody who is not there yet, or that has another folder, may come.
     const auto awaits = [&](std::size_t i) {
       return electorate_.may_lead(i) && !electorate_.may_lead(i, leader->members[i].folder);
@@ -193,12 +195,12 @@ void Raft::change_members(Turn& turn, bool consented) {
     return;
   }
   if (needs_consent(next) && !consented) return;
-  if (!lists(nodes_of(next.voters), self_)) {
+  if (goes) {
     // Who goes hands over first: the successor finds in the log what was begun. Where all are new,
     // one of them can lead once the old and the new decide together.
     const auto successor = fittest_of(turn.now, next.voters);
     if (successor) return begin_transfer(turn, *successor);
-    if (!next.is_joint()) return;
+    if (!next.is_joint() || next == configuration()) return;
   }
   adopt(turn, next);
 }
