@@ -31,22 +31,24 @@ std::uint32_t draw_salt() {
 }
 
 // From a block's begin on, in whole blocks as far as it goes.
-void write_zeros(File& file, std::uint64_t from, std::uint64_t to, bool in_steps) {
+void write_zeros(File& file, std::uint64_t from, std::uint64_t to, bool in_steps,
+                 const Pause& pause = nullptr) {
   const Blocks zeros(blocks_for(std::min(to - from, fill_step)));
   while (from < to) {
     const std::uint64_t step = std::min(to - from, fill_step);
     file.write(from, first_bytes(zeros, step));
     if (in_steps) file.sync();
     from += step;
+    if (pause && from < to) pause(from);
   }
 }
 
-void fill(File& file, std::uint64_t size, const std::string& beginning) {
+void fill(File& file, std::uint64_t size, const std::string& beginning, const Pause& pause) {
   Blocks first(std::max<std::size_t>(1, blocks_for(beginning.size())));
   std::memcpy(bytes_of(first), beginning.data(), beginning.size());
   const std::uint64_t begun = std::min<std::uint64_t>(size, first.size() * block_bytes);
   file.write(0, first_bytes(first, begun));
-  write_zeros(file, begun, size, true);
+  write_zeros(file, begun, size, true, pause);
 }
 
 void overwrite_with_zeros(File& file, std::uint64_t from, std::uint64_t to) {
@@ -145,14 +147,14 @@ bool may_pass(const FileError& error) {
 }
 
 OpenSegment make_segment(Files& files, const std::string& folder, std::uint64_t number,
-                         std::uint64_t size, const std::string& beginning) {
+                         std::uint64_t size, const std::string& beginning, const Pause& pause) {
   check(beginning.size() <= size, "a segment holds its beginning");
   const std::string name = folder + "/" + segment_name(number);
   const std::string temporary = name + std::string(unfinished);
   if (files.exists(temporary)) files.remove(temporary);
   auto file = files.create(temporary);
   try {
-    fill(*file, size, beginning);
+    fill(*file, size, beginning, pause);
     file->sync();
     files.rename(temporary, name);
   } catch (const FileError& error) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -30,11 +31,12 @@ struct Opened {
 // Throws StorageFailed and FileError.
 [[nodiscard]] Opened open_folder(Files& files, const StorageOptions& options, Log& log);
 
+using Pause = std::function<void(std::uint64_t bytes_made)>;
 // A segment of zeros that starts with `beginning`: under its name, and durable, or not at all,
-// except when the power goes. Throws FileError.
+// except when the power goes. `pause` is called between its steps. Throws FileError.
 [[nodiscard]] OpenSegment make_segment(Files& files, const std::string& folder,
                                        std::uint64_t number, std::uint64_t size,
-                                       const std::string& beginning);
+                                       const std::string& beginning, const Pause& pause = nullptr);
 
 // Whether the error says that there is no space left.
 [[nodiscard]] bool is_full(const FileError& error);

@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <chrono>
 #include <mutex>
+#include <thread>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -25,6 +26,8 @@ constexpr std::size_t kept_memory = 1024 * 1024;
 constexpr std::uint64_t deleted_at_a_time = 128 * 1024 * 1024;
 // A first segment with so much in it is that of a node that works, not of one that idles.
 constexpr std::uint64_t in_use = 512 * 1024;
+
+constexpr std::chrono::milliseconds rest_of_zeros(15);
 
 std::string advice(const FileError& error) {
   const auto what_to_do = [&]() -> std::string_view {
@@ -191,7 +194,8 @@ class LogStore::Impl {
     }
     final_unless_done([&] {
       try {
-        adopt(storage::make_segment(files_, options_.folder, number, options_.segment_bytes, ""));
+        adopt(storage::make_segment(files_, options_.folder, number, options_.segment_bytes, "",
+                                    pause_for_records()));
       } catch (const FileError& error) {
         if (!storage::may_pass(error)) throw;
         const std::lock_guard guard(mutex_);
@@ -249,6 +253,21 @@ class LogStore::Impl {
     const bool is_small = shared_.size < options_.segment_bytes;
     return shared_.used >= left || left <= 2 * options_.reserve_bytes ||
            (is_small && shared_.used >= in_use);
+  }
+
+  // Zeros at full speed hold up every record. So they rest while records come, as long as they
+  // are twice as far on their way as those are through the room that was left.
+  storage::Pause pause_for_records() const {
+    const auto left = [this] {
+      const std::lock_guard guard(mutex_);
+      return static_cast<double>(shared_.size - shared_.used);
+    };
+    return [this, left, first = left(), latest = 0.0](std::uint64_t made) mutable {
+      const double now = left();
+      const double share = static_cast<double>(made) / static_cast<double>(options_.segment_bytes);
+      if (std::exchange(latest, now) > now && 2 * (first - now) < share * first)
+        std::this_thread::sleep_for(rest_of_zeros);
+    };
   }
 
   // One at a time and oldest first, each durable: a crash leaves no gap.
