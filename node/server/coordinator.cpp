@@ -67,9 +67,12 @@ void Coordinator::run(kv::Operation&& operation, Gateway::Done done) {
 }
 
 Gateway& Coordinator::lane_for(const kv::Operation& operation) {
-  const groups::GroupId group = part_.runs()
-                                    ? part_.machine().router().owner_of(kv::key_in(operation)).group
-                                    : groups::map_group;
+  Gateway& common = lane_of(groups::map_group);
+  if (!part_.runs() || common.window() < kv::widest_window / 2) return common;
+  return lane_of(part_.machine().router().owner_of(kv::key_in(operation)).group);
+}
+
+Gateway& Coordinator::lane_of(groups::GroupId group) {
   std::unique_ptr<Gateway>& lane = lanes_[group];
   if (lane) return *lane;
   const auto ask = [this, &lane](NodeId at, std::uint64_t number, kv::Request&& request) {

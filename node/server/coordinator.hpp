@@ -60,6 +60,7 @@ class Coordinator {
   void ask_in_session(kv::ClientRequest request, Gateway::DoneOnce done);
   void send(At at, kv::Request&& request, Gateway::DoneOnce done);
   Gateway& lane_for(const kv::Operation& operation);
+  Gateway& lane_of(groups::GroupId group);
 
   // coordinator_upkeep.cpp
   void found();
@@ -73,7 +74,8 @@ class Coordinator {
   FollowerReads& reads_;
   GroupsPart& part_;
   net::Log& log_;
-  // A session for each group, so that one without a leader fills no other one's window.
+  // One session for all groups, under the map's id. While something holds its window up, each group
+  // has its own, so that one without a leader stops no other.
   std::map<groups::GroupId, std::unique_ptr<Gateway>> lanes_;
   bool founds_ = false, asks_ = false;  // under way
   std::set<std::string> unheld_;        // of groups.hold

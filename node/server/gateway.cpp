@@ -55,6 +55,11 @@ void Gateway::run(kv::Operation&& operation, Done done) {
   client_.request(RequestId(number), std::move(operation));
 }
 
+std::uint64_t Gateway::window() {
+  while (closed_ < last_ && !running_.contains(closed_ + 1)) ++closed_;
+  return last_ - closed_;
+}
+
 void Gateway::send(NodeId to, kv::Client::Alphabet::Message&& message) {
   auto* request = std::get_if<kv::Request>(&message);
   check(request != nullptr, "a client sends requests");

@@ -33,6 +33,9 @@ class Gateway final : public net::Outside<kv::Client::Alphabet> {
   // Whoever waits is answered as if the time were over; a write may still take effect.
   void give_up();
   [[nodiscard]] std::size_t open() const { return running_.size() + once_.size(); }
+  // How many operations have begun since the oldest that is open; beyond kv::widest_window they
+  // wait for it.
+  [[nodiscard]] std::uint64_t window();
 
   // Outside.
   void send(NodeId to, kv::Client::Alphabet::Message&& message) override;
@@ -57,6 +60,7 @@ class Gateway final : public net::Outside<kv::Client::Alphabet> {
   net::asio::steady_timer expiry_;
   bool expiring_ = false;
   std::uint64_t last_ = 0;
+  std::uint64_t closed_ = last_;  // up to this number, at least
   std::uint64_t given_up_ = 0;  // up to this number
 };
 

@@ -31,5 +31,17 @@ TEST_CASE("a gateway that gives up answers everybody once, and calls no write fa
   CHECK(replied == std::vector<bool>{false});
 }
 
+TEST_CASE("a gateway's window reaches back to the oldest operation that is open") {
+  net::asio::io_context io;
+  Config config;
+  config.id = NodeId(1);
+  Gateway gateway(io, config, 77, [](NodeId, std::uint64_t, kv::Request&&) {});
+  for (int count = 0; count < 3; ++count) gateway.run(kv::Get{"a"}, [](const kv::ClientReply&) {});
+  gateway.heard(config.id, 0, kv::Completed{kv::Serial(2), kv::Missing{}});
+  CHECK(gateway.window() == 3);
+  gateway.heard(config.id, 0, kv::Completed{kv::Serial(1), kv::Missing{}});
+  CHECK(gateway.window() == 1);
+}
+
 }  // namespace
 }  // namespace lockstep::node
