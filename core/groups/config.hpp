@@ -18,7 +18,8 @@ struct Config {
   bool holds_groups = true;                                // false: it is a coordinator for good
   // Of a shard that moves, and of a snapshot. A larger value still travels, alone.
   std::uint64_t piece_bytes = std::uint64_t{64} * 1024;
-  // Of each move while it copies and while it drops, which leaves the disks to clients; 0: any.
+  // Of each move while it copies and while it drops, and of a node's snapshots while it writes
+  // little else. That leaves the disks to clients; 0: any.
   std::uint64_t move_bytes_per_s = 0;
   bool spreads_leaders = true;  // a leader hands over to its group's first member
   friend bool operator==(const Config&, const Config&) = default;

@@ -36,6 +36,7 @@ Node::Node(NodeId self, Config config, std::uint64_t seed)
     : self_(self),
       config_(std::move(config)),
       seed_(seed),
+      pace_(config_),
       alarms_(config_.raft.heartbeat),
       router_(config_, seed) {}
 
@@ -68,6 +69,7 @@ void Node::step(Instant now, const Event<Alphabet>& event, Out& out) {
                         [&](const Sampled& e) { fill_disk(turn, e.vitals.disk_full); }},
              event);
   settle(turn);
+  write_part(turn);
   finish(turn);
 }
 
@@ -184,7 +186,9 @@ void Node::collect(Turn& turn, GroupId group, const Replica& replica) {
                    [&](CancelTimer<raft::Timer>& e) { alarms_.cancel(group, e.timer); },
                    [&](Persist<raft::Record>& e) {
                      for (raft::Record& record : e.records) {
-                       log_.wrote(group, payload_of(record.entries));
+                       const std::uint64_t bytes = payload_of(record.entries);
+                       log_.wrote(group, bytes);
+                       if (record.first != raft::LogIndex{}) pace_.wrote_entries(turn.now, bytes);
                        turn.records.push_back({group, replica.raft().folder(), std::move(record)});
                      }
                    },
@@ -199,6 +203,7 @@ void Node::collect(Turn& turn, GroupId group, const Replica& replica) {
   if (std::exchange(turn.said.has_errands, false)) turn.with_errands.push_back(group);
   turn.said.raft.clear();
   turn.said.answers.clear();
+  if (replica.raft().writes_snapshot()) pace_.begun(group);
   log_.release(group, replica.raft().released());
 }
 
@@ -236,7 +241,7 @@ void Node::finish(Turn& turn) {
   for (auto& [to, packed] : turn.parcels) send(turn, to, std::move(packed.first));
   if (!turn.records.empty()) turn.out.emplace_back(Persist<Record>{std::move(turn.records)});
   std::optional<Instant> first;
-  for (const auto& due : {alarms_.due(), router_.due(), upkeep_}) {
+  for (const auto& due : {alarms_.due(), router_.due(), pace_.due(turn.now), upkeep_}) {
     if (due && (!first || *due < *first)) first = due;
   }
   if (!first || (alarm_ && *alarm_ <= *first)) return;

@@ -23,6 +23,7 @@
 #include "core/groups/log_shares.hpp"
 #include "core/groups/replica.hpp"
 #include "core/groups/router.hpp"
+#include "core/groups/snapshot_pace.hpp"
 #include "core/groups/walk.hpp"
 
 namespace lockstep::groups {
@@ -114,6 +115,7 @@ class Node {
   void weigh_shard(Turn& turn, const ShardMap& map);
   void hand_over(Turn& turn);
   void shorten_log(Turn& turn);
+  void write_part(Turn& turn);
 
   NodeId self_;
   Config config_;
@@ -124,6 +126,7 @@ class Node {
   bool is_full_ = false;
   std::uint64_t weight_ = 0;  // of all its groups' keys, at the latest upkeep
   LogShares log_;
+  SnapshotPace pace_;
   Alarms alarms_;
   std::optional<Instant> upkeep_;  // with each heartbeat, where it has groups
   std::optional<Instant> alarm_;   // never later than what is due first

@@ -28,7 +28,9 @@ struct ThreeNodes {
   std::size_t parcels = 0;
   Instant now;
 
-  ThreeNodes() {
+  explicit ThreeNodes(std::uint64_t move_bytes_per_s = 0) {
+    config.move_bytes_per_s = move_bytes_per_s;
+    if (move_bytes_per_s != 0) config.piece_bytes = 1000;
     config.raft.snapshot_bytes = 4096;
     ShardMap map;
     for (std::uint32_t id = 0; id < 10; ++id) {
@@ -128,6 +130,42 @@ TEST_CASE_FIXTURE(ThreeNodes,
   const RecordSeq written = seat.written;
   run(seconds(5));
   CHECK(seat.written == written);
+}
+
+TEST_CASE("snapshots keep the pace of moves while a node is written, and hurry when it is quiet") {
+  ThreeNodes nodes(10'000);
+  kv::Serial serial;
+  const auto put = [&](const std::string& key, std::size_t size) {
+    ++serial;
+    nodes.ask(
+        kv::ClientRequest{kv::SessionId(1), serial, serial, kv::Put{key, std::string(size, 'v')}});
+  };
+  for (int key = 0; key < 40; ++key) put(std::to_string(key), 1000);
+  nodes.run(seconds(1));
+  const raft::Raft& raft = nodes.seats[0].node.replica(GroupId(1))->raft();
+  put("small", 1);
+  nodes.waiting.emplace_back(0, Requested<Request>{RequestId(2), raft::TakeSnapshot{}});
+  for (int turn = 0; turn < 50; ++turn) put("small", 1);
+  CHECK(raft.writes_snapshot());
+  nodes.run(nodes.config.raft.election_timeout_low);
+  CHECK_FALSE(raft.writes_snapshot());
+}
+
+TEST_CASE("a part of a snapshot is due after its time, or after as many bytes of entries") {
+  SnapshotPace pace({.raft = {},
+                     .map_members = {},
+                     .limits = {},
+                     .piece_bytes = 100,
+                     .move_bytes_per_s = 10'000});
+  const Instant now;
+  pace.begun(GroupId(1));
+  CHECK(pace.take_part(now) == 0);
+  pace.wrote_entries(now, 99);
+  CHECK(pace.due(now) == now + milliseconds(10));
+  pace.wrote_entries(now, 51);
+  CHECK(pace.allows_part(now));
+  CHECK(pace.take_part(now) == 150);
+  CHECK_FALSE(pace.allows_part(now));
 }
 
 TEST_CASE_FIXTURE(ThreeNodes, "a replica that is removed is dropped, and comes back as another") {

@@ -140,4 +140,19 @@ void Node::shorten_log(Turn& turn) {
   }
 }
 
+// One snapshot after another, unless it has to wait.
+void Node::write_part(Turn& turn) {
+  for (auto next = pace_.writers().begin();
+       next != pace_.writers().end() && pace_.allows_part(turn.now);) {
+    const GroupId group = *next++;
+    const auto hosted = hosted_.find(group);
+    if (hosted == hosted_.end() || !hosted->second.replica.raft().writes_snapshot()) {
+      pace_.ended(group);
+    } else if (Replica& replica = hosted->second.replica; replica.raft().wants_part()) {
+      replica.write_part(turn.now, pace_.take_part(turn.now), turn.said);
+      collect(turn, group, replica);
+    }
+  }
+}
+
 }  // namespace lockstep::groups

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "core/raft/awaited.hpp"
 #include "core/wire/codec.hpp"
 
 namespace lockstep::groups {
@@ -21,6 +22,7 @@ Replica::Replica(GroupId group, raft::Member self, const Config& config, std::ui
       limits_(config.limits),
       piece_bytes_(config.piece_bytes),
       watch_bytes_(config.watch_bytes),
+      is_paced_(config.move_bytes_per_s != 0),
       raft_(self, config.raft, seed),
       state_(group, config.limits, watch_bytes_) {}
 
@@ -212,11 +214,15 @@ void Replica::tend_snapshot(Instant now, Out& out) {
     state_.begin_scan();
     raft_.begin_snapshot(now, out.raft);
   } else if (raft_.wants_part()) {
-    std::string part = state_.next_part(
-        std::clamp(raft_.bytes_ahead_of_snapshot(), piece_bytes_, 64 * piece_bytes_));
-    const bool is_last = part.empty();
-    raft_.add_part(now, std::move(part), is_last, out.raft);
+    const std::uint64_t ahead = raft_.bytes_ahead_of_snapshot();
+    if (!is_paced_ || ahead > 0 || raft::is_snapshot_awaited(raft_)) write_part(now, ahead, out);
   }
+}
+
+void Replica::write_part(Instant now, std::uint64_t bytes, Out& out) {
+  std::string part = state_.next_part(std::clamp(bytes, piece_bytes_, 64 * piece_bytes_));
+  const bool is_last = part.empty();
+  raft_.add_part(now, std::move(part), is_last, out.raft);
 }
 
 }  // namespace lockstep::groups

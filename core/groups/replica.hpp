@@ -40,6 +40,9 @@ class Replica {
   void ask(Instant now, Asker asker, const Call& call, Out& out);
   // What comes of it shows in raft().
   void order(Instant now, const raft::Request& request, Out& out);
+  // Of a snapshot that is not urgent, where Config::move_bytes_per_s sets a pace.
+  // REQUIRES: raft().wants_part().
+  void write_part(Instant now, std::uint64_t bytes, Out& out);
 
   [[nodiscard]] const raft::Raft& raft() const { return raft_; }
   [[nodiscard]] bool leads() const { return raft_.role() == raft::RoleName::leader; }
@@ -73,6 +76,7 @@ class Replica {
   GroupId group_;
   SessionLimits limits_;
   std::uint64_t piece_bytes_, watch_bytes_;
+  bool is_paced_;
   raft::Raft raft_;
   State state_;
   std::optional<State> coming_;  // of a snapshot that is not whole yet

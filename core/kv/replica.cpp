@@ -7,6 +7,7 @@
 #include "core/base/check.hpp"
 #include "core/base/in_place.hpp"
 #include "core/base/overloaded.hpp"
+#include "core/raft/awaited.hpp"
 #include "core/wire/codec.hpp"
 
 namespace lockstep::kv {
@@ -32,12 +33,6 @@ void answer(Replica::Out& out, RequestId id, Reply&& reply) {
 bool is_sane(const raft::Message& message) {
   const raft::SnapshotPart* const part = raft::part_in(message);
   return part == nullptr || wire::decode<std::vector<Saved>>(part->state.view()).has_value();
-}
-
-bool is_snapshot_awaited(const raft::Raft& raft) {
-  const auto members = raft.progress();
-  return std::any_of(members.begin(), members.end(),
-                     [](const raft::Progress& member) { return member.receipt.takes; });
 }
 
 }  // namespace
