@@ -62,11 +62,13 @@ void Router::wait(Ticket ticket, Instant until) {
   agenda_.emplace(open.due, ticket);
 }
 
-void Router::back_off(Instant now, Ticket ticket) {
+// Most locks go within a round trip, and whoever has just written meets its own.
+void Router::back_off(Instant now, Ticket ticket, bool for_lock) {
   Open& open = open_.at(ticket);
   open.at = nobody;
   open.followed = false;
-  const Duration usual = heartbeat_ / 5 * (std::int64_t{1} << std::min(open.refusals++, 3U));
+  const Duration usual = heartbeat_ / (for_lock ? 80 : 5) *
+                         (std::int64_t{1} << std::min(open.refusals++, for_lock ? 7U : 3U));
   wait(ticket, now + random_.between(usual / 2, usual) + nanoseconds(1));
 }
 
@@ -111,7 +113,7 @@ void Router::refused(Instant now, Ticket ticket, const Outcome& refusal, Out& ou
     // Two that name each other are asked in turn, with pauses.
     if (has_hint && !std::exchange(open.followed, true)) return attempt(now, ticket, out);
   }
-  back_off(now, ticket);
+  back_off(now, ticket, refusal == Outcome(Later{Delay::locked}));
 }
 
 std::optional<Instant> Router::due() const {

@@ -4,7 +4,7 @@
 // number only, so the word of a replica that lags changes nothing. A leader is dropped when it
 // refuses or is silent; without a hint that also makes it read the map again, since that group may
 // have other members, or be gone for good. News are followed at once; otherwise it waits, a fifth
-// of a heartbeat at first. Calls do not wait for one another.
+// of a heartbeat at first, and a sixteenth of that for a lock. Calls do not wait for one another.
 #pragma once
 
 #include <cstdint>
@@ -67,7 +67,7 @@ class Router {
   [[nodiscard]] std::optional<GroupId> group_for(const Destination& destination) const;
   void attempt(Instant now, Ticket ticket, Out& out);
   void wait(Ticket ticket, Instant until);
-  void back_off(Instant now, Ticket ticket);
+  void back_off(Instant now, Ticket ticket, bool for_lock = false);
   void pass_over(GroupId group, NodeId member);
   void refused(Instant now, Ticket ticket, const Outcome& refusal, Out& out);
   void learn(const KeyRange& range, Owner owner);
