@@ -2,7 +2,9 @@
 room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR})
 set(groups ${sources})
 list(FILTER groups INCLUDE REGEX "/core/groups/[^/]*$")
-list(REMOVE_ITEM sources ${groups})
+set(agenda ${sources})
+list(FILTER agenda INCLUDE REGEX "/core/agenda/[^/]*$")
+list(REMOVE_ITEM sources ${groups} ${agenda})
 add_library(lockstep_core STATIC ${sources})
 target_link_libraries(lockstep_core PUBLIC lockstep_flags)
 target_precompile_headers(lockstep_core PRIVATE <memory> <optional> <string> <variant> <vector>)
@@ -10,6 +12,7 @@ option(LOCKSTEP_CORE_BY_FILE "Compile each file of core by itself: for builds th
 if(NOT LOCKSTEP_CORE_BY_FILE)
   compile_together(ACROSS_FOLDERS lockstep_core)
   set_source_files_properties(${groups} PROPERTIES UNITY_GROUP groups)
+  set_source_files_properties(${agenda} PROPERTIES UNITY_GROUP agenda)
 endif()
-# In an object of their own: the rest of core takes long enough.
-target_sources(lockstep_core PRIVATE ${groups})
+# In objects of their own: the rest of core takes long enough.
+target_sources(lockstep_core PRIVATE ${groups} ${agenda})

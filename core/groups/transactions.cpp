@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/groups/procedures.hpp"
+
 namespace lockstep::groups {
 namespace {
 
@@ -11,6 +13,7 @@ std::vector<std::string> keys_in(const kv::Action& action) {
   if (const auto* range = std::get_if<kv::Range>(&action);
       range != nullptr && !range->span.is_prefix)
     return {range->span.key};
+  if (const auto* procedure = std::get_if<kv::Procedure>(&action)) return procedure->keys;
   const auto* const wish = std::get_if<kv::Transaction>(&action);
   if (wish == nullptr || wish->ttl != Duration{}) return {};
   std::vector<std::string> keys;
@@ -55,6 +58,9 @@ std::vector<std::string> keys_of(const kv::Operation& operation) {
 
 kv::Reply apply_unjudged(kv::Store& store, kv::Revision revision, const kv::ClientRequest& request,
                          kv::Feed* feed) {
+  if (const auto* asked = std::get_if<kv::Authorized>(&request.operation);
+      asked != nullptr && std::holds_alternative<kv::Procedure>(asked->action))
+    return kv::Completed{request.serial, apply_procedure(store, revision, *asked, feed)};
   kv::Command command = request;
   if (auto* const asked =
           std::get_if<kv::Authorized>(&std::get<kv::ClientRequest>(command).operation)) {

@@ -1,6 +1,7 @@
 #include "core/kv/actions.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 namespace lockstep::kv {
@@ -25,6 +26,14 @@ bool are_well_formed(const std::vector<Part>& parts) {
          });
 }
 
+bool has_good_keys(const Procedure& procedure) {
+  const std::vector<std::string>& keys = procedure.keys;
+  const auto is_long = [](const std::string& key) { return key.size() > longest_key; };
+  return !keys.empty() && keys.size() <= most_procedure_keys && !keys.front().empty() &&
+         std::adjacent_find(keys.begin(), keys.end(), std::greater_equal()) == keys.end() &&
+         std::none_of(keys.begin(), keys.end(), is_long);
+}
+
 bool allows_all(const Roles& roles, const std::vector<Step>& steps) {
   return std::all_of(steps.begin(), steps.end(), [&](const Step& step) {
     return step.verb == Verb::get ? roles.may_read(step.key) : roles.may_write(step.key);
@@ -44,6 +53,11 @@ Fence fence_of_lock(std::string key, Revision revision) {
 }
 
 std::size_t bytes_in(const Action& action) {
+  if (const auto* procedure = std::get_if<Procedure>(&action)) {
+    std::size_t bytes = procedure->command.size();
+    for (const std::string& key : procedure->keys) bytes += key.size();
+    return bytes;
+  }
   const auto* const wish = std::get_if<Transaction>(&action);
   if (wish == nullptr) return 0;
   std::size_t bytes = 0;
@@ -57,6 +71,8 @@ bool is_well_formed(const Action& action) {
   if (const auto* wish = std::get_if<Transaction>(&action))
     return are_well_formed(wish->conditions) && are_well_formed(wish->then) &&
            are_well_formed(wish->otherwise) && wish->ttl >= Duration{} && wish->ttl <= longest_ttl;
+  if (const auto* procedure = std::get_if<Procedure>(&action))
+    return has_good_keys(*procedure) && procedure->command.size() <= largest_command;
   if (const Span* span = span_in(action))
     return span->key.size() <= longest_key && (span->is_prefix || !span->key.empty());
   const auto* const grant = std::get_if<GrantLease>(&action);
@@ -64,6 +80,9 @@ bool is_well_formed(const Action& action) {
 }
 
 bool allows(const Roles& roles, const Action& action) {
+  if (const auto* procedure = std::get_if<Procedure>(&action))
+    return std::all_of(procedure->keys.begin(), procedure->keys.end(),
+                       [&](const std::string& key) { return roles.may_write(key); });
   if (roles.admin) return true;
   // Both branches: which one is taken would tell of the conditions otherwise.
   if (const auto* wish = std::get_if<Transaction>(&action))

@@ -195,9 +195,24 @@ struct RevokeToken {
   friend bool operator==(const RevokeToken&, const RevokeToken&) = default;
 };
 
+// A command of the agenda (core/agenda/machine.hpp), which reads and writes these keys as one
+// transaction. In a cluster of many groups: a store by itself refuses it.
+struct Procedure {
+  std::vector<std::string> keys;  // ascending, each once
+  std::string command;
+  static constexpr std::string_view name = "procedure";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("keys", self.keys);
+    visit("command", self.command);
+  }
+  friend bool operator==(const Procedure&, const Procedure&) = default;
+};
+inline constexpr std::size_t most_procedure_keys = 4096;
+inline constexpr std::size_t largest_command = std::size_t{1024} * 1024;
+
 // In the log an alternative is its place here: add at the end only.
 using Action = std::variant<Transaction, Range, Follow, GrantLease, KeepAlive, RevokeLease,
-                            AddToken, RevokeToken>;
+                            AddToken, RevokeToken, Procedure>;
 
 // A member fills in all but the action, whatever its client wrote there.
 struct Authorized {
@@ -218,7 +233,7 @@ struct Authorized {
 [[nodiscard]] constexpr bool only_reads(const Action& action) {
   return std::holds_alternative<Range>(action) || std::holds_alternative<Follow>(action);
 }
-// Of the keys and values that a transaction brings along; 0 for the other actions.
+// Of the keys and values that a transaction or a procedure brings along; 0 for the other actions.
 [[nodiscard]] std::size_t bytes_in(const Action& action);
 // Its keys, counts and times are within the limits above.
 [[nodiscard]] bool is_well_formed(const Action& action);

@@ -6,6 +6,8 @@ const std::string& key_in(const Operation& operation) {
   static const std::string none;
   if (const auto* asked = std::get_if<Authorized>(&operation)) {
     if (const auto* range = std::get_if<Range>(&asked->action)) return range->span.key;
+    if (const auto* procedure = std::get_if<Procedure>(&asked->action))
+      return procedure->keys.empty() ? none : procedure->keys.front();
     const auto* const wish = std::get_if<Transaction>(&asked->action);
     return wish == nullptr || wish->then.empty() ? none : wish->then.front().key;
   }

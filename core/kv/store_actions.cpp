@@ -242,6 +242,7 @@ Result Store::act(const Turn& turn, const Authorized& asked) {
   return std::visit(
       Overloaded{[&](const Transaction& wish) { return transact(turn, asked, wish); },
                  [&](const Range& range) -> Result { return page(range, turn.revision); },
+                 [](const Procedure& /*of_groups*/) -> Result { return Refused{Why::malformed}; },
                  [&](const Follow&) -> Result { return Refused{Why::too_old}; },
                  [&](const GrantLease& wish) -> Result {
                    if (const auto refused = room_refusal(asked, {lease_weight})) return *refused;
