@@ -11,9 +11,9 @@
 #include "processes/json_parts.hpp"
 #include "processes/node_process.hpp"
 #include "sim/protocols/groups/format.hpp"
+#include "sim/protocols/groups/meeting_rules.hpp"
 #include "sim/protocols/groups/operator.hpp"
 #include "sim/protocols/sides.hpp"
-#include "sim/protocols/store/check/list_append.hpp"
 
 namespace lockstep::processes {
 namespace {
@@ -118,7 +118,8 @@ std::vector<std::string> GroupsProtocol::differences() const {
 }
 
 const Names& GroupsProtocol::rules() const {
-  static const Names names{"linearizability", "list anomaly", "dependency cycle"};
+  static const Names names{"linearizability", "list anomaly", "dependency cycle",
+                           "room sold twice", "answer lost",  "wrong notice"};
   return names;
 }
 
@@ -126,7 +127,9 @@ const Names& GroupsProtocol::unknowable() const {
   static const Names names = [] {
     const std::vector<std::string> all = sim::sharded::format().witnesses;
     Names own(all.begin(), all.end());
-    for (const char* seen : {"shard_moved", "shard_split", "client_retried"}) own.erase(seen);
+    for (const char* seen :
+         {"shard_moved", "shard_split", "client_retried", "room_refused", "answer_read"})
+      own.erase(seen);
     return own;
   }();
   return names;
@@ -265,13 +268,14 @@ Conclusion GroupsProtocol::conclude(const std::vector<sim::TracedFault>& /*fault
 void GroupsProtocol::judge_clients(const std::vector<sim::HistoryOperation>& history, Instant ended,
                                    Conclusion& conclusion, sim::Outcome& outcome) {
   sim::store::Findings found;
-  std::vector<const sim::store::Call*> on_lists;
-  for (const sim::store::Call& call : calls_.journal.calls()) on_lists.push_back(&call);
-  sim::store::check_list_appends(on_lists, found);
+  sim::sharded::check_calls(calls_.journal.calls(), found);
+  found.witnesses.erase("dependencies_found");
+  conclusion.witnesses.insert(found.witnesses.begin(), found.witnesses.end());
   conclusion.violations.insert(conclusion.violations.end(), found.violations.begin(),
                                found.violations.end());
   std::vector<sim::HistoryOperation> on_registers = history;
-  std::erase_if(on_registers, [](const auto& one) { return one.verb == "transact"; });
+  std::erase_if(on_registers,
+                [](const auto& one) { return one.verb == "transact" || one.verb == "meet"; });
   RaftProtocol::judge_clients(on_registers, ended, conclusion, outcome);
 }
 

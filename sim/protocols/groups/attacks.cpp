@@ -60,6 +60,15 @@ Json draw_mix(Dice& dice) {
   }
 }
 
+// A meeting is a dozen calls, for which no bound of recovery is reckoned. Verbs move the shard that
+// has the calendars from i on.
+void draw_meetings(Sketch& sketch) {
+  if (sketch.owes || !sketch.dice.one_in(3)) return;
+  sketch.scenario["workload"]["mix"] = {{"meet", 1}};
+  sketch.scenario["config"]["shards"] = {{"", "g1"}, {"events/e", "g2"}, {"events/i", "g1"}};
+  sketch.scenario["setup"] = {{"rooms", sketch.dice.between(1, 3)}};
+}
+
 void draw_workload(Sketch& sketch) {
   Dice& dice = sketch.dice;
   const Duration beat = sketch.stage.beat;
@@ -85,6 +94,7 @@ void draw_workload(Sketch& sketch) {
     const char* const verb = dice.pick({"add_replica", "add_replica", "remove_replica", "vacate"});
     sketch.scenario["faults"].push_back({{"at", to_text(at)}, {verb, "random"}});
   }
+  draw_meetings(sketch);
 }
 
 // Whoever is lost may be of the smallest group, or the only coordinator.

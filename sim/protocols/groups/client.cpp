@@ -53,15 +53,38 @@ void Client::step(Instant now, const Event<Alphabet>& event, Out& out) {
           },
           [&](const auto& other) { caller_.step(now, other, effects); }},
       event);
-  for (auto& effect : effects) {
-    if (const auto* answer = std::get_if<Answer<kv::ClientReply>>(&effect)) end(*answer, out);
+  for (std::size_t place = 0; place < effects.size(); ++place) {
+    auto effect = std::move(effects[place]);  // more may come
+    if (const auto* answer = std::get_if<Answer<kv::ClientReply>>(&effect)) {
+      if (auto next = go_on(*answer, out)) {
+        caller_.step(now, Requested<kv::Operation>{answer->id, *std::move(next)}, effects);
+        continue;
+      }
+      end(*answer, out);
+    }
     std::visit(Overloaded{[](Notify<Nothing>& /*none*/) {},
                           [&](auto& same) { out.emplace_back(std::move(same)); }},
                effect);
   }
 }
 
+kv::Operation Client::meet(RequestId id, std::uint64_t wish, Meetings::Call call, Out& out) {
+  meeting_[id] = {wish, call.number};
+  out.emplace_back(Notify<Alphabet::Notice>{store::Called{call.number, call.asked}});
+  return std::move(call.asked);
+}
+
+std::optional<kv::Operation> Client::go_on(const Answer<kv::ClientReply>& answer, Out& out) {
+  const auto open = meeting_.extract(answer.id);
+  if (!open) return std::nullopt;
+  const auto [wish, number] = open.mapped();
+  out.emplace_back(Notify<Alphabet::Notice>{store::Replied{number, answer.reply}});
+  auto next = meetings_.next(wish, answer.reply);
+  return next ? std::optional(meet(answer.id, wish, *std::move(next), out)) : std::nullopt;
+}
+
 kv::Operation Client::begin(RequestId id, const store::Wish& wish, Out& out) {
+  if (wish.verb == "meet") return meet(id, wish.id, meetings_.begin(wish), out);
   if (wish.verb != "transact") {
     HistoryOperation plain;
     plain.verb = wish.verb;

@@ -24,7 +24,8 @@ std::vector<std::string> rules() {
   return united(of_raft, {"two groups serve", "number falls", "lost in transit", "stray key",
                           "torn transaction", "list anomaly", "dependency cycle", "move never ends",
                           "lock never ends", "change never ends", "revision falls", "wrong page",
-                          "wrong changes", "lease outlives"});
+                          "wrong changes", "lease outlives", "room sold twice", "answer lost",
+                          "wrong notice"});
 }
 
 }  // namespace
@@ -55,7 +56,7 @@ ProtocolFormat format() {
       .verbs = {"move_shard", "split_shard", "merge_shards", "join_group", "leave_group", "balance",
                 "add_replica", "remove_replica", "vacate", "abort", "hand_over", "snapshot"},
       .messages = {{"parcel", {}}, {"ask", {"group", "ticket"}}, {"told", {"group", "ticket"}}},
-      .operations = {"put", "get", "delete", "append", "cas", "transact"},
+      .operations = {"put", "get", "delete", "append", "cas", "transact", "meet"},
       .witnesses = with_those_of_the_world(
           {"shard_moved",         "shard_split",         "shards_merged",
            "tail_copied",         "answer_moved",        "lock_moved",
@@ -64,7 +65,7 @@ ProtocolFormat format() {
            "snapshot_installed",  "quiet_group_renewed", "leadership_transferred",
            "client_retried",      "members_changed",     "replica_made",
            "replica_dropped",     "listed_over_groups",  "followed_over_move",
-           "lease_ended"},
+           "lease_ended",         "room_refused",        "answer_read"},
           true),
       .rules = rules(),
       .other_roles = {"coordinator"},

@@ -188,7 +188,8 @@ Plan read_plan(Reader& config, std::uint32_t nodes) {
 Setup read_setup(Reader& setup, const groups::ShardMap* map, std::uint32_t nodes) {
   Setup read{{},
              static_cast<std::uint32_t>(setup.integer("watchers", 0, 0, 100)),
-             setup.boolean("leases", false)};
+             setup.boolean("leases", false),
+             static_cast<std::uint32_t>(setup.integer("rooms", 20, 1, 10000))};
   std::vector<PlannedChange>& changes = read.changes;
   if (const auto list = setup.take("changes")) {
     for (const Value& item : list->items()) {
@@ -210,6 +211,12 @@ Plan plan_of(const Scenario& scenario) {
   Reader setup(document);
   plan.setup = read_setup(setup, &plan.map, scenario.nodes);
   return plan;
+}
+
+std::uint32_t rooms_of(const Scenario& scenario) {
+  const Document document = Document::from_text(scenario.file, scenario.setup);
+  Reader setup(document);
+  return read_setup(setup, nullptr, scenario.nodes).rooms;
 }
 
 std::vector<NodeId> coordinators_of(const Scenario& scenario) {

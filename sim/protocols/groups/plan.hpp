@@ -22,6 +22,7 @@ struct Setup {
   std::vector<PlannedChange> changes;
   std::uint32_t watchers = 0;  // visitors.hpp
   bool leases = false;
+  std::uint32_t rooms = 0;  // meetings.hpp
 };
 
 struct Plan {
@@ -38,6 +39,7 @@ struct Plan {
 
 // With its shards and its setup.
 [[nodiscard]] Plan plan_of(const Scenario& scenario);
+[[nodiscard]] std::uint32_t rooms_of(const Scenario& scenario);
 [[nodiscard]] std::vector<NodeId> coordinators_of(const Scenario& scenario);
 
 }  // namespace lockstep::sim::sharded

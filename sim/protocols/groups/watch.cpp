@@ -8,8 +8,8 @@
 
 #include "core/groups/founding.hpp"
 #include "core/wire/codec.hpp"
+#include "sim/protocols/groups/meeting_rules.hpp"
 #include "sim/protocols/groups/visitors.hpp"
-#include "sim/protocols/store/check/list_append.hpp"
 #include "sim/world/verdict.hpp"
 
 namespace lockstep::sim::sharded {
@@ -256,13 +256,12 @@ void Watch::judge_clients(Instant now, Instant calm_since,
   const auto& bound = scenario_.expect.recovers_within;
   if (bound && now - calm_since >= *bound) rules_.overdue(now, now - *bound);
   ledger_.judge();
-  std::vector<const store::Call*> on_lists;
-  for (const store::Call& call : journal_.calls()) on_lists.push_back(&call);
-  store::check_list_appends(on_lists, rules_.findings());
+  check_calls(journal_.calls(), rules_.findings());
   take_findings();
   std::vector<HistoryOperation> on_registers;
-  std::copy_if(history.begin(), history.end(), std::back_inserter(on_registers),
-               [](const HistoryOperation& one) { return one.verb != "transact"; });
+  std::copy_if(
+      history.begin(), history.end(), std::back_inserter(on_registers),
+      [](const HistoryOperation& one) { return one.verb != "transact" && one.verb != "meet"; });
   judge_history(scenario_.expect, on_registers, now, violations_, outcome, options.search_steps);
 }
 

@@ -1,0 +1,106 @@
+#include "sim/protocols/groups/meetings.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "core/agenda/procedure.hpp"
+#include "core/base/random.hpp"
+
+namespace lockstep::sim::sharded {
+namespace {
+
+constexpr agenda::Moment first_hour = agenda::day_of({2030, 1, 7}) * agenda::one_day;
+constexpr std::uint64_t wishes_a_room = 3;  // for each hour
+
+// All over the alphabet, by which calendars are spread.
+std::string name_for(const char* kind, std::uint64_t number) {
+  return static_cast<char>('a' + number * 7 % 26) + (kind + std::to_string(number));
+}
+
+bool is_drawn(const std::string& key) {
+  return key.size() > 1 && key.find_first_not_of("k0123456789") == std::string::npos;
+}
+
+}  // namespace
+
+Meetings::Call Meetings::begin(const store::Wish& wish) {
+  Random random(wish.id);
+  std::string organizer = wish.key;
+  agenda::Save save;
+  save.plan.length = 3600;
+  save.plan.room = name_for("-room", 0);
+  std::uint32_t hour = 0;
+  if (is_drawn(wish.key)) {
+    organizer = name_for("", random.below(people_));
+    save.people = {name_for("", random.below(people_)), name_for("", random.below(people_))};
+    save.people.erase(std::unique(save.people.begin(), save.people.end()), save.people.end());
+    std::erase(save.people, organizer);
+    save.plan.room = name_for("-room", random.below(rooms_));
+    hour = static_cast<std::uint32_t>(wish.id / (wishes_a_room * rooms_));
+  } else {
+    std::from_chars(wish.value.data(), wish.value.data() + wish.value.size(), hour);
+  }
+  save.id = agenda::event_id(organizer, std::to_string(wish.id));
+  save.plan.start = {first_hour + hour * save.plan.length};
+
+  Story& story = stories_[wish.id] = {{agenda::Command{first_hour, organizer, std::move(save)}}};
+  if (held_.empty()) return ask(story);
+  const agenda::Save& earlier = held_[random.below(held_.size())];
+  const std::string host = agenda::organizer_of(earlier.id);
+  story.steps.emplace_back(agenda::entry_key(host, earlier.id));
+  const std::uint64_t whose = random.below(earlier.people.size() + 1);
+  story.steps.emplace_back(agenda::feed_key(whose == 0 ? host : earlier.people[whose - 1]));
+  return ask(story);
+}
+
+Meetings::Call Meetings::ask(Story& story) {
+  if (const auto* key = std::get_if<std::string>(&story.steps.front()))
+    story.asked = kv::Range{{*key}};
+  else
+    story.asked = agenda::procedure_of(std::get<agenda::Command>(story.steps.front()));
+  return {++calls_, {.action = story.asked}};
+}
+
+void Meetings::go_on(Story& story, const agenda::Outcome& outcome) {
+  using enum agenda::Why;
+  const auto* const no = std::get_if<agenda::Refusal>(&outcome);
+  if (no != nullptr && (no->why == no_person || no->why == no_room)) {
+    const auto wish = no->why == no_room ? agenda::Wish(agenda::AddRoom{}) : agenda::Enrol{};
+    story.steps.emplace_front(agenda::Command{first_hour, no->about, wish});
+    return;
+  }
+  const auto done = std::get<agenda::Command>(std::move(story.steps.front()));
+  story.steps.pop_front();
+  const auto* const save = std::get_if<agenda::Save>(&done.wish);
+  if (save == nullptr || no != nullptr) return;
+  held_.push_back(*save);
+  for (const std::string& guest : save->people) {
+    const auto answer = static_cast<agenda::Answer>(1 + (held_.size() + guest.size()) % 3);
+    story.steps.emplace_front(agenda::Command{first_hour, guest, agenda::Reply{save->id, answer}});
+  }
+}
+
+std::optional<Meetings::Call> Meetings::next(std::uint64_t wish, const kv::ClientReply& reply) {
+  Story& story = stories_.at(wish);
+  const auto* const finished = std::get_if<kv::Finished>(&reply);
+  const kv::Result* const result = finished != nullptr ? &finished->result : nullptr;
+  const auto* const committed = std::get_if<kv::Committed>(result);
+  const auto outcome = committed != nullptr ? agenda::outcome_in(*committed) : std::nullopt;
+  if (std::get_if<kv::Page>(result) != nullptr) {
+    story.steps.pop_front();
+  } else if (!outcome) {
+    story.steps.clear();
+  } else if (const auto* needs = std::get_if<agenda::Needs>(&*outcome)) {
+    if (agenda::widen(std::get<kv::Procedure>(story.asked), *needs))
+      return Call{++calls_, {.action = story.asked}};
+    story.steps.clear();
+  } else {
+    go_on(story, *outcome);
+  }
+  if (!story.steps.empty()) return ask(story);
+  stories_.erase(wish);
+  return std::nullopt;
+}
+
+}  // namespace lockstep::sim::sharded
