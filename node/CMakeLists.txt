@@ -2,6 +2,7 @@ find_package(nlohmann_json 3.11 REQUIRED)
 find_package(fmt REQUIRED)
 find_package(OpenSSL 3 REQUIRED)
 find_package(SQLite3 3.37 REQUIRED)
+find_package(EXPAT REQUIRED)
 
 function(node_room name)
   room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR}/${name})
@@ -32,22 +33,28 @@ node_room(client lockstep_node_config lockstep_net_http lockstep_net_driver)
 node_room(gate lockstep_node_config lockstep_net_http OpenSSL::Crypto)
 node_room(kv lockstep_node_config lockstep_net_http lockstep_net_driver)
 node_room(traces lockstep_node_config lockstep_net_http lockstep_net_driver)
-node_room(server lockstep_node_config lockstep_node_traces lockstep_node_gate lockstep_node_kv lockstep_node_membership lockstep_node_election lockstep_node_messages lockstep_node_files lockstep_node_groups lockstep_node_metrics lockstep_node_start lockstep_node_dashboard lockstep_net_transport lockstep_net_storage
+node_room(agenda lockstep_node_config lockstep_node_kv lockstep_node_pages lockstep_net_http lockstep_net_driver OpenSSL::Crypto EXPAT::EXPAT)
+node_room(server lockstep_node_agenda lockstep_node_config lockstep_node_traces lockstep_node_gate lockstep_node_kv lockstep_node_membership lockstep_node_election lockstep_node_messages lockstep_node_files lockstep_node_groups lockstep_node_metrics lockstep_node_start lockstep_node_pages lockstep_net_transport lockstep_net_storage
           lockstep_net_http lockstep_net_driver)
 set_source_files_properties(server/version.cpp PROPERTIES COMPILE_DEFINITIONS
   "LOCKSTEP_VERSION=\"${PROJECT_VERSION}\";LOCKSTEP_COMMIT=\"${LOCKSTEP_COMMIT}\"")
 
-# The dashboard, embedded as one page.
-file(GLOB dashboard_parts CONFIGURE_DEPENDS dashboard/template.html dashboard/dashboard.css dashboard/js/*.js)
-set(dashboard ${CMAKE_CURRENT_BINARY_DIR}/dashboard_page.cpp)
-add_custom_command(
-  OUTPUT ${dashboard}
-  COMMAND ${CMAKE_COMMAND} -DFOLDER=${CMAKE_CURRENT_SOURCE_DIR}/dashboard -DOUTPUT=${dashboard}
-          -P ${CMAKE_CURRENT_SOURCE_DIR}/dashboard/embed.cmake
-  DEPENDS ${dashboard_parts} ${CMAKE_CURRENT_SOURCE_DIR}/dashboard/embed.cmake
-  VERBATIM)
-add_library(lockstep_node_dashboard STATIC ${dashboard})
-target_link_libraries(lockstep_node_dashboard PUBLIC lockstep_core)
+# The dashboard and the agenda, each embedded as one page.
+add_library(lockstep_node_pages STATIC)
+target_link_libraries(lockstep_node_pages PUBLIC lockstep_core)
+function(embed_page name folder)
+  file(GLOB parts CONFIGURE_DEPENDS ${folder}/template.html ${folder}/${name}.css ${folder}/js/*.js)
+  set(source ${CMAKE_CURRENT_BINARY_DIR}/${name}_page.cpp)
+  add_custom_command(
+    OUTPUT ${source}
+    COMMAND ${CMAKE_COMMAND} -DNAME=${name} -DFOLDER=${CMAKE_CURRENT_SOURCE_DIR}/${folder} -DOUTPUT=${source}
+            -P ${CMAKE_CURRENT_SOURCE_DIR}/dashboard/embed.cmake
+    DEPENDS ${parts} ${CMAKE_CURRENT_SOURCE_DIR}/dashboard/embed.cmake
+    VERBATIM)
+  target_sources(lockstep_node_pages PRIVATE ${source})
+endfunction()
+embed_page(dashboard dashboard)
+embed_page(agenda agenda/page)
 
 add_executable(lockstepd lockstepd.cpp)
 target_link_libraries(lockstepd PRIVATE lockstep_allocator lockstep_node_server lockstep_command_line)

@@ -15,6 +15,7 @@
 #include "net/log/log.hpp"
 #include "net/transport/transport.hpp"
 #include "node/config/advertise.hpp"
+#include "node/config/agenda.hpp"
 #include "node/config/election.hpp"
 #include "node/config/files.hpp"
 #include "node/config/groups.hpp"
@@ -54,7 +55,7 @@ struct Config {
   std::string join_key;
   std::string join_as;  // PEER/API, with which it logs in there; empty: an operator has added it
   std::optional<Address> listen_peer, listen_api;  // where to bind; the member's own if absent
-  std::optional<Address> listen_monitor;
+  std::optional<Address> listen_monitor, listen_agenda;
   std::vector<std::string> names;  // of members to clients, beside `members`; lower case; "*": any
   std::vector<std::string> origins;  // of pages that may ask, as browsers write them
   Advertised advertise;
@@ -63,6 +64,7 @@ struct Config {
   MessagesConfig messages;
   FilesConfig files;
   GroupsConfig groups;
+  AgendaConfig agenda;
   bool wide_area = false;                 // raft.profile, whose times stand in `kv`
   bool follower_reads = false;            // a follower answers linearizable reads itself
   Duration request_timeout = seconds(5);  // of a client's operation

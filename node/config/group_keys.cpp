@@ -114,24 +114,23 @@ Key hold_key() {
 }  // namespace
 
 std::vector<Key> group_keys() {
-  return {
-      shards_key(),
-      whole_key("groups.count", 0, 4096, of_groups(&GroupsConfig::count),
-                "or with so many groups, over which shards spread as they grow; 0: the store "
-                "is one group"),
-      whole_key("groups.split_bytes", 4096, std::uint64_t{1} << 30,
-                of_groups(&GroupsConfig::split_bytes),
-                "with groups.count a heavier shard is split"),
-      whole_key("groups.replicas", 1, 9, of_groups(&GroupsConfig::replicas),
-                "of each group at the founding, or as many as there are members"),
-      group_members_key(),
-      hold_key(),
-      whole_key("groups.piece_bytes", 1, kv::page_bytes, of_groups(&GroupsConfig::piece_bytes),
-                "of a shard that moves, and of a group's snapshot"),
-      whole_key(
-          "groups.move_bytes_per_s", 0, std::uint64_t{1} << 40,
-          of_groups(&GroupsConfig::move_bytes_per_s),
-          "each move copies no faster, which leaves the disks to clients; 0: as fast as it can")};
+  return {shards_key(),
+          whole_key("groups.count", 0, 4096, of_groups(&GroupsConfig::count),
+                    "or with so many groups, over which shards spread as they grow; 0: the store "
+                    "is one group"),
+          whole_key("groups.split_bytes", 4096, std::uint64_t{1} << 30,
+                    of_groups(&GroupsConfig::split_bytes),
+                    "with groups.count a heavier shard is split"),
+          whole_key("groups.replicas", 1, 9, of_groups(&GroupsConfig::replicas),
+                    "of each group at the founding, or as many as there are members"),
+          group_members_key(),
+          hold_key(),
+          whole_key("groups.piece_bytes", 1, kv::page_bytes, of_groups(&GroupsConfig::piece_bytes),
+                    "of a shard that moves, and of a group's snapshot"),
+          whole_key("groups.move_bytes_per_s", 0, std::uint64_t{1} << 40,
+                    of_groups(&GroupsConfig::move_bytes_per_s),
+                    "of each move, and of snapshots, which leaves the disks to clients; 0: as fast "
+                    "as it can")};
 }
 
 }  // namespace lockstep::node

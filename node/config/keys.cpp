@@ -491,7 +491,7 @@ const std::vector<Key> table{
 const std::vector<Key>& keys() {
   static const std::vector<Key> all = [] {
     std::vector<Key> both = table;
-    for (Key& key : group_keys()) both.push_back(std::move(key));
+    for (auto of : {group_keys, agenda_keys}) std::ranges::move(of(), std::back_inserter(both));
     return both;
   }();
   return all;

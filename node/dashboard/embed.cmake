@@ -1,6 +1,10 @@
 # Puts the dashboard together from FOLDER/template.html, dashboard.css and js/*.js, in the order of their names.
 # OUTPUT: a C++ file that holds the page (node/dashboard/page.hpp). PAGE: the page itself, for the tests. Either or both.
+# With NAME another page, likewise: NAME.css, node/NAME/page.hpp.
 # A part has to stay below 65536 bytes, the longest string a compiler must take.
+if(NOT NAME)
+  set(NAME dashboard)
+endif()
 function(part out file)
   file(SIZE ${file} size)
   if(size GREATER 65000)
@@ -27,7 +31,7 @@ endfunction()
 part(template ${FOLDER}/template.html)
 split("${template}" "{{style}}" head rest)
 split("${rest}" "{{script}}" middle tail)
-part(style ${FOLDER}/dashboard.css)
+part(style ${FOLDER}/${NAME}.css)
 
 set(literals "R\"lockstep(${head})lockstep\",\n      R\"lockstep(${style})lockstep\",\n      R\"lockstep(${middle})lockstep\",\n")
 set(page "${head}${style}${middle}")
@@ -45,13 +49,13 @@ if(PAGE)
   file(WRITE ${PAGE} "${page}")
 endif()
 if(OUTPUT)
-  file(WRITE ${OUTPUT} "#include \"node/dashboard/page.hpp\"
+  file(WRITE ${OUTPUT} "#include \"node/${NAME}/page.hpp\"
 
 #include <string>
 
 namespace lockstep::node {
 
-std::string_view dashboard_page() {
+std::string_view ${NAME}_page() {
   static const std::string page = [] {
     std::string whole;
     for (const char* part : {

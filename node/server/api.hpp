@@ -12,6 +12,7 @@
 
 #include "core/kv/plain.hpp"
 #include "net/http/server.hpp"
+#include "node/agenda/service.hpp"
 #include "node/config/config.hpp"
 #include "node/groups/shown.hpp"
 #include "node/guest/part.hpp"
@@ -46,6 +47,7 @@ class Api final : public Streams {
   // At listen.monitor.
   void handle_monitor(net::HttpRequest&& request, const net::HttpAnswer& answer);
   [[nodiscard]] Doorkeeper& doorkeeper() { return door_; }
+  [[nodiscard]] agenda::Reach agenda_reach();
   void use_counters(std::function<net::HttpCounters()> counters) {
     counters_ = std::move(counters);
   }

@@ -40,6 +40,10 @@ void Api::run_encoded(Exchange& exchange) {
   if (coordinator_.has_groups() && lacks_actions(exchange)) return;
   if (wish == nullptr) return ask_encoded(*std::move(request), kv::Plain::none, answer);
   refuse_what_has_a_call(wish->operation);
+  if (const auto* given = std::get_if<kv::Authorized>(&wish->operation);
+      given != nullptr && std::holds_alternative<kv::Procedure>(given->action) &&
+      !coordinator_.has_groups())
+    throw BadWish("procedures run in a cluster that was founded with groups");
   if (std::holds_alternative<kv::Authorized>(wish->operation) && lacks_actions(exchange)) return;
   if (!has_actions()) return ask_encoded(*std::move(request), kv::Plain::none, answer);
 

@@ -56,7 +56,8 @@ bool Coordinator::is_about_keys(const kv::Operation& operation) {
   if (asked == nullptr) return kv::plain_kind(operation) != kv::Plain::none;
   if (const auto* wish = std::get_if<kv::Transaction>(&asked->action))
     return !wish->conditions.empty() || !wish->then.empty() || !wish->otherwise.empty();
-  return kv::only_reads(asked->action) || std::holds_alternative<kv::RevokeLease>(asked->action);
+  return kv::only_reads(asked->action) || std::holds_alternative<kv::RevokeLease>(asked->action) ||
+         std::holds_alternative<kv::Procedure>(asked->action);
 }
 
 void Coordinator::run(kv::Operation&& operation, Gateway::Done done) {

@@ -122,6 +122,7 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
   signals_.add(SIGHUP);
   api_.use_counters([this] { return http_.counters(); });
   if (config.trace_collector) api_.use_tracing(tracing_.emplace(io_, config_, host_, log));
+  serve_agenda();
   if (!config.listen_monitor) return;
   monitor_.emplace(
       io_, monitor_options(*config.listen_monitor),
@@ -186,6 +187,26 @@ void Node::look_at_groups() const {
         "another cluster with empty folders and copy the keys");
 }
 
+void Node::serve_agenda() {
+  if (!config_.listen_agenda) return;
+  const Address& at = *config_.listen_agenda;
+  if (!config_.groups.is_on() && !config_.groups.is_coordinator && !config_.join)
+    throw ConfigError("listen.agenda: the agenda needs a cluster that is founded with groups; see "
+                      "docs/agenda.md");
+  if (!is_here(at) && !config_.https.enabled && !config_.insecure)
+    throw ConfigError("listen.agenda: other machines would send passwords in clear text; set "
+                      "https.certificate with https.key, or insecure to true if that is meant");
+  net::HttpOptions options = http_options(config_, api_.doorkeeper());
+  options.host = at.host;
+  options.port = at.port;
+  options.makes_room = [] { return true; };
+  agenda_.emplace(io_, config_.agenda, api_.agenda_reach(), log_);
+  const auto handle = [this](net::HttpRequest&& request, net::HttpAnswer answer) {
+    agenda_->handle(std::move(request), std::move(answer));
+  };
+  agenda_http_.emplace(io_, options, handle, log_);
+}
+
 void Node::note_founding() {
   may_see_founding_ = false;
   if (!host_.membership().saw_founding()) return;
@@ -239,6 +260,7 @@ void Node::reload() {
     if (for_clients) net::check_certificate(*for_clients);
     if (next.tls) host_.transport().renew_tls(*next.tls);
     if (for_clients) http_.renew_tls(*for_clients);
+    if (for_clients && agenda_http_) agenda_http_->renew_tls(*for_clients);
     const auto changed = differences(config_, next);
     take_reloadable(config_, next);
     log_.set_least(config_.log_level);
@@ -300,7 +322,10 @@ void Node::shut_down() {
   if (leadership_) leadership_->retire();
   host_.lay_down();
   for (const auto& part : guests_.parts()) part->lay_down();
-  http_.drain([this] { drained_ = true; });
+  serving_ = agenda_http_ ? 2 : 1;
+  const auto count = [this] { drained_ = --serving_ == 0; };
+  http_.drain(count);
+  if (agenda_http_) agenda_http_->drain(count);
   last_call_.expires_after(std::chrono::nanoseconds(drain_time.ns()));
   last_call_.async_wait([this](const net::ErrorCode& error) {
     if (error) return;

@@ -57,6 +57,7 @@ class Node {
   void reload();
   void look_at_exposure();
   void look_at_groups() const;
+  void serve_agenda();
   void note_founding();
   void look_at_certificate();
   void watch_certificates(const CertificateEnds& ends);
@@ -80,6 +81,8 @@ class Node {
   Api api_;
   net::HttpServer http_;
   std::optional<net::HttpServer> monitor_;
+  std::optional<agenda::Service> agenda_;
+  std::optional<net::HttpServer> agenda_http_;
   net::asio::signal_set signals_;
   net::asio::steady_timer last_call_;
   net::asio::steady_timer certificate_watch_;
@@ -87,6 +90,7 @@ class Node {
   bool may_see_founding_ = false;
   bool had_terminal_ = false;  // whose end is to be its own
   int ended_by_ = 0;      // a signal; 0: it runs
+  int serving_ = 0;       // ports that still have clients, while it ends
   bool drained_ = false;  // no client is left
 
   std::mutex mutex_;

@@ -15,7 +15,7 @@ from support import CACHE, ROOT, attempt, must, script, wait_for
 BASE = CACHE / "root"
 # What a cloud's image has, and what apt would fetch for the package: these machines reach no mirror.
 INSTALLED = ("systemd,systemd-sysv,dbus,cloud-init,python3,python3-apt,openssl,e2fsprogs,curl,iproute2,adduser,"
-             "nftables,libfmt9,libsqlite3-0,libboost-program-options1.74.0")
+             "nftables,libexpat1,libfmt9,libsqlite3-0,libboost-program-options1.74.0")
 GROUPS = pathlib.Path("/sys/fs/cgroup")
 
 

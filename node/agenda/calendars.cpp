@@ -1,0 +1,166 @@
+#include "node/agenda/calendars.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace lockstep::agenda {
+namespace {
+
+constexpr std::uint64_t cached_bytes = std::uint64_t{256} * 1024 * 1024;
+
+// An Invited is without its event so far.
+Listed listed_of(const std::string& key, const std::string& value, bool& is_invited) {
+  auto entry = record_in<Entry>(key, value);
+  is_invited = std::holds_alternative<Invited>(entry.is);
+  Listed listed{.number = entry.number, .bytes = sizeof(Listed) + 2 * (key.size() + value.size())};
+  if (auto* const gone = std::get_if<Gone>(&entry.is)) listed.title = std::move(gone->title);
+  if (auto* const event = std::get_if<Event>(&entry.is)) {
+    if (!is_sound(*event)) throw trouble_of({Why::damaged, key});
+    listed.reach = reach_of(*event);
+    listed.event = std::move(*event);
+  }
+  return listed;
+}
+
+// The events that have changed since that number; nothing where the feed does not tell them all.
+std::optional<std::set<std::string>> changed_since(const Feed& feed, const Feed& known) {
+  if (feed.number < known.number || feed.forgotten != known.forgotten) return std::nullopt;
+  std::set<std::string> ids;
+  std::uint64_t told = 0;
+  for (const Notice& one : feed.latest) {
+    if (one.number <= known.number) continue;
+    ++told;
+    if (one.news != News::asked_to_join) ids.insert(one.about);
+  }
+  return told == feed.number - known.number ? std::optional(std::move(ids)) : std::nullopt;
+}
+
+}  // namespace
+
+// One reading of a calendar. Nothing of it shows before its end.
+struct Calendars::Turn {
+  Held& held;
+  Waiting waiting;
+  Fail fail = {};
+  Feed feed = {};
+  bool is_all = false;
+  Changes changes = {};
+  std::vector<std::string> invited = {};
+
+  void take(std::string id, const std::string& key, const std::string& value) {
+    bool is_invited = false;
+    Listed listed = listed_of(key, value, is_invited);
+    const auto known = is_invited ? held.calendar.entries.find(id) : held.calendar.entries.end();
+    if (known != held.calendar.entries.end() && known->second.number == listed.number)
+      listed = known->second;
+    else if (is_invited)
+      invited.push_back(id);
+    changes.emplace_hint(changes.end(), std::move(id), std::move(listed));
+  }
+};
+
+void Calendars::get(const std::string& owner, Fail fail, Then then) {
+  if (!is_name(owner)) return fail(trouble_of({Why::no_person, owner.substr(0, 80)}));
+  Held& held = held_[owner];
+  held.calendar.owner = owner;
+  held.used = ++uses_;
+  held.next.emplace_back(std::move(fail), std::move(then));
+  if (!held.is_read) begin(held);
+}
+
+void Calendars::begin(Held& held) {
+  held.is_read = true;
+  const auto turn = std::make_shared<Turn>(Turn{held, std::exchange(held.next, {})});
+  // Whoever can call it holds the turn.
+  turn->fail = [this, own = turn.get()](const Trouble& trouble) { end(*own, &trouble); };
+  const std::string key = feed_key(held.calendar.owner);
+  cluster_.read(key, turn->fail, [this, turn, key](Cluster::Value&& value) {
+    if (!value) throw trouble_of({Why::no_person, turn->held.calendar.owner});
+    turn->feed = record_in<Feed>(key, *value);
+    read_entries(turn);
+  });
+}
+
+void Calendars::read_entries(const std::shared_ptr<Turn>& turn) {
+  const Calendar& calendar = turn->held.calendar;
+  const std::string prefix = entry_key(calendar.owner, "");
+  const auto ids = turn->held.is_whole ? changed_since(turn->feed, calendar.feed) : std::nullopt;
+  if (ids && ids->empty()) return end(*turn, nullptr);
+  const auto each = [turn, prefix](Cluster::Items&& items) {
+    for (const kv::Item& item : items)
+      turn->take(item.key.substr(prefix.size()), item.key, item.value);
+  };
+  turn->is_all = !ids;
+  if (!ids) return cluster_.list(prefix, turn->fail, each, [this, turn] { read_events(turn); });
+  std::vector<std::string> keys;
+  for (const std::string& id : *ids) keys.push_back(prefix + id);
+  cluster_.read_all(keys, turn->fail,
+                    [this, turn, keys, each](std::vector<Cluster::Value>&& values) {
+                      Cluster::Items items;
+                      for (std::size_t place = 0; place < keys.size(); ++place) {
+                        if (Cluster::Value& value = values[place])
+                          items.push_back({keys[place], std::move(*value), {}, {}});
+                      }
+                      each(std::move(items));
+                      read_events(turn);
+                    });
+}
+
+// An event that has lost this guest since is gone, as a later number of the feed will say.
+void Calendars::read_events(const std::shared_ptr<Turn>& turn) {
+  std::vector<std::string> keys;
+  keys.reserve(turn->invited.size());
+  for (const std::string& id : turn->invited) keys.push_back(entry_key(organizer_of(id), id));
+  cluster_.read_all(keys, turn->fail, [this, turn, keys](std::vector<Cluster::Value>&& values) {
+    for (std::size_t place = 0; place < keys.size(); ++place) {
+      const Cluster::Value& value = values[place];
+      if (!value) continue;
+      bool is_invited = false;
+      Listed found = listed_of(keys[place], *value, is_invited);
+      if (found.event && found.event->guest(turn->held.calendar.owner) == nullptr) continue;
+      Listed& listed = turn->changes.at(turn->invited[place]);
+      found.number = listed.number;
+      listed = std::move(found);
+    }
+    end(*turn, nullptr);
+  });
+}
+
+void Calendars::end(Turn& turn, const Trouble* trouble) {
+  Held& held = turn.held;
+  Calendar& calendar = held.calendar;
+  if (trouble == nullptr) {
+    bytes_ -= held.bytes;
+    if (turn.is_all) held.bytes = 0;
+    for (auto& [id, listed] : turn.changes) {
+      held.bytes += listed.bytes;
+      if (!turn.is_all) held.bytes -= std::exchange(calendar.entries[id], std::move(listed)).bytes;
+    }
+    if (turn.is_all) calendar.entries = std::move(turn.changes);
+    bytes_ += held.bytes;
+    calendar.feed = std::move(turn.feed);
+    held.is_whole = true;
+  }
+  for (const auto& waiter : turn.waiting)
+    trouble != nullptr ? waiter.first(*trouble)
+                       : attempt(waiter.first, [&] { waiter.second(calendar); });
+  held.is_read = false;
+  if (!held.next.empty()) return begin(held);
+  if (!held.is_whole) held_.erase(std::string(calendar.owner));
+  make_room();
+}
+
+void Calendars::make_room() {
+  while (bytes_ > cached_bytes) {
+    const auto oldest =
+        std::min_element(held_.begin(), held_.end(), [](const auto& a, const auto& b) {
+          return std::pair(a.second.is_read, a.second.used) <
+                 std::pair(b.second.is_read, b.second.used);
+        });
+    if (oldest->second.is_read) return;
+    bytes_ -= oldest->second.bytes;
+    held_.erase(oldest);
+  }
+}
+
+}  // namespace lockstep::agenda

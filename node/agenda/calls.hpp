@@ -1,0 +1,52 @@
+// The handlers of the agenda's routes (service.cpp has the table). Each answers, now or later, or
+// throws Trouble.
+#pragma once
+
+#include <string>
+
+#include "node/agenda/ical_read.hpp"
+#include "node/agenda/visit.hpp"
+
+namespace lockstep::agenda {
+
+// people_calls.cpp
+void enrol(const Visiting& visit);
+void list_people(const Visiting& visit);
+void set_password(const Visiting& visit);
+void sign_in(const Visiting& visit);
+void sign_out(const Visiting& visit);
+void show_self(const Visiting& visit);
+void change_self(const Visiting& visit);
+void add_room(const Visiting& visit);
+void list_rooms(const Visiting& visit);
+void found_team(const Visiting& visit);
+void list_teams(const Visiting& visit);
+void set_role(const Visiting& visit);
+void nest_team(const Visiting& visit);
+
+// event_calls.cpp
+void list_events(const Visiting& visit);
+void make_event(const Visiting& visit);
+void show_event(const Visiting& visit);
+void change_event(const Visiting& visit);
+void cancel_event(const Visiting& visit);
+void answer_event(const Visiting& visit);
+void show_busy(const Visiting& visit);
+void show_notices(const Visiting& visit);
+void renew(const Visiting& visit);
+
+// file_calls.cpp
+void export_calendar(const Visiting& visit);
+void import_calendar(const Visiting& visit);
+[[nodiscard]] std::vector<Upload> uploads_of(const Visit& visit);
+// Throws its trouble, if it has one.
+[[nodiscard]] Save save_of(const Upload& upload, const std::string& id, const std::string& person);
+inline constexpr const char* ical_type = "text/calendar; charset=utf-8";
+
+// dav_calls.cpp
+void serve_dav(const Visiting& visit);
+
+// What follows "Bearer" or "Basic" in its Authorization; empty: it has another one, or none.
+[[nodiscard]] std::string credentials_in(const net::HttpRequest& request, std::string_view scheme);
+
+}  // namespace lockstep::agenda

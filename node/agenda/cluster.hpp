@@ -1,0 +1,58 @@
+// Cluster: the agenda's commands and reads, through this node's coordinator. Reads are
+// linearizable.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/kv/operation.hpp"
+#include "core/wire/codec.hpp"
+#include "node/agenda/trouble.hpp"
+
+namespace lockstep::agenda {
+
+template <class Record>
+[[nodiscard]] Record record_in(const std::string& key, std::string_view value) {
+  std::optional<Record> record = wire::decode<Record>(value);
+  if (!record) throw trouble_of({Why::damaged, key});
+  return *std::move(record);
+}
+
+// Calls job(0) to job(count - 1), so many at a time, and then `done`. Each job calls `next` once,
+// or `stop`: then nothing more begins, and the first trouble goes to `fail`.
+using Job =
+    std::function<void(std::size_t place, const Fail& stop, const std::function<void()>& next)>;
+void run_jobs(std::size_t count, std::size_t at_a_time, Fail fail, Job job,
+              std::function<void()> done);
+
+class Cluster {
+ public:
+  // Nothing: there was no answer.
+  using Act = std::function<void(kv::Action, std::function<void(std::optional<kv::Result>&&)>)>;
+  using Value = std::optional<std::string>;
+  using Items = std::vector<kv::Item>;
+
+  explicit Cluster(Act act) : act_(std::move(act)) {}
+
+  // A refusal is a Trouble.
+  void command(const std::string& by, Wish wish, Fail fail, std::function<void(const Done&)> then);
+  void read(const std::string& key, Fail fail, std::function<void(Value&&)> then);
+  void read_all(std::vector<std::string> keys, Fail fail,
+                std::function<void(std::vector<Value>&&)> then);
+  // Page by page.
+  void list(std::string prefix, Fail fail, std::function<void(Items&&)> each,
+            std::function<void()> done, std::string after = {});
+
+ private:
+  void ask(kv::Action action, Fail fail, std::function<void(kv::Result&&)> then);
+  void run(kv::Procedure procedure, Fail fail, std::function<void(const Done&)> then);
+
+  Act act_;
+};
+
+}  // namespace lockstep::agenda

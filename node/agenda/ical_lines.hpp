@@ -1,0 +1,40 @@
+// iCalendar's syntax (RFC 5545, 3.1): lines with parameters, in components.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace lockstep::agenda {
+
+struct Line {
+  std::string whole;  // unfolded
+  std::string name;   // in capitals, as those of parameters
+  std::vector<std::pair<std::string, std::string>> parameters = {};
+  std::string value = {};  // still escaped
+
+  [[nodiscard]] std::string parameter(std::string_view wanted) const;  // empty: it has none
+};
+
+struct Component {
+  std::string name;
+  std::size_t begins = 0;  // on that line of the file
+  std::vector<Line> lines = {};
+  std::vector<Component> inner = {};
+
+  [[nodiscard]] const Line* find(std::string_view wanted) const;
+  // As lines that end with \n.
+  [[nodiscard]] std::string text() const;
+};
+
+// What is in the VCALENDARs of a file, in UTF-8 or UTF-16 and with any line ends. Throws Trouble.
+[[nodiscard]] std::vector<Component> components_in(std::string_view file);
+
+[[nodiscard]] std::string unescaped(std::string_view value);
+[[nodiscard]] std::string escaped(std::string_view text);
+// The parts as one line: folded at 75 bytes and never within a character, and ended with CRLF.
+void add_line(std::string& out, std::string_view first, std::string_view rest = {});
+
+}  // namespace lockstep::agenda

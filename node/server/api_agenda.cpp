@@ -1,0 +1,30 @@
+// Api, for the agenda that this node serves.
+#include "node/server/api.hpp"
+
+namespace lockstep::node {
+
+agenda::Reach Api::agenda_reach() {
+  const auto act = [this](kv::Action action, const Coordinator::Read& then) {
+    if (!has_actions() || !coordinator_.has_groups()) return then(std::nullopt);
+    if (kv::only_reads(action))
+      return coordinator_.read(
+          kv::ClientRequest{{}, {}, {}, kv::Authorized{.action = std::move(action)}}, then);
+    coordinator_.run(
+        authorized(kv::the_operator, std::move(action)), [then](kv::ClientReply&& reply) {
+          auto* const finished = std::get_if<kv::Finished>(&reply);
+          then(finished != nullptr ? std::optional(std::move(finished->result)) : std::nullopt);
+        });
+  };
+  const auto is_admin = [this](const Request& request, const std::function<void(bool)>& then) {
+    const Admission first = door_.admit(request, Caller::admin);
+    if (first.verdict != Admission::Verdict::confirm)
+      return then(first.verdict == Admission::Verdict::pass);
+    reads_.confirm([this, request, then, by = first.by](bool is_current) {
+      then(is_current &&
+           door_.admit_current(request, Caller::admin, by).verdict == Admission::Verdict::pass);
+    });
+  };
+  return {act, is_admin};
+}
+
+}  // namespace lockstep::node
