@@ -48,9 +48,9 @@ case ${1:-} in
     exec "$prefix/bin/lockstep${1/node/d}" "${@:2}"
     ;;
   --completion) exec "$program" "$@" demo plot study node ctl ;;
-  test | new | install | package | mutants | reproduce) refuse 64 "$1 works on the sources; say ./lockstep $1 in a checkout" ;;
+  test | new | install | package | mutants | reproduce | agenda) refuse 64 "$1 works on the sources; say ./lockstep $1 in a checkout" ;;
   *)
-    [[ ! "${1:-} ${2:-}" =~ ^bench\ (node|files|sharing|watches|lasting|groups)$ ]] ||
+    [[ ! "${1:-} ${2:-}" =~ ^bench\ (node|files|sharing|watches|lasting|groups|agenda)$ ]] ||
       refuse 64 "bench $2 is not installed; say ./lockstep bench $2 in a checkout"
     [[ ! "$*" =~ --on[\ =]processes ]] || needs_node
     exec "$program" "$@"

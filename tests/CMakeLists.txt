@@ -178,6 +178,12 @@ if(LOCKSTEP_NODE)
   endforeach()
   set_tests_properties(node.access node.keys node.groups node.fencing node.guests node.members node.traces node.upkeep PROPERTIES TIMEOUT 300)
   set_tests_properties(node.monitoring PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300)
+  foreach(script api caldav failover recurrence)
+    add_test(NAME agenda.${script} COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/agenda/${script}_test.py
+                                           $<TARGET_FILE_DIR:lockstepd>)
+    set_tests_properties(agenda.${script} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
+  endforeach()
+  set_tests_properties(agenda.failover PROPERTIES PROCESSORS 2)
   add_test(NAME clients.python COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/clients/python_test.py
                                        $<TARGET_FILE_DIR:lockstepd>)
   set_tests_properties(clients.python PROPERTIES PROCESSORS 2 TIMEOUT 300)

@@ -188,14 +188,14 @@ ROWS = (("idle_percent", "one node with 64 groups: idle", "% of a core", "below 
         ("failed_writes", "  writes that failed", "", "below 1"))
 
 
-def table(result: Figures) -> str:
+def table(result: Figures, rows: typing.Iterable[tuple[str, str, str, str]]) -> str:
     def line(name: str, text: str, unit: str, wanted: str) -> str:
         side, _, bound = wanted.partition(" ")
         is_missed = wanted and (result[name] < float(bound)) != (side == "below")
         judged = wanted and f"target {wanted}{': MISSED' if is_missed else ''}"
         return f"{text:<50} {result[name]:>9} {unit:<12} {judged}".rstrip()
 
-    return "\n".join(line(*row) for row in ROWS if row[0] in result)
+    return "\n".join(line(*row) for row in rows if row[0] in result)
 
 
 def main() -> int:
@@ -217,7 +217,7 @@ def main() -> int:
         return 70
     except KeyboardInterrupt:
         return 130
-    print(json.dumps(result) if flags.json else table(result))
+    print(json.dumps(result) if flags.json else table(result, ROWS))
     return 0
 
 

@@ -6,6 +6,7 @@ add_test(NAME dashboard.election COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.s
 add_test(NAME dashboard.messages COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.sh $<TARGET_FILE:lockstepd> messages_nodes_test.js)
 add_test(NAME dashboard.files COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.sh $<TARGET_FILE:lockstepd> files_nodes_test.js)
 add_test(NAME dashboard.groups COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.sh $<TARGET_FILE:lockstepd> groups_nodes_test.js)
+add_test(NAME dashboard.agenda COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.sh $<TARGET_FILE:lockstepd> agenda_nodes_test.js)
 add_test(NAME dashboard.front_end COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.sh $<TARGET_FILE:lockstepd> front_end_test.js)
 add_test(NAME dashboard.closed COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.sh $<TARGET_FILE:lockstepd> closed_nodes_test.js)
-set_tests_properties(dashboard dashboard.closed dashboard.front_end dashboard.nodes dashboard.roster dashboard.election dashboard.messages dashboard.files dashboard.groups PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 250 LABELS browser)
+set_tests_properties(dashboard dashboard.closed dashboard.front_end dashboard.nodes dashboard.roster dashboard.election dashboard.messages dashboard.files dashboard.groups dashboard.agenda PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 250 LABELS browser)

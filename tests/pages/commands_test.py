@@ -29,7 +29,8 @@ SKIPPED = 77
 PAGE_SECONDS = 600
 FOLLOWED_ELSEWHERE = ("docs/porting.md", "docs/operating.md", "docs/packages.md")
 # Words of ./lockstep that are none of the program.
-OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl")
+OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl",
+               "agenda")
 # The set-up's tools: all is built, and what is not installed stays so.
 TOOLS = {"cmake": "", "ninja": "", "dpkg": "", "sudo": 'exec "$@"',
          "apt-get": '[[ $* != *" install "* ]] || { printf "%s\\n" "${@: -1}" >>"$NOTES/missing"; exit 1; }'}

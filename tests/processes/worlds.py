@@ -30,6 +30,7 @@ SHORT = [
     ("flood/six_steps", "files fetched", []),
     ("store/append", "availability", []),
     ("groups/groups_apart", "availability", []),
+    ("agenda/dynamic_quorum", "availability", []),
 ]
 LONGEST = {"advanced_bully": 60, "lamport": 60}  # seconds of a story; 30 of another protocol
 # What real nodes do by chance only, since they do not start at one instant.
