@@ -178,7 +178,7 @@ if(LOCKSTEP_NODE)
   endforeach()
   set_tests_properties(node.access node.keys node.groups node.fencing node.guests node.members node.traces node.upkeep PROPERTIES TIMEOUT 300)
   set_tests_properties(node.monitoring PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300)
-  foreach(script api caldav failover recurrence)
+  foreach(script api caldav failover recurrence thunderbird)
     add_test(NAME agenda.${script} COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/agenda/${script}_test.py
                                            $<TARGET_FILE_DIR:lockstepd>)
     set_tests_properties(agenda.${script} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""CalDAV with Debian's clients: python3-caldav, vdirsyncer and khal; and with requests of the form of Thunderbird's."""
+"""CalDAV with Debian's clients: python3-caldav, vdirsyncer and khal; and request by request."""
 
 import datetime
 import os
@@ -36,7 +36,7 @@ def synchronize(caller, token, home=HOME):
             (texts(tree, "sync-token") or [tree[0].tag])[0])
 
 
-def check_thunderbirds_requests(site):
+def check_requests(site):
     ana, zoe = (site.enrol(name) and by_password(site, name) for name in ("ana", "zoe"))
     site.admin.must("POST", "/rooms", {"name": "hall"})
     check(ana.ask("PROPFIND", "/.well-known/caldav").headers["location"] == "/dav/", "it is found by the host alone")
@@ -134,4 +134,4 @@ def check_vdirsyncer_and_khal(site):
 
 
 if __name__ == "__main__":
-    sys.exit(run(check_thunderbirds_requests, check_python_caldav, check_vdirsyncer_and_khal))
+    sys.exit(run(check_requests, check_python_caldav, check_vdirsyncer_and_khal))
