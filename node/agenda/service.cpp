@@ -60,6 +60,10 @@ void show_health(const Visiting& visit) {
       });
 }
 
+void show_cluster(const Visiting& visit) {
+  visit->house.show("/v1" + visit->request.path, visit->answer);
+}
+
 void open_notices(const Visiting& visit) {
   if (!visit->request.websocket)
     throw Trouble(426, "malformed", "this is a WebSocket; connect with one, or GET /notices");
@@ -72,6 +76,8 @@ void open_notices(const Visiting& visit) {
 // Each has its row in docs/agenda_api.md.
 constexpr std::array routes{Route{"GET", "/", Asker::anybody, show_page},
                             Route{"GET", "/health", Asker::anybody, show_health},
+                            Route{"GET", "/leaders", Asker::admin, show_cluster},
+                            Route{"GET", "/cluster/status", Asker::admin, show_cluster},
                             Route{"POST", "/users", Asker::newcomer, enrol},
                             Route{"GET", "/users", Asker::person, list_people},
                             Route{"PUT", "/users/*/password", Asker::admin, set_password},
@@ -194,6 +200,7 @@ Service::Service(net::asio::io_context& io, const node::AgendaConfig& config, Re
       log_(log),
       house_(std::make_unique<House>(io, config, reach_.act)),
       renewal_(io) {
+  house_->show = reach_.show;
   if (house_->zones.find("Europe/London") == nullptr)
     log_.warning("the agenda knows no time zones; install tzdata, or set agenda.zones",
                  {{"folder", config.zones}});

@@ -19,6 +19,8 @@ struct Reach {
   // Nothing: there was no answer.
   std::function<void(kv::Action, std::function<void(std::optional<kv::Result>&&)>)> act;
   std::function<void(const net::HttpRequest&, std::function<void(bool)>)> is_admin;
+  // Answers as the node's API does for that path, and asks for no token.
+  std::function<void(const std::string&, net::HttpAnswer)> show;
 };
 
 class Service {

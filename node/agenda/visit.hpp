@@ -32,6 +32,7 @@ struct House {
   Door door{cluster, passwords};
   Calendars calendars{cluster};
   Notices notices;
+  std::function<void(const std::string&, net::HttpAnswer)> show;  // as Reach::show
 };
 
 struct Visit {

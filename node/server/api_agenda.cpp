@@ -24,7 +24,13 @@ agenda::Reach Api::agenda_reach() {
            door_.admit_current(request, Caller::admin, by).verdict == Admission::Verdict::pass);
     });
   };
-  return {act, is_admin};
+  const auto show = [this](const std::string& path, const net::HttpAnswer& answer) {
+    Request request;
+    request.method = "GET";
+    request.path = path;
+    serve(*find_call(request.method, path), request, answer, {}, false);
+  };
+  return {act, is_admin, show};
 }
 
 }  // namespace lockstep::node

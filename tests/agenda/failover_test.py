@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
-"""200 people book the same hours in 20 rooms over HTTP, at two coordinators, while nodes are killed."""
+"""Three members and two coordinators over HTTP, while nodes are killed: 200 people book the same hours in 20 rooms;
+and the leader of each group falls in turn, returns, and is compared with the others."""
 
 import collections
 import concurrent.futures
 import sys
 import threading
+import urllib.parse
 
 from common import Caller, check, run, shown, until
 
@@ -74,5 +76,44 @@ def check_same_hour(site):
             check(have == owed, f"each {what} is there once, and no other", (have - owed, owed - have))
 
 
+def values_at(site, node, keys, query="?consistency=stale"):
+    caller = Caller(site.api[node])
+    answers = [caller.ask("GET", f"/v1/kv/{urllib.parse.quote(key)}{query}") for key in keys]
+    return [(one.status, one.body) for one in answers]
+
+
+def check_each_leader_falls(site):
+    def leaders():
+        return site.admin.ask("GET", "/leaders").json().get("leaders", {})
+
+    def is_healthy():
+        return site.admin.ask("GET", "/cluster/status").json().get("healthy")
+
+    ana = site.enrol("ana")
+    for turn, group in enumerate(("events_a_m", "events_n_z", "groups", "users")):
+        check(until(is_healthy), "it is healthy")
+        fallen = until(lambda group=group: leaders().get(group))
+        site.kill(fallen)
+        check(until(lambda fallen=fallen: not {None, fallen} & set(leaders().values() or [None])), "others lead")
+        check(is_healthy() is False, "a member is missed")
+        zoe = site.enrol(f"zoe{turn}")
+        zoe.must("POST", "/groups", {"name": f"team{turn}"})
+        zoe.must("POST", "/events", {"name": "e", "start": f"2030-01-0{turn + 1}T09:00", "people": ["ana"]})
+        ana.must("POST", f"/events/zoe{turn}~e/answer", {"answer": "accepted"})
+        other = Caller(site.agenda[5], ana.authorization)
+        check([one["answer"] for one in shown(other)] == ["accepted"] * (turn + 1), "the other coordinator has it")
+        site.start(fallen)
+        site.wait_for(fallen)
+        keys = [one["key"] for one in Caller(site.api[4]).must("GET", "/v1/kv")["keys"]]
+        check(len(keys) == 2 + 5 * (turn + 1), "there are no other keys", keys)
+        true = [(200, value) for _, value in values_at(site, 4, keys, "")]
+        check(until(lambda keys=keys, true=true: all(values_at(site, node, keys) == true for node in (1, 2, 3))),
+              "all replicas become equal")
+    site.kill(2)
+    site.kill(3)
+    check(values_at(site, 1, keys) == true, "those answers are a member's own")
+    check(ana.ask("POST", "/events", {"start": "2030-02-01T09:00"}).status == 503, "a minority takes no event")
+
+
 if __name__ == "__main__":
-    sys.exit(run(check_same_hour, members=3, coordinators=2))
+    sys.exit(run(check_same_hour, check_each_leader_falls, members=3, coordinators=2))
