@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "node/agenda/ical_zones.hpp"
+#include "node/agenda/passwords.hpp"
 #include "node/agenda/times.hpp"
 #include "node/agenda/words.hpp"
 
@@ -22,6 +23,36 @@ constexpr std::array<std::string_view, 11> lines_of_times{
 bool says(const Component& event, std::string_view name, std::string_view value) {
   const Line* const line = event.find(name);
   return line != nullptr && upper(line->value) == value;
+}
+
+// Some feeds give none. The same event gets the same one, so that an import can be made again.
+std::string uid_of(const Component& event) {
+  if (const Line* const own = event.find("UID"); own != nullptr && !own->value.empty())
+    return unescaped(own->value);
+  std::string text;
+  for (const Line& line : event.lines) text += line.name == "DTSTAMP" ? "" : line.whole + "\n";
+  return digest_of(text).substr(0, 24);
+}
+
+// Of each component that is no zone. Who is invited to some instances of a series has those without
+// it; each is an event of its own.
+std::vector<std::pair<std::string, const Component*>> with_uids(const std::vector<Component>& all) {
+  std::vector<std::pair<std::string, const Component*>> events;
+  std::set<std::string> series;
+  std::map<std::string, std::size_t> instances;
+  for (const Component& one : all) {
+    if (one.name == "VTIMEZONE") continue;
+    const std::string& uid = events.emplace_back(uid_of(one), &one).first;
+    if (one.find("RECURRENCE-ID") == nullptr)
+      series.insert(uid);
+    else
+      ++instances[uid];
+  }
+  for (auto& [uid, event] : events) {
+    if (!series.contains(uid) && instances[uid] > 1)
+      uid += "-" + event->find("RECURRENCE-ID")->value;
+  }
+  return events;
 }
 
 class UploadReader {
@@ -161,6 +192,10 @@ void UploadReader::read_instances(const Component& first,
       if (const auto [day, is_one] = day_in(line, value, plan); is_one) excluded.insert(day);
     }
   }
+  // Google leaves such a series behind where all of it was changed "from this one on".
+  if (plan.rule && plan.rule->until &&
+      wall_at(plan.zone, *plan.rule->until).day() < plan.start.day())
+    excluded.insert(plan.start.day());
   std::map<Day, Changed> changed;
   for (const Component* const event : events) {
     if (event == &first) continue;
@@ -188,7 +223,7 @@ Plan UploadReader::read(const std::vector<const Component*>& events, Upload& upl
   if (first.name != "VEVENT")
     throw Trouble(400, "no_event", cited(first.name) + " is not supported; an agenda has events");
   const Line* const begin = first.find("DTSTART");
-  if (upload.uid.empty() || begin == nullptr) throw malformed("it lacks UID or DTSTART; add them");
+  if (begin == nullptr) throw malformed("it has no DTSTART; add one");
   const Stated start = stated_in(begin->value, begin->name);
   const std::string label = begin->parameter("TZID");
   Plan plan{upload.uid};
@@ -211,14 +246,11 @@ std::vector<Upload> uploads_in(std::string_view file, const Reading& reading) {
   std::vector<Upload> uploads;
   std::vector<std::vector<const Component*>> parts;
   std::map<std::string, std::size_t> places;
-  for (const Component& one : components) {
-    if (one.name == "VTIMEZONE") continue;
-    const std::string uid = one.find("UID") != nullptr ? unescaped(one.find("UID")->value) : "";
-    const std::size_t place =
-        uid.empty() ? uploads.size() : places.try_emplace(uid, uploads.size()).first->second;
-    if (place == uploads.size()) uploads.push_back({uid, one.begins});
+  for (const auto& [uid, one] : with_uids(components)) {
+    const std::size_t place = places.try_emplace(uid, uploads.size()).first->second;
+    if (place == uploads.size()) uploads.push_back({uid, one->begins});
     parts.resize(uploads.size());
-    parts[place].push_back(&one);
+    parts[place].push_back(one);
   }
   UploadReader reader(components, reading);
   for (std::size_t place = 0; place < uploads.size(); ++place) {

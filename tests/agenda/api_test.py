@@ -1,16 +1,20 @@
 #!/usr/bin/env python3
 """The agenda's JSON API (docs/agenda_api.md), its files, and what rubbish does to it."""
 
+import http.client
 import json
 import random
 import re
 import shutil
 import signal
+import ssl
 import subprocess
 import sys
 
 from common import (PASSWORD, ROOT, Caller, Cluster, Ctl, Site, WebSocket, by_password, check, free_ports, ics, run,
                     shown, until)
+
+MAKE_CERTIFICATES = ROOT / "node/deploy/make-certificates.sh"
 
 
 def refused(answer, status, word=""):
@@ -161,6 +165,19 @@ def check_files(site):
     check(refused(zoe.ask("GET", "/export"), 500, "events/zoe/feed"), "a damaged key is named")
 
 
+def check_habits_of_exporters(site):
+    ana = site.enrol("ana")
+    left_behind = "UID:split\nDTSTART;TZID=Europe/Madrid:20300107T090000\nRRULE:FREQ=WEEKLY;UNTIL=20300106T225959Z"
+    instances = [f"UID:theirs\nRECURRENCE-ID:2030020{day}T090000Z\nDTSTART:2030020{day}T100000Z" for day in (1, 8)]
+    for stamp in (2020, 2021):
+        nameless = [f"DTSTAMP:{stamp}0101T000000Z\nDTSTART:20300301T090000Z\nSUMMARY:{title}" for title in "ab"]
+        told = ana.must("POST", "/import", ics(left_behind, *instances, *nameless))
+        check(told == {"imported": 5, "refused": []}, "none is refused", told)
+        seen = [one["start"][5:13] for one in shown(ana)]
+        check(seen == ["02-01T10", "02-08T10", "03-01T09", "03-01T09"],
+              "a series that ends before it starts has no instance; those without a series or a UID come once", seen)
+
+
 def check_backup(site):
     ana, _ = site.enrol("ana"), site.enrol("zoe")
     site.admin.must("POST", "/rooms", {"name": "hall"})
@@ -177,6 +194,19 @@ def check_backup(site):
         again = Caller(other.place, ana.authorization)
         check(shown(again) == shown(ana), "and has the calendars")
         check(again.ask("POST", "/events", {"start": "2030-01-01T09:00", "room": "hall"}).status == 409, "and rooms")
+
+
+def check_https(site):
+    ana, keys = site.enrol("ana"), site.folder / "keys"
+    subprocess.run([MAKE_CERTIFICATES, keys, "1=127.0.0.1"], check=True, capture_output=True)
+    site.kill(1)
+    site.start(1, "--https.enabled", "--https.certificate", str(keys / "node-1.pem"), "--https.key",
+               str(keys / "node-1.key"))
+    trust = ssl.create_default_context(cafile=keys / "authority.pem")
+    secured = Caller(site.place, ana.authorization)
+    secured.connection = http.client.HTTPSConnection(site.place, timeout=60, context=trust)
+    check(until(lambda: secured.ask("GET", "/me").status == 200), "it takes the node's HTTPS")
+    check(ana.ask("GET", "/me").status != 200, "and nothing plain")
 
 
 def check_rubbish(site):
@@ -227,5 +257,5 @@ def check_demonstration(site):
 
 
 if __name__ == "__main__":
-    sys.exit(run(check_people, check_events, check_zone_rules, check_files, check_backup, check_rubbish,
-                 check_demonstration))
+    sys.exit(run(check_people, check_events, check_zone_rules, check_files, check_habits_of_exporters, check_backup,
+                 check_https, check_rubbish, check_demonstration))
