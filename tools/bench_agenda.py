@@ -5,23 +5,21 @@ Called by `./lockstep bench agenda`; docs/agenda.md says what was measured. It n
 Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupted.
 """
 
-import argparse
 import base64
 import contextlib
 import datetime
-import json
+import functools
 import pathlib
 import re
 import statistics
 import subprocess
 import sys
-import tempfile
 import time
 import typing
 
 from agenda_site import PASSWORD, Caller, Site
 from bench_files import Trouble, free_ports, listens, until
-from bench_groups import BUILD, Figures, table
+from bench_groups import BUILD, Figures, run_bench
 
 FIRST = datetime.datetime(2030, 1, 1, 9)
 MONTH = "/events?from=2030-05-27&to=2030-07-08"
@@ -55,6 +53,7 @@ ROWS = (("month_ms", "a month of a person with 10 000 events", "ms", "below 20")
         ("first_month_ms", "  the first one that a coordinator is asked for", "ms", ""),
         ("ics_ms", "  all of them as .ics", "ms", "below 300"),
         ("bookings_per_s", "events with a room, 200 people and 20 rooms", "a second", "above 5000"),
+        ("spread_per_s", "  with calendars and rooms in all four groups", "a second", "above 5000"),
         *((f"{kind}_{name}", text, unit, wanted) for kind, what in
           (("get", "GET of an event"), ("report", "REPORT of a week"), ("put", "PUT of an event"))
           for name, text, unit, wanted in (("per_s", f"CalDAV, 1000 events: {what}", "a second", ""),
@@ -110,6 +109,16 @@ def measure_bookings(site: Site) -> Figures:
     return {"bookings_per_s": rate_of(site, site.place, BOOKINGS % ",".join(map(repr, tokens)), 64)}
 
 
+def measure_spread(site: Site) -> Figures:
+    """The groups of people and of teams take a quarter of the calendars each."""
+    admin = Caller(site.api[1], site.admin.authorization)
+    for key, group in (("events/i", "groups"), ("events/s", "users")):
+        admin.must("POST", "/v1/admin/groups", {"split": key})
+        admin.must("POST", "/v1/admin/groups", {"move": key, "to": group})
+        until("the shard has moved", lambda: not admin.must("GET", "/v1/groups")["moves"])
+    return {"spread_per_s": measure_bookings(site)["bookings_per_s"]}
+
+
 @contextlib.contextmanager
 def radicale(folder: pathlib.Path) -> typing.Iterator[str]:
     """As it is by default, which checks no password."""
@@ -148,31 +157,14 @@ def measure_dav(site: Site) -> Figures:
         return result | {f"{kind}_ratio": ours[kind] / rate for kind, rate in dav_rates(site, place, "/dav/a/").items()}
 
 
-PARTS = {"views": measure_views, "bookings": measure_bookings, "caldav": measure_dav}
+def on_site(measure: typing.Callable[[Site], Figures], folder: pathlib.Path) -> Figures:
+    with Site(BUILD, folder, 1, 1, ["--agenda.hash_cost", "10"]) as site:
+        return measure(site)
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(prog="lockstep bench agenda", description=(__doc__ or "").splitlines()[0])
-    parser.add_argument("--json", action="store_true", help="print one JSON object")
-    parser.add_argument("--only", nargs="+", choices=PARTS, default=list(PARTS), help="these parts")
-    try:
-        flags = parser.parse_args()
-    except SystemExit as end:
-        return 64 if end.code else 0
-    result: Figures = {}
-    try:
-        for part in flags.only:
-            with tempfile.TemporaryDirectory(prefix="lockstep-bench-") as folder, \
-                    Site(BUILD, pathlib.Path(folder), 1, 1, ["--agenda.hash_cost", "10"]) as site:
-                result |= {name: round(value, 2) for name, value in PARTS[part](site).items()}
-    except (Trouble, OSError) as error:
-        print(f"lockstep bench agenda: {error}", file=sys.stderr)
-        return 70
-    except KeyboardInterrupt:
-        return 130
-    print(json.dumps(result) if flags.json else table(result, ROWS))
-    return 0
-
+PARTS = {name: functools.partial(on_site, measure) for name, measure in
+         (("views", measure_views), ("bookings", measure_bookings), ("spread", measure_spread),
+          ("caldav", measure_dav))}
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(run_bench("agenda", __doc__ or "", PARTS, ROWS))

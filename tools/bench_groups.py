@@ -198,10 +198,12 @@ def table(result: Figures, rows: typing.Iterable[tuple[str, str, str, str]]) -> 
     return "\n".join(line(*row) for row in rows if row[0] in result)
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(prog="lockstep bench groups", description=(__doc__ or "").splitlines()[0])
+def run_bench(name: str, about: str, parts: typing.Mapping[str, typing.Callable[[pathlib.Path], Figures]],
+              rows: typing.Iterable[tuple[str, str, str, str]]) -> int:
+    """Each part gets a folder of its own."""
+    parser = argparse.ArgumentParser(prog=f"lockstep bench {name}", description=about.partition("\n")[0])
     parser.add_argument("--json", action="store_true", help="print one JSON object")
-    parser.add_argument("--only", nargs="+", choices=PARTS, default=list(PARTS), help="these parts")
+    parser.add_argument("--only", nargs="+", choices=parts, default=list(parts), help="these parts")
     parser.add_argument("--folder", help="where data lies: on the disk to be measured")
     try:
         flags = parser.parse_args()
@@ -211,15 +213,15 @@ def main() -> int:
     try:
         for part in flags.only:
             with tempfile.TemporaryDirectory(prefix="lockstep-bench-", dir=flags.folder) as folder:
-                result |= {name: round(value, 2) for name, value in PARTS[part](pathlib.Path(folder)).items()}
+                result |= {name: round(value, 2) for name, value in parts[part](pathlib.Path(folder)).items()}
     except (Trouble, OSError) as error:
-        print(f"lockstep bench groups: {error}", file=sys.stderr)
+        print(f"{parser.prog}: {error}", file=sys.stderr)
         return 70
     except KeyboardInterrupt:
         return 130
-    print(json.dumps(result) if flags.json else table(result, ROWS))
+    print(json.dumps(result) if flags.json else table(result, rows))
     return 0
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(run_bench("groups", __doc__ or "", PARTS, ROWS))
