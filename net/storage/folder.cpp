@@ -14,7 +14,7 @@ namespace {
 // The first segment is small, so that a node starts at once.
 constexpr std::uint64_t first_segment_bytes = 4 * 1024 * 1024;
 // Zeros are synced in steps, so that records wait for one step at most.
-constexpr std::uint64_t fill_step = 256 * 1024;
+constexpr std::uint64_t fill_step = 256 * 1024, small_step = 16 * 1024;
 constexpr std::string_view unfinished = ".tmp";
 
 // Without zero bytes, since a segment is full of those and they are searched for the salt.
@@ -34,12 +34,14 @@ std::uint32_t draw_salt() {
 void write_zeros(File& file, std::uint64_t from, std::uint64_t to, bool in_steps,
                  const Pause& pause = nullptr) {
   const Blocks zeros(blocks_for(std::min(to - from, fill_step)));
-  while (from < to) {
-    const std::uint64_t step = std::min(to - from, fill_step);
+  bool is_small = false;
+  for (std::uint64_t unsynced = 0; from < to;) {
+    const std::uint64_t step = std::min(to - from, is_small ? small_step : fill_step - unsynced);
     file.write(from, first_bytes(zeros, step));
-    if (in_steps) file.sync();
     from += step;
-    if (pause && from < to) pause(from);
+    unsynced = (unsynced + step) % fill_step;
+    if (in_steps && (unsynced == 0 || from == to)) file.sync();
+    is_small = pause && from < to && pause(from);
   }
 }
 

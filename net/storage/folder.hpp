@@ -31,7 +31,8 @@ struct Opened {
 // Throws StorageFailed and FileError.
 [[nodiscard]] Opened open_folder(Files& files, const StorageOptions& options, Log& log);
 
-using Pause = std::function<void(std::uint64_t bytes_made)>;
+// Says whether the next step is to be a small one.
+using Pause = std::function<bool(std::uint64_t bytes_made)>;
 // A segment of zeros that starts with `beginning`: under its name, and durable, or not at all,
 // except when the power goes. `pause` is called between its steps. Throws FileError.
 [[nodiscard]] OpenSegment make_segment(Files& files, const std::string& folder,

@@ -12,6 +12,7 @@
 #include "core/wire/frame.hpp"
 #include "net/storage/folder.hpp"
 #include "net/storage/segment.hpp"
+#include "net/storage/zero_pace.hpp"
 
 namespace lockstep::net {
 
@@ -26,8 +27,6 @@ constexpr std::size_t kept_memory = 1024 * 1024;
 constexpr std::uint64_t deleted_at_a_time = 128 * 1024 * 1024;
 // A first segment with so much in it is that of a node that works, not of one that idles.
 constexpr std::uint64_t in_use = 512 * 1024;
-
-constexpr std::chrono::milliseconds rest_of_zeros(15);
 
 std::string advice(const FileError& error) {
   const auto what_to_do = [&]() -> std::string_view {
@@ -183,7 +182,7 @@ class LogStore::Impl {
     return frames;
   }
 
-  void prepare() {
+  void prepare(const std::function<void()>& meanwhile) {
     delete_released();
     const std::lock_guard making(making_);
     std::uint64_t number = 0;
@@ -195,7 +194,7 @@ class LogStore::Impl {
     final_unless_done([&] {
       try {
         adopt(storage::make_segment(files_, options_.folder, number, options_.segment_bytes, "",
-                                    pause_for_records()));
+                                    pause_for_records(meanwhile)));
       } catch (const FileError& error) {
         if (!storage::may_pass(error)) throw;
         const std::lock_guard guard(mutex_);
@@ -255,18 +254,18 @@ class LogStore::Impl {
            (is_small && shared_.used >= in_use);
   }
 
-  // Zeros at full speed hold up every record. So they rest while records come, as long as they
-  // are twice as far on their way as those are through the room that was left.
-  storage::Pause pause_for_records() const {
+  storage::Pause pause_for_records(const std::function<void()>& meanwhile) const {
+    using storage::ZeroPace;
     const auto left = [this] {
       const std::lock_guard guard(mutex_);
-      return static_cast<double>(shared_.size - shared_.used);
+      return shared_.size - shared_.used;
     };
-    return [this, left, first = left(), latest = 0.0](std::uint64_t made) mutable {
-      const double now = left();
-      const double share = static_cast<double>(made) / static_cast<double>(options_.segment_bytes);
-      if (std::exchange(latest, now) > now && 2 * (first - now) < share * first)
-        std::this_thread::sleep_for(rest_of_zeros);
+    return [left, meanwhile,
+            pace = ZeroPace(options_.segment_bytes, left())](std::uint64_t made) mutable {
+      if (!pace.trickles(ZeroPace::Clock::now(), made, left())) return false;
+      if (meanwhile) meanwhile();
+      std::this_thread::sleep_for(ZeroPace::rest);
+      return true;
     };
   }
 
@@ -415,7 +414,7 @@ void LogStore::write(const Batch& batch) { impl_->write(batch); }
 bool LogStore::has_room() const { return impl_->has_room(); }
 bool LogStore::is_full() const { return impl_->is_full(); }
 bool LogStore::wants_segment() const { return impl_->wants_segment(); }
-void LogStore::prepare() { impl_->prepare(); }
+void LogStore::prepare(const std::function<void()>& meanwhile) { impl_->prepare(meanwhile); }
 void LogStore::release(std::uint64_t below) {
   if (below != 0) release_number(earlier_records() + below);
 }

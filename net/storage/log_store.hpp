@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -97,8 +98,9 @@ class LogStore {
   // Deletes what was released, 128 MiB a call, and makes the next segment ahead of need, if it is
   // time. Blocks; may run on any thread, also while write() runs on another one. A full disk is no
   // failure, is_full() tells; nor is a process or a kernel that is short of open files or memory.
+  // While records come it takes its time (zero_pace.hpp), and calls `meanwhile` at each rest.
   // Throws StorageFailed.
-  void prepare();
+  void prepare(const std::function<void()>& meanwhile = nullptr);
   // It is time for that, and the last attempt did not find the disk full.
   [[nodiscard]] bool wants_segment() const;
 

@@ -213,14 +213,14 @@ void SharedLog::copy_forward(const Batch& batch) {
   needed_due_ = true;
 }
 
-void SharedLog::prepare() {
+void SharedLog::prepare(const std::function<void()>& meanwhile) {
   short_of_files_ = false;
-  store_.prepare();
+  store_.prepare(meanwhile);
   for (MachineLog& machine : machines_) {
     std::unique_lock guard(machine.mutex_);
     const std::shared_ptr<LogStore> own = machine.own_;
     guard.unlock();
-    if (own && !format_2_) own->prepare();
+    if (own && !format_2_) own->prepare(meanwhile);
     if (machine.deletes_own_.exchange(false)) delete_segments(files_, machine.own_options_.folder);
   }
 }

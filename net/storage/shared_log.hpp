@@ -99,7 +99,7 @@ class SharedLog {
   void write(Batch& batch);
   void written(const Batch& batch);
 
-  void prepare();  // as LogStore's
+  void prepare(const std::function<void()>& meanwhile = nullptr);  // as LogStore's
 
   // As LogStore's, less the room for what has to be copied.
   [[nodiscard]] std::uint64_t usable_bytes(std::uint64_t capacity) const;

@@ -340,7 +340,7 @@ void Node::prepare_segments() {
   while (!ended_) {
     lock.unlock();
     try {
-      store_.prepare();
+      store_.prepare([this] { host_.save(); });
       host_.save();
       host_.measure_disk();
     } catch (...) {
