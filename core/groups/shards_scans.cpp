@@ -54,7 +54,12 @@ Outcome Shards::list(const KeyRange& part, const kv::Range& wish) const {
   const bool has_values = wish.detail == kv::Detail::values;
   const kv::Data& data = store_.data();
   auto next = data.lower_bound(part.from);
-  for (std::size_t bytes = 0; next != data.end() && part.has(next->first); ++next) {
+  const auto end = !part.has(part.from) ? next
+                   : part.to.empty()    ? data.end()
+                                        : data.lower_bound(part.to);
+  // The walk waits for memory at each node. The texts come meanwhile, and are copied after it.
+  std::vector<const kv::Data::value_type*> listed;
+  for (std::size_t bytes = 0; next != end; ++next) {
     const auto& [key, value] = *next;
     if (wish.detail != kv::Detail::count) bytes += key.size() + (has_values ? value.size() : 0);
     if (page.count > 0 && (page.count >= wish.limit || bytes > kv::page_bytes)) {
@@ -63,9 +68,15 @@ Outcome Shards::list(const KeyRange& part, const kv::Range& wish) const {
     }
     ++page.count;
     if (wish.detail == kv::Detail::count) continue;
-    const kv::Stamp stamp = store_.stamps().of(key);
-    page.items.push_back({key, has_values ? value : std::string(), stamp.revision, stamp.lease});
+    __builtin_prefetch(key.data());
+    __builtin_prefetch(value.data());
+    __builtin_prefetch(value.data() + value.size());
+    listed.push_back(&*next);
   }
+  page.items.reserve(listed.size());
+  for (const auto* one : listed)
+    page.items.push_back({one->first, has_values ? one->second : std::string(), {}, {}});
+  store_.stamps().fill_in(page.items);
   if (page.count > page.items.size()) page.items.push_back({std::prev(next)->first, {}, {}, {}});
   return Scanned{self_, part.to, tables_.revision, std::move(page)};
 }

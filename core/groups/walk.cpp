@@ -93,6 +93,7 @@ void Walk::add(kv::Page page) {
     page_.count += page.count;
     if (page.count > 0) page_.items = std::move(page.items);
   } else {
+    if (page_.items.empty()) page_.items.reserve(page.items.size());
     for (kv::Item& item : page.items) {
       bytes_ += item.key.size() + item.value.size();
       if (page_.count == limit || (page_.count > 0 && bytes_ > kv::page_bytes)) {

@@ -22,6 +22,20 @@ Stamp Stamps::of(std::string_view key) const {
   return found == encoded_.end() ? Stamp{since_, {}, anybody} : stamp_in(found->second);
 }
 
+void Stamps::fill_in(std::vector<Item>& items) const {
+  auto next = items.empty() ? encoded_.end() : encoded_.lower_bound(Sought{items.front().key});
+  // The texts of the keys come from memory side by side, and not one after the other.
+  auto ahead = next;
+  for (std::size_t left = items.size(); left > 0 && ahead != encoded_.end(); --left, ++ahead)
+    __builtin_prefetch(ahead->first.data());
+  for (Item& item : items) {
+    const bool has_one = next != encoded_.end() && next->first == item.key;
+    const Stamp stamp = has_one ? stamp_in((next++)->second) : Stamp{since_, {}, anybody};
+    item.revision = stamp.revision;
+    item.lease = stamp.lease;
+  }
+}
+
 Stamp Stamps::leave(const std::string& key, const std::string* encoded) {
   for (auto& scan : scans_) {
     if (scan) scan->leave(key, encoded);

@@ -32,6 +32,9 @@ class Stamps {
 
   // REQUIRES: the key is in the store.
   [[nodiscard]] Stamp of(std::string_view key) const;
+  // Gives each item its revision and lease, with one search for all. REQUIRES: their keys follow
+  // one another in the store.
+  void fill_in(std::vector<Item>& items) const;
   // What it was before, if the key was in the store.
   Stamp exchange(const std::string& key, const Stamp& stamp);
   Stamp erase(const std::string& key);
