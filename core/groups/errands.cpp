@@ -56,9 +56,11 @@ Errand::Errand(Duty duty, const State& state) : duty_(std::move(duty)) {
   } else if (duty_.kind == fetch) {
     move_ = tables.arrivals.find(number)->move;
     cursor_ = tables.arrivals.find(number)->cursor;
-  } else if (duty_.kind == gather || duty_.kind == complete) {
-    transaction_ = *tables.belongings.transactions.find(duty_.transaction);
+  } else if (duty_.kind == gather) {
+    transaction_.request = tables.belongings.transactions.find(duty_.transaction)->request;
     keys_ = keys_of(transaction_.request.operation);
+  } else if (duty_.kind == complete) {
+    transaction_.decision = tables.belongings.transactions.find(duty_.transaction)->decision;
   }
 }
 
@@ -137,7 +139,7 @@ std::optional<Call> Errand::gather(const std::optional<Outcome>& outcome) {
   keys_.erase(keys_.begin(),
               keys_.begin() + std::min(std::ssize(keys_), std::ssize(prepared->keys)));
   if (!keys_.empty()) return first();
-  return last(decide(duty_.transaction, transaction_.request, locked_));
+  return last(decide(duty_.transaction, std::move(transaction_.request), std::move(locked_)));
 }
 
 // A group that does not answer keeps no other one's keys locked.

@@ -29,14 +29,13 @@ void shorten(kv::Followed& followed) {
 }
 
 void Feed::take_in(kv::Happened deletion) {
-  for (auto next = inlet_.after({}); next != inlet_.end(); ++next) {
-    const bool is_last = changes_.empty() || changes_.back().revision <= next->revision;
-    kv::Change& change =
-        *changes_.insert(is_last ? changes_.end() : first_above(changes_, next->revision), *next);
+  inlet_.drain([&](kv::Change&& change) {
     if (change.what == kv::Happened::erase) change.what = deletion;
     bytes_ += size_of(change);
-  }
-  inlet_.begin_after({});
+    const bool is_last = changes_.empty() || changes_.back().revision <= change.revision;
+    const auto place = is_last ? changes_.end() : first_above(changes_, change.revision);
+    changes_.insert(place, std::move(change));
+  });
   forget_oldest();
 }
 

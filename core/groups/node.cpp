@@ -233,7 +233,12 @@ void Node::settle(Turn& turn) {
     for (auto& [ticket, outcome] : std::exchange(turn.routed.ended, {}))
       ended(turn, ticket, std::move(outcome));
     for (auto& [to, ask] : std::exchange(turn.routed.asks, {})) send(turn, to, std::move(ask));
-    for (const Message& message : std::exchange(turn.to_itself, {})) receive(turn, self_, message);
+    for (Message& message : std::exchange(turn.to_itself, {})) {
+      if (auto* const told = std::get_if<Told>(&message))
+        router_.hear(turn.now, self_, std::move(*told), turn.routed);
+      else
+        receive(turn, self_, message);
+    }
   }
 }
 

@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "core/agenda/procedure.hpp"
+#include "core/groups/transactions.hpp"
+#include "core/kv/sought.hpp"
 
 namespace lockstep::groups {
 
@@ -12,7 +14,7 @@ kv::Result apply_procedure(kv::Store& store, kv::Revision revision, const kv::Au
   agenda::Values values;
   for (const std::string& key : procedure.keys) {
     auto& value = values.try_emplace(values.end(), key)->second;
-    if (const auto found = store.data().find(key); found != store.data().end())
+    if (const auto found = store.data().find(kv::Sought{key}); found != store.data().end())
       value = found->second;
   }
   auto [outcome, writes] = agenda::run(procedure.command, values);
@@ -28,11 +30,8 @@ kv::Result apply_procedure(kv::Store& store, kv::Revision revision, const kv::Au
     return kv::Refused{kv::Why::store_full};
   // One by one: they may be more than a transaction has steps.
   for (auto& [key, value] : writes) {
-    kv::Transaction write;
-    write.then.push_back(
-        {value ? kv::Verb::put : kv::Verb::erase, key, std::move(value).value_or("")});
-    store.apply(revision, kv::ClientRequest{{}, {}, {}, kv::Authorized{.action = std::move(write)}},
-                feed);
+    const kv::Verb verb = value ? kv::Verb::put : kv::Verb::erase;
+    write_unjudged(store, revision, {verb, key, std::move(value).value_or("")}, feed);
   }
   return kv::Committed{revision, true, {kv::Item{{}, std::move(outcome), revision, {}}}};
 }

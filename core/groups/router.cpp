@@ -81,7 +81,7 @@ void Router::pass_over(GroupId group, NodeId member) {
   members.target = wraps ? members.all.front() : *std::next(place);
 }
 
-void Router::hear(Instant now, NodeId from, const Told& told, Out& out) {
+void Router::hear(Instant now, NodeId from, Told told, Out& out) {
   if (const auto* map = std::get_if<ShardMap>(&told.answer)) learn(now, *map, out);
   const auto* const elsewhere = std::get_if<Elsewhere>(&told.answer);
   if (elsewhere != nullptr) learn(elsewhere->range, elsewhere->owner);
@@ -91,7 +91,7 @@ void Router::hear(Instant now, NodeId from, const Told& told, Out& out) {
                           std::holds_alternative<NotLeader>(told.answer);
   if (!is_refusal) {
     cancel(told.ticket);
-    out.ended.emplace_back(told.ticket, told.answer);
+    out.ended.emplace_back(told.ticket, std::move(told.answer));
   } else if (from == open->second.at && told.group == open->second.group) {
     refused(now, told.ticket, told.answer, out);
   }

@@ -34,7 +34,7 @@ class Router {
   // It ends in a later step, once, unless it is cancelled.
   [[nodiscard]] Ticket call(Instant now, Call call, Out& out, Duration after = {});
   void cancel(Ticket ticket);
-  void hear(Instant now, NodeId from, const Told& told, Out& out);
+  void hear(Instant now, NodeId from, Told told, Out& out);
   // Call fire() then; earlier does no harm.
   [[nodiscard]] std::optional<Instant> due() const;
   void fire(Instant now, Out& out);

@@ -122,11 +122,10 @@ Outcome Shards::perform(const kv::ClientRequest& request, Feed& feed) {
   return reply;
 }
 
-void Shards::write(const Row& row, kv::Feed* feed) {
-  kv::Transaction wish;
-  wish.then.push_back(row.value ? kv::Step{kv::Verb::put, row.key, *row.value, row.lease}
-                                : kv::Step{kv::Verb::erase, row.key});
-  apply_unjudged(store_, row.revision, {{}, {}, {}, kv::Authorized{.action = std::move(wish)}},
+void Shards::write(Row row, kv::Feed* feed) {
+  write_unjudged(store_, row.revision,
+                 row.value ? kv::Step{kv::Verb::put, row.key, *std::move(row.value), row.lease}
+                           : kv::Step{kv::Verb::erase, row.key},
                  feed);
   changed(row.key);
 }

@@ -108,7 +108,7 @@ class Shards {
   [[nodiscard]] bool serves_all(const std::vector<std::string>& keys) const;
   Outcome perform(const Found& found);
   Outcome perform(const kv::ClientRequest& request, Feed& feed);
-  void write(const Row& row, kv::Feed* feed = nullptr);
+  void write(Row row, kv::Feed* feed = nullptr);
   void changed(const std::string& key);
   void remember(const kv::ClientRequest& request, const std::string& key, kv::Result result);
 

@@ -32,13 +32,14 @@ void introduce(kv::Store& store, kv::LeaseId lease) {
     store.restore({kv::SavedLease{lease, {kv::longest_ttl, kv::anybody}}});
 }
 
-kv::Store store_of(const std::vector<LockedKey>& locked) {
+// Takes their values.
+kv::Store store_of(std::vector<LockedKey>& locked) {
   std::vector<kv::Saved> values, stamps{kv::SavedRevisions{kv::Revision(1)}};
   kv::Store store({.deduplicate = false});
-  for (const LockedKey& one : locked) {
+  for (LockedKey& one : locked) {
     if (one.item.revision == kv::Revision{}) continue;
     introduce(store, one.item.lease);
-    values.emplace_back(kv::SavedValue{one.item.key, one.item.value});
+    values.emplace_back(kv::SavedValue{one.item.key, std::move(one.item.value)});
     stamps.emplace_back(kv::SavedStamp{one.item.key, {one.item.revision, one.item.lease, {}}});
   }
   store.restore(std::move(values));
@@ -73,8 +74,15 @@ kv::Reply apply_unjudged(kv::Store& store, kv::Revision revision, const kv::Clie
   return store.apply(revision, command, feed);
 }
 
-Decide decide(const TransactionId& id, const kv::ClientRequest& request,
-              const std::vector<LockedKey>& locked) {
+void write_unjudged(kv::Store& store, kv::Revision revision, kv::Step step, kv::Feed* feed) {
+  introduce(store, step.lease);
+  kv::Transaction wish;
+  wish.then.push_back(std::move(step));
+  store.apply(revision, kv::ClientRequest{{}, {}, {}, kv::Authorized{.action = std::move(wish)}},
+              feed);
+}
+
+Decide decide(const TransactionId& id, kv::ClientRequest request, std::vector<LockedKey> locked) {
   kv::Store store = store_of(locked);
   kv::Revision revision;
   std::uint64_t fullest = 0;
@@ -83,11 +91,10 @@ Decide decide(const TransactionId& id, const kv::ClientRequest& request,
     fullest = std::max(fullest, one.weight);
   }
   // It may grow by what the fullest of its groups may.
-  kv::ClientRequest own = request;
-  if (std::uint64_t& capacity = std::get<kv::Authorized>(own.operation).capacity; capacity != 0)
+  if (std::uint64_t& capacity = std::get<kv::Authorized>(request.operation).capacity; capacity != 0)
     capacity = store.stamps().weight() + capacity - std::min(capacity - 1, fullest);
   Decide decision{
-      id, std::get<kv::Completed>(apply_unjudged(store, revision, own, nullptr)).result, {}};
+      id, std::get<kv::Completed>(apply_unjudged(store, revision, request, nullptr)).result, {}};
   std::uint64_t bytes = 0;
   for (const LockedKey& one : locked) {
     kv::Item after = store.item(one.item.key);

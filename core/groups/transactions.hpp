@@ -179,9 +179,10 @@ struct Release {
 // Tokens and leases are judged before a group is asked: its store takes any.
 kv::Reply apply_unjudged(kv::Store& store, kv::Revision revision, const kv::ClientRequest& request,
                          kv::Feed* feed);
+void write_unjudged(kv::Store& store, kv::Revision revision, kv::Step step, kv::Feed* feed);
 
 // What the transaction comes to, as one store would have it. REQUIRES: `locked` are its keys.
-[[nodiscard]] Decide decide(const TransactionId& id, const kv::ClientRequest& request,
-                            const std::vector<LockedKey>& locked);
+[[nodiscard]] Decide decide(const TransactionId& id, kv::ClientRequest request,
+                            std::vector<LockedKey> locked);
 
 }  // namespace lockstep::groups

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <utility>
 
 #include "core/kv/operation.hpp"
 
@@ -22,6 +23,11 @@ class Feed {
   void add(Change change);
   // What happened up to there is not known.
   void begin_after(Revision revision);
+  // Hands each change over, oldest first, and is as a new one then.
+  void drain(const auto& take) {
+    for (Change& change : changes_) take(std::move(change));
+    begin_after({});
+  }
 
   [[nodiscard]] Revision horizon() const { return horizon_; }
   [[nodiscard]] Changes::const_iterator after(Revision revision) const;

@@ -38,7 +38,7 @@ void Store::restore_stamp(const SavedStamp& saved) {
 // Reads.
 
 Item Store::item(std::string_view key) const {
-  const auto found = data_.find(key);
+  const auto found = data_.find(Sought{key});
   if (found == data_.end()) return {};
   const Stamp stamp = stamps_.of(key);
   return {{}, found->second, stamp.revision, stamp.lease};
