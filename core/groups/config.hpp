@@ -1,6 +1,7 @@
 // What may be chosen about a node of many groups. Its own times follow from Raft's.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -8,6 +9,10 @@
 #include "core/raft/config.hpp"
 
 namespace lockstep::groups {
+
+// Beside clients a move goes at so many times less than its limit, and so do the snapshots of a
+// node that writes little else.
+inline constexpr std::int64_t slower_beside_clients = 8;
 
 struct Config {
   raft::Config raft;                // of every group
@@ -18,15 +23,16 @@ struct Config {
   bool holds_groups = true;                                // false: it is a coordinator for good
   // Of a shard that moves, and of a snapshot. A larger value still travels, alone.
   std::uint64_t piece_bytes = std::uint64_t{64} * 1024;
-  // Of each move while it copies and while it drops, and of a node's snapshots while it writes
-  // little else. That leaves the disks to clients; 0: any.
+  // Of each move while it copies and while it drops, at most; 0: any.
   std::uint64_t move_bytes_per_s = 0;
   bool spreads_leaders = true;  // a leader hands over to its group's first member
   friend bool operator==(const Config&, const Config&) = default;
 
-  [[nodiscard]] Duration time_for_piece() const {
+  // `bytes` count where a large value has made it more than piece_bytes.
+  [[nodiscard]] Duration time_for_piece(std::uint64_t bytes = 0) const {
     if (move_bytes_per_s == 0) return {};
-    return nanoseconds(static_cast<std::int64_t>(piece_bytes * 1'000'000'000 / move_bytes_per_s));
+    bytes = std::max(bytes, piece_bytes);
+    return nanoseconds(static_cast<std::int64_t>(bytes * 1'000'000'000 / move_bytes_per_s));
   }
   // After so long without an answer a call goes to another member.
   [[nodiscard]] Duration attempt_timeout() const { return raft.election_timeout_low; }

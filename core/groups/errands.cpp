@@ -113,15 +113,31 @@ std::optional<Call> Errand::next(const std::optional<Outcome>& outcome) {
   return std::nullopt;
 }
 
-// Not with the tail, which grows meanwhile.
-bool Errand::may_rest_before(const Call& next) const {
-  return std::holds_alternative<Drop>(next) ||
-         (std::holds_alternative<ReadPiece>(next) && cursor_.pieces > 0 && cursor_.copied == 0);
+// None in the tail, which grows meanwhile. A copy that yielded to the writers whom it chases might
+// never reach the end of its range.
+Duration Errand::rest_before(const Call& next, const Config& config, bool has_clients) const {
+  const bool copies =
+      std::holds_alternative<ReadPiece>(next) && cursor_.pieces > 0 && cursor_.copied == 0;
+  if (!copies && !std::holds_alternative<Drop>(next)) return {};
+  return config.time_for_piece(fetched_bytes_) *
+         (has_clients && !chases_ ? slower_beside_clients : 1);
+}
+
+void Errand::weigh(const Piece& piece) {
+  if (begun_ == kv::Revision{}) begun_ = piece.revision;
+  std::size_t newer = 0;
+  fetched_bytes_ = 0;
+  for (const Row& row : piece.rows) {
+    fetched_bytes_ += row.value ? row.value->size() : 0;
+    newer += row.revision > begun_ ? 1U : 0U;
+  }
+  chases_ = 2 * newer > piece.rows.size();
 }
 
 std::optional<Call> Errand::fetch(const std::optional<Outcome>& outcome) {
   if (const auto* piece = told<Piece>(outcome)) {
     cursor_ = piece->to;
+    weigh(*piece);
     freezes_ = is_time_to_freeze(*piece);
     ends_ = piece->last.has_value();
     return Install{move_, *piece};

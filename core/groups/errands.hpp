@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/groups/config.hpp"
 #include "core/groups/state.hpp"
 
 namespace lockstep::groups {
@@ -53,13 +54,15 @@ class Errand {
   // After the outcome of the latest call, or none; nothing: it has ended.
   [[nodiscard]] std::optional<Call> next(const std::optional<Outcome>& outcome);
 
-  // Whether that call is one more piece of bulk, which nobody waits for.
-  [[nodiscard]] bool may_rest_before(const Call& next) const;
+  // No time, unless that call is one more piece of bulk, which nobody waits for.
+  [[nodiscard]] Duration rest_before(const Call& next, const Config& config,
+                                     bool has_clients) const;
 
   friend bool operator==(const Errand&, const Errand&) = default;
 
  private:
   [[nodiscard]] std::optional<Call> last(Call call);
+  void weigh(const Piece& piece);
   [[nodiscard]] std::optional<Call> fetch(const std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> gather(const std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> complete(const std::optional<Outcome>& outcome);
@@ -71,7 +74,10 @@ class Errand {
 
   Move move_;
   Cursor cursor_;
-  bool freezes_ = false;  // after the latest call
+  kv::Revision begun_;               // the old owner's, at the first piece of this errand
+  std::uint64_t fetched_bytes_ = 0;  // of the latest piece's values
+  bool chases_ = false;              // most of them were written since `begun_`
+  bool freezes_ = false;             // after the latest call
 
   OpenTransaction transaction_;    // of its decision, what is not handed out yet
   std::vector<std::string> keys_;  // that are not locked yet

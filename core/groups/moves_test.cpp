@@ -30,6 +30,31 @@ TEST_CASE_FIXTURE(TwoGroups, "a range is served while it is copied, and by nobod
   CHECK(left.shards().store().data() == kv::Data{{"b", "old"}, {"f", "old"}});
 }
 
+TEST_CASE_FIXTURE(TwoGroups,
+                  "a copy rests by its bytes, and longer beside clients unless it chases") {
+  const Config config{
+      .raft = {}, .map_members = {}, .limits = {}, .piece_bytes = 10, .move_bytes_per_s = 1000};
+  ask(left, write_of(1, kv::Put{"c", "small"}));
+  ask(left, write_of(2, kv::Put{"d", std::string(50, 'v')}));
+  ask(right, Take{out});
+  Errand fetch(duties_of(right_id, right, {}).front(), right);
+  Call call = fetch.first();
+  const auto go_on = [&] { call = fetch.next(ask(owner_for(call), call)).value(); };
+  const auto rests_after_piece = [&] {
+    go_on();
+    CHECK(fetch.rest_before(call, config, true) == Duration());
+    go_on();
+    return std::pair(fetch.rest_before(call, config, false), fetch.rest_before(call, config, true));
+  };
+  go_on();
+  CHECK(rests_after_piece() == std::pair(milliseconds(10), milliseconds(80)));
+  ask(left, write_of(3, kv::Put{"e1", "late"}));
+  ask(left, write_of(4, kv::Put{"e2", "late"}));
+  CHECK(rests_after_piece() == std::pair(milliseconds(50), milliseconds(400)));
+  CHECK(rests_after_piece() == std::pair(milliseconds(10), milliseconds(10)));
+  CHECK(rests_after_piece() == std::pair(Duration(), Duration()));
+}
+
 TEST_CASE_FIXTURE(TwoGroups, "a tail that writes outrun is cut short by freezing") {
   std::uint64_t serial = 0;
   ask(right, Take{out});

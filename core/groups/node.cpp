@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/overloaded.hpp"
+#include "core/groups/bulk.hpp"
 #include "core/groups/founding.hpp"
 
 namespace lockstep::groups {
@@ -149,6 +150,7 @@ void Node::receive(Turn& turn, NodeId from, const Ask& ask) {
   if (found == hosted_.end()) return send(turn, from, Told{ask.ticket, ask.group, NotLeader{}});
   Hosted& hosted = found->second;
   const auto* const request = std::get_if<kv::ClientRequest>(&ask.word);
+  if (request != nullptr) has_clients_until_ = turn.now + config_.attempt_timeout();
   const auto* const asked =
       request != nullptr ? std::get_if<kv::Authorized>(&request->operation) : nullptr;
   if (asked != nullptr && asked->capacity != 0 && weight_ > asked->capacity / 2) {
@@ -178,25 +180,20 @@ void Node::ring(Turn& turn) {
 // After each call of a replica.
 void Node::collect(Turn& turn, GroupId group, const Replica& replica) {
   for (auto& effect : turn.said.raft) {
-    std::visit(
-        Overloaded{[&](Send<raft::Message>& e) {
-                     pack(turn, e.to, {group, std::move(e.message)});
-                   },
-                   [&](SetTimer<raft::Timer>& e) { alarms_.set(turn.now, group, e); },
-                   [&](CancelTimer<raft::Timer>& e) { alarms_.cancel(group, e.timer); },
-                   [&](Persist<raft::Record>& e) {
-                     for (raft::Record& record : e.records) {
-                       const std::uint64_t bytes = payload_of(record.entries);
-                       log_.wrote(group, bytes);
-                       if (record.first != raft::LogIndex{}) pace_.wrote_entries(turn.now, bytes);
-                       turn.records.push_back({group, replica.raft().folder(), std::move(record)});
-                     }
-                   },
-                   [&](Notify<raft::Notice>& e) {
-                     turn.out.emplace_back(Notify<Notice>{{group, e.notice}});
-                   },
-                   [](Answer<raft::Reply>& /*taken*/) {}},
-        effect);
+    std::visit(Overloaded{[&](Send<raft::Message>& e) {
+                            pack(turn, e.to, {group, std::move(e.message)});
+                          },
+                          [&](SetTimer<raft::Timer>& e) { alarms_.set(turn.now, group, e); },
+                          [&](CancelTimer<raft::Timer>& e) { alarms_.cancel(group, e.timer); },
+                          [&](Persist<raft::Record>& e) {
+                            for (raft::Record& record : e.records)
+                              write(turn, {group, replica.raft().folder(), std::move(record)});
+                          },
+                          [&](Notify<raft::Notice>& e) {
+                            turn.out.emplace_back(Notify<Notice>{{group, e.notice}});
+                          },
+                          [](Answer<raft::Reply>& /*taken*/) {}},
+               effect);
   }
   for (auto& [asker, outcome] : turn.said.answers)
     send(turn, asker.first, Told{asker.second, group, std::move(outcome)});
@@ -205,6 +202,14 @@ void Node::collect(Turn& turn, GroupId group, const Replica& replica) {
   turn.said.answers.clear();
   if (replica.raft().writes_snapshot()) pace_.begun(group);
   log_.release(group, replica.raft().released());
+}
+
+void Node::write(Turn& turn, Record record) {
+  const std::uint64_t bytes = payload_of(record.record.entries);
+  log_.wrote(record.group, bytes);
+  if (record.record.first != raft::LogIndex{}) pace_.wrote_entries(turn.now, bytes);
+  if (!is_bulk(record)) has_clients_until_ = turn.now + config_.attempt_timeout();
+  turn.records.push_back(std::move(record));
 }
 
 void Node::pack(Turn& turn, NodeId to, GroupMessage message) const {

@@ -92,6 +92,7 @@ class Node {
   void receive(Turn& turn, NodeId from, const Ask& ask);
   void ring(Turn& turn);
   void collect(Turn& turn, GroupId group, const Replica& replica);
+  void write(Turn& turn, Record record);
   void pack(Turn& turn, NodeId to, GroupMessage message) const;
   void send(Turn& turn, NodeId to, Message message) const;
   void settle(Turn& turn);
@@ -127,6 +128,7 @@ class Node {
   std::uint64_t weight_ = 0;  // of all its groups' keys, at the latest upkeep
   LogShares log_;
   SnapshotPace pace_;
+  Instant has_clients_until_;  // a while after one has asked a group here, or made it write
   Alarms alarms_;
   std::optional<Instant> upkeep_;  // with each heartbeat, where it has groups
   std::optional<Instant> alarm_;   // never later than what is due first

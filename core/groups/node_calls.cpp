@@ -92,7 +92,7 @@ void Node::ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome) {
       return;
     }
     const Duration rest =
-        errand.mapped().may_rest_before(*call) ? config_.time_for_piece() : Duration();
+        errand.mapped().rest_before(*call, config_, turn.now < has_clients_until_);
     errand.key() = router_.call(turn.now, *std::move(call), turn.routed, rest);
     errands_.insert(std::move(errand));
   } else if (outcome == Outcome(Gone{})) {

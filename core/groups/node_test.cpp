@@ -6,6 +6,7 @@
 #include <deque>
 
 #include "core/groups/founding.hpp"
+#include "core/wire/codec.hpp"
 
 namespace lockstep::groups {
 namespace {
@@ -133,7 +134,7 @@ TEST_CASE_FIXTURE(ThreeNodes,
 }
 
 TEST_CASE("snapshots keep the pace of moves while a node is written, and hurry when it is quiet") {
-  ThreeNodes nodes(10'000);
+  ThreeNodes nodes(80'000);
   kv::Serial serial;
   const auto put = [&](const std::string& key, std::size_t size) {
     ++serial;
@@ -151,15 +152,35 @@ TEST_CASE("snapshots keep the pace of moves while a node is written, and hurry w
   CHECK_FALSE(raft.writes_snapshot());
 }
 
+TEST_CASE("a move yields while there are clients, and no snapshot repeats what is arriving") {
+  ThreeNodes nodes(100'000);
+  for (kv::Serial serial(1); serial <= kv::Serial(60); ++serial) {
+    const kv::Put put{std::to_string(serial.value()), std::string(900, 'v')};
+    nodes.ask(kv::ClientRequest{kv::SessionId(1), serial, serial, put});
+  }
+  nodes.ask(ChangeMap{MoveShard{"", GroupId(4)}});
+  const Replica& target = *nodes.seats[0].node.replica(GroupId(4));
+  const kv::Data& arrived = target.state().shards().store().data();
+  for (int turn = 0; turn < 40; ++turn) nodes.ask(kv::ClientRequest{{}, {}, {}, kv::Get{"1"}});
+  CHECK(arrived.size() == 10);  // in 800 ms
+  const raft::LogIndex snapshot = target.raft().snapshot_index();
+  nodes.run(milliseconds(500));
+  CHECK(arrived.size() == 48);
+  CHECK(target.raft().snapshot_index() == snapshot);
+  nodes.run(seconds(1));
+  CHECK(target.state().shards().serves("1"));
+  CHECK(target.raft().snapshot_index() > raft::LogIndex(60));
+}
+
 TEST_CASE("a part of a snapshot is due after its time, or after as many bytes of entries") {
   SnapshotPace pace({.raft = {},
                      .map_members = {},
                      .limits = {},
                      .piece_bytes = 100,
-                     .move_bytes_per_s = 10'000});
+                     .move_bytes_per_s = 80'000});
   const Instant now;
   pace.begun(GroupId(1));
-  CHECK(pace.take_part(now) == 0);
+  CHECK(pace.take_part(now) == 400);
   pace.wrote_entries(now, 99);
   CHECK(pace.due(now) == now + milliseconds(10));
   pace.wrote_entries(now, 51);

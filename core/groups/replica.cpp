@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "core/groups/snapshot_pace.hpp"
 #include "core/raft/awaited.hpp"
 #include "core/wire/codec.hpp"
 
@@ -13,6 +14,12 @@ bool may_call_for_errand(const Call& call, const Outcome& outcome) {
   return std::holds_alternative<Underway>(outcome) || std::holds_alternative<Decide>(call) ||
          std::holds_alternative<Take>(call) || std::holds_alternative<ChangeMap>(call) ||
          std::holds_alternative<Publish>(call) || std::holds_alternative<EndMove>(call);
+}
+
+// The entries that bring a shard are its keys: snapshots meanwhile would write those again and
+// again, and free nothing.
+std::uint64_t bytes_worth_snapshot(const Shards& shards) {
+  return shards.tables().arrivals.empty() ? 0 : 2 * shards.store().stamps().weight();
 }
 
 }  // namespace
@@ -210,12 +217,15 @@ void Replica::tend_snapshot(Instant now, Out& out) {
   if (!raft_.receives_snapshot()) coming_.reset();
   if (!raft_.writes_snapshot()) {
     state_.end_scan();
-    if (!raft_.wants_snapshot(now)) return;
+    if (!raft_.wants_snapshot(now, bytes_worth_snapshot(state_.shards()))) return;
     state_.begin_scan();
     raft_.begin_snapshot(now, out.raft);
   } else if (raft_.wants_part()) {
     const std::uint64_t ahead = raft_.bytes_ahead_of_snapshot();
-    if (!is_paced_ || ahead > 0 || raft::is_snapshot_awaited(raft_)) write_part(now, ahead, out);
+    if (is_paced_ && raft::is_snapshot_awaited(raft_))
+      write_part(now, std::max(ahead, pieces_in_haste * piece_bytes_), out);
+    else if (!is_paced_ || ahead > 0)
+      write_part(now, ahead, out);
   }
 }
 

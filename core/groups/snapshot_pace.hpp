@@ -15,11 +15,14 @@
 
 namespace lockstep::groups {
 
+// Paced pieces are small. A part that nobody is to be spared has so many, for one sync.
+inline constexpr std::uint64_t pieces_in_haste = 4;
+
 class SnapshotPace {
  public:
   explicit SnapshotPace(const Config& config)
       : piece_bytes_(config.piece_bytes),
-        step_(config.time_for_piece()),
+        step_(config.time_for_piece() * slower_beside_clients),
         quiet_(config.raft.election_timeout_low) {}
 
   void begun(GroupId group) {
@@ -38,7 +41,8 @@ class SnapshotPace {
   // How large that part is to be, at least.
   [[nodiscard]] std::uint64_t take_part(Instant now) {
     next_ = now + step_;
-    return std::exchange(owed_, 0);
+    const std::uint64_t least = now < busy_until_ ? 0 : pieces_in_haste * piece_bytes_;
+    return std::max(std::exchange(owed_, 0), least);
   }
   // Nothing where a part waits for something else than time.
   [[nodiscard]] std::optional<Instant> due(Instant now) const {

@@ -95,7 +95,8 @@ class Raft {
 
   // Its own snapshot. wants_snapshot(): begin one of the state after commit(), as it is then; a
   // part is asked for while wants_part(). A step may end one, or another's may come in its place.
-  [[nodiscard]] bool wants_snapshot(Instant now) const;
+  // One that is due by the length of the log alone waits for `least_bytes` of entries.
+  [[nodiscard]] bool wants_snapshot(Instant now, std::uint64_t least_bytes = 0) const;
   void begin_snapshot(Instant now, Out& out);
   [[nodiscard]] bool writes_snapshot() const { return writing_.has_value() && !writing_->whole; }
   [[nodiscard]] bool wants_part() const;

@@ -72,11 +72,11 @@ void Raft::on(Turn& turn, RequestId id, const TakeSnapshot&) {
 }
 
 // Older versions read a log that names nobody yet, and no snapshots.
-bool Raft::wants_snapshot(Instant now) const {
+bool Raft::wants_snapshot(Instant now, std::uint64_t least_bytes) const {
   if (writing_ || coming_ || !may_write_snapshot() || level() < 2) return false;
   if (snapshot_asked_) return true;
   if (config_.snapshot_bytes > 0 &&
-      log_.bytes_between(snapshot_, commit_) >= bytes_between_snapshots())
+      log_.bytes_between(snapshot_, commit_) >= std::max(bytes_between_snapshots(), least_bytes))
     return true;
   const auto members = progress();
   return std::any_of(members.begin(), members.end(),

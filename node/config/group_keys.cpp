@@ -129,8 +129,8 @@ std::vector<Key> group_keys() {
                     "of a shard that moves, and of a group's snapshot"),
           whole_key("groups.move_bytes_per_s", 0, std::uint64_t{1} << 40,
                     of_groups(&GroupsConfig::move_bytes_per_s),
-                    "of each move, and of snapshots, which leaves the disks to clients; 0: as fast "
-                    "as it can")};
+                    "of each move, at most; an eighth of it beside clients, also for snapshots; 0: "
+                    "as fast as it can")};
 }
 
 }  // namespace lockstep::node

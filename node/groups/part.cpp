@@ -40,7 +40,8 @@ GroupsPart::GroupsPart(const Setting& node, Carry carry, std::function<void()> w
       carry_(std::move(carry)),
       works_(std::move(works)),
       store_(open_guest_log(node.disk, node.config, kind, node.config.segment_bytes)),
-      recovered_(decode_records<groups::Record>(store_.take_recovered())) {
+      recovered_(decode_records<groups::Record>(store_.take_recovered())),
+      bulk_alarm_(node.io, [this](TimerEpoch /*any*/) { persist({}); }) {
   if (const std::string flaw = groups::flaw_in(recovered_); !flaw.empty())
     throw net::LogDamaged(
         "the log is not that of a node of many groups: " + flaw +
@@ -205,11 +206,15 @@ void GroupsPart::send(NodeId to, groups::Message&& message) {
 
 void GroupsPart::persist(std::vector<groups::Record>&& records) {
   works_();
-  for (const groups::Record& record : records) {
+  for (const groups::Record& record : bulk_.pass(net::now(), std::move(records))) {
     buffer_.clear();
     wire::encode(record, buffer_);
     store_.append(buffer_);
   }
+  if (const auto due = bulk_.due())
+    bulk_alarm_.set({}, *due);
+  else
+    bulk_alarm_.cancel();
 }
 
 void GroupsPart::answer(RequestId id, groups::Reply&& reply) {

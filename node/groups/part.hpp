@@ -11,6 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "core/groups/bulk.hpp"
 #include "core/groups/node.hpp"
 #include "net/driver/driver.hpp"
 #include "node/groups/founding.hpp"
@@ -69,6 +70,8 @@ class GroupsPart final : public GuestPart, private net::Outside<groups::Alphabet
   std::function<void()> works_;
   net::MachineLog& store_;
   std::vector<groups::Record> recovered_;
+  groups::BulkQueue bulk_;
+  net::Alarm bulk_alarm_;
   std::optional<Founding> founding_;
   std::uint64_t before_ = 0;   // records of the founding, which the machine does not count
   std::uint64_t durable_ = 0;  // as it was told

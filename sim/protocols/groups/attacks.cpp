@@ -40,7 +40,7 @@ void draw_settings(Sketch& sketch) {
   config["groups"] = dice.pick({2, 2, 3, 4});
   config["shards"] = dice.between(1, 6);
   if (!dice.one_in(3)) config["piece_bytes"] = dice.pick({"1 B", "60 B", "400 B"});
-  if (config.contains("piece_bytes") && dice.one_in(2)) config["move_bytes_per_s"] = "40 KiB";
+  if (config.contains("piece_bytes") && dice.one_in(2)) config["move_bytes_per_s"] = "320 KiB";
   if (dice.one_in(4)) config["spread_leaders"] = false;
   if (dice.one_in(8)) config["split_bytes"] = "1500 B";
   if (dice.one_in(4)) config["watch_bytes"] = "1 KiB";
