@@ -55,6 +55,21 @@ TEST_CASE_FIXTURE(TwoGroups,
   CHECK(rests_after_piece() == std::pair(Duration(), Duration()));
 }
 
+TEST_CASE_FIXTURE(TwoGroups,
+                  "pieces of the tail grow, so that busy writers leave one to the freeze") {
+  piece_bytes = 100;
+  std::uint64_t serial = 0;
+  const auto put = [&] {
+    ++serial;
+    ask(left, write_of(serial, kv::Put{"c" + std::to_string(serial % 100), std::string(80, 'v')}));
+  };
+  while (serial < 100) put();
+  ask(right, Take{out});
+  const std::string calls = run_errand(right, right_id, [&](const Call& /*call*/) { put(); });
+  CHECK(calls.substr(calls.find("freeze")) == "freeze read_piece install");
+  CHECK(right.shards().store().data() == left.shards().store().data());
+}
+
 TEST_CASE_FIXTURE(TwoGroups, "a tail that writes outrun is cut short by freezing") {
   std::uint64_t serial = 0;
   ask(right, Take{out});

@@ -17,6 +17,14 @@ std::size_t size_of(const Row& row) {
   return around + row.key.size() + (row.value ? row.value->size() : 0);
 }
 
+// Pieces of the tail grow until they outrun the writers: what is left of it travels while nobody
+// serves the range.
+std::size_t bytes_in_tail(std::size_t usual, const Cursor& cursor) {
+  constexpr std::size_t largest = std::size_t{1024} * 1024, pieces_of_a_size = 4;
+  const std::size_t times = 1 + (cursor.pieces - cursor.copied) / pieces_of_a_size;
+  return std::max(usual, std::min(usual * times, largest));
+}
+
 void erase_where(auto& table, const auto& goes) {
   table.erase(std::remove_if(table.begin(), table.end(), goes), table.end());
 }
@@ -73,7 +81,7 @@ Outcome Shards::piece(const ReadPiece& asked, std::size_t bytes, const Feed& fee
   if (asked.cursor.copied == 0)
     copy_keys(asked.move.range, bytes, piece);
   else
-    copy_tail(*tail, bytes, piece);
+    copy_tail(*tail, bytes_in_tail(bytes, asked.cursor), piece);
   if (piece.caught_up && has_reached(asked.move, Stage::frozen)) {
     piece.last = belongings_of(asked.move.range);
     piece.history = feed.history_of(asked.move.range, history_bytes);
