@@ -1,4 +1,6 @@
 // Node: the calls that it makes of groups, as a coordinator for clients and on errands of its own.
+#include <algorithm>
+
 #include "core/base/overloaded.hpp"
 #include "core/groups/node.hpp"
 
@@ -20,6 +22,18 @@ Reply reply_of(Outcome outcome) {
           return Unanswered{};
       },
       outcome);
+}
+
+// A group carries out the intents that it serves, but would write all that it is given to its log.
+Call for_one_group(Call call, const Router& router) {
+  if (auto* const commit = std::get_if<Commit>(&call)) {
+    std::vector<Intent>& all = commit->intents;
+    const auto is_elsewhere = [&](const Intent& one) {
+      return router.owner_of(one.key).group != router.owner_of(all.front().key).group;
+    };
+    all.erase(std::find_if(all.begin(), all.end(), is_elsewhere), all.end());
+  }
+  return call;
 }
 
 }  // namespace
@@ -93,7 +107,8 @@ void Node::ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome) {
     }
     const Duration rest =
         errand.mapped().rest_before(*call, config_, turn.now < has_clients_until_);
-    errand.key() = router_.call(turn.now, *std::move(call), turn.routed, rest);
+    errand.key() =
+        router_.call(turn.now, for_one_group(*std::move(call), router_), turn.routed, rest);
     errands_.insert(std::move(errand));
   } else if (outcome == Outcome(Gone{})) {
     drop(turn, ticket);
@@ -109,7 +124,7 @@ void Node::begin_errands(Turn& turn, GroupId group) {
 void Node::begin_errand(Turn& turn, const Duty& duty) {
   if (!duties_.insert(duty).second) return;
   Errand errand(duty, hosted_.at(duty.group).replica.state());
-  const Ticket ticket = router_.call(turn.now, errand.first(), turn.routed);
+  const Ticket ticket = router_.call(turn.now, for_one_group(errand.first(), router_), turn.routed);
   errands_.emplace(ticket, std::move(errand));
 }
 

@@ -172,6 +172,23 @@ TEST_CASE("a move yields while there are clients, and no snapshot repeats what i
   CHECK(target.raft().snapshot_index() > raft::LogIndex(60));
 }
 
+TEST_CASE_FIXTURE(ThreeNodes, "a group's log gets the commits of its own keys alone") {
+  ask(ChangeMap{SplitShard{"m"}});
+  ask(ChangeMap{MoveShard{"m", GroupId(2)}}, seconds(1));
+  kv::Transaction wish;
+  for (const char* key : {"a", "b", "x"}) wish.then.push_back({kv::Verb::put, key, "v"});
+  ask(kv::ClientRequest{kv::SessionId(1), kv::Serial(1), {}, kv::Authorized{.action = wish}});
+  std::map<GroupId, std::string> keys;
+  for (const Record& record : seats[0].disk) {
+    for (const raft::Entry& entry : record.record.entries) {
+      const Call call = wire::decode<Call>(entry.command.view()).value_or(Touch{});
+      if (!std::holds_alternative<Commit>(call)) continue;
+      for (const Intent& intent : std::get<Commit>(call).intents) keys[record.group] += intent.key;
+    }
+  }
+  CHECK(keys == std::map<GroupId, std::string>{{GroupId(1), "ab"}, {GroupId(2), "x"}});
+}
+
 TEST_CASE("a part of a snapshot is due after its time, or after as many bytes of entries") {
   SnapshotPace pace({.raft = {},
                      .map_members = {},
