@@ -42,6 +42,10 @@ void follow_series(Changed& changed, const Plan& before, const Plan& plan) {
     if (changed.wording.*field == before.wording.*field)
       changed.wording.*field = plan.wording.*field;
   }
+  if (changed.start == before.start.on(changed.day) && changed.length == before.length) {
+    changed.start = plan.start.on(changed.day);
+    changed.length = plan.length;
+  }
 }
 
 void read_exceptions(const Fields& fields, const Plan& before, Plan& plan) {

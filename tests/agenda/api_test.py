@@ -85,6 +85,7 @@ def check_events(site):
     check(ana.ask("PATCH", "/events/ana~w", {"title": "Late", "edition": 1}).status == 412, "an old edition")
     ana.must("PATCH", "/events/ana~w", {"start": "2030-03-25T15:00"})
     check(shown(zoe)[0]["answer"] == "open" and shown(zoe)[0]["end"] == "2030-03-25T15:00:00Z", "a move resets")
+    check(shown(ana)[1]["start"] == "2030-04-01T13:00:00Z", "an instance with another title moves too", shown(ana))
     with WebSocket(site.place, "/notices/stream") as stream:
         stream.say({"token": zoe.authorization[7:], "after": 1})
         check([one["news"] for one in stream.read()["notices"]] == ["changed", "moved"], "who was away goes on")
