@@ -25,6 +25,53 @@ async function fill(page, values) {
   for (const [name, value] of Object.entries(values)) await page.locator(`dialog[open] [name=${name}]`).first().fill(value);
 }
 
+async function editsSeries(page, on, month) {
+  const value = (name) => page.locator(`#editor [name=${name}]`).inputValue();
+  await press(page, 'Nuevo evento');
+  await page.locator('[name=start]').click({position: {x: 15, y: 15}});
+  await page.keyboard.type('03032031');
+  expect(await value('end') === '2031-03-03T10:00', 'the end follows a start that is typed digit by digit');
+  await fill(page, {heading: 'Yoga', start: `${month}01T18:00`});
+  await page.locator('[name=repeats]').selectOption('weekly');
+  await fill(page, {until: `${month}22`});
+  await press(page, 'Guardar');
+  await page.locator(on(15)).press('Shift+ArrowRight');
+  await page.locator(on(16)).click();
+  await fill(page, {location: 'Gym'});
+  await page.locator('[name=only]').uncheck();
+  expect(await value('start') === `${month}01T18:00` && await value('location') === 'Gym', 'a series takes what was typed, and not the day of a moved instance');
+  expect(await value('repeats') === 'weekly' && await value('until') === `${month}22`, 'its rule is shown as it was chosen');
+  for (const [wrong, text] of [[{end: `${month}01T17:00`}, 'anterior al inicio'], [{end: '2150-01-01T17:00'}, 'diez años'], [{end: '2250-01-01T17:00'}, 'entre los años'],
+    [{zone: 'Madrid'}, 'zona horaria Madrid']]) {
+    await fill(page, wrong);
+    await press(page, 'Guardar');
+    await shows(page, `a mistake is told in Spanish: ${text}`, '#editor .error', text);
+  }
+  await page.keyboard.press('Escape');
+  await press(page, 'Grupos');
+  for (const heading of ['Химия', 'Физика']) {
+    await fill(page, {heading});
+    await press(page, 'Crear');
+    await shows(page, 'a group is named in another script', '#panel h3', heading);
+  }
+  await page.keyboard.press('Escape');
+}
+
+async function importsFiles(page, month) {
+  const event = (lines, day = `${month.replaceAll('-', '')}03`) => `BEGIN:VEVENT\r\nDTSTART:${day}T100000\r\n${lines}\r\nEND:VEVENT\r\n`;
+  const give = (events) => page.locator('[type=file]').setInputFiles({name: 'a.ics', mimeType: 'text/calendar',
+    buffer: Buffer.from(`BEGIN:VCALENDAR\r\n${events}END:VCALENDAR\r\n`, 'latin1')});
+  await page.locator('#open-settings').click();
+  await give(event('SUMMARY:Reuni\xf3n'));
+  await shows(page, 'a file of Windows keeps its accents', '.event', 'Reunión');
+  await give(event('SUMMARY:Sesi\xc3\r\n \xb3n'));
+  await shows(page, 'and so does one that is folded within a character', '.event', 'Sesión');
+  await give(Array.from({length: 30}, (_, number) => event(`DESCRIPTION:${number}${'x'.repeat(50000)}`, '20200101')).join(''));
+  await shows(page, 'a large one without UIDs goes in parts', '#panel p', '30 eventos importados');
+  await give('BEGIN:VEVENT\r\n');
+  await shows(page, 'and one that is cut off is refused', '#panel .error', 'No es un archivo');
+}
+
 run(async (browser) => {
   const ports = await freePorts(3, '127.0.0.1');
   const flags = (id) => ['--groups.shards', '=events_a_m,events/n=events_n_z,groups/=groups,users/=users', '--listen.agenda', `127.0.0.1:${ports[id - 1]}`,
@@ -137,4 +184,8 @@ run(async (browser) => {
   expect(await zoe.locator('#panel li').count() === 5, 'each notice is there once');
   const paper = (page) => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   expect(await paper(ana) !== await paper(zoe), 'light and dark');
+  await zoe.keyboard.press('Escape');
+  await editsSeries(zoe, on, month);
+  await importsFiles(zoe, month);
+  expect(zoe.errors.length === 0, `the script met no error in those ${zoe.errors}`);
 });

@@ -118,6 +118,16 @@ const words = {
   why_forbidden: ['You may not do that.', 'No tienes permiso para eso.'],
   why_cycle: ['A group cannot be inside itself.', 'Un grupo no puede estar dentro de sí mismo.'],
   why_outdated: ['It has changed meanwhile. Do it again to go ahead all the same.', 'Ha cambiado mientras tanto. Repítelo para continuar de todos modos.'],
+  bad_name: ['A name begins with a letter, and has up to 40 of a to z, digits and ._- You can add your full name in the settings.', 'Un nombre empieza por una letra y tiene hasta 40 caracteres: a-z, cifras y ._- Podrás poner tu nombre completo en los ajustes.'],
+  bad_password: ['Choose a password of 8 characters or more.', 'Elige una contraseña de 8 caracteres o más.'],
+  bad_end: ['The end is before the start.', 'El fin es anterior al inicio.'],
+  bad_zone: ['There is no time zone $1. Name one as Europe/Madrid.', 'No existe la zona horaria $1. Escríbela como Europe/Madrid.'],
+  bad_year: ['Choose a day of the years 1900 to 2199.', 'Elige un día entre los años 1900 y 2199.'],
+  bad_length: ['An event lasts ten years at most, and one that repeats a year.', 'Un evento dura diez años como máximo, y uno que se repite, un año.'],
+  bad_booking: ['A room is booked for a minute to 31 days.', 'Una sala se reserva entre un minuto y 31 días.'],
+  bad_leaving: ['A group keeps a leader. Name another one first.', 'Un grupo necesita un líder. Nombra antes a otro.'],
+  bad_file: ['That is no whole .ics file. Export it again, and unpack it if it is a .zip. ($2)', 'No es un archivo .ics completo. Expórtalo de nuevo y descomprímelo si es un .zip. ($2)'],
+  why_store_full: ['The agenda is full. Delete events, or tell who runs it.', 'La agenda está llena. Elimina eventos o avisa a quien la administra.'],
   why_other: ['That was refused: $2', 'Se ha rechazado: $2'],
 };
 let language = localStorage.getItem('language') ?? (navigator.language.startsWith('es') ? 'es' : 'en');

@@ -30,4 +30,4 @@ const dateOf = (text) => new Date(text.length === 10 ? `${text}T00:00` : text);
 const said = (date, form) => date.toLocaleString(locale(), form);
 const clock = (date) => said(date, {timeStyle: 'short'});
 const dayAndTime = (date) => said(date, {weekday: 'short', day: 'numeric', month: 'short', hour: 'numeric', minute: '2-digit'});
-const namesIn = (text) => text.toLowerCase().split(/[\s,]+/).filter(Boolean);
+const namesIn = (text) => text.toLowerCase().split(/[\s,;]+/).filter(Boolean);

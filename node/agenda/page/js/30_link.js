@@ -6,9 +6,13 @@ const kept = (key) => JSON.parse(localStorage.getItem(`${key}:${state.me.name}`)
 const keep = (key, value) => localStorage.setItem(`${key}:${state.me.name}`, JSON.stringify(value));
 const titleOf = (name) => state.people.find((one) => one.name === name)?.title ?? name;
 
+// The server calls them all malformed, and tells them apart in English.
+const mistakes = {bad_file: /send an iCalendar file/, bad_name: /^a name is/, bad_password: /^a password has/, bad_end: /end before it starts/, bad_zone: /^there is no time zone/,
+  bad_year: /^(start|end|UNTIL) is .* years 1900/, bad_length: /^an event .*lasts/, bad_booking: /^a room is booked/, bad_leaving: /keeps a leader/};
 class Refusal extends Error {
   constructor({why, reason}) {
-    super(t(`why_${why}` in words ? `why_${why}` : 'why_other', /'(.*?)'/.exec(reason)?.[1], reason));
+    const mistake = Object.keys(mistakes).find((key) => mistakes[key].test(reason));
+    super(t(`why_${why}` in words ? `why_${why}` : mistake ?? 'why_other', /'(.*?)'/.exec(reason)?.[1], reason));
     this.why = why;
   }
 }

@@ -7,6 +7,18 @@ const presets = {never: '', daily: 'FREQ=DAILY', weekdays: 'FREQ=WEEKLY;BYDAY=MO
 let draft = null;
 let saving = null;
 
+// A rule as it is chosen in the editor, where its end is that of a day.
+function repetitionOf({rule, zone}) {
+  const [part = '', year, month, day, time] = /;UNTIL=(\d{4})(\d\d)(\d\d)(T\d{6}Z)?/.exec(rule) ?? [];
+  const repeats = Object.keys(presets).find((key) => presets[key] === rule.replace(part, ''));
+  let until = part && `${year}-${month}-${day}`;
+  if (time && [ownZone, 'UTC', ...Intl.supportedValuesOf('timeZone')].includes(zone)) {
+    const wall = new Date(until + time.replace(/(\d\d)(?=\d)/g, '$1:')).toLocaleString('sv', {timeZone: zone});
+    until = wall.endsWith('23:59:59') && wall.slice(0, 10);
+  } else if (time) until = '';
+  return repeats && (until || !part) ? {repeats, until} : {repeats: 'custom', until: ''};
+}
+
 function instanceOf(event, day) {
   const by = wallMs(day) - wallMs(event.start.slice(0, 10));
   const {title, description, location} = event;
@@ -45,7 +57,11 @@ function arrange() {
   for (const part of form.querySelectorAll('.series')) part.hidden = form.only.checked;
   $('#rule').hidden ||= form.repeats.value !== 'custom';
   $('#until').hidden = ['never', 'custom'].includes(form.repeats.value);
+  form.until.min = form.only.checked || $('#until').hidden ? '' : form.start.value.slice(0, 10);
   draft.typed = typed();
+  // A date is none at times while it is typed.
+  const length = wallMs(form.end.value) - wallMs(form.start.value);
+  if (Number.isFinite(length)) draft.length = length;
 }
 
 function showEditor(given) {
@@ -76,7 +92,7 @@ function newEvent({start = `${state.day}T09:00`, minutes = 60, people = '', room
 }
 function editEvent(event, day) {
   showEditor({event, day, typed: {...typedOf(day ? instanceOf(event, day) : event), only: Boolean(day), free: event.free, zone: event.zone, room: event.room,
-    repeats: Object.keys(presets).find((key) => presets[key] === event.rule) ?? 'custom', until: '', rule: event.rule,
+    ...repetitionOf(event), rule: event.rule,
     people: event.guests.filter((guest) => !guest.group).map((guest) => guest.person).join(', '), groups: event.groups}});
 }
 
@@ -113,19 +129,24 @@ async function whileSaving(work) {
   }
 }
 
+// Between an instance and its series goes what was typed, and not what they differ in.
+function changeScope() {
+  const sides = [typedOf(draft.event), typedOf(instanceOf(draft.event, draft.day))];
+  const [from, to] = form.only.checked ? sides : sides.reverse();
+  const now = typed();
+  for (const name of ['heading', 'location', 'description']) if (now[name] !== from[name]) to[name] = now[name];
+  if (now.allDay === from.allDay) for (const name of ['start', 'end']) to[name] = shifted(to[name], wallMs(now[name]) - wallMs(from[name]) || 0);
+  type(to);
+}
+
 form.oninput = ({target}) => {
-  const {typed: before, event, day} = draft;
-  if (target === form.only && !draft.isTouched) type(typedOf(form.only.checked ? instanceOf(event, day) : event));
-  if (target === form.only && draft.isTouched) {
-    const by = (wallMs(day) - wallMs(event.start.slice(0, 10))) * (form.only.checked ? 1 : -1);
-    for (const name of ['start', 'end']) form[name].value &&= shifted(form[name].value, by);
-  }
+  const before = draft.typed;
+  if (target === form.only) changeScope();
   if (target === form.allDay) {
     const edge = (wall, time) => wall && wall.slice(0, 10) + (form.allDay.checked ? '' : time);
     type({allDay: form.allDay.checked, start: edge(before.start, 'T09:00'), end: edge(before.end, 'T10:00')});
   }
-  const by = wallMs(form.start.value) - wallMs(before.start);
-  if (target === form.start && form.end.value && Number.isFinite(by)) form.end.value = shifted(form.end.value, by);
+  if (target === form.start && Number.isFinite(wallMs(form.start.value) + draft.length)) form.end.value = shifted(form.start.value, draft.length);
   if (target === form.repeats && form.repeats.value === 'custom') form.rule.value ||= presets[before.repeats];
   draft.isTouched ||= target !== form.only;
   arrange();

@@ -34,7 +34,7 @@ async function openEvent(id, instance) {
     refresh();
   });
   return showPanel(shown.title || t('untitled'),
-    [when + (zone === ownZone || isAllDay(times) ? '' : ` (${zone})`), event.rule && `${t('repeats')}: ${t(Object.keys(presets).find((key) => presets[key] === event.rule) ?? 'custom')}`,
+    [when + (zone === ownZone || isAllDay(times) ? '' : ` (${zone})`), event.rule && `${t('repeats')}: ${t(repetitionOf(event).repeats)}`,
       t('organizer', titleOf(event.organizer)), event.room && `${t('room')}: ${event.room}`, shown.location, shown.description]
       .filter(Boolean).map((text) => make('p', {className: 'text'}, text)),
     make('ul', {className: 'plain'}, answerLines(event.guests)),
@@ -74,14 +74,16 @@ function groupPart(group) {
     make('ul', {className: 'plain'}, group.members.map(memberLine), group.groups.map((name) => make('li', {className: 'row'}, `↳ ${name}`, leads && act('takeOut', 'DELETE', `groups/${name}`)))),
     leads && make('div', {className: 'pair'},
       smallForm((said) => change('PUT', `members/${encodeURIComponent(said.who.value.trim())}`), withNames(field('person', {name: 'who', required: true})), submitter('invite')),
-      smallForm((said) => change('PUT', `groups/${encodeURIComponent(said.inner.value.trim().toLowerCase())}`), field('innerGroup', {name: 'inner', required: true}), submitter('include'))));
+      smallForm((said) => change('PUT', `groups/${encodeURIComponent(groupNamed(said.inner.value.trim().toLowerCase()))}`), field('innerGroup', {name: 'inner', required: true}), submitter('include'))));
 }
 function withNames(label) {
   $('input', label).setAttribute('list', 'names');
   return label;
 }
-// "Sala Álamo" is known as sala-alamo.
-const nameFor = (title) => title.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().replace(/[^a-z0-9]+/g, '-').replace(/^(?![a-z])/, 'n').slice(0, 40);
+// "Sala Álamo" is known as sala-alamo, and the letters of other scripts by their numbers.
+const nameFor = (title) => title.trim().normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().replace(/(?![a-z])\p{L}/gu, (letter) => letter.codePointAt(0).toString(36))
+  .replace(/[^a-z0-9]+/g, '-').replace(/^(?![a-z])/, 'n').slice(0, 40);
+const groupNamed = (text) => state.groups.find((one) => one.title.toLowerCase() === text)?.name ?? text;
 async function openGroups() {
   await readNames();
   const create = async (said) => {

@@ -5,16 +5,26 @@ function partsOf(text) {
   const events = /^BEGIN:VEVENT[^]*?^END:VEVENT\r?\n/gim;
   const series = new Map();
   for (const event of text.match(events) ?? []) {
-    const uid = /^UID[:;].*/im.exec(event.replace(/\r?\n[ \t]/g, ''))?.[0];
+    const uid = /^UID[:;].*/im.exec(event.replace(/\r?\n[ \t]/g, ''))?.[0] ?? event;
     series.set(uid, (series.get(uid) ?? '') + event);
   }
   const parts = [''];
   for (const one of series.values()) parts.push((parts.at(-1).length > 200000 ? '' : parts.pop()) + one);
-  return parts.map((part) => text.replace(events, '').replace(/^END:VCALENDAR/im, (end) => part + end));
+  const frame = text.replace(events, '');
+  return parts.map((part) => frame.replace(/^END:VCALENDAR/im, (end) => part + end));
+}
+// Exporters fold lines within a character, and older ones write the code page of Windows.
+function textOf(bytes) {
+  const wide = {255: 'utf-16le', 254: 'utf-16be'}[bytes[0]];
+  if (wide) return new TextDecoder(wide).decode(bytes);
+  const folds = (at) => bytes[at] === 10 && (bytes[at + 1] === 32 || bytes[at + 1] === 9);
+  const unfolded = bytes.filter((byte, at) => !(folds(at) || folds(at - 1) || (byte === 13 && folds(at + 1))));
+  const text = new TextDecoder().decode(unfolded);
+  const isUtf8 = !text.includes('\ufffd') || /[^\0-\x7f\ufffd]/.test(text);
+  return isUtf8 ? text : new TextDecoder('windows-1252').decode(unfolded);
 }
 async function importFile(file, result) {
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  const text = new TextDecoder({255: 'utf-16le', 254: 'utf-16be'}[bytes[0]] ?? 'utf-8').decode(bytes);
+  const text = textOf(new Uint8Array(await file.arrayBuffer()));
   let count = 0;
   const refusals = new Set();
   for (const part of partsOf(text)) {
