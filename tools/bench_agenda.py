@@ -94,11 +94,15 @@ def measure_views(site: Site) -> Figures:
     ana = site.enrol("ana")
     for first in range(0, 10_000, 2000):
         ana.must("POST", "/import", file_of(event_text(f"e{n}", n) for n in range(first, first + 2000)))
-    site.kill(2)
-    site.start(2)
-    site.wait_for(2)
-    ana = Caller(site.place, ana.authorization)
-    return {"first_month_ms": ms_of(ana, MONTH), "month_ms": statistics.median(ms_of(ana, MONTH) for _ in range(51)),
+    firsts = []
+    for _ in range(9):
+        site.kill(2)
+        site.start(2)
+        site.wait_for(2)
+        ana = Caller(site.place, ana.authorization)
+        firsts.append(ms_of(ana, MONTH))
+    return {"first_month_ms": statistics.median(firsts),
+            "month_ms": statistics.median(ms_of(ana, MONTH) for _ in range(51)),
             "ics_ms": statistics.median(ms_of(ana, "/export") for _ in range(11))}
 
 

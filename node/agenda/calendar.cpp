@@ -2,9 +2,20 @@
 
 #include <algorithm>
 
+#include "core/base/check.hpp"
+#include "core/wire/codec.hpp"
 #include "node/agenda/trouble.hpp"
 
 namespace lockstep::agenda {
+
+const Event& StoredEvent::operator*() const {
+  if (event_ == nullptr) {
+    Entry entry;
+    check(wire::decode_into(std::exchange(entry_, {}), entry), "a stored event was read before");
+    event_ = std::make_shared<const Event>(std::get<Event>(std::move(entry.is)));
+  }
+  return *event_;
+}
 
 const Listed* Calendar::find(const std::string& id) const {
   const auto found = entries.find(id);

@@ -3,8 +3,9 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
+#include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/agenda/instances.hpp"
@@ -12,12 +13,29 @@
 
 namespace lockstep::agenda {
 
+// An event that is decoded when it is first looked at: a view needs few of a calendar's.
+class StoredEvent {
+ public:
+  StoredEvent() = default;
+  // REQUIRES: the encoding of an Entry that holds a sound event.
+  explicit StoredEvent(std::string entry) : entry_(std::move(entry)) {}
+
+  explicit operator bool() const { return event_ != nullptr || !entry_.empty(); }
+  // REQUIRES: there is one.
+  const Event& operator*() const;
+  const Event* operator->() const { return &**this; }
+
+ private:
+  mutable std::string entry_;
+  mutable std::shared_ptr<const Event> event_;
+};
+
 struct Listed {
   std::uint64_t number = 0;
-  Span reach = {};                  // of the event
-  std::optional<Event> event = {};  // none: it is gone
-  std::string title = {};           // that it had then
-  std::size_t bytes = 0;            // about what it takes in memory
+  Span reach = {};         // of the event
+  StoredEvent event = {};  // none: it is gone
+  std::string title = {};  // that it had then
+  std::size_t bytes = 0;   // about what it takes in memory, once it is decoded
 };
 
 struct Shown : Instance {

@@ -8,16 +8,16 @@ namespace {
 
 constexpr std::uint64_t cached_bytes = std::uint64_t{256} * 1024 * 1024;
 
-// An Invited is without its event so far.
-Listed listed_of(const std::string& key, const std::string& value, bool& is_invited) {
-  auto entry = record_in<Entry>(key, value);
-  is_invited = std::holds_alternative<Invited>(entry.is);
-  Listed listed{.number = entry.number, .bytes = sizeof(Listed) + 2 * (key.size() + value.size())};
-  if (auto* const gone = std::get_if<Gone>(&entry.is)) listed.title = std::move(gone->title);
-  if (auto* const event = std::get_if<Event>(&entry.is)) {
+// An Invited is without its event so far. `entry` is what the value holds; its memory serves many.
+Listed listed_of(const std::string& key, std::string value, Entry& entry) {
+  if (!wire::decode_over(value, entry)) throw trouble_of({Why::damaged, key});
+  Listed listed{.number = entry.number,
+                .bytes = sizeof(Listed) + sizeof(Event) + 2 * (key.size() + value.size())};
+  if (const auto* gone = std::get_if<Gone>(&entry.is)) listed.title = gone->title;
+  if (const auto* event = std::get_if<Event>(&entry.is)) {
     if (!is_sound(*event)) throw trouble_of({Why::damaged, key});
     listed.reach = reach_of(*event);
-    listed.event = std::move(*event);
+    listed.event = StoredEvent(std::move(value));
   }
   return listed;
 }
@@ -46,10 +46,11 @@ struct Calendars::Turn {
   bool is_all = false;
   Changes changes = {};
   std::vector<std::string> invited = {};
+  Entry latest = {};
 
-  void take(std::string id, const std::string& key, const std::string& value) {
-    bool is_invited = false;
-    Listed listed = listed_of(key, value, is_invited);
+  void take(std::string id, const std::string& key, std::string value) {
+    Listed listed = listed_of(key, std::move(value), latest);
+    const bool is_invited = std::holds_alternative<Invited>(latest.is);
     const auto known = is_invited ? held.calendar.entries.find(id) : held.calendar.entries.end();
     if (known != held.calendar.entries.end() && known->second.number == listed.number)
       listed = known->second;
@@ -87,8 +88,8 @@ void Calendars::read_entries(const std::shared_ptr<Turn>& turn) {
   const auto ids = turn->held.is_whole ? changed_since(turn->feed, calendar.feed) : std::nullopt;
   if (ids && ids->empty()) return end(*turn, nullptr);
   const auto each = [turn, prefix](Cluster::Items&& items) {
-    for (const kv::Item& item : items)
-      turn->take(item.key.substr(prefix.size()), item.key, item.value);
+    for (kv::Item& item : items)
+      turn->take(item.key.substr(prefix.size()), item.key, std::move(item.value));
   };
   turn->is_all = !ids;
   if (!ids) return cluster_.list(prefix, turn->fail, each, [this, turn] { read_events(turn); });
@@ -113,11 +114,11 @@ void Calendars::read_events(const std::shared_ptr<Turn>& turn) {
   for (const std::string& id : turn->invited) keys.push_back(entry_key(organizer_of(id), id));
   cluster_.read_all(keys, turn->fail, [this, turn, keys](std::vector<Cluster::Value>&& values) {
     for (std::size_t place = 0; place < keys.size(); ++place) {
-      const Cluster::Value& value = values[place];
+      Cluster::Value& value = values[place];
       if (!value) continue;
-      bool is_invited = false;
-      Listed found = listed_of(keys[place], *value, is_invited);
-      if (found.event && found.event->guest(turn->held.calendar.owner) == nullptr) continue;
+      Listed found = listed_of(keys[place], *std::move(value), turn->latest);
+      const auto* const event = std::get_if<Event>(&turn->latest.is);
+      if (event != nullptr && event->guest(turn->held.calendar.owner) == nullptr) continue;
       Listed& listed = turn->changes.at(turn->invited[place]);
       found.number = listed.number;
       listed = std::move(found);

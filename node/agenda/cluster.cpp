@@ -8,7 +8,7 @@ namespace {
 
 // So that the node's thread soon turns to others.
 constexpr std::size_t reads_at_a_time = 256;
-constexpr std::uint32_t keys_a_page = 2048;
+constexpr std::uint32_t keys_a_page = 512;
 
 struct Jobs : std::enable_shared_from_this<Jobs> {
   std::size_t count = 0, at_a_time = 0, begun = 0, ended = 0;
@@ -107,16 +107,45 @@ void Cluster::read_all(std::vector<std::string> keys, Fail fail,
            [values, done = std::move(then)] { done(std::move(*values)); });
 }
 
+struct Cluster::Listing {
+  std::string prefix;
+  Fail fail;
+  std::function<void(Items&&)> each;
+  std::function<void()> done;
+  bool has_failed = false;
+
+  // A page and the question for the next one may both fail.
+  void stop(const Trouble& trouble) {
+    if (!std::exchange(has_failed, true)) fail(trouble);
+  }
+};
+
 void Cluster::list(std::string prefix, Fail fail, std::function<void(Items&&)> each,
-                   std::function<void()> done, std::string after) {
-  kv::Range range{{prefix, true}, kv::Detail::values, std::move(after), keys_a_page};
-  ask(std::move(range), fail,
-      [this, fail, all = std::move(prefix), take = std::move(each),
-       end = std::move(done)](kv::Result&& result) {
-        auto& page = std::get<kv::Page>(result);
-        take(std::move(page.items));
-        page.more_after ? list(all, fail, take, end, *page.more_after) : end();
-      });
+                   std::function<void()> done) {
+  Listing listing{std::move(prefix), std::move(fail), std::move(each), std::move(done)};
+  ask_for_page(std::make_shared<Listing>(std::move(listing)), {});
+}
+
+// An answer comes within a step of the machine, which takes no question until that is over.
+void Cluster::ask_for_page(const std::shared_ptr<Listing>& listing, std::string after) {
+  const Fail stop = [listing](const Trouble& trouble) { listing->stop(trouble); };
+  kv::Range range{{listing->prefix, true}, kv::Detail::values, std::move(after), keys_a_page};
+  ask(std::move(range), stop, [this, listing, stop](kv::Result&& result) {
+    net::asio::post(io_,
+                    [this, listing, stop, page = std::get<kv::Page>(std::move(result))]() mutable {
+                      attempt(stop, [&] { take_page(listing, std::move(page)); });
+                    });
+  });
+}
+
+void Cluster::take_page(const std::shared_ptr<Listing>& listing, kv::Page page) {
+  if (page.more_after && !listing->has_failed) {
+    ask_for_page(listing, *page.more_after);
+    flush_();
+  }
+  if (listing->has_failed) return;
+  listing->each(std::move(page.items));
+  if (!page.more_after) listing->done();
 }
 
 }  // namespace lockstep::agenda

@@ -12,6 +12,7 @@
 
 #include "core/kv/operation.hpp"
 #include "core/wire/codec.hpp"
+#include "net/asio.hpp"
 #include "node/agenda/trouble.hpp"
 
 namespace lockstep::agenda {
@@ -37,22 +38,29 @@ class Cluster {
   using Value = std::optional<std::string>;
   using Items = std::vector<kv::Item>;
 
-  explicit Cluster(Act act) : act_(std::move(act)) {}
+  Cluster(net::asio::io_context& io, Act act, std::function<void()> flush)
+      : io_(io), act_(std::move(act)), flush_(std::move(flush)) {}
 
   // A refusal is a Trouble.
   void command(const std::string& by, Wish wish, Fail fail, std::function<void(const Done&)> then);
   void read(const std::string& key, Fail fail, std::function<void(Value&&)> then);
   void read_all(std::vector<std::string> keys, Fail fail,
                 std::function<void(std::vector<Value>&&)> then);
-  // Page by page.
+  // Page by page; a member gathers the next one while `each` has this one.
   void list(std::string prefix, Fail fail, std::function<void(Items&&)> each,
-            std::function<void()> done, std::string after = {});
+            std::function<void()> done);
 
  private:
+  struct Listing;
+
+  void ask_for_page(const std::shared_ptr<Listing>& listing, std::string after);
+  void take_page(const std::shared_ptr<Listing>& listing, kv::Page page);
   void ask(kv::Action action, Fail fail, std::function<void(kv::Result&&)> then);
   void run(kv::Procedure procedure, Fail fail, std::function<void(const Done&)> then);
 
+  net::asio::io_context& io_;
   Act act_;
+  std::function<void()> flush_;
 };
 
 }  // namespace lockstep::agenda

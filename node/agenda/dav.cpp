@@ -124,7 +124,7 @@ std::optional<std::string> Multistatus::of_event(const std::string& id,
   if (wanted.name == "DAV: getetag") return xml_text(etag_of(listed.number));
   if (wanted.name == "DAV: getcontenttype") return std::string(ical_type) + "; component=vevent";
   if (wanted.name != caldav("calendar-data")) return std::nullopt;
-  const Event& event = listed.event.value();
+  const Event& event = *listed.event;
   IcalWriter writer(calendar_.owner, visit_.house.config.domain);
   const Element* const expand = wanted.find(caldav("expand"));
   std::vector<Instance> instances;

@@ -71,7 +71,7 @@ void put_event(const Visiting& visit, const Calendar& calendar, const std::strin
 void get_event(const Visit& visit, const Calendar& calendar, const std::string& id,
                const Listed& listed) {
   IcalWriter writer(calendar.owner, visit.house.config.domain);
-  writer.add(id, listed.event.value());
+  writer.add(id, *listed.event);
   visit.answer({200, ical_type, writer.finish(), {{"ETag", etag_of(listed.number)}}});
 }
 

@@ -33,7 +33,7 @@ Span window_of(const Visit& visit) {
 const Event& event_in(const Calendar& calendar, const std::string& id) {
   const Listed* const listed = calendar.find(id);
   if (listed == nullptr) throw trouble_of({Why::no_event, id.substr(0, 250)});
-  return listed->event.value();
+  return *listed->event;
 }
 
 // When the person is busy already. Whoever has too much for an answer is not warned, and not

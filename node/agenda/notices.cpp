@@ -32,7 +32,7 @@ Json notices_json(const Calendar& calendar, std::optional<std::uint64_t> after) 
              {"by", one.by},
              {one.news == News::asked_to_join ? "group" : "event", one.about}});
     if (const auto listed = calendar.entries.find(one.about); listed != calendar.entries.end()) {
-      const std::optional<Event>& event = listed->second.event;
+      const StoredEvent& event = listed->second.event;
       told["title"] = event ? event->plan.wording.title : listed->second.title;
     }
     if (one.news == News::answered) told["answer"] = name_of(one.answer);

@@ -198,7 +198,7 @@ Service::Service(net::asio::io_context& io, const node::AgendaConfig& config, Re
                  net::Log& log)
     : reach_(std::move(reach)),
       log_(log),
-      house_(std::make_unique<House>(io, config, reach_.act)),
+      house_(std::make_unique<House>(io, config, reach_.act, reach_.flush)),
       renewal_(io) {
   house_->show = reach_.show;
   if (house_->zones.find("Europe/London") == nullptr)

@@ -14,13 +14,15 @@ namespace lockstep::agenda {
 
 struct House;
 
-// What it needs of its node. Each calls back once, perhaps at once.
+// What it needs of its node. What calls back does so once, perhaps at once.
 struct Reach {
   // Nothing: there was no answer.
   std::function<void(kv::Action, std::function<void(std::optional<kv::Result>&&)>)> act;
   std::function<void(const net::HttpRequest&, std::function<void(bool)>)> is_admin;
   // Answers as the node's API does for that path, and asks for no token.
   std::function<void(const std::string&, net::HttpAnswer)> show;
+  // What was asked leaves for the members, and does not wait for the end of the burst.
+  std::function<void()> flush;
 };
 
 class Service {

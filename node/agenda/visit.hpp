@@ -18,9 +18,10 @@ namespace lockstep::agenda {
 
 // What all visits share.
 struct House {
-  House(net::asio::io_context& io, const node::AgendaConfig& chosen, Cluster::Act act)
+  House(net::asio::io_context& io, const node::AgendaConfig& chosen, Cluster::Act act,
+        std::function<void()> flush)
       : config(chosen),
-        cluster(std::move(act)),
+        cluster(io, std::move(act), std::move(flush)),
         zones(config.zones),
         passwords(io, config.hash_cost),
         notices(io, door, calendars) {}

@@ -30,7 +30,7 @@ agenda::Reach Api::agenda_reach() {
     request.path = path;
     serve(*find_call(request.method, path), request, answer, {}, false);
   };
-  return {act, is_admin, show};
+  return {act, is_admin, show, [this] { host_.transport().flush(); }};
 }
 
 }  // namespace lockstep::node

@@ -179,6 +179,16 @@ def check_habits_of_exporters(site):
               "a series that ends before it starts has no instance; those without a series or a UID come once", seen)
 
 
+def check_pages(site):
+    ana = site.enrol("ana")
+    ana.must("POST", "/import", ics(*(f"UID:{n}\nDTSTART:20300101T090000Z\nSUMMARY:{n}" for n in range(1100))))
+    keys = Caller(site.api[1], site.admin.authorization)
+    keys.must("PUT", "/v1/kv/events/ana/entry/ana~!", "no record")
+    check(refused(ana.ask("GET", "/export"), 500, "ana~!"), "damage in the first page of several is named")
+    keys.must("DELETE", "/v1/kv/events/ana/entry/ana~!")
+    check(sorted(int(one["title"]) for one in shown(ana)) == list(range(1100)), "without it each event is there once")
+
+
 def check_backup(site):
     ana, _ = site.enrol("ana"), site.enrol("zoe")
     site.admin.must("POST", "/rooms", {"name": "hall"})
@@ -258,5 +268,5 @@ def check_demonstration(site):
 
 
 if __name__ == "__main__":
-    sys.exit(run(check_people, check_events, check_zone_rules, check_files, check_habits_of_exporters, check_backup,
-                 check_https, check_rubbish, check_demonstration))
+    sys.exit(run(check_people, check_events, check_zone_rules, check_files, check_habits_of_exporters, check_pages,
+                 check_backup, check_https, check_rubbish, check_demonstration))
