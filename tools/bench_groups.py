@@ -19,6 +19,7 @@ import tempfile
 import time
 import typing
 
+from agenda_site import Caller
 from bench_beside import in_turns
 from bench_files import Trouble, free_ports, until
 from bench_lasting import MEBIBYTE, TOKEN, SteadyLoad
@@ -63,6 +64,7 @@ class Servers:
         return self
 
     def __exit__(self, *_: object) -> None:
+        self.send_signal(signal.SIGCONT)
         while self.processes:
             process = self.processes.pop()
             process.terminate()
@@ -104,6 +106,10 @@ class Servers:
         with self.wrk(size // value, value):
             until("it is filled", lambda: self.keys() >= size // value, 900)
 
+    def send_signal(self, number: signal.Signals) -> None:
+        for process in self.processes:
+            process.send_signal(number)
+
     def processor_s(self) -> float:
         fields = pathlib.Path(f"/proc/{self.processes[0].pid}/stat").read_text(encoding="ascii").split()
         return (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
@@ -115,8 +121,11 @@ def measure_node(folder: pathlib.Path) -> Figures:
         before = many.processor_s()
         time.sleep(10)
         idle = 10 * (many.processor_s() - before)
-        turns = [(*in_turns(lambda side: (many, one)[side].writes_per_s(), n), store.writes_per_s()) for n in range(20)]
-    rates = [statistics.mean(side) for side in zip(*turns[2:])]
+        for servers in (many, one, store):
+            with servers.wrk(1024, 256):
+                time.sleep(10)  # until logs and feeds are full, many groups seem cheaper than they are
+        turns = [(*in_turns(lambda side: (many, one)[side].writes_per_s(), n), store.writes_per_s()) for n in range(60)]
+    rates = [statistics.mean(side) for side in zip(*turns)]
     return {"idle_percent": idle, "writes_per_s": rates[0], "ratio_one_group": rates[0] / rates[1],
             "ratio_store": rates[0] / rates[2]}
 
@@ -149,27 +158,53 @@ def measure_simulated(_: pathlib.Path) -> Figures:
     return {"ratio_eight_groups": eight / one, "thousand_groups_s": time.monotonic() - begun}
 
 
+class Turn(typing.NamedTuple):
+    """Of a cluster that stands still before and after it. Times are seconds."""
+
+    length: float
+    others: list[float]  # of the writes to another shard
+    longest_inside: float
+    failed: int
+    moves: bool  # at its end
+
+
+def take_turn(servers: Servers) -> Turn:
+    begun = time.monotonic()
+    with SteadyLoad(servers.api) as others, SteadyLoad(servers.api, "inside", 1) as inside:
+        servers.send_signal(signal.SIGCONT)
+        time.sleep(0.03)  # the writers connect
+        others.times.clear()
+        time.sleep(0.5)
+    moves = Caller(servers.api, f"Bearer {TOKEN}").must("GET", "/v1/groups?map")["moves"]
+    servers.send_signal(signal.SIGSTOP)
+    return Turn(time.monotonic() - begun, others.times, max(inside.times), others.failed + inside.failed, bool(moves))
+
+
+def p99_of(*turns: Turn) -> float:
+    return statistics.quantiles([one for turn in turns for one in turn.others], n=100)[-1]
+
+
 def measure_move(folder: pathlib.Path) -> Figures:
-    """The shard goes there and back, with as long a rest before each move; a writer in it sees the pause."""
-    with Servers(folder, 3, ["--groups.shards", "=from,l=other", "--groups.members", "to=1+2+3"]) as servers:
-        servers.fill(100 * 10**6, 1000)
-        time.sleep(5)
-        still, moving, pauses, took = [], [], [], [10.0]
-        with SteadyLoad(servers.api) as others, SteadyLoad(servers.api, "inside", 1) as inside:
-            for group in ("to", "from", "to"):
-                time.sleep(2)  # the writers catch up
-                others.times.clear()
-                time.sleep(min(took[-1], 10))
-                still.append(others.take_p99_ms())
-                inside.times.clear()
-                begun = time.monotonic()
-                servers.ctl("move", "key", group)
-                took.append(time.monotonic() - begun)
-                moving.append(others.take_p99_ms())
-                pauses.append(1000 * max(inside.times))
-    return {"move_s": statistics.median(took[1:]), "p99_ms": statistics.median(still), "pause_ms": max(pauses),
-            "p99_ratio": statistics.median(moving) / statistics.median(still),
-            "failed_writes": others.failed + inside.failed}
+    """Two equal clusters take turns under equal loads while the shard moves in one: a shared machine's p99 changes
+    more from minute to minute than a move changes it. Their election timeouts outlast the standing still."""
+    flags = ["--groups.shards", "=from,l=other", "--groups.members", "to=1+2+3", "--raft.election_timeout", "3..4 s"]
+    with Servers(folder, 3, flags) as moving, Servers(folder, 3, flags) as still:
+        for servers in (moving, still):
+            servers.fill(100 * 10**6, 1000)
+        time.sleep(12)  # their snapshots end
+        still.send_signal(signal.SIGSTOP)
+        moving.ctl("move", "key", "to", "--detach")
+        during, beside = [take_turn(moving)], [take_turn(still)]
+        while during[-1].moves:
+            if len(during) > 2000:
+                raise Trouble("the shard has not moved within 1000 s")
+            during.append(take_turn(moving))
+            beside.append(take_turn(still))
+    return {"move_s": sum(turn.length for turn in during), "p99_ms": 1000 * p99_of(*beside),
+            "p99_ratio": p99_of(*during) / p99_of(*beside),
+            "turn_p99_ratio": statistics.median(p99_of(one) / p99_of(other) for one, other in zip(during, beside)),
+            "pause_ms": 1000 * max(turn.longest_inside for turn in during),
+            "failed_writes": sum(turn.failed for turn in during + beside)}
 
 
 PARTS = {"node": measure_node, "restart": measure_restart, "simulated": measure_simulated, "move": measure_move}
@@ -182,8 +217,9 @@ ROWS = (("idle_percent", "one node with 64 groups: idle", "% of a core", "below 
         ("ratio_eight_groups", "simulated: 8 groups on 24 disks, to 1 on 3", "times", "above 6"),
         ("thousand_groups_s", "  60 s of 1000 groups on 30 nodes take", "s", "below 60"),
         ("move_s", "three nodes: a shard of 100 MB moves in", "s", ""),
-        ("p99_ms", "  p99 of 1000 writes a second to another, before", "ms", ""),
-        ("p99_ratio", "  and meanwhile, to that", "times", "below 1.2"),
+        ("p99_ms", "  p99 of 1000 writes a second to another, no move", "ms", ""),
+        ("p99_ratio", "  during the move, to that", "times", "below 1.2"),
+        ("turn_p99_ratio", "  the same, in the median of turns of 0.5 s", "times", "below 1.2"),
         ("pause_ms", "  the longest write to the shard itself", "ms", "below 500"),
         ("failed_writes", "  writes that failed", "", "below 1"))
 
