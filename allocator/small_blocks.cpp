@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdlib>
 #include <new>
+#include <utility>
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 
@@ -29,8 +30,23 @@ struct Shelf {
 };
 constinit thread_local std::array<Shelf, size_class(largest) + 1> shelves;
 
+// Of larger sizes the latest block alone. There are 61 places, since the sizes of a vector that
+// doubles then meet in none.
+constexpr std::size_t largest_single = std::size_t{32} * 1024 + 8, places = 61;
+struct Single {
+  void* memory = nullptr;
+  std::size_t of_class = 0;
+};
+constinit thread_local std::array<Single, places> singles;
+constinit thread_local bool keeps_singles = false;
+
 void give_back(void* memory, std::size_t of_class) noexcept {
-  if (of_class >= shelves.size() || shelves[of_class].room == 0) return std::free(memory);
+  if (of_class >= shelves.size()) {
+    if (keeps_singles && of_class <= size_class(largest_single))
+      memory = std::exchange(singles[of_class % places], {memory, of_class}).memory;
+    return std::free(memory);
+  }
+  if (shelves[of_class].room == 0) return std::free(memory);
   Shelf& shelf = shelves[of_class];
   --shelf.room;
   shelf.first = new (memory) Block{shelf.first};
@@ -40,6 +56,7 @@ void give_back(void* memory, std::size_t of_class) noexcept {
 
 void lockstep::allocator::keep_small_blocks() {
   for (std::size_t i = 1; i < shelves.size(); ++i) shelves[i].room = kept_bytes / bytes_of(i);
+  keeps_singles = true;
 }
 
 void* operator new(std::size_t size) {
@@ -50,6 +67,10 @@ void* operator new(std::size_t size) {
       ++shelf.room;
       return block;
     }
+    size = bytes_of(size_class(size));
+  } else if (size <= largest_single) {
+    Single& single = singles[size_class(size) % places];
+    if (single.of_class == size_class(size)) return std::exchange(single, {}).memory;
     size = bytes_of(size_class(size));
   }
   void* const memory = std::malloc(size);

@@ -29,6 +29,10 @@ compile_together(sim_tests)
 add_test(NAME sim COMMAND sim_tests)
 set_tests_properties(sim PROPERTIES WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 
+add_executable(allocator_tests ${CMAKE_SOURCE_DIR}/allocator/small_blocks_test.cpp)
+target_link_libraries(allocator_tests PRIVATE lockstep_allocator lockstep_doctest)
+add_test(NAME allocator COMMAND allocator_tests)
+
 room_tests(command_line_test_sources ${CMAKE_SOURCE_DIR}/command_line)
 if(command_line_test_sources)
   add_executable(command_line_tests ${command_line_test_sources})
