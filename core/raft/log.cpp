@@ -10,6 +10,7 @@ namespace lockstep::raft {
 
 Term Log::term_at(LogIndex index) const {
   check(base_ <= index && holds(index), "a term is asked of an entry the log holds");
+  if (index == last_index()) return last_term_;
   return index == base_ ? base_term_ : entries_[slot(index)].term;
 }
 
@@ -71,12 +72,16 @@ LogIndex Log::oldest_within(LogIndex index, std::uint64_t bytes) const {
 
 void Log::append(Entry entry) {
   check(entry.term >= last_term(), "terms never fall along the log");
-  ends_.push_back(end_of(last_index()) + size_in_bytes(entry));
+  last_term_ = entry.term;
+  end_ += size_in_bytes(entry);
+  ends_.push_back(end_);
   entries_.push_back(std::move(entry));
 }
 
 void Log::truncate_from(LogIndex from) {
   check(base_ < from && from <= last_index().next(), "a truncation starts in the log");
+  last_term_ = term_at(from.previous());
+  end_ = end_of(from.previous());
   entries_.erase(entries_.begin() + static_cast<std::ptrdiff_t>(slot(from)), entries_.end());
   ends_.resize(entries_.size());
 }

@@ -23,13 +23,12 @@ namespace lockstep::raft {
 class Log {
  public:
   Log() = default;
-  Log(LogIndex base, Term base_term) : base_(base), base_term_(base_term) {}
+  Log(LogIndex base, Term base_term)
+      : base_(base), base_term_(base_term), last_term_(base_term) {}
 
   [[nodiscard]] LogIndex base() const { return base_; }  // 0: nothing is gone
   [[nodiscard]] LogIndex last_index() const { return LogIndex(base_.value() + entries_.size()); }
-  [[nodiscard]] Term last_term() const {
-    return entries_.empty() ? base_term_ : entries_.back().term;
-  }
+  [[nodiscard]] Term last_term() const { return last_term_; }
   [[nodiscard]] bool holds(LogIndex index) const { return index <= last_index(); }
   // REQUIRES: base() <= index, holds(index). The term before the first entry is 0.
   [[nodiscard]] Term term_at(LogIndex index) const;
@@ -61,7 +60,7 @@ class Log {
   // REQUIRES: 0 < count, after + count <= last_index().
   [[nodiscard]] std::size_t count_within(LogIndex after, std::size_t count,
                                          std::uint64_t bytes) const;
-  [[nodiscard]] std::uint64_t total_bytes() const { return end_of(last_index()) - gone_; }
+  [[nodiscard]] std::uint64_t total_bytes() const { return end_ - gone_; }
   // The newest index not after `index` such that what follows it has `bytes` at least; the base if
   // there is none. REQUIRES: base() <= index, holds(index).
   [[nodiscard]] LogIndex oldest_within(LogIndex index, std::uint64_t bytes) const;
@@ -88,12 +87,16 @@ class Log {
   }
   // Bytes of all entries up to and including that one, since the base was the first time.
   [[nodiscard]] std::uint64_t end_of(LogIndex index) const {
+    if (index == last_index()) return end_;
     return index == base_ ? gone_ : ends_[slot(index)];
   }
 
   LogIndex base_;
   Term base_term_;
   std::uint64_t gone_ = 0;  // end_of(base_)
+  // Of last_index(). Most questions are about that, and among many logs its entry is in no cache.
+  Term last_term_;
+  std::uint64_t end_ = 0;
   std::vector<Entry> entries_;
   std::vector<std::uint64_t> ends_;
   std::vector<Entry> dropped_;  // and not freed yet

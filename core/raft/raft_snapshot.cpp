@@ -73,14 +73,15 @@ void Raft::on(Turn& turn, RequestId id, const TakeSnapshot&) {
 
 // Older versions read a log that names nobody yet, and no snapshots.
 bool Raft::wants_snapshot(Instant now, std::uint64_t least_bytes) const {
-  if (writing_ || coming_ || !may_write_snapshot() || level() < 2) return false;
-  if (snapshot_asked_) return true;
-  if (config_.snapshot_bytes > 0 &&
-      log_.bytes_between(snapshot_, commit_) >= std::max(bytes_between_snapshots(), least_bytes))
-    return true;
+  if (writing_ || coming_ || !may_write_snapshot()) return false;
+  const std::uint64_t enough = std::max(bytes_between_snapshots(), least_bytes);
+  // Every step asks, so what is at hand comes first.
+  const bool has_grown = config_.snapshot_bytes > 0 && log_.total_bytes() >= enough &&
+                         log_.bytes_between(snapshot_, commit_) >= enough;
   const auto members = progress();
-  return std::any_of(members.begin(), members.end(),
-                     [&](const Progress& member) { return receives(now, member); });
+  const auto waits = [&](const Progress& member) { return receives(now, member); };
+  return (snapshot_asked_ || has_grown || std::any_of(members.begin(), members.end(), waits)) &&
+         level() >= 2;
 }
 
 void Raft::begin_snapshot(Instant now, Out& out) {
