@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/groups/keys.hpp"
+#include "core/groups/group_table.hpp"
 
 namespace lockstep::groups {
 
@@ -50,7 +50,7 @@ class LogShares {
   [[nodiscard]] Place oldest_of(const Share& share) const;
   void find_oldest();
 
-  FlatMap<GroupId, Share> shares_;
+  GroupTable<Share> shares_;
   std::deque<GroupId> waiting_;  // of the records that are not durable, oldest first
   RecordSeq durable_, released_;
   std::uint64_t bytes_ = 0;

@@ -49,8 +49,8 @@ std::vector<GroupId> Node::groups() const {
 }
 
 const Replica* Node::replica(GroupId group) const {
-  const auto found = hosted_.find(group);
-  return found == hosted_.end() ? nullptr : &found->second.replica;
+  const Hosted* const hosted = hosted_.find(group);
+  return hosted == nullptr ? nullptr : &hosted->replica;
 }
 
 std::uint32_t Node::groups_led() const {
@@ -84,7 +84,7 @@ void Node::start(Turn& turn, const std::vector<Record>& records) {
 Node::Hosted& Node::host(Turn& turn, GroupId group, FolderId folder,
                          const std::vector<raft::Record>& records) {
   Hosted fresh{Replica(group, {self_, folder}, config_, mix_seed(seed_, group.value())), turn.now};
-  Hosted& hosted = hosted_.emplace(group, std::move(fresh)).first->second;
+  Hosted& hosted = hosted_.insert(group, std::move(fresh));
   hosted.replica.start(turn.now, records, turn.said);
   collect(turn, group, hosted.replica);
   if (!upkeep_) upkeep_ = alarms_.beat_after(turn.now);
@@ -93,9 +93,9 @@ Node::Hosted& Node::host(Turn& turn, GroupId group, FolderId folder,
 
 void Node::persisted(Turn& turn, RecordSeq upto) {
   for (const auto& [group, own] : log_.persisted(upto)) {
-    if (const auto hosted = hosted_.find(group); hosted != hosted_.end()) {
-      hosted->second.replica.persisted(turn.now, own, turn.said);
-      collect(turn, group, hosted->second.replica);
+    if (Hosted* const hosted = hosted_.find(group)) {
+      hosted->replica.persisted(turn.now, own, turn.said);
+      collect(turn, group, hosted->replica);
     } else if (log_.is_down(group)) {
       log_.end(group);
       dropped_.erase(group);
@@ -115,13 +115,13 @@ void Node::receive(Turn& turn, NodeId from, const GroupMessage& one) {
   if (is_full_ && needs_room(one.message)) return;
   const bool is_leaders = std::holds_alternative<raft::AppendEntries>(one.message) ||
                           std::holds_alternative<raft::InstallSnapshot>(one.message);
-  const auto found = hosted_.find(one.group);
-  if (found == hosted_.end()) {
+  Hosted* const found = hosted_.find(one.group);
+  if (found == nullptr) {
     if (!is_leaders || !config_.holds_groups || is_full_ || dropped_.contains(one.group)) return;
     log_.begin(one.group);
   }
-  Hosted& hosted = found != hosted_.end()
-                       ? found->second
+  Hosted& hosted = found != nullptr
+                       ? *found
                        : host(turn, one.group, FolderId(mix_seed(~seed_, ++made_) | 1), {});
   if (is_leaders) {
     hosted.heard = turn.now;
@@ -146,9 +146,9 @@ void Node::receive(Turn& turn, NodeId from, const Message& message) {
 }
 
 void Node::receive(Turn& turn, NodeId from, const Ask& ask) {
-  const auto found = hosted_.find(ask.group);
-  if (found == hosted_.end()) return send(turn, from, Told{ask.ticket, ask.group, NotLeader{}});
-  Hosted& hosted = found->second;
+  Hosted* const found = hosted_.find(ask.group);
+  if (found == nullptr) return send(turn, from, Told{ask.ticket, ask.group, NotLeader{}});
+  Hosted& hosted = *found;
   const auto* const request = std::get_if<kv::ClientRequest>(&ask.word);
   if (request != nullptr) has_clients_until_ = turn.now + config_.attempt_timeout();
   const auto* const asked =

@@ -20,6 +20,7 @@
 
 #include "core/groups/alarms.hpp"
 #include "core/groups/errands.hpp"
+#include "core/groups/group_table.hpp"
 #include "core/groups/log_shares.hpp"
 #include "core/groups/replica.hpp"
 #include "core/groups/router.hpp"
@@ -121,7 +122,7 @@ class Node {
   NodeId self_;
   Config config_;
   std::uint64_t seed_;
-  std::map<GroupId, Hosted> hosted_;
+  GroupTable<Hosted> hosted_;
   std::set<GroupId> dropped_;  // until that is durable
   std::uint64_t made_ = 0;     // replicas
   bool is_full_ = false;

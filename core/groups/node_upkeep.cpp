@@ -59,7 +59,7 @@ void Node::drop(Turn& turn, Ticket asked) {
                                    [asked](const auto& one) { return one.second.asks == asked; });
   if (hosted == hosted_.end()) return;
   const GroupId group = hosted->first;
-  hosted_.erase(hosted);
+  hosted_.erase(hosted->first);
   std::erase(turn.with_errands, group);
   for (const raft::Timer timer : {raft::Timer::election, raft::Timer::heartbeat})
     alarms_.cancel(group, timer);
@@ -145,10 +145,10 @@ void Node::write_part(Turn& turn) {
   for (auto next = pace_.writers().begin();
        next != pace_.writers().end() && pace_.allows_part(turn.now);) {
     const GroupId group = *next++;
-    const auto hosted = hosted_.find(group);
-    if (hosted == hosted_.end() || !hosted->second.replica.raft().writes_snapshot()) {
+    Hosted* const hosted = hosted_.find(group);
+    if (hosted == nullptr || !hosted->replica.raft().writes_snapshot()) {
       pace_.ended(group);
-    } else if (Replica& replica = hosted->second.replica; replica.raft().wants_part()) {
+    } else if (Replica& replica = hosted->replica; replica.raft().wants_part()) {
       replica.write_part(turn.now, pace_.take_part(turn.now), turn.said);
       collect(turn, group, replica);
     }

@@ -17,6 +17,7 @@
 #include "core/base/random.hpp"
 #include "core/groups/alphabet.hpp"
 #include "core/groups/config.hpp"
+#include "core/groups/group_table.hpp"
 
 namespace lockstep::groups {
 
@@ -83,7 +84,7 @@ class Router {
 
   MapNumber number_;  // of the latest map that it has read
   Intervals<Owner> owners_;
-  FlatMap<GroupId, Members> groups_;
+  GroupTable<Members> groups_;
   std::vector<NodeId> nodes_;
   std::optional<Instant> map_asked_;
   std::uint64_t map_reads_ = 0;
