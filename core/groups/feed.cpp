@@ -32,7 +32,8 @@ void Feed::take_in(kv::Happened deletion) {
   inlet_.drain([&](kv::Change&& change) {
     if (change.what == kv::Happened::erase) change.what = deletion;
     bytes_ += size_of(change);
-    const bool is_last = changes_.empty() || changes_.back().revision <= change.revision;
+    newest_ = std::max(newest_, change.revision);
+    const bool is_last = change.revision == newest_;
     const auto place = is_last ? changes_.end() : first_above(changes_, change.revision);
     changes_.insert(place, std::move(change));
   });
@@ -50,6 +51,7 @@ void Feed::forget_oldest() {
 
 void Feed::begin_after(kv::Revision revision) {
   changes_.clear();
+  newest_ = {};
   bytes_ = 0;
   horizons_.assign({}, revision);
 }
@@ -98,6 +100,7 @@ void Feed::inherit(const KeyRange& range, const History& history) {
       changes_.insert(changes_.end(), history.changes.begin(), history.changes.end());
   std::inplace_merge(changes_.begin(), added, changes_.end(),
                      [](const auto& a, const auto& b) { return a.revision < b.revision; });
+  if (!changes_.empty()) newest_ = changes_.back().revision;
   bytes_ = 0;
   for (const kv::Change& change : changes_) bytes_ += size_of(change);
   horizons_.assign(range, history.horizon);

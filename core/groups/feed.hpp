@@ -57,6 +57,7 @@ class Feed {
 
   kv::Feed inlet_{~std::uint64_t{0}};
   std::deque<kv::Change> changes_;
+  kv::Revision newest_;  // none of them is above it
   Intervals<kv::Revision> horizons_;
   std::uint64_t bytes_ = 0, limit_;
 };

@@ -216,8 +216,9 @@ void Replica::answer_reads(Out& out) {
 void Replica::tend_snapshot(Instant now, Out& out) {
   if (!raft_.receives_snapshot()) coming_.reset();
   if (!raft_.writes_snapshot()) {
-    state_.end_scan();
+    if (std::exchange(scans_, false)) state_.end_scan();
     if (!raft_.wants_snapshot(now, bytes_worth_snapshot(state_.shards()))) return;
+    scans_ = true;
     state_.begin_scan();
     raft_.begin_snapshot(now, out.raft);
   } else if (raft_.wants_part()) {

@@ -77,6 +77,7 @@ class Replica {
   SessionLimits limits_;
   std::uint64_t piece_bytes_, watch_bytes_;
   bool is_paced_;
+  bool scans_ = false;  // a scan of the state was begun, and not ended
   raft::Raft raft_;
   State state_;
   std::optional<State> coming_;  // of a snapshot that is not whole yet
