@@ -10,9 +10,9 @@
 
 namespace lockstep::groups {
 
-// Beside clients a move goes at so many times less than its limit, and so do the snapshots of a
-// node that writes little else.
-inline constexpr std::int64_t slower_beside_clients = 8;
+// Beside clients these go at so many times less than Config::move_bytes_per_s. A piece of a move
+// costs more than a part of a snapshot: it is also sent, applied and kept.
+inline constexpr std::int64_t move_slower_beside_clients = 16, snapshot_slower_beside_clients = 8;
 
 struct Config {
   raft::Config raft;                // of every group

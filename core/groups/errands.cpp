@@ -120,7 +120,7 @@ Duration Errand::rest_before(const Call& next, const Config& config, bool has_cl
       std::holds_alternative<ReadPiece>(next) && cursor_.pieces > 0 && cursor_.copied == 0;
   if (!copies && !std::holds_alternative<Drop>(next)) return {};
   return config.time_for_piece(fetched_bytes_) *
-         (has_clients && !chases_ ? slower_beside_clients : 1);
+         (has_clients && !chases_ ? move_slower_beside_clients : 1);
 }
 
 void Errand::weigh(const Piece& piece) {

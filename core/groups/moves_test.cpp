@@ -47,10 +47,10 @@ TEST_CASE_FIXTURE(TwoGroups,
     return std::pair(fetch.rest_before(call, config, false), fetch.rest_before(call, config, true));
   };
   go_on();
-  CHECK(rests_after_piece() == std::pair(milliseconds(10), milliseconds(80)));
+  CHECK(rests_after_piece() == std::pair(milliseconds(10), milliseconds(160)));
   ask(left, write_of(3, kv::Put{"e1", "late"}));
   ask(left, write_of(4, kv::Put{"e2", "late"}));
-  CHECK(rests_after_piece() == std::pair(milliseconds(50), milliseconds(400)));
+  CHECK(rests_after_piece() == std::pair(milliseconds(50), milliseconds(800)));
   CHECK(rests_after_piece() == std::pair(milliseconds(10), milliseconds(10)));
   CHECK(rests_after_piece() == std::pair(Duration(), Duration()));
 }

@@ -162,10 +162,10 @@ TEST_CASE("a move yields while there are clients, and no snapshot repeats what i
   const Replica& target = *nodes.seats[0].node.replica(GroupId(4));
   const kv::Data& arrived = target.state().shards().store().data();
   for (int turn = 0; turn < 40; ++turn) nodes.ask(kv::ClientRequest{{}, {}, {}, kv::Get{"1"}});
-  CHECK(arrived.size() == 10);  // in 800 ms
+  CHECK(arrived.size() == 5);  // in 800 ms
   const raft::LogIndex snapshot = target.raft().snapshot_index();
   nodes.run(milliseconds(500));
-  CHECK(arrived.size() == 48);
+  CHECK(arrived.size() == 42);
   CHECK(target.raft().snapshot_index() == snapshot);
   nodes.run(seconds(1));
   CHECK(target.state().shards().serves("1"));

@@ -22,7 +22,7 @@ class SnapshotPace {
  public:
   explicit SnapshotPace(const Config& config)
       : piece_bytes_(config.piece_bytes),
-        step_(config.time_for_piece() * slower_beside_clients),
+        step_(config.time_for_piece() * snapshot_slower_beside_clients),
         quiet_(config.raft.election_timeout_low) {}
 
   void begun(GroupId group) {

@@ -129,7 +129,7 @@ std::vector<Key> group_keys() {
                     "of a shard that moves, and of a group's snapshot"),
           whole_key("groups.move_bytes_per_s", 0, std::uint64_t{1} << 40,
                     of_groups(&GroupsConfig::move_bytes_per_s),
-                    "of each move, at most; an eighth of it beside clients, also for snapshots; 0: "
+                    "of each move, at most; beside clients 1/16 of it, and 1/8 for snapshots; 0: "
                     "as fast as it can")};
 }
 
