@@ -1,4 +1,4 @@
-// lockstepd: runs one member of a cluster (docs/node.md).
+// lockstepd: runs one member of a cluster (docs/reference/configuration.md).
 #include <fmt/core.h>
 #include <malloc.h>
 #include <signal.h>

@@ -33,7 +33,7 @@ if(LOCKSTEP_NODE)
           FILES_MATCHING PATTERN "*.py" PATTERN __pycache__ EXCLUDE)
 endif()
 
-# For programs with protocols of their own in them (docs/porting.md): find_package(Lockstep), and link Lockstep::program.
+# For programs with protocols of their own in them (docs/tutorials/add_a_protocol.md): find_package(Lockstep), and link Lockstep::program.
 include(CMakePackageConfigHelpers)
 set(package lib/cmake/Lockstep)
 install(TARGETS lockstep_flags lockstep_core lockstep_command_line lockstep_sim lockstep_results lockstep_program

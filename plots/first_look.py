@@ -21,7 +21,7 @@ def of(paths: Sequence[results.Place], asked: dict[str, Any]) -> tuple[str, dict
     files = [file for _, file in results.named_tables(paths)]
     for file in files:
         if not file.of_sweep:
-            raise BadSpec(f"{file.path}: no runs.csv; write a plot spec for it (docs/plots.md)")
+            raise BadSpec(f"{file.path}: no runs.csv; write a plot spec for it (docs/how-to/plot.md)")
     reader = spec.Reader(files[0].path, asked)
     if reader.text("kind", "lines", among=tuple(spec.KEYS)) not in ROLES:
         raise BadSpec(f"{files[0].path}: a sweep is drawn as {', '.join(ROLES)}; name a run for {asked['kind']}")

@@ -39,7 +39,7 @@ def of_regions(path, content):
                 found[a, b] = units.number(text)
                 found.setdefault((b, a), found[a, b])
     except (KeyError, TypeError, AttributeError):
-        raise BadSpec(f"{path}: is no file of regions; docs/scenarios.md shows one") from None
+        raise BadSpec(f"{path}: is no file of regions; docs/reference/scenarios.md shows one") from None
     if None in found.values():
         raise BadSpec(f"{path}: a round trip is no duration; write it as in \"112 ms\"")
     return names, names, found, "Round trips as configured", "round trip (ms)"

@@ -50,7 +50,7 @@ def words_of_looks(options: argparse.Namespace) -> list[str]:
 
 def parser():
     made = Parser(prog="lockstep plot", allow_abbrev=False, description=(
-        "Draw a figure: of a plot spec (docs/plots.md), or of results as they are: a sweep's "
+        "Draw a figure: of a plot spec (docs/how-to/plot.md), or of results as they are: a sweep's "
         "folder or runs.csv, a run's folder, a file of regions, a campaign of fuzz --json. Beside it: NAME.csv with what is "
         "drawn, NAME.cmd with the command that remakes it."))
     made.add_argument("inputs", nargs="+", type=results.of_word, metavar="SPEC|RESULTS",

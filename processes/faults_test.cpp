@@ -12,7 +12,7 @@ namespace {
 // What stands in backticks in the first column of the first table on what real nodes do, but for
 // the row of what is refused.
 std::set<std::string> keys_on_the_page() {
-  std::ifstream page("docs/scenarios.md");
+  std::ifstream page("docs/reference/scenarios.md");
   std::set<std::string> keys;
   std::string line;
   while (std::getline(page, line) && line != "| in the scenario | with processes |") {

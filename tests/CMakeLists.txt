@@ -94,7 +94,7 @@ add_test(NAME tidy.self_test COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE
 add_test(NAME lint COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/lint/lint.py)
 add_test(NAME lint.self_test COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/lint/lint.py --self-test)
 set_tests_properties(lint lint.self_test PROPERTIES PROCESSORS 2 SKIP_RETURN_CODE 77)
-# A protocol of one's own, by following docs/porting.md to the letter.
+# A protocol of one's own, by following docs/tutorials/add_a_protocol.md to the letter.
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/outside/follow.py)
   add_test(NAME outside COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/outside/follow.py)
   add_test(NAME outside.refused COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/outside/refused.py)

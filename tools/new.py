@@ -4,7 +4,7 @@
   ./lockstep new NAME                   in this checkout
   ./lockstep new NAME --outside FOLDER  in a folder of its own, which uses an installed Lockstep
 
-NAME is a word in small letters, digits and underscores. docs/porting.md goes on from here.
+NAME is a word in small letters, digits and underscores. docs/tutorials/add_a_protocol.md goes on from here.
 """
 
 import os
@@ -130,7 +130,7 @@ def templates() -> list[Path]:
 LISTS = {
     REGISTRY: with_protocol,
     SCHEMA: with_rule,
-    ROOT / "docs" / "scenarios.md": with_tables,
+    ROOT / "docs" / "reference" / "scenarios.md": with_tables,
     ROOT / "scenarios" / "README.md": with_story,
 }
 
@@ -145,7 +145,8 @@ def make_inside(name: str) -> str:
     made = "\n".join(f"  {path.relative_to(ROOT)}" for path in files)
     listed = ", ".join(str(path.relative_to(ROOT)) for path in LISTS)
     return (f"made:\n{made}\nlisted in {listed}\n"
-            f"run it:  ./lockstep run scenarios/{name}/first.json\ngo on:   docs/{name}.md, docs/porting.md")
+            f"run it:  ./lockstep run scenarios/{name}/first.json\n"
+            f"go on:   docs/reference/{name}.md, docs/tutorials/add_a_protocol.md")
 
 
 def make_outside(name: str, folder: Path) -> str:

@@ -1,6 +1,6 @@
 // The agenda as a function from a command and the values of its keys to an outcome and writes
-// (docs/agenda.md). It runs where an entry of a group's log is applied, or a transaction over
-// groups is decided: so checks and writes are one step, whoever else asks.
+// (docs/explanation/agenda.md). It runs where an entry of a group's log is applied, or a
+// transaction over groups is decided: so checks and writes are one step, whoever else asks.
 //
 // Promises that it touches no key that it was not given. Where it needs more it names them and
 // changes nothing, as with the reconnaissance of Calvin (Thomson and others, 2012, 3.2.1). Any

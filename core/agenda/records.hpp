@@ -1,5 +1,6 @@
-// What the agenda keeps, and under which keys (docs/agenda.md). The encodings of these records are
-// part of what people store: a later version adds other keys, and changes none of these.
+// What the agenda keeps, and under which keys (docs/explanation/agenda.md). The encodings of these
+// records are part of what people store: a later version adds other keys, and changes none of
+// these.
 #pragma once
 
 #include <array>

@@ -1,6 +1,7 @@
 // The frame of one record in a write-ahead log: it names the log it belongs to, its number, the
 // batch it was written with, and the checksum of the record before it, so that a scan knows what is
-// ours, what is in order, and what had been synced before it. docs/storage.md has the offsets.
+// ours, what is in order, and what had been synced before it. docs/reference/storage.md has the
+// offsets.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // Log format 2: one log for all machines of a node. Each record names its machine, and its number
-// among that machine's, so that it may be copied to a later place (docs/storage.md).
+// among that machine's, so that it may be copied to a later place (docs/reference/storage.md).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// LogStore: the write-ahead log of one node, a folder of segments (docs/storage.md).
+// LogStore: the write-ahead log of one node, a folder of segments (docs/reference/storage.md).
 //
 // Promises that what sync() returned for is there after any crash, in order, and that nothing else
 // is believed: a torn tail is cut with a warning, damage before it refuses to open and names file

@@ -1,4 +1,4 @@
-// docs/storage.md tells the offsets of the format. Here what was written is read by them.
+// docs/reference/storage.md tells the offsets of the format. Here what was written is read by them.
 #include <doctest/doctest.h>
 
 #include <cstdint>
@@ -17,7 +17,7 @@ using Numbers = std::vector<std::uint64_t>;
 
 // What stands in `bytes` where the table that begins with `head` has a number, in its order.
 Numbers numbers_at(const std::string& head, std::string_view bytes) {
-  std::ifstream page("docs/storage.md");
+  std::ifstream page("docs/reference/storage.md");
   Numbers numbers;
   bool inside = false;
   static const std::regex row(R"(^\| (\d+) \| u(32|64) \|.*)");

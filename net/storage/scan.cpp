@@ -37,7 +37,7 @@ class Scanner {
                      ". Records at or behind this place were durable and may have been " +
                      "acknowledged, so the log is not used and nothing is changed: restore the " +
                      "folder as it was, or leave this member down, since the others serve; " +
-                     "docs/operating.md says when it may start with an empty one");
+                     "docs/how-to/operate.md says when it may start with an empty one");
   }
 
   // Only one is made ahead, and only when the one before it is in use.

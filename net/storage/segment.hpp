@@ -1,5 +1,5 @@
 // The format of a segment: a header frame, record frames (core/wire/log_record.hpp), zeros.
-// docs/storage.md has the offsets.
+// docs/reference/storage.md has the offsets.
 #pragma once
 
 #include <cstdint>

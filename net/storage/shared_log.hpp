@@ -1,4 +1,5 @@
-// SharedLog: the log of all machines of a node, with one sync for all of them (docs/storage.md).
+// SharedLog: the log of all machines of a node, with one sync for all of them
+// (docs/reference/storage.md).
 //
 // Promises each machine what LogStore does, of its own records. Segments go when all machines have
 // released them; what a quiet one still needs there is first copied forward, once that frees more

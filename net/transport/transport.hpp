@@ -7,9 +7,9 @@
 // full one drops its oldest message.
 //
 // Every node dials every other one and sends on the connections it dialled. A connection starts
-// with a handshake (docs/transport.md); a peer with a wrong protocol version, cluster, name or
-// certificate is refused with a reason in both logs. A frame that is too long, damaged or cut short
-// ends its connection, and no other.
+// with a handshake (docs/reference/transport.md); a peer with a wrong protocol version, cluster,
+// name or certificate is refused with a reason in both logs. A frame that is too long, damaged or
+// cut short ends its connection, and no other.
 //
 // Used by one thread at a time: that of `io`.
 #pragma once

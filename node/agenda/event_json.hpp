@@ -1,4 +1,4 @@
-// Events as the JSON API takes and shows them (docs/agenda_api.md).
+// Events as the JSON API takes and shows them (docs/reference/agenda_api.md).
 #pragma once
 
 #include <string>

@@ -73,7 +73,7 @@ void open_notices(const Visiting& visit) {
   visit->answer(std::move(response));
 }
 
-// Each has its row in docs/agenda_api.md.
+// Each has its row in docs/reference/agenda_api.md.
 constexpr std::array routes{Route{"GET", "/", Asker::anybody, show_page},
                             Route{"GET", "/health", Asker::anybody, show_health},
                             Route{"GET", "/leaders", Asker::admin, show_cluster},
@@ -131,8 +131,9 @@ const Route& route_of(Visit& visit) {
     others.append(others.empty() ? "" : ", ").append(route.method);
   }
   if (others.empty())
-    throw Trouble(404, "no_such_path",
-                  "there is no " + cited(request.path) + "; docs/agenda_api.md has the calls");
+    throw Trouble(
+        404, "no_such_path",
+        "there is no " + cited(request.path) + "; docs/reference/agenda_api.md has the calls");
   throw Trouble(405, "no_such_method", cited(request.path) + " takes " + others);
 }
 

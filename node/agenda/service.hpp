@@ -1,5 +1,6 @@
-// Service: the shared agenda over HTTP, for browsers, programs and CalDAV (docs/agenda.md). It
-// keeps nothing that its next start needs, so any number may serve one cluster.
+// Service: the shared agenda over HTTP, for browsers, programs and CalDAV
+// (docs/explanation/agenda.md). It keeps nothing that its next start needs, so any number may serve
+// one cluster.
 #pragma once
 
 #include <functional>

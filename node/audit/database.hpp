@@ -1,5 +1,5 @@
 // AuditDatabase: a node's audit trail as an SQLite file, for whoever writes it. Other processes
-// read it meanwhile, with lockstepctl or any SQLite (docs/audit.md).
+// read it meanwhile, with lockstepctl or any SQLite (docs/reference/audit.md).
 //
 // Promises: the file always holds the events of one trail from its beginning on, whole, with the
 // state they come to; an append is there for every reader or not at all, whatever kills the

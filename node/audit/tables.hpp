@@ -1,4 +1,4 @@
-// The tables of an audit database, and what stands in each column (docs/audit.md).
+// The tables of an audit database, and what stands in each column (docs/reference/audit.md).
 //
 // An event's `body` is the event on the wire, and all that counts; the other columns are for
 // queries and follow from it. `written_ms` alone does not: it is the wall clock of whoever wrote

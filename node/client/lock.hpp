@@ -1,4 +1,5 @@
-// Lock: the key locks/NAME of a lease (docs/keys.md), which a thread of its own keeps alive.
+// Lock: the key locks/NAME of a lease (docs/reference/keys_api.md), which a thread of its own keeps
+// alive.
 //
 // Promises that the lease lasts until until(): its time to live, counted from when the latest
 // keep-alive that was answered was sent. Only who deletes the key, or revokes the lease, ends it

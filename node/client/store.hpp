@@ -2,7 +2,8 @@
 //
 // Promises that reads are linearizable and that a write takes effect at most once, however often it
 // had to be sent, and to whichever leader: one that returns took effect exactly once. A call
-// without a result throws StoreError. It needs a cluster at raft::revisions_level (docs/keys.md).
+// without a result throws StoreError. It needs a cluster at raft::revisions_level
+// (docs/reference/keys_api.md).
 //
 // Used by one thread at a time; another thread makes its own from servers(). Locks: lock.hpp.
 #pragma once

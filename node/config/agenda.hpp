@@ -1,4 +1,4 @@
-// What an operator chooses about the agenda (docs/agenda.md), beside where it listens.
+// What an operator chooses about the agenda (docs/explanation/agenda.md), beside where it listens.
 #pragma once
 
 #include <cstdint>

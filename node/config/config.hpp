@@ -1,5 +1,5 @@
 // What an operator chooses about a node. Read from a file (JSON with comments), then LOCKSTEP_…
-// variables, then flags; the later wins (docs/node.md lists the keys).
+// variables, then flags; the later wins (docs/reference/configuration.md lists the keys).
 #pragma once
 
 #include <cstdint>

@@ -422,13 +422,15 @@ TEST_CASE("what only makes sense together") {
         "other to 256 ms at least");
   CHECK(errors("", large, {{"raft.election_timeout", "300..600 ms"}}) == "none");
   CHECK(holds(errors_of("LOCKSTEP_LISTEN_PEER", "b:7000"), "cannot both use b:7000"));
-  CHECK(holds(errors_of("LOCKSTEP_TLS_KEY", "docs/node.md"), "tls.certificate: is missing"));
+  CHECK(holds(errors_of("LOCKSTEP_TLS_KEY", "docs/reference/configuration.md"),
+              "tls.certificate: is missing"));
   const auto tls = [](const std::string& key) {
-    return errors(
-        "", smallest,
-        {{"tls.certificate", "docs/node.md"}, {"tls.authority", "docs/node.md"}, {"tls.key", key}});
+    return errors("", smallest,
+                  {{"tls.certificate", "docs/reference/configuration.md"},
+                   {"tls.authority", "docs/reference/configuration.md"},
+                   {"tls.key", key}});
   };
-  CHECK(tls("docs/node.md") == "none");
+  CHECK(tls("docs/reference/configuration.md") == "none");
   CHECK(holds(tls("/nowhere"), "--tls.key: tls.key: the file \"/nowhere\" cannot be read"));
   CHECK(holds(tls("docs"), "cannot be read"));
 }

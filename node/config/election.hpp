@@ -1,4 +1,5 @@
-// What an operator chooses about the advanced Bully election of a node (docs/election.md).
+// What an operator chooses about the advanced Bully election of a node
+// (docs/explanation/election.md).
 #pragma once
 
 #include <cstdint>

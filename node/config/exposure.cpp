@@ -22,7 +22,7 @@ std::string exposure_of(const Config& config, bool has_tokens) {
   const bool both = lacks_tokens && lacks_https;
   return fmt::format(
       "other machines reach the API at {} {}{}{}; set {}{}{} on every member, or insecure to true "
-      "if that is meant (docs/access.md)",
+      "if that is meant (docs/how-to/secure.md)",
       to_text(at), lacks_tokens ? "without a token" : "", both ? " and " : "",
       lacks_https ? "in clear text" : "", lacks_tokens ? "auth.first_token" : "",
       both ? ", and " : "", lacks_https ? "https.certificate with https.key" : "");

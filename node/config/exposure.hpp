@@ -1,4 +1,4 @@
-// Whether a configuration leaves the API open to other machines (docs/access.md).
+// Whether a configuration leaves the API open to other machines (docs/how-to/secure.md).
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// What an operator chooses about many groups (docs/groups.md). All but the last four count when
-// the cluster is founded, and must then be the same on every member.
+// What an operator chooses about many groups (docs/how-to/shard.md). All but the last four count
+// when the cluster is founded, and must then be the same on every member.
 #pragma once
 
 #include <cstdint>

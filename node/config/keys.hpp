@@ -1,6 +1,7 @@
 // The keys of the configuration: one record has all that is known of a key. What a file, a variable
-// or a flag may say, --print-config and --help come from these, and so do the rows in docs/node.md:
-// node_config_tests compares them, and with LOCKSTEP_REWRITE=1 writes them.
+// or a flag may say, --print-config and --help come from these, and so do the rows in
+// docs/reference/configuration.md: node_config_tests compares them, and with LOCKSTEP_REWRITE=1
+// writes them.
 #pragma once
 
 #include <functional>

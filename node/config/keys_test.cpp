@@ -45,12 +45,12 @@ std::string with_all_rows(std::string page) {
 }
 
 TEST_CASE("the documentation has a row for each key, as its record says, and no other one") {
-  std::ifstream in("docs/node.md");
+  std::ifstream in("docs/reference/configuration.md");
   std::string page{std::istreambuf_iterator<char>(in), {}};
   REQUIRE_FALSE(page.empty());
   if (std::getenv("LOCKSTEP_REWRITE") != nullptr) {
     page = with_all_rows(page);
-    std::ofstream("docs/node.md") << page;
+    std::ofstream("docs/reference/configuration.md") << page;
   }
   for (const Key& key : keys())
     CHECK_MESSAGE(page.find(row_of(key) + "\n") != std::string::npos,
@@ -59,7 +59,8 @@ TEST_CASE("the documentation has a row for each key, as its record says, and no 
   for (std::size_t at = page.find("\n| `"); at != std::string::npos; at = page.find("\n| `", at)) {
     at += 4;
     const std::string name = page.substr(at, page.find('`', at) - at);
-    CHECK_MESSAGE(find_key(name) != nullptr, "docs/node.md has a key that is none: ", name);
+    CHECK_MESSAGE(find_key(name) != nullptr,
+                  "docs/reference/configuration.md has a key that is none: ", name);
   }
 }
 

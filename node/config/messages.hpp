@@ -1,4 +1,4 @@
-// What an operator chooses about the message log of a node (docs/messages.md).
+// What an operator chooses about the message log of a node (docs/explanation/messages.md).
 #pragma once
 
 #include "core/lamport/config.hpp"

@@ -1,5 +1,5 @@
-// The file of a backup (docs/storage.md): a head, the parts of a store's state, and an end that
-// vouches for them.
+// The file of a backup (docs/reference/storage.md): a head, the parts of a store's state, and an
+// end that vouches for them.
 //
 // Both ways it takes the memory of one part. Everything here throws Stop.
 #pragma once

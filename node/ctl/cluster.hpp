@@ -21,7 +21,7 @@ struct Stop : std::runtime_error {
   int code;
 };
 
-// What a server says in GET /v1/status (docs/node.md), as far as it matters here.
+// What a server says in GET /v1/status (docs/reference/http_api.md), as far as it matters here.
 struct Status {
   struct Member {
     std::uint32_t id = 0;

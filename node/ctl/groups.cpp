@@ -1,5 +1,5 @@
 // `lockstepctl groups`, `split`, `merge`, `move` and `balance`: the map of a cluster of many groups
-// (docs/groups.md).
+// (docs/how-to/shard.md).
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// lockstepctl: the client of a Lockstep cluster (docs/node.md).
+// lockstepctl: the client of a Lockstep cluster (docs/reference/lockstepctl.md).
 #include <fmt/core.h>
 
 #include <cstdio>

@@ -1,4 +1,4 @@
-// `lockstepctl tokens`: who may ask the cluster (docs/access.md).
+// `lockstepctl tokens`: who may ask the cluster (docs/how-to/secure.md).
 #include <fmt/format.h>
 
 #include <nlohmann/json.hpp>

@@ -1,5 +1,6 @@
-// The dashboard: one page that asks for nothing but the members' own API (docs/node.md). Embedded
-// from template.html, dashboard.css and js/*.js when this is built (embed.cmake).
+// The dashboard: one page that asks for nothing but the members' own API
+// (docs/reference/http_api.md). Embedded from template.html, dashboard.css and js/*.js when this is
+// built (embed.cmake).
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,5 @@
-// ElectionApi: what clients and operators ask of the election over HTTP (docs/election.md).
+// ElectionApi: what clients and operators ask of the election over HTTP
+// (docs/explanation/election.md).
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// ElectionPart: the election beside the store (docs/election.md).
+// ElectionPart: the election beside the store (docs/explanation/election.md).
 #pragma once
 
 #include "core/raft/configuration.hpp"

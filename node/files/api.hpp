@@ -1,4 +1,4 @@
-// FilesApi: what clients ask of the shared files over HTTP (docs/files.md).
+// FilesApi: what clients ask of the shared files over HTTP (docs/explanation/files.md).
 #pragma once
 
 #include <cstdint>

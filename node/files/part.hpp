@@ -1,4 +1,5 @@
-// FilesPart: the flooding search and the exchange of files beside the store (docs/files.md).
+// FilesPart: the flooding search and the exchange of files beside the store
+// (docs/explanation/files.md).
 #pragma once
 
 #include "node/files/api.hpp"

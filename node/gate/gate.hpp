@@ -1,4 +1,4 @@
-// The gate: in whose name a request is let in, by its token (docs/access.md).
+// The gate: in whose name a request is let in, by its token (docs/how-to/secure.md).
 //
 // A member may lag, so what it knows of tokens may be old. Operations on keys are judged again by
 // the leader's store. For anything else that matters the gate says `confirm`: the caller waits

@@ -1,4 +1,4 @@
-// Groups, shards and nodes as clients are shown them (docs/groups.md).
+// Groups, shards and nodes as clients are shown them (docs/how-to/shard.md).
 #pragma once
 
 #include <vector>

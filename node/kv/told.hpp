@@ -1,4 +1,4 @@
-// What actions came to, as clients are told it (docs/keys.md).
+// What actions came to, as clients are told it (docs/reference/keys_api.md).
 //
 // Written as text at once: pages and events are long or many, and a document that is built first
 // costs more than all that the store does for them.

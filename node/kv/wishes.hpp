@@ -1,4 +1,5 @@
-// What clients write in addresses, headers and bodies, as actions of the store (docs/keys.md).
+// What clients write in addresses, headers and bodies, as actions of the store
+// (docs/reference/keys_api.md).
 //
 // Each of these throws BadWish where it is not what the page says. A field that is not known is
 // refused and never skipped: a misspelt condition would be none.

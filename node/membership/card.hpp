@@ -1,4 +1,4 @@
-// Card: what members say of themselves when they connect (docs/transport.md).
+// Card: what members say of themselves when they connect (docs/reference/transport.md).
 #pragma once
 
 #include <cstdint>

@@ -144,7 +144,7 @@ std::string objection_to_count(const MemberChange& change, const raft::Configura
 
 std::variant<std::string, MemberChange> change_in(const std::string& body) {
   const Json json = Json::parse(body, nullptr, false);
-  if (!json.is_object()) return "the body is one JSON object; see docs/node.md";
+  if (!json.is_object()) return "the body is one JSON object; see docs/reference/http_api.md";
   MemberChange change;
   for (const auto& [key, value] : json.items()) {
     std::string wrong = "is no key of a change";
@@ -155,7 +155,7 @@ std::variant<std::string, MemberChange> change_in(const std::string& body) {
     if (key == "learner") wrong = read_into(value, change.learner);
     if (key == "even") wrong = read_into(value, change.even);
     if (key == "cancel") wrong = read_into(value, change.cancel);
-    if (!wrong.empty()) return fmt::format("{}: {}; see docs/node.md", key, wrong);
+    if (!wrong.empty()) return fmt::format("{}: {}; see docs/reference/http_api.md", key, wrong);
   }
   std::erase_if(change.add, [&](const Member& member) {
     const bool stays = std::erase(change.remove, member.id) > 0;

@@ -1,5 +1,5 @@
-// An operator's change of members: from the body of POST /v1/admin/members (docs/node.md) to what
-// the machine is asked.
+// An operator's change of members: from the body of POST /v1/admin/members
+// (docs/reference/http_api.md) to what the machine is asked.
 //
 // The machine keeps every change safe. Refused here is what is safe and most likely a mistake.
 #pragma once

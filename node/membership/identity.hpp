@@ -3,8 +3,8 @@
 // A node that lost its folder has forgotten its votes and what it acknowledged; one whose folder
 // was restored from an older copy has forgotten some of it. Both show. A folder's id is the salt of
 // its log, drawn with the log; each start of it has a number and a mark. The file `identity` beside
-// the segments (docs/storage.md) holds the starts, and the latest one of every other member that
-// this one has met. With another log than it was written for it begins anew.
+// the segments (docs/reference/storage.md) holds the starts, and the latest one of every other
+// member that this one has met. With another log than it was written for it begins anew.
 //
 // Any thread may call save(); everything else belongs to the thread that owns the node.
 #pragma once

@@ -1,8 +1,8 @@
 // Joining: a member that is configured with `join` asks there who the members are.
 //
-// The answer is kept as `joined` in its data folder (docs/storage.md) and serves later starts at
-// which that address does not answer, or is another cluster's. With `join_as` a newcomer logs in
-// there first, and keeps the key that it is given as `join_key`.
+// The answer is kept as `joined` in its data folder (docs/reference/storage.md) and serves later
+// starts at which that address does not answer, or is another cluster's. With `join_as` a newcomer
+// logs in there first, and keeps the key that it is given as `join_key`.
 #pragma once
 
 #include <stdexcept>

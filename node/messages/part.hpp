@@ -1,4 +1,4 @@
-// MessagesPart: the message log beside the store (docs/messages.md).
+// MessagesPart: the message log beside the store (docs/explanation/messages.md).
 #pragma once
 
 #include "node/guest/part.hpp"

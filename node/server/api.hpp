@@ -1,4 +1,5 @@
-// Api: what clients and operators ask over HTTP (docs/node.md), answered from this member.
+// Api: what clients and operators ask over HTTP (docs/reference/http_api.md), answered from this
+// member.
 #pragma once
 
 #include <chrono>

@@ -96,7 +96,8 @@ net::HttpResponse Api::set_faults(const Request& request) {
   if (!config_.enable_faults)
     return refused(403, "faults are not enabled; start the node with --enable_faults");
   const Json json = Json::parse(request.body, nullptr, false);
-  if (!json.is_object()) return refused(400, "the body is one JSON object; see docs/node.md");
+  if (!json.is_object())
+    return refused(400, "the body is one JSON object; see docs/reference/http_api.md");
   net::LinkFaults& faults = host_.transport().faults();
   if (json.contains("clear")) {
     faults.clear();
@@ -138,7 +139,8 @@ net::HttpResponse Api::set_faults(const Request& request) {
   std::string wrong;
   const auto fault = fault_of(json, wrong);
   if (!fault)
-    return refused(400, wrong + ": not a key of a fault, or a wrong value; see docs/node.md");
+    return refused(
+        400, wrong + ": not a key of a fault, or a wrong value; see docs/reference/http_api.md");
   if (direction != "out") faults.set(known->id, net::Direction::in, *fault);
   if (direction != "in") faults.set(known->id, net::Direction::out, *fault);
   events_.add(host_.raft().term(), "faults", "links changed: " + dumped(json));

@@ -1,4 +1,4 @@
-// Api, several keys: lists, watches and transactions (docs/keys.md).
+// Api, several keys: lists, watches and transactions (docs/reference/keys_api.md).
 #include <utility>
 
 #include "node/guest/answers.hpp"

@@ -1,4 +1,4 @@
-// Api, leases, and the locks that are keys of them (docs/keys.md).
+// Api, leases, and the locks that are keys of them (docs/reference/keys_api.md).
 #include <algorithm>
 #include <utility>
 

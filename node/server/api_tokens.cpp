@@ -1,4 +1,4 @@
-// Api, access tokens (docs/access.md).
+// Api, access tokens (docs/how-to/secure.md).
 #include <utility>
 
 #include "core/base/sha256.hpp"

@@ -1,4 +1,4 @@
-// Coordinator: how this member's clients reach keys that are in groups (docs/groups.md).
+// Coordinator: how this member's clients reach keys that are in groups (docs/how-to/shard.md).
 //
 // The store keeps tokens, leases and the ids of sessions, and the groups know nothing of them: this
 // judges an operation by the one, and hands it to the machine that routes it to the others. It also

@@ -192,7 +192,7 @@ void Node::serve_agenda() {
   const Address& at = *config_.listen_agenda;
   if (!config_.groups.is_on() && !config_.groups.is_coordinator && !config_.join)
     throw ConfigError("listen.agenda: the agenda needs a cluster that is founded with groups; see "
-                      "docs/agenda.md");
+                      "docs/explanation/agenda.md");
   if (!is_here(at) && !config_.https.enabled && !config_.insecure)
     throw ConfigError("listen.agenda: other machines would send passwords in clear text; set "
                       "https.certificate with https.key, or insecure to true if that is meant");

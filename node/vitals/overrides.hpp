@@ -1,5 +1,5 @@
-// What an operator says of a node with POST /v1/admin/vitals (docs/election.md): what counts in
-// place of what is measured, and the hospital figures, which nothing measures.
+// What an operator says of a node with POST /v1/admin/vitals (docs/explanation/election.md): what
+// counts in place of what is measured, and the hospital figures, which nothing measures.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-"""Lockstep from Python: runs and sweeps as pandas tables, and their figures. docs/python.md is the manual.
+"""Lockstep from Python: runs and sweeps as pandas tables, and their figures. docs/how-to/analyse.md is the manual.
 
     from plots import lockstep
 

@@ -25,7 +25,7 @@ class Clock;
 class NodeProcess;
 struct ClientSetting;
 
-// Key of lockstepd (docs/node.md) and its value as text.
+// Key of lockstepd (docs/reference/configuration.md) and its value as text.
 using Settings = std::vector<std::pair<std::string, std::string>>;
 using Names = std::set<std::string, std::less<>>;
 

@@ -1,4 +1,5 @@
-// What a scenario claims of figures, states and answers; docs/claims.md says how it is written.
+// What a scenario claims of figures, states and answers; docs/reference/assertions.md says how it
+// is written.
 #pragma once
 
 #include <optional>

@@ -70,14 +70,15 @@ Keys first_column(const std::string& path, const std::string& begin = "",
   return keys;
 }
 
-TEST_CASE("docs/faults.md lists every kind") {
+TEST_CASE("docs/explanation/faults.md lists every kind") {
   const Keys keys = all_keys();
-  CHECK(first_column("docs/faults.md") == keys);
+  CHECK(first_column("docs/explanation/faults.md") == keys);
   CHECK(keys.size() > 25);
 }
 
-TEST_CASE("docs/scenarios.md says how each is written") {
-  Keys listed = first_column("docs/scenarios.md", "\n| action | example | `for`", "\n### ");
+TEST_CASE("docs/reference/scenarios.md says how each is written") {
+  Keys listed =
+      first_column("docs/reference/scenarios.md", "\n| action | example | `for`", "\n### ");
   CHECK(listed == together(all_keys(), verbs()));
 }
 

@@ -3,8 +3,8 @@
 // orders.cpp.
 //
 // A further kind is a struct in sim/scenario/faults.hpp and its spec here. What is left out of it
-// does not compile; tests ask for its row in docs/faults.md, in docs/scenarios.md and in the
-// schema.
+// does not compile; tests ask for its row in docs/explanation/faults.md, in
+// docs/reference/scenarios.md and in the schema.
 #pragma once
 
 #include <concepts>

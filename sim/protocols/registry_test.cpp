@@ -67,9 +67,9 @@ TEST_CASE(
     "the page of scenario files, or one of its own, names each protocol, and its verbs, witnesses "
     "and rules") {
   for (const Protocol& protocol : protocols()) {
-    std::string page = text_of("docs/scenarios.md");
+    std::string page = text_of("docs/reference/scenarios.md");
     for (const char* ending : {".md", "_simulated.md"}) {
-      const std::string own = "docs/" + protocol.format.name + ending;
+      const std::string own = "docs/reference/" + protocol.format.name + ending;
       if (std::filesystem::exists(own)) page += text_of(own.c_str());
     }
     for (char& c : page) c = c == '\n' ? ' ' : c;  // a rule may be broken between two lines

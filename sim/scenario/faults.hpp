@@ -1,5 +1,5 @@
 // What a scenario does to its nodes and their network: whom, what, when and for how long. docs/
-// scenarios.md says how each is written, docs/faults.md what it means.
+// scenarios.md says how each is written, docs/explanation/faults.md what it means.
 #pragma once
 
 #include <cstdint>

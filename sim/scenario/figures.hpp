@@ -1,4 +1,5 @@
-// What the figures of a run are called and what they mean; docs/figures.md is made of this.
+// What the figures of a run are called and what they mean; docs/reference/metrics.md is made of
+// this.
 //
 // The name of an instant ends in _at_ms, that of a duration in _ms.
 #pragma once

@@ -54,16 +54,17 @@ std::string figures_section(const std::string& heading, const FigureSpecs& figur
   return text + "\n";
 }
 
-TEST_CASE("docs/figures.md has every figure; LOCKSTEP_REWRITE=1 writes its tables") {
+TEST_CASE("docs/reference/metrics.md has every figure; LOCKSTEP_REWRITE=1 writes its tables") {
   std::string tables = figures_section("Of every run", world_figures()) +
                        figures_section("With clients", client_figures()) +
                        figures_section("With a leader or coordinator", leader_figures());
   for (const char* name : {"raft", "bully", "advanced_bully", "lamport", "flood", "groups"})
     tables += figures_section(fmt::format("Of `{}`", name), protocol_named(name).format.figures);
-  const std::string page = read_whole("docs/figures.md", "run this from the checkout");
+  const std::string page = read_whole("docs/reference/metrics.md", "run this from the checkout");
   const std::string wanted = page.substr(0, page.find("## Of every run")) + tables +
                              page.substr(page.find("## Of a sweep"));
-  if (std::getenv("LOCKSTEP_REWRITE") != nullptr) return write_whole("docs/figures.md", wanted);
+  if (std::getenv("LOCKSTEP_REWRITE") != nullptr)
+    return write_whole("docs/reference/metrics.md", wanted);
   CHECK(page == wanted);
 }
 

@@ -28,8 +28,8 @@ class DiskImage {
   bool land_elsewhere(Random& random);
 
   // Changes one bit before the last record that is whole, wherever that landed; damage to the last
-  // one looks like a torn write (docs/storage.md, "Limits"). False when there is nothing before it,
-  // or it is the last one that would be hit.
+  // one looks like a torn write (docs/reference/storage.md, "Limits"). False when there is nothing
+  // before it, or it is the last one that would be hit.
   bool flip(Random& random);
 
   // What a start reads: the records behind the sound ones. A torn tail is cut: what lands next

@@ -1,6 +1,7 @@
 // World: the nodes of one run with their disks, clocks and incarnations, the clients, the faults,
 // the checks and the trace, for any protocol. It is instantiated once a protocol, in
-// sim/protocols/<name>/protocol.cpp; docs/porting.md says what a protocol gives (P).
+// sim/protocols/<name>/protocol.cpp; docs/tutorials/add_a_protocol.md says what a protocol gives
+// (P).
 //
 // It has parts with a state of their own: nodes (nodes.hpp) with their disks (disk.hpp), alarms and
 // pauses; the network (channels.hpp); the load that clients make (load.hpp); faults

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The agenda's JSON API (docs/agenda_api.md), its files, and what rubbish does to it."""
+"""The agenda's JSON API (docs/reference/agenda_api.md), its files, and what rubbish does to it."""
 
 import http.client
 import json
@@ -24,7 +24,7 @@ def refused(answer, status, word=""):
 def check_people(site):
     ana, nobody = site.enrol("ana", title="Ána"), Caller(site.place)
     routes = set(re.findall(r'Route\{"(\w+)", "(\S+)",', (ROOT / "node/agenda/service.cpp").read_text()))
-    page = re.findall(r"`(GET|POST|PUT|PATCH|DELETE) (/[^`? ]*)", (ROOT / "docs/agenda_api.md").read_text())
+    page = re.findall(r"`(GET|POST|PUT|PATCH|DELETE) (/[^`? ]*)", (ROOT / "docs/reference/agenda_api.md").read_text())
     check(routes == {(method, re.sub(r"[A-Z]+(\.ics)?", "*", path)) for method, path in page}, "the page has each call")
     opened = {(method, path) for method, path in routes
               if nobody.ask(method, path.replace("*", "ana"), {}).status not in (401, 403)}

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""docs/commands.md holds what the programs say of themselves; this writes it, or finds where they differ.
+"""docs/reference/commands.md holds what the programs say of themselves; this writes it, or finds where they differ.
 
 commands_page.py PROGRAM    write the page anew; the other programs are looked for beside this one
 """
@@ -9,7 +9,7 @@ import re
 import subprocess
 import sys
 
-PAGE = pathlib.Path(__file__).resolve().parent.parent.parent / "docs/commands.md"
+PAGE = pathlib.Path(__file__).resolve().parent.parent.parent / "docs/reference/commands.md"
 SIBLINGS = {"ctl": "lockstepctl", "node": "lockstepd", "bench node": "lockstep-bench-node"}
 # A heading, and the first block of text before the next one.
 BLOCK = re.compile(r"^(?P<head>##+ (?P<word>.+)\n(?:(?!#|```).*\n)*)```text\n(?:(?!```).*\n)*```\n", re.M)
@@ -24,7 +24,7 @@ def help_of(program, word):
         if not path.exists():
             return None
     text = subprocess.run([path, *words, "--help"], capture_output=True, text=True, check=True).stdout
-    # The keys of a node are docs/node.md's.
+    # The keys of a node are docs/reference/configuration.md's.
     text = re.sub(r"Keys of the configuration.*?\n\n", "", text, flags=re.S)
     return text.partition("Exit codes:\n")[2] if word == "Exit codes" else text
 
@@ -47,10 +47,10 @@ def check_page(context):
     page = PAGE.read_text(encoding="utf-8")
     found = {match["word"] for match in BLOCK.finditer(page)}
     missing = [word for word in words_of(context.program.path) if word not in found]
-    context.checks.that(not missing, "docs/commands.md has every word", missing)
+    context.checks.that(not missing, "docs/reference/commands.md has every word", missing)
     context.checks.that(
         written(page, context.program.path) == page,
-        "docs/commands.md says what --help says; tests/cli/commands_page.py build/lockstep writes it anew")
+        "docs/reference/commands.md says what --help says; tests/cli/commands_page.py build/lockstep writes it anew")
 
 
 CHECKS = (check_page,)

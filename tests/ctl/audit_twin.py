@@ -1,4 +1,4 @@
-"""An audit database as docs/audit.md describes it, written without a line of ours: the encoding, the
+"""An audit database as docs/reference/audit.md describes it, written without a line of ours: the encoding, the
 chain, the tables. What lockstepctl makes of it shows that the page says enough for an auditor."""
 
 import hashlib

@@ -58,7 +58,7 @@ def pairs(ctl, folder):
 
 
 def with_openssl(ctl, folder):
-    """OpenSSL's own program takes the keys as docs/node.md says, and signs the same."""
+    """OpenSSL's own program takes the keys as docs/reference/lockstepctl.md says, and signs the same."""
     if shutil.which("openssl") is None:
         print("skipped: there is no openssl", flush=True)
         return

@@ -1,4 +1,4 @@
-// A made-up cluster behind the API of docs/node.md: enough of Raft to elect, replicate, be cut and be killed, so that the
+// A made-up cluster behind the API of docs/reference/http_api.md: enough of Raft to elect, replicate, be cut and be killed, so that the
 // dashboard can be tried without lockstepd.   node mock.js PAGE.html [PORT]; MEMBERS=4 ELECTION=1 for an election, MESSAGES=1 for messages, FILES=1 for files.
 'use strict';
 const http = require('http');

@@ -1,4 +1,4 @@
-"""docs/operating.md on five machines with the package. The trial fails where it leaves a command of the page out."""
+"""docs/how-to/operate.md on five machines with the package. The trial fails where it leaves a command of the page out."""
 
 import json
 import re
@@ -8,7 +8,7 @@ from by_hand import CONFIG, PAGE, give, is_ready
 from machines import Machine
 from support import ROOT, Reader, blocks, check, package, wait_for
 
-OPERATING = "docs/operating.md"
+OPERATING = "docs/how-to/operate.md"
 FOLDER, SECRETS = "/var/lib/lockstep", "/etc/lockstep/secrets.env"
 MOVED = 9  # the second address of machine 3
 

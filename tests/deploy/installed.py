@@ -1,11 +1,11 @@
-"""The packages and the sources, as somebody takes them who has no checkout: docs/packages.md."""
+"""The packages and the sources, as somebody takes them who has no checkout: docs/how-to/install.md."""
 
 import shutil
 import sys
 
 from support import PACKAGES, ROOT, attempt, blocks, check, must, need
 
-PAGE = "docs/packages.md"
+PAGE = "docs/how-to/install.md"
 
 
 def check_lintian(_):

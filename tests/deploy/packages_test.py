@@ -47,8 +47,8 @@ def check_packages(folder):
 
 
 def check_fetch_content(folder):
-    """As docs/packages.md has it."""
-    lines = re.search(r"```cmake\n(.*?)```", (ROOT / "docs/packages.md").read_text(), re.S)[1]
+    """As docs/how-to/install.md has it."""
+    lines = re.search(r"```cmake\n(.*?)```", (ROOT / "docs/how-to/install.md").read_text(), re.S)[1]
     (folder / "CMakeLists.txt").write_text(
         f"cmake_minimum_required(VERSION 3.25)\nproject(mine CXX)\nadd_executable(mine main.cpp)\n{lines}")
     (folder / "main.cpp").write_text(PROGRAM)

@@ -2,7 +2,7 @@
 """Usage: lockstep test deploy [TRIAL…]
 
 Follows the pages of node/deploy with the packages and the image, on machines that are containers; as root.
-docs/packages.md says what each trial shows. All of them, unless some are named:
+docs/how-to/install.md says what each trial shows. All of them, unless some are named:
 
   {}
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tokens, limits and HTTPS of real members (docs/access.md): access_test.py BUILD_FOLDER."""
+"""Tokens, limits and HTTPS of real members (docs/how-to/secure.md): access_test.py BUILD_FOLDER."""
 
 import contextlib
 import http.client

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A cluster of many groups, through its coordinators (docs/groups.md): groups_test.py BUILD_FOLDER [CHECK…].
+"""A cluster of many groups, through its coordinators (docs/how-to/shard.md): groups_test.py BUILD_FOLDER [CHECK…].
 
 The checks of keys_test.py run against it unchanged, with their keys on both sides of shards' borders.
 """

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Follows docs/porting.md to the letter: every command that stands there, in an overlay of the checkout.
+"""Follows docs/tutorials/add_a_protocol.md to the letter: every command that stands there, in an overlay of the checkout.
 
 What they write, a protocol in the tree, an installed copy and a folder of its own, is gone afterwards. Exit code 77
 where there can be no overlay, or where ./lockstep would have to build everything first.
@@ -12,7 +12,7 @@ import sys
 import tempfile
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-PAGE = os.path.join(ROOT, "docs", "porting.md")
+PAGE = os.path.join(ROOT, "docs", "tutorials", "add_a_protocol.md")
 
 # $1: an empty folder; $2: the checkout, which is seen through the overlay from here on.
 OVERLAY = """

@@ -27,7 +27,7 @@ from support import Checks, program_from_arguments  # noqa: E402
 
 SKIPPED = 77
 PAGE_SECONDS = 600
-FOLLOWED_ELSEWHERE = ("docs/porting.md", "docs/operating.md", "docs/packages.md")
+FOLLOWED_ELSEWHERE = ("docs/tutorials/add_a_protocol.md", "docs/how-to/operate.md", "docs/how-to/install.md")
 # Words of ./lockstep that are none of the program.
 OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl",
                "agenda")
@@ -129,7 +129,7 @@ def check_scenarios(checks, program, page):
 def help_of(program, *words):
     if words == ("bench", "node") and not pathlib.Path(program).with_name("lockstep-bench-node").exists():
         # The tests do not build it. Where it is built, the test `cli` holds this page to its --help.
-        return (ROOT / "docs/commands.md").read_text(encoding="utf-8").partition("### bench node")[2].split("\n#")[0]
+        return (ROOT / "docs/reference/commands.md").read_text(encoding="utf-8").partition("### bench node")[2].split("\n#")[0]
     script = ROOT / "tools" / f"{'_'.join(words)}.py"  # ./lockstep hands some benches to a script
     command = [sys.executable, "-B", script] if script.exists() else [program, *words]
     return subprocess.run([*command, "--help"], capture_output=True, text=True, timeout=20).stdout

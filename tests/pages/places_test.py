@@ -59,7 +59,7 @@ def check_blocks(checks, page):
 def check_glossary(checks):
     """A word is in the file that its line names."""
     rows = 0
-    for number, line in Page("docs/glossary.md").prose:
+    for number, line in Page("docs/reference/glossary.md").prose:
         cells = [cell.strip() for cell in line.strip("|").split(" | ")]
         if not line.startswith("| ") or len(cells) < 3:
             continue
@@ -69,7 +69,7 @@ def check_glossary(checks):
             rows += 1
             text = (ROOT / path).read_text(encoding="utf-8").lower()
             words = [word[:5] for word in re.findall(r"[a-z0-9]{3,}", cells[0].lower())]
-            checks.that(any(word in text for word in words), f"docs/glossary.md:{number}: {path} knows of: {cells[0]}")
+            checks.that(any(word in text for word in words), f"docs/reference/glossary.md:{number}: {path} knows of: {cells[0]}")
     checks.that(rows > 30, "the glossary names files", rows)
 
 
@@ -84,7 +84,7 @@ def words_of(schema, definitions):
 def check_claims(checks):
     """Witnesses and rules on the page of scenarios are those of the schema, protocol by protocol."""
     schema = json.loads((ROOT / "scenarios/scenario.schema.json").read_text(encoding="utf-8"))
-    rows = [line.split(" | ") for _, line in Page("docs/scenarios.md").prose if re.match(r"\| (`|all)", line)]
+    rows = [line.split(" | ") for _, line in Page("docs/reference/scenarios.md").prose if re.match(r"\| (`|all)", line)]
     for branch in schema["allOf"]:
         protocol = branch["if"]["properties"]["protocol"].get("const")
         expect = branch["then"]["properties"].get("expect", {}).get("properties")
@@ -100,7 +100,7 @@ def check_claims(checks):
                 if everybody or cells[0] == f"| `{protocol}`" and words & allowed:
                     shown |= words
             shown.discard("recovers_within")
-            checks.equal(shown, allowed, f"docs/scenarios.md: what {key} may name of {protocol}")
+            checks.equal(shown, allowed, f"docs/reference/scenarios.md: what {key} may name of {protocol}")
 
 
 def check_stories(checks):

@@ -8,7 +8,7 @@ broken/          both refuse; the first line, "// expect: TEXT", is in the progr
 broken_meaning/  the schema accepts and the program refuses: rules over several keys, values too
                  large and the like
 and the stories in scenarios/ are accepted by both. Every key and word of the schema stands in
-docs/scenarios.md or claims.md. Exit 0 when all agree, 77 (skipped) without python3-jsonschema.
+docs/reference/scenarios.md or claims.md. Exit 0 when all agree, 77 (skipped) without python3-jsonschema.
 """
 
 import json
@@ -25,7 +25,7 @@ except ImportError:
 
 HERE = pathlib.Path(__file__).resolve().parent
 SCENARIOS = HERE.parent.parent / "scenarios"
-PAGE = HERE.parent.parent / "docs" / "scenarios.md"
+PAGE = HERE.parent.parent / "docs" / "reference" / "scenarios.md"
 ERROR_LINE = re.compile(r"^.+:\d+:\d+: .+: .+$")
 
 

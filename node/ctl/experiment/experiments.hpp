@@ -1,6 +1,6 @@
-// The experiments of `lockstepctl experiment` (docs/messages.md). They see members through HTTP
-// alone, so those may run anywhere. Each throws Stop where it cannot begin; what goes wrong later
-// is its result.
+// The experiments of `lockstepctl experiment` (docs/explanation/messages.md). They see members
+// through HTTP alone, so those may run anywhere. Each throws Stop where it cannot begin; what goes
+// wrong later is its result.
 #pragma once
 
 #include <optional>

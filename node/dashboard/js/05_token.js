@@ -1,4 +1,4 @@
-// The reader's token (docs/access.md). An open cluster wants it for orders alone, and it stays in this page's memory.
+// The reader's token (docs/how-to/secure.md). An open cluster wants it for orders alone, and it stays in this page's memory.
 // A closed one wants it with every request, and it is kept for as long as the tab is.
 
 const tokenName = 'lockstep.token';

@@ -1,4 +1,4 @@
-// A cluster of many groups (docs/groups.md): groups on nodes, shards on groups, moves, and the load of each group.
+// A cluster of many groups (docs/how-to/shard.md): groups on nodes, shards on groups, moves, and the load of each group.
 
 const groupsSeen = {map: null, at: -Infinity, asked: -Infinity, waits: false, refusal: '', counts: new Map(), rates: new Map()};
 const mostShardsShown = 12;   // of one group

@@ -1,5 +1,5 @@
 // What the simulator knows of ring_election: what a scenario may say of it, what judges it, and how
-// the fuzzer attacks it. docs/porting.md explains each part.
+// the fuzzer attacks it. docs/tutorials/add_a_protocol.md explains each part.
 #include "sim/protocols/protocol.hpp"
 
 #include <utility>
