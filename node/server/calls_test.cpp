@@ -63,10 +63,8 @@ std::string plain(const std::string& call) {
 
 TEST_CASE("the pages have a row for each call, and no other one") {
   Names written, there;
-  for (const char* page :
-       {"docs/reference/http_api.md", "docs/explanation/election.md",
-        "docs/explanation/messages.md", "docs/explanation/files.md", "docs/explanation/fencing.md",
-        "docs/reference/keys_api.md", "docs/how-to/secure.md"}) {
+  for (const char* page : {"docs/reference/http_api.md", "docs/reference/keys_api.md",
+                           "docs/reference/services_api.md"}) {
     std::ifstream in(page);
     REQUIRE_MESSAGE(in.good(), page);
     static const std::regex row(R"(^\| `((GET|PUT|POST|DELETE) /[^`]*)`)");
