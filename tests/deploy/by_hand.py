@@ -61,7 +61,7 @@ def check_purge(machines):
 
 def check_three_machines(folder):
     reader, machines = Reader(folder), three_machines(folder)
-    make, install, found = blocks(PAGE, "Three machines, step by step")
+    make, install, found = blocks(PAGE, "Set up three machines")
     reader.follow(f"cd node/deploy\n{make}")
     made = reader.checkout / "node/deploy/tls"
     for n, machine in machines.items():
@@ -108,7 +108,7 @@ def check_upgrade(folder):
     machines[1].run(f"{ctl} put before-1 kept")
     for n, machine in machines.items():
         give(machine, package("lockstep-node"))
-        machine.run(blocks(PAGE, "Upgrades: one node at a time")[0])
+        machine.run(blocks(PAGE, "Upgrade one node at a time")[0])
         await_all(machines, "http")
         runs = machine.run("readlink /proc/$(systemctl show --value -p MainPID lockstepd)/exe")
         check(runs == "/usr/bin/lockstepd\n", f"member {n} runs the package's program", runs)

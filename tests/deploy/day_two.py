@@ -35,7 +35,7 @@ class Operator:
     """At the first machine, with the first token."""
 
     def __init__(self, folder):
-        make, install, found = blocks(PAGE, "Three machines, step by step")
+        make, install, found = blocks(PAGE, "Set up three machines")
         reader = Reader(folder)
         reader.follow("cd node/deploy\n" + make.replace("3=10.0.0.3",
                                                         f"3=10.0.0.3,10.0.0.{MOVED} 4=10.0.0.4 5=10.0.0.5"))
@@ -92,7 +92,7 @@ class Operator:
 
 def check_founding(operator):
     """Each of the page's ways."""
-    for way in ("lockstepd --bootstrap", "lockstepctl bootstrap", blocks(OPERATING, "Found")[0]):
+    for way in ("lockstepd --bootstrap", "lockstepctl bootstrap", blocks(OPERATING, "Bootstrap a cluster")[0]):
         operator.empty(1, 2, 3)
         operator.keys.clear()
         operator.start(2, 3)
@@ -183,7 +183,7 @@ def check_recovering(operator):
     operator.say("systemctl stop lockstepd")
     look = f"cat {FOLDER}/* /mnt/other/lockstep/* | sha256sum"
     before = operator.say(f"chown -R lockstep /mnt/other; {look}")
-    compare, = blocks(OPERATING, "Most folders are lost")
+    compare, = blocks(OPERATING, "Recover from the loss of a majority")
     check("member 1 becomes" in operator.say(compare) and operator.say(look) == before,
           "it proposes, and changes nothing")
     operator.say(f"{compare.strip()} --yes")

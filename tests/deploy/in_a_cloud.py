@@ -133,7 +133,7 @@ def check_day_two(cloud, folder, reader, writer):
     check(Disk(folder / "disk-2").uuid() != disk and writer.voters() == [1, 2, 3],
           "one with a blank disk learns, and votes")
     machines["m3"].switch_off(in_order=False)
-    reader.follow(blocks(f"{PAGES}/README.md", "A new member in the place of one")[0])
+    reader.follow(blocks(f"{PAGES}/README.md", "Replace, add or remove members")[0])
     check(writer.voters() == [1, 2, 4], "a new member takes the vote of a dead one by itself", writer.voters())
     check_boots_of_newcomer(machines_in(folder)["m4"])
     if cloud == "aws":
@@ -174,7 +174,7 @@ def follow_pages(cloud, folder):
     writer.start()
     check_day_two(cloud, folder, reader, writer)
     writer.finish()
-    *keeping, everything = blocks(f"{PAGES}/README.md", "Take it down")[0].splitlines()
+    *keeping, everything = blocks(f"{PAGES}/README.md", "Destroy the cluster")[0].splitlines()
     check(reader.follow("\n".join(keeping)).strip().endswith("hello"), "the same cluster comes back")
     writer.check_all_there("after destroy.sh and deploy.sh")
     reader.follow(everything)

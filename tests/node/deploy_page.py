@@ -138,7 +138,7 @@ def inside(build):
         folder = pathlib.Path(name)
         for file in [*(build / program for program in ("lockstepd", "lockstepctl")), *filter(os.path.isfile, DEPLOY.iterdir())]:
             shutil.copy(file, folder)
-        make, install, found = blocks("Three machines, step by step")
+        make, install, found = blocks("Set up three machines")
         obey(make, folder)
         for file in ("node-1.pem", "node-1.key", "authority.pem", "secrets.env"):
             shutil.copy(folder / "tls" / file, folder)
@@ -149,7 +149,7 @@ def inside(build):
         check_configuration("at first")
         check_founding(found, folder, {member: other_machine(member, install, folder / "tls") for member in (2, 3)})
 
-        obey(blocks("An election beside the store")[0], folder)
+        obey(blocks("Enable the leader election")[0], folder)
         for other in (2, 3):
             obey(f"lockstepctl keygen --node {other} --out . && cp node-{other}.pub /etc/lockstep/election/keys", folder)
         shutil.copy("/etc/lockstep/election/node-1.pub", "/etc/lockstep/election/keys")
