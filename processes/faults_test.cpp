@@ -9,16 +9,14 @@
 namespace lockstep::processes {
 namespace {
 
-// What stands in backticks in the first column of the first table on what real nodes do, but for
-// the row of what is refused.
+// The names in backticks in the first column of the table that maps scenario keys to real nodes.
 std::set<std::string> keys_on_the_page() {
   std::ifstream page("docs/reference/scenarios.md");
   std::set<std::string> keys;
   std::string line;
-  while (std::getline(page, line) && line != "| in the scenario | with processes |") {
+  while (std::getline(page, line) && line != "| In the scenario | With processes |") {
   }
   while (std::getline(page, line) && line.starts_with('|')) {
-    if (line.find("refused before the run") != std::string::npos) continue;
     std::istringstream cell(line.substr(1, line.find(" | ")));
     for (std::string word; std::getline(cell, word, '`') && std::getline(cell, word, '`');)
       keys.insert(word);

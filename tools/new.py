@@ -103,10 +103,10 @@ def with_rule(schema: str, name: str) -> str:
 
 def with_tables(page: str, name: str) -> str:
     """The page of scenario files with the words of one more protocol."""
-    config = (f"**`{name}`**: `config` has `heartbeat`, `answer_timeout` and `leader_timeout`\n"
-              f"([{name}.md]({name}.md)); it takes no `setup`.\n\n")
-    page = page.replace("### Two protocols on the same nodes\n", config + "### Two protocols on the same nodes\n", 1)
-    page = page.replace("| all but `bully`", f"| all but `bully`, `{name}`", 1)  # nothing of it is durable
+    config = (f"### `{name}`\n\nThe `config` keys are `heartbeat`, `answer_timeout` and `leader_timeout`; see\n"
+              f"[{name}.md]({name}.md). The protocol takes no `setup`.\n\n")
+    page = page.replace("\n## Per-node settings\n", f"\n{config}## Per-node settings\n", 1)
+    page = page.replace("| all except `bully`", f"| all except `bully`, `{name}`", 1)  # it has no durable state
     rows = [f"| `{name}` | `leader_changed` |\n", f"| `{name}` | `greatest leads`, `recovery`, `internal check` |\n"]
     tables = re.compile(r"(^\| `bully` \| .*\n(?:\|.*\n)*)", re.MULTILINE)
     return tables.sub(lambda table: table[1] + (rows.pop(0) if rows else ""), page)
@@ -116,8 +116,8 @@ def with_story(page: str, name: str) -> str:
     """The list of stories with one more."""
     title = re.search(r'"title": "(.*)"', (TEMPLATES / "scenarios" / "ring_election" / "first.json").read_text())
     row = f"| [first]({name}/first.json) | {title[1] if title else name} |\n"
-    end = "Expected to break a rule"
-    return page.replace(end, f"| `{name}` | |\n|---|---|\n{row}\n{end}", 1)
+    end = "## Scenarios that expect a violation\n"
+    return page.replace(end, f"## `{name}`\n\n| Scenario | Title |\n|---|---|\n{row}\n{end}", 1)
 
 
 def templates() -> list[Path]:

@@ -78,7 +78,7 @@ TEST_CASE("docs/explanation/faults.md lists every kind") {
 
 TEST_CASE("docs/reference/scenarios.md says how each is written") {
   Keys listed =
-      first_column("docs/reference/scenarios.md", "\n| action | example | `for`", "\n### ");
+      first_column("docs/reference/scenarios.md", "\n| Action | Example | `for`", "\n### ");
   CHECK(listed == together(all_keys(), verbs()));
 }
 

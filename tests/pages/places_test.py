@@ -106,7 +106,8 @@ def check_claims(checks):
 def check_stories(checks):
     """Every story stands on its page with its title, and the unsafe ones are named as that."""
     page = (ROOT / "scenarios/README.md").read_text(encoding="utf-8")
-    unsafe = set(re.findall(r"`(\w+)`", page.split("Expected to break a rule")[1].split("Finding nothing")[0]))
+    section = page.split("\n## Scenarios that expect a violation\n")[1].split("\n## ")[0]
+    unsafe = set(re.findall(r"`(\w+)`", section))
     broken = set()
     for path in ROOT.glob("scenarios/*/*.json"):
         if path.parent.name == "platforms":
