@@ -22,11 +22,33 @@ ROOT = output.ROOT
 SPECS = ROOT / "plots/papers"
 DIFFERENT = 1  # exit code: something is outside of its limit
 NOT_PASSED = (1, 2)  # exit codes of the program: violated, undecided
-HEAD = """# Published, and ours
+HEAD = """# Simulation results compared with reference values
 
-Written by `./lockstep reproduce`; what is changed here by hand is lost. Each part is made by the command under
-its title: sweeps or runs of a scenario, a plot spec of [plots/papers](../../plots/papers), and limits that were set
-beforehand. Rows outside of their limit are in bold.
+This page compares Lockstep's simulator with published results and with formulas. `./lockstep reproduce` generates the
+page, so manual edits are overwritten.
+
+The nine comparisons contain 301 numbers. Of the reference values, 24 are published results, 263 are computed from
+formulas or by graph search, and 14 are measurements of a deployment for which no publication can be cited.
+
+| Comparison | Numbers | Origin of the reference values | Parameters fitted to the reference values |
+|---|---|---|---|
+| `raft_wan_elections` | 12 | Published in Ongaro's dissertation | None |
+| `raft_figure_16` | 12 | Published in the Raft paper | Shape and median of the disk latency |
+| `raft_split_votes` | 184 | Formula from Ongaro's dissertation | None |
+| `bully_messages` | 28 | Formulas | None |
+| `flood_reach` | 29 | Breadth-first search of a Gnutella crawl (14), formulas (15) | None |
+| `flood_strategies` | 22 | Formulas | None |
+| `lamport_hundred_messages` | 5 | Uncited deployment | Median and sigma of the network latency, client think time |
+| `lamport_leader_failure` | 3 | Uncited deployment | None; the region latencies come from the next row |
+| `lamport_regions` | 6 | Uncited deployment | Region latencies, which are the reference values, rounded |
+
+Where parameters were fitted, agreement shows that the model can produce the reference values. It is not an independent
+confirmation of the model.
+
+Each section starts with the command that generates it. The command runs a scenario, draws the plots and compares each
+number with its reference value. The limit is the largest difference that is accepted, and rows outside their limit are
+printed in bold. The reference values, limits and plot specs are in [plots/papers](../../plots/papers). In the linked
+CSV files, the column `published` holds the reference value, whatever its origin, and `ours` holds the simulated value.
 """
 
 
@@ -150,13 +172,14 @@ def section(name, paper, rows, remark=""):
     """The part of the page of one reproduction."""
     shown = paper.shown(rows) if hasattr(paper, "shown") else rows
     outside = [row for row in rows if not row.within]
-    lines = [f"## {paper.TITLE}", "", f"`./lockstep reproduce {name}`; {paper.SOURCE}; "
-             f"[scenario](../../{paper.SCENARIO}), [all rows]({name}/table.csv).", "", paper.SETUP, ""]
+    lines = [f"## {paper.TITLE}", "", f"- Command: `./lockstep reproduce {name}`", f"- Source: {paper.SOURCE}",
+             f"- Files: [scenario](../../{paper.SCENARIO}), [all rows]({name}/table.csv)", "", paper.SETUP, ""]
     lines += [f"![{paper.TITLE}]({name}/{pathlib.Path(file).stem}.svg)" for file in figures_of(paper)]
     verdict = "all within their limits" if not outside else f"{len(outside)} outside of their limits"
     lines += ["", f"{len(rows)} numbers, {verdict}"
-              + (f"; of each group the one that is farthest off:" if shown is not rows else ":"),
-              "", "| what | published | ours | off by | limit | within |", "|---|---|---|---|---|---|"]
+              + (". The table shows the largest difference in each group:" if shown is not rows else ":"),
+              "", "| Quantity | Reference | Simulated | Difference | Limit | Within limit |",
+              "|---|---|---|---|---|---|"]
     for row in shown:
         unit = f" {row.unit}" if row.unit else ""
         of = f" {row.limit_unit}" if row.limit_unit else ""

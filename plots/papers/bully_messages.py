@@ -7,10 +7,16 @@ from . import Row
 
 TITLE = "Messages of a Bully election"
 SOURCE = "Garcia-Molina, Elections in a Distributed Computing System, 1982"
-SETUP = ("The highest of n processes dies and process k alone notices; (n−k)² + n − 2 messages settle it "
-         "(ELECTION, ANSWER, COORDINATOR; also those to the dead process; no heartbeats), from n − 1 with k = n − 1 "
-         "to n² − n − 1 with k = 1. The time is an answer_timeout of 200 ms, and with k = 1 the way of the "
-         "first ELECTION to process n−1 (1 to 5 ms) more, whatever n is. 10 elections a point.")
+SETUP = """\
+The reference values are computed from formulas for the algorithm; they are not measurements. No parameter was fitted.
+
+The process with the highest id of n processes crashes, and only process k notices. The election then takes
+(n−k)² + n − 2 messages, from n − 1 for k = n − 1 to n² − n − 1 for k = 1. The count includes ELECTION, ANSWER and
+COORDINATOR messages, including those sent to the crashed process, but no heartbeats.
+
+The expected election time follows from the scenario and does not depend on n. It is one `answer_timeout` of 200 ms.
+For k = 1, the delay of the first ELECTION message to process n−1 (1 to 5 ms) is added. Each point is based on 10
+elections."""
 SCENARIO = "scenarios/bully/paper_messages.json"
 SIZES = (4, 8, 16, 32, 64, 128, 256)
 NOTICED_MS, ANSWER_TIMEOUT_MS, ONE_WAY_MS = 1100, 200, (1, 5)

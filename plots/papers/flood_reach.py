@@ -7,12 +7,21 @@ from . import Row, by_share
 TITLE = "Messages and reach of a flood against its TTL"
 SOURCE = ("Ripeanu, Peer-to-peer architecture case study: Gnutella network, 2001; the crawl of 4 August 2002 is "
           "p2p-Gnutella04 of the Stanford Large Network Dataset Collection")
-SETUP = ("One query that nobody can answer, equal latencies, no echo to the sender. On Gnutella from peer 0: published "
-         "is what breadth-first search of the crawl gives. The others have 10 000 peers, as many links a peer as Gnutella "
-         "where the shape allows it (random: 8 each; power law: each newcomer 4, mean 8; grid: 4), and ask from peer "
-         "5050, on the grid the middle. Published stands there for closed forms: within t links of a grid's middle are "
-         "2t² + 2t + 1 peers; the first hops in a random graph are a tree, so ours are a little less where branches meet; "
-         "a flood that covers N peers and E links takes 2E − (N − 1) messages. 10 drawn graphs a point.")
+SETUP = """\
+The reference values are computed; they are not measurements from the paper. The 14 values for Gnutella come from a
+breadth-first search of the crawl, and the other 15 come from formulas. No parameter was fitted.
+
+One peer sends a query that no peer can answer. All links have the same latency, and a peer does not send the query back
+to the peer that it came from. In the Gnutella graph, the query starts at peer 0. The three generated graphs have
+10 000 peers each and, where the shape allows it, about as many links per peer as Gnutella: 8 in the random graph, a
+mean of 8 in the power-law graph (each new peer adds 4), and 4 in the grid. Their query starts at peer 5050, which is
+the middle of the grid. Each point of the random and power-law curves is based on 10 generated graphs.
+
+The formulas are:
+
+- In a grid, 2t² + 2t + 1 peers are within t links of the middle.
+- In a random graph, the first hops form a tree. The simulated reach is slightly lower, because some branches meet.
+- A flood that covers a graph of N peers and E links takes 2E − (N − 1) messages."""
 SCENARIO = "scenarios/flood/paper_reach.json"
 DATA = {"p2p-Gnutella04.txt": "it is a crawl of Gnutella, one edge a line, that snap.stanford.edu publishes"}
 
@@ -88,7 +97,7 @@ def remark(found):
 
     again = {ttl: 1 - (mean("gnutella", ttl, REACH) - 1) / mean("gnutella", ttl, MESSAGES) for ttl in (3, 7)}
     three = {name: mean(name, 3, REACH) for name in SWEEPS}
-    return (f"On Gnutella {100 * again[3]:.0f} % of the messages come to somebody who has heard already with a TTL of 3, "
-            f"and {100 * again[7]:.0f} % with 7. Three hops reach {three['gnutella']:.0f} peers there, "
-            f"{three['power_law']:.0f} of a power law, {three['random']:.0f} of a random graph and {three['grid']:.0f} of "
-            "the grid: hubs make a flood fast.")
+    return (f"In the Gnutella graph, {100 * again[3]:.0f} % of the messages arrive at a peer that has already seen the "
+            f"query with a TTL of 3, and {100 * again[7]:.0f} % with 7. Three hops reach {three['gnutella']:.0f} peers "
+            f"in the Gnutella graph, {three['power_law']:.0f} in the power-law graph, {three['random']:.0f} in the "
+            f"random graph and {three['grid']:.0f} in the grid. Highly connected peers make a flood spread fast.")

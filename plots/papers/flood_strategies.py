@@ -10,12 +10,21 @@ from .flood_reach import DATA, DEGREE, GNUTELLA, NEWCOMER, PEERS, PUBLISHED, cov
 TITLE = "Flooding, expanding ring and random walkers"
 SOURCE = ("Lv, Cao, Cohen, Li and Shenker, Search and Replication in Unstructured Peer-to-Peer Networks, 2002, "
           "for the three strategies")
-SETUP = ("The graphs of the reproduction above, one of each; 10 peers of them, drawn anew for each of 60 searches, have "
-         "the file. Flooding: TTL 7. Expanding ring: TTL 1, 2, … 7 until something is found. Walkers: 32, of 64 steps "
-         "each, which do not ask whether another one found it. That paper's own numbers are of its own graphs and "
-         "popularities; published stands here for what its argument predicts: c copies at random among N peers are missed by "
-         "who reaches R of them with chance C(N−R, c) / C(N−1, c), which with the published reach and messages of each "
-         "TTL gives the searches that end well and the messages of a ring, which stops at its first success.")
+SETUP = """\
+The reference values are computed from formulas. The paper's own numbers apply to other graphs and file popularities and
+are not used. No parameter was fitted.
+
+The searches run on one graph of each kind that `flood_reach` uses. For each of 60 searches, 10 peers are chosen
+randomly to hold the file. Three strategies are compared:
+
+- Flooding sends one query with a TTL of 7.
+- An expanding ring floods with a TTL of 1, 2, … 7 and stops at the first success.
+- Random walkers are 32 queries that take 64 steps each, without checking whether another walker has found the file.
+
+If c copies are placed randomly among N peers, a search that reaches R peers misses all copies with probability
+C(N−R, c) / C(N−1, c). Together with the reference values of `flood_reach` for each TTL, this gives the expected success
+rate and the expected number of messages of an expanding ring. For walkers, R is the number of peers that they visited
+in the simulation, so that prediction depends on a simulated value."""
 SCENARIO = "scenarios/flood/paper_strategies.json"
 STRATEGY, PLACES, SHAPE = "setup.orders[0].strategy", "setup.files[0].on", "config.topology.shape"
 STRATEGIES = ("flood", "ring", "walkers")
@@ -104,8 +113,8 @@ def remark(found):
         well = {s: runs.loc[runs[STRATEGY] == s, "searches_with_hits"].mean() for s in STRATEGIES}
         said.append(f"| {name.replace('_', ' ')} | " + " | ".join(
             f"{cost[s]:.0f}, {100 * well[s]:.0f} %" for s in STRATEGIES) + " |")
-    return "\n".join(["Messages a search, and how many of the searches found:", "", "| graph | flood | ring | walkers |",
+    return "\n".join(["Mean number of messages per search, and success rate:", "", "| graph | flood | ring | walkers |",
                       "|---|---|---|---|", *said, "",
-                      "Where a flood covers the graph, a ring finds as surely for less, and walkers for less still, "
-                      "but not always; on the grid a TTL of 7 is short, and who walks farther finds more. What walkers "
-                      "are expected to find follows from the peers that they came to, which is measured."])
+                      "Where a flood covers the whole graph, an expanding ring finds the file just as reliably with "
+                      "fewer messages. Walkers need fewer messages still, but do not always find the file. In the "
+                      "grid, a TTL of 7 covers few peers, so walkers travel farther and succeed more often."])

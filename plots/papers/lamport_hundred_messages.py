@@ -7,16 +7,23 @@ import numpy as np
 from ..run_folder import RunFolder
 from . import Row, by_share
 
-TITLE = "A hundred concurrent messages of the Lamport log"
-SOURCE = "measured on a deployment of such a log, on three nodes"
-SETUP = ("Ten clients post ten messages each to three nodes. What their network was like is not known. A leader that "
-         "asks two other continents before it answers, as it was described, cannot answer in 45 ms when the nearer one is 112 ms "
-         "away, so one region is assumed: log-normal, median 6 ms and sigma 0.8 one way, and disk writes of 1 to 4 ms, "
-         "median and sigma chosen by trying. Their throughput is not what ten clients come to that wait 45 ms for an answer "
-         "(221 a second): the time between two messages of a client is chosen so that a hundred take the 2.4 s that were "
-         "measured. So that latency and throughput agree says only that such a network exists; what is tested is "
-         "that every message arrives, and in order. Causality violations are those that the nodes count, as in every summary. A message does not count as "
-         "acknowledged if its stamp is no larger than one that was acknowledged before it was posted. 20 seeds, 2000 messages.")
+TITLE = "A hundred concurrent messages in the Lamport log"
+SOURCE = "measurements of a three-node deployment of a similar message log, for which no publication can be cited"
+SETUP = """\
+**The network latency and the clients' think time were fitted to the reference values.** Agreement in latency and
+throughput therefore shows only that a network with these properties exists. The real test is that every message is
+acknowledged, and in the right order.
+
+Ten clients post ten messages each to three nodes. The results are based on 20 seeds, or 2000 messages.
+
+The network of the reference deployment is not known. The model assumes a single region, because a leader that waits for
+another continent, at least 112 ms away, cannot answer in 45 ms. The one-way latency is log-normal with a median of 6 ms
+and a sigma of 0.8, both chosen by trial and error. Disk writes are assumed to take 1 to 4 ms. Ten clients that only
+waited 45 ms for each answer would post 221 messages per second. The time between two messages of a client is therefore
+set to 212 ms, so that 100 messages take the 2.4 s of the reference.
+
+Causality violations are counted by the nodes, as in the summary of any run. In addition, a message counts as
+acknowledged only if its timestamp is larger than that of every message acknowledged before it was posted."""
 SCENARIO = "scenarios/lamport/paper_hundred_messages.json"
 SEEDS, MESSAGES = 20, 100
 RUNS = {"region": (), "three_regions": ("network.regions=platforms/gcp3.json", "network.latency=uniform 0..1 ms",
@@ -70,6 +77,7 @@ def rows(found):
 def remark(found):
     ms, rates = latencies(found["three_regions"])
     wrong = violations(found["three_regions"])
-    return (f"The same load on nodes in Iowa, Belgium and Taiwan: mean {ms.mean():.0f} ms, p95 {np.quantile(ms, 0.95):.0f} ms, "
-            f"{rates.mean():.1f} messages/s, {wrong} causality violations. That is what waiting for a second region costs, and "
-            f"{ms.mean() / PUBLISHED['mean'][0]:.1f} times what was published.")
+    return (f"With the nodes in Iowa, Belgium and Taiwan, the same load has a mean latency of {ms.mean():.0f} ms, "
+            f"a p95 of {np.quantile(ms, 0.95):.0f} ms, a throughput of {rates.mean():.1f} messages/s and {wrong} "
+            f"causality violations. Waiting for a second region raises the mean latency to "
+            f"{ms.mean() / PUBLISHED['mean'][0]:.1f} times the reference value.")

@@ -4,12 +4,17 @@ import statistics
 
 from . import Row
 
-TITLE = "A leader of the Lamport log fails"
-SOURCE = "measured on a deployment of such a log, in these regions"
-SETUP = ("Iowa, Belgium and Taiwan; time-out of 5 s, answers to an election within 2 s, heartbeats each second; fifteen posts "
-         "a second by ten clients. The leader dies at a random instant between two heartbeats. Times from its death to the "
-         "first election of a survivor, to its successor, and to the first message acknowledged after that. A script asked "
-         "the nodes every 2 s, so what was published is known to 2 s, and that is the limit. 20 seeds.")
+TITLE = "Leader failure in the Lamport log"
+SOURCE = "measurements of a three-region deployment of a similar message log, for which no publication can be cited"
+SETUP = """\
+The reference values were obtained by polling the nodes every 2 s. They are therefore accurate to only 2 s, which is
+also the limit of the comparison.
+
+The nodes are in Iowa, Belgium and Taiwan. The leader sends a heartbeat every second, followers suspect the leader after
+5 s of silence, and a candidate waits 2 s for answers. Ten clients post a total of fifteen messages per second. The
+leader crashes at a random time between two heartbeats. The metrics are the times from the crash until a survivor starts
+an election, until a new leader is elected, and until the first message is acknowledged after that. The results are
+based on 20 seeds."""
 SCENARIO = "scenarios/lamport/paper_leader_failure.json"
 SEEDS, LIMIT = 20, 2
 RUNS = {"failure": ()}
@@ -38,8 +43,9 @@ def rows(found):
 
 def remark(found):
     election, leader, again = ([round(at, 2) for at in own] for own in zip(*map(timeline, found["failure"])))
-    return (f"Silence is counted from the last heartbeat, which came up to a second before the death, so elections begin "
-            f"{min(election):.1f} to {max(election):.1f} s after it; there is a leader {min(leader):.1f} to {max(leader):.1f} s "
-            f"after it, and messages are acknowledged again after {min(again):.1f} to {max(again):.1f} s. Published are 8 s, 5 s of "
-            f"time-out and 3 s of election; ours are {statistics.mean(election):.1f} s and "
+    return (f"The timeout counts from the last heartbeat, which arrives up to a second before the crash. Elections "
+            f"therefore start {min(election):.1f} to {max(election):.1f} s after the crash. A new leader is "
+            f"elected after {min(leader):.1f} to {max(leader):.1f} s, and messages are acknowledged again after "
+            f"{min(again):.1f} to {max(again):.1f} s. The reference value of 8 s consists of 5 s of timeout and 3 s of "
+            f"election; the simulated parts are {statistics.mean(election):.1f} s and "
             f"{statistics.mean(again) - statistics.mean(election):.1f} s.")

@@ -6,11 +6,15 @@ from .. import matrices
 from . import by_share
 
 TITLE = "Latency between three regions"
-SOURCE = "measured in three regions of Google's cloud"
-SETUP = ("Twenty HTTP requests from each region to each other one were published, on average. Ours: what the log's own messages "
-         "took there, and what they took back, medians of all in 30 s. The round trips of platforms/gcp3.json are those "
-         "of the measurement, rounded and the same both ways, with up to a millisecond more each way; what is compared is that "
-         "messages do take what a platform says. 5 seeds.")
+SOURCE = "measurements between three regions of Google Cloud, for which no publication can be cited"
+SETUP = """\
+**The reference values are also the input of the model.** The round-trip times in `scenarios/platforms/gcp3.json` are
+these measurements, rounded and made symmetric, and the scenario adds up to 1 ms in each direction. The comparison
+checks only that simulated messages take as long as the file specifies.
+
+Each reference value is the mean of twenty HTTP requests from one region to another. Each simulated value is the sum of
+the median delays in the two directions, over all messages that the Lamport log sends in 30 s. The results are based on
+5 seeds."""
 SCENARIO = "scenarios/lamport/paper_regions.json"
 SEEDS, LIMIT = 5, 3
 RUNS = {"regions": ()}

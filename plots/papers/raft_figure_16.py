@@ -4,14 +4,20 @@ from . import by_share
 
 TITLE = "A crashed leader on a local network"
 SOURCE = "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (extended), 2014, figure 16"
-SETUP = ("Five servers; the leader crashes uniformly within a heartbeat, which is half of the smallest timeout, "
-         "after a heartbeat to everybody; two of the four survivors have shorter logs and cannot win. The paper "
-         "says only that a broadcast took roughly 15 ms. Assumed here: 0.1 to 0.5 ms one way, and log-normal "
-         "disk writes with a median of 3.4 ms and sigma 1.1, with which asking four servers and hearing from the "
-         "last takes 15 ms on average. Shape and median were chosen by trying; with 15 ms in one piece (a "
-         "constant write or a constant latency) the narrow ranges split far more votes than was published, which "
-         "suggests that most answers came much sooner than the last. Measured is the time to the "
-         "leader that lasts; 10 000 crashes a line (published: 1000).")
+SETUP = """\
+The reference values are measurements published in the paper. **The disk latency of the model was fitted to them.**
+
+The cluster has five servers, and the heartbeat interval is half of the smallest election timeout. The leader sends a
+heartbeat to all followers and then crashes at a uniformly random time within the heartbeat interval. Two of the four
+survivors have shorter logs and cannot win the election. The metric is the time from the crash until a stable leader is
+elected. Each curve is based on 10 000 crashes; the paper used 1000.
+
+About latencies, the paper says only that a broadcast took roughly 15 ms. The model assumes a one-way network latency of
+0.1 to 0.5 ms and log-normal disk writes with a median of 3.4 ms and a sigma of 1.1. With these values, sending a
+request to four servers and receiving the last reply takes 15 ms on average. The shape and the median of the disk
+latency were chosen by trial and error. If the 15 ms are modelled as one constant delay, of the disk or of the network,
+the narrow timeout ranges cause far more split votes than the paper reports. This suggests that most replies in the
+original experiment arrived much sooner than the last one."""
 SCENARIO = "scenarios/raft/paper_crashed_leader.json"
 SWEEPS = {
     "150": (),

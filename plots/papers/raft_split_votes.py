@@ -6,12 +6,17 @@ import math
 from ..closed_forms import split_vote
 from . import Row
 
-TITLE = "Split votes against the closed form"
+TITLE = "Probability of a split vote"
 SOURCE = "Ongaro, Consensus: Bridging Theory and Practice, 2014, chapter 9"
-SETUP = ("n servers of which s are up, timeouts uniform over a range of 1 s, l the latency one way as a share of "
-         "that range, constant; the vote splits when c = s − ⌊n/2⌋ + 1 servers stand before the first is "
-         "heard: Pr = Σ C(s,k) lᵏ (1−l)ˢ⁻ᵏ for k from c−1 to s. Measured is the share of runs whose first term "
-         "has no leader, 10 000 elections a point, with the same 10 000 seeds at every point.")
+SETUP = """\
+The reference values are computed from the dissertation's formula; they are not measurements. No parameter was fitted.
+
+Of n servers, s are up. Election timeouts are uniformly distributed over a range of 1 s, and l is the constant one-way
+latency as a fraction of that range. The vote splits when c = s − ⌊n/2⌋ + 1 servers start an election before the first
+candidate's request arrives. The probability is Pr = Σ C(s,k) lᵏ (1−l)ˢ⁻ᵏ for k from c−1 to s.
+
+The metric is the fraction of runs in which the first term has no leader. Each point is based on 10 000 elections, and
+all points use the same 10 000 seeds."""
 SCENARIO = "scenarios/raft/paper_split_votes.json"
 LATENCIES = ("10 ms", "20 ms", "50 ms", "100 ms", "150 ms", "200 ms", "300 ms", "400 ms")
 RANGE_MS, ELECTIONS, LIMIT = 1000, 10_000, 4

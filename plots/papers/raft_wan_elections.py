@@ -4,9 +4,12 @@ from . import by_share
 
 TITLE = "Elections on a wide-area network"
 SOURCE = "Ongaro, Consensus: Bridging Theory and Practice, 2014, chapter 9"
-SETUP = ("Five servers, 30 to 40 ms one way (uniform), election timeouts of 300 to 600 ms, all timers fresh at "
-         "time 0, 0 to 2 servers down; no pre-vote. Measured is the time to the leader that lasts. "
-         "10 000 elections a line, as published.")
+SETUP = """\
+The reference values are results published in the dissertation. No parameter was fitted.
+
+Five servers have a one-way latency that is uniformly distributed between 30 and 40 ms, and election timeouts of 300 to
+600 ms. All timers start at time 0, pre-vote is off, and 0, 1 or 2 servers are down. The metric is the time until a
+stable leader is elected. Each curve is based on 10 000 elections, as in the dissertation."""
 SCENARIO = "scenarios/raft/paper_wan_elections.json"
 SWEEPS = {"all": ()}
 FIGURES = ("raft_wan_elections.json",)
