@@ -34,22 +34,24 @@ quorum::Table base_table(const Config& config, std::uint32_t count) {
 std::string refusal(const Config& config, std::uint32_t count) {
   if (config.heartbeat <= Duration(0)) return "heartbeat must be above 0; try \"5 s\"";
   if (config.election_timeout < config.heartbeat * 3)
-    return "election_timeout must be at least three heartbeats, or one that is late deposes";
+    return "election_timeout must be at least three heartbeats, or one late heartbeat deposes the "
+           "leader";
   if (config.answer_timeout <= Duration(0))
     return "answer_timeout must be above 0; make it longer than the longest round trip";
   if (config.coordinator_timeout <= config.answer_timeout)
-    return "coordinator_timeout must be above answer_timeout, which the winner still waits out";
+    return "coordinator_timeout must be above answer_timeout, because the winner of an election "
+           "first waits for answer_timeout";
   if (config.hysteresis < 0 || config.min_office < Duration(0) || config.cool_down < Duration(0))
     return "hysteresis, min_office and cool_down must not be below 0";
   if (!config.weights.empty() && config.weights.size() != count)
-    return "weights must name one for each node, or none; there are " + std::to_string(count) +
-           " nodes";
+    return "weights must be empty or have one entry for each node; there are " +
+           std::to_string(count) + " nodes";
   for (const std::string_view part : {fencing::refusal(config.lease), quorum::refusal(config.votes),
                                       refusal(config.score), predict::refusal(config.predict)}) {
     if (!part.empty()) return std::string(part);
   }
   if (config.lease.renew_every < config.heartbeat)
-    return "lease renew_every must be at least a heartbeat, which carries it";
+    return "lease renew_every must be at least a heartbeat, because heartbeats carry the renewals";
   return refusal(base_table(config, count));
 }
 

@@ -359,7 +359,7 @@ TEST_CASE("an election") {
   says({{"election.weights", "1.0, 1"}}, "a weight of 0.1 to 2.0 for each member");
   says({{"election.weights", "1.0, 2.1"}}, "a weight of 0.1 to 2.0 for each member");
   says({{"election.weights", ""}}, "a weight of 0.1 to 2.0 for each member");
-  says({{"election.weights", "1.0"}}, "weights must name one for each node");
+  says({{"election.weights", "1.0"}}, "weights must be empty or have one entry for each node");
   says({{"election.timeout", "1 s"}}, "at least three heartbeats");
   says({{"election.id_weight", "1000001"}}, "--election.id_weight: election.id_weight: ");
   const std::string missing = errors("", smallest, {{"election.quorum", "majority"}});
@@ -411,8 +411,8 @@ TEST_CASE("clusters of other names are other clusters to those who vote") {
 TEST_CASE("what only makes sense together") {
   CHECK(holds(errors_of("LOCKSTEP_DATAGRAMS", "true"), "LOCKSTEP_DATAGRAMS: datagrams: needs"));
   CHECK(errors_of("LOCKSTEP_RAFT_HEARTBEAT", "150 ms") ==
-        "LOCKSTEP_RAFT_HEARTBEAT: raft.heartbeat: the heartbeat interval is below the election "
-        "timeout, but they are 150 ms and 150..300 ms; change one");
+        "LOCKSTEP_RAFT_HEARTBEAT: raft.heartbeat: the heartbeat interval must be below the "
+        "election timeout, but they are 150 ms and 150..300 ms; change one");
   CHECK(holds(errors_of("LOCKSTEP_RAFT_ELECTION_TIMEOUT", "50..60 ms"),
               "LOCKSTEP_RAFT_ELECTION_TIMEOUT: raft.election_timeout: the heartbeat"));
   const auto large = with(smallest, "LOCKSTEP_LIMITS_BODY_BYTES", "16777216");
