@@ -20,35 +20,38 @@ std::string_view unit_of(FigureKind kind) {
 const FigureSpecs& world_figures() {
   using enum FigureKind;
   static const FigureSpecs figures{
-      {"messages_sent", count, "by nodes and clients, heartbeats and lost ones included"},
-      {"messages_delivered", count, "that a node or client received, second copies included"},
-      {"messages_lost", count, "by chance, at a cut, or at a node that was down or had no room"},
-      {"messages_duplicated", count, "of which a second copy travelled"},
+      {"messages_sent", count,
+       "Messages sent by nodes and clients, including heartbeats and messages that were lost"},
+      {"messages_delivered", count, "Messages received by a node or client, including duplicates"},
+      {"messages_lost", count,
+       "Messages lost at random, on a cut link, or at a node that was down or had no buffer space"},
+      {"messages_duplicated", count, "Messages that the network duplicated"},
       {"bytes_sent", bytes,
-       "of all messages as encoded; 0 where `network.wire` is off and no bandwidth is limited"},
+       "Encoded size of all messages sent; 0 if `network.wire` is off and no bandwidth is limited"},
       {"recovery_ms", duration,
-       "from when the last fault struck or ended (without any: from the start) to the first good "
-       "answer to what was asked since, or, where nobody asks, until the nodes agree; none without "
-       "either"}};
+       "Time from the last start or end of a fault (without faults, from the start of the run) to "
+       "the first successful response to a later request or, if there are no requests, until the "
+       "nodes agree; no value if neither happens"}};
   return figures;
 }
 
 const FigureSpecs& client_figures() {
   using enum FigureKind;
   static const FigureSpecs figures{
-      {"operations_ok", count, "that got their answer, however late"},
-      {"operations_failed", count, "that are known to have had no effect"},
-      {"operations_unknown", count, "that were given up, or open at the end"},
-      {"throughput_per_s", rate, "`operations_ok` over the length of the whole run"},
-      {"latency_p50_ms", duration,
-       "median from the request to the answer, of operations that ended ok"},
-      {"latency_p90_ms", duration, "nine in ten operations that ended ok took no longer"},
-      {"latency_p99_ms", duration, "99 in 100 operations that ended ok took no longer"},
-      {"latency_max_ms", duration, "of the slowest operation that ended ok"},
+      {"operations_ok", count, "Operations that succeeded, however late"},
+      {"operations_failed", count, "Operations that are known to have had no effect"},
+      {"operations_unknown", count,
+       "Operations that the client abandoned or that were still pending at the end"},
+      {"throughput_per_s", rate, "`operations_ok` divided by the duration of the run"},
+      {"latency_p50_ms", duration, "Median time from request to response of successful operations"},
+      {"latency_p90_ms", duration, "90th percentile of the latency of successful operations"},
+      {"latency_p99_ms", duration, "99th percentile of the latency of successful operations"},
+      {"latency_max_ms", duration, "Latency of the slowest successful operation"},
       {"availability", share,
-       "of the clients' time: an operation stands for the time until its client's next one, and "
-       "counts if it ended ok, within `workload.timeout`"},
-      {"success_share", share, "of the operations that ended: those that ended ok"}};
+       "Fraction of the clients' time in which they were served. Each operation covers the time "
+       "until its client's next operation, and counts as served if it succeeded within "
+       "`workload.timeout`"},
+      {"success_share", share, "Fraction of the finished operations that succeeded"}};
   return figures;
 }
 
@@ -56,10 +59,10 @@ const FigureSpecs& leader_figures() {
   using enum FigureKind;
   static const FigureSpecs figures{
       {"failover_ms", duration,
-       "the longest from when the only leader crashed or stepped down until somebody led; none "
-       "where that never came about"},
+       "Longest time from the crash or step-down of the only leader until a node became leader; no "
+       "value if that never happened"},
       {"leaderless_ms", duration,
-       "in which nobody took itself for the leader, summed over the run, its beginning included"}};
+       "Total time in which no node considered itself leader, including the start of the run"}};
   return figures;
 }
 

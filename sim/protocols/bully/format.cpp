@@ -17,7 +17,7 @@ bully::Config read_bully_config(Reader& config) {
     config.fail(config.has("heartbeat_timeout") ? "heartbeat_timeout" : "heartbeat",
                 "the heartbeat, " + to_text(bully.heartbeat) +
                     ", must be below the heartbeat_timeout, " + to_text(bully.heartbeat_timeout) +
-                    "; the coordinator counts as dead between two of them");
+                    "; otherwise the coordinator is considered dead between two heartbeats");
   }
   if (bully.answer_timeout >= bully.coordinator_timeout) {
     config.fail(config.has("coordinator_timeout") ? "coordinator_timeout" : "answer_timeout",
@@ -54,12 +54,11 @@ ProtocolFormat bully_format() {
       .other_roles = {"electing", "waiting"},
       .server_keys = {"heartbeat", "heartbeat_timeout", "answer_timeout", "coordinator_timeout"},
       .state = {{"leader", StateField::Kind::nodes}},
-      .figures = {{"elections", count, "that some node began"},
-                  {"election_messages", count, "all that nodes sent but heartbeats"},
-                  {"coordinator_changes", count,
-                   "how often another node than before became coordinator"},
+      .figures = {{"elections", count, "Elections started by any node"},
+                  {"election_messages", count, "Messages sent by nodes, excluding heartbeats"},
+                  {"coordinator_changes", count, "Times that a different node became coordinator"},
                   {"last_coordinator_ms", instant,
-                   "when the latest coordinator became it; 0 without any",
+                   "Time at which the last coordinator took over; 0 if there was none",
                    "last_coordinator_at_ms"}}};
 }
 

@@ -24,7 +24,7 @@ NodeId read_peer(const Value& value, std::uint32_t nodes) {
   for (std::uint32_t n = 1; n <= nodes && name.size() > 1 && name[0] == 'n'; ++n) {
     if (name.compare(1, std::string::npos, std::to_string(n)) == 0) return NodeId(n);
   }
-  value.fail("wants a node, n1 to n" + std::to_string(nodes));
+  value.fail("expected a node, n1 to n" + std::to_string(nodes));
 }
 
 // Of the file that was read last: a scenario is read more than once, and a sweep reads one a point.
@@ -115,7 +115,7 @@ flood::Request read_search(Reader& order) {
   flood::Search search;
   search.text = order.need("search").string();
   if (search.text.empty() || search.text.size() > flood::longest_text)
-    order.fail("search", "a query has 1 to 128 bytes");
+    order.fail("search", "a query must be 1 to 128 bytes long");
   search.by = static_cast<flood::By>(order.choice("by", {"name", "words"}, 0));
   search.strategy =
       static_cast<flood::Strategy>(order.choice("strategy", {"flood", "ring", "walkers"}, 0));
@@ -167,9 +167,9 @@ void judge_orders(const Value& config, const Value& setup, std::uint32_t nodes) 
     const bool walks = search.strategy == flood::Strategy::walkers;
     const std::uint32_t most = walks ? limits.max_steps : limits.max_ttl;
     if (search.ttl <= most) continue;
-    order.fail("ttl", "no query goes so far: config." +
+    order.fail("ttl", "exceeds the hop limit: config." +
                           std::string(walks ? "max_steps" : "max_ttl") + " is " +
-                          std::to_string(most) + "; raise that or lower this");
+                          std::to_string(most) + "; raise the limit or lower this ttl");
   }
 }
 
@@ -233,21 +233,24 @@ ProtocolFormat flood_format() {
                 "file differs", "kept before durable", "kept twice", "index differs from disk",
                 "search unanswered", "fetch failed", "recovery", "internal check"},
       .other_roles = {"peer", "away"},
-      .figures = {{"searches", count, "that were answered"},
-                  {"searches_with_hits", count, "that found at least one source"},
-                  {"queries", count, "that went out; an expanding ring makes several a search"},
-                  {"query_messages", count, "that carried a query one hop"},
+      .figures = {{"searches", count, "Searches that were answered"},
+                  {"searches_with_hits", count, "Searches that found at least one source"},
+                  {"queries", count, "Queries sent; an expanding-ring search sends several"},
+                  {"query_messages", count, "Messages that carried a query one hop"},
                   {"query_messages_repeated", count,
-                   "that reached a peer which had heard the query"},
+                   "Query messages that reached a peer that had already seen the query"},
                   {"most_reached_by_a_query", count,
-                   "peers that the widest query reached, its asker among them"},
-                  {"most_messages_of_a_query", count, "what the dearest query took"},
-                  {"hits_come_home", count, "hits that reached the asker"},
-                  {"queries_dropped", count, "by the rate limit, or for a full memory"},
-                  {"files_fetched", count, "fetches that were answered with the whole file"},
-                  {"files_finished", count, "files that became whole on a disk"},
-                  {"chunk_bytes_kept", bytes, "of fetched chunks that were written"},
-                  {"sources_dropped", count, "peers that a fetch gave up"}}};
+                   "Largest number of peers reached by one query, including the peer that sent it"},
+                  {"most_messages_of_a_query", count,
+                   "Largest number of messages used by one query"},
+                  {"hits_come_home", count, "Hits that reached the searching peer"},
+                  {"queries_dropped", count,
+                   "Queries dropped because of the rate limit or a full table of seen queries"},
+                  {"files_fetched", count,
+                   "Fetch requests that were answered with the complete file"},
+                  {"files_finished", count, "Files that were completed on a peer's disk"},
+                  {"chunk_bytes_kept", bytes, "Total size of the fetched chunks that were written"},
+                  {"sources_dropped", count, "Source peers that a fetch stopped using"}}};
 }
 
 }  // namespace lockstep::sim

@@ -77,13 +77,16 @@ ProtocolFormat format() {
                 {"map_number"},
                 {"owner", StateField::Kind::table},
                 {"shares", StateField::Kind::table}},
-      .figures = {{"moves", count, "of shards, that have come to their end"},
-                  {"longest_move_ms", duration, "from the map's word until the old copy was gone"},
-                  {"longest_pause_ms", duration, "in which nobody served a shard that moved"},
-                  {"transactions", count, "over groups, that were decided"},
-                  {"aborts", count, "of such; their clients ask again"},
-                  {"most_groups_led", count, "by one node, in the end"},
-                  {"parcels", count, "that nodes sent one another for their groups"}}};
+      .figures =
+          {{"moves", count, "Completed shard moves"},
+           {"longest_move_ms", duration,
+            "Longest time from a move's entry in the shard map until the old copy was deleted"},
+           {"longest_pause_ms", duration, "Longest time in which no group served a moving shard"},
+           {"transactions", count, "Cross-group transactions that were decided"},
+           {"aborts", count, "Cross-group transactions that were aborted; their clients retry"},
+           {"most_groups_led", count,
+            "Largest number of groups led by one node at the end of the run"},
+           {"parcels", count, "Message batches that nodes sent each other for their groups"}}};
 }
 
 }  // namespace lockstep::sim::sharded

@@ -20,7 +20,8 @@ raft::Config read_raft(Reader& config) {
   for (const char* key : {"members", "named", "consent_every", "reads", "lease_margin_percent",
                           "sessions", "session_idle", "max_answer_bytes"}) {
     if (raft.has(key))
-      raft.need(key).fail_at_key("only the protocols raft and store have this; leave it out");
+      raft.need(key).fail_at_key(
+          "only the protocols raft and store support this key; leave it out");
   }
   return read_raft_config(raft).raft;
 }
@@ -30,7 +31,7 @@ std::vector<NodeId> read_members(const Value& list, std::uint32_t nodes, std::ui
   for (const Value& item : list.items()) {
     const NodeId node = read_node(item, nodes);
     if (node.value() > servers)
-      item.fail("is one of the coordinators, which hold no group; name a lower node");
+      item.fail("is one of the coordinators, which host no group; name a node with a lower number");
     if (std::count(members.begin(), members.end(), node) > 0)
       item.fail("is a member already; name each once");
     members.push_back(node);
@@ -54,7 +55,8 @@ void read_groups(Reader& config, std::uint32_t nodes, std::uint32_t servers,
     for (std::uint64_t i = 1; i <= count; ++i) add({fmt::format("g{}", i), {}});
   } else {
     for (const auto& [label, value] : given->members()) {
-      if (label == "map") value.fail_at_key("is the group that holds the map; choose another name");
+      if (label == "map")
+        value.fail_at_key("is the group that holds the shard map; choose another name");
       Reader group = value.object();
       add({label, members_in(group.take("members")), group.boolean("joined", true)});
       group.finish();
@@ -87,12 +89,12 @@ void read_shards(Reader& config, Plan& plan) {
   for (const auto& [first, group] : given->members()) {
     if (first.size() > kv::longest_key || plan.map.shards.size() == groups::most_shards)
       group.fail_at_key(
-          fmt::format("there are {} shards at most, with keys of {} bytes; shorten it",
+          fmt::format("at most {} shards are allowed, with keys of at most {} bytes; shorten it",
                       groups::most_shards, kv::longest_key));
     plan.map.shards[first] = {read_group(group, &plan.map), {}};
   }
   if (!plan.map.shards.contains(""))
-    given->fail(R"(no shard has the lowest keys; add one that begins at "")");
+    given->fail(R"(no shard covers the lowest keys; add one that begins at "")");
 }
 
 void divide_keys(Plan& plan, std::uint32_t keys) {
@@ -115,7 +117,7 @@ void divide_keys(Plan& plan, std::uint32_t keys) {
 std::string read_boundary(const Value& value) {
   std::string key = value.string();
   if (key.empty() || key.size() > kv::longest_key)
-    value.fail(fmt::format("wants a key of 1 to {} bytes", kv::longest_key));
+    value.fail(fmt::format("expected a key of 1 to {} bytes", kv::longest_key));
   return key;
 }
 
@@ -148,7 +150,7 @@ groups::Wish read_wish(Reader& line, const groups::ShardMap* map, std::uint32_t 
   line.finish();
   if (said.size() != 1)
     line.fail(
-        "wants one of move, split, merge, join, leave, balance, add_replica and remove_replica");
+        "expected one of move, split, merge, join, leave, balance, add_replica and remove_replica");
   return said.front();
 }
 
@@ -196,7 +198,7 @@ Setup read_setup(Reader& setup, const groups::ShardMap* map, std::uint32_t nodes
       Reader line = item.object();
       const Instant at = Instant() + line.need("at").duration();
       if (!changes.empty() && at < changes.back().at)
-        line.fail("at", "is before the change above it; they are made in their order");
+        line.fail("at", "is earlier than the previous change; list the changes in order of time");
       changes.push_back({at, read_wish(line, map, nodes)});
     }
   }

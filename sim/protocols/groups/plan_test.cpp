@@ -35,12 +35,12 @@ TEST_CASE("what cannot be a cluster of groups is refused at its place") {
       {R"("config": {"groups": {"a": {"members": ["n1", "n1"]}}})", "a member already"},
       {R"("config": {"coordinators": 1, "map_members": ["n7"]})", "one of the coordinators"},
       {R"("config": {"map_members": []})", "needs a member"},
-      {R"("config": {"shards": {"m": "g1"}})", "no shard has the lowest keys"},
+      {R"("config": {"shards": {"m": "g1"}})", "no shard covers the lowest keys"},
       {R"("config": {"shards": {"": "g3"}})", "is not known"},
       {R"("config": {"raft": {"reads": "lease"}})", "leave it out"},
       {R"("setup": {"changes": [{"at": "1 s", "join": "g9"}]})", "is not known"},
-      {R"("setup": {"changes": [{"at": "1 s"}]})", "wants one of"},
-      {R"("setup": {"changes": [{"at": "1 s", "split": ""}]})", "wants a key"}};
+      {R"("setup": {"changes": [{"at": "1 s"}]})", "expected one of"},
+      {R"("setup": {"changes": [{"at": "1 s", "split": ""}]})", "expected a key"}};
   for (const auto& one : cases)
     CHECK_THROWS_WITH_AS(planned(one.first), doctest::Contains(one.second), ScenarioError);
 }

@@ -59,9 +59,10 @@ lamport::Config read_lamport_config(Reader& config, std::uint32_t nodes) {
   if (read_roster_settings(config, nodes).members == 0 &&
       (config.has("keep_bytes") || config.has("keep_for")))
     config.fail(
-        "messages are dropped only where the members are named; say how many with 'members'");
+        "'keep_bytes' and 'keep_for' need an explicit membership; set the number of members with "
+        "'members'");
   if (nodes > lamport::most_members)
-    config.fail("a node knows what each other one holds: at most " +
+    config.fail("each node tracks the messages that every other node holds, so use at most " +
                 std::to_string(lamport::most_members) + " nodes");
   if (const auto wrong = refusal(lamport); !wrong.empty()) config.fail(std::string(wrong));
   config.finish();
@@ -111,16 +112,19 @@ ProtocolFormat lamport_format() {
       .server_keys = {"heartbeat", "heartbeat_timeout", "answer_timeout", "coordinator_timeout",
                       "max_entries", "max_in_flight"},
       .state = {{"commit"}, {"leader", StateField::Kind::nodes}},
-      .figures =
-          {{"elections", count, "that some node began"},
-           {"coordinator_changes", count, "how often another node than before became coordinator"},
-           {"messages_stamped", count, "stamps given to posts; a post that is retried may get two"},
-           {"messages_in_longest_log", count, "the most posts that one node showed"},
-           {"causality_violations", count,
-            "how often a fresh message reached a log that had a later stamp; catching up is none"},
-           {"stamps_merged", count, "how often two stamps of one post met"},
-           {"gaps_asked_for", count, "how often a node asked for what it lacked"},
-           {"longest_wait_ms", duration, "the longest from a post's stamp until it was shown"}}};
+      .figures = {{"elections", count, "Elections started by any node"},
+                  {"coordinator_changes", count, "Times that a different node became coordinator"},
+                  {"messages_stamped", count,
+                   "Timestamps assigned to posts; a retried post may get two"},
+                  {"messages_in_longest_log", count, "Largest number of posts shown by one node"},
+                  {"causality_violations", count,
+                   "Times that a new message reached a log that already had a later timestamp, "
+                   "excluding catch-up"},
+                  {"stamps_merged", count,
+                   "Times that two timestamps of the same post were merged"},
+                  {"gaps_asked_for", count, "Times that a node requested missing messages"},
+                  {"longest_wait_ms", duration,
+                   "Longest time from the timestamping of a post until it was shown"}}};
 }
 
 }  // namespace lockstep::sim

@@ -28,10 +28,10 @@ void read_parts(Reader& config, std::uint32_t nodes) {
     side.read_config(part, nodes);
     const auto members = part.take("members");
     if (members && (side.name != "raft" || members->integer(0, nodes) != nodes))
-      members->fail_at_key("here all nodes are members, for good; leave it out");
+      members->fail_at_key("in this protocol all nodes are permanent members; leave it out");
     for (const char* key : {"named", "consent_every", "mode"}) {
       if (const auto value = part.take(key))
-        value->fail_at_key("only the protocol " + side.name + " has this; leave it out");
+        value->fail_at_key("only the protocol " + side.name + " supports this key; leave it out");
     }
   }
   config.finish();
@@ -74,11 +74,11 @@ ProtocolFormat format() {
   all.state.push_back({"log_leader", StateField::Kind::nodes});
   all.state.push_back({"messages"});
   all.state.push_back({"guarded", StateField::Kind::table});
-  add_missing(
-      all.figures,
-      {{"actions_done", FigureKind::count, "writes under a fencing token that were acknowledged"},
-       {"actions_fenced", FigureKind::count, "writes that the store refused for their token"},
-       {"reads_at_followers", FigureKind::count, "reads that a follower answered itself"}});
+  add_missing(all.figures,
+              {{"actions_done", FigureKind::count, "Acknowledged writes made with a fencing token"},
+               {"actions_fenced", FigureKind::count,
+                "Writes that the store rejected because of their fencing token"},
+               {"reads_at_followers", FigureKind::count, "Reads that a follower answered itself"}});
   return all;
 }
 

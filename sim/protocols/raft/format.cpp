@@ -61,7 +61,7 @@ std::vector<raft::Entry> read_log(const Value& value) {
     const auto next = static_cast<std::size_t>(result.ptr - text.data());
     if (result.ec != std::errc() || (next < text.size() && text[next] != ' ') || number == 0 ||
         number > highest_term)
-      value.fail("wants the terms of the entries, each at least 1, as \"1 1 4\"");
+      value.fail("expected the terms of the entries, each at least 1, such as \"1 1 4\"");
     if (raft::Term(number) < last) {
       value.fail("term " + std::to_string(number) + " after term " + std::to_string(last.value()) +
                  "; terms never go down along a log");
@@ -143,10 +143,12 @@ RaftSettings read_raft_config(Reader& config, std::uint32_t nodes) {
     settings.consent_every = config.positive_duration("consent_every", seconds(1));
   settings.named = config.boolean("named", true);
   if (!settings.named && settings.members != 0 && settings.members != nodes)
-    config.fail("named", "before the log names them all nodes are members; leave 'members' out");
+    config.fail("named", "with \"named\": false all nodes start as members; leave 'members' out");
   if (!settings.named) settings.members = nodes;
   if (settings.raft.leases && settings.members == 0)
-    config.fail("reads", "leases need a log that names the members; say how many with 'members'");
+    config.fail("reads",
+                "leases need the membership to be stored in the log; set the number of members "
+                "with 'members'");
   config.finish();
   return settings;
 }
@@ -204,8 +206,8 @@ ProtocolFormat raft_format() {
           [](const Value& config, const Value& setup, std::uint32_t) {
             if (!config.json().contains("members") || setup.json().empty()) return;
             setup.fail_at_key(
-                "with 'config.members' every log begins with who they are; leave one "
-                "of the two out");
+                "cannot be combined with 'config.members', which makes every log begin with the "
+                "membership; leave one of the two out");
           },
       .has_clients = true,
       .has_records = true,
@@ -254,16 +256,17 @@ ProtocolFormat raft_format() {
                 {"log", StateField::Kind::text},
                 {"store", StateField::Kind::table}},
       .figures = {{"candidacies", count,
-                   "how often some node stood in a further term; pre-votes do not count"},
-                  {"leaders_elected", count, "elections that were won"},
-                  {"highest_term", number, "in which a leader was elected"},
-                  {"first_leader_ms", instant, "when the first leader was elected",
+                   "Times that a node started an election in a new term, excluding pre-votes"},
+                  {"leaders_elected", count, "Elections won"},
+                  {"highest_term", number, "Highest term in which a leader was elected"},
+                  {"first_leader_ms", instant, "Time at which the first leader was elected",
                    "first_leader_at_ms"},
                   {"stable_leader_ms", instant,
-                   "when the latest leader was elected; none unless it leads in the end",
+                   "Time at which the last leader was elected; no value unless it is still leader "
+                   "at the end",
                    "stable_leader_at_ms"},
                   {"entries_committed", count,
-                   "the highest commit index: no-ops, sessions and configurations count"}}};
+                   "Highest commit index, including no-op, session and configuration entries"}}};
 }
 
 }  // namespace lockstep::sim

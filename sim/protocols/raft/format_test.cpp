@@ -71,7 +71,7 @@ TEST_CASE("raft setup: what is on the disks before the start") {
 
   CHECK(says(raft_error_of(R"(, "setup": {"logs": {"n1": "2 1"}})"), "term 1 after term 2"));
   CHECK(says(raft_error_of(R"(, "setup": {"logs": {"n1": "1 x"}})"),
-             "wants the terms of the entries"));
+             "expected the terms of the entries"));
   CHECK(says(raft_error_of(R"(, "setup": {"logs": {"n1": "0"}})"), "each at least 1"));
   CHECK(says(raft_error_of(R"(, "setup": {"logs": {"n4": "1"}})"),
              "setup.logs.n4: 'n4' is not a node"));

@@ -27,7 +27,7 @@ ProtocolFormat raft_and_flood_format() {
   both.read_config = [](Reader& config, std::uint32_t nodes) {
     read_sides(config, nodes, raft_format().read_config, flood_format().read_config);
     if (const auto value = config.object("raft").take("consent_every"))
-      value->fail_at_key("only the protocol raft has this; leave it out");
+      value->fail_at_key("only the protocol raft supports this key; leave it out");
   };
   both.read_setup = [](Reader& setup, std::uint32_t nodes) {
     read_sides(setup, nodes, raft_format().read_setup, flood_format().read_setup);

@@ -32,7 +32,7 @@ void read_all(Reader& config, std::uint32_t nodes) {
   Reader raft = config.object("raft");
   (void)read_raft_config(raft, nodes);
   if (const auto named = raft.take("named"))
-    named->fail_at_key("here the log names the members from the start; leave it out");
+    named->fail_at_key("in this protocol the log always stores the membership; leave it out");
   config.finish();
 }
 
@@ -86,10 +86,13 @@ ProtocolFormat format() {
                   "revoked token accepted", "token misjudged"});
   add_missing(
       all.figures,
-      {{"calls", FigureKind::count, "that clients made of the store; an operation has one or more"},
-       {"calls_searched", FigureKind::count, "answers that the search found one order for"},
-       {"dependencies", FigureKind::count, "ww, wr and rw between transactions on lists"},
-       {"changes_told", FigureKind::count, "to all watchers together"}});
+      {{"calls", FigureKind::count,
+        "Calls that clients made to the store; an operation consists of one or more calls"},
+       {"calls_searched", FigureKind::count,
+        "Responses for which the checker found a serial order"},
+       {"dependencies", FigureKind::count,
+        "Write-write, write-read and read-write dependencies between transactions on lists"},
+       {"changes_told", FigureKind::count, "Changes delivered, summed over all watchers"}});
   return all;
 }
 
