@@ -38,7 +38,7 @@ class Assembler {
   HistoryOperation& invoke(std::size_t line, const std::string& process,
                            HistoryOperation operation) {
     if (open_.contains(process))
-      refuse(line, "process " + process + " has an operation open already");
+      refuse(line, "process " + process + " already has a pending operation");
     open_[process] = history_.size();
     operation.client = client(process);
     add(std::move(operation), tick());
@@ -46,7 +46,7 @@ class Assembler {
   }
   HistoryOperation& end(std::size_t line, const std::string& process, Outcome outcome) {
     const auto at = open_.find(process);
-    if (at == open_.end()) refuse(line, "process " + process + " has no operation open");
+    if (at == open_.end()) refuse(line, "process " + process + " has no pending operation");
     HistoryOperation& operation = history_[at->second];
     open_.erase(at);
     operation.outcome = outcome;
@@ -98,7 +98,7 @@ HistoryOperation register_operation(std::string_view name, const Edn& value, std
     operation.verb = "put";
     operation.value = spelled(value);
   } else if (name == ":cas") {
-    if (!is_pair(value)) refuse(line, "a cas has two values, as [0 1]");
+    if (!is_pair(value)) refuse(line, "a cas needs two values, such as [0 1]");
     operation.verb = "cas";
     operation.expected = value_of(value.items[0]);
     operation.value = spelled(value.items[1]);

@@ -106,13 +106,13 @@ TEST_CASE("a text of another form is refused with its line") {
   CHECK(says(knossos, std::string(100'000, '[')) == "line 1: nested more than 64 deep");
   CHECK(says(knossos, "]") == "line 1: unexpected ']'");
   CHECK(says(knossos, "{:process 1 :type :ok :f :read :value 1}") ==
-        "line 1: process 1 has no operation open");
+        "line 1: process 1 has no pending operation");
   CHECK(says(read_porcupine_kv, "{:process 1 :type :invoke :f :scan :key \"a\" :value nil}") ==
         "line 1: the operation is :scan, not :get, :put or :append");
   CHECK(says(read_etcd_log, "\nINFO  jepsen.util - 0 :invoke :write") ==
         "line 2: an event is process, type, operation and value");
   CHECK(says(read_etcd_log, "INFO  jepsen.util - 0 :invoke :cas 4") ==
-        "line 1: a cas has two values, as [0 1]");
+        "line 1: a cas needs two values, such as [0 1]");
 }
 
 TEST_CASE("Jepsen's histories are read as they are stored") {

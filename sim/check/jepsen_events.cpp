@@ -33,7 +33,7 @@ std::vector<JepsenEvent> events_of_maps(std::vector<Edn> values) {
   std::vector<JepsenEvent> events;
   for (const Edn& value : values) {
     if (value.kind != Edn::Kind::map)
-      refuse_event(value.line, "an event is a map, as {:process 0 …}");
+      refuse_event(value.line, "an event must be a map, such as {:process 0 …}");
     JepsenEvent event{value.line, word_of(value, ":process"), "", "", {}};
     if (!is_client(event.process)) continue;
     event.type = word_of(value, ":type");
@@ -66,7 +66,7 @@ std::vector<JepsenEvent> events_of_lines(std::string_view text) {
         words.size() > 1 && std::find(types.begin(), types.end(), words[1].text) != types.end();
     if (!is_event && log) continue;
     if (!is_event || words.size() != 4)
-      refuse_event(number, "an event is process, type, operation and value, as 0 :ok :read 5");
+      refuse_event(number, "an event is process, type, operation and value, such as 0 :ok :read 5");
     if (is_client(words[0].text))
       events.push_back({number, words[0].text, words[1].text, words[2].text, std::move(words[3])});
   }
@@ -82,7 +82,7 @@ std::vector<JepsenEvent> jepsen_events(std::string_view text) {
     const std::vector<Edn>& events = list ? values[0].items : values;
     if (!events.empty() && events[0].find(":process") == nullptr)
       throw HistoryRefused(
-          "this is JSON, but no list of events as {\"process\": 0, \"type\": \"ok\", "
+          "this is JSON, but not a list of events such as {\"process\": 0, \"type\": \"ok\", "
           "\"f\": \"read\", \"value\": 5}");
     return events_of_maps(std::move(values));
   }

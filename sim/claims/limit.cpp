@@ -62,8 +62,9 @@ Limit limit_in(const std::string& text, const Value& place, FigureKind kind) {
     limit.high = quantity_in(high, kind);
   }
   if (!(equal || below || above) || std::isnan(limit.low + limit.high))
-    place.fail(fmt::format(R"({} is no limit for this {}; write one such as 3, "<= 60" or "1..5")",
-                           in_quotes(text), name_of(kind)));
+    place.fail(fmt::format(
+        R"({} is not a valid limit for this {}; write one such as 3, "<= 60" or "1..5")",
+        in_quotes(text), name_of(kind)));
   if (limit.low > limit.high) place.fail("the low end is above the high end; swap them");
   if (kind == FigureKind::share && limit.high > 1)
     place.fail(R"(a share is at most 1; write 0.05, or "5 %")");

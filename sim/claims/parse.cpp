@@ -54,7 +54,7 @@ std::vector<FieldClaim> read_fields(Reader reader, const ParseContext& context) 
     }
   }
   reader.finish();
-  if (fields.empty()) reader.fail(R"(claims nothing; say something such as "role": "leader")");
+  if (fields.empty()) reader.fail(R"(asserts nothing; add a field, such as "role": "leader")");
   return fields;
 }
 
@@ -70,7 +70,7 @@ NodesClaim read_part(const std::string& who, const Value& value, const ParseCont
   part.fields = read_fields(value.object(), context);
   for (const FieldClaim& field : part.fields) {
     if (field.test == FieldClaim::Test::same && part.who != all && part.nodes.size() < 2)
-      value.fail(R"('same' is said of several nodes; write "all" or "n1 n2")");
+      value.fail(R"('same' compares several nodes; write "all" or "n1 n2")");
   }
   return part;
 }
@@ -90,12 +90,14 @@ StateClaim read_state(const Value& value, bool never, const ParseContext& contex
     if (begins) claim.from = read_instant(member, context.duration);
     if (ends) claim.until = read_instant(member, context.duration);
     if (begins != ends && value.json().contains("at"))
-      member.fail_at_key("an instant and a window; keep 'at', or 'from' and 'until'");
+      member.fail_at_key(
+          "both an instant and a window are given; keep 'at', or 'from' and 'until'");
     if (!begins && !ends) claim.parts.push_back(read_part(key, member, context));
   }
   if (claim.until && (!claim.from || claim.until < claim.from))
     value.fail("the window ends before it begins; make 'until' later");
-  if (claim.parts.empty()) value.fail(R"(claims nothing; add such as "n1": { "role": "leader" })");
+  if (claim.parts.empty())
+    value.fail(R"(asserts nothing; add a node's state, such as "n1": { "role": "leader" })");
   return claim;
 }
 
@@ -110,8 +112,9 @@ AnswerClaim read_answer(Reader reader, const Workload& load, const ParseContext&
       if (line.client == client && line.at == claim.at && (verb == "line" || line.verb == verb))
         return;
     }
-    reader.fail(key,
-                "workload.script has no " + verb + " of this client at this instant; name one");
+    reader.fail(
+        key, "workload.script has no " + verb +
+                 " for this client at this time; use the client and time of a scripted operation");
   };
   require_line("line", "at");
   const std::vector<std::string> ends{"ok", "failed", "unknown", "!= ok"};
@@ -128,8 +131,9 @@ AnswerClaim read_answer(Reader reader, const Workload& load, const ParseContext&
   if (const auto takes = reader.take("takes"))
     claim.takes = read_limit(*takes, FigureKind::duration);
   if (end != "ok" && (claim.reads || claim.swaps || claim.takes))
-    reader.fail("ends",
-                "more is known only of what ends ok; leave 'reads', 'swaps' and 'takes' out");
+    reader.fail(
+        "ends",
+        "'reads', 'swaps' and 'takes' apply only to an operation that ends ok; remove them");
   reader.finish();
   return claim;
 }
@@ -142,8 +146,7 @@ const FigureSpec& figure_named(const std::string& name, const Value& place,
   for (const FigureSpec& figure : figures) {
     if (names.emplace_back(figure.name) == name) return figure;
   }
-  place.fail("no run of this scenario has a figure " + in_quotes(name) + "; " +
-             suggestion(name, names));
+  place.fail("this scenario has no metric " + in_quotes(name) + "; " + suggestion(name, names));
 }
 
 RunClaims read_run_claims(Reader& expect, const Scenario& scenario, const ParseContext& context) {

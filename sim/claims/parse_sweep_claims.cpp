@@ -18,7 +18,7 @@ std::vector<std::string> values_meant(const Value& value, const SweepAxis& axis)
   std::vector<std::string> meant;
   for (const Value& item : one ? std::vector{value} : value.items()) {
     if (!lists(axis.values, meant.emplace_back(item.json().dump())))
-      item.fail("is no value of this axis; " + suggestion(meant.back(), axis.values));
+      item.fail("is not a value of this axis; " + suggestion(meant.back(), axis.values));
   }
   return meant;
 }
@@ -34,7 +34,7 @@ std::vector<std::size_t> read_where(Reader where, const Sweep& sweep,
     std::erase_if(meant, [&](std::size_t p) { return !lists(values, points[p].values[a].second); });
   }
   where.finish();
-  if (meant.empty()) where.fail("no point has all of these values; name fewer");
+  if (meant.empty()) where.fail("no point of the sweep has all of these values; name fewer");
   return meant;
 }
 
@@ -71,8 +71,10 @@ void read_share(const Value& value, const ProtocolFormat& known, SweepClaim& cla
   } else {
     std::vector<std::string> words = known.rules;
     words.insert(words.end(), known.witnesses.begin(), known.witnesses.end());
-    value.fail(R"(wants a figure with a limit, as "recovery_ms > 500", a rule or a witness; )" +
-               suggestion(text, words));
+    value.fail(
+        "expected a metric with a limit (such as \"recovery_ms > 500\"), an invariant or a "
+        "coverage condition; " +
+        suggestion(text, words));
   }
 }
 
@@ -101,7 +103,7 @@ void add_claims(Reader reader, const Sweep& sweep, const std::vector<PointFormat
   auto said = reader.value().members();
   std::erase_if(said, [](const auto& one) { return lists({"where", "pooled", "is"}, one.first); });
   if (said.empty())
-    reader.fail("claims nothing; add 'mean', a quantile as 'p99', 'share' or 'sometimes'");
+    reader.fail("asserts nothing; add 'mean', a quantile such as 'p99', 'share' or 'sometimes'");
   const std::string key = said.front().first;
   const Value value = reader.need(key);
   if (key == "sometimes") {
@@ -132,7 +134,7 @@ std::vector<SweepClaim> read_sweep_claims(const Value& list, const Sweep& sweep,
                                           const std::vector<PointFormat>& points) {
   constexpr std::size_t most = 256;
   if (list.items().size() > most)
-    list.fail("more than 256 claims; let one speak of several points");
+    list.fail("more than 256 assertions; let one assertion cover several points");
   std::vector<SweepClaim> claims;
   for (const Value& item : list.items()) add_claims(item.object(), sweep, points, claims);
   return claims;

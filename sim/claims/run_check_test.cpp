@@ -110,7 +110,7 @@ TEST_CASE("claims change no digest, and those that could never be judged are ref
         {R"({"never": [{"n1": {"vote": "n4"}}]})", "'n4' is not a node"},
         {R"({"never": [{"n1": {"trem": 1}}]})", "unknown key 'trem'"},
         {R"({"never": [{"n1": {"term": "same"}}]})", "several nodes"},
-        {R"({"states": [{"at": "1 s"}]})", "claims nothing"},
+        {R"({"states": [{"at": "1 s"}]})", "asserts nothing"},
         {R"({"states": [{"at": "4 s", "n1": {"term": 1}}]})", "after the end"},
         {R"({"states": [{"from": "2 s", "until": "1 s", "n1": {"term": 1}}]})", "before it begins"},
         {R"({"answers": [{"client": "c1", "at": "1 s", "reads": "a"}]})", "has no get"}})

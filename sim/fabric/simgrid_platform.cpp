@@ -124,8 +124,8 @@ void judge_way(const sg::Host& from, const sg::Host& to,
     const std::string whole = name.substr(0, name.find_last_of('_'));
     if (intermittent.contains(name) || intermittent.contains(whole))
       refuse("the link " + in_quotes(name) +
-             " goes off and on by a profile, which is not simulated; take that out and cut it by a "
-             "fault");
+             " is switched off and on by a profile, which is not simulated; remove the profile and "
+             "cut the link with a fault");
   }
 }
 
@@ -137,9 +137,8 @@ void judge(const std::string& file, const SimGridPlatform& placed, const Endpoin
   for (const sg::Host* host : placed.hosts) {
     if (off.contains(host->get_name()))
       refuse("the host " + in_quotes(host->get_name()) +
-             " goes off and on by a profile, which is not simulated; take that out and crash its "
-             "node by "
-             "a fault");
+             " is switched off and on by a profile, which is not simulated; remove the profile and "
+             "crash the node with a fault");
   }
   for (std::uint32_t node = 0; node < endpoints.nodes; ++node) {
     const bool all = node == 0 || endpoints.size() <= few;

@@ -12,7 +12,7 @@ namespace {
 // The first line that says something.
 std::string first_line(const std::string& text) {
   const std::size_t from = text.find_first_not_of(" \t\r\n");
-  if (from == std::string::npos) return "ends the process that reads it";
+  if (from == std::string::npos) return "crashes the process that reads it";
   return text.substr(from, text.find_first_of("\r\n", from) - from);
 }
 

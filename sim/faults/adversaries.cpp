@@ -47,7 +47,8 @@ std::int64_t read_amount(const Value& value) {
   const auto& json = value.json();
   const bool negative = json.is_number_integer() && json.get<std::int64_t>() < 0;
   if (!negative) return static_cast<std::int64_t>(value.integer(0, largest_amount));
-  if (json.get<std::int64_t>() < -largest_amount) value.fail("is too far below 0; make it nearer");
+  if (json.get<std::int64_t>() < -largest_amount)
+    value.fail("is too far below 0; use a value closer to 0");
   return json.get<std::int64_t>();
 }
 
@@ -84,7 +85,7 @@ void read_field(Reader& reader, const ParseContext& context, Treason& treason) {
   const auto set = treason.kind == Deed::lie ? reader.take("set") : std::nullopt;
   const auto add = reader.take("add");
   if (set && add) add->fail_at_key("'set' and 'add' exclude each other; keep one of them");
-  if (!set && !add) reader.fail("how is it changed? add 'add'");
+  if (!set && !add) reader.fail("the change to the field is missing; add 'add'");
   treason.set = set.has_value();
   treason.amount = read_amount(set ? *set : *add);
 }
@@ -95,7 +96,7 @@ Treason read_treason(Reader item, const ParseContext& context) {
   for (const Deed kind : {Deed::silent, Deed::lie, Deed::equivocate, Deed::replay, Deed::forge}) {
     const auto value = item.take(std::string(name_of(kind)));
     if (!value) continue;
-    if (found) value->fail_at_key("two in one; make two of it");
+    if (found) value->fail_at_key("two behaviours in one entry; split it into two entries");
     found = value;
     treason.kind = kind;
   }
@@ -123,7 +124,7 @@ FaultAction read_traitor(const Value& value, const ParseContext& context) {
   const Value does = reader.need("does");
   for (const Value& item : does.items())
     traitor.does.push_back(read_treason(item.object(), context));
-  if (traitor.does.empty()) does.fail("is empty; say what it does");
+  if (traitor.does.empty()) does.fail("is empty; list at least one behaviour");
   reader.finish();
   return traitor;
 }

@@ -87,12 +87,13 @@ void read_some_ends(Reader& reader, const ParseContext& context, Burst& burst) {
   if (!kinds) return;
   for (const Value& kind : kinds->json().is_array() ? kinds->items() : std::vector{*kinds})
     require_message(burst.messages.emplace_back(kind.string()), kind, context.format);
-  if (burst.messages.empty()) kinds->fail("is empty; name a kind, or leave the key out for all");
+  if (burst.messages.empty())
+    kinds->fail("is empty; name a message type, or leave the key out for all types");
 }
 
 Ratio read_some(const Value& value) {
   const Ratio ratio = value.ratio();
-  if (ratio.never()) value.fail("hits nothing; make it above 0");
+  if (ratio.never()) value.fail("affects no messages; make it above 0");
   return ratio;
 }
 
@@ -114,7 +115,8 @@ FaultAction read_ratio(const Value& value, const ParseContext& context) {
 
 FaultAction read_reorder(const Value& value, const ParseContext& context) {
   if (context.network->fifo)
-    value.fail("fifo never overtakes, but this asks for it; leave out network.ordering");
+    value.fail(
+        "fifo ordering never reorders messages, but this fault does; leave out network.ordering");
   Reader reader = value.object();
   Burst burst;
   burst.kind = Burst::Kind::reorder;

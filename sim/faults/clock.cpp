@@ -136,7 +136,7 @@ constinit const FaultSpec ClockFault::spec{
     .lasts = Lasts::may,
     .objection = [](const FaultAction& action, bool lasts) -> std::string_view {
       if (!lasts || std::get<ClockFault>(action).drift_ppm) return "";
-      return "a jump is done at once and stays; leave 'for' out";
+      return "a clock jump is instant and permanent; leave 'for' out";
     },
     .needs_disk = false,
     .strike = change_clocks,

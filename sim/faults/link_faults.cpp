@@ -38,7 +38,7 @@ FaultAction read_partition(const Value& value, const ParseContext& context) {
     none_twice.add(group, partition.groups.back());
   }
   if (partition.groups.size() < 2)
-    value.fail("one group cuts nothing; add a second one, as [\"rest\"]");
+    value.fail("a partition needs at least two groups; add a second one, such as [\"rest\"]");
   return partition;
 }
 
@@ -54,7 +54,8 @@ std::vector<Target> read_isolated(const Value& value, const ParseContext& contex
   std::vector<Target> who = read_targets(value, context);
   NoneTwice().add(value, who);
   for (const Target& target : who) {
-    if (target.kind == Target::Kind::rest) value.fail("'rest' of whom? name whom to isolate");
+    if (target.kind == Target::Kind::rest)
+      value.fail("'rest' cannot be isolated; name the targets to isolate");
   }
   return who;
 }
@@ -78,7 +79,9 @@ FaultAction read_slow_link(const Value& value, const ParseContext& context) {
 
 FaultAction read_throttle(const Value& value, const ParseContext& context) {
   if (!context.network->platform.empty())
-    value.fail("the links of a platform change by profiles in its own file; leave this out");
+    value.fail(
+        "the links of a platform can be changed only by profiles in the platform file; leave this "
+        "out");
   Reader reader = value.object();
   Throttle throttle{read_nodes(reader.need("who"), context), reader.need("bandwidth").bandwidth()};
   reader.finish();

@@ -9,11 +9,12 @@ namespace {
 FaultAction read_vitals(const Value& value, const ParseContext& context) {
   if (!context.format.measures)
     value.fail_at_key("nodes of the protocol " + context.format.name +
-                      " do not measure themselves; leave it out");
+                      " do not report health metrics; leave this out");
   Reader reader = value.object();
   if (const auto hospital = reader.take("hospital")) {
     if (reader.has("cpu") || reader.has("memory"))
-      hospital->fail_at_key("'hospital' stands without 'cpu' and 'memory'; make two faults of it");
+      hospital->fail_at_key(
+          "'hospital' cannot be combined with 'cpu' or 'memory'; split this into two faults");
     Tell tell{read_nodes(reader.need("who"), context),
               std::string(hospital_verb) + read_hospital_figures(*hospital).dump()};
     reader.finish();
@@ -28,7 +29,7 @@ FaultAction read_vitals(const Value& value, const ParseContext& context) {
 FaultAction read_members(const Value& value, const ParseContext& context) {
   if (!context.format.changes_members)
     value.fail_at_key("the members of the protocol " + context.format.name +
-                      " do not change; leave it out");
+                      " cannot be changed; leave this out");
   Reader reader = value.object();
   ChangeMembers change;
   if (const auto add = reader.take("add")) change.who = read_nodes(*add, context);
@@ -37,7 +38,7 @@ FaultAction read_members(const Value& value, const ParseContext& context) {
   change.cancel = reader.boolean("cancel", false);
   reader.finish();
   if (change.who.empty() && change.second.empty() && !change.cancel)
-    reader.fail("nobody comes or goes; say whom to 'add' or to 'remove'");
+    reader.fail("the membership change is empty; name nodes to 'add' or to 'remove'");
   return change;
 }
 

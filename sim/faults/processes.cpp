@@ -68,8 +68,8 @@ FaultAction read_crash(const Value& value, const ParseContext& context) {
   const auto torn = reader.take("torn");
   crash.torn = torn && torn->boolean();
   if (crash.torn && !context.format.has_records) {
-    torn->fail_at_key("nothing of the protocol " + context.format.name +
-                      " is durable; leave it out");
+    torn->fail_at_key("the protocol " + context.format.name +
+                      " stores nothing on disk; leave this out");
   }
   reader.finish();
   return crash;
@@ -124,7 +124,7 @@ constinit const FaultSpec Crash::spec{
     .lasts = Lasts::may,
     .objection = [](const FaultAction& action, bool lasts) -> std::string_view {
       if (lasts || std::get<Crash>(action).again == 0) return "";
-      return "'again' is while it recovers, but nothing restarts it; add 'for'";
+      return "'again' crashes the node during recovery, but nothing restarts it; add 'for'";
     },
     .needs_disk = false,
     .strike =

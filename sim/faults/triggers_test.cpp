@@ -75,16 +75,16 @@ TEST_CASE("nothing is owed where a fault that repeats may take a majority, one b
 
 TEST_CASE("events and targets that cannot be are refused") {
   for (const auto& [fault, flaw] :
-       {std::pair{R"("when": "n2 leads", "crash": "it")", "is no event"},
+       {std::pair{R"("when": "n2 leads", "crash": "it")", "is not an event"},
         {R"("when": "n4 starts", "crash": "it")", "n1 to n3"},
         {R"("when": "any becomes leeder", "crash": "it")", "did you mean 'leader'?"},
-        {R"("when": "any sends vote", "crash": "it")", "no message of raft"},
-        {R"("when": "any commits -1", "crash": "it")", "is no index"},
-        {R"("after": "1 s", "crash": "it")", "there is none"},
+        {R"("when": "any sends vote", "crash": "it")", "not a message type of raft"},
+        {R"("when": "any commits -1", "crash": "it")", "is not a log index"},
+        {R"("after": "1 s", "crash": "it")", "this is the first fault"},
         {R"("at": "1 s", "after": "1 s", "crash": "n1")", "two times"},
         {R"("at": "1 s", "crash": "it")", "give the fault 'when'"},
         {R"("at": "1 s", "crash": "region Iowa")", "there are no regions"},
-        {R"("at": "1 s", "transfer_leadership": {"to": "all"})", "wants one node"}})
+        {R"("at": "1 s", "transfer_leadership": {"to": "all"})", "expected exactly one node"}})
     CHECK(says(flaw_of_story(std::string(R"("faults": [{)") + fault + "}]"), flaw));
 }
 

@@ -45,8 +45,8 @@ Json put_down(Json scenario, const Json& written, const std::string& file) {
 void require_loop(const Scenario& scenario) {
   if (scenario.network.platform.empty()) return;
   throw ScenarioError(scenario.file, {}, "network.platform",
-                      "only SimGrid reads a platform file, and this runs on the loop; leave it out "
-                      "or use regions");
+                      "only SimGrid reads a platform file, and this command uses the 'loop' "
+                      "network backend; leave it out or use regions");
 }
 
 }  // namespace lockstep::sim

@@ -64,7 +64,7 @@ std::string read_at_most(const std::string& path, std::size_t limit) {
   if (in.bad()) fail_file(path, "reading it failed; check the disk");
   if (text.size() > limit) {
     fail_file(path, "too large: more than " + std::to_string(limit / (1024 * 1024)) +
-                        " MiB; a scenario is a short text");
+                        " MiB; check that this is a scenario file");
   }
   return text;
 }
@@ -109,7 +109,7 @@ Marks marks_of(const Json& json, Position key, const Marks& near) {
 
 std::string decoded(const std::string& name, std::string_view text) {
   if (text.size() > max_file_bytes)
-    fail_file(name, "too large: more than 16 MiB; a scenario is a short text");
+    fail_file(name, "too large: more than 16 MiB; check that this is a scenario file");
   text::Utf8 read = text::to_utf8(text);
   if (read.flaw.empty()) return std::move(read.text);
   Position where{static_cast<std::uint32_t>(read.line), 1};

@@ -70,23 +70,23 @@ TEST_CASE("what is not JSON is refused with its place") {
   CHECK(error_of("[]") ==
         "f.json:1:1: top level: a scenario is one JSON object; start it with '{'");
   CHECK(error_of("{} x") ==
-        "f.json:1:4: top level: there is more after the end of the scenario; remove it");
+        "f.json:1:4: top level: unexpected text after the end of the scenario; remove it");
   CHECK(error_of("{\"a\": {\"b\" 1}}") ==
         "f.json:1:12: a: expected ':' after the key 'b', found '1'");
   CHECK(error_of("{\"a\": [1 2]}") == "f.json:1:10: a: expected ',' or ']', found '2'");
   CHECK(error_of("{\"a\": 1,}") ==
-        "f.json:1:9: top level: a comma before '}' is one too many; remove it");
+        "f.json:1:9: top level: a comma before '}' is not allowed in JSON; remove it");
   CHECK(error_of("{\"a\": [1,\n]}") ==
-        "f.json:2:1: a: a comma before ']' is one too many; remove it");
+        "f.json:2:1: a: a comma before ']' is not allowed in JSON; remove it");
   CHECK(error_of("{\"a\": yes}") ==
         "f.json:1:7: a: 'yes' is not a JSON value; put text in double quotes");
   CHECK(error_of("{\"a\": 20 ms}") == "f.json:1:10: top level: expected ',' or '}', found 'm'");
   CHECK(error_of("{\"a\": 20ms}") ==
-        "f.json:1:7: a: a number with a unit is a text; put it in double quotes");
+        "f.json:1:7: a: a number with a unit must be a string; put it in double quotes");
   CHECK(error_of("{\"a\": 01}") ==
         "f.json:1:7: a: a number does not start with 0; remove the zero");
   CHECK(error_of("{\"a\": 1e999}") == "f.json:1:7: a: the number is too large or too small");
-  CHECK(error_of("{\"a\": \"x\n\"}") == "f.json:1:7: a: the text is not closed; end it with \"");
+  CHECK(error_of("{\"a\": \"x\n\"}") == "f.json:1:7: a: the string is not closed; end it with \"");
   CHECK(error_of("{\"a\": \"\\q\"}") ==
         "f.json:1:8: a: '\\' must be followed by one of \" \\ / b f n r t u");
   CHECK(error_of("{\"a\": \"\\ud800\"}") ==
@@ -107,9 +107,9 @@ TEST_CASE("a comment ends where its line ends, whatever stands in it") {
 
 TEST_CASE("duplicate keys are refused, however they are written") {
   CHECK(error_of("{\"a\": 1,\n \"a\": 2}") ==
-        "f.json:2:2: top level: the key 'a' is there twice; keep one");
+        "f.json:2:2: top level: the key 'a' appears twice; keep one");
   CHECK(error_of("{\"a\": 1, \"\\u0061\": 2}") ==
-        "f.json:1:10: top level: the key 'a' is there twice; keep one");
+        "f.json:1:10: top level: the key 'a' appears twice; keep one");
 }
 
 TEST_CASE("limits hold: nesting, keys, values") {
@@ -162,7 +162,7 @@ TEST_CASE("files that are no scenario are refused in one line") {
   const std::string sparse = folder.write("large.json", "");
   std::filesystem::resize_file(sparse, 100'000'000);
   CHECK(load_error(sparse) ==
-        ":1:1: file: too large: more than 16 MiB; a scenario is a short text");
+        ":1:1: file: too large: more than 16 MiB; check that this is a scenario file");
   if (geteuid() != 0) {
     const std::string secret = folder.write("secret.json", "{}");
     std::filesystem::permissions(secret, std::filesystem::perms::none);

@@ -53,13 +53,14 @@ Document extended_chain(Document document, int length) {
   const auto name = top.take("extends");
   if (!name) return document;
   if (length == longest_chain)
-    name->fail("files extend one another in a circle, or more than 16 in a row; end the chain");
+    name->fail("the 'extends' chain is circular or longer than 16 files; shorten the chain");
   Document base =
       inherited(extended_chain(Document::load(find_file(*name)), length + 1), document.name());
   if (const auto without = top.take("without")) {
     for (const Value& path : without->items()) {
       if (!base.erase(path.string()))
-        path.fail(in_quotes(name->string()) + " has no such key; write a path as expect.sometimes");
+        path.fail(in_quotes(name->string()) +
+                  " has no such key; write a path such as expect.sometimes");
     }
   }
   for (const char* key : {"extends", "without"}) document.erase(key);

@@ -24,9 +24,9 @@ TEST_CASE("an error names the file in which the value stands") {
   CHECK(says(flaw_of_story(heir + R"("nodes": 4)"), "far/base.json:2:18: down[1]: 'n5'"));
   CHECK(says(flaw_of_story(heir + R"("config": {"stiky": true})"), "story:2:"));
   CHECK(says(flaw_of_story(heir + R"("without": ["faults"])"), "has no such key"));
-  CHECK(says(flaw_of_story(R"("without": ["faults"])"), "what it 'extends'"));
+  CHECK(says(flaw_of_story(R"("without": ["faults"])"), "its own 'extends'"));
   CHECK(says(flaw_of_story(R"("extends": "nowhere.json")"), "no file 'nowhere.json'"));
-  CHECK(says(flaw_of_story(R"("extends": "tests/scenarios/bases/circle.json")"), "in a circle"));
+  CHECK(says(flaw_of_story(R"("extends": "tests/scenarios/bases/circle.json")"), "is circular"));
 }
 
 }  // namespace

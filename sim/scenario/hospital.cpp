@@ -10,9 +10,10 @@ Json read_hospital_figures(const Value& value) {
     figures[key] = reader.integer(key, 0, 0, 1'000'000);
   reader.finish();
   if (figures["beds_free"] > figures["beds_total"])
-    reader.fail("beds_free", "more beds are free than there are; raise 'beds_total'");
+    reader.fail("beds_free", "there are more free beds than beds in total; raise 'beds_total'");
   if (figures["doctors_free"] > figures["doctors_total"])
-    reader.fail("doctors_free", "more doctors are free than there are; raise 'doctors_total'");
+    reader.fail("doctors_free",
+                "there are more free doctors than doctors in total; raise 'doctors_total'");
   return figures;
 }
 

@@ -30,10 +30,10 @@ std::string unpacked_bytes(const std::string& path) {
     const int count = gzread(file.get(), block.data(), static_cast<unsigned>(block.size()));
     int error = Z_OK;
     const char* const words = gzerror(file.get(), &error);
-    if (count < 0 || error < 0) refuse_text(std::string("cannot be unpacked (") + words + ")");
+    if (count < 0 || error < 0) refuse_text(std::string("cannot be decompressed (") + words + ")");
     if (count == 0) return bytes;
     bytes.append(block, 0, static_cast<std::size_t>(count));
-    if (bytes.size() > most_bytes) refuse_text("has more than 1 GiB");
+    if (bytes.size() > most_bytes) refuse_text("is larger than 1 GiB");
   }
 }
 
@@ -45,7 +45,8 @@ void refuse_archives(std::string_view bytes) {
                                                                 {"7z\xBC\xAF", "7z"}};
   for (const auto& [magic, name] : known) {
     if (bytes.starts_with(magic))
-      refuse_text(std::string("is packed by ") + name + "; unpack it, or pack it by gzip");
+      refuse_text(std::string("is compressed with ") + name +
+                  "; decompress it, or compress it with gzip");
   }
 }
 
@@ -55,9 +56,10 @@ std::string unpacked_text(const std::string& path) {
   std::string bytes = unpacked_bytes(path);
   refuse_archives(bytes);
   text::Utf8 utf8 = text::to_utf8(bytes);
-  if (!utf8.flaw.empty() && bytes.find('\0') != std::string::npos) refuse_text("is no text");
+  if (!utf8.flaw.empty() && bytes.find('\0') != std::string::npos)
+    refuse_text("is not a text file");
   std::string text = std::move(utf8.flaw.empty() ? utf8.text : bytes);
-  if (text.find('\0') != std::string::npos) refuse_text("is no text");
+  if (text.find('\0') != std::string::npos) refuse_text("is not a text file");
   return text;
 }
 

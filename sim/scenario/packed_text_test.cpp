@@ -36,7 +36,7 @@ TEST_CASE("a text is read whatever its encoding, and what is no text is refused 
   CHECK(read_as("") == "");
   CHECK(read_as("PK\x03\x04 and so on").find("zip") != std::string::npos);
   CHECK(read_as("BZh91AY").find("bzip2") != std::string::npos);
-  CHECK(read_as(std::string("ab\0 c", 5)) == "is no text");
+  CHECK(read_as(std::string("ab\0 c", 5)) == "is not a text file");
 }
 
 TEST_CASE("a file may be packed by gzip, and one that is cut off says so") {
@@ -48,7 +48,8 @@ TEST_CASE("a file may be packed by gzip, and one that is cut off says so") {
   gzclose(packed);
   CHECK(unpacked_text(path.string()) == text);
   fs::resize_file(path, fs::file_size(path) / 2);
-  CHECK_THROWS_WITH((void)unpacked_text(path.string()), doctest::Contains("cannot be unpacked"));
+  CHECK_THROWS_WITH((void)unpacked_text(path.string()),
+                    doctest::Contains("cannot be decompressed"));
   fs::remove(path);
   CHECK_THROWS_WITH((void)unpacked_text(path.string()), doctest::Contains("cannot be opened"));
   CHECK_THROWS_WITH((void)unpacked_text("/"), doctest::Contains("folder"));

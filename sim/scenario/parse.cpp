@@ -104,7 +104,7 @@ Scenario read_resolved(const Document& document) {
   (void)top.take("values");  // they are put in by now, but suggested for a misspelt key
   for (const char* key : {"extends", "without"}) {
     if (const auto left = top.take(key))
-      left->fail_at_key("is for a file that itself says what it 'extends'; leave it out");
+      left->fail_at_key("is allowed only in a file that has its own 'extends' key; leave it out");
   }
   top.finish();
   scenario.resolved = document.json().dump(2);
@@ -169,7 +169,9 @@ std::vector<PointFormat> read_points(const Document& document, const Scenario& s
       Document at_point = base;
       set_point(at_point, scenario.sweep, point);
       if (const auto own = Reader(at_point).object("expect").take("sweep"))
-        own->fail_at_key("belongs to the whole sweep; say it there, with 'where'");
+        own->fail_at_key(
+            "applies to the whole sweep; move it to the top-level 'expect' and select points with "
+            "'where'");
       const Scenario one = read_scenario(at_point);
       points.push_back({point, one.format, figures_of(one)});
     } catch (const ScenarioError& error) {

@@ -19,7 +19,8 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
                                 " has no registers to read; leave the key out");
     }
     if (*expect.linearizable && context.clients == 0)
-      linearizable->fail_at_key("there are no clients to see anything; set workload.clients");
+      linearizable->fail_at_key(
+          "there are no clients, so there is no history to check; set workload.clients");
   }
   if (const auto within = reader.take("recovers_within"))
     expect.recovers_within = within->positive_duration();
@@ -27,9 +28,9 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
     expect.steady = steady->boolean();
     if (std::find(rules.begin(), rules.end(), "steady leader") == rules.end())
       steady->fail_at_key("the protocol " + context.format.name +
-                          " has no such rule; leave the key out");
+                          " has no such invariant; leave the key out");
     if (expect.steady && !expect.recovers_within)
-      steady->fail("it holds from when recovery is owed on; add 'recovers_within'");
+      steady->fail("'steady' is checked only after the recovery deadline; add 'recovers_within'");
   }
   if (const auto sometimes = reader.take("sometimes")) {
     for (const Value& item : sometimes->items())
@@ -38,14 +39,17 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
   if (const auto violates = reader.take("violates")) {
     expect.violates = context.format.rules[violates->choice(context.format.rules)];
     if (expect.violates == "linearizability" && expect.linearizable == false)
-      violates->fail("it expects a violation of what 'linearizable' leaves unchecked; remove one");
+      violates->fail(
+          "a linearizability violation is expected, but 'linearizable' turns that check off; "
+          "remove one of the two");
     if (expect.violates == "linearizability" && context.clients == 0)
-      violates->fail("there are no clients to see anything; set workload.clients");
+      violates->fail("there are no clients, so there is no history to check; set workload.clients");
     if (expect.violates == "recovery" && !expect.recovers_within)
       violates->fail("recovery is checked only with 'recovers_within'; add it");
     const bool quiet =
         expect.violates == "steady leader" || expect.violates == "follower left behind";
-    if (quiet && !expect.steady) violates->fail("that is checked only with 'steady'; add it");
+    if (quiet && !expect.steady)
+      violates->fail("this invariant is checked only with 'steady'; add it");
   }
   if (const auto allowed = reader.take("may_violate")) {
     for (const Value& item : allowed->items())

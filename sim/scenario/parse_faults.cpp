@@ -25,7 +25,7 @@ Tell read_tell(const std::string& verb, const Value& value, const ParseContext& 
   Tell tell{who ? read_nodes(*who, context) : std::vector{Target{Target::Kind::leader, nobody}},
             verb, read_nodes(reader.need("to"), context)};
   if (reach_of(tell.second, context.nodes).size() != 1)
-    reader.fail("to", "wants one node; name it");
+    reader.fail("to", "expected exactly one node; name it");
   reader.finish();
   return tell;
 }
@@ -38,19 +38,20 @@ std::string read_action(Reader& reader, const ParseContext& context, Fault& faul
     if (!value) continue;
     if (!found.empty()) {
       value->fail_at_key("two actions in one fault, '" + found + "' and '" + key +
-                         "'; make two faults of it");
+                         "'; split it into two faults");
     }
     found = key;
     const FaultSpec* spec = find_fault_spec(key);
     if (spec != nullptr && spec->needs_disk && !context.format.has_records) {
-      value->fail_at_key("nothing of the protocol " + context.format.name +
-                         " is durable; leave it out");
+      value->fail_at_key("the protocol " + context.format.name +
+                         " stores nothing on disk; leave this out");
     }
     fault.action = spec != nullptr ? spec->read(*value, context) : read_tell(key, *value, context);
   }
   if (!found.empty()) return found;
   reader.finish();
-  reader.fail("nothing happens; add an action, " + suggestion("", action_names(context.format)));
+  reader.fail("the fault has no action; add an action, " +
+              suggestion("", action_names(context.format)));
 }
 
 Instant instant_of(const Value& value) { return Instant(value.duration().ns()); }
@@ -136,14 +137,14 @@ Fault read_fault(Reader reader, ParseContext context) {
   const std::string action = read_action(reader, context, fault);
   reader.finish();
   if (!reader.has("at") && !reader.has("every") && !reader.has("random") && !context.has_event)
-    reader.fail("it has no time; add 'at', 'every', 'random' or 'when'");
+    reader.fail("the fault has no time; add 'at', 'every', 'random' or 'when'");
   const FaultSpec& spec = spec_of(fault.action);
   if (lasts) {
     if (spec.lasts == Lasts::no)
-      lasts->fail_at_key("'" + action + "' does not last; leave 'for' out");
+      lasts->fail_at_key("'" + action + "' has no duration; leave 'for' out");
     fault.lasts = lasts->positive_duration();
   } else if (spec.lasts == Lasts::must) {
-    reader.fail(action, "how long? add 'for'");
+    reader.fail(action, "this action needs a duration; add 'for'");
   }
   if (spec.objection == nullptr) return fault;
   const std::string objection(spec.objection(fault.action, lasts.has_value()));
@@ -160,7 +161,9 @@ std::vector<Fault> read_faults(const Value& value, const ParseContext& context) 
     Fault& fault = faults.emplace_back(read_fault(item.object(), context));
     if (fault.when != Fault::When::event || fault.trigger.kind != Trigger::Kind::struck) continue;
     if (faults.size() == 1)
-      item.fail("'after' alone counts from the fault before it, and there is none; add 'when'");
+      item.fail(
+          "'after' without 'when' counts from the previous fault, but this is the first fault; add "
+          "'when'");
     if (!item.json().contains("times"))
       fault.times = static_cast<std::uint32_t>(strikes_of(faults[faults.size() - 2]));
   }

@@ -24,7 +24,7 @@ void judge_hosts(const Value& value, const ParseContext& context) {
   if (hosts.size() < context.nodes) {
     value.fail("names " + std::to_string(hosts.size()) + " hosts for " +
                std::to_string(context.nodes) +
-               " nodes; name one for each, the same one again where two nodes share it");
+               " nodes; name one host for each node (repeat a host if nodes share it)");
   }
 }
 
@@ -52,9 +52,9 @@ void read_place(Reader& reader, const ParseContext& context, Network& network) {
 // A platform says how long messages take.
 void refuse_beside_platform(const Reader& reader, const Network& network) {
   if (reader.has("bandwidth"))
-    reader.fail("bandwidth", "a platform has bandwidths of its own; leave it out");
+    reader.fail("bandwidth", "the platform file sets the bandwidths; leave this key out");
   if (reader.has("latency") && !(network.latency == Latency{}))
-    reader.fail("latency", "a platform has latencies of its own; leave it out");
+    reader.fail("latency", "the platform file sets the latencies; leave this key out");
 }
 
 }  // namespace
@@ -72,9 +72,13 @@ Network read_network(Reader reader, const ParseContext& context) {
   network.reorder_by = reader.positive_duration("reorder_by", network.reorder_by);
   network.fifo = reader.choice("ordering", {"any", "fifo"}, 0) == 1;
   if (network.fifo && !network.reorder.never())
-    reader.fail("ordering", "fifo never overtakes, but reorder asks for it; keep one of them");
+    reader.fail(
+        "ordering",
+        "fifo ordering never reorders messages, which conflicts with 'reorder'; keep one of them");
   if (network.fifo && network.duplicate_by > Duration(0))
-    reader.fail("ordering", "fifo never overtakes, and a late copy does; keep one of them");
+    reader.fail("ordering",
+                "fifo ordering never reorders messages, but a late duplicate would arrive out of "
+                "order; keep one of them");
   network.wire = reader.boolean("wire", network.wire);
   network.checksum = reader.boolean("checksum", network.checksum);
   network.bulk_from = reader.size("bulk_from", network.bulk_from);

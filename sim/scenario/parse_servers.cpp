@@ -11,8 +11,9 @@ std::string read_own_config(const Value& common, const Value& own, const ParseCo
   const std::vector<std::string>& keys = context.format.server_keys;
   for (const auto& [key, value] : own.members()) {
     if (std::find(keys.begin(), keys.end(), key) == keys.end())
-      value.fail_at_key("nodes of " + context.format.name + " cannot differ in this; " +
-                        (keys.empty() ? "say it in 'config'" : suggestion(key, keys)));
+      value.fail_at_key("nodes of " + context.format.name +
+                        " must all use the same value for this key; " +
+                        (keys.empty() ? "set it in 'config'" : suggestion(key, keys)));
   }
   const Document whole = merged(common, own);
   Reader config(whole);

@@ -13,7 +13,7 @@ void refuse_sweep_of_itself(const std::string& path, const Value& value) {
 void read_cases(const Value& cases, SweepAxis& axis) {
   for (const char* column : {"run", "point", "seed", "verdict", "broke", "digest"}) {
     if (axis.path == column)
-      cases.fail_at_key("runs.csv has such a column; name the axis otherwise");
+      cases.fail_at_key("runs.csv already has a column with this name; rename the axis");
   }
   for (const auto& [name, settings] : cases.members()) {
     axis.values.push_back(Json(name).dump());
@@ -46,14 +46,15 @@ void read_pairs(const Value& paired, std::vector<SweepAxis>& axes) {
     std::vector<std::size_t> places;
     for (const Value& name : group.items()) {
       const std::size_t place = places.emplace_back(name.choice(paths));
-      if (taken[place]) name.fail("is paired twice; name all that advance together in one list");
+      if (taken[place])
+        name.fail("is paired twice; put all axes that advance together in one list");
       taken[place] = true;
       const SweepAxis& other = axes[places.front()];
       if (axes[place].values.size() != other.values.size())
-        name.fail("has another number of values than " + in_quotes(other.path) + "; give it " +
+        name.fail("has a different number of values than " + in_quotes(other.path) + "; give it " +
                   std::to_string(other.values.size()));
     }
-    if (places.size() < 2) group.fail("a pair has two axes, or more; name them");
+    if (places.size() < 2) group.fail("a pair needs at least two axes; name them");
     std::sort(places.begin(), places.end());
     for (std::size_t i = 1; i < places.size(); ++i) axes[places[i]].follows = places.front();
   }

@@ -29,7 +29,7 @@ TEST_CASE("a case has its own config, in which other axes still count") {
   CHECK(scenario_at(all, points[1]).workload.clients == 1);
   CHECK(points[1][1].second == R"("eager")");
   CHECK(says(flaw_of_story(R"("sweep": {"protocol": {"paxos": {}}})"), "'paxos' is not known"));
-  CHECK(says(flaw_of_story(R"("sweep": {"seed": {"a": {}}})"), "has such a column"));
+  CHECK(says(flaw_of_story(R"("sweep": {"seed": {"a": {}}})"), "already has a column"));
 }
 
 }  // namespace

@@ -53,7 +53,7 @@ Target read_target(const Value& value, const ParseContext& context) {
   if (looks_numbered(name, 'c'))
     return Target{Kind::client, NodeId(client_base + read_client(value, context))};
   if (name == "it" && !context.has_event)
-    value.fail("'it' is the node of an event; give the fault 'when' or 'after'");
+    value.fail("'it' means the node that triggered an event; give the fault 'when' or 'after'");
   if (name == "it") return Target{Kind::it, nobody};
   for (const Word& word : words) {
     if (name != word.name) continue;
@@ -79,7 +79,7 @@ void add_targets(const Value& value, const ParseContext& context, std::uint32_t 
   const Regions& regions = *context.network->regions;
   const std::string name = value.string().substr(prefix.size());
   if (std::find(regions.names.begin(), regions.names.end(), name) == regions.names.end())
-    value.fail(in_quotes(name) + " is no region; " + suggestion(name, regions.names));
+    value.fail(in_quotes(name) + " is not a region; " + suggestion(name, regions.names));
   const std::size_t before = targets.size();
   const auto add = [&](Kind kind, std::uint32_t base, std::uint32_t count) {
     for (std::uint32_t i = 0; i < count; ++i) {
@@ -89,7 +89,8 @@ void add_targets(const Value& value, const ParseContext& context, std::uint32_t 
   };
   add(Kind::node, 0, context.nodes);
   add(Kind::client, client_base, clients);
-  if (targets.size() == before) value.fail("nobody stands there; see network.placement");
+  if (targets.size() == before)
+    value.fail("no node or client is in this region; see network.placement");
 }
 
 // `clients`: how many of them regions have a share of.
@@ -98,7 +99,7 @@ std::vector<Target> read_list(const Value& value, const ParseContext& context,
   std::vector<Target> targets;
   for (const Value& item : value.json().is_array() ? value.items() : std::vector{value})
     add_targets(item, context, clients, targets);
-  if (targets.empty()) value.fail("is empty; name whom it hits");
+  if (targets.empty()) value.fail("is empty; name at least one target");
   return targets;
 }
 
@@ -171,7 +172,7 @@ std::vector<Target> read_nodes(const Value& value, const ParseContext& context) 
     if (target.kind == Kind::client || target.kind == Kind::clients)
       value.fail("this can happen to nodes only, not to clients; name nodes");
     if (target.kind == Kind::rest)
-      value.fail("'rest' of whom? it stands only in partition, cut and slow_link; name the nodes");
+      value.fail("'rest' is allowed only in partition, cut and slow_link; name the nodes");
   }
   NoneTwice().add(value, targets);
   return targets;

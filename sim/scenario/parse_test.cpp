@@ -207,16 +207,18 @@ TEST_CASE("contradictory faults are refused") {
     return parse_error_of("\"faults\": [" + text + "]");
   };
   CHECK(says(fault(R"({"at": "1 s", "every": "2 s", "crash": "n1"})"), "two times in one fault"));
-  CHECK(says(fault(R"({"crash": "n1"})"), "it has no time"));
-  CHECK(says(fault(R"({"at": "1 s"})"), "nothing happens; add an action, known: partition"));
+  CHECK(says(fault(R"({"crash": "n1"})"), "the fault has no time"));
+  CHECK(
+      says(fault(R"({"at": "1 s"})"), "the fault has no action; add an action, known: partition"));
   CHECK(says(fault(R"({"at": "1 s", "crsh": "n1"})"),
              "faults[0].crsh: unknown key 'crsh'; did you mean 'crash'?"));
   CHECK(says(fault(R"({"at": "1 s", "crash": "n1", "pause": "n2"})"), "two actions in one fault"));
-  CHECK(says(fault(R"({"at": "1 s", "heal": "all", "for": "1 s"})"), "'heal' does not last"));
-  CHECK(says(fault(R"({"at": "1 s", "restart": "n1", "for": "1 s"})"), "'restart' does not last"));
-  CHECK(says(fault(R"({"at": "1 s", "resume": "n1", "for": "1 s"})"), "'resume' does not last"));
+  CHECK(says(fault(R"({"at": "1 s", "heal": "all", "for": "1 s"})"), "'heal' has no duration"));
   CHECK(
-      says(fault(R"({"at": "1 s", "campaign": "n1", "for": "1 s"})"), "'campaign' does not last"));
+      says(fault(R"({"at": "1 s", "restart": "n1", "for": "1 s"})"), "'restart' has no duration"));
+  CHECK(says(fault(R"({"at": "1 s", "resume": "n1", "for": "1 s"})"), "'resume' has no duration"));
+  CHECK(says(fault(R"({"at": "1 s", "campaign": "n1", "for": "1 s"})"),
+             "'campaign' has no duration"));
   CHECK(
       says(fault(R"({"at": "30 s", "crash": "n1"})"), "not before the end of the scenario, 30 s"));
   CHECK(says(fault(R"({"every": "30 s", "crash": "n1"})"), "make the period shorter"));
@@ -229,10 +231,11 @@ TEST_CASE("contradictory faults are refused") {
   CHECK(says(fault(R"({"at": "1 s", "crash": "leeder"})"), "did you mean 'leader'?"));
   CHECK(says(fault(R"({"at": "1 s", "crash": "coordinator"})"), "raft has no coordinator"));
   CHECK(says(fault(R"({"at": "1 s", "isolate": "clients"})"), "there are no clients"));
-  CHECK(says(fault(R"({"at": "1 s", "crash": "rest"})"), "'rest' of whom?"));
+  CHECK(says(fault(R"({"at": "1 s", "crash": "rest"})"), "'rest' is allowed only in"));
   CHECK(says(fault(R"({"at": "1 s", "crash": []})"), "is empty"));
   CHECK(says(fault(R"({"at": "1 s", "crash": ["n1", "n1"]})"), "'n1' is named twice"));
-  CHECK(says(fault(R"({"at": "1 s", "partition": [["n1"]]})"), "one group cuts nothing"));
+  CHECK(says(fault(R"({"at": "1 s", "partition": [["n1"]]})"),
+             "a partition needs at least two groups"));
   CHECK(
       says(fault(R"({"at": "1 s", "partition": [["n1"], ["n2", "n1"]]})"), "'n1' is named twice"));
   CHECK(says(fault(R"({"at": "1 s", "cut": {"from": "n1", "to": "n1"}})"), "'n1' is named twice"));
@@ -312,7 +315,7 @@ TEST_CASE("sweeps are tried point by point") {
   CHECK(says(parse_error_of(R"("sweep": {"config.hartbeat": ["1 ms"]})"),
              "did you mean 'heartbeat'?"));
   CHECK(says(parse_error_of(R"("sweep": {"config.heartbeat": []})"), "is empty"));
-  CHECK(says(parse_error_of(R"("sweep": {"config.heartbeat": "1 ms"})"), "wants a list"));
+  CHECK(says(parse_error_of(R"("sweep": {"config.heartbeat": "1 ms"})"), "expected a list"));
   CHECK(says(parse_error_of(R"("sweep": {"sweep.repeat": [1]})"), "cannot sweep itself"));
   CHECK(says(parse_error_of(R"("sweep": {"repeat": 0})"), "out of bounds"));
   std::string values = "[1";

@@ -20,14 +20,14 @@ void require_role(const std::string& role, const Value& place, const ProtocolFor
   std::vector<std::string> known = format.roles;
   known.insert(known.end(), format.other_roles.begin(), format.other_roles.end());
   known.emplace_back("down");
-  place.fail(in_quotes(role) + " is no role of " + format.name + "; " + suggestion(role, known));
+  place.fail(in_quotes(role) + " is not a role of " + format.name + "; " + suggestion(role, known));
 }
 
 void require_message(const std::string& kind, const Value& place, const ProtocolFormat& format) {
   std::vector<std::string> known;
   for (const MessageFormat& message : format.messages) known.push_back(message.name);
   if (std::find(known.begin(), known.end(), kind) == known.end())
-    place.fail(in_quotes(kind) + " is no message of " + format.name + "; " +
+    place.fail(in_quotes(kind) + " is not a message type of " + format.name + "; " +
                suggestion(kind, known));
 }
 
@@ -40,8 +40,8 @@ Trigger read_trigger(const Value& value, const ParseContext& context) {
   const auto verb = said.size() < 2 ? verbs.end() : std::find(verbs.begin(), verbs.end(), said[1]);
   if (verb == verbs.end() || said.size() != (*verb == "starts" ? 2U : 3U))
     value.fail(in_quotes(trigger.text) +
-               " is no event; write a node, a role or 'any', then 'becomes ROLE', 'sends MESSAGE', "
-               "'receives MESSAGE', 'commits INDEX' or 'starts'");
+               " is not an event; write a node, a role or 'any', then 'becomes ROLE', 'sends "
+               "MESSAGE', 'receives MESSAGE', 'commits INDEX' or 'starts'");
   trigger.kind = static_cast<Trigger::Kind>(verb - verbs.begin());
   trigger.word = said.back();
   if (is_digit(said[0].back())) {
@@ -56,7 +56,7 @@ Trigger read_trigger(const Value& value, const ParseContext& context) {
   if (trigger.kind != commits) return trigger;
   const char* const end = trigger.word.data() + trigger.word.size();
   if (std::from_chars(trigger.word.data(), end, trigger.index).ptr != end || trigger.index == 0)
-    value.fail(in_quotes(trigger.word) + " is no index; write a number from 1");
+    value.fail(in_quotes(trigger.word) + " is not a log index; write a number of at least 1");
   return trigger;
 }
 

@@ -26,13 +26,13 @@ void read_mix(const Value& value, const ProtocolFormat& format, Workload& worklo
     workload.mix.emplace_back(verb, static_cast<std::uint32_t>(weight.integer(0, most_weight)));
     total += workload.mix.back().second;
   }
-  if (total == 0) value.fail("no operation has a weight above 0; add one, as \"get\": 1");
+  if (total == 0) value.fail("no operation has a weight above 0; add one, such as \"get\": 1");
 }
 
 // { "x": argument }, one key.
 std::pair<std::string, Value> read_one_key(const Value& value) {
   auto members = value.members();
-  if (members.size() != 1) value.fail("wants one key and its value, as { \"x\": \"1\" }");
+  if (members.size() != 1) value.fail("expected one key and its value, such as { \"x\": \"1\" }");
   return std::move(members.front());
 }
 
@@ -52,7 +52,8 @@ void read_arguments(const Value& value, Operation& operation) {
     return;
   }
   const std::vector<Value> pair = argument.items();
-  if (pair.size() != 2) argument.fail("wants the expected and the next value, as [ \"1\", \"2\" ]");
+  if (pair.size() != 2)
+    argument.fail("expected two values, the old and the new one, such as [ \"1\", \"2\" ]");
   if (!pair[0].json().is_null()) operation.expected = pair[0].string();
   operation.value = pair[1].string();
 }
@@ -71,14 +72,14 @@ Operation read_operation(Reader reader, const ParseContext& context) {
     if (!value) continue;
     if (!operation.verb.empty()) {
       value->fail_at_key("two operations in one step, '" + operation.verb + "' and '" + verb +
-                         "'; make two steps of it");
+                         "'; split it into two steps");
     }
     operation.verb = verb;
     read_arguments(*value, operation);
   }
   reader.finish();
   if (operation.verb.empty())
-    reader.fail("it has no operation; add one, " + suggestion("", context.format.operations));
+    reader.fail("the step has no operation; add one, " + suggestion("", context.format.operations));
   return operation;
 }
 
@@ -86,7 +87,9 @@ void read_load(Reader& reader, Workload& workload) {
   if (const auto rate = reader.take("rate")) workload.rate = rate->rate();
   workload.think = reader.duration("think", workload.think);
   if (workload.rate && reader.has("think"))
-    reader.fail("think", "an open-loop rate does not wait for answers; keep one of rate and think");
+    reader.fail("think",
+                "'rate' (open loop) and 'think' (closed loop) exclude each other; keep one of rate "
+                "and think");
   workload.pipeline =
       static_cast<std::uint32_t>(reader.integer("pipeline", workload.pipeline, 1, most_pipeline));
   workload.keys = static_cast<std::uint32_t>(reader.integer("keys", workload.keys, 1, most_keys));

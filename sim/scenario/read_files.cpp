@@ -122,9 +122,9 @@ std::string find_file(const Value& name) {
   const std::string wanted = name.string();
   if (wanted.empty()) name.fail("is empty; name a file");
   if (const auto found = found_from(wanted, name.file())) return *found;
-  name.fail(
-      "no file " + in_quotes(wanted) +
-      " beside the scenario, one folder above it, in scenarios/ or from here; check the name");
+  name.fail("no file " + in_quotes(wanted) +
+            " next to the scenario, in its parent folder, in scenarios/ or in the current "
+            "directory; check the name");
 }
 
 std::vector<NamedFile> files_named_by(const Scenario& scenario) {

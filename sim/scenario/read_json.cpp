@@ -25,12 +25,13 @@ std::string words_for(const Flaw& flaw) {
   switch (flaw.kind) {
     case Flaw::Kind::unexpected: break;  // depends on what is around it
     case Flaw::Kind::extra_comma:
-      return "a comma before " + in_quotes(flaw.found) + " is one too many; remove it";
+      return "a comma before " + in_quotes(flaw.found) + " is not allowed in JSON; remove it";
     case Flaw::Kind::unknown_word:
       return in_quotes(flaw.found) + " is not a JSON value; put text in double quotes";
     case Flaw::Kind::open_comment: return "the comment is not closed; end it with */";
-    case Flaw::Kind::open_text: return "the text is not closed; end it with \"";
-    case Flaw::Kind::control_character: return "a control character in a text; write it as \\u00XX";
+    case Flaw::Kind::open_text: return "the string is not closed; end it with \"";
+    case Flaw::Kind::control_character:
+      return "a control character in a string; write it as \\u00XX";
     case Flaw::Kind::bad_escape: return "'\\' must be followed by one of \" \\ / b f n r t u";
     case Flaw::Kind::bad_hex_digit:
       return "\\u needs four hexadecimal digits, found " + named(flaw.found);
@@ -38,7 +39,8 @@ std::string words_for(const Flaw& flaw) {
     case Flaw::Kind::not_utf8: return "is not UTF-8; save the file as UTF-8";
     case Flaw::Kind::no_digit: return "expected a digit, found " + named(flaw.found);
     case Flaw::Kind::leading_zero: return "a number does not start with 0; remove the zero";
-    case Flaw::Kind::glued_number: return "a number with a unit is a text; put it in double quotes";
+    case Flaw::Kind::glued_number:
+      return "a number with a unit must be a string; put it in double quotes";
     case Flaw::Kind::too_deep:
       return "nested deeper than " + std::to_string(max_depth) + " levels; flatten it";
     case Flaw::Kind::too_many_values:
@@ -105,7 +107,7 @@ class TreeBuilder {
     const Node object = open_.back();
     std::string key(reader_.text());
     if (reader_.repeated())
-      fail(reader_.place(), path(false), "the key " + in_quotes(key) + " is there twice; keep one");
+      fail(reader_.place(), path(false), "the key " + in_quotes(key) + " appears twice; keep one");
     if (object.json->size() == max_keys) {
       fail(reader_.place(), path(false),
            "more than " + std::to_string(max_keys) + " keys in one object; split it");
@@ -172,7 +174,8 @@ class TreeBuilder {
   [[nodiscard]] std::string words_for_unexpected(const Flaw& flaw) const {
     std::string wanted = "a value";
     switch (flaw.expected) {
-      case Flaw::Expected::nothing: return "there is more after the end of the scenario; remove it";
+      case Flaw::Expected::nothing:
+        return "unexpected text after the end of the scenario; remove it";
       case Flaw::Expected::value: break;
       case Flaw::Expected::key: wanted = "a key in double quotes"; break;
       case Flaw::Expected::colon:

@@ -17,8 +17,8 @@ const char* kind_of(const Json& json) {
     case Json::value_t::null: return "null";
     case Json::value_t::object: return "an object";
     case Json::value_t::array: return "a list";
-    case Json::value_t::string: return "a text";
-    case Json::value_t::boolean: return "a truth value";
+    case Json::value_t::string: return "a string";
+    case Json::value_t::boolean: return "a boolean";
     default: return "a number";
   }
 }
@@ -80,7 +80,7 @@ void Value::fail_at_key(const std::string& message) const {
 
 std::string Value::string() const {
   if (!json_->is_string())
-    fail(std::string("wants a text in double quotes, not ") + kind_of(*json_));
+    fail(std::string("expected a string in double quotes, not ") + kind_of(*json_));
   return json_->get_ref<const std::string&>();
 }
 
@@ -89,7 +89,7 @@ bool Value::boolean() const {
     const std::string word = plain(json_->get_ref<const std::string&>());
     if (same_word(word, "true") || same_word(word, "false")) return same_word(word, "true");
   }
-  if (!json_->is_boolean()) fail(std::string("wants true or false, not ") + kind_of(*json_));
+  if (!json_->is_boolean()) fail(std::string("expected true or false, not ") + kind_of(*json_));
   return json_->get<bool>();
 }
 
@@ -97,7 +97,7 @@ std::uint64_t Value::integer(std::uint64_t least, std::uint64_t most) const {
   const std::string bounds =
       "a whole number from " + std::to_string(least) + " to " + std::to_string(most);
   const std::optional<std::uint64_t> number = whole_number(*json_);
-  if (!number && !json_->is_number()) fail("wants " + bounds + ", not " + kind_of(*json_));
+  if (!number && !json_->is_number()) fail("expected " + bounds + ", not " + kind_of(*json_));
   if (!number || *number < least || *number > most)
     fail(json_->dump() + " is out of bounds; write " + bounds);
   return *number;
@@ -111,7 +111,7 @@ std::string Value::text(Dimension quantity, const char* what, const char* exampl
         (remedy.empty() ? std::string("write ") + what + ", such as \"" + example + "\"" : remedy));
   }
   if (!json_->is_string())
-    fail(std::string("wants ") + what + " such as \"" + example + "\", not " + kind_of(*json_));
+    fail(std::string("expected ") + what + " such as \"" + example + "\", not " + kind_of(*json_));
   return plain(json_->get_ref<const std::string&>());
 }
 
@@ -153,7 +153,8 @@ std::int32_t Value::ppm() const {
   const auto ppm = parse_ppm(written);
   if (!ppm) fail_text(Dimension::other, "a drift", "200 ppm");
   if (*ppm == 0 || *ppm < -most_ppm || *ppm > most_ppm)
-    fail("must be from 1 to " + std::to_string(most_ppm) + " ppm, fast or, with a '-', slow");
+    fail("must be from 1 to " + std::to_string(most_ppm) +
+         " ppm (positive for a fast clock, negative for a slow one)");
   return *ppm;
 }
 
@@ -230,7 +231,7 @@ std::size_t Value::choice(const std::vector<std::string>& words) const {
 }
 
 std::vector<Value> Value::items() const {
-  if (!json_->is_array()) fail(std::string("wants a list [ … ], not ") + kind_of(*json_));
+  if (!json_->is_array()) fail(std::string("expected a list [ … ], not ") + kind_of(*json_));
   std::vector<Value> values;
   for (std::size_t i = 0; i < json_->size(); ++i)
     values.push_back(Value(file_, &(*json_)[i], &marks_->children[i], join_path(path_, i)));
@@ -238,7 +239,7 @@ std::vector<Value> Value::items() const {
 }
 
 std::vector<std::pair<std::string, Value>> Value::members() const {
-  if (!json_->is_object()) fail(std::string("wants an object { … }, not ") + kind_of(*json_));
+  if (!json_->is_object()) fail(std::string("expected an object { … }, not ") + kind_of(*json_));
   std::vector<std::pair<std::string, Value>> values;
   std::size_t i = 0;
   for (const auto& [key, member] : json_->items())
@@ -252,7 +253,7 @@ Reader::Reader(const Document& document) : Reader(Value(document)) {}
 
 Reader::Reader(Value object) : value_(std::move(object)) {
   if (!value_.json_->is_object())
-    value_.fail(std::string("wants an object { … }, not ") + kind_of(*value_.json_));
+    value_.fail(std::string("expected an object { … }, not ") + kind_of(*value_.json_));
 }
 
 std::optional<Value> Reader::find(const std::string& key) const {

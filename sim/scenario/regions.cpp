@@ -16,7 +16,7 @@ std::vector<std::string> read_names(const Value& value) {
     names.push_back(item.string());
     if (names.back().empty()) item.fail("a region needs a name");
     if (std::count(names.begin(), names.end(), names.back()) > 1)
-      item.fail(in_quotes(names.back()) + " is there twice; keep one");
+      item.fail(in_quotes(names.back()) + " appears twice; keep one");
     if (names.size() > most_regions)
       item.fail("more than " + std::to_string(most_regions) + " regions; leave some out");
   }
@@ -41,7 +41,7 @@ Matrix read_round_trips(const Value& value, const std::vector<std::string>& name
     for (const auto& [to_name, cell] : row.members()) {
       const std::size_t to = index_of(cell, to_name, names);
       if (from == to)
-        cell.fail("the round trip within a region is the key 'inside'; move it there");
+        cell.fail("the round trip within a region belongs in the key 'inside'; move it there");
       given[from][to] = cell.duration();
     }
   }

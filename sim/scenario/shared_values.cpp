@@ -12,9 +12,10 @@ class Substitution {
   explicit Substitution(const Value& values) {
     for (const auto& [name, value] : values.members()) {
       if (value.json().is_object())
-        value.fail("wants a text, a number, a truth value or a list; share objects by 'extends'");
+        value.fail(
+            "expected a string, a number, a boolean or a list; use 'extends' to share objects");
       if (value.json().dump().find("${") != std::string::npos)
-        value.fail("a value cannot name another one; write it out");
+        value.fail("a shared value cannot refer to another one; write it out");
       values_.emplace(name, value);
     }
   }
@@ -67,7 +68,7 @@ class Substitution {
       place.fail("'values' has no " + in_quotes(name) + "; " + suggestion(name, names));
     }
     added_ += found->second.json().dump().size();
-    if (added_ > most_added) place.fail("the values put in come to more than 1 MiB; use fewer");
+    if (added_ > most_added) place.fail("the substituted values exceed 1 MiB in total; use fewer");
     return found->second;
   }
 
@@ -93,7 +94,7 @@ void refuse_idle_values(const Document& document) {
   const auto require_use = [&](const std::string& name, const Value& place) {
     if (text.empty()) text = document.json().dump();
     if (text.find("${" + name + "}") == std::string::npos)
-      place.fail_at_key("nothing says ${" + name + "}; use it, or check its name");
+      place.fail_at_key("nothing uses ${" + name + "}; use it, or check its name");
   };
   for (const auto& [name, value] : top.object("values").value().members()) {
     if (value.marks().overridden) require_use(name, value);

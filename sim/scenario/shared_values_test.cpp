@@ -25,12 +25,12 @@ TEST_CASE("values that cannot be meant are refused") {
   const std::string keys = R"("values": {"size": 5}, "nodes": "${size}")";
   CHECK(says(flaw_of_story(keys, {{"why", "${sise}"}}), "did you mean 'size'?"));
   CHECK(says(flaw_of_story(keys, {{"why", "${size"}}), "is not closed"));
-  CHECK(says(flaw_of_story(keys, {{"values.sise", "3"}}), "nothing says ${sise}"));
-  CHECK(says(flaw_of_story(keys + R"(, "sweep": {"values.n": [1]})"), "nothing says ${n}"));
-  CHECK(says(flaw_of_story(keys, {{"values.size", "${size}"}}), "cannot name another"));
+  CHECK(says(flaw_of_story(keys, {{"values.sise", "3"}}), "nothing uses ${sise}"));
+  CHECK(says(flaw_of_story(keys + R"(, "sweep": {"values.n": [1]})"), "nothing uses ${n}"));
+  CHECK(says(flaw_of_story(keys, {{"values.size", "${size}"}}), "cannot refer to another"));
   CHECK(says(flaw_of_story(R"("values": {"n": 0}, "nodes": "${n}")"), "story:2:17: nodes: 0"));
   CHECK(says(flaw_of_story(R"("why": "${a}${a}")", {{"values.a", std::string(600'000, 'a')}}),
-             "more than 1 MiB"));
+             "exceed 1 MiB"));
 }
 
 }  // namespace

@@ -65,7 +65,7 @@ Table::Table(std::string_view bytes) {
   text::Utf8 saved = text::to_utf8(bytes);
   if (!saved.flaw.empty()) throw TableRefused(in_line(saved.line, std::string(saved.flaw)));
   if (saved.text.find('\0') != std::string::npos)
-    throw TableRefused("is no table of text; save it as CSV");
+    throw TableRefused("is not a text table; save it as CSV");
   text_ = std::move(saved.text);
   find_rows();
   while (!rows_.empty() && is_remark(text_of(rows_.front()))) rows_.erase(rows_.begin());
@@ -135,7 +135,7 @@ Table::Texts Table::fields(std::size_t row) const {
   if (fields.size() != header_.size())
     throw TableRefused(in_line(
         rows_[row].line, std::to_string(fields.size()) + " fields, expected " +
-                             std::to_string(header_.size()) + "; mend the line, or run it again"));
+                             std::to_string(header_.size()) + "; fix the line, or run it again"));
   return fields;
 }
 

@@ -56,7 +56,7 @@ TEST_CASE("a column may be called #, and a table may be empty") {
 
 TEST_CASE("what is not whole is refused with its line") {
   CHECK(table_refusal("a,b\n1,2\n\n1\n") ==
-        "line 4: 1 fields, expected 2; mend the line, or run it again");
+        "line 4: 1 fields, expected 2; fix the line, or run it again");
   CHECK(table_refusal("a,b\n1,2,3\n").starts_with("line 2: 3 fields, expected 2"));
   CHECK(table_refusal("a,b\n1,\"2\n3\n").starts_with("line 2: a quote is opened"));
   CHECK(table_refusal("a,b\n1,\xB5\n").starts_with("line 2: is not UTF-8"));

@@ -47,8 +47,8 @@ std::int64_t FileLinks::id_of(std::string_view text, std::size_t line) {
   if (number) return *number;
   if (kind_ == Kind::numbers) {
     throw GraphError(line, in_quotes(text) +
-                               " is no whole number, as the ids before it are; correct "
-                               "it, or begin a line that is no link with '#'");
+                               " is not a whole number, unlike the ids before it; correct it, or "
+                               "begin the line with '#' if it is not a link");
   }
   const auto found = names_.find(text);
   if (found != names_.end()) return found->second;
@@ -68,7 +68,7 @@ void FileLinks::link(std::string_view from, std::string_view to, std::size_t lin
 Graph FileLinks::graph(std::uint32_t nodes) const {
   const auto require = [&](std::size_t count) {
     if (count == nodes) return;
-    throw GraphError("has " + std::to_string(count) + " nodes and the scenario " +
+    throw GraphError("has " + std::to_string(count) + " nodes, but the scenario has " +
                      std::to_string(nodes) + "; write \"nodes\": " + std::to_string(count));
   };
   if (links_.empty()) throw GraphError("has no links");

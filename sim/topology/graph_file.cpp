@@ -59,7 +59,7 @@ void refuse_others(const std::string& beginning) {
   for (const auto& [begin, name] : others) {
     if (beginning.starts_with(begin))
       throw GraphError(std::string("is a graph in ") + name +
-                       ", which is not read; save it as GraphML or as one link a line");
+                       ", which is not supported; save it as GraphML or with one link per line");
   }
 }
 

@@ -55,7 +55,7 @@ TEST_CASE("comments, headings and counts are no links") {
 }
 
 TEST_CASE("where a first line may be a count or a link, the user is asked") {
-  CHECK(why_not("3 2\n1 2\n1 3\n").starts_with("line 1: is a link, or says how many"));
+  CHECK(why_not("3 2\n1 2\n1 3\n").starts_with("line 1: could be a link or a count"));
   CHECK(links_of("3 2\n1 2\n2 3\n") ==
         "0-1 1-2");  // it is there twice, or not at all: all the same
 }
@@ -73,21 +73,21 @@ TEST_CASE("nodes are counted from 0, from 1, or by rank, and names in the order 
 }
 
 TEST_CASE("as many nodes as the scenario has, or the right number is named") {
-  CHECK(why_not("1 2\n2 9\n9 7\n") == "has 4 nodes and the scenario 3; write \"nodes\": 4");
-  CHECK(why_not("a b\n") == "has 2 nodes and the scenario 3; write \"nodes\": 2");
+  CHECK(why_not("1 2\n2 9\n9 7\n") == "has 4 nodes, but the scenario has 3; write \"nodes\": 4");
+  CHECK(why_not("a b\n") == "has 2 nodes, but the scenario has 3; write \"nodes\": 2");
   CHECK(why_not("# nothing\n") == "has no links");
   CHECK(why_not("") == "has no links");
 }
 
 TEST_CASE("a line that is not understood is an error with its number") {
-  CHECK(why_not("0 1\n\n1 x\n").starts_with("line 3: 'x' is no whole number"));
-  CHECK(why_not("0 1\n1 2.5\n").starts_with("line 2: '2.5' is no whole number"));
-  CHECK(why_not("0 1\nhello\n").starts_with("line 2: 'hello' is no whole number"));
-  CHECK(why_not("a,b\n,c\n") == "line 2: has no two ends of a link");
-  CHECK(why_not("source,x,target\n0,1\n") == "line 2: has no two ends of a link");
+  CHECK(why_not("0 1\n\n1 x\n").starts_with("line 3: 'x' is not a whole number"));
+  CHECK(why_not("0 1\n1 2.5\n").starts_with("line 2: '2.5' is not a whole number"));
+  CHECK(why_not("0 1\nhello\n").starts_with("line 2: 'hello' is not a whole number"));
+  CHECK(why_not("a,b\n,c\n") == "line 2: does not name both ends of a link");
+  CHECK(why_not("source,x,target\n0,1\n") == "line 2: does not name both ends of a link");
   CHECK(why_not("0 1 2\n1 2\n").starts_with("line 2: has 2 numbers where lines before it have 3"));
   CHECK(why_not("0: 1 2\n1: 2\n") ==
-        "line 1: lists of neighbours are not read; write one link a line");
+        "line 1: adjacency lists are not supported; write one link per line");
 }
 
 TEST_CASE("Matrix Market counts rows from 1") {
@@ -95,10 +95,11 @@ TEST_CASE("Matrix Market counts rows from 1") {
   CHECK(links_of(banner + "3 3 2\n2 1\n3 2\n") == "0-1 1-2");
   CHECK(links_of(banner + "4 4 2\n2 1\n3 2\n", 4) == "0-1 1-2");
   CHECK(why_not(banner + "4 4 2\n2 1\n3 2\n") ==
-        "has 4 nodes and the scenario 3; write \"nodes\": 4");
-  CHECK(why_not(banner + "3 4 2\n2 1\n") == "line 3: a graph has as many rows as columns");
-  CHECK(why_not(banner + "3 3 2\n2 4\n") == "line 4: rows and columns are 1 to 3");
-  CHECK(why_not(banner + "3 3 2\n2\n").starts_with("line 4: wants a row and a column"));
+        "has 4 nodes, but the scenario has 3; write \"nodes\": 4");
+  CHECK(why_not(banner + "3 4 2\n2 1\n") ==
+        "line 3: a graph's matrix must have as many rows as columns");
+  CHECK(why_not(banner + "3 3 2\n2 4\n") == "line 4: rows and columns must be 1 to 3");
+  CHECK(why_not(banner + "3 3 2\n2\n").starts_with("line 4: expected a row and a column"));
   CHECK(why_not("%%MatrixMarket matrix array real general\n2 2\n1\n").starts_with("line 1: only"));
 }
 
@@ -113,7 +114,7 @@ TEST_CASE("GraphML and GEXF have nodes and edges") {
   CHECK(why_not(graphml + "<edge source='n0").starts_with("line 5: the file ends"));
   CHECK(links_of("<gexf><nodes><node id='0'/></nodes><edges><edge source='0' target='2'/></edges>"
                  "</gexf>") == "0-2");
-  CHECK(why_not("<html><p>404</p></html>").starts_with("line 1: a file of <html> is no graph"));
+  CHECK(why_not("<html><p>404</p></html>").starts_with("line 1: a file of <html> is not a graph"));
 }
 
 TEST_CASE("Graphviz has chains, subgraphs and attributes") {

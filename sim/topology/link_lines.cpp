@@ -181,15 +181,16 @@ class LinkLines {
     if (leading_.size() == 1 && leading_[0].fields.size() == fields_of(at.text).size())
       leading_.clear();  // a heading
     if (!leading_.empty()) {
-      throw GraphError(leading_[0].number,
-                       "is no link, as the numbers below are; begin it with '#' if it is none");
+      throw GraphError(
+          leading_[0].number,
+          "is not a pair of numbers like the links below; begin it with '#' if it is not a link");
     }
     if (numbers_ == 0) numbers_ = line.numbers;
     if (line.numbers != numbers_ && std::max(line.numbers, numbers_) > 2 && line.numbers != 0) {
-      throw GraphError(at.number, "has " + std::to_string(line.numbers) +
-                                      " numbers where lines before it have " +
-                                      std::to_string(numbers_) +
-                                      "; lists of neighbours are not read: write one link a line");
+      throw GraphError(at.number,
+                       "has " + std::to_string(line.numbers) +
+                           " numbers where lines before it have " + std::to_string(numbers_) +
+                           "; adjacency lists are not supported: write one link per line");
     }
     if (links_.links().empty()) before_first_ = lines_;
     links_.link(line.from, line.to);
@@ -201,11 +202,11 @@ class LinkLines {
 
   void add(const std::vector<std::string>& fields, std::size_t number) {
     if (fields[0].size() > 1 && fields[0].ends_with(':'))
-      throw GraphError(number, "lists of neighbours are not read; write one link a line");
+      throw GraphError(number, "adjacency lists are not supported; write one link per line");
     if (fields.size() == 1 && ends_.second == 1) return links_.node(fields[0], number);
     if (fields.size() <= std::max(ends_.first, ends_.second) || fields[ends_.first].empty() ||
         fields[ends_.second].empty())
-      throw GraphError(number, "has no two ends of a link");
+      throw GraphError(number, "does not name both ends of a link");
     links_.link(fields[ends_.first], fields[ends_.second], number);
   }
 
@@ -233,8 +234,8 @@ void LinkLines::drop_size() {
   }
   if (!from_0 && !again && others <= nodes_) {
     throw GraphError(1,
-                     "is a link, or says how many nodes and links there are; begin it with '#' "
-                     "if it is none, and move it down if it is one");
+                     "could be a link or a count of nodes and links; begin it with '#' if it is a "
+                     "count, or move it down if it is a link");
   }
   links.erase(links.begin());
 }

@@ -74,7 +74,7 @@ DotWords::Word DotWords::next() {
       if (text_[at_] == '\\' && at_ + 1 < text_.size() && text_[at_ + 1] == '"') step();
       word.text += text_[at_];
     }
-    if (at_ == text_.size()) throw GraphError(word.line, "a text is not closed; add '\"'");
+    if (at_ == text_.size()) throw GraphError(word.line, "a string is not closed; add '\"'");
     step();
   } else if (here("--") || here("->")) {
     word.text = text_.substr(at_, 2);
@@ -97,7 +97,7 @@ std::pair<std::int64_t, std::int64_t> two_numbers(const Lines::Line& line) {
   words >> a >> b;
   const auto first = FileLinks::number_in(a), second = FileLinks::number_in(b);
   if (!first || !second)
-    throw GraphError(line.number, "wants a row and a column, both whole numbers");
+    throw GraphError(line.number, "expected a row and a column, both whole numbers");
   return {*first, *second};
 }
 
@@ -109,17 +109,18 @@ void read_matrix_market(std::string_view text, FileLinks& links) {
   std::string kind(banner->text);
   for (char& c : kind) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c + 32 : c);
   if (kind.find("coordinate") == std::string::npos)
-    throw GraphError(banner->number, "only matrices in coordinates are graphs, not this one");
+    throw GraphError(banner->number, "only matrices in coordinate format can be read as graphs");
   std::int64_t rows = 0;
   while (const auto line = lines.next()) {
     if (line->text.starts_with('%')) continue;
     const auto [a, b] = two_numbers(*line);
     if (rows == 0) {  // rows, columns, entries
-      if (a != b || a < 1) throw GraphError(line->number, "a graph has as many rows as columns");
+      if (a != b || a < 1)
+        throw GraphError(line->number, "a graph's matrix must have as many rows as columns");
       rows = a;
       links.expect_nodes(static_cast<std::size_t>(rows));
     } else if (a < 1 || b < 1 || a > rows || b > rows) {
-      throw GraphError(line->number, "rows and columns are 1 to " + std::to_string(rows));
+      throw GraphError(line->number, "rows and columns must be 1 to " + std::to_string(rows));
     } else {
       links.link(a - 1, b - 1);
     }
@@ -133,8 +134,7 @@ void read_graph_markup(std::string_view text, FileLinks& links) {
     graph = graph || tag->name == "graphml" || tag->name == "gexf";
     if (!graph)
       throw GraphError(tag->line, "a file of <" + std::string(tag->name) +
-                                      "> is no graph; GraphML and "
-                                      "GEXF are");
+                                      "> is not a graph; use GraphML or GEXF");
     if (tag->closes) continue;
     const auto id_in = [&](std::string_view attribute) {
       const auto value = tag->attribute(attribute);
@@ -147,10 +147,10 @@ void read_graph_markup(std::string_view text, FileLinks& links) {
     if (tag->name == "node") links.node(id_in("id"), tag->line);
     if (tag->name == "edge") links.link(id_in("source"), id_in("target"), tag->line);
     if (tag->name == "hyperedge")
-      throw GraphError(tag->line, "a link has two ends; hyperedges are not read");
+      throw GraphError(tag->line, "a link must have two ends; hyperedges are not supported");
   }
   if (markup.cut_off())
-    throw GraphError(*markup.cut_off(), "the file ends within what begins here");
+    throw GraphError(*markup.cut_off(), "the file ends inside the element that begins here");
 }
 
 void read_graphviz(std::string_view text, FileLinks& links) {
@@ -162,8 +162,9 @@ void read_graphviz(std::string_view text, FileLinks& links) {
   bool linked = false;             // "--" or "->" came after it
   std::size_t open = 1;            // braces
   const auto refuse_set = [&] {
-    throw GraphError(word.line,
-                     "a set in braces is no end of a link here; write its links one by one");
+    throw GraphError(
+        word.line,
+        "a set in braces is not supported as the end of a link; write its links one by one");
   };
   while (word.kind != DotWords::Kind::end) {
     if (linked) {
@@ -197,7 +198,7 @@ void read_graphviz(std::string_view text, FileLinks& links) {
     }
     word = std::move(after);
   }
-  throw GraphError(word.line, "the file ends before its braces do");
+  throw GraphError(word.line, "the file ends before its closing brace");
 }
 
 }  // namespace lockstep::sim

@@ -68,7 +68,8 @@ std::string refusal(const Topology& topology, std::uint32_t nodes) {
       return bounds("degree", topology.degree, 1, most);
     case Topology::Shape::barabasi_albert: return bounds("degree", topology.degree, 1, most);
     case Topology::Shape::watts_strogatz:
-      if (topology.degree % 2 != 0) return "degree must be even: as many on either side";
+      if (topology.degree % 2 != 0)
+        return "degree must be even: each node has as many neighbours on either side";
       return bounds("degree", topology.degree, 2, most);
     case Topology::Shape::file: return topology.path.empty() ? "path must name the file" : "";
     default: return {};

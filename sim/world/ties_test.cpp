@@ -38,7 +38,8 @@ TEST_CASE("one server has a timeout and a disk of its own") {
   const Overrides slow{{"servers.n1.disk.latency", "9 ms"}, {"servers.n2.disk.latency", "7 ms"}};
   CHECK(outcome_of_story(eager, slow).figure("first_leader_at_ms") == 69);
   CHECK(says(flaw_of_story(eager, {{"config.heartbeat", "70 ms"}}), "must be below"));
-  CHECK(says(flaw_of_story(eager, {{"servers.n1.config.members", "1"}}), "cannot differ"));
+  CHECK(says(flaw_of_story(eager, {{"servers.n1.config.members", "1"}}),
+             "must all use the same value"));
   CHECK(says(flaw_of_story(eager, {{"nodes", "2"}}), "'n3' is not a node"));
 }
 

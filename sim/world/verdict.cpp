@@ -27,8 +27,8 @@ void judge_recovery(const Expect& expect, const Recovery& recovery, Instant now,
   } else if (!recovery.recovered) {
     outcome.verdict = RunVerdict::undecided;
     outcome.reasons.push_back("the run ends " + to_text(waited) +
-                              " after the last fault, before recovery is owed (" + to_text(bound) +
-                              "); make it longer");
+                              " after the last fault, before the recovery deadline (" +
+                              to_text(bound) + "); make it longer");
   }
 }
 

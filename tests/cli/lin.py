@@ -65,7 +65,7 @@ FORMS = (
     ("history.txt", LINES, [], 1, 'found "7" fits nowhere'),
     ("history.json", '[{"process":0,"type":"invoke","f":"write","value":1},\n'
                      '{"process":0,"type":"ok","f":"write","value":1}]', [], 0, "1 operation"),
-    ("other.json", '{"Partitions":[{"History":[]}]}', [], 65, "this is JSON, but no list of events"),
+    ("other.json", '{"Partitions":[{"History":[]}]}', [], 65, "this is JSON, but not a list of events"),
     ("marked.edn", b"\xef\xbb\xbf" + WRITE.encode(), [], 0, "1 operation"),
     ("wide.edn", WRITE.encode("utf-16"), [], 0, "1 operation"),
     ("latin.edn", b"; M\xfcller\n" + WRITE.encode(), [], 65, "line 1 is not UTF-8; save the file as UTF-8"),
@@ -76,8 +76,8 @@ FORMS = (
      [], 1, "key 7: "),
     ("zero.edn", READ, [], 1, 'found "0" fits nowhere'),
     ("zero.edn", READ, ["--start", "0"], 0, "have an order"),
-    ("empty.edn", "", [], 65, "has no operations of clients"),
-    ("empty.ndjson", "", [], 65, "has no operations of clients"),
+    ("empty.edn", "", [], 65, "has no client operations"),
+    ("empty.ndjson", "", [], 65, "has no client operations"),
     ("mutex.edn", "{:process 0, :type :invoke, :f :acquire}\n{:process 0, :type :ok, :f :acquire}", ["--model", "mutex"],
      0, "1 operation"),
 )

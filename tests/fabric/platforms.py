@@ -88,9 +88,9 @@ def check_profiles(platforms):
         platforms.times(f"from {since} ms on a message takes {expected} ms", {"n1-n2": {expected}},
                         [one for one in found if since * MS < one.sent < until * MS])
     off = LINKS.replace('latency="1ms"', 'latency="1ms" state_file="state.profile"')
-    platforms.refused("the link 'near' goes off and on by a profile", HEAD + off + ROUTES + TAIL)
+    platforms.refused("the link 'near' is switched off and on by a profile", HEAD + off + ROUTES + TAIL)
     host = HEAD.replace('id="n10"', 'id="n10" state_file="state.profile"')
-    platforms.refused("the host 'n10' goes off and on by a profile", host + LINKS + ROUTES + TAIL)
+    platforms.refused("the host 'n10' is switched off and on by a profile", host + LINKS + ROUTES + TAIL)
     platforms.checks.equal(platforms.run(host + LINKS + ROUTES + TAIL, network={"hosts": ["n1", "n2"]},
                                          nodes=2).code, 0, "… where a node stands on it")
 
@@ -107,7 +107,7 @@ def check_refusals(platforms):
                       whole.replace('latency="1ms"', 'latency="1ms" latency_file="no.profile"'))
     platforms.refused("Unexpected character", "no platform")
     for key, value in (("latency", "100 ms"), ("bandwidth", "1 kbps")):
-        platforms.refused(f"network.{key}: a platform has", whole, network={key: value})
+        platforms.refused(f"network.{key}: the platform file sets", whole, network={key: value})
 
 
 def check_public(platforms):

@@ -95,7 +95,7 @@ TEST_CASE("numbers as people write them are read, or refused with their line") {
   CHECK(column("who;ms\na;10,5\nb;1,125\n") == expected);
   CHECK(column("ms\twho\n10.5\ta\n\n1.125 ms\tb\nNaN\tc\n") == expected);
   CHECK(refused("a.csv", "who,ms\na,1\n\nb,\"1,234\"\n", {}) ==
-        "line 4: ms: '1,234' is not a number; write it without marks but a decimal point, as "
+        "line 4: ms: '1,234' is not a number; use a decimal point and no other separators, as in "
         "1234.5");
 }
 
@@ -133,7 +133,7 @@ TEST_CASE("a history gives the latencies of what ended ok, by verb or by window"
 TEST_CASE("what is no such table is refused with its place and a remedy") {
   CHECK(refused("a.csv", "", {}) == "is empty; run it again");
   CHECK(refused("a.csv", "a,b\n1,2\n1\n", {}) ==
-        "line 3: 1 fields, expected 2; mend the line, or run it again");
+        "line 3: 1 fields, expected 2; fix the line, or run it again");
   CHECK(refused("a.csv", "a\nx\n", {}) == "has no column of numbers; name one with --column");
   CHECK(refused("a.csv", "a,b\n1,x\n", {{"b"}, {}, {}}) ==
         "line 2: b: 'x' is not a number; name another --column");

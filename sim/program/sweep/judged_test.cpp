@@ -26,7 +26,7 @@ TEST_CASE("a claim about a sweep holds at each point, and runs without the figur
         "claim,point,value,holds\n"
         "mean of recovery_ms is <= 0.2 s,0,200,true\n"
         "mean of recovery_ms is <= 0.2 s,1,,false\n");
-  CHECK(says(mean.broken.at(0), "at nodes = 5: 1 of 2 runs have no such figure"));
+  CHECK(says(mean.broken.at(0), "at nodes = 5: 1 of 2 runs do not have this metric"));
 }
 
 TEST_CASE("quantiles, shares and witnesses, of chosen points or of all together") {
@@ -45,8 +45,8 @@ TEST_CASE("quantiles, shares and witnesses, of chosen points or of all together"
 
 TEST_CASE("a claim of no point or no figure is refused") {
   for (const auto& [claim, flaw] :
-       {std::pair{R"("mean": "availability", "is": 1)", "no run of this scenario has"},
-        {R"("mean": "recovery_ms", "is": 1, "where": {"nodes": 4})", "no value of this axis"},
+       {std::pair{R"("mean": "availability", "is": 1)", "this scenario has no metric"},
+        {R"("mean": "recovery_ms", "is": 1, "where": {"nodes": 4})", "not a value of this axis"},
         {R"("p101": "recovery_ms", "is": 1)", "unknown key 'p101'"},
         {R"("share": "split_votes", "is": 1)", "did you mean 'split_vote'?"},
         {R"("mean": "recovery_ms")", "'is' is missing"}})
