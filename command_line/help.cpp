@@ -72,13 +72,13 @@ std::string usage(const Path& path) {
     if (flag.required) line += " " + told(flag);
   line += " [FLAG…]";
   for (const Argument& argument : word.arguments) line += " " + told(argument);
-  return word.words.empty() ? line : line + " WORD …";
+  return word.words.empty() ? line : line + " SUBCOMMAND …";
 }
 
 std::string flags_of(const Word& word, const std::string& title) {
   std::string rows;
   for (const Flag& flag : word.flags) {
-    const std::string from = flag.variable.empty() ? "" : "; otherwise $" + flag.variable;
+    const std::string from = flag.variable.empty() ? "" : "; defaults to $" + flag.variable;
     if (!flag.hidden) rows += row(told(flag), flag.what + from);
   }
   return rows.empty() ? "" : "\n" + title + ":\n" + rows;
@@ -95,18 +95,19 @@ std::string name_of(const Path& path) {
 std::string help_of(const Path& path) {
   const Word& word = *path.back();
   std::string text = wrapped(word.what, 0) + "\n\n" + usage(path) + "\n";
-  if (!word.words.empty()) text += "\nWords, each with a --help of its own:\n";
+  if (!word.words.empty()) text += "\nSubcommands (each has its own --help):\n";
   for (const Word& one : word.words) text += row(one.name, first_sentence(one.what));
   if (!word.arguments.empty()) text += "\nArguments:\n";
   for (const Argument& argument : word.arguments) text += row(told(argument), argument.what);
   text += flags_of(word, "Flags");
   if (path.size() == 1)
-    text += "\n" + row("--completion bash",
-                       "print completions; source <(" + word.name + " --completion bash)");
-  if (!word.known_others.empty()) text += "\nKeys of the configuration, as flags:\n";
+    text +=
+        "\n" + row("--completion bash", "print a bash completion script; load it with: source <(" +
+                                            word.name + " --completion bash)");
+  if (!word.known_others.empty()) text += "\nConfiguration keys, as flags:\n";
   for (const auto& [name, what] : word.known_others) text += row(name, what);
   for (std::size_t i = path.size() - 1; i-- > 0;)
-    text += flags_of(*path[i], "Flags of every word of " + path[i]->name);
+    text += flags_of(*path[i], "Flags for all subcommands of " + path[i]->name);
   return word.more.empty() ? text : text + "\n" + word.more + "\n";
 }
 

@@ -23,7 +23,7 @@ std::string hint(const std::string& written, const std::vector<std::string>& kno
 std::string hint_for_flag(const Line& line, const GivenFlag& given) {
   const Word& word = *line.path.back();
   if (flag_of(line.path, given.name) != nullptr)
-    return fmt::format(" here (it belongs behind {})", word.name);
+    return fmt::format(" here (put it after {})", word.name);
   std::vector<std::string> known{"--help"};
   for (const Word* one : line.path)
     for (const Flag& flag : one->flags)
@@ -91,7 +91,7 @@ void set_flag(const Line& line, const Flag& flag) {
   std::size_t times = 0;
   for (const GivenFlag& given : line.flags) {
     if (given.flag != &flag) continue;
-    if (++times > 1 && !flag.value.repeats) throw BadUsage(flag.name + " stands there twice");
+    if (++times > 1 && !flag.value.repeats) throw BadUsage(flag.name + " is given more than once");
     set(flag.name, flag.value, given.value);
   }
   const char* const from = flag.variable.empty() ? nullptr : std::getenv(flag.variable.c_str());
@@ -112,7 +112,7 @@ void set_arguments(const Line& line) {
     } while (argument.value.repeats);
   }
   if (next < line.arguments.size())
-    throw BadUsage(fmt::format("'{}' is one too many", line.arguments[next]));
+    throw BadUsage(fmt::format("unexpected extra argument '{}'", line.arguments[next]));
 }
 
 int run(Line& line) {

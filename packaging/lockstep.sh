@@ -12,7 +12,7 @@ refuse() {
   exit "$1"
 }
 
-needs_node() { [[ -x $prefix/bin/lockstepd ]] || refuse 70 'this takes real nodes; install the package lockstep-node'; }
+needs_node() { [[ -x $prefix/bin/lockstepd ]] || refuse 70 'this needs lockstepd; install the package lockstep-node'; }
 
 # The stories that came along are called as in a checkout, unless this folder has a file of that name.
 words=()
@@ -24,10 +24,10 @@ set -- "${words[@]}"
 
 case ${1:-} in
   help | -h | --help)
-    "$program" --help | sed '/^Words, each/a\
-  demo                      A Raft leader is cut off: the story, the verdict, and a report.\
-  plot                      Draw a figure.\
-  study                     From a question to its figure.'
+    "$program" --help | sed '/^Subcommands (each/a\
+  demo                      Simulate a partitioned Raft leader and write a report.\
+  plot                      Plot results.\
+  study                     Run a prepared experiment and plot its results.'
     ;;
   demo) exec "$program" run "$share/scenarios/raft/leader_partitioned.json" --fabric simgrid "${@:2}" ;;
   list)
@@ -39,7 +39,7 @@ case ${1:-} in
     PATH=/usr/bin:$PATH
     python3 -c 'import importlib.util as u, sys; sys.exit(not all(map(u.find_spec, sys.argv[1:])))' \
       matplotlib pandas scipy 2>/dev/null ||
-      refuse 70 'figures take Python; apt-get install python3-matplotlib python3-pandas python3-scipy'
+      refuse 70 'plotting needs Python packages; run apt-get install python3-matplotlib python3-pandas python3-scipy'
     PYTHONPATH=$share exec python3 -B -P -m plots "$@"
     ;;
   study) exec "$share/tools/study.sh" "${@:2}" ;;
@@ -48,10 +48,12 @@ case ${1:-} in
     exec "$prefix/bin/lockstep${1/node/d}" "${@:2}"
     ;;
   --completion) exec "$program" "$@" demo plot study node ctl ;;
-  test | new | install | package | mutants | reproduce | agenda) refuse 64 "$1 works on the sources; say ./lockstep $1 in a checkout" ;;
+  test | new | install | package | mutants | reproduce | agenda)
+    refuse 64 "$1 needs the source code; run ./lockstep $1 in a checkout"
+    ;;
   *)
     [[ ! "${1:-} ${2:-}" =~ ^bench\ (node|files|sharing|watches|lasting|groups|agenda)$ ]] ||
-      refuse 64 "bench $2 is not installed; say ./lockstep bench $2 in a checkout"
+      refuse 64 "bench $2 is not installed; run ./lockstep bench $2 in a checkout"
     [[ ! "$*" =~ --on[\ =]processes ]] || needs_node
     exec "$program" "$@"
     ;;

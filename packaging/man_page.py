@@ -14,7 +14,7 @@ WITHOUT_HELP = ("demo", "plot", "node")
 def helps(program: str, words: list[str]) -> typing.Iterator[tuple[list[str], str]]:
     text = subprocess.run([program, *words, "--help"], capture_output=True, encoding="utf-8", check=True).stdout
     yield words, text
-    listed = re.search(r"^Words, each.*\n((?: .*\n)*)", text, re.M)
+    listed = re.search(r"^Subcommands \(each.*\n((?: .*\n)*)", text, re.M)
     for word in re.findall(r"^  (\S+)", listed[1] if listed else "", re.M):
         if word not in WITHOUT_HELP:
             yield from helps(program, [*words, word])

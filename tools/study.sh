@@ -7,7 +7,7 @@ root=$(CDPATH='' cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P)
 usage() {
   echo 'Usage: lockstep study NAME|FOLDER [--set PATH=VALUE…]'
   echo
-  echo 'From a question to its figure, in results/studies/NAME/<stamp>/. There are:'
+  echo 'Run a prepared experiment and plot it in results/studies/NAME/<stamp>/. Available studies:'
   local page
   for page in "$root"/scenarios/studies/*/README.md; do
     printf '  %-19s %s\n' "$(basename -- "${page%/*}")" "$(sed -n '1s/^# //p' "$page")"
@@ -25,7 +25,7 @@ esac
 STUDY=$1
 [[ -f $STUDY/scenario.json ]] || STUDY=$root/scenarios/studies/$1
 if [[ ! -f $STUDY/scenario.json ]]; then
-  echo "lockstep: '$1' is no study, and no folder with a scenario.json; ./lockstep study lists them" >&2
+  echo "lockstep: '$1' is neither a study nor a folder with a scenario.json; ./lockstep study lists the studies" >&2
   exit 64
 fi
 STUDY=$(realpath -- "$STUDY")

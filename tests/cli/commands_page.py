@@ -25,7 +25,7 @@ def help_of(program, word):
             return None
     text = subprocess.run([path, *words, "--help"], capture_output=True, text=True, check=True).stdout
     # The keys of a node are docs/reference/configuration.md's.
-    text = re.sub(r"Keys of the configuration.*?\n\n", "", text, flags=re.S)
+    text = re.sub(r"Configuration keys, as flags.*?\n\n", "", text, flags=re.S)
     return text.partition("Exit codes:\n")[2] if word == "Exit codes" else text
 
 
@@ -39,7 +39,7 @@ def written(page, program):
 def words_of(program):
     """Those of the program, and those behind `bench`."""
     for prefix in ("", "bench "):
-        words = help_of(program, prefix.strip()).partition("Words, ")[2].partition("\n\n")[0]
+        words = help_of(program, prefix.strip()).partition("Subcommands (")[2].partition("\n\n")[0]
         yield from (prefix + name for name in re.findall(r"^  (\w+)", words, re.M))
 
 
