@@ -17,7 +17,7 @@ std::vector<std::string> files_below(const fs::path& folder) {
       names.push_back(it->path().lexically_relative(folder));
   }
   if (error)
-    throw NoRun(folder.string() + ": not all of it can be listed: " + error.message() +
+    throw NoRun(folder.string() + ": cannot be listed completely: " + error.message() +
                 "; check its permissions");
   std::sort(names.begin(), names.end());
   return names;

@@ -31,7 +31,7 @@ void ProgressLog::append(Time now, const std::string& text) {
   file << fmt::format("{} {}: {}\n", utc_text(now), work_, text);
   file.close();
   if (file) return;
-  fmt::print(stderr, "{}: cannot be written; the work goes on without this log\n", file_.string());
+  fmt::print(stderr, "{}: cannot be written; continuing without this log\n", file_.string());
   file_.clear();
 }
 

@@ -8,10 +8,11 @@ void ScenarioFlags::add_to(command_line::Word& word, const std::string& default_
                            const std::string& file_is) {
   fabric = simgrid_is_built() ? default_fabric : "loop";
   word.argument("FILE", file, file_is);
-  word.flag("--seed N", seed, "run with this seed in place of the scenario's");
-  word.flag("--fabric", command_line::one_of(fabric, {"simgrid", "loop"}), "what moves messages");
+  word.flag("--seed N", seed, "override the scenario's seed");
+  word.flag("--fabric", command_line::one_of(fabric, {"simgrid", "loop"}),
+            "network backend of the simulator");
   word.flag("--set PATH=VALUE", settings,
-            "as in --set config.heartbeat=\"20 ms\"; may be repeated");
+            "override a scenario value, as in --set config.heartbeat=\"20 ms\"; may be repeated");
 }
 
 Scenario ScenarioFlags::load() const {

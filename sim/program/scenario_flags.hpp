@@ -19,7 +19,7 @@ struct ScenarioFlags {
   std::string fabric;
 
   void add_to(command_line::Word& word, const std::string& default_fabric,
-              const std::string& file_is = "the scenario");
+              const std::string& file_is = "scenario file");
   [[nodiscard]] Scenario load() const;  // throws ScenarioError
   [[nodiscard]] FabricKind kind() const;
   // What repeats it: "./lockstep WORD FILE --fabric …".

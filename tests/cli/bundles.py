@@ -81,7 +81,7 @@ def check_repeated(context):
         checks.that((copy / "study.tar.zst").read_bytes() == packed, "the same results are the same bytes")
         shutil.rmtree(copy)
         says(checks, program.run("replay", "a:b.tar.zst", cwd=folder), 0, "same: 4 runs", "same: 2  different: 0")
-        says(checks, program.run("replay", "a:b.tar.zst", cwd=folder), 73, "is there already")
+        says(checks, program.run("replay", "a:b.tar.zst", cwd=folder), 73, "already exists")
         root = folder / "results/bundles/a:b"
         checks.equal(crate_of(checks, root)["license"], {"@id": LICENSE}, "the licence is named")
         checks.that("./lockstep replay" in (root / "README.md").read_text(), "its README says how to repeat it")
@@ -116,19 +116,19 @@ def check_differences(context):
         edit(run / "manifest.json", lockstep="0.0.9", commit="abc")
         says(checks, received(run), 0, "same: digest", "another version, 0.0.9 (commit abc)")
         edit(run / "summary.json", verdict="violated", figures={"messages_sent": 1})
-        says(checks, received(run), 3, "other values of messages_sent, verdict")
-        says(checks, program.run("replay", run), 0, "other values than were recorded of messages_sent")
+        says(checks, received(run), 3, "different values of messages_sent, verdict")
+        says(checks, program.run("replay", run), 0, "differ from the recorded values: messages_sent")
         edit(run / "manifest.json", digest="0123")
         says(checks, received(run), 3, "DIFFERENT", "recorded 0123", "Check out abc")
         edit_run_2("messages_sent", "1")
-        says(checks, received(sweep), 3, "other values of messages_sent\n")
+        says(checks, received(sweep), 3, "different values of messages_sent\n")
         edit_run_2("digest", "0123")
         says(checks, received(sweep), 3, "1 of 4 runs, first run 2", "made by this version")
         (run / "inputs/lan.so").write_text("no library")
         edit(run / "manifest.json", effective_scenario=STORY | {"network": {"platform": "lan.so"}, "sweep": {}})
-        says(checks, received(run), 2, "NOT REPEATED", "its platform is a program")
+        says(checks, received(run), 2, "NOT REPEATED", "its platform file is a program")
         edit(run / "manifest.json", fabric="processes")
-        says(checks, received(run), 2, "NOT REPEATED", "does not repeat itself")
+        says(checks, received(run), 2, "NOT REPEATED", "cannot be replayed")
 
 
 def archive_of(*members):
@@ -151,17 +151,19 @@ def check_refused_archives(context):
         whole = archive_of((inside, str(list(range(999)))))
         for content, words in (
                 (b"", "is damaged"), (b"words", "is damaged"), (whole[:-1], "is damaged"),
-                (whole[:300] + bytes([whole[300] ^ 1]) + whole[301:], "is damaged"), (archive_of(), "no bundle"),
-                *((archive_of((name, "")), "would leave") for name in ("x", f"{inside}/../../../x", f"{folder}/x")),
-                *((archive_of((inside, "", kind)), "no plain file")
+                (whole[:300] + bytes([whole[300] ^ 1]) + whole[301:], "is damaged"),
+                (archive_of(), "not contain a bundle"),
+                *((archive_of((name, "")), "unpacked outside")
+                  for name in ("x", f"{inside}/../../../x", f"{folder}/x")),
+                *((archive_of((inside, "", kind)), "not a regular file")
                   for kind in (tarfile.SYMTYPE, tarfile.LNKTYPE, tarfile.FIFOTYPE)),
                 (archive_of((inside, "1"), (inside, "2")), "twice")):
             (folder / "a.tar.zst").write_bytes(content)
             says(checks, program.run("replay", "a.tar.zst", "--out", "out", cwd=folder), 65, words)
             checks.equal(os.listdir(folder), ["a.tar.zst"], "and nothing is unpacked")
-        says(checks, program.run("replay", "b.tar.zst", cwd=folder), 66, "is not there")
+        says(checks, program.run("replay", "b.tar.zst", cwd=folder), 66, "does not exist")
         for index, name, words in (('{"format": 2}', "bundle.json", "format 2"), ("[", "bundle.json", "no format"),
-                                   ('{"format": 1, "results": [".."]}', "bundle.json", "is no result"),
+                                   ('{"format": 1, "results": [".."]}', "bundle.json", "is not a result"),
                                    ('{"format": 1}', "bundle.json", "no results"), ("", "../x", "line 1")):
             (folder / "bundle.json").write_text(index)
             (folder / "SHA256SUMS").write_text(f"{hashlib.sha256(index.encode()).hexdigest()}  {name}\n")
@@ -173,14 +175,14 @@ def check_refused_results(context):
     with context.scratch() as folder:
         run, sweep = results(program, folder)
         for words, code, text in ((["nowhere"], 66, "no results"), (["run"], 66, "no results"),
-                                  ([run / "report.html"], 64, "files alone"), ([run, "-o", "a.zip"], 64, ".tar.zst"),
+                                  ([run / "report.html"], 64, "needs a result"), ([run, "-o", "a.zip"], 64, ".tar.zst"),
                                   ([run, run / "manifest.json", sweep / "manifest.json"], 64, "would both be"),
                                   ([run, "-o", run / "report.html/a.tar.zst"], 73, "--out"),
                                   ([run, "-o", "a" * 300 + ".tar.zst"], 73, "too long")):
             says(checks, program.run("bundle", *words, cwd=folder), code, text)
         says(checks, program.run("bundle", run, cwd=folder, env={"PATH": str(folder)}), 70, "tar is missing")
         (run / "link").symlink_to(sweep)
-        says(checks, program.run("bundle", run, cwd=folder), 65, "link: is no plain file")
+        says(checks, program.run("bundle", run, cwd=folder), 65, "link: is not a regular file")
         (sweep / "inputs/near.json").rename(folder / "near.json")
         says(checks, program.run("bundle", sweep, cwd=folder), 65, "inputs/near.json: is missing")
         checks.equal(list(folder.glob("study*")), [], "nothing half is left")

@@ -72,7 +72,7 @@ def check_until(context):
         answer = program.run("replay", run, "--until", "5 s", cwd=folder)
         checks.that(all(f"\nn{n} " in answer.out for n in range(1, 6)), "every node is shown",
                     answer)
-        checks.that("messages under way" in answer.out, "and the messages", answer)
+        checks.that("messages in flight" in answer.out, "and the messages", answer)
         told = program.run("replay", run, "--until", "5 s", "--json", cwd=folder).json()
         last = max(line["step"] for line in steps if line["t"] <= 5 * 10**9)
         checks.equal(told["until"]["step"], last, "what happens at the instant is in")

@@ -22,7 +22,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 SHORT = [
     ("raft/killed_every_second", "availability",
      ["--set", "duration=8 s", "--set", 'faults=[{"every":"1 s","from":"1 s","until":"5 s","crash":"random","for":"400 ms"}]']),
-    ("advanced_bully/fittest_returns", "next election won",
+    ("advanced_bully/fittest_returns", "next election is won",
      ["--set", "duration=14 s", "--set", 'faults=[{"at":"3 s","crash":"n4","for":"3 s"}]']),
     ("lamport/leader_killed_under_load", "availability",
      ["--set", "duration=6 s", "--set", "workload.stop=3 s",

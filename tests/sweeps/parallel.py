@@ -67,7 +67,7 @@ def check_interrupted(checks, program, expected, how):
         checks.that(0 < there < 64, f"{how.name}: some shards are there", there)
         answer = program.run("sweep", folder)
         # Parallel lets the shard at hand end, which then is one more.
-        said = re.search(r"(\d+) of 64 shards were there already", answer.out)
+        said = re.search(r"(\d+) of 64 shards were already done", answer.out)
         checks.that(answer.code == 0 and said and there <= int(said[1]) <= there + 1,
                     f"{how.name}: this machine alone goes on with what parallel left", answer)
         checks.that(files(newest(folder)) == expected, f"{how.name}: to the same bytes")

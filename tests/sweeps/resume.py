@@ -67,7 +67,7 @@ def check_killed(checks, program):
         # From elsewhere, by its folder alone.
         resumed = program.run("sweep", folder, cwd=place)
         checks.equal(resumed.code, 0, "it goes on", resumed)
-        checks.that(f"{before} of 256 shards were there already" in resumed.out,
+        checks.that(f"{before} of 256 shards were already done" in resumed.out,
                     "and what was there is not run again", resumed)
         checks.that(files(newest(folder)) == expected, "to the same bytes, and nothing else is left",
                     sorted(files(newest(folder))))
@@ -95,7 +95,7 @@ def check_any_order(checks, program, expected):
     with scratch() as place:
         answer, env = submitted(program, place, place / "out")
         folder = place / "out" / NAME
-        checks.that(answer.code == 0 and "left to slurm job 7" in answer.out, "sbatch gets it", answer)
+        checks.that(answer.code == 0 and "submitted as slurm job 7" in answer.out, "sbatch gets it", answer)
         checks.that("--array=1-64\n" in (place / "words").read_text(), "as an array, a task a shard")
         told = program.run("sweep", folder, "--status", env=env)
         checks.that(told.code == 2 and "slurm job 7: 1 PENDING" in told.out, "--status asks squeue", told)
@@ -107,7 +107,7 @@ def check_any_order(checks, program, expected):
         checks.that(all(one.returncode == 0 and not one.stdout + one.stderr for one in answers),
                     "the script of a task performs its shard and says nothing", answers[0])
         told = program.run("sweep", folder, "--status", env=env)
-        checks.that(told.code == 0 and "makes its tables" in told.out, "--status: all is done", told)
+        checks.that(told.code == 0 and "writes the result tables" in told.out, "--status: all is done", told)
         checks.equal(program.run("sweep", folder, "--quiet").code, 0, "the tables are made")
         checks.that(files(newest(folder)) == expected, "they are the bytes of one machine")
 
@@ -128,7 +128,7 @@ def check_damaged(checks, program, expected):
         checks.equal((code, told.get("done"), told.get("missing")), (2, 7, 57),
                      "what is torn or of another place counts as missing", told)
         answer = program.run("sweep", *SMALL, "--out", place / "out")
-        checks.that(answer.code == 0 and "7 of 64 shards were there already" in answer.out,
+        checks.that(answer.code == 0 and "7 of 64 shards were already done" in answer.out,
                     "only what is whole is kept", answer)
         checks.that(files(newest(folder)) == expected, "damage changes no byte of the tables")
 
@@ -168,7 +168,7 @@ def check_too_large(checks, program):
         checks.equal((code, told.get("done"), told.get("missing"), list(told.get("failed", {}))), (2, 1, 0, ["2"]),
                      "--status tells which shard failed", told)
         answer = program.run("sweep", folder)
-        checks.that(answer.code in (0, 1) and "1 of 2 shards were there already" in answer.out,
+        checks.that(answer.code in (0, 1) and "1 of 2 shards were already done" in answer.out,
                     "with more memory it goes on", answer)
 
 
@@ -181,7 +181,7 @@ def check_built_again(checks, program, place, env):
     answer = Program(place / "built again").run("sweep", sweep, "--status", env=env)
     commit = json.loads((sweep / "shards" / "plan.json").read_text())["manifest"]["commit"]
     if commit.endswith("-dirty") or commit == "unknown":
-        one_line(checks, answer, 73, "a program")
+        one_line(checks, answer, 73, "program build")
     else:
         checks.equal(answer.code, 2, "a commit says by itself what was built", answer)
 
@@ -189,12 +189,12 @@ def check_built_again(checks, program, place, env):
 def check_refused(checks, program):
     with scratch() as place:
         folder, out = place / "out" / NAME, ("--out", place / "out")
-        one_line(checks, program.run("sweep", *SMALL, *out, "--status"), 66, str(folder), "not begun")
+        one_line(checks, program.run("sweep", *SMALL, *out, "--status"), 66, str(folder), "not been started")
         one_line(checks, program.run("sweep", place, "--status"), 66, str(place), "no sweep")
         _, env = submitted(program, place, place / "out")
         first = newest(folder)
         for words in ((*SMALL, "--seed", "5"), (*SMALL, "--set", "duration=9 s")):
-            one_line(checks, program.run("sweep", *words, *out, "--status"), 66, str(folder), "not begun")
+            one_line(checks, program.run("sweep", *words, *out, "--status"), 66, str(folder), "not been started")
         for more in ((), ("--status",)):
             one_line(checks, program.run("sweep", *SMALL, "--shards", "8", *out, *more), 73, str(first),
                      "64 shards, not 8", "--afresh")
@@ -208,7 +208,7 @@ def check_refused(checks, program):
         check_built_again(checks, program, place, env)
         program.run("sweep", folder, "--shard", "1/64")
         answer = program.run("sweep", *SMALL, *out, "--afresh", env=env)
-        checks.that(answer.code == 0 and "there already" not in answer.out, "--afresh runs everything again", answer)
+        checks.that(answer.code == 0 and "already done" not in answer.out, "--afresh runs everything again", answer)
         # Within a second the next sweep's folder gets the name of the one that gave way.
         checks.equal((len(list(folder.glob("2*"))), set(files(newest(folder)))), (1, TABLES),
                      "and what was interrupted is gone")

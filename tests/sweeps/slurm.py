@@ -36,7 +36,7 @@ def check_no_wait(checks, program, cluster, expected):
         folder = place / NAME
         answer = program.run(*BY_SLURM, "--no-wait", "--shards", 4, "--jobs", 2, "--slurm-option=--time=10",
                              "--out", place, env=cluster.env)
-        checks.that(answer.code == 0 and "4 of 4 shards left to slurm job" in answer.out, "--no-wait leaves",
+        checks.that(answer.code == 0 and "4 of 4 shards submitted as slurm job" in answer.out, "--no-wait leaves",
                     answer)
         done = until(lambda: program.run("sweep", folder, "--status", env=cluster.env).code == 0)
         checks.that(done, "--status tells when all is done", cluster.logs())
@@ -49,7 +49,7 @@ def interrupted(checks, program, cluster, place, how):
     """What it said first when it began to wait, or when it was over; and whether that was before the signal."""
     process = program.start(*BY_SLURM[:-1], "--out", place, env=cluster.env)
     said = process.stdout.readline().decode()
-    while said.endswith("were there already\n"):
+    while said.endswith("were already done\n"):
         said = process.stdout.readline().decode()
     process.send_signal(how)
     answer = answer_of(process)

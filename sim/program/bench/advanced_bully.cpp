@@ -247,8 +247,10 @@ int bench_advanced_bully(const AdvancedBullyFlags& flags) {
     fmt::print("{}\n", out.dump());
     return exit_pass;
   }
-  fmt::print("four rooms, latency {}; {} seeds of each ailment, leads are told up to {}\n",
-             flags.latency, flags.seeds, to_text(longest_lead));
+  fmt::print(
+      "four nodes, latency {}; {} seeds for each kind of degradation; lead times are capped at "
+      "{}\n",
+      flags.latency, flags.seeds, to_text(longest_lead));
   for (const Office& office : offices) print(office, flags.seeds);
   print(crowd, flags);
   return exit_pass;
@@ -258,15 +260,19 @@ int bench_advanced_bully(const AdvancedBullyFlags& flags) {
 
 Word bench_advanced_bully_word() {
   Word word("advanced_bully",
-            "The advanced Bully: hand-overs before a crash, false ones, a thousand nodes.");
+            "Benchmark the advanced Bully election: handovers before a crash, false handovers, and "
+            "an election among 1000 nodes.");
   auto& flags = word.keep<AdvancedBullyFlags>();
   word.flag("--json", flags.json, "print one JSON object");
-  word.flag("--seeds N", within(flags.seeds, 1, 1'000'000), "runs of each ailment");
-  word.flag("--hours N", within(flags.hours, 1, 1'000'000), "of healthy rooms, simulated");
-  word.flag("--latency RANGE", flags.latency, "of healthy rooms, as in a scenario's network");
-  word.flag("--nodes N", within(flags.nodes, 4, 10'000), "of the large election");
-  word.flag("--runs N", within(flags.runs, 1, 99), "of the large election; the median is told");
-  word.flag("--jobs N", within(flags.jobs, 1, 1024), "processes");
+  word.flag("--seeds N", within(flags.seeds, 1, 1'000'000),
+            "runs for each kind of simulated degradation");
+  word.flag("--hours N", within(flags.hours, 1, 1'000'000), "simulated hours of healthy operation");
+  word.flag("--latency RANGE", flags.latency,
+            "network latency during healthy operation, written as in a scenario");
+  word.flag("--nodes N", within(flags.nodes, 4, 10'000), "number of nodes in the large election");
+  word.flag("--runs N", within(flags.runs, 1, 99),
+            "repetitions of the large election; the median is reported");
+  word.flag("--jobs N", within(flags.jobs, 1, 1024), "number of worker processes");
   word.runs([&] { return bench_advanced_bully(flags); });
   return word;
 }

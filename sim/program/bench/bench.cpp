@@ -6,7 +6,8 @@ namespace lockstep::sim {
 
 Word bench_node_word() {
   Word word("node",
-            "Real nodes, beside etcd and ZooKeeper where installed; bench node --help says more.");
+            "Benchmark real nodes, and compare with etcd and ZooKeeper if they are installed. See "
+            "bench node --help.");
   auto& words = word.keep<std::vector<std::string>>();
   word.rest = &words;
   word.runs([&] {
@@ -17,7 +18,7 @@ Word bench_node_word() {
 }
 
 Word bench_word() {
-  Word bench("bench", "Measure, and print ratios to something that runs beside it.");
+  Word bench("bench", "Run a benchmark and compare the result with a baseline.");
   bench.words = {bench_sim_word(),           bench_node_word(),  bench_fuzz_word(),
                  bench_lamport_word(),       bench_flood_word(), bench_predict_word(),
                  bench_advanced_bully_word()};

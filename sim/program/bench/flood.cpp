@@ -200,14 +200,14 @@ int bench_flood(const FloodFlags& flags) {
   const auto scale = [](const char* what, const Flooded& flooded, const char* seconds,
                         const char* memory) {
     print_line(what, fmt::format("{:.2f}", flooded.cpu_seconds), seconds);
-    print_line("  by the clock on the wall", fmt::format("{:.2f}", flooded.seconds), "");
-    print_line("  MiB at most", fmt::format("{:.0f}", flooded.mebibytes), memory);
+    print_line("  wall-clock seconds", fmt::format("{:.2f}", flooded.seconds), "");
+    print_line("  peak MiB", fmt::format("{:.0f}", flooded.mebibytes), memory);
   };
   if (simgrid)
     scale("SimGrid: 100000 peers of degree 6, CPU seconds", *simgrid, "at most 15", "at most 2048");
   if (loop)
     scale("loop: 1000000 peers of degree 6, CPU seconds", *loop, "at most 20", "at most 4096");
-  print_line("a peer's own bytes, lists apart", std::to_string(sizeof(flood::Flood)), "");
+  print_line("bytes per peer, excluding lists", std::to_string(sizeof(flood::Flood)), "");
   return wrong ? exit_violated : exit_pass;
 }
 
@@ -215,11 +215,12 @@ int bench_flood(const FloodFlags& flags) {
 
 Word bench_flood_word() {
   Word word("flood",
-            "Floods over a crawl of Gnutella, counted exactly, and over up to a million peers.");
+            "Benchmark flooding search on a Gnutella crawl, checking exact message counts, and on "
+            "graphs of up to a million peers.");
   auto& flags = word.keep<FloodFlags>();
   word.flag("--json", flags.json, "print one JSON object");
-  word.flag("--small", flags.small, "the crawl only");
-  word.flag("--data FOLDER", flags.data, "of the crawl and of what is expected");
+  word.flag("--small", flags.small, "run only the Gnutella crawl");
+  word.flag("--data FOLDER", flags.data, "directory with the crawl and the expected counts");
   word.runs([&] { return bench_flood(flags); });
   return word;
 }

@@ -159,14 +159,14 @@ int bench_fuzz(const FuzzBenchFlags& flags) {
   }
   fmt::print("5 nodes, 20 s at 50 operations/s, every check on, loop; medians of {} x {} runs\n",
              flags.batches, flags.runs);
-  print_row("one process: runs a second", one.runs, wanted_runs);
-  print_row("simulated seconds a second", one.simulated, wanted_seconds);
-  print_row("delivered messages a second", one.messages, 0);
-  print_row("two processes, for each: runs a second", two.runs, wanted_runs);
-  print_row("simulated seconds a second", two.simulated, wanted_seconds);
-  print_row("delivered messages a second", two.messages, 0);
+  print_row("one process: runs per second", one.runs, wanted_runs);
+  print_row("simulated seconds per second", one.simulated, wanted_seconds);
+  print_row("delivered messages per second", one.messages, 0);
+  print_row("two processes, each: runs per second", two.runs, wanted_runs);
+  print_row("simulated seconds per second", two.simulated, wanted_seconds);
+  print_row("delivered messages per second", two.messages, 0);
   for (const auto& [runs, campaign, worker] : memory)
-    fmt::print("after {} drawn runs: the campaign {:.0f} MiB at most, a worker {:.0f} MiB\n", runs,
+    fmt::print("peak memory after {} random runs: campaign {:.0f} MiB, worker {:.0f} MiB\n", runs,
                campaign, worker);
   return exit_pass;
 }
@@ -174,14 +174,16 @@ int bench_fuzz(const FuzzBenchFlags& flags) {
 }  // namespace
 
 Word bench_fuzz_word() {
-  Word word("fuzz", "Runs of 20 simulated seconds with every check on: how many a second.");
+  Word word(
+      "fuzz",
+      "Benchmark fuzzing throughput, with runs of 20 simulated seconds and all checks enabled.");
   auto& flags = word.keep<FuzzBenchFlags>();
   word.flag("--json", flags.json, "print one JSON object");
   word.flag("--batches N", within(flags.batches, 1, 99),
-            "measurements; the one in the middle is told");
-  word.flag("--runs N", within(flags.runs, 1, 1'000'000), "of one batch");
+            "number of measurements; the median is reported");
+  word.flag("--runs N", within(flags.runs, 1, 1'000'000), "runs per batch");
   word.flag("--memory", flags.memory,
-            "first what drawn campaigns of 1000 and 10000 runs hold, which takes minutes");
+            "first measure the memory use of campaigns of 1000 and 10000 runs (takes minutes)");
   word.runs([&] { return bench_fuzz(flags); });
   return word;
 }

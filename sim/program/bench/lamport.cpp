@@ -123,8 +123,8 @@ int bench_lamport(const LamportBenchFlags& flags) {
     return exit_pass;
   }
   fmt::print(
-      "100 messages of 10 clients to 3 nodes, {} seeds; in brackets what a deployment on "
-      "three machines told\n",
+      "100 messages from 10 clients to 3 nodes, {} seeds; reference values from a three-machine "
+      "deployment are in brackets\n",
       flags.seeds);
   for (const Hundred& place : places) {
     fmt::print("  {:<24} {} of {} acknowledged, in one order [100 of 100]\n", place.name,
@@ -141,8 +141,8 @@ int bench_lamport(const LamportBenchFlags& flags) {
       "most {:.1f} [{:.0f}]\n",
       quantile_of_sorted(recovery, 0.5), recovery.back(), told_recovery_s);
   fmt::print(
-      "through the machines, simulator and all: {:.0f} messages/s over 3 s, {:.0f} over 12 s "
-      "(a log four times as long)\n",
+      "wall-clock throughput, including the simulator: {:.0f} messages/s over 3 s, {:.0f} over 12 "
+      "s (a log four times as long)\n",
       brief, longer);
   return exit_pass;
 }
@@ -151,10 +151,11 @@ int bench_lamport(const LamportBenchFlags& flags) {
 
 Word bench_lamport_word() {
   Word word("lamport",
-            "The Lamport log: latency, throughput, recovery, beside a deployment's figures.");
+            "Benchmark the Lamport message log: latency, throughput and recovery time, compared "
+            "with reference values.");
   auto& flags = word.keep<LamportBenchFlags>();
   word.flag("--json", flags.json, "print one JSON object");
-  word.flag("--seeds N", within(flags.seeds, 1, 10'000), "runs of each kind");
+  word.flag("--seeds N", within(flags.seeds, 1, 10'000), "runs for each configuration");
   word.runs([&] { return bench_lamport(flags); });
   return word;
 }

@@ -163,8 +163,8 @@ void print(const ProfileResult& result, std::uint64_t seeds) {
     };
     const double share = static_cast<double>(one.foreseen) / static_cast<double>(seeds);
     fmt::print(
-        "  {:<15} foreseen {:>5.1f} %, at least 95 %{}; lead p1 {:.1f}, p10 {:.1f}, p50 {:.1f}, "
-        "p90 {:.1f} s\n",
+        "  {:<15} predicted {:>5.1f} %, at least 95 %{}; lead time p1 {:.1f}, p10 {:.1f}, p50 "
+        "{:.1f}, p90 {:.1f} s\n",
         name_of(one.ailment), share * 100, share < wanted_foreseen ? "  MISSED" : "", lead(0.01),
         lead(0.1), lead(0.5), lead(0.9));
   }
@@ -221,7 +221,7 @@ int bench_predict(const PredictBenchFlags& flags) {
     fmt::print("{}\n", out.dump());
     return exit_pass;
   }
-  fmt::print("{} seeds of each ailment; leads are told up to {}\n", flags.seeds,
+  fmt::print("{} seeds for each kind of degradation; lead times are capped at {}\n", flags.seeds,
              to_text(longest_lead));
   for (const auto& result : results) print(result, flags.seeds);
   print(cost);
@@ -231,11 +231,15 @@ int bench_predict(const PredictBenchFlags& flags) {
 }  // namespace
 
 Word bench_predict_word() {
-  Word word("predict", "The failure predictor: crashes foreseen, lead times, false alarms, cost.");
+  Word word(
+      "predict",
+      "Benchmark the failure predictor: crashes predicted, lead times, false alarms and CPU cost.");
   auto& flags = word.keep<PredictBenchFlags>();
   word.flag("--json", flags.json, "print one JSON object");
-  word.flag("--seeds N", within(flags.seeds, 1, 1'000'000), "rehearsals of each ailment");
-  word.flag("--hours N", within(flags.hours, 1, 1'000'000), "of healthy heartbeats, simulated");
+  word.flag("--seeds N", within(flags.seeds, 1, 1'000'000),
+            "runs for each kind of simulated degradation");
+  word.flag("--hours N", within(flags.hours, 1, 1'000'000),
+            "simulated hours of healthy heartbeats");
   word.runs([&] { return bench_predict(flags); });
   return word;
 }

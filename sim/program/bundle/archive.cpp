@@ -58,7 +58,7 @@ Finished run_tar(const fs::path& archive, const std::vector<std::string>& option
   for (const char* tool : {"tar", "zstd"}) {
     if (!is_in_path(tool))
       throw EngineError(fmt::format(
-          "lockstep: {} is missing, which bundles need; install Debian's package of that name",
+          "lockstep: {} is missing, and bundles need it; install the Debian package of that name",
           tool));
   }
   // Without --force-local a colon in the name would mean another host.
@@ -86,7 +86,7 @@ std::string complaint_of(const Finished& tar) {
 }
 
 [[noreturn]] void refuse_archive(const fs::path& archive, const std::string& why) {
-  throw BrokenRun(fmt::format("{}: {}; nothing was unpacked, ask its sender for it again",
+  throw BrokenRun(fmt::format("{}: {}; nothing was unpacked; ask the sender for a new copy",
                               archive.string(), why));
 }
 
@@ -95,26 +95,26 @@ void inspect_members(const fs::path& archive, const Workplace& work) {
   const Finished tar =
       run_tar(archive, {"--list", "--verbose", "--absolute-names", "--quoting-style=c"});
   if (tar.end != End{})
-    refuse_archive(archive, fmt::format("is damaged, or no bundle ({})", complaint_of(tar)));
+    refuse_archive(archive, fmt::format("is damaged or is not a bundle ({})", complaint_of(tar)));
   std::uintmax_t room = fs::space(work.path()).available;
   std::set<fs::path> seen;
   std::istringstream lines(tar.out);
   for (std::string line; std::getline(lines, line);) {
     const std::string quoted = line.substr(std::min(line.find('"'), line.size()));
     const auto refuse = [&](const std::string& why) {
-      refuse_archive(archive, fmt::format("its member {} {}", quoted, why));
+      refuse_archive(archive, fmt::format("archive entry {} {}", quoted, why));
     };
     std::string mode, owner;
     std::uintmax_t size = 0;
     std::istringstream(line) >> mode >> owner >> size;
     if (quoted.size() < 2 || !(mode.starts_with("-r") || mode.starts_with("drwx")))
-      refuse("is no plain file or folder");
+      refuse("is not a regular file or directory");
     const fs::path name = quoted.substr(1, quoted.size() - 2);
     if (name.empty() || *name.begin() != top_folder ||
         std::count(name.begin(), name.end(), "..") > 0)
-      refuse(fmt::format("would leave the folder {}/", top_folder));
-    if (!seen.insert(name.lexically_normal()).second) refuse("is there twice");
-    if (size > room) work.fail("the disk has no room for " + quoted);
+      refuse(fmt::format("would be unpacked outside {}/", top_folder));
+    if (!seen.insert(name.lexically_normal()).second) refuse("appears twice");
+    if (size > room) work.fail("not enough free disk space for " + quoted);
     room -= size;
   }
 }
@@ -143,17 +143,18 @@ void pack_archive(const fs::path& archive, const std::function<void(const fs::pa
 
 void unpack_archive(const fs::path& archive, const fs::path& folder) {
   if (!fs::is_regular_file(archive))
-    throw NoRun(
-        fmt::format("{}: is not there; name a file that lockstep bundle wrote", archive.string()));
+    throw NoRun(fmt::format("{}: does not exist; name a file that lockstep bundle wrote",
+                            archive.string()));
   if (fs::exists(fs::symlink_status(folder)))
     throw OutputError(fmt::format(
-        "{}: is there already; replay that folder, or choose another with --out", folder.string()));
+        "{}: already exists; replay that folder, or choose another with --out", folder.string()));
   const Workplace work(folder);
   inspect_members(archive, work);
   const Finished tar = run_tar(archive, {"--extract", "--no-same-owner", "--no-same-permissions",
                                          "--touch", "--no-unquote", "--directory", work.path()});
   if (tar.end != End{}) work.fail(complaint_of(tar));
-  if (!fs::is_directory(work.path() / top_folder)) refuse_archive(archive, "holds no bundle");
+  if (!fs::is_directory(work.path() / top_folder))
+    refuse_archive(archive, "does not contain a bundle");
   work.deliver(top_folder);
 }
 

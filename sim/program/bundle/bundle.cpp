@@ -80,13 +80,13 @@ class PackingList {
     if (file == archive_) return;
     // A link could hand on what nobody meant to.
     if (!fs::is_regular_file(fs::symlink_status(file)))
-      throw BrokenRun(fmt::format("{}: is no plain file; put a copy in its place, or remove it",
+      throw BrokenRun(fmt::format("{}: is not a regular file; replace it with a copy, or remove it",
                                   file.string()));
     if (!is_member_name(name))
       throw BrokenRun(
           fmt::format("{:?}: has a backslash or a control character; rename it", file.string()));
     if (const fs::path& other = files_.emplace(name, file).first->second; other != file)
-      throw BadUsage(fmt::format("{} and {} would both be {}; rename one", other.string(),
+      throw BadUsage(fmt::format("{} and {} would both be stored as {}; rename one", other.string(),
                                  file.string(), name));
   }
 
@@ -105,7 +105,7 @@ Crate crate_of(const PackingList& list, const std::string& license) {
   crate.name =
       titles.size() == 1 ? *titles.begin() : fmt::format("Results of {} scenarios", titles.size());
   crate.description =
-      fmt::format("Results of Lockstep, with all that they read: {}", fmt::join(titles, "; "));
+      fmt::format("Lockstep results and their input files: {}", fmt::join(titles, "; "));
   crate.license = license;
   return crate;
 }
@@ -135,7 +135,8 @@ int write_bundle(const BundleFlags& flags) try {
   for (const fs::path& one : meant)
     fs::is_directory(one) ? list.add_results(one) : list.add_file(one);
   if (list.results().empty())
-    throw BadUsage("files alone cannot be repeated; name the folder of a run or a sweep as well");
+    throw BadUsage(
+        "a bundle needs a result that can be replayed; also name the folder of a run or a sweep");
   const Crate crate = crate_of(list, flags.license);
   pack_archive(flags.out, [&](const fs::path& root) { lay_out(root, list, crate); });
   for (const auto& [place, folder] : list.results()) fmt::print("{}\n", place);
@@ -153,13 +154,12 @@ int write_bundle(const BundleFlags& flags) try {
 
 Word bundle_word() {
   Word word("bundle",
-            "Pack runs, sweeps and figures into one file, with all that they read; lockstep replay "
-            "checks and repeats it anywhere.");
+            "Pack runs, sweeps, plots and their input files into one archive. Use lockstep replay "
+            "to verify and rerun the archive on another machine.");
   auto& flags = word.keep<BundleFlags>();
-  word.argument("RESULTS", flags.results, "folders of runs and sweeps, and files to go with them");
-  word.flag("-o, --out FILE", flags.out, "the bundle; its name ends in .tar.zst");
-  word.flag("--license TEXT", flags.license,
-            "under which others may use the results: an address, or words");
+  word.argument("RESULTS", flags.results, "run and sweep folders, and any extra files to include");
+  word.flag("-o, --out FILE", flags.out, "archive to write; the name must end in .tar.zst");
+  word.flag("--license TEXT", flags.license, "license for the results, as a URL or text");
   word.runs([&] { return write_bundle(flags); });
   return word;
 }

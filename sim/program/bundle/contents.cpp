@@ -26,8 +26,8 @@ constexpr const char* checksums_name = "SHA256SUMS";
 constexpr int bundle_format = 1;
 
 std::string damaged(const fs::path& place, const std::string& how) {
-  return fmt::format("{}: {}; unpack the bundle again, or ask its sender for it", place.string(),
-                     how);
+  return fmt::format("{}: {}; unpack the bundle again, or ask the sender for a new copy",
+                     place.string(), how);
 }
 
 Checksums read_checksums(const fs::path& file) {
@@ -38,10 +38,11 @@ Checksums read_checksums(const fs::path& file) {
     const auto sum = Hash::from_hex(line.substr(0, digits));
     if (!sum || line.size() <= name_at || !is_member_name(line.substr(name_at)))
       throw BrokenRun(damaged(
-          file, fmt::format("line {} is no checksum of a file in the bundle", sums.size() + 1)));
+          file,
+          fmt::format("line {} is not the checksum of a file in the bundle", sums.size() + 1)));
     sums[line.substr(name_at)] = sum->hex();
   }
-  if (!sums.contains(index_name)) throw BrokenRun(damaged(file, "is missing, or not whole"));
+  if (!sums.contains(index_name)) throw BrokenRun(damaged(file, "is missing or incomplete"));
   return sums;
 }
 
@@ -57,26 +58,27 @@ void require_checksums(const fs::path& root, const Checksums& sums) {
     }
   }
   if (!lines.empty())
-    throw BrokenRun(lines + damaged(root, "is not what was bundled, so nothing was repeated"));
+    throw BrokenRun(lines +
+                    damaged(root, "differs from what was bundled, so nothing was replayed"));
 }
 
 std::vector<std::string> read_results(const fs::path& file, const Checksums& sums) {
   std::ifstream text(file);
   Json index = Json::parse(text, nullptr, false);
   if (!index.is_object() || !index["format"].is_number())
-    throw BrokenRun(damaged(file, "names no format"));
+    throw BrokenRun(damaged(file, "has no format number"));
   if (index["format"] != bundle_format)
     throw BrokenRun(
-        fmt::format("{}: is of format {}, and this Lockstep reads format {}; take the version that "
-                    "README.md beside it names",
+        fmt::format("{}: has format {}, but this Lockstep reads format {}; use the version named "
+                    "in the bundle's README.md",
                     file.string(), index["format"].dump(), bundle_format));
   std::vector<std::string> results;
   for (const Json& result : index["results"]) {
     if (!result.is_string() || !sums.contains(result.get<std::string>() + "/manifest.json"))
-      throw BrokenRun(damaged(file, json_text(result) + " is no result in the bundle"));
+      throw BrokenRun(damaged(file, json_text(result) + " is not a result in the bundle"));
     results.push_back(result);
   }
-  if (results.empty()) throw BrokenRun(damaged(file, "names no results"));
+  if (results.empty()) throw BrokenRun(damaged(file, "lists no results"));
   return results;
 }
 

@@ -6,17 +6,17 @@ namespace lockstep::sim {
 namespace {
 
 constexpr const char* how_to_repeat = R"(
-Results of Lockstep, a deterministic simulator of distributed protocols, with all that they read.
+Results from Lockstep, a deterministic simulator of distributed protocols, with their input files.
 
 ## To repeat them
 
-In a checkout of Lockstep, best at the commit that is named below, with the path of the archive or
-of this folder for BUNDLE:
+Run this command in a checkout of Lockstep, preferably at the commit named below. Replace BUNDLE
+with the path of the archive or of this folder.
 
     ./lockstep replay BUNDLE
 
 This checks every file, performs every run again, and compares its digest (a hash of all its
-steps), verdict and figures with those recorded here. Exit code 0: all are the same; 3: some are
+steps), verdict and metrics with those recorded here. Exit code 0: all are the same; 3: some are
 not; 2: something could not be repeated; 65: a file was changed or is missing.
 
 ## To read them without Lockstep
@@ -40,9 +40,9 @@ std::string readme_of(const Crate& bundle) {
     text += fmt::format("`{}`, made at {} by Lockstep {} with\n\n    {}\n", place, date,
                         build_in(manifest), text_in(manifest, "/command"));
     if (text_in(manifest, "/commit").ends_with("-dirty"))
-      text += "\nThat build had changes on top of its commit, which are not in this bundle.\n";
+      text += "\nThat build had uncommitted changes, which are not in this bundle.\n";
     if (text_in(manifest, "/fabric") == "processes")
-      text += "\nThis ran on real processes, and does not repeat itself.\n";
+      text += "\nThis ran on real processes, so it cannot be replayed exactly.\n";
   }
   return text;
 }

@@ -35,8 +35,8 @@ std::string obstacle_to(const fs::path& folder, const Json& manifest) {
     for (const NamedFile& file : files_named_by(scenario)) {
       if (file.key == "network.platform" &&
           (file.path.ends_with(".so") || file.path.ends_with(".dylib")))
-        return "its platform is a program, which SimGrid would run; if you trust its sender, "
-               "replay this folder by itself";
+        return "its platform file is a program that SimGrid would execute; if you trust the "
+               "sender, replay this folder directly";
     }
   } catch (const ScenarioError& error) {
     return error.what();
@@ -49,7 +49,7 @@ std::string obstacle_to(const fs::path& folder, const Json& manifest) {
 // Of what replay --json says of a run or a sweep.
 Repeated judged(const Json& told) {
   if (!told.is_object() || told.value("compared", Json()) != told.value("runs", Json()))
-    return {std::nullopt, "its replay failed, and said why on stderr"};
+    return {std::nullopt, "the replay failed; see stderr for the reason"};
   const auto digests = [](const Json& run) {
     return fmt::format("digest {}, recorded {}", text_in(run, "/digest"),
                        text_in(run, "/recorded"));
@@ -63,7 +63,8 @@ Repeated judged(const Json& told) {
                         runs.at(0).at("run").dump(), digests(runs.at(0)))};
   }
   if (const std::vector<std::string> names = told.at("other_figures"); !names.empty())
-    return {false, fmt::format("the same steps, but other values of {}", fmt::join(names, ", "))};
+    return {false,
+            fmt::format("the same steps, but different values of {}", fmt::join(names, ", "))};
   return {true, sweep ? told.at("runs").dump() + " runs" : "digest " + text_in(told, "/digest")};
 }
 
@@ -85,11 +86,12 @@ std::string remark_on_builds(const Repeated& repeated, const Json& manifest) {
                      : fmt::format("made by another version, {}; this is {}", theirs, ours);
   if (repeated.same == true || text_in(manifest, "/fabric") == "processes") return builds;
   if (commit.ends_with("-dirty") || commit == "unknown")
-    return builds + ". No commit has the sources that made it; ask its sender for them";
+    return builds + ". That build does not match any commit; ask the sender for its sources";
   if (theirs != ours)
     return fmt::format("{}. Check out {} and replay this folder with it", builds, commit);
   return builds +
-         ". So the results were edited, or a run is not deterministic; lockstep run --twice tells";
+         ". Either the results were edited or a run is not deterministic; check with lockstep run "
+         "--twice";
 }
 
 fs::path unpacked(const fs::path& bundle, const std::optional<std::string>& out) {
@@ -110,9 +112,9 @@ int repeat_bundle(const fs::path& bundle, const std::optional<std::string>& out,
   };
   const fs::path root = unpacked(bundle, out);
   const BundleContents contents = checked_contents(root);
-  say(fmt::format("{}: all {} files are as they were bundled", root.string(), contents.files));
+  say(fmt::format("{}: all {} files match their checksums", root.string(), contents.files));
   for (const std::string& name : contents.added)
-    say(name + ": was added since, and is not checked");
+    say(name + ": was added after bundling, and is not checked");
   Json results = Json::array();
   std::size_t same = 0, different = 0, left = 0;
   for (const std::string& place : contents.results) {

@@ -143,7 +143,8 @@ class Campaign {
     RunEnd end;
     end.kind = RunEnd::Kind::differs;
     end.rule = end.fingerprint = "digest";
-    end.text = answered ? "a second run has another digest" : "a second run did not end";
+    end.text =
+        answered ? "a second run produced a different digest" : "a second run did not finish";
     report(run.seed, std::move(end));
   }
 

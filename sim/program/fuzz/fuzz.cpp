@@ -37,8 +37,7 @@ struct FuzzFlags {
 // "A..B", "A.." or "A".
 void read_seeds(const std::string& text, CampaignPlan& plan) {
   const auto refuse = [&]() {
-    throw BadUsage("--seeds: expected A..B with A not above B, A.. or one seed, not '" + text +
-                   "'");
+    throw BadUsage("--seeds: expected A..B with A <= B, A.. or a single seed, not '" + text + "'");
   };
   const auto number = [&](std::string_view digits, std::uint64_t& value) {
     const auto result = std::from_chars(digits.data(), digits.data() + digits.size(), value);
@@ -300,28 +299,33 @@ Word fuzz_word() {
   std::vector<std::string> attacked;
   for (const Protocol& protocol : protocols())
     if (protocol.attacks) attacked.push_back(protocol.format.name);
-  Word word(
-      "fuzz",
-      "Attack a protocol with drawn scenarios. Exit 1 if any rule broke, a run died or hung.");
+  Word word("fuzz",
+            "Fuzz a protocol with randomly generated scenarios. Exit 1 if an invariant is "
+            "violated, or a run crashes or hangs.");
   auto& flags = word.keep<FuzzFlags>();
   word.argument("PROTOCOL", one_of(flags.protocol, attacked),
                 fmt::format("{}", fmt::join(attacked, ", ")));
-  word.flag("--seeds A..B", flags.seeds,
-            "both included; A.. until the time is over; without it fresh ones");
+  word.flag(
+      "--seeds A..B", flags.seeds,
+      "inclusive range of seeds; A.. continues until the time limit (default: new random seeds)");
   word.flag("--minutes N", within(flags.minutes, 0.01, 100'000.0),
-            "how long; without it and without an end of --seeds: 1");
-  word.flag("--jobs N", within(flags.jobs, 1, 1024), "processes");
-  word.flag("--from FILE", flags.from, "draw around this scenario");
+            "time limit (default: 1, unless --seeds has an upper end)");
+  word.flag("--jobs N", within(flags.jobs, 1, 1024), "number of worker processes");
+  word.flag("--from FILE", flags.from, "generate variations of this scenario");
   word.flag("--budget", one_of(flags.budget, {"majority", "none"}),
-            "majority: enough is left in the end, and progress is owed; none: safety only");
-  word.flag("--out FOLDER", flags.out, "gets <protocol>/seed-<seed>.json");
+            "fault budget. majority: a majority is available in the end, and liveness is required; "
+            "none: check safety only");
+  word.flag("--out FOLDER", flags.out,
+            "save failing scenarios as FOLDER/<protocol>/seed-<seed>.json");
   word.flag("--twice PERCENT", within(flags.twice, 0, 100),
-            "of the seeds are run twice; exit 3 if their digests differ");
-  word.flag("--stop-at N", flags.stop_at, "end after so many findings");
-  word.flag("--patience N", within(flags.patience, 1, 86'400), "seconds after which a run hangs");
-  word.flag("--print SEED", flags.print, "print the scenario of this seed, and run nothing");
-  word.flag("--no-write", flags.no_write, "save no scenario");
-  word.flag("--json", flags.json, "print one JSON object and nothing else");
+            "percentage of seeds to run twice; exit 3 if the digests differ");
+  word.flag("--stop-at N", flags.stop_at, "stop after N findings");
+  word.flag("--patience N", within(flags.patience, 1, 86'400),
+            "timeout in seconds after which a run counts as hung");
+  word.flag("--print SEED", flags.print,
+            "print the scenario generated from this seed without running it");
+  word.flag("--no-write", flags.no_write, "do not save failing scenarios");
+  word.flag("--json", flags.json, "print only one JSON object");
   // For tests: the run of this seed aborts, or never ends.
   word.flag("--dies-at SEED", flags.dies, "").hidden = true;
   word.flag("--hangs-at SEED", flags.hangs, "").hidden = true;

@@ -78,7 +78,7 @@ std::string count_text(const Json& scenario) {
                      scenario.value("faults", Json::array()).size(),
                      load.empty() ? std::string("no clients")
                      : script     ? fmt::format("{} operations", load["script"].size())
-                                  : std::string("a load of operations"));
+                                  : std::string("a generated workload"));
 }
 
 // Runs candidates in processes of their own, several at a time, and knows which rule must break.
@@ -229,8 +229,9 @@ int shrink_file(const ShrinkFlags& flags) {
   const std::string rule = flags.rule.empty() ? loaded.expect.violates : flags.rule;
   const auto first = choose(laboratory.run(plain), rule);
   if (!first) {
-    fmt::print(stderr, "{}: {}; there is nothing to shrink\n", flags.file,
-               rule.empty() ? "nothing goes wrong" : "the rule '" + rule + "' does not break");
+    fmt::print(
+        stderr, "{}: {}; there is nothing to shrink\n", flags.file,
+        rule.empty() ? "the scenario does not fail" : "the rule '" + rule + "' is not violated");
     return exit_undecided;
   }
   laboratory.look_for(first->fingerprint);
@@ -244,7 +245,8 @@ int shrink_file(const ShrinkFlags& flags) {
   if (laboratory.interrupted()) throw Interrupted();
   const auto last = laboratory.wanted_of(laboratory.run(small));
   if (!last) {
-    fmt::print(stderr, "{}: it does not go wrong in the same way twice; see lockstep run --twice\n",
+    fmt::print(stderr,
+               "{}: the failure is not reproducible; check determinism with lockstep run --twice\n",
                flags.file);
     return exit_not_deterministic;
   }
@@ -272,7 +274,7 @@ int shrink_file(const ShrinkFlags& flags) {
   }
   fmt::print("{}: {}\n", last->rule, last->text);
   fmt::print("before: {}\nafter:  {}{}\n", count_text(scenario), count_text(result),
-             complete ? "" : " (the time is over; --seconds gives more)");
+             complete ? "" : " (time limit reached; raise it with --seconds)");
   fmt::print("{} runs in {:.1f} s: {}\n", laboratory.runs(), spent.count(), path.string());
   return exit_pass;
 }
@@ -281,17 +283,20 @@ int shrink_file(const ShrinkFlags& flags) {
 
 Word shrink_word() {
   Word word("shrink",
-            "Make a scenario that goes wrong as small as it can be. Exit 2 if nothing does.");
+            "Reduce a failing scenario to a minimal one that still fails. Exit 2 if the scenario "
+            "does not fail.");
   auto& flags = word.keep<ShrinkFlags>();
-  word.argument("FILE", flags.file, "the scenario, or the folder of a run");
-  word.flag("--out FILE", flags.out, "the file to write; default: FILE with .shrunk.json");
+  word.argument("FILE", flags.file, "scenario file or run folder");
+  word.flag("--out FILE", flags.out, "output file (default: FILE with the extension .shrunk.json)");
   word.flag("--rule RULE", flags.rule,
-            "keep this rule broken; default: the one FILE expects, or the first");
+            "invariant that must stay violated (default: the one FILE expects, or the first one "
+            "violated)");
   word.flag("--seconds N", within(flags.seconds, 1, 86'400),
-            "end after so long with what there is");
-  word.flag("--jobs N", within(flags.jobs, 1, 1024), "processes");
-  word.flag("--patience N", within(flags.patience, 1, 86'400), "seconds after which a run hangs");
-  word.flag("--json", flags.json, "print one JSON object and nothing else");
+            "stop after N seconds and keep the smallest scenario so far");
+  word.flag("--jobs N", within(flags.jobs, 1, 1024), "number of worker processes");
+  word.flag("--patience N", within(flags.patience, 1, 86'400),
+            "timeout in seconds after which a run counts as hung");
+  word.flag("--json", flags.json, "print only one JSON object");
   word.runs([&] { return shrink_file(flags); });
   return word;
 }

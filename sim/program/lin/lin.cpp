@@ -58,7 +58,7 @@ std::string_view format_name(const fs::path& file, std::string_view text) {
     return text.find("jepsen.util - ") != std::string_view::npos ? "porcupine-etcd" : "jepsen";
   if (ending == ".txt")
     return text.find('{') == text.find_first_not_of(" \t\r\n") ? "porcupine-kv" : "jepsen";
-  throw HistoryRefused("its ending tells no format; name one with --format");
+  throw HistoryRefused("cannot detect the format from the file extension; name one with --format");
 }
 
 const Format& format_of(const Flags& flags, const fs::path& file, std::string_view text) {
@@ -101,8 +101,8 @@ std::vector<HistoryOperation> read_history(const Flags& flags, const Judged& it,
   const std::string_view format = it.format->name;
   const bool of_jepsen = format == "jepsen" || format == "knossos-edn";
   if (flags.start && !of_jepsen)
-    throw HistoryRefused("--start is for histories of Jepsen; what a " + std::string(format) +
-                         " history starts from is known");
+    throw HistoryRefused("--start applies only to Jepsen histories; the initial state of a " +
+                         std::string(format) + " history is fixed");
   if (of_jepsen) return read_jepsen(text, it.model, flags.start);
   if (format == "porcupine-etcd") return read_etcd_log(text);
   if (format == "porcupine-kv") return read_porcupine_kv(text);
@@ -118,8 +118,8 @@ Judged judged(const Flags& flags, const std::string& name) {
   out.model = flags.model.empty() ? out.format->model : *model_of(flags.model);
   out.history = read_history(flags, out, text);
   if (out.history.empty())
-    throw HistoryRefused("has no operations of clients in the format " +
-                         std::string(out.format->name) + "; name another with --format");
+    throw HistoryRefused("has no client operations in the format " + std::string(out.format->name) +
+                         "; name another with --format");
   SearchLimit limit;
   limit.steps = flags.steps;
   out.judgement = judge(out.model, out.history, limit);
@@ -227,23 +227,26 @@ int judge_files(const Flags& flags) {
 
 Word lin_word() {
   Word word("lin",
-            "Judge histories: exit 0 linearizable, 1 violated, 2 undecided within the limit.");
+            "Check histories for linearizability. Exit 0 if linearizable, 1 if violated, 2 if "
+            "undecided within the step limit.");
   auto& flags = word.keep<Flags>();
-  word.argument("FILE", flags.files, "histories, or folders of runs or of Jepsen's store");
+  word.argument("FILE", flags.files, "history files, run folders, or folders of a Jepsen store");
   word.flag("--model",
             one_of(flags.model, {"register", "cas-register", "kv", "multi-register", "mutex"}),
-            "otherwise the format's");
+            "data model to check against (default: depends on the format)");
   word.flag(
       "--format",
       one_of(flags.format, {"lockstep", "jepsen", "knossos-edn", "porcupine-etcd", "porcupine-kv"}),
-      "lockstep: history.ndjson; jepsen: history.edn, history.txt, jepsen.log, or JSON; otherwise "
-      "by ending and content");
+      "input format. lockstep: history.ndjson; jepsen: history.edn, history.txt, jepsen.log or "
+      "JSON (default: detected from the extension and content)");
   word.flag("--start VALUE", flags.start,
-            "what Jepsen's registers hold at first, nil or a value; otherwise nil, and 0 each of a "
-            "multi-register");
-  word.flag("--steps N", flags.steps, "operations tried before it is undecided");
-  word.flag("--json", flags.json, "one JSON object a file");
-  word.flag("--html FILE", flags.html, "draw the history, and the order found, into this file");
+            "initial value of Jepsen registers, nil or a value (default: nil, or 0 for each "
+            "register of a multi-register)");
+  word.flag("--steps N", flags.steps,
+            "maximum number of search steps before the result is undecided");
+  word.flag("--json", flags.json, "print one JSON object per file");
+  word.flag("--html FILE", flags.html,
+            "write a diagram of the history and the order found to FILE");
   word.runs([&] { return judge_files(flags); });
   return word;
 }

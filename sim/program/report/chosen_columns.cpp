@@ -29,9 +29,9 @@ Grouped ChosenColumns::of(Grouped all, const nlohmann::ordered_json& manifest) {
 void ChosenColumns::require_found() const {
   for (const std::string& name : named_) {
     if (seen_.contains(name)) continue;
-    throw BrokenRun(fmt::format("--column: no result has '{}'; {}{}", name,
-                                seen_.empty() ? "name a run or a sweep" : "they have ",
-                                fmt::join(seen_, ", ")));
+    throw BrokenRun(fmt::format(
+        "--column: no result has '{}'; {}{}", name,
+        seen_.empty() ? "name a run or a sweep" : "available columns: ", fmt::join(seen_, ", ")));
   }
 }
 

@@ -108,7 +108,7 @@ int write_ieee(const Overview& overview, const std::string& folder) {
   const std::string further = (fs::path(folder) / "supplement.tex").string();
   if (!write_text(further, paper.supplement())) return cannot_write(further);
   if (paper.crowded_out() > 0)
-    fmt::print("six pages have no room for {} of the figures, tables and paragraphs; see {}\n",
+    fmt::print("{} of the figures, tables and paragraphs did not fit into six pages; see {}\n",
                paper.crowded_out(), further);
   return write_text(own, paper.text()) ? written(own) : cannot_write(own);
 }

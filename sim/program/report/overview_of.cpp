@@ -186,7 +186,7 @@ class Collector {
   Overview finish() {
     for (const std::string& title : order_) {
       Pool& pool = pools_[title];
-      add_table(title + ": figures of its runs", pool.figures, pool.manifest);
+      add_table(title + ": metrics of its runs", pool.figures, pool.manifest);
       add_table(title + ": latency", pool.latencies, pool.manifest);
     }
     columns_.require_found();
@@ -281,7 +281,7 @@ class Collector {
       if (points.contains(rows[r][1])) rows[r][1] = points.at(rows[r][1]);
     }
     page_.judged.push_back(
-        {title + ": claims", rows, fmt::format("{} of {} hold", held, rows.size() - 1)});
+        {title + ": assertions", rows, fmt::format("{} of {} hold", held, rows.size() - 1)});
     return held == rows.size() - 1;
   }
 

@@ -40,20 +40,21 @@ int write_overview(const PageFlags& flags) {
 
 Word report_word() {
   Word word("report",
-            "Write one page over several runs, sweeps and figures: HTML that needs nothing beside "
-            "it, PDF, or a paper to begin with.");
+            "Combine runs, sweeps and plots into one report. The output is a self-contained HTML "
+            "page, a PDF, or a LaTeX draft of a paper.");
   auto& flags = word.keep<PageFlags>();
-  word.argument("RESULTS", flags.results,
-                "folders of runs, sweeps and experiments, and .svg files");
+  word.argument("RESULTS", flags.results, "run, sweep and experiment folders, and .svg files");
   word.flag("-o, --out FILE", flags.out,
-            "the page, report.html unless said, as PDF where it ends in .pdf; or the template's "
-            "folder (report-ieee)");
-  word.flag("--template", one_of(flags.form, {"ieee"}),
-            "ieee: a folder with report.tex in two columns, six pages at most, and a supplement");
+            "output file (default: report.html; a name ending in .pdf gives a PDF); with "
+            "--template, output folder (default: report-ieee)");
+  word.flag(
+      "--template", one_of(flags.form, {"ieee"}),
+      "ieee: write a folder with a two-column report.tex of at most six pages, and a supplement");
   word.flag("--column NAME", flags.columns,
-            "statistics of this figure only, in a paper as well; may be repeated");
-  word.flag("--seed N", flags.how.seed, "of the bootstrap");
-  word.flag("--resamples N", within(flags.how.resamples, 1, 1'000'000), "of the bootstrap");
+            "show statistics for this metric only, also with --template; may be repeated");
+  word.flag("--seed N", flags.how.seed, "random seed for the bootstrap confidence intervals");
+  word.flag("--resamples N", within(flags.how.resamples, 1, 1'000'000),
+            "number of bootstrap resamples");
   word.runs([&] { return write_overview(flags); });
   return word;
 }

@@ -24,15 +24,15 @@ using Meaning = std::pair<std::string_view, std::string_view>;
 
 constexpr Meaning files_of_results[] = {
     {"manifest.json", "The build, the command, the seed and the scenario as it ran"},
-    {"summary.json", "Verdict and figures of the run"},
+    {"summary.json", "Verdict and metrics of the run"},
     {"trace.ndjson", "A line for each step of the run"},
-    {"history.ndjson", "What clients asked and were told"},
+    {"history.ndjson", "Client requests and responses"},
     {"metrics.csv", "What clients did, second by second"},
-    {"trace.shiviz", "The steps that tell the story, for ShiViz"},
-    {"report.html", "Story, space-time diagram and figures on one page"},
-    {"runs.csv", "A row for each run: its point, seed, verdict, digest and figures"},
-    {"points.csv", "Mean and quantiles of each figure at each point"},
-    {"claims.csv", "What the scenario claims of the sweep, and whether it holds"}};
+    {"trace.shiviz", "The most significant steps, for ShiViz"},
+    {"report.html", "Timeline, space-time diagram and metrics on one page"},
+    {"runs.csv", "A row for each run: its parameter point, seed, verdict, digest and metrics"},
+    {"points.csv", "Mean and quantiles of each metric at each parameter point"},
+    {"claims.csv", "The scenario's assertions about the sweep, and whether they hold"}};
 
 constexpr Meaning media_types[] = {
     {".json", "application/json"}, {".ndjson", "application/x-ndjson"},

@@ -17,7 +17,8 @@ bool simgrid_is_built() {
 FabricKind fabric_of(const std::string& place, const std::string& name) {
   if (name != "simgrid" && name != "loop") {
     throw ScenarioError(place, {}, "fabric",
-                        "a run on " + name + " does not repeat itself; run its scenario again");
+                        "a run on " + name +
+                            " is not deterministic and cannot be replayed; run its scenario again");
   }
   if (name == "simgrid" && !simgrid_is_built())
     throw ScenarioError(place, {}, "fabric", "this build has no SimGrid");

@@ -11,7 +11,7 @@ std::optional<TraceJson> trace_json(bool there, const std::string& text, std::ui
   if (!there) return std::nullopt;
   TraceJson json = TraceJson::parse(text, nullptr, false);
   if (!json.is_object())
-    throw std::runtime_error("line " + std::to_string(line) + " of a trace is no JSON object");
+    throw std::runtime_error("line " + std::to_string(line) + " of a trace is not a JSON object");
   return json;
 }
 

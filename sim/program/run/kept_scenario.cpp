@@ -13,7 +13,8 @@ nlohmann::ordered_json manifest_of_run(const fs::path& folder) {
   auto manifest = nlohmann::ordered_json::parse(file, nullptr, false);
   if (!manifest.is_object() || !manifest.contains("effective_scenario")) {
     throw ScenarioError(folder.string(), {}, "manifest.json",
-                        "not there, or not of a run; name the folder that a run or a sweep left");
+                        "is missing or does not describe a run; name a folder that lockstep run or "
+                        "lockstep sweep wrote");
   }
   require_manifest(folder, manifest);
   return manifest;
@@ -24,7 +25,7 @@ void require_manifest(const fs::path& folder, const nlohmann::ordered_json& mani
     const auto found = manifest.find(key);
     if (found != manifest.end() && !found->is_string())
       throw ScenarioError(folder.string(), {}, "manifest.json",
-                          std::string("'") + key + "' is no text; run the scenario again");
+                          std::string("'") + key + "' is not a string; run the scenario again");
   }
 }
 

@@ -45,10 +45,10 @@ int list(const std::string& folder) {
 }  // namespace
 
 Word list_word() {
-  Word word("list", "List the scenarios below a folder with their titles.");
+  Word word("list", "List the scenarios in a folder and its subfolders, with their titles.");
   auto& folder = word.keep<std::string>();
   folder = "scenarios";
-  word.argument("[FOLDER]", folder, "where to look; scenarios unless said");
+  word.argument("[FOLDER]", folder, "folder to search (default: scenarios)");
   word.runs([&] { return list(folder); });
   return word;
 }

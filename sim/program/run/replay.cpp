@@ -94,30 +94,33 @@ Standstill::Until read_until(const std::string& text) {
   } else if (const auto time = parse_duration(text)) {
     until.time = Instant() + *time;
   } else {
-    throw BadUsage("--until: expected a time as \"5 s\" or the number of a step, not '" + text +
-                   "'");
+    throw BadUsage("--until: expected a time such as \"5 s\" or a step number, not '" + text + "'");
   }
   return until;
 }
 
 int replay(const ReplayFlags& flags) {
-  if (flags.runs.size() != 1) throw BadUsage("one RUN or FILE is replayed; two are for --diff");
+  if (flags.runs.size() != 1)
+    throw BadUsage("expected one RUN or FILE; to compare two runs, add --diff");
   std::optional<Standstill> standstill;
   if (!flags.until.empty()) standstill.emplace(read_until(flags.until));
   const std::string& place = flags.runs.front();
   if (flags.out && (flags.out->empty() || !is_bundle(place) || fs::is_directory(place)))
-    throw BadUsage("--out names the folder that a bundle (.tar.zst) is unpacked to");
+    throw BadUsage(
+        "--out applies only to a bundle (.tar.zst), and names the folder to unpack it into");
   if (is_bundle(place)) {
     if (standstill || flags.run)
       throw BadUsage(
-          "--until and --run are for one result; name its folder in the unpacked bundle");
+          "--until and --run apply to a single result; name its folder in the unpacked bundle");
     return repeat_bundle(place, flags.out, flags.jobs, flags.json);
   }
   std::optional<KeptRuns> sweep;
   if (fs::is_directory(place) && holds_sweep(place)) sweep = kept_runs(place);
-  if (flags.run && !sweep) throw BadUsage("--run names a run of a sweep's folder");
+  if (flags.run && !sweep) throw BadUsage("--run applies only to a sweep folder");
   if (sweep && !flags.run) {
-    if (standstill) throw BadUsage("--until is for one run; name it with --run, as in runs.csv");
+    if (standstill)
+      throw BadUsage(
+          "--until applies to a single run; select one with --run, using its number in runs.csv");
     return replay_sweep(*sweep, flags.jobs, flags.json);
   }
   const Recorded recorded = sweep                     ? recorded_in_sweep(*sweep, *flags.run)
@@ -148,7 +151,7 @@ int replay(const ReplayFlags& flags) {
   fmt::print("digest: {}  recorded: {}  {}  verdict: {}  steps: {}\n", digest, recorded.digest,
              same ? "same" : "DIFFERENT", name_of(outcome.verdict), outcome.steps);
   if (!same && !recorded.commit.empty())
-    fmt::print("it was recorded by the build of {}; replay --diff shows where two runs part\n",
+    fmt::print("recorded by build {}; replay --diff shows where two runs diverge\n",
                recorded.commit);
   return same ? exit_pass : exit_not_deterministic;
 }
@@ -156,7 +159,8 @@ int replay(const ReplayFlags& flags) {
 std::ifstream trace_of(const std::string& run) {
   std::ifstream file(fs::path(run) / "trace.ndjson");
   if (!file) {
-    throw ScenarioError(run, {}, "trace.ndjson", "cannot be read; name the folder that a run left");
+    throw ScenarioError(run, {}, "trace.ndjson",
+                        "cannot be read; name a folder that lockstep run wrote");
   }
   return file;
 }
@@ -179,7 +183,7 @@ void warn_of_unlike(const ReplayFlags& flags) {
   }
   const auto warn_of_short = [](const std::string& run, const nlohmann::ordered_json& manifest) {
     if (!manifest.value("trace_complete", true))
-      fmt::print("{} keeps its first steps only; run it with a higher --trace-steps\n", run);
+      fmt::print("{} recorded only its first steps; run it with a higher --trace-steps\n", run);
   };
   warn_of_short(flags.runs[0], first);
   warn_of_short(flags.runs[1], second);
@@ -187,7 +191,7 @@ void warn_of_unlike(const ReplayFlags& flags) {
 
 int diff(const ReplayFlags& flags) {
   if (flags.runs.size() != 2 || !flags.until.empty() || flags.out)
-    throw BadUsage("--diff takes two folders of runs, and no --until or --out");
+    throw BadUsage("--diff takes two run folders, and cannot be combined with --until or --out");
   std::ifstream first = trace_of(flags.runs[0]), second = trace_of(flags.runs[1]);
   const auto parting = parting_of(first, second);
   if (flags.json) {
@@ -207,7 +211,8 @@ int diff(const ReplayFlags& flags) {
     fmt::print("the traces are the same\n");
     return exit_pass;
   }
-  fmt::print("the runs part at step {} (line {} of trace.ndjson)\n", parting->step, parting->line);
+  fmt::print("the runs diverge at step {} (line {} of trace.ndjson)\n", parting->step,
+             parting->line);
   fmt::print("  {}: {}\n  {}: {}\n", flags.runs[0], told_line(parting->first), flags.runs[1],
              told_line(parting->second));
   for (const std::string& key : parting->keys) {
@@ -223,20 +228,22 @@ int diff(const ReplayFlags& flags) {
 
 Word replay_word() {
   Word word("replay",
-            "Run again what a folder or a file says: exit 0 with the same digest, 3 with another "
-            "one. --diff RUN RUN: the first step where two runs part; exit 1 where they do.");
+            "Rerun a recorded run, sweep or bundle and check that the result is identical. Exit 0 "
+            "if the digest matches, 3 if it differs. With --diff RUN RUN, print the first step at "
+            "which two runs diverge, and exit 1 if there is one.");
   auto& flags = word.keep<ReplayFlags>();
-  word.argument("RUN", flags.runs, "the folder of a run or a sweep, a scenario file, or a bundle");
+  word.argument("RUN", flags.runs, "run folder, sweep folder, scenario file or bundle");
   word.flag("--until WHEN", flags.until,
-            "print every node's state and the messages under way then: a time as \"5 s\", or the "
-            "number of a step");
-  word.flag("--fabric", one_of(flags.fabric, {"simgrid", "loop"}), "of a file");
-  word.flag("--run N", flags.run, "of a sweep: this run alone, by its number in runs.csv");
-  word.flag("--jobs N", within(flags.jobs, 1, 1024), "of a sweep: processes");
+            "stop at a time (such as \"5 s\") or step number, and print every node's state and the "
+            "messages in flight");
+  word.flag("--fabric", one_of(flags.fabric, {"simgrid", "loop"}),
+            "network backend to use for a scenario file");
+  word.flag("--run N", flags.run, "for a sweep: replay only run number N of runs.csv");
+  word.flag("--jobs N", within(flags.jobs, 1, 1024), "for a sweep: number of worker processes");
   word.flag("--out FOLDER", flags.out,
-            "of a bundle: where it is unpacked; default: results/bundles/<its name>");
-  word.flag("--diff", flags.diff, "compare the traces of two folders");
-  word.flag("--json", flags.json, "print one JSON object and nothing else");
+            "for a bundle: folder to unpack into (default: results/bundles/<name>)");
+  word.flag("--diff", flags.diff, "compare the traces of two run folders");
+  word.flag("--json", flags.json, "print only one JSON object");
   word.runs([&] { return flags.diff ? diff(flags) : replay(flags); });
   return word;
 }

@@ -53,7 +53,8 @@ int run_on_processes(const RunFlags& flags) {
       {flags.trace, "--trace"}, {flags.twice, "--twice"}, {flags.no_write, "--no-write"}};
   for (const auto& [given, name] : simulator_only) {
     if (!given) continue;
-    throw BadUsage(fmt::format("{} is for the simulator; leave it out with --on processes", name));
+    throw BadUsage(
+        fmt::format("{} applies only to the simulator; leave it out with --on processes", name));
   }
   std::vector<std::string> words{"lockstep-processes", "run", flags.scenario.file, "--out",
                                  flags.out};
@@ -97,9 +98,9 @@ int run(const RunFlags& flags) {
   if (!flags.no_write) {
     const HoldsInterrupts held;  // no folder without a note that names it
     folder.emplace(flags.out, scenario);
-    announce_on_interrupt(
-        fmt::format("\nlockstep: interrupted; nothing was finished, {} may be deleted\n",
-                    folder->partial().string()));
+    announce_on_interrupt(fmt::format(
+        "\nlockstep: interrupted; the results in {} are incomplete and may be deleted\n",
+        folder->partial().string()));
   }
   Recording recording(flags.trace_steps);
   RunOptions options;
@@ -156,9 +157,10 @@ int run(const RunFlags& flags) {
     }
   }
   for (const auto& reason : outcome.reasons) fmt::print("{}\n", reason);
-  if (!scenario.sweep.claims.empty()) fmt::print("expect.sweep is judged by lockstep sweep\n");
+  if (!scenario.sweep.claims.empty())
+    fmt::print("expect.sweep is checked only by lockstep sweep\n");
   if (!scenario.expect.violates.empty() && outcome.verdict == RunVerdict::pass) {
-    fmt::print("broken as expected: {}\n", scenario.expect.violates);
+    fmt::print("violated as expected: {}\n", scenario.expect.violates);
   }
   fmt::print(
       "verdict: {}  digest: {}  seed: {}  fabric: {}  steps: {}{}\n",
@@ -172,22 +174,24 @@ int run(const RunFlags& flags) {
 
 Word run_word() {
   Word word("run",
-            "Run a scenario once: story, verdict, report. Exit 0 pass, 1 violated, 2 undecided.");
+            "Run a scenario once, print its timeline and verdict, and write a report. Exit 0 for "
+            "pass, 1 for violated, 2 for undecided.");
   auto& flags = word.keep<RunFlags>();
   flags.scenario.add_to(word, "simgrid");
-  word.flag("--out FOLDER", flags.out, "gets <scenario>/<stamp>/");
+  word.flag("--out FOLDER", flags.out, "write results to FOLDER/<scenario>/<stamp>/");
   word.flag("--on", one_of(flags.on, {"simulator", "processes"}),
-            "processes: real lockstepd processes on this machine");
-  word.flag("--trace", flags.trace, "print every step as it happens; with --json on stderr");
+            "where to run; processes starts real lockstepd processes on this machine");
+  word.flag("--trace", flags.trace, "print every step as it happens (to stderr with --json)");
   word.flag("--trace-steps N", flags.trace_steps,
-            "steps kept in full for trace.ndjson and the report");
+            "number of steps to record in full for trace.ndjson and the report");
   word.flag("--shiviz-events N", flags.shiviz_events,
-            "events in trace.shiviz, chosen to tell the story; ShiViz opens 1000 at once, which is "
-            "the default");
-  word.flag("--json", flags.json, "print one JSON object on stdout and nothing else");
-  word.flag("--quiet", flags.quiet, "print the verdict only");
-  word.flag("--twice", flags.twice, "run again in another process; exit 3 if the digests differ");
-  word.flag("--no-write", flags.no_write, "leave no folder");
+            "maximum number of events in trace.shiviz; the most significant are kept (default: "
+            "1000, which ShiViz opens quickly)");
+  word.flag("--json", flags.json, "print only one JSON object on stdout");
+  word.flag("--quiet", flags.quiet, "print only the verdict");
+  word.flag("--twice", flags.twice,
+            "check determinism by running again in another process; exit 3 if the digests differ");
+  word.flag("--no-write", flags.no_write, "do not write a results folder");
   word.runs([&] { return run(flags); });
   return word;
 }

@@ -116,10 +116,9 @@ void relink(const fs::path& link, const fs::path& target) {
   if (!error) fs::rename(next, link, error);
   if (!error) return;
   fs::remove(next, ignored);
-  throw OutputError(
-      fmt::format("{}: cannot be made to lead to {}: {}; what was written is whole, "
-                  "and found by its own name",
-                  link.string(), target.string(), error.message()));
+  throw OutputError(fmt::format(
+      "{}: cannot be linked to {}: {}; the results are complete and available under their own name",
+      link.string(), target.string(), error.message()));
 }
 
 }  // namespace lockstep::sim

@@ -75,7 +75,7 @@ std::string Standstill::text() const {
     if (!seen.state.empty()) text += " | " + seen.state;
     text += fmt::format("\n      last: {}\n", seen.last);
   }
-  text += fmt::format("{} messages under way\n", under_way_.size());
+  text += fmt::format("{} messages in flight\n", under_way_.size());
   for (const auto& [id, message] : under_way_) {
     text += fmt::format("  #{} {} to {}: {}, sent at {}, ", id, name_of_endpoint(message.from),
                         name_of_endpoint(message.to), message.name,

@@ -30,7 +30,9 @@ int validate(const std::vector<std::string>& files) {
 }  // namespace
 
 Word validate_word() {
-  Word word("validate", "Check scenario files: exit 0, or 65 and one line an error.");
+  Word word("validate",
+            "Check scenario files for errors. Exit 0 if all are valid; otherwise print one line "
+            "per error and exit 65.");
   auto& files = word.keep<std::vector<std::string>>();
   word.argument("FILE", files, "scenario files");
   word.runs([&] { return validate(files); });

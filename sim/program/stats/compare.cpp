@@ -102,7 +102,7 @@ void print_latencies(const Runs& runs) {
     for (const auto& [verb, of] : run.latencies) verbs.insert(verb);
   }
   if (verbs.empty()) return;
-  fmt::print("\n{}\n", emphasised("latency in ms: half, 90 and 99 of 100 below"));
+  fmt::print("\n{}\n", emphasised("latency in ms: p50, p90, p99"));
   for (const auto& verb : verbs) {
     const auto text = [&](const ComparedRun& run) {
       const auto found = run.latencies.find(verb);
@@ -119,9 +119,11 @@ void print_latencies(const Runs& runs) {
 void print_recoveries(const Runs& runs) {
   const std::size_t count = std::max(runs[0].disturbances.size(), runs[1].disturbances.size());
   if (count == 0) return;
-  fmt::print("\n{}\n", emphasised(has_clients(runs) ? "from each fault to the end of the first "
-                                                      "operation asked for after it"
-                                                    : "from each fault to the next election won"));
+  fmt::print(
+      "\n{}\n",
+      emphasised(has_clients(runs)
+                     ? "time from each fault until the first operation started after it completes"
+                     : "time from each fault until the next election is won"));
   for (std::size_t i = 0; i < count; ++i) {
     const auto at = [&](const ComparedRun& run) {
       return i < run.disturbances.size() ? &run.disturbances[i] : nullptr;
@@ -140,7 +142,8 @@ void print_recoveries(const Runs& runs) {
 
 void print_side_by_side(const Runs& runs) {
   fmt::print("{}\n", emphasised(runs[0].title));
-  if (runs[1].title != runs[0].title) fmt::print("beside another scenario: {}\n", runs[1].title);
+  if (runs[1].title != runs[0].title)
+    fmt::print("compared with a different scenario: {}\n", runs[1].title);
   fmt::print("\n");
   row("", runs[0].world, runs[1].world);
   row("verdict", runs[0].verdict, runs[1].verdict);
@@ -150,8 +153,8 @@ void print_side_by_side(const Runs& runs) {
   print_recoveries(runs);
   if (!has_clients(runs)) return;
   fmt::print(
-      "\navailability: the share of operations that ended ok, each counted with the time to its "
-      "client's next one\n");
+      "\navailability: the share of operations that succeeded, each weighted by the time until its "
+      "client's next operation\n");
 }
 
 }  // namespace
@@ -161,11 +164,13 @@ Word compare_word() {
     std::string first, second;
     bool json = false;
   };
-  Word word("compare", "Print two results folders side by side, as of one scenario in two worlds.");
+  Word word(
+      "compare",
+      "Compare two runs side by side, such as one scenario in the simulator and on real nodes.");
   auto& flags = word.keep<Flags>();
-  word.argument("RUN", flags.first, "a results folder");
-  word.argument("OTHER", flags.second, "another one");
-  word.flag("--json", flags.json, "print one JSON object and nothing else");
+  word.argument("RUN", flags.first, "first run folder");
+  word.argument("OTHER", flags.second, "second run folder");
+  word.flag("--json", flags.json, "print only one JSON object");
   word.runs([&] {
     const Runs runs{load_compared_run(flags.first), load_compared_run(flags.second)};
     if (flags.json) {

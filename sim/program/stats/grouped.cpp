@@ -87,10 +87,10 @@ struct CsvTable {
   [[noreturn]] void no_number(std::size_t row, const std::string& column,
                               const std::string& field) const {
     refuse_table(
-        file,
-        fmt::format("line {}: {}: '{}' is not a number; {}", table.line(row), column, field,
-                    has_odd_marks(field) ? "write it without marks but a decimal point, as 1234.5"
-                                         : "name another --column"));
+        file, fmt::format("line {}: {}: '{}' is not a number; {}", table.line(row), column, field,
+                          has_odd_marks(field)
+                              ? "use a decimal point and no other separators, as in 1234.5"
+                              : "name another --column"));
   }
 
  private:

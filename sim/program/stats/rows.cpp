@@ -49,8 +49,8 @@ StatsTable stats_of(const std::vector<Grouped>& results, const Bootstrap& how) {
   for (const Grouped& of : results) {
     if (of.by != table.by)
       throw BrokenRun(fmt::format(
-          "{}: grouped by '{}', not by '{}' as {}; name with --by what both have", of.file,
-          fmt::join(of.by, ","), fmt::join(table.by, ","), results.front().file));
+          "{}: grouped by '{}', not by '{}' like {}; use --by to name columns that both have",
+          of.file, fmt::join(of.by, ","), fmt::join(table.by, ","), results.front().file));
     table.sources.push_back({of.result, of.file, of.rows, of.not_passed});
     for (const Group& group : of.groups) {
       for (std::size_t c = 0; c < of.columns.size(); ++c) {
@@ -129,8 +129,8 @@ std::string stats_for_people(const StatsTable& table) {
   }
   for (const auto& source : table.sources)
     if (source.not_passed > 0)
-      out += fmt::format("{}: {} of {} runs did not pass; they are counted\n", source.file,
-                         source.not_passed, source.rows);
+      out += fmt::format("{}: {} of {} runs did not pass; they are included in the statistics\n",
+                         source.file, source.not_passed, source.rows);
   return out + fmt::format("interval of the mean: bootstrap, {} resamples, seed {}\n",
                            table.how.resamples, table.how.seed);
 }

@@ -18,7 +18,7 @@ struct StatsFlags {
 };
 
 int print_stats(const StatsFlags& flags) {
-  if (flags.json && flags.csv) throw BadUsage("--json and --csv are two formats; choose one");
+  if (flags.json && flags.csv) throw BadUsage("--json and --csv cannot be combined; choose one");
   std::vector<Grouped> grouped;
   for (const std::string& result : flags.results)
     grouped.push_back(group_result(result, flags.wanted));
@@ -48,7 +48,7 @@ command_line::Value length_into(std::optional<Duration>& to) {
     const auto length = parse_duration(text);
     if (!length || length->ns() <= 0)
       throw command_line::BadValue(
-          fmt::format("expected a length of time, as \"1 s\", not '{}'", text));
+          fmt::format("expected a duration such as \"1 s\", not '{}'", text));
     to = length;
   });
 }
@@ -56,20 +56,22 @@ command_line::Value length_into(std::optional<Duration>& to) {
 }  // namespace
 
 Word stats_word() {
-  Word word("stats", "Print what sweeps and runs measured: mean with its interval, quantiles.");
+  Word word("stats",
+            "Print statistics for sweeps and runs: mean, confidence interval and quantiles.");
   auto& flags = word.keep<StatsFlags>();
-  word.argument("RESULTS", flags.results, "folders of sweeps and runs, or CSV files");
-  word.flag("--column NAME", flags.wanted.columns, "this figure only; may be repeated");
+  word.argument("RESULTS", flags.results, "sweep folders, run folders or CSV files");
+  word.flag("--column NAME", flags.wanted.columns, "show only this metric; may be repeated");
+  word.flag("--by COLUMN,…", names_into(flags.wanted.by),
+            "group by these columns, or \"\" for a single group (default: a sweep's axes, or a "
+            "run's operation types)");
   word.flag(
-      "--by COLUMN,…", names_into(flags.wanted.by),
-      "a group for each value of these columns; otherwise the axes of a sweep, the verb of an "
-      "operation; \"\": one group");
-  word.flag("--window TIME", length_into(flags.wanted.window),
-            "of a run: a group for each such time, as \"1 s\", by when operations began");
-  word.flag("--seed N", flags.how.seed, "of the bootstrap");
-  word.flag("--resamples N", within(flags.how.resamples, 1, 1'000'000), "of the bootstrap");
-  word.flag("--json", flags.json, "print one JSON object and nothing else");
-  word.flag("--csv", flags.csv, "print a CSV with all digits");
+      "--window TIME", length_into(flags.wanted.window),
+      "for a run: group operations by start time into windows of this length, such as \"1 s\"");
+  word.flag("--seed N", flags.how.seed, "random seed for the bootstrap confidence intervals");
+  word.flag("--resamples N", within(flags.how.resamples, 1, 1'000'000),
+            "number of bootstrap resamples");
+  word.flag("--json", flags.json, "print only one JSON object");
+  word.flag("--csv", flags.csv, "print CSV at full precision");
   word.runs([&] { return print_stats(flags); });
   return word;
 }

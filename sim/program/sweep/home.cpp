@@ -160,9 +160,9 @@ void write_table(const fs::path& path, const std::string& content) {
     std::error_code error;
     fs::rename(path, other, error);
     if (error)
-      throw OutputError(fmt::format("{}: is of another sweep, and cannot be renamed to {}: {}",
+      throw OutputError(fmt::format("{}: belongs to another sweep, and cannot be renamed to {}: {}",
                                     path.string(), other.string(), error.message()));
-    fmt::print("{}: is what was there\n", other.string());
+    fmt::print("{}: holds the previous results\n", other.string());
   }
   write_whole(path, content);
 }

@@ -26,7 +26,7 @@ double sample_of(const SweepClaim& claim, const std::string& cell) {
     return ("; " + cell + ";").find("; " + claim.rule + ";") == std::string::npos ? 0 : 1;
   double number = std::nan("");
   const char* const end = cell.data() + cell.size();
-  require_of_runs(std::from_chars(cell.data(), end, number).ptr == end, cell + " is no number");
+  require_of_runs(std::from_chars(cell.data(), end, number).ptr == end, cell + " is not a number");
   return claim.counts ? static_cast<double>(claim.counts->admits(number)) : number;
 }
 
@@ -42,7 +42,8 @@ std::vector<SamplesByPoint> samples_in(const std::string& runs,
   std::vector<SamplesByPoint> samples(claims.size());
   for (std::size_t i = 1; i < lines.size(); ++i) {
     const auto cells = csv_fields(lines[i]);
-    require_of_runs(cells.size() == names.size(), "a line has other fields than the first");
+    require_of_runs(cells.size() == names.size(),
+                    "a line has a different number of fields than the header");
     for (std::size_t c = 0; c < claims.size(); ++c)
       samples[c][cells[1]].push_back(sample_of(claims[c], cells[columns[claims[c].column]]));
   }
@@ -65,7 +66,7 @@ void judge_samples(const SweepClaim& claim, const std::string& point, const std:
   judged.broken.push_back(
       claim.text + where +
       (lacking == 0 ? fmt::format(": it is {} over {} runs", figure_text(value), runs)
-                    : fmt::format(": {} of {} runs have no such figure", lacking, runs)));
+                    : fmt::format(": {} of {} runs do not have this metric", lacking, runs)));
 }
 
 }  // namespace
@@ -94,7 +95,7 @@ JudgedSweep judge_sweep(const Scenario& scenario, const std::string& runs) {
 void print_judged(const JudgedSweep& judged, bool quiet) {
   for (const std::string& line : judged.broken) fmt::print("does not hold: {}\n", line);
   if (judged.rows > 0 && !quiet)
-    fmt::print("{} of {} claims about the sweep hold\n", judged.rows - judged.broken.size(),
+    fmt::print("{} of {} assertions about the sweep hold\n", judged.rows - judged.broken.size(),
                judged.rows);
 }
 

@@ -46,10 +46,9 @@ Word merge_word() {
     std::string out;
     std::vector<std::string> shards;
   };
-  Word word("merge",
-            "Merge the shards of a sweep: FOLDER/runs.csv and points.csv, as if it had been one.");
+  Word word("merge", "Merge the shards of a sweep into one runs.csv and points.csv.");
   auto& flags = word.keep<Flags>();
-  word.flag("--out FOLDER", flags.out, "gets runs.csv and points.csv").required = true;
+  word.flag("--out FOLDER", flags.out, "write runs.csv and points.csv to FOLDER").required = true;
   word.argument("SHARD", flags.shards, "runs.<i>-of-<N>.csv files");
   word.runs([&] { return merge_tables(flags.out, flags.shards); });
   return word;

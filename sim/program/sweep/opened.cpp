@@ -79,8 +79,7 @@ KeptSweep kept_in(const std::string& named) {
   KeptSweep kept{folder, SweepShards::kept_plan(folder), manifest_of_tables(folder)};
   if (!kept.plan && kept.of_tables.is_null())
     throw NoSweep(fmt::format(
-        "{}: holds no sweep, finished or not; name a folder that lockstep sweep writes, or a "
-        "scenario",
+        "{}: contains no sweep; name a folder that lockstep sweep wrote, or a scenario file",
         named));
   return kept;
 }
@@ -101,8 +100,7 @@ SweepPlan plan_for(const AskedSweep& asked, std::uint64_t shards) {
                  shards);
 }
 
-constexpr const char* unlike_files =
-    "a file that the scenario names, or a program, that was another one";
+constexpr const char* unlike_files = "a different input file or program build";
 
 // Why a plan that was kept is of another sweep; empty where it is not.
 std::string unlike_plans(const SweepPlan& kept, const SweepPlan& wanted) {
@@ -175,10 +173,10 @@ void find_finished(OpenedSweep& sweep) {
 
 void OpenedSweep::require_alike() const {
   if (!unlike.empty())
-    throw OutputError(fmt::format(
-        "{}: holds an unfinished sweep with {}; finish that one as it was begun, or begin another "
-        "with --afresh",
-        folder.string(), unlike));
+    throw OutputError(
+        fmt::format("{}: holds an unfinished sweep with {}; finish that sweep with its original "
+                    "settings, or start over with --afresh",
+                    folder.string(), unlike));
 }
 
 OpenedSweep open_sweep(const SweepFlags& flags) {
@@ -211,7 +209,7 @@ void begin_sweep(OpenedSweep& sweep, const SweepFlags& flags) {
   for (const UnfinishedSweep& other : unfinished_in(home.path())) {
     const std::string unlike = unlike_plans(other.plan, sweep.plan);
     if ((unlike.starts_with("version") || unlike == unlike_files) && !flags.quiet)
-      fmt::print("{}: holds this sweep unfinished with {}; it is left as it is\n",
+      fmt::print("{}: holds an unfinished copy of this sweep with {}; leaving it unchanged\n",
                  other.folder.string(), unlike);
   }
   sweep.folder = home.begin(sweep.plan);

@@ -15,7 +15,7 @@ void require_gnu_parallel() {
   if (!is_in_path("parallel"))
     throw EngineError(
         "--engine parallel: GNU Parallel is not installed here; install Debian's package "
-        "'parallel', or leave --engine away");
+        "'parallel', or omit --engine");
   if (!run_tool({"parallel", "--version"}).out.starts_with("GNU parallel"))
     throw EngineError(
         "--engine parallel: the 'parallel' found first in PATH is not GNU Parallel (moreutils has "

@@ -39,11 +39,11 @@ std::string text_at(const PlanJson& object, const char* key) {
 template <class T>
 T member(const PlanJson& plan, const char* key) {
   const auto found = plan.find(key);
-  if (found == plan.end()) throw std::runtime_error(fmt::format("'{}' is not there", key));
+  if (found == plan.end()) throw std::runtime_error(fmt::format("'{}' is missing", key));
   try {
     return found->get<T>();
   } catch (const PlanJson::exception&) {
-    throw std::runtime_error(fmt::format("'{}' is not what it should be", key));
+    throw std::runtime_error(fmt::format("'{}' has an invalid value", key));
   }
 }
 
@@ -97,7 +97,7 @@ std::string plan_text(const SweepPlan& plan) {
 
 SweepPlan plan_from(const std::string& text) {
   const auto json = PlanJson::parse(text, nullptr, false);
-  if (!json.is_object()) throw std::runtime_error("is no JSON object");
+  if (!json.is_object()) throw std::runtime_error("is not a JSON object");
   if (const auto format = member<int>(json, "format"); format != plan_format)
     throw std::runtime_error(
         fmt::format("has format {}, this program writes {}", format, plan_format));
@@ -106,7 +106,7 @@ SweepPlan plan_from(const std::string& text) {
                  member<PlanJson>(json, "manifest")};
   if (plan.shards < 1 || plan.shards > std::max<std::uint64_t>(plan.runs, 1))
     throw std::runtime_error(fmt::format("has {} shards of {} runs", plan.shards, plan.runs));
-  if (!plan.manifest.is_object()) throw std::runtime_error("'manifest' is not what it should be");
+  if (!plan.manifest.is_object()) throw std::runtime_error("'manifest' has an invalid value");
   return plan;
 }
 

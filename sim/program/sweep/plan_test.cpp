@@ -101,14 +101,14 @@ TEST_CASE("a plan is read back as it was") {
 }
 
 TEST_CASE("what is no plan is refused with what is wrong") {
-  CHECK(why_no_plan("") == "is no JSON object");
-  CHECK(why_no_plan("[]") == "is no JSON object");
-  CHECK(why_no_plan("{}") == "'format' is not there");
+  CHECK(why_no_plan("") == "is not a JSON object");
+  CHECK(why_no_plan("[]") == "is not a JSON object");
+  CHECK(why_no_plan("{}") == "'format' is missing");
   CHECK(why_no_plan(R"({"format": 9})") == "has format 9, this program writes 1");
-  CHECK(why_no_plan(R"({"format": 1, "runs": "many"})") == "'runs' is not what it should be");
+  CHECK(why_no_plan(R"({"format": 1, "runs": "many"})") == "'runs' has an invalid value");
   const std::string text = plan_text(a_plan());
   for (std::size_t cut = 0; cut + 2 < text.size(); cut += 7)
-    CHECK(why_no_plan(text.substr(0, cut)) == "is no JSON object");
+    CHECK(why_no_plan(text.substr(0, cut)) == "is not a JSON object");
   auto json = nlohmann::ordered_json::parse(text);
   json["shards"] = 101;
   CHECK(why_no_plan(json.dump()) == "has 101 shards of 100 runs");

@@ -91,7 +91,7 @@ void tell_replayed(const KeptRuns& kept, std::uint64_t compared,
   fmt::print("{} of {} runs compared: {}\n", compared, kept.digests.size(),
              different.empty() ? "all the same" : fmt::format("{} DIFFERENT", different.size()));
   if (!different.empty())
-    fmt::print("they were recorded by the build of {}; --run N repeats one of them\n", kept.commit);
+    fmt::print("recorded by build {}; use --run N to replay one run\n", kept.commit);
 }
 
 void tell_replayed_in_json(const KeptRuns& kept, std::uint64_t compared,
@@ -119,21 +119,22 @@ KeptRuns kept_runs(const fs::path& named) {
   const fs::path folder = sweep_meant(named);
   if (fs::exists(plan_file(folder)))
     throw ScenarioError(folder.string(), {}, "runs.csv",
-                        "this sweep is not finished; lockstep sweep goes on with it");
+                        "this sweep is not finished; resume it with lockstep sweep");
   const auto manifest = manifest_of_run(folder);
   const FabricKind fabric = fabric_of(folder.string(), manifest.value("fabric", "loop"));
   KeptRuns kept{SweepWork(kept_scenario(folder, manifest), fabric),
                 manifest.value("commit", "another version"),
                 digests_in(read_whole(folder / "runs.csv", "run the sweep again")), folder};
   if (kept.digests.empty() || kept.digests.rbegin()->first >= sweep_size(kept.work.scenario))
-    throw ScenarioError(folder.string(), {}, "runs.csv",
-                        "is not whole, or of another sweep than manifest.json beside it");
+    throw ScenarioError(
+        folder.string(), {}, "runs.csv",
+        "is incomplete, or belongs to a different sweep than the manifest.json next to it");
   return kept;
 }
 
 void tell_other_figures(const std::set<std::string>& names) {
   if (!names.empty())
-    fmt::print("the same steps, but other values than were recorded of {}\n",
+    fmt::print("the same steps, but these metrics differ from the recorded values: {}\n",
                fmt::join(names, ", "));
 }
 

@@ -146,12 +146,13 @@ std::string merge_runs(const std::vector<std::string>& tables) {
   for (const auto& table : tables) {
     const auto lines = lines_of(table);
     if (!header.empty() && lines.front() != header)
-      throw std::runtime_error("the tables have different columns: they are not of one sweep");
+      throw std::runtime_error(
+          "the tables have different columns, so they are not from the same sweep");
     header = lines.front();
     for (std::size_t i = 1; i < lines.size(); ++i) {
       const auto run = number_in<std::uint64_t>(lines[i].substr(0, lines[i].find(',')), i + 1);
       if (!rows.emplace(run, lines[i]).second)
-        throw std::runtime_error(fmt::format("run {} is there twice", run));
+        throw std::runtime_error(fmt::format("run {} appears twice", run));
     }
   }
   std::string merged = header + "\n";

@@ -142,8 +142,8 @@ TEST_CASE("tables that do not belong together are refused") {
   const std::string row = "0,0,1,pass,d,1,2\n";
   CHECK(why_refused([&] {
           return merge_runs({columns + row, columns + row});
-        }) == "run 0 is there twice");
-  CHECK(why_refused([&] { return merge_runs({columns + row + row}); }) == "run 0 is there twice");
+        }) == "run 0 appears twice");
+  CHECK(why_refused([&] { return merge_runs({columns + row + row}); }) == "run 0 appears twice");
   CHECK(why_refused([&] {
           return merge_runs({columns + row, "run,point,seed,verdict,digest,a_ms\n"});
         }).find("different columns") != std::string::npos);

@@ -20,7 +20,7 @@ namespace {
 
 constexpr const char* shards_name = "shards";
 constexpr const char* plan_name = "plan.json";
-constexpr const char* remedy = "delete the sweep's folder, and begin it again";
+constexpr const char* remedy = "delete the sweep's folder, and start the sweep again";
 
 // Hosts that share the folder may have processes of the same number.
 std::string writer_mark() {
@@ -83,8 +83,8 @@ void SweepShards::lock() const {
   held.l_whence = SEEK_SET;
   if (file < 0 || fcntl(file, F_SETLK, &held) == 0 || (errno != EACCES && errno != EAGAIN)) return;
   throw OutputError(
-      fmt::format("{}: another lockstep sweep is at work there; wait until it ends, "
-                  "or see how far it is with --status",
+      fmt::format("{}: another lockstep sweep is running in this folder; wait for it, or check its "
+                  "progress with --status",
                   folder_.string()));
 }
 
@@ -155,8 +155,8 @@ std::string SweepShards::merged() const {
   for (std::uint64_t shard = 1; shard <= plan_.shards; ++shard) {
     auto one = table(shard);
     if (!one)
-      throw OutputError(fmt::format("{}: was there and is not any more; run the sweep again",
-                                    path_of(shard, ".csv").string()));
+      throw OutputError(
+          fmt::format("{}: has disappeared; run the sweep again", path_of(shard, ".csv").string()));
     tables.push_back(std::move(*one));
   }
   for (const std::string& one : tables) rows.push_back(rows_in(one));

@@ -68,8 +68,8 @@ std::string submit(const EngineTask& task) {
   const std::string job = first_line(said.out).substr(0, said.out.find(';'));
   if (said.end != End{} || job.empty())
     throw EngineError(
-        fmt::format("--engine slurm: sbatch refused: {}; see that slurmctld answers (sinfo) and "
-                    "what it limits (MaxArraySize; --shards makes fewer)",
+        fmt::format("--engine slurm: sbatch refused: {}; check that slurmctld responds (sinfo), "
+                    "and check its MaxArraySize (--shards lowers the number of tasks)",
                     first_line(said.err)));
   write_whole(job_file(*task.shards), job + "\n");
   return job;
@@ -102,15 +102,17 @@ EngineAnswer perform_by_slurm(const EngineTask& task) {
   if (!is_in_path("sbatch"))
     throw EngineError(
         "--engine slurm: sbatch is not installed here; install Debian's package 'slurm-client' on "
-        "a host of the cluster ('slurm-wlm' for a whole one), or leave --engine away");
+        "a host of the cluster ('slurm-wlm' to set up a cluster), or omit --engine");
   const NotesInterrupts notes;
   std::string job = kept_job(*task.shards);
   const auto states = job.empty() ? std::nullopt : states_of(job);
   if (!states || states->empty()) job = submit(task);
   if (!task.wait) return {false, "slurm job " + job};
   if (task.say)
-    task.say(fmt::format("waiting for slurm job {}, {} shards; Ctrl-C ends it, --no-wait leaves it",
-                         job, task.missing.size()));
+    task.say(
+        fmt::format("waiting for slurm job {}, {} shards; Ctrl-C cancels the job (use --no-wait to "
+                    "submit without waiting)",
+                    job, task.missing.size()));
   const bool interrupted = interrupted_while_waiting(task, job);
   if (interrupted) (void)run_tool({"scancel", job});
   fs::remove(job_file(*task.shards));
@@ -121,7 +123,7 @@ std::string slurm_job_text(const SweepShards& shards) {
   const std::string job = kept_job(shards);
   if (job.empty()) return "";
   const auto states = is_in_path("squeue") ? states_of(job) : std::nullopt;
-  if (!states) return fmt::format("slurm job {}: squeue does not tell", job);
+  if (!states) return fmt::format("slurm job {}: squeue reports no status", job);
   std::string text;
   for (const auto& [state, count] : *states)
     text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, state);

@@ -72,7 +72,7 @@ void tell_in_words(const OpenedSweep& sweep, const ShardSurvey& found, const std
   for (const auto& [shard, why] : found.failed) fmt::print("  shard {}: {}", shard, why);
   if (!job.empty()) fmt::print("{}\n", job);
   fmt::print("lockstep sweep {} {}\n", sweep.folder.string(),
-             found.missing.empty() ? "makes its tables" : "goes on with it");
+             found.missing.empty() ? "writes the result tables" : "resumes the sweep");
 }
 
 }  // namespace
@@ -81,7 +81,7 @@ int sweep_status(const SweepFlags& flags) {
   const OpenedSweep sweep = open_sweep(flags);
   if (!sweep.under_way) {
     if (sweep.of_tables.is_null())
-      throw NoSweep(fmt::format("{}: this sweep was not begun; run it without --status",
+      throw NoSweep(fmt::format("{}: this sweep has not been started; run it without --status",
                                 sweep.home.string()));
     return tell_finished(flags, sweep);
   }

@@ -55,8 +55,9 @@ int sweep_part(const SweepFlags& flags) {
   }
   if (!results.errors.empty()) return exit_internal;
   if (!sweep.work.scenario.sweep.claims.empty())
-    fmt::print(stderr,
-               "lockstep: expect.sweep is not judged of a part; leave --shard away for that\n");
+    fmt::print(
+        stderr,
+        "lockstep: expect.sweep is not checked for a single shard; omit --shard to check it\n");
   return not_passed == 0 ? exit_pass : exit_violated;
 }
 
@@ -67,19 +68,21 @@ void refuse_contradictions(const SweepFlags& flags) {
         throw BadUsage(fmt::format("{}: {}", name, why));
   };
   if (flags.of_folder())
-    refuse({"--set", "--seed", "--fabric"},
-           "the folder of a sweep says that itself; leave it away, or name the scenario");
+    refuse(
+        {"--set", "--seed", "--fabric"},
+        "cannot be changed for an existing sweep folder; omit the flag, or name the scenario file");
   if (flags.of_folder() && !flags.afresh)
     refuse({"--out", "--shards"},
-           "the folder of a sweep says that itself; leave it away, or begin another with --afresh");
+           "cannot be changed for an existing sweep folder; omit the flag, or start over with "
+           "--afresh");
   if (flags.engine != "parallel")
-    refuse({"--sshlogin", "--sshloginfile"}, "is for --engine parallel");
-  if (flags.engine != "slurm") refuse({"--slurm-option", "--no-wait"}, "is for --engine slurm");
+    refuse({"--sshlogin", "--sshloginfile"}, "requires --engine parallel");
+  if (flags.engine != "slurm") refuse({"--slurm-option", "--no-wait"}, "requires --engine slurm");
   if (!flags.shard.empty())
     refuse({"--engine", "--status", "--afresh", "--shards"},
-           "is for whole sweeps; leave --shard away");
-  if (flags.status) refuse({"--engine", "--jobs", "--afresh"}, "changes nothing with --status");
-  if (!flags.status) refuse({"--json"}, "is for --status");
+           "applies only to a whole sweep; omit --shard");
+  if (flags.status) refuse({"--engine", "--jobs", "--afresh"}, "has no effect with --status");
+  if (!flags.status) refuse({"--json"}, "requires --status");
 }
 
 int sweep(const SweepFlags& flags) {
@@ -103,42 +106,48 @@ command_line::Value shard_into(std::string& to) {
 
 void add_engine_flags(Word& word, SweepFlags& flags) {
   word.flag("--engine", one_of(flags.engine, {"local", "parallel", "slurm"}),
-            "who performs the runs");
+            "where to execute the runs: on this machine, with GNU Parallel, or with Slurm");
   word.flag("--sshlogin HOSTS", flags.hosts,
-            "parallel: as GNU Parallel takes them, as in 8/n1,n2,: (: is this one)");
-  word.flag("--sshloginfile FILE", flags.hosts_file, "parallel: a file with a host a line");
+            "with --engine parallel: hosts in GNU Parallel's syntax, as in 8/n1,n2,: (a colon "
+            "means this host)");
+  word.flag("--sshloginfile FILE", flags.hosts_file,
+            "with --engine parallel: file with one host per line");
   word.flag("--slurm-option OPTION", flags.slurm_options,
-            "slurm: for sbatch, as in --slurm-option=--partition=long; may be repeated");
-  word.flag("--no-wait", flags.no_wait,
-            "slurm: leave when the job is submitted; --status tells how far it is");
+            "with --engine slurm: pass an option to sbatch, as in --slurm-option=--partition=long; "
+            "may be repeated");
+  word.flag(
+      "--no-wait", flags.no_wait,
+      "with --engine slurm: exit once the job is submitted; check its progress with --status");
 }
 
 }  // namespace
 
 Word sweep_word() {
-  Word word(
-      "sweep",
-      "Run a scenario over its sweep: runs.csv, points.csv; one that was interrupted goes on. "
-      "Exit 1 if any run did not pass, or a claim about the sweep does not hold.");
+  Word word("sweep",
+            "Run a scenario for every parameter combination and seed in its sweep. Writes runs.csv "
+            "and points.csv, and resumes an interrupted sweep. Exit 1 if any run did not pass, or "
+            "an assertion about the sweep does not hold.");
   auto& flags = word.keep<SweepFlags>();
   word.given = &flags.given;
-  flags.scenario.add_to(word, "loop", "the scenario, or the folder of a sweep");
+  flags.scenario.add_to(word, "loop", "scenario file or sweep folder");
   word.flag("--jobs N", within(flags.jobs, 1, 1024),
-            "processes, 2 by itself; parallel: on each host, as many as it has cores by itself; "
-            "slurm: of each task");
-  word.flag("--shard i/N", shard_into(flags.shard),
-            "every N-th run, beginning with the i-th, as a table for lockstep merge");
+            "number of worker processes (default: 2); with --engine parallel, per host (default: "
+            "one per core); with --engine slurm, per task");
+  word.flag(
+      "--shard i/N", shard_into(flags.shard),
+      "execute only every N-th run, starting with the i-th, and write a table for lockstep merge");
   word.flag("--shards N", within(flags.shards, 1, 1'000'000),
-            "pieces that engines and interruptions take a sweep for; at most 256 by itself");
-  word.flag("--out FOLDER", flags.out, "gets <scenario>/<stamp>/");
+            "split the sweep into N resumable shards (default: one per run, up to 256)");
+  word.flag("--out FOLDER", flags.out, "write results to FOLDER/<scenario>/<stamp>/");
   add_engine_flags(word, flags);
-  word.flag("--status", flags.status,
-            "how much is done, missing and failed; exit 2 while it is not finished");
-  word.flag("--json", flags.json, "with --status: one line of JSON");
+  word.flag(
+      "--status", flags.status,
+      "show how many shards are done, missing and failed; exit 2 if the sweep is not finished");
+  word.flag("--json", flags.json, "with --status: print one line of JSON");
   word.flag("--afresh", flags.afresh,
-            "forget what an interruption left of this sweep, and run it all; of a folder: run its "
+            "start over instead of resuming an interrupted sweep; for a sweep folder, run its "
             "sweep again");
-  word.flag("--quiet", flags.quiet, "print the last line only");
+  word.flag("--quiet", flags.quiet, "print only the last line");
   word.runs([&] { return sweep(flags); });
   return word;
 }

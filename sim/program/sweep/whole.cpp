@@ -95,7 +95,7 @@ void tell_failures(const ShardSurvey& survey) {
     fmt::print(stderr, "lockstep: shard {} failed: {}\n", shard, why.substr(0, why.find('\n')));
   }
   if (told > most)
-    fmt::print(stderr, "lockstep: {} shards failed; --status tells why\n", survey.failed.size());
+    fmt::print(stderr, "lockstep: {} shards failed; --status shows why\n", survey.failed.size());
 }
 
 int leave_incomplete(const OpenedSweep& sweep, const ShardSurvey& survey, Performed performed) {
@@ -112,11 +112,11 @@ int leave_incomplete(const OpenedSweep& sweep, const ShardSurvey& survey, Perfor
   }
   if (performed.elsewhere) tell_failures(survey);
   fmt::print(stderr,
-             "lockstep: {} of {} shards are missing; the same command, or lockstep sweep {}, runs "
-             "them alone\n",
+             "lockstep: {} of {} shards are missing; to run only those, repeat the command or run "
+             "lockstep sweep {}\n",
              survey.missing.size(), sweep.plan.shards, sweep.folder.string());
   if (const fs::path logs = sweep.shards().log_folder(); fs::exists(logs))
-    fmt::print(stderr, "lockstep: what the tasks of slurm said is in {}\n", logs.string());
+    fmt::print(stderr, "lockstep: the output of the slurm tasks is in {}\n", logs.string());
   return code;
 }
 
@@ -126,7 +126,7 @@ void tell_first_not_passed(const std::string& runs, const fs::path& folder) {
   const auto row = std::find_if_not(lines.begin() + 1, lines.end(), row_passed);
   if (row == lines.end()) return;
   const auto cells = csv_fields(*row);
-  fmt::print("the first that did not pass ({}): lockstep replay {} --run {}\n",
+  fmt::print("to replay the first run that did not pass ({}): lockstep replay {} --run {}\n",
              *(cells.begin() + (std::find(names.begin(), names.end(), "broke") - names.begin())),
              folder.string(), cells.front());
 }
@@ -158,7 +158,8 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
 int perform_one_shard(const SweepFlags& flags, std::uint64_t shard, std::uint64_t of) {
   const OpenedSweep sweep = open_sweep(flags);
   if (!sweep.under_way)
-    throw NoSweep(fmt::format("{}: its sweep is finished, or not begun", sweep.folder.string()));
+    throw NoSweep(fmt::format("{}: this sweep is already finished, or has not been started",
+                              sweep.folder.string()));
   if (of != sweep.plan.shards)
     throw OutputError(
         fmt::format("{}: has {} shards, not {}", sweep.folder.string(), sweep.plan.shards, of));
@@ -206,7 +207,7 @@ int sweep_whole(const SweepFlags& flags) {
   keep_inputs(sweep.folder, sweep.work.scenario);
   ShardSurvey before = shards.survey();
   if (!before.done.empty() && !flags.quiet)
-    fmt::print("{} of {} shards were there already\n", before.done.size(), sweep.plan.shards);
+    fmt::print("{} of {} shards were already done\n", before.done.size(), sweep.plan.shards);
   Performed performed;
   if (!before.missing.empty()) {
     for (const auto& [shard, why] : before.failed) shards.forget_failure(shard);
@@ -215,8 +216,8 @@ int sweep_whole(const SweepFlags& flags) {
   }
   if (!performed.left_to.empty()) {
     fmt::print(
-        "{} of {} shards left to {}; lockstep sweep {} --status tells how far it is, and "
-        "without --status it makes the tables\n",
+        "{} of {} shards submitted as {}; check progress with lockstep sweep {} --status, then run "
+        "it without --status to write the tables\n",
         before.missing.size(), sweep.plan.shards, performed.left_to, sweep.folder.string());
     return exit_pass;
   }
