@@ -134,9 +134,10 @@ void add_row(Buffer& out, const std::string& turn, const HistoryOperation& opera
 void list(Buffer& out, const std::vector<HistoryOperation>& history, const Judgement& judgement,
           bool timed) {
   add(out,
-      "<section><h2>The end of the order</h2><div class=\"table\"><table><tr>"
-      "<th class=\"number\">turn</th><th>id</th><th>client</th><th>operation</th>"
-      "<th>invoked</th><th>returned</th></tr>\n");
+      "<section><h2>Last operations of the linearizable prefix</h2><div "
+      "class=\"table\"><table><tr><th "
+      "class=\"number\">position</th><th>id</th><th>client</th><th>operation</th><th>invoked</"
+      "th><th>returned</th></tr>\n");
   const std::vector<std::uint32_t>& order = judgement.order;
   for (std::size_t i = order.size() - std::min(order.size(), listed); i < order.size(); ++i)
     add_row(out, std::to_string(i + 1), history[order[i]], false, timed);
@@ -174,7 +175,7 @@ void head(Buffer& out, const OrderPage& page, const Judgement& judgement) {
   add_card(out, "returned within the longest linearizable prefix",
            std::to_string(judgement.prefix));
   if (judgement.verdict == Verdict::violated) add_card(out, "then", judgement.state);
-  add_card(out, "steps of the search", std::to_string(judgement.steps));
+  add_card(out, "search steps", std::to_string(judgement.steps));
   add(out, "</dl></header>\n<main>\n");
 }
 
@@ -185,11 +186,12 @@ std::string render_order(const OrderPage& page, const std::vector<HistoryOperati
   Buffer out;
   head(out, page, judgement);
   const OrderLayout layout = lay_out(history, judgement);
-  add(out, "<section><div class=\"title-row\"><h2>What was asked when, and an order</h2>");
+  add(out, "<section><div class=\"title-row\"><h2>Operations and linearization order</h2>");
   add(out,
-      "<p class=\"note\">A bar reaches from invocation to return; columns are events, not "
-      "instants. The line passes the operations in an order that explains every answer of the "
-      "prefix. Green returned within it, red fits nowhere, dashed never returned.");
+      "<p class=\"note\">Each bar spans an operation from invocation to return. Columns are "
+      "events, not points in time. The line visits the operations in an order that explains every "
+      "response in the linearizable prefix. Green operations returned within the prefix, red ones "
+      "cannot be linearized, and dashed ones never returned.");
   if (layout.left_out > 0) add(out, " {} more operations are not drawn.", layout.left_out);
   add(out, "</p></div>\n");
   draw(out, history, layout, page.timed);

@@ -95,17 +95,17 @@ void put_questions(PageText& out, const Overview& overview) {
 
 void put_broken(PageText& out, const Overview& overview) {
   if (overview.broken.empty()) return;
-  put(out, "<section id=\"violations\"><h2>What broke</h2>\n");
+  put(out, "<section id=\"violations\"><h2>Violations</h2>\n");
   for (const auto& broken : overview.broken) {
     put(out, "<h3>{}</h3>\n", escaped_html(broken.result));
     put(out, "<ul>");
     for (const auto& text : broken.texts) put(out, "<li>{}</li>", escaped_html(text));
     put(out, "</ul>\n");
     if (broken.page.empty())
-      put(out, "<p class=\"note\">Its diagram is in report.html in that folder.</p>\n");
+      put(out, "<p class=\"note\">For the diagram, open report.html in that folder.</p>\n");
     else
       put(out,
-          "<details><summary>Who did what when</summary><iframe loading=\"lazy\" "
+          "<details><summary>Space-time diagram</summary><iframe loading=\"lazy\" "
           "title=\"Space-time diagram\" srcdoc=\"{}\"></iframe></details>\n",
           escaped_html(broken.page));
   }

@@ -26,7 +26,7 @@ TEST_CASE("a page over several results has every section, and loads nothing from
   for (const char* part :
        {"id=\"question\"", "Who takes over?", "id=\"set-up\"", "id=\"results\"", "id=\"figures\"",
         "id=\"violations\"", "two leaders", "id=\"environment\"", "id=\"repeat\"",
-        "./lockstep run x", "Its diagram is in report.html", "<td class=\"number\">12</td>"})
+        "./lockstep run x", "For the diagram, open report.html", "<td class=\"number\">12</td>"})
     CHECK_MESSAGE(page.find(part) != std::string::npos, part);
   for (const char* outside : {"http://", "https://", "@import", "url(", "<link", "<script"})
     CHECK(page.find(outside) == std::string::npos);

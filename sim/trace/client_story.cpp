@@ -120,8 +120,8 @@ void tell_weather(const std::vector<TraceLine>& lines, const std::vector<History
     });
     (after != broken.begin() && std::prev(after)->second > 0 ? rough : calm).add(operation);
   }
-  told.push_back("  while something was broken: " + rough.in_short());
-  told.push_back("  while nothing was: " + calm.in_short());
+  told.push_back("  during faults: " + rough.in_short());
+  told.push_back("  without faults: " + calm.in_short());
   told.push_back(fmt::format("  (the {} phases between faults are not listed one by one)", phases));
 }
 
@@ -136,7 +136,7 @@ std::vector<std::string> tell_clients(const std::vector<TraceLine>& lines,
   const LongestWait wait = longest_wait(history, end);
   std::string line = "clients: " + all.counts();
   if (wait.length > Duration(0))
-    line += fmt::format("; longest without an answer {}, from {}{}", rounded(wait.length),
+    line += fmt::format("; longest wait for a response {}, from {}{}", rounded(wait.length),
                         seconds_text(wait.from), wait.to_the_end ? " to the end" : "");
   told.push_back(std::move(line));
 

@@ -47,7 +47,7 @@ std::string in_term(const Reign& reign) {
 }
 
 std::string leads(const Reign& reign) {
-  const std::string_view verb = reign.role == "leader" ? "leads" : "is coordinator";
+  const std::string_view verb = reign.role == "leader" ? "is leader" : "is coordinator";
   return fmt::format("{} {}{}", display_name(reign.node), verb, in_term(reign));
 }
 
@@ -93,7 +93,7 @@ class Teller {
     const std::string where = violation.step == 0 ? "" : fmt::format(", step {}", violation.step);
     happenings_.push_back(
         {violation.at, Weight::always,
-         fmt::format("rule broken: {}{}: {}", violation.rule, where, violation.text)});
+         fmt::format("invariant violated: {}{}: {}", violation.rule, where, violation.text)});
   }
 
   void tell_reign(std::size_t place) {
@@ -120,7 +120,7 @@ class Teller {
       if (reigns_[i].node != reign.node && successor == nullptr) successor = &reigns_[i];
     }
     if (successor != nullptr && successor->began < *reign.ended)
-      text += fmt::format("; {} had taken over {} before", display_name(successor->node),
+      text += fmt::format("; {} took over {} earlier", display_name(successor->node),
                           rounded(*reign.ended - successor->began));
     happenings_.push_back({*reign.ended, Weight::detail, std::move(text)});
   }
@@ -158,7 +158,7 @@ std::vector<std::string> within(std::vector<Happening> happenings, std::size_t l
   std::vector<std::string> told;
   std::size_t left_out = 0;
   const auto say_left_out = [&] {
-    if (left_out > 0) told.push_back(fmt::format("            … {} events left out …", left_out));
+    if (left_out > 0) told.push_back(fmt::format("            … {} events omitted …", left_out));
     left_out = 0;
   };
   for (std::size_t i = 0; i < happenings.size(); ++i) {
@@ -172,7 +172,7 @@ std::vector<std::string> within(std::vector<Happening> happenings, std::size_t l
   }
   say_left_out();
   if (dropped_details > 0)
-    told.push_back(fmt::format("            … and {} smaller events …", dropped_details));
+    told.push_back(fmt::format("            … and {} minor events …", dropped_details));
   return told;
 }
 
@@ -196,8 +196,8 @@ std::vector<std::string> tell_story(const std::vector<TraceLine>& lines,
   const std::size_t room = std::max<std::size_t>(limit, 20) - clients.size();
   std::vector<std::string> story = within(Teller(lines).take(), room);
   if (story.empty())
-    story.push_back(
-        fmt::format("nothing happened that {} tells of: no leader, no fault", protocol));
+    story.push_back(fmt::format(
+        "no events to show for {}: no leader was elected and no fault occurred", protocol));
   story.insert(story.end(), clients.begin(), clients.end());
   return story;
 }

@@ -88,13 +88,13 @@ TEST_CASE("the story of a partitioned leader") {
   CHECK(
       joined(tell_story(partitioned_leader(), history, "raft")) ==
       joined(
-          {"   0.213 s    n3 leads in term 1 (elected 213 ms after the start)",
+          {"   0.213 s    n3 is leader in term 1 (elected 213 ms after the start)",
            "   5.000 s    cut n1 n3 | n2 n4 n5",
-           "   5.287 s    n4 leads in term 2: 287 ms after the cut",
-           "   6.000 s    n3 is no longer leader in term 1; n4 had taken over 713 ms before",
+           "   5.287 s    n4 is leader in term 2: 287 ms after the cut",
+           "   6.000 s    n3 is no longer leader in term 1; n4 took over 713 ms earlier",
            "  15.000 s    healed",
-           "clients: 5 operations ok, 1 unknown, 1 failed; longest without an answer 522 ms, from "
-           "4.990 s",
+           "clients: 5 operations ok, 1 unknown, 1 failed; longest wait for a response 522 ms, "
+           "from 4.990 s",
            "  from the start: 3 ok; p50 20 ms, p99 522 ms",
            "  from 5.000 s, cut n1 n3 | n2 n4 n5: 1 ok, 1 unknown, 1 failed; p50 12 ms, p99 12 ms",
            "  from 15.000 s, healed: 1 ok; p50 8 ms, p99 8 ms"}));
@@ -112,7 +112,7 @@ TEST_CASE("the story of a coordinator that crashes") {
                 "   3.900 s    n4 is coordinator: 900 ms after the crash",
                 "   8.000 s    restarted n5",
                 "   8.200 s    n5 is coordinator: 200 ms after the restart",
-                "   8.203 s    n4 is no longer coordinator; n5 had taken over 3 ms before"}));
+                "   8.203 s    n4 is no longer coordinator; n5 took over 3 ms earlier"}));
 }
 
 TEST_CASE("a paused leader still believes, a restarted one does not") {
@@ -137,12 +137,13 @@ TEST_CASE("a coordinator by decree leads from the start") {
 TEST_CASE("a broken rule is always told") {
   TracedViolation violation{at_ms(7), 12, NodeId{1}, "election safety", "n1 and n2 lead in term 3"};
   CHECK(joined(tell_story({violation}, {}, "raft")) ==
-        joined({"   7.000 ms   rule broken: election safety, step 12: n1 and n2 lead in term 3"}));
+        joined({"   7.000 ms   invariant violated: election safety, step 12: n1 and n2 lead in "
+                "term 3"}));
 }
 
 TEST_CASE("nothing to tell is said") {
   CHECK(joined(tell_story({}, {}, "raft")) ==
-        joined({"nothing happened that raft tells of: no leader, no fault"}));
+        joined({"no events to show for raft: no leader was elected and no fault occurred"}));
 }
 
 TEST_CASE("a long story is cut in the middle and says so") {
@@ -158,12 +159,12 @@ TEST_CASE("a long story is cut in the middle and says so") {
   const auto told = [&](const std::string& line) {
     return std::find(story.begin(), story.end(), line) != story.end();
   };
-  CHECK(told("   1.100 s    rule broken: rule, step 1: text"));
+  CHECK(told("   1.100 s    invariant violated: rule, step 1: text"));
   CHECK(told("   1.199 s    healed 199"));
-  CHECK(told("            … and 5 smaller events …"));
+  CHECK(told("            … and 5 minor events …"));
   CHECK(told("  (the 201 phases between faults are not listed one by one)"));
   CHECK(std::any_of(story.begin(), story.end(), [](const std::string& line) {
-    return line.find("events left out …") != std::string::npos;
+    return line.find("events omitted …") != std::string::npos;
   }));
 }
 

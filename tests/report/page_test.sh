@@ -59,7 +59,7 @@ check "too many arrows are said to be too many" 'messages in view are too many f
 
 open hostile.html
 check "the title stays" '<title>A made-up run'
-check "a broken rule shows as text" 'Rule broken: &lt;/script&gt;'
+check "a broken rule shows as text" 'Invariant violated: &lt;/script&gt;'
 
 [ "$failures" -eq 0 ] && echo "the pages are as they should be"
 exit $((failures > 0))

@@ -60,7 +60,7 @@ function buildKinds(changed) {
   });
   const refresh = () => labels.forEach((show) => show());
   for (const [name, shown] of [['all', true], ['none', false]])
-    box.append(element('button', {title: `Show ${name} of the kinds`, onclick: () => { for (const kind of kinds) kind.shown = shown; refresh(); changed(); }}, name));
+    box.append(element('button', {title: `Show ${name} of the message types`, onclick: () => { for (const kind of kinds) kind.shown = shown; refresh(); changed(); }}, name));
   refresh();
   return refresh;
 }

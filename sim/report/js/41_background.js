@@ -66,7 +66,7 @@ function drawGaps(context) {
     context.fillRect(range[0], layout.top, range[1] - range[0], layout.visible);
     context.fillStyle = theme.muted;
     context.textAlign = 'center';
-    const words = clipped(context, 'steps not carried by this page', range[1] - range[0] - 10);
+    const words = clipped(context, 'steps not included in this report', range[1] - range[0] - 10);
     context.fillText(words, (range[0] + range[1]) / 2, layout.axis + layout.flags / 2);
   }
 }
@@ -210,7 +210,7 @@ function drawFlags(context) {
   context.fillRect(0, layout.axis, layout.gutter, layout.flags);
   context.textAlign = 'left';
   const flags = [...faults.map((f) => ({at: f.at, text: f.text, colour: f.kind === 'heal' || f.kind === 'restart' || f.kind === 'resume' ? theme.good : theme.bad})),
-    ...violations.filter((v) => !v.judgedLate).map((v) => ({at: v.at, text: 'rule broken: ' + v.rule, colour: theme.bad, strong: true}))]
+    ...violations.filter((v) => !v.judgedLate).map((v) => ({at: v.at, text: 'invariant violated: ' + v.rule, colour: theme.bad, strong: true}))]
     .filter((flag) => flag.at >= view.from && flag.at <= view.to).sort((a, b) => a.at - b.at);
   for (let i = 0; i < flags.length; ++i) {
     const x = layout.x(flags[i].at);

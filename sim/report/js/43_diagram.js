@@ -98,13 +98,13 @@ function operationAt(row, at) {
 }
 
 function fate(m) {
-  if (neverArrives(m)) return {loss: 'lost on the way', cut: 'lost: the link is cut'}[text(messages.lost[m])] || `lost: ${text(messages.lost[m])}`;
+  if (neverArrives(m)) return {loss: 'lost in transit', cut: 'lost: the link is cut'}[text(messages.lost[m])] || `lost: ${text(messages.lost[m])}`;
   const took = inWords(messages.flight[m]);
-  if (messages.dropped[m]) return `dropped on arrival after ${took}: nobody there, or the link was cut meanwhile`;
+  if (messages.dropped[m]) return `dropped on arrival after ${took}: the receiver was down or the link had been cut`;
   const arrives = messages.sent[m] + messages.flight[m];
-  if (arrives > duration) return 'still on its way at the end';
+  if (arrives > duration) return 'still in flight at the end';
   const waited = messages.gotStep[m] >= 0 ? steps.at[messages.gotStep[m]] - arrives : 0;
-  return `arrives after ${took}` + (waited > 0 ? `, taken up ${inWords(waited)} later` : '');
+  return `arrives after ${took}` + (waited > 0 ? `, processed ${inWords(waited)} later` : '');
 }
 
 function describe(hit) {

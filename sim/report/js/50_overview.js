@@ -43,7 +43,7 @@ function drawOverview() {
     context.fillRect(Math.round(x), 28, 1, 4);
   });
   context.textAlign = 'right';
-  context.fillText('chief', layout.gutter - 10, 14);
+  context.fillText('leader', layout.gutter - 10, 14);
   const left = Math.max(overviewX(view.from), layout.gutter - 4);
   const right = Math.min(overviewX(view.to), width - 4);
   context.fillStyle = theme.focus;

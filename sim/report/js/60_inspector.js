@@ -27,9 +27,9 @@ function sentItem(m) {
 function showChosen() {
   const s = chosen.step;
   if (s < 0) {
-    inspector.replaceChildren(element('h3', {}, 'No step chosen'),
-      element('p', {className: 'note'}, 'Choose a tick or an arrow to see the step, what it did, what caused it and what it caused.'),
-      ...(steps.count ? [element('div', {className: 'toolbar'}, element('button', {onclick: () => chooseNeighbour(1)}, 'Choose a step in view'))] : []));
+    inspector.replaceChildren(element('h3', {}, 'No step selected'),
+      element('p', {className: 'note'}, 'Select a tick or an arrow to see that step, its cause and its effects.'),
+      ...(steps.count ? [element('div', {className: 'toolbar'}, element('button', {onclick: () => chooseNeighbour(1)}, 'Select a step in view'))] : []));
     return;
   }
   const row = steps.who[s];
@@ -45,7 +45,7 @@ function showChosen() {
     parts.push(element('p', {}, `Afterwards: ${role.replaceAll('_', ' ')}${term}${commit}`));
   }
   for (const violation of violations)
-    if (violation.step === steps.number[s]) parts.push(element('p', {}, element('strong', {}, `Rule broken here: ${violation.rule}. `), violation.text));
+    if (violation.step === steps.number[s]) parts.push(element('p', {}, element('strong', {}, `Invariant violated here: ${violation.rule}. `), violation.text));
   if (receivedBy.has(s)) {
     const m = receivedBy.get(s);
     const sender = messages.sentStep[m];

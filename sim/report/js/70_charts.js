@@ -132,12 +132,12 @@ function buildCharts() {
     document.getElementById('operations').hidden = true;
     return;
   }
-  legend('latency-legend', [['half are faster', 'fg', 'stroke'], ['99 of 100 are faster', 'fg', 'stroke dashed'], ['ok', 'good'], ['failed', 'bad'], ['no answer ▼', 'open']]);
-  legend('throughput-legend', [['ok', 'good'], ['failed', 'bad'], ['unknown, by when they began', 'open']]);
+  legend('latency-legend', [['p50', 'fg', 'stroke'], ['p99', 'fg', 'stroke dashed'], ['ok', 'good'], ['failed', 'bad'], ['no answer ▼', 'open']]);
+  legend('throughput-legend', [['ok', 'good'], ['failed', 'bad'], ['unknown, by start time', 'open']]);
   const sampled = operations.count < operations.total
     ? ` Points: ${count(operations.count)} of ${count(operations.total)} operations (failed, unknown and the slowest first, then every ${ordinal(operations.every)} of the rest).` : '';
   document.getElementById('clients-note').textContent =
-    `Lines and bars: all ${count(operations.total)} operations, in windows of ${inWords(windows.width)}.${sampled} What was broken is shaded.`;
+    `Lines and bars: all ${count(operations.total)} operations, in windows of ${inWords(windows.width)}.${sampled} Periods with faults are shaded.`;
   for (const id of ['latency', 'throughput']) {
     document.getElementById(id).addEventListener('click', (event) => {
       const box = event.currentTarget.getBoundingClientRect();

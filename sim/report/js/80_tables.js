@@ -32,7 +32,7 @@ function reignAfter(campaign) {
 
 function outcomeOf(campaign) {
   if (campaign.result !== 'lost') return campaign.result;
-  return campaign.stood ? 'lost' : 'did not stand: asked, and would not have won';
+  return campaign.stood ? 'lost' : 'pre-vote failed; no election started';
 }
 
 function untilOf(campaign) {
@@ -50,20 +50,20 @@ function buildElections() {
     ...(withTerms ? [['term', 'number', (c) => String(c.term)]] : []),
     ['candidate', '', (c) => rowName(c.row)],
     ['outcome', '', outcomeOf],
-    ['after', 'number', (c) => (c.to < 0 ? '' : inWords(c.to - c.from))],
-    ...(withVotes ? [['votes, with its own', '', (c) => (c.stood && c.result !== 'crashed' ? `${c.voters.length + 1} of ${run.nodes}${c.voters.length ? ` (${c.voters.map(rowName).join(', ')})` : ''}` : '')]] : []),
-    ['chief until', '', untilOf],
-  ], campaigns, 40, 'Nobody stood for election.');
+    ['duration', 'number', (c) => (c.to < 0 ? '' : inWords(c.to - c.from))],
+    ...(withVotes ? [['votes, including its own', '', (c) => (c.stood && c.result !== 'crashed' ? `${c.voters.length + 1} of ${run.nodes}${c.voters.length ? ` (${c.voters.map(rowName).join(', ')})` : ''}` : '')]] : []),
+    ['leader until', '', untilOf],
+  ], campaigns, 40, 'No node started an election.');
 }
 
 function buildFaults() {
   buildTable('faults', [
     ['at', '', (f) => jump(clock(f.at), -1, f.at)],
-    ['what', 'wide', (f) => f.text],
+    ['description', 'wide', (f) => f.text],
     ['kind', '', (f) => f.kind.replaceAll('_', ' ')],
     ['until', '', (f) => (f.until < 0 ? '' : `${clock(f.until)} (${inWords(f.until - f.at)})`)],
     ['links cut from then on', 'number', (f) => (f.cut ? count(f.cut) : '')],
-  ], faults, 40, 'Nothing was broken on purpose.');
+  ], faults, 40, 'No faults were injected.');
 }
 
 function operationJump(o) {
@@ -72,7 +72,7 @@ function operationJump(o) {
 
 function buildOperations() {
   const all = Array.from({length: operations.count}, (_, o) => o);
-  const note = operations.count < operations.total ? ` This page lists ${count(operations.count)} of ${count(operations.total)}; history.ndjson beside it has all.` : '';
+  const note = operations.count < operations.total ? ` This page lists ${count(operations.count)} of ${count(operations.total)}; history.ndjson has all of them.` : '';
   const update = buildTable('operations', [
     ['began', '', operationJump],
     ['client', '', (o) => rowName(operations.client[o])],
@@ -82,7 +82,7 @@ function buildOperations() {
     ['outcome', '', (o) => element('span', {style: `color: var(--${['good', 'bad', 'open'][operations.outcome[o]]})`}, outcomeNames[operations.outcome[o]])],
     ['took', 'number', (o) => (operations.took[o] < 0 ? '' : inWords(operations.took[o]))],
     ['answer', 'wide', (o) => text(operations.answer[o])],
-  ], all, 25, 'None of these.');
+  ], all, 25, 'No matching operations.');
   const outcome = document.getElementById('outcome-choice');
   const order = document.getElementById('order-choice');
   const refill = () => {
@@ -107,9 +107,9 @@ function buildAbout() {
     ...entries.map(([key, value]) => element('tr', {}, element('th', {scope: 'row'}, key.replaceAll('_', ' ')), element('td', {className: 'wide'}, shownValue(value)))))));
   box.append(table(plain));
   const figures = Object.entries(run.summary?.figures || {});
-  if (figures.length) box.append(element('details', {}, element('summary', {}, `All ${figures.length} figures`), table(figures)));
+  if (figures.length) box.append(element('details', {}, element('summary', {}, `All ${figures.length} metrics`), table(figures)));
   const seen = run.summary?.witnesses || [];
-  if (seen.length) box.append(element('p', {}, `Seen in this run: ${seen.join(', ').replaceAll('_', ' ')}.`));
+  if (seen.length) box.append(element('p', {}, `Coverage conditions reached: ${seen.join(', ').replaceAll('_', ' ')}.`));
   for (const [key, value] of rich)
     box.append(element('details', {}, element('summary', {}, key.replaceAll('_', ' ')), element('pre', {tabindex: '0'}, JSON.stringify(value, null, 2))));
 }

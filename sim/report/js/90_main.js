@@ -10,7 +10,7 @@ function buildHead() {
   byId('why').textContent = [summary.why, summary.source && `Source: ${summary.source}.`].filter(Boolean).join(' ');
   const expected = summary.expected_violation;
   for (const violation of violations.slice(0, 5)) {
-    const lead = violation.rule === expected ? 'Rule broken, as this scenario expects: ' : 'Rule broken: ';
+    const lead = violation.rule === expected ? 'Invariant violated, as this scenario expects: ' : 'Invariant violated: ';
     if (violation.judgedLate) {
       byId('broken').append(element('div', {}, element('strong', {}, lead + violation.rule), ` over the whole run. ${violation.text} `, ...operationNamed(violation.text)));
       continue;
@@ -18,7 +18,7 @@ function buildHead() {
     const link = violation.step ? jumpToNumber(`go to step ${count(violation.step)}`, violation.step, violation.at) : jump('go to that instant', -1, violation.at);
     byId('broken').append(element('div', {}, element('strong', {}, lead + violation.rule), ` at ${exactly(violation.at)}. ${violation.text} `, link));
   }
-  if (violations.length > 5) byId('broken').append(element('div', {}, `and ${count(violations.length - 5)} more broken rules; summary.json lists them`));
+  if (violations.length > 5) byId('broken').append(element('div', {}, `and ${count(violations.length - 5)} more violations; summary.json lists them`));
   const told = new Set(violations.map((v) => `${v.rule}: ${v.text}`));
   for (const reason of summary.reasons || [])
     if (!told.has(reason)) byId('broken').append(element('div', {}, reason));
@@ -29,7 +29,7 @@ function buildHead() {
 function operationNamed(words) {
   const [, id] = words.match(/#(\d+) c\d+/) || [];
   const o = id === undefined ? -1 : operations.id.indexOf(+id);
-  return o < 0 ? [] : [jump('show when that was', -1, operations.invoked[o])];
+  return o < 0 ? [] : [jump('go to that operation', -1, operations.invoked[o])];
 }
 
 function buildCards(summary) {
@@ -44,8 +44,8 @@ function buildCards(summary) {
   ];
   if (operations.total) {
     cards.push(['operations ok / failed / unknown', `${count(totals.ok)} / ${count(totals.failed)} / ${count(totals.unknown)}`]);
-    if (totals.p50 >= 0) cards.push(['latency: half, 99 of 100 below', `${inWords(totals.p50)}, ${inWords(totals.p99)}`]);
-    if (totals.wait > 0) cards.push(['longest without an answer', jump(`${inWords(totals.wait)} from ${clock(totals.waitFrom)}`, -1, totals.waitFrom)]);
+    if (totals.p50 >= 0) cards.push(['latency p50, p99', `${inWords(totals.p50)}, ${inWords(totals.p99)}`]);
+    if (totals.wait > 0) cards.push(['longest wait for a response', jump(`${inWords(totals.wait)} from ${clock(totals.waitFrom)}`, -1, totals.waitFrom)]);
   }
   cards.push(['seed', summary.seed], ['digest', summary.digest]);
   for (const [name, value] of cards)
@@ -62,7 +62,7 @@ function showWindow() {
   const status = [];
   if (said) status.push(said + '.');
   if (shown.messages > mostArrows)
-    status.push(`${count(shown.messages)} messages in view are too many for arrows: grey bars show how many arrive (the tallest ${count(shown.tallest)} in 3 pixels). Zoom in, or hide kinds, to below ${count(mostArrows)}.`);
+    status.push(`${count(shown.messages)} messages in view are too many for arrows: grey bars show how many arrive (the tallest ${count(shown.tallest)} in 3 pixels). Zoom in, or hide message types, to get below ${count(mostArrows)}.`);
   else
     status.push(`In view: ${count(shown.messages)} messages, ${count(shown.steps)} steps, ${inWords(Math.min(view.span, duration))}.`);
   byId('status').textContent = status.join(' ');
@@ -86,13 +86,13 @@ function buildHelp() {
   byId('help').append(
     element('p', {}, 'Each line is a node or a client, time runs to the right, an arrow is a message from its sending to its arrival.'),
     element('ul', {},
-      item('Tall blue band: leader or coordinator; striped amber: standing for election; thin grey: follower, lighter and darker as terms change.'),
+      item('Tall blue band: leader or coordinator; striped amber: candidate; thin grey: follower, lighter and darker as terms change.'),
       item('Green dot: a commit, with its index; a small dot stands for one or several. Tick: a step.'),
-      item('✕ on an arrow: lost. Between the lines: on the way, drawn close to its sender, as where it died is not known. At a line: it arrived, but nobody was there or the link was cut meanwhile.'),
-      item('Coloured backgrounds: during a cut, rows of one colour can still talk with each other. Hatched rows: down or paused.'),
+      item('✕ on an arrow: a lost message. Between the lines, the message was lost in transit (drawn close to its sender). On a line, it arrived, but the receiver was down or the link had been cut.'),
+      item('Coloured backgrounds: during a partition, rows of the same colour can still reach each other. Hatched rows: down or paused.'),
       item('Bars on a client’s line: operations, green ok, ✕ failed, ? unknown.')),
     element('p', {}, 'Wheel or pinch zooms, dragging moves, shift and wheel scroll rows. Keys, with the diagram focused:'),
-    element('p', {}, ...[['← →', 'move'], ['+ −', 'zoom'], ['0', 'whole run'], ['N P', 'next, previous event'], [', .', 'previous, next step'], ['Esc', 'choose nothing']]
+    element('p', {}, ...[['← →', 'move'], ['+ −', 'zoom'], ['0', 'whole run'], ['N P', 'next, previous event'], [', .', 'previous, next step'], ['Esc', 'clear selection']]
       .flatMap(([key, what]) => [element('kbd', {}, key), ` ${what}  `])));
 }
 
