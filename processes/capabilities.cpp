@@ -25,24 +25,29 @@ struct Refusal {
 void look_at_network(const sim::Network& network, const Refusal& refuse) {
   using Shape = sim::Latency::Shape;
   if (!network.platform.empty())
-    refuse("network.platform", "all nodes are on this machine; leave it out");
+    refuse("network.platform",
+           "all nodes run on this machine, so a platform file does not apply; leave it out");
   if (network.latency.shape == Shape::exponential)
-    refuse(
-        "network.latency",
-        "a link between nodes is late by a constant; write it as constant, uniform or lognormal");
+    refuse("network.latency",
+           "links between real nodes have a fixed delay; use a constant, uniform or lognormal "
+           "latency");
   if (network.bandwidth && *network.bandwidth < fast_enough)
-    refuse("network.bandwidth", "below 1 Gbps nothing slows the loopback; leave it out");
+    refuse("network.bandwidth",
+           "the loopback interface cannot be limited to less than 1 Gbps; leave it out");
   if (!network.reorder.never())
-    refuse("network.reorder", "nodes talk over TCP, which keeps the order; leave it out");
+    refuse("network.reorder",
+           "nodes communicate over TCP, which does not reorder messages; leave it out");
   if (network.duplicate_by > Duration(0))
-    refuse("network.duplicate_by", "a second copy follows the first at once; leave it out");
+    refuse("network.duplicate_by",
+           "a duplicate is always sent right after the original; leave it out");
 }
 
 void look_at_faults(const sim::Scenario& scenario, const Refusal& refuse) {
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const sim::FaultAction& action = scenario.faults[i].action;
     if (scenario.faults[i].when == sim::Fault::When::event)
-      refuse(fmt::format("faults[{}]", i), "nobody sees their steps; give it a time with 'at'");
+      refuse(fmt::format("faults[{}]", i),
+             "a fault cannot be triggered by a step inside a real node; give it a time with 'at'");
     if (const std::string why = real_fault(action).why_not; !why.empty())
       refuse(fmt::format("faults[{}].{}", i, sim::key_of(action)), why + "; leave it out");
   }
@@ -67,16 +72,17 @@ void look_at_claims(const sim::Expect& expect, const Protocol& protocol, const R
   static const Names of_the_world{"", "recovery"};
   if (!of_the_world.contains(expect.violates) && !protocol.rules().contains(expect.violates))
     refuse("expect.violates",
-           "'" + expect.violates + "' cannot be seen from outside a node; it wants the simulator");
+           "'" + expect.violates +
+               "' cannot be observed from outside a node; run the scenario in the simulator");
   const sim::RunClaims& claims = expect.claims;
   if ((!claims.states.empty() && !protocol.fields()) || !claims.messages.empty() ||
       (!claims.answers.empty() && !protocol.judges_answers()) || !claims.unseen.empty() ||
       claims.recovers_each_within)
     refuse("expect",
-           "states, never, messages, answers and recovers_each_within are judged in the simulator; "
-           "leave them out");
+           "states, never, messages, answers and recovers_each_within are checked only in the "
+           "simulator; leave them out");
   if (expect.steady)
-    refuse("expect.steady", "whether a leader stays is judged in the simulator; leave it out");
+    refuse("expect.steady", "leader stability is checked only in the simulator; leave it out");
 }
 
 }  // namespace
@@ -87,18 +93,20 @@ void require_possible(const sim::Scenario& scenario) {
   if (!protocol) {
     std::string names = fmt::format("{}", fmt::join(protocol_names(), ", "));
     names.replace(names.rfind(", "), 2, " and ");
-    refuse("protocol", "lockstepd speaks " + names + "; run it in the simulator");
+    refuse("protocol", "lockstepd supports only " + names + "; run it in the simulator");
   }
   if (scenario.nodes > most_nodes)
-    refuse("nodes",
-           fmt::format("{} are too many for one machine; at most {}", scenario.nodes, most_nodes));
+    refuse("nodes", fmt::format("{} nodes are too many for one machine; use at most {}",
+                                scenario.nodes, most_nodes));
   if (scenario.disk.lies)
-    refuse("disk.lies", "the disk is this machine's, and a killed process loses nothing of it");
+    refuse("disk.lies",
+           "nodes use this machine's disk, and killing a process loses no written data");
   if (scenario.spare_majority)
-    refuse("budget", "nobody counts here whom faults take away; leave it out");
-  if (!scenario.servers.empty()) refuse("servers", "all nodes are started alike; leave it out");
+    refuse("budget", "the fault budget is enforced only in the simulator; leave it out");
+  if (!scenario.servers.empty())
+    refuse("servers", "all nodes start with the same configuration; leave it out");
   if (scenario.ties != sim::Ties::planned)
-    refuse("ties", "the order of their steps is this machine's; leave it out");
+    refuse("ties", "the operating system decides the order of simultaneous steps; leave it out");
   look_at_network(scenario.network, refuse);
   look_at_faults(scenario, refuse);
   look_at_config(*protocol, refuse);
@@ -113,19 +121,23 @@ std::vector<std::string> differences(const sim::Scenario& scenario) {
   if (latency.shape == Shape::lognormal ||
       (latency.shape == Shape::uniform && latency.low != latency.high))
     list.push_back(
-        fmt::format("network.latency: {} between nodes, always; between clients and nodes "
-                    "drawn for every message",
+        fmt::format("network.latency: {} between nodes (fixed); between clients and nodes, chosen "
+                    "randomly for each message",
                     to_text(delay_between_nodes(latency))));
   if (scenario.network.regions)
-    list.emplace_back("network.regions: all nodes are on this machine, and hold messages back");
+    list.emplace_back(
+        "network.regions: all nodes run on this machine and delay messages to emulate the regions");
   if (!scenario.expect.claims.states.empty())
-    list.emplace_back("expect.states: judged by what the nodes say every 50 ms");
+    list.emplace_back("expect.states: checked against the status that nodes report every 50 ms");
   if (scenario.network.fifo)
-    list.emplace_back("network.ordering: kept between nodes, not between clients and nodes");
+    list.emplace_back(
+        "network.ordering: preserved between nodes, but not between clients and nodes");
   if (scenario.network.bandwidth) list.emplace_back("network.bandwidth: not limited");
-  if (scenario.disk.bandwidth) list.emplace_back("disk.bandwidth: this machine's own");
+  if (scenario.disk.bandwidth)
+    list.emplace_back("disk.bandwidth: ignored; nodes use this machine's disk");
   if (std::max(scenario.disk.latency.low, scenario.disk.latency.high) > Duration(0))
-    list.emplace_back("disk.latency: this machine's own; a crash loses nothing that was written");
+    list.emplace_back(
+        "disk.latency: ignored; nodes use this machine's disk, and a crash loses no written data");
   for (const sim::Fault& fault : scenario.faults) {
     const std::string other = real_fault(fault.action).difference;
     if (!other.empty() && std::find(list.begin(), list.end(), other) == list.end())

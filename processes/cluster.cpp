@@ -92,7 +92,7 @@ void Cluster::configure(std::uint32_t n, std::size_t& ready) {
   const auto told = [this, n, left, &ready](bool yes) {
     if (!yes)
       throw std::runtime_error(
-          fmt::format("n{} refuses what it is told; see {}", n + 1, nodes_[n]->log()));
+          fmt::format("n{} rejected the request; see {}", n + 1, nodes_[n]->log()));
     if (--*left == 0) ++ready;
   };
   for (auto& body : injection_.take_untold(n)) {
@@ -148,7 +148,7 @@ void Cluster::tell_faults(std::uint32_t node) {
   for (auto& body : injection_.take_untold(node)) {
     nodes_[node]->command("/v1/admin/faults", body, [this, node, body](bool yes) {
       if (!yes && nodes_[node]->answers() && !over_)
-        broken(node, clock_.now(), fmt::format("n{} did not take the fault {}", node + 1, body));
+        broken(node, clock_.now(), fmt::format("n{} did not accept the fault {}", node + 1, body));
     });
   }
 }
@@ -162,8 +162,9 @@ void Cluster::look_for_dead() {
     const auto end = nodes_[n]->take_end();
     if (!end) continue;
     protocol_.stopped(n);
-    broken(n, clock_.now(),
-           fmt::format("n{} ended by itself with {}: {}", n + 1, *end, nodes_[n]->last_words()));
+    broken(
+        n, clock_.now(),
+        fmt::format("n{} exited unexpectedly with {}: {}", n + 1, *end, nodes_[n]->last_words()));
     died_(violations_.back());
   }
 }

@@ -12,34 +12,44 @@ constexpr Duration ask_ahead = milliseconds(25);  // of a strike, so that roles 
 RealFault real(const sim::Partition&) { return {}; }
 RealFault real(const sim::Cut&) { return {}; }
 RealFault real(const sim::Isolate&) { return {}; }
-RealFault real(const sim::Swizzle&) { return {"it cuts whole groups at once"}; }
+RealFault real(const sim::Swizzle&) {
+  return {"only whole groups of links can be cut, all at once"};
+}
 RealFault real(const sim::Heal&) { return {}; }
-RealFault real(const sim::Clog&) { return {"a cut connection holds nothing back"}; }
-RealFault real(const sim::Burst&) { return {"loss and latency are those of the whole run"}; }
+RealFault real(const sim::Clog&) {
+  return {"a real connection cannot hold messages for later delivery"};
+}
+RealFault real(const sim::Burst&) { return {"loss and latency are fixed for the whole run"}; }
 RealFault real(const sim::SlowLink&) { return {}; }
-RealFault real(const sim::Throttle&) { return {"nothing slows the loopback"}; }
+RealFault real(const sim::Throttle&) {
+  return {"the bandwidth of the loopback interface cannot be limited"};
+}
 
 RealFault real(const sim::Crash& crash) {
-  if (crash.torn) return {"a killed process loses nothing that was written"};
-  if (crash.again > 0) return {"nothing kills a node while it recovers"};
+  if (crash.torn) return {"killing a process loses no written data"};
+  if (crash.again > 0) return {"a node cannot be killed during its recovery"};
   return {};
 }
-RealFault real(const sim::Wipe&) { return {"a node keeps its data folder"}; }
+RealFault real(const sim::Wipe&) { return {"a node's data directory cannot be wiped"}; }
 RealFault real(const sim::Restart&) { return {}; }
 RealFault real(const sim::Pause&) { return {}; }
 RealFault real(const sim::Resume&) { return {}; }
 
 RealFault real(const sim::SlowDisk&) {
-  return {.difference = "slow_disk: its latency comes on top of what this machine's disk takes"};
+  return {.difference = "slow_disk: the delay is added to the latency of this machine's disk"};
 }
-RealFault real(const sim::DiskFault&) { return {"the disk is this machine's"}; }
-RealFault real(const sim::ClockFault&) { return {"the clock is this machine's"}; }
+RealFault real(const sim::DiskFault&) {
+  return {"faults cannot be injected into this machine's disk"};
+}
+RealFault real(const sim::ClockFault&) {
+  return {"faults cannot be injected into this machine's clock"};
+}
 
-RealFault real(const sim::Traitor&) { return {"a node keeps to its protocol"}; }
-RealFault real(const sim::Twins&) { return {"a data folder has one node"}; }
+RealFault real(const sim::Traitor&) { return {"a real node cannot be made Byzantine"}; }
+RealFault real(const sim::Twins&) { return {"two nodes cannot share a data directory"}; }
 RealFault real(const sim::Measure&) { return {}; }
 RealFault real(const sim::ChangeMembers&) {
-  return {"the members of real nodes are those of their configuration"};
+  return {"the membership of real nodes is fixed by their configuration"};
 }
 RealFault real(const sim::Tell&) { return {}; }
 

@@ -39,7 +39,8 @@ void print_story(const sim::Scenario& scenario, const sim::Recording& recording,
   fmt::print("{}\n", sim::emphasised(scenario.title));
   if (!scenario.why.empty()) fmt::print("{}\n", scenario.why);
   fmt::print("\n");
-  for (const auto& line : differences(scenario)) fmt::print("in this world: {}\n", line);
+  for (const auto& line : differences(scenario))
+    fmt::print("differs from the simulator: {}\n", line);
   for (const auto& line : sim::tell_story(recording.lines(), outcome.history, scenario.protocol))
     fmt::print("{}\n", line);
   fmt::print("\n");
@@ -70,7 +71,8 @@ int run(const RunFlags& flags) {
     outcome = world.run();
     for (const auto& line : world.trace()) recording(sim::TraceLine(line));
   } catch (const Interrupted&) {
-    fmt::print(stderr, "\nlockstep: interrupted; nothing was finished, {} may be deleted\n",
+    fmt::print(stderr,
+               "\nlockstep: interrupted; the results in {} are incomplete and may be deleted\n",
                folder.partial().string());
     return sim::exit_interrupted;
   }
@@ -94,7 +96,7 @@ int run(const RunFlags& flags) {
   }
   for (const auto& reason : outcome.reasons) fmt::print("{}\n", reason);
   if (!scenario.expect.violates.empty() && outcome.verdict == sim::RunVerdict::pass)
-    fmt::print("broken as expected: {}\n", scenario.expect.violates);
+    fmt::print("violated as expected: {}\n", scenario.expect.violates);
   fmt::print("verdict: {}  digest: none  seed: {}  fabric: processes  steps: {}\n",
              sim::coloured_verdict(outcome.verdict), scenario.seed, outcome.steps);
   return code;
@@ -102,16 +104,17 @@ int run(const RunFlags& flags) {
 
 int run_command(int argc, char** argv) {
   RunFlags flags;
-  command_line::Word run_word("run", "Run a scenario once: story, verdict, report.");
-  run_word.argument("FILE", flags.file, "the scenario");
-  run_word.flag("--seed N", flags.seed, "run with this seed in place of the scenario's");
-  run_word.flag("--set PATH=VALUE", flags.settings, "may be repeated");
-  run_word.flag("--out FOLDER", flags.out, "gets <scenario>/<stamp>/");
-  run_word.flag("--lockstepd FILE", flags.program, "the daemon to run");
+  command_line::Word run_word(
+      "run", "Run a scenario once, print its timeline and verdict, and write a report.");
+  run_word.argument("FILE", flags.file, "scenario file");
+  run_word.flag("--seed N", flags.seed, "override the scenario's seed");
+  run_word.flag("--set PATH=VALUE", flags.settings, "override a scenario value; may be repeated");
+  run_word.flag("--out FOLDER", flags.out, "write results to FOLDER/<scenario>/<stamp>/");
+  run_word.flag("--lockstepd FILE", flags.program, "path of the lockstepd program");
   run_word.flag("--shiviz-events N", flags.shiviz_events,
-                "events in trace.shiviz, chosen to tell the story");
-  run_word.flag("--json", flags.json, "print one JSON object and nothing else");
-  run_word.flag("--quiet", flags.quiet, "print the verdict only");
+                "maximum number of events in trace.shiviz; the most significant are kept");
+  run_word.flag("--json", flags.json, "print only one JSON object");
+  run_word.flag("--quiet", flags.quiet, "print only the verdict");
   run_word.runs([&] { return run(flags); });
   command_line::Word program("lockstep-processes",
                              "Runs a scenario against lockstepd processes on this machine.");

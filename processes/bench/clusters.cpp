@@ -39,8 +39,9 @@ std::size_t BenchCluster::leader() const {
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
-  throw std::runtime_error(fmt::format("no {} server leads, {} run; their logs are in {}",
-                                       name_of(kind_), running, layout_.folder));
+  throw std::runtime_error(
+      fmt::format("no {} server became leader ({} are running); their logs are in {}",
+                  name_of(kind_), running, layout_.folder));
 }
 
 }  // namespace lockstep::processes

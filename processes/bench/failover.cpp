@@ -27,7 +27,7 @@ Used used_by(pid_t process) {
   const auto open = [&](const char* name) {
     std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen((folder + name).c_str(), "r"),
                                                          std::fclose);
-    if (!file) throw std::runtime_error("a node ended while it was measured");
+    if (!file) throw std::runtime_error("a node exited during the measurement");
     return file;
   };
   unsigned long user = 0, system = 0;
@@ -36,7 +36,7 @@ Used used_by(pid_t process) {
                   "%*d %*s %*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %lu %lu", &user,
                   &system) != 2 ||
       std::fscanf(open("/statm").get(), "%ld %ld", &total, &resident) != 2)
-    throw std::runtime_error("/proc says nothing of a node");
+    throw std::runtime_error("cannot read a node's resource usage from /proc");
   return {static_cast<double>(user + system) / static_cast<double>(sysconf(_SC_CLK_TCK)),
           static_cast<double>(resident) * static_cast<double>(sysconf(_SC_PAGESIZE)) / (1 << 20)};
 }

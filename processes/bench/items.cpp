@@ -47,8 +47,9 @@ void expect_answer(Kind kind, std::uint16_t port, const net::HttpCall& call, Hol
   const auto said = nlohmann::json::parse(answer.body, nullptr, false);
   if (answer.status == 200 && said.is_object() && holds(said)) return;
   throw std::runtime_error(fmt::format(
-      "{} does not do what {} {} is to measure; see its log. It answered {} {}{}", name_of(kind),
-      call.method, call.target, answer.status, answer.body.substr(0, 200), answer.error));
+      "{} did not perform the operation that {} {} measures; see its log. The response was {} {}{}",
+      name_of(kind), call.method, call.target, answer.status, answer.body.substr(0, 200),
+      answer.error));
 }
 
 }  // namespace

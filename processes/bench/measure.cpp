@@ -96,10 +96,9 @@ LoadResult drive_leader(const BenchCluster& cluster, const Load& load, unsigned 
     const LoadResult result = drive(cluster, cluster.port(leader), load, for_seconds, folder);
     if (cluster.leader() == leader) return result;
   }
-  throw std::runtime_error(
-      fmt::format("another {} server leads after each of {} runs; measure when this machine has "
-                  "less to do",
-                  name_of(cluster.kind()), tries));
+  throw std::runtime_error(fmt::format(
+      "the {} leader changed during each of {} runs; measure again when this machine is less busy",
+      name_of(cluster.kind()), tries));
 }
 
 }  // namespace
@@ -166,7 +165,7 @@ nlohmann::ordered_json measure_https(const Effort& effort) {
   for (int run = 0; std::ssize(with.per_s) < effort.runs; ++run) {
     if (run == effort.runs + most_repeated)
       throw std::runtime_error(
-          "the leaders keep changing; measure when this machine has less to do");
+          "the leaders keep changing; measure again when this machine is less busy");
     const std::string folder = effort.folder + "/tls";
     std::filesystem::remove_all(folder);
     const BenchCluster https(Kind::https, folder + "/https");

@@ -126,7 +126,7 @@ void make_certificate(const Layout& layout) {
                 private_key_of(layout), "-out", certificate_of(layout)});
   if (!std::filesystem::exists(certificate_of(layout)))
     throw std::runtime_error(
-        fmt::format("no certificate was made in {}; install the Debian package openssl. {}",
+        fmt::format("could not create a certificate in {}; install the Debian package openssl. {}",
                     layout.folder, openssl.err));
 }
 
@@ -153,7 +153,7 @@ bool leads(Kind kind, const Layout& layout, std::size_t place) {
 std::uint64_t committed_by(Kind kind, const Layout& layout, std::size_t place) {
   const nlohmann::json status = lockstep_status(kind, layout, place);
   if (status.contains("log")) return status["log"].at("commit");
-  throw std::runtime_error(fmt::format("the server at {} tells no status; see {}.log",
+  throw std::runtime_error(fmt::format("the server at {} did not report its status; see {}.log",
                                        address(layout.clients[place]), data_of(layout, place)));
 }
 

@@ -93,12 +93,12 @@ class WatchedPrefix {
   void step() {
     io_.run_one_for(std::chrono::seconds(1));
     if (trouble_.empty() && !changes_.empty() && net::now() > end_ + watchers_patience)
-      trouble_ = fmt::format("{} of {} changes reached all", times_.size(), changes_.size());
+      trouble_ =
+          fmt::format("{} of {} changes reached all watchers", times_.size(), changes_.size());
     if (!trouble_.empty())
-      throw std::runtime_error(
-          fmt::format("watchers of {}: {}; see its log, and measure when this "
-                      "machine has less to do",
-                      name_of(kind_), trouble_));
+      throw std::runtime_error(fmt::format(
+          "watchers of {}: {}; see its log, and measure again when this machine is less busy",
+          name_of(kind_), trouble_));
   }
 
   void begin(Watcher& watcher) {
@@ -125,7 +125,7 @@ class WatchedPrefix {
     }
     std::size_t count = occurrences(of_etcd() ? R"({"kv":)" : R"({"put":)", piece, watcher.tail);
     if (watcher.changes + count > changes_.size()) {
-      trouble_ = "one got more changes than were put";
+      trouble_ = "a watcher received more changes than were written";
       return;
     }
     for (; count > 0; --count) {

@@ -105,7 +105,7 @@ LoadResult parse_wrk(std::string_view output) {
   std::smatch rate, median;
   if (!std::regex_search(text, rate, std::regex(R"(Requests/sec:\s+([0-9.]+))")) ||
       !std::regex_search(text, median, std::regex(R"(50%\s+([0-9.]+)(us|ms|s|m))")))
-    throw std::runtime_error("wrk did not measure: " + text);
+    throw std::runtime_error("wrk produced no measurement: " + text);
   LoadResult result;
   result.per_s = std::stod(rate[1]);
   result.p50_ms = milliseconds_of(std::stod(median[1]), median[2]);

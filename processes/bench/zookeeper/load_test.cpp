@@ -101,7 +101,7 @@ TEST_CASE("an answer to another request ends the session") {
     return well_done({"\0\0\0\x63"s, asked.path, asked.type}, 8);
   });
   CHECK(what_is_thrown([&] { (void)run_load(server.port(), traffic(1, true)); }) ==
-        "ZooKeeper answered nothing: an answer to nothing that was asked");
+        "ZooKeeper answered nothing: received a response that matches no request");
 }
 
 TEST_CASE("a server that gives no session is told of") {

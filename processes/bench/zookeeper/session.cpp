@@ -114,7 +114,7 @@ void Session::on_read(std::size_t count) {
     if (wrong != nullptr) return break_off(wrong);
     rest.remove_prefix(Front::length_bytes + front.body.size());
   }
-  if (front.state == Front::State::refused) return break_off("no frame is as long as that");
+  if (front.state == Front::State::refused) return break_off("the frame length is invalid");
   unread_.erase(0, unread_.size() - rest.size());
   if (!opened_ || asked_ != answered_) return read();
   if (holds_ == Holds::farewell) hear_ = nullptr;
@@ -124,7 +124,7 @@ void Session::on_read(std::size_t count) {
 
 const char* Session::take_welcome(std::string_view body) {
   const auto timeout = session_timeout_of(body);
-  if (!timeout) return "the answer to a connect request is none";
+  if (!timeout) return "the response to the connect request is malformed";
   if (*timeout <= 0) return "the server refuses a session";
   opened_ = true;
   return nullptr;
@@ -135,7 +135,7 @@ const char* Session::take_answer(std::string_view body) {
   if (answer && answer->xid == ping_xid) return nullptr;
   if (answer && answer->xid == event_xid) return take_event(*answer);
   if (!answer || asked_ == answered_ || answer->xid != answered_ + 1)
-    return "an answer to nothing that was asked";
+    return "received a response that matches no request";
   ++answered_;
   if (answer->error != 0) refuse(answer->error);
   return answer->error == 0 && asked_ == answered_ ? take_contents(*answer) : nullptr;
@@ -144,15 +144,15 @@ const char* Session::take_answer(std::string_view body) {
 const char* Session::take_contents(const Answer& answer) {
   if (holds_ == Holds::value) {
     const auto data = data_of(answer);
-    if (!data) return "a value without its end";
+    if (!data) return "received a truncated value";
     got_bytes_ = data->size();
   } else if (holds_ == Holds::children) {
     auto children = children_of(answer);
-    if (!children) return "a list of children without its end";
+    if (!children) return "received a truncated list of children";
     children_ = std::move(*children);
   } else if (holds_ == Holds::parts) {
     auto parts = parts_of(answer);
-    if (!parts) return "an answer to several operations without its end";
+    if (!parts) return "received a truncated multi-operation response";
     parts_ = std::move(*parts);
     for (const Part& part : parts_) {
       if (part.failed) refuse(part.error);
@@ -163,9 +163,9 @@ const char* Session::take_contents(const Answer& answer) {
 }
 
 const char* Session::take_event(const Answer& answer) {
-  if (!hear_) return "an event of nothing that is watched";
+  if (!hear_) return "received an event that matches no watch";
   const auto event = event_of(answer);
-  if (!event) return "an event without its end";
+  if (!event) return "received a truncated event";
   hear_(*event);
   return nullptr;
 }

@@ -91,11 +91,13 @@ class WatchedParent {
     if (trouble_.empty() && now > deadline)
       trouble_ = times_.size() == changes_.size()
                      ? "no answer in time"
-                     : fmt::format("{} of {} changes reached all", times_.size(), changes_.size());
+                     : fmt::format("{} of {} changes reached all watchers", times_.size(),
+                                   changes_.size());
     if (!trouble_.empty())
-      throw std::runtime_error(fmt::format(
-          "watchers of zookeeper: {}; see its log, and measure when this machine has less to do",
-          trouble_));
+      throw std::runtime_error(
+          fmt::format("watchers of zookeeper: {}; see its log, and measure again when this machine "
+                      "is less busy",
+                      trouble_));
     if (closing_ || now < pinged_ + traffic_.ping_every) return;
     pinged_ = now;
     for (Party& watcher : watchers_)
@@ -117,7 +119,7 @@ class WatchedParent {
 
   void hear(Party& watcher, const Event& event) {
     if (watcher.events == written_) {
-      trouble_ = "one got more changes than were put";
+      trouble_ = "a watcher received more changes than were written";
       return;
     }
     Change& change = changes_[watcher.events++];

@@ -79,16 +79,17 @@ TEST_CASE("watches: no write follows one that a watcher lacks, and that is told 
 
 TEST_CASE("watches: an event too many is told of") {
   Watched watched([](const std::string& path) { return event_frame(path) + event_frame(path); });
-  CHECK(what_is_thrown([&] {
-          (void)watched.run();
-        }).starts_with("watchers of zookeeper: one got more changes than were put;"));
+  CHECK(
+      what_is_thrown([&] {
+        (void)watched.run();
+      }).starts_with("watchers of zookeeper: a watcher received more changes than were written;"));
 }
 
 TEST_CASE("watches: a watcher whose session breaks while it waits is told of") {
   Watched watched([](const std::string&) { return framed(std::string(12, '\xff') + int_of(0)); });
   CHECK(what_is_thrown([&] {
           (void)watched.run();
-        }).starts_with("watchers of zookeeper: an event without its end;"));
+        }).starts_with("watchers of zookeeper: received a truncated event;"));
 }
 
 }  // namespace

@@ -40,10 +40,10 @@ std::vector<Obstacle> obstacles_in(const sim::Scenario& scenario) {
   std::vector<Obstacle> found =
       verbs_beyond(scenario, {"start_election", "hand_over", "act", "vote_twice", "hospital"});
   if (sim::advanced_bully_settings(scenario).older_lease != Duration())
-    found.push_back({"config.older_lease", "all real nodes run this version"});
+    found.push_back({"config.older_lease", "real nodes always run the current version"});
   if (const auto members = sim::roster_settings(scenario).members;
       members != 0 && members != scenario.nodes)
-    found.push_back({"config.members", "all real nodes are members"});
+    found.push_back({"config.members", "every real node must be a member"});
   return found;
 }
 

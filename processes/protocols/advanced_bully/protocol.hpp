@@ -24,7 +24,7 @@ class AdvancedBullyProtocol final : public Protocol {
   [[nodiscard]] const Names& rules() const override;
   [[nodiscard]] const Names& unknowable() const override;
   [[nodiscard]] std::vector<std::string> differences() const override {
-    return {"vitals: CPU 10 %, memory 30 % until the scenario says otherwise"};
+    return {"vitals: nodes report 10 % CPU and 30 % memory until the scenario sets other values"};
   }
 
   // Makes its keys.

@@ -108,7 +108,7 @@ void FloodProtocol::search(const flood::Search& search, Instant at, NodeProcess&
                         text_in(nlohmann::json::parse(result.body, nullptr, false), "reason")));
               if (node.answers())
                 broken("search unanswered",
-                       fmt::format("the search for {} came to status {} {}", text, result.status,
+                       fmt::format("the search for {} returned status {} {}", text, result.status,
                                    result.error),
                        node.place(), node.now());
             });
@@ -214,10 +214,11 @@ void FloodProtocol::read_disk(const Home& home, const Clock&, Instant ended) {
                  content_of(one, scenario_.seed) == here;
         });
     if (!right)
-      broken("file differs",
-             fmt::format("{} of n{} has {} bytes, and not those that the scenario put there",
-                         file.title, home.place + 1, here.size()),
-             home.place, ended);
+      broken(
+          "file differs",
+          fmt::format("{} on n{} has {} bytes and differs from the file that the scenario provided",
+                      file.title, home.place + 1, here.size()),
+          home.place, ended);
   }
 }
 

@@ -197,7 +197,7 @@ TEST_CASE("a search that a living node does not answer is told") {
   const auto found = protocol.conclude({}, Instant());
   REQUIRE(found.violations.size() == 1);
   CHECK(found.violations[0].rule == "search unanswered");
-  CHECK(found.violations[0].text.find("a b came to status 504") != std::string::npos);
+  CHECK(found.violations[0].text.find("a b returned status 504") != std::string::npos);
   CHECK(witnessed(found, "found_elsewhere"));
   CHECK(witnessed(found, "found_at_several"));
   CHECK_FALSE(witnessed(found, "found_here"));

@@ -62,27 +62,33 @@ std::string FloodProtocol::path_of(const std::string& key) const {
 std::vector<Obstacle> FloodProtocol::obstacles() const {
   std::vector<Obstacle> found;
   if (config_.topology.shape != sim::Topology::Shape::complete)
-    found.push_back({"config.topology", "nodes know one another, the network is complete"});
-  if (!config_.rogues.empty()) found.push_back({"config.rogues", "a node keeps to its protocol"});
+    found.push_back({"config.topology", "real nodes always form a complete graph"});
+  if (!config_.rogues.empty())
+    found.push_back({"config.rogues", "a real node cannot be made malicious"});
   for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
     const std::string key = sim::key_of(scenario_.faults[i].action);
     if (key == "checkpoint")
-      found.push_back({fmt::format("faults[{}].{}", i, key), "a node writes one when it is due"});
+      found.push_back({fmt::format("faults[{}].{}", i, key),
+                       "a real node decides itself when to write a checkpoint"});
   }
   for (const sim::FloodOrder& order : setup_.orders) {
     if (std::holds_alternative<flood::Unshare>(order.request))
-      found.push_back({"setup.orders", "a file is offered as long as it lies there; no unshare"});
+      found.push_back(
+          {"setup.orders",
+           "unshare is not supported: a node shares a file for as long as the file exists"});
     const auto* search = std::get_if<flood::Search>(&order.request);
     if (search == nullptr) continue;
     if (search->strategy != flood::Strategy::flood || search->permille != 1000)
-      found.push_back({"setup.orders", "a node searches by flooding only; no strategy, permille"});
+      found.push_back(
+          {"setup.orders",
+           "strategy and permille are not supported: a real node searches only by flooding"});
   }
   return found;
 }
 
 std::vector<std::string> FloodProtocol::differences() const {
   if (!config_.machine.directory.start_linked) return {};
-  return {"config.start_linked: nodes log in at one another at their start"};
+  return {"config.start_linked: nodes connect to each other when they start"};
 }
 
 const Names& FloodProtocol::rules() const {

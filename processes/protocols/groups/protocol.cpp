@@ -100,21 +100,22 @@ std::vector<Obstacle> GroupsProtocol::obstacles() const {
   const auto unless = [&](bool holds, const char* path, const char* why) {
     if (!holds) found.push_back({path, why});
   };
-  unless(whole_.down.empty(), "down", "groups are founded with all nodes");
+  unless(whole_.down.empty(), "down", "all nodes must be up when the groups are bootstrapped");
   unless(plan_.setup.watchers == 0 && !plan_.setup.leases, "setup",
-         "watchers and leases are judged by the groups' states");
+         "checking watchers and leases requires the groups' internal state");
   unless(plan_.map.split_bytes == 0, "config.split_bytes",
-         "a node splits only where it chooses the shards");
-  unless(plan_.node.spreads_leaders, "config.spread_leaders", "a node always does");
+         "a real node splits shards only when it chooses the shards itself");
+  unless(plan_.node.spreads_leaders, "config.spread_leaders",
+         "real nodes always spread their leaders");
   unless(plan_.node.limits == groups::SessionLimits{}, "config",
-         "a node has its own limits of sessions");
+         "a real node uses its own session limits");
   return found;
 }
 
 std::vector<std::string> GroupsProtocol::differences() const {
-  return {fmt::format("not measured, so not judged: {}; `bytes` is reckoned from keys and values",
+  return {fmt::format("not measured, so not checked: {}; `bytes` is estimated from keys and values",
                       fmt::join(unmeasured(), ", ")),
-          "config.groups: those are joined at first that have a shard"};
+          "config.groups: only groups that own a shard are joined at the start"};
 }
 
 const Names& GroupsProtocol::rules() const {

@@ -155,7 +155,7 @@ void LamportProtocol::judge_logs(const sim::EndpointSet& group, Instant ended) {
     logs.push_back(std::move(logs_[n]));
     if (logs.back().whole) continue;
     return seen_.violations.push_back(
-        {"internal check", fmt::format("n{} does not tell its log", n + 1), NodeId(n + 1), ended});
+        {"internal check", fmt::format("n{} did not return its log", n + 1), NodeId(n + 1), ended});
   }
   const auto judge = [&](const char* rule, std::uint64_t messages, const char* what) {
     if (messages == 0) return;
@@ -163,18 +163,19 @@ void LamportProtocol::judge_logs(const sim::EndpointSet& group, Instant ended) {
         {rule, fmt::format("{} acknowledged messages {}", messages, what), nobody, ended});
   };
   const node::LogFlaws flaws = node::flaws_in(logs, posts_.receipts);
-  judge("message twice", flaws.twice, "are shown twice");
-  judge("happened-before", flaws.out_of_order, "are shown before their causes, or unsorted");
+  judge("message twice", flaws.twice, "appear twice");
+  judge("happened-before", flaws.out_of_order, "appear before their causes, or out of order");
   const bool all_needed = config_.mode == lamport::Mode::multicast;
   if (group.size() < (all_needed ? members_.size() : members_.size() / 2 + 1)) return;
   const Instant spread = ended - sim::lamport_patience(config_);
-  if (!all_needed || calm_since_ <= spread) judge("message lost", flaws.lost, "are shown nowhere");
+  if (!all_needed || calm_since_ <= spread)
+    judge("message lost", flaws.lost, "appear in no node's log");
   if (calm_since_ > spread) return;
   const auto& times = posts_.acknowledged;
   const auto old = std::upper_bound(times.begin(), times.end(), spread) - times.begin();
   judge("logs differ",
         node::flaws_in(logs, {posts_.receipts.data(), static_cast<std::size_t>(old)}).differ,
-        "are not alike at all who reach one another");
+        "differ between nodes that can reach each other");
 }
 
 Conclusion LamportProtocol::conclude(const std::vector<sim::TracedFault>&, Instant ended) {

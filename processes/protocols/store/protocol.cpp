@@ -26,8 +26,8 @@ std::vector<Obstacle> StoreProtocol::obstacles() const {
   std::vector<Obstacle> found = RaftProtocol::obstacles();
   if (sim::store::habits_of(whole_).by != kv::anybody)
     found.push_back({"workload",
-                     "with 'revoke' clients say themselves whose token a call has, which a real "
-                     "node does not take from them"});
+                     "'revoke' lets clients choose the token identity of each request, which a "
+                     "real node does not allow"});
   return found;
 }
 
