@@ -46,11 +46,11 @@ def candidates_of(files: list[results.TableFile], asked: dict[str, Any]) -> list
         column = spec.quantity(spec.Reader(files[0].path, asked), "value").column
         if column not in shared:
             file = next((file for file in files if column not in file.header), files[0])
-            raise BadSpec(f"{file.path}: has no figure '{column}'{spec.meant(column, file.figures)}; "
+            raise BadSpec(f"{file.path}: has no metric '{column}'{spec.meant(column, file.figures)}; "
                           f"it has {', '.join(file.figures)}")
         return [column]
     if not shared:
-        raise BadSpec(f"{files[0].path}: no figure is in all these tables; draw them one by one")
+        raise BadSpec(f"{files[0].path}: these tables have no metric in common; plot them one by one")
     middle = ("recovery_ms", *INSTANTS) if files[0].scenario.get("faults") else (*INSTANTS, "recovery_ms")
     usual = [name for name in ("broke", *COSTS, *middle, *OTHERS) if name in shared]
     return usual if set(usual) - {"broke"} else shared
@@ -106,7 +106,7 @@ def placed(file: results.TableFile, axes: dict[str, list[str]], made: dict[str, 
     kind, left = made["kind"], list(axes)
     for key in ("x", "by", "panels"):
         if key in made and key not in ROLES[kind]:
-            raise UserError(f"--{key}: a figure of kind {kind} has none; leave it out, or say --kind lines")
+            raise UserError(f"--{key}: does not apply to a plot of kind {kind}; leave it out, or use --kind lines")
     if kind == "heat":
         free = [key for key in ("rows", "columns") if key not in made]
         if len(left) < len(free):

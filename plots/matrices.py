@@ -39,9 +39,9 @@ def of_regions(path, content):
                 found[a, b] = units.number(text)
                 found.setdefault((b, a), found[a, b])
     except (KeyError, TypeError, AttributeError):
-        raise BadSpec(f"{path}: is no file of regions; docs/reference/scenarios.md shows one") from None
+        raise BadSpec(f"{path}: is not a regions file; docs/reference/scenarios.md shows one") from None
     if None in found.values():
-        raise BadSpec(f"{path}: a round trip is no duration; write it as in \"112 ms\"")
+        raise BadSpec(f"{path}: a round trip is not a duration; write it as in \"112 ms\"")
     return names, names, found, "Round trips as configured", "round trip (ms)"
 
 
@@ -54,7 +54,7 @@ def of_campaign(path, content):
         said = (f"{content['protocol']}, {content['runs']} runs, seeds {content['first_seed']} to "
                 f"{content['last_seed']}")
     except (KeyError, TypeError, AttributeError):
-        raise BadSpec(f"{path}: is no campaign; make one with ./lockstep fuzz raft --json") from None
+        raise BadSpec(f"{path}: is not a fuzz campaign; make one with ./lockstep fuzz raft --json") from None
     rows, columns = (list(dict.fromkeys(key[i] for key in found)) for i in (0, 1))
     return rows, columns, found, f"{said}. Cells: how often the fault struck; blank: never", "times"
 

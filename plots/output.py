@@ -39,8 +39,8 @@ def figure(spec, drawn, module):
     except ValueError as error:
         if not isinstance(error.__context__, pyparsing.ParseBaseException):
             raise
-        raise BadSpec(f"{spec.file}: a title, label or name has no formula between two $ ({error.__context__.msg}); "
-                      "mend it, or write \\$ for the sign") from None
+        raise BadSpec(f"{spec.file}: a title, label or name has an invalid formula between two $ "
+                      f"({error.__context__.msg}); fix it, or write \\$ for a dollar sign") from None
 
 
 def laid_out(spec: Spec, drawn: Drawn, module: types.ModuleType) -> matplotlib.figure.Figure:

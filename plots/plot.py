@@ -15,7 +15,7 @@ WITHOUT_SPEC = ("kind", "value", "broke", "x", "by", "panels")  # flags for what
 
 class Parser(argparse.ArgumentParser):
     def error(self, message):
-        print(f"lockstep: {message}; {self.prog} --help says more", file=sys.stderr)
+        print(f"lockstep: {message}; see {self.prog} --help", file=sys.stderr)
         sys.exit(USAGE)
 
 
@@ -23,7 +23,7 @@ def formats(text):
     wanted = list(dict.fromkeys(text.split(",")))
     unknown = [kind for kind in wanted if kind not in output.FORMATS]
     if unknown:
-        raise argparse.ArgumentTypeError(f"no format '{unknown[0]}'; some of svg,pdf,png")
+        raise argparse.ArgumentTypeError(f"unknown format '{unknown[0]}'; choose from svg,pdf,png")
     return wanted
 
 
@@ -36,7 +36,7 @@ def assignment(text: str) -> str:
 def add_looks(made: Parser) -> None:
     made.add_argument("--size", choices=spec.SIZES, help="88 or 180 mm wide")
     made.add_argument("--no-caption", action="store_true",
-                      help="no title and caption in the picture; NAME.tex has them, for LaTeX")
+                      help="omit the title and caption from the image, and write them to NAME.tex for LaTeX")
 
 
 def looks(options: argparse.Namespace) -> dict[str, Any]:
@@ -50,29 +50,29 @@ def words_of_looks(options: argparse.Namespace) -> list[str]:
 
 def parser():
     made = Parser(prog="lockstep plot", allow_abbrev=False, description=(
-        "Draw a figure: of a plot spec (docs/how-to/plot.md), or of results as they are: a sweep's "
-        "folder or runs.csv, a run's folder, a file of regions, a campaign of fuzz --json. Beside it: NAME.csv with what is "
-        "drawn, NAME.cmd with the command that remakes it."))
+        "Plot results, either from a plot spec (docs/how-to/plot.md) or directly from a sweep "
+        "folder, a runs.csv, a run folder, a regions file or the output of fuzz --json. Also writes NAME.csv with the "
+        "plotted data and NAME.cmd with the command that recreates the plot."))
     made.add_argument("inputs", nargs="+", type=results.of_word, metavar="SPEC|RESULTS",
-                      help="a plot spec first, then the results it is drawn of (default: those it names); "
-                      "NAME=RESULTS gives a sweep its name in the figure")
+                      help="an optional plot spec, then the results to plot (default: those the spec names); "
+                      "NAME=RESULTS labels a sweep in the plot")
     made.add_argument("--format", type=formats, default=["svg"], metavar="svg,pdf,png",
-                      help="one or several; default svg")
+                      help="one or more output formats (default: svg)")
     made.add_argument("--out", default="results/figures", metavar="FOLDER",
-                      help="default results/figures")
-    made.add_argument("--name", help="of the files, without its ending")
-    made.add_argument("--kind", choices=tuple(spec.KEYS), help="of figure, without a spec")
+                      help="output folder (default: results/figures)")
+    made.add_argument("--name", help="name of the output files, without an extension")
+    made.add_argument("--kind", choices=tuple(spec.KEYS), help="kind of plot (only without a spec)")
     drawn = made.add_mutually_exclusive_group()
     drawn.add_argument("--value", metavar="COLUMN",
-                       help="what is drawn, without a spec; broke: the share of runs that broke any rule")
-    drawn.add_argument("--broke", metavar="RULE", help="draw the share of runs that broke it, without a spec")
-    made.add_argument("--x", metavar="COLUMN", help="along the x axis, without a spec")
-    made.add_argument("--by", metavar="COLUMN", help="a line or box for each of its values, without a spec")
-    made.add_argument("--panels", metavar="COLUMN", help="a panel for each of its values, without a spec")
+                       help="metric to plot (only without a spec); 'broke' is the share of runs with any violation")
+    drawn.add_argument("--broke", metavar="RULE", help="plot the share of runs violating RULE (only without a spec)")
+    made.add_argument("--x", metavar="COLUMN", help="column for the x axis (only without a spec)")
+    made.add_argument("--by", metavar="COLUMN", help="one line or box per value of COLUMN (only without a spec)")
+    made.add_argument("--panels", metavar="COLUMN", help="one panel per value of COLUMN (only without a spec)")
     made.add_argument("--where", type=assignment, action="append", default=[], metavar="COLUMN=VALUE",
-                      help="only these runs; may be repeated")
+                      help="plot only the matching runs; may be repeated")
     add_looks(made)
-    made.add_argument("--time", action="store_true", help="say how long reading and drawing took")
+    made.add_argument("--time", action="store_true", help="print how long reading and drawing took")
     return made
 
 
@@ -117,7 +117,7 @@ def chosen(inputs, asked):
         return name, spec.read(str(first), made), inputs
     for key in ("x", "by", "panels", "where"):
         if key in asked:
-            raise UserError(f"--{key} is for sweeps, and {first} is none; leave it out")
+            raise UserError(f"--{key} is for sweeps, and {first} is not a sweep; leave it out")
     if what == "matrix":
         name, made = choose.for_matrix(first)
     else:
@@ -146,7 +146,7 @@ def main(words):
     start = time.monotonic()
     for flag in WITHOUT_SPEC:
         if getattr(options, flag) and choose.what_is(options.inputs[0]) == "spec":
-            raise UserError(f"--{flag} is for results without a spec; {options.inputs[0]} says its own")
+            raise UserError(f"--{flag} is for results without a spec; set it in {options.inputs[0]} instead")
     name, found, sources = chosen(options.inputs, asked_by(options))
     module = kinds.module(found.kind)
     drawn = module.data(found, sources)

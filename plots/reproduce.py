@@ -56,23 +56,24 @@ def parser():
     made = Parser(prog="lockstep reproduce", allow_abbrev=False, description=(
         "Run the sweeps and runs behind published figures, draw them into results/paper/NAME, and compare the "
         "published numbers with ours in results/paper/README.md. Exit 1 if one is outside of its limit."))
-    made.add_argument("names", nargs="*", metavar="NAME", help=f"of {', '.join(papers.NAMES)}; default all")
+    made.add_argument("names", nargs="*", metavar="NAME", help=f"any of {', '.join(papers.NAMES)} (default: all)")
     made.add_argument("--set", type=assignment, action="append", default=[], metavar="PATH=VALUE",
-                      help="draw the figure beside the same with this change to its scenario; no limits are judged; "
+                      help="change a scenario value and plot the result next to the original, without checking limits; "
                       "may be repeated")
     made.add_argument("--out", metavar="FOLDER",
-                      help="default results/paper; with --set, --size or --no-caption results/figures")
+                      help="output folder (default: results/paper, or results/figures with --set, --size or "
+                           "--no-caption)")
     made.add_argument("--sweeps", default=str(ROOT / "results/sweeps/paper"), metavar="FOLDER",
-                      help="gets the tables of runs; default results/sweeps/paper")
+                      help="folder for the sweep tables (default: results/sweeps/paper)")
     made.add_argument("--data", default=str(ROOT.parent / "shared/data"), metavar="FOLDER",
-                      help="where graphs are that others measured; default ../shared/data beside the checkout")
+                      help="folder with third-party graph data (default: ../shared/data next to the checkout)")
     made.add_argument("--program", default=str(ROOT / "build/lockstep"), metavar="FILE",
-                      help="default build/lockstep")
-    made.add_argument("--jobs", type=int, default=2, help="processes of a sweep; default 2")
-    made.add_argument("--repeat", type=int, help="so many runs a point in place of the paper's, for a look; "
-                      "the limits are for all of them")
+                      help="simulator program to run (default: build/lockstep)")
+    made.add_argument("--jobs", type=int, default=2, help="worker processes per sweep (default: 2)")
+    made.add_argument("--repeat", type=int, help="runs per parameter point, for a quick preview; "
+                      "the limits assume the paper's number of runs")
     made.add_argument("--format", type=formats, default=["svg"], metavar="svg,pdf,png",
-                      help="default svg")
+                      help="one or more output formats (default: svg)")
     add_looks(made)
     return made
 
@@ -231,7 +232,7 @@ def vary(name: str, paper: types.ModuleType, options: argparse.Namespace) -> Non
 def reproduce(name, options):
     paper = importlib.import_module(f"{papers.__name__}.{name}")
     if missing := missing_data(paper, options):
-        raise NotHere(f"{missing}: is not there; {paper.DATA[missing.name]}, and name its folder with --data")
+        raise NotHere(f"{missing}: does not exist; {paper.DATA[missing.name]}, and name its folder with --data")
     if options.set:
         vary(name, paper, options)
         return True

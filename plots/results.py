@@ -40,7 +40,7 @@ class TableFile:
         try:
             return dict(json.loads(saved_table.contents(path)))
         except (ValueError, TypeError):
-            raise BadSpec(f"{path}: is not whole; run the sweep again, or remove this file") from None
+            raise BadSpec(f"{path}: is incomplete; run the sweep again, or remove this file") from None
 
     @property
     def scenario(self) -> dict[str, Any]:
@@ -78,7 +78,7 @@ class TableFile:
                     dtype={"verdict": "category", "digest": str}, low_memory=False).items())
             except pd.errors.ParserError as error:
                 said = str(error).strip().splitlines()[-1]
-                raise BadSpec(f"{self.path}: is no whole CSV table: {said}; run the sweep again") from None
+                raise BadSpec(f"{self.path}: is not a complete CSV table: {said}; run the sweep again") from None
         return pd.DataFrame({column: self._read[column] for column in here})
 
 
@@ -114,7 +114,7 @@ def files_of(path: pathlib.Path) -> list[pathlib.Path]:
     if path.is_file():
         return [path]
     if not path.is_dir():
-        raise NoInput(f"{path}: is not there; name a runs.csv, a sweep's folder or a run's folder")
+        raise NoInput(f"{path}: does not exist; name a runs.csv, a sweep's folder or a run's folder")
     for pattern in ("runs.csv", "*/runs.csv", "*/*/runs.csv"):
         if found := sorted(path.glob(pattern)):
             return found

@@ -35,7 +35,7 @@ class RunFolder:
             raise NoInput(f"{error.filename}: cannot be read: {why(error)}; name a run's folder, "
                           "as in results/runs/SCENARIO/latest") from None
         except (ValueError, KeyError, TypeError) as error:
-            raise BadSpec(f"{self.path}: manifest.json or summary.json is not whole ({error}); "
+            raise BadSpec(f"{self.path}: manifest.json or summary.json is incomplete ({error}); "
                           "run the scenario again") from None
 
     def _lines(self, name, hint):

@@ -102,7 +102,7 @@ def to_text(path, data):
         line = data.count(b"\n", 0, error.start) + 1
         raise BadSpec(f"{path}: line {line}: is not UTF-8; save the file as UTF-8") from None
     if "\0" in text:
-        raise BadSpec(f"{path}: is no table of text; save it as CSV")
+        raise BadSpec(f"{path}: is not a text table; save it as CSV")
     return text.replace("\r\n", "\n").replace("\r", "\n")
 
 
@@ -156,6 +156,6 @@ def whole_rows(path, rows):
         while len(fields) > expected and not fields[-1]:
             fields.pop()
         if len(fields) != expected:
-            raise BadSpec(f"{path}: line {line}: {len(fields)} fields, expected {expected}; mend the line, or run it "
+            raise BadSpec(f"{path}: line {line}: {len(fields)} fields, expected {expected}; fix the line, or run it "
                           "again")
         yield line, fields

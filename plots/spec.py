@@ -95,7 +95,7 @@ class Reader:
         if value is None and default is None:
             return None
         if not isinstance(value, str):
-            self.fail(key, f"expected a text, not {json.dumps(value)}")
+            self.fail(key, f"expected a string, not {json.dumps(value)}")
         if among is not None and value not in among:
             if value.strip().lower() in among:
                 return value.strip().lower()
@@ -169,7 +169,7 @@ def names(reader: Reader) -> dict[str, str]:
     found = reader.object("names")
     for name, shown in found.items():
         if not isinstance(shown, str):
-            reader.fail(f"names.{name}", "expected a text")
+            reader.fail(f"names.{name}", "expected a string")
     return found
 
 
@@ -189,13 +189,13 @@ def quantity(reader, key, required=True):
     if broke is not None and (column, found.above, found.subtract, found.divide) != ("broke", None, 0, 1):
         inner.fail("broke", "is 1 or 0 for each run; leave out column, above, subtract and divide")
     if found.names and (found.log or found.subtract or found.divide != 1):
-        inner.fail("names", "stand one beside the other; leave out log, subtract and divide")
+        inner.fail("names", "are categories, not numbers; leave out log, subtract and divide")
     if found.divide == 0:
         inner.fail("divide", "is 0; give another number")
     if found.low is not None and found.high is not None and found.low >= found.high:
         inner.fail("to", f"is not above from, {found.low:g}; make it larger")
     if found.log and found.low is not None and found.low <= 0:
-        inner.fail("from", "a log axis has no 0 and nothing below; make it larger")
+        inner.fail("from", "a log axis must start above 0; make it larger")
     return found
 
 
@@ -320,7 +320,7 @@ def data_of(reader: Reader) -> list[tuple[str, str]]:
     named = isinstance(data, dict)
     for key, path in data.items() if named else enumerate(data):
         if not isinstance(path, str):
-            reader.fail(f"data.{key}" if named else f"data[{key}]", "expected a path, beside the spec")
+            reader.fail(f"data.{key}" if named else f"data[{key}]", "expected a path relative to the spec")
     return list(data.items()) if named else [("", path) for path in data]
 
 

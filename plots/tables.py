@@ -126,7 +126,7 @@ def no_number(table, column, text):
     paths = [file.path for file in table.files if column in file.header]
     file, line = next(((path, line) for path in paths if (line := saved_table.line_of(path, column, str(text)))),
                       (table.files[0].path, 0))
-    todo = ("write it without marks but a decimal point, as 1234.5" if units.has_odd_marks(str(text))
+    todo = ("use a decimal point and no other separators, as in 1234.5" if units.has_odd_marks(str(text))
             else "name another column, or use it under \"by\"")
     raise BadSpec(f"{file}:{f' line {line}:' if line else ''} {column}: '{text}' is not a number; {todo}")
 

@@ -29,13 +29,13 @@ def data(spec, sources):
     names = set(roles) | {f"n{i + 1}" for i in range(run.scenario.get("nodes", 3))}
     nodes = sorted(names, key=lambda node: int(re.sub(r"\D", "", node) or 0))
     if len(nodes) > MOST_LANES:
-        raise BadSpec(f"{run.path}: {len(nodes)} nodes; roles are drawn of {MOST_LANES} at most")
+        raise BadSpec(f"{run.path}: {len(nodes)} nodes; a roles plot shows at most {MOST_LANES}")
     rows = [[node, *span] for node in nodes for span in roles.get(node, [])]
     faults = run.faults()
     spans, instants = run_folder.troubles(faults, run.end)
     crash = next((fault["at"] for fault in faults if fault["kind"] == "crash"), None)
     if spec["published"] and crash is None:
-        raise BadSpec(f"{spec.file}: published: nobody crashed in {run.path}; leave it out, or name another run")
+        raise BadSpec(f"{spec.file}: published: no node crashed in {run.path}; leave it out, or name another run")
     circles = "; circles: published, " + ", ".join(
         f"{what} {at:g} s" for what, at in spec["published"].items()) + " after the crash" if spec["published"] else ""
     caption = (f"1 run, seed {run.seed}, verdict {run.verdict}. Numbers: terms of the leaders; blank: down"

@@ -37,7 +37,7 @@ class Sweep(Folder):
     def __init__(self, file: pathlib.Path) -> None:
         table = results.TableFile(file)
         if not table.of_sweep:
-            raise BadSpec(f"{file}: is no runs.csv of a sweep; name a folder that a sweep or a run left")
+            raise BadSpec(f"{file}: is not the runs.csv of a sweep; name a sweep folder or a run folder")
         super().__init__(file.parent if file.name == "runs.csv" else file, table.manifest)
         self.axes = table.axes
         self.runs = table.columns(table.header).fillna({"broke": ""})
@@ -45,7 +45,7 @@ class Sweep(Folder):
     def broke(self, *names: str) -> pd.Series:
         """For each run, whether it broke one of these rules; without names, any. Refuses a rule that is none."""
         if "broke" not in self.runs:
-            raise NoInput(f"{self.path}: does not tell which rules broke; run the sweep again")
+            raise NoInput(f"{self.path}: does not record which rules were violated; run the sweep again")
         return pd.Series(rules.broken(self.runs["broke"], names, self.path) == 1, self.runs.index, name="broke")
 
 

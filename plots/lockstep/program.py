@@ -29,7 +29,7 @@ def sweep(scenario: Place, axes: Mapping[str, Any] | None = None, /, *, repeat: 
     said = call("sweep", scenario, changes | own, "--quiet", out=out, fabric=fabric, jobs=jobs)
     table = re.search(r"not passed.*?: (.*runs\.csv)$", said, re.MULTILINE)
     if not table:
-        raise UserError(f"{os.fspath(scenario)}: the sweep left no table: {said.strip()}; ./lockstep sweep tells more")
+        raise UserError(f"{os.fspath(scenario)}: the sweep left no table: {said.strip()}; try ./lockstep sweep")
     return Sweep(pathlib.Path(table[1]).resolve())
 
 
@@ -41,7 +41,7 @@ def plain(value: Any) -> Any:
         return os.path.abspath(value)
     if isinstance(value, Iterable):
         return list(value)
-    raise UserError(f"{value!r}: cannot stand in a scenario; give a number, a text such as '20 ms', a list or a dict")
+    raise UserError(f"{value!r}: is not a scenario value; give a number, a string such as '20 ms', a list or a dict")
 
 
 def call(word: str, scenario: Place, changes: Mapping[str, Any], output: str, **flags: Any) -> str:
@@ -59,7 +59,7 @@ def call(word: str, scenario: Place, changes: Mapping[str, Any], output: str, **
                         "LOCKSTEP_PROGRAM") from None
     if done.returncode not in JUDGED or not done.stdout:
         refusal = UserError(done.stderr.strip().removeprefix("lockstep: ") or
-                            f"{program}: ended with {done.returncode} and said nothing; try ./lockstep {word} {file}")
+                            f"{program}: ended with {done.returncode} and no output; try ./lockstep {word} {file}")
         refusal.code = done.returncode
         raise refusal
     return done.stdout

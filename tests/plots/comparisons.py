@@ -100,7 +100,7 @@ def check_rules(checks, scratch, program):
                        ({"value": {"broke": False}}, "value.broke: expected true"),
                        ({"value": {"broke": True, "above": 1}}, "leave out column, above"),
                        ({"value": None}, "value: is missing"), ({"data": {"a": 1}}, "data.a: expected a path"),
-                       ({"title": "$a_b_c$"}, "no formula between two $"),
+                       ({"title": "$a_b_c$"}, "invalid formula between two $"),
                        ({"statistic": "max", "bars": "interval"}, "a max has no interval"),
                        ({"x": "protocol", "curves": [{"form": "bully_best"}]}, "has names, not numbers")):
         refused(checks, draw(scratch, {"kind": "lines", "x": "nodes", "value": "broke"} | spec, folder)[0], 65,

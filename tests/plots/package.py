@@ -45,9 +45,10 @@ def check_program(checks, scratch, program):
         checks.equal(alone.runs["digest"][0], sweep.runs["digest"][3], "a run of a sweep, again")
         checks.equal((len(alone.history["latency_ms"]), list(sweep.broke())), (0, [False] * 4), "no clients, no harm")
         checks.equal(lockstep.open("results/sweeps/raft-paper_wan_elections").path, sweep.path, "the latest")
-        for act, says in ((lambda: lockstep.run(ELECTIONS, nods=3), "nods"), (lambda: lockstep.open("x"), "not there"),
-                          (lambda: lockstep.run(ELECTIONS, nodes=len), "cannot stand in a scenario"),
-                          (lambda: lockstep.open(DATA / "nodes.csv"), "no runs.csv"),
+        for act, says in ((lambda: lockstep.run(ELECTIONS, nods=3), "nods"),
+                          (lambda: lockstep.open("x"), "does not exist"),
+                          (lambda: lockstep.run(ELECTIONS, nodes=len), "is not a scenario value"),
+                          (lambda: lockstep.open(DATA / "nodes.csv"), "not the runs.csv"),
                           (lambda: lockstep.plot(sweep.runs), "folders and files"),
                           (lambda: lockstep.plot(sweep, titel=""), "did you mean 'title'?")):
             try:

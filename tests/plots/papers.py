@@ -174,7 +174,8 @@ def check_closed_forms_of_floods(checks, scratch, program):
 
 def check_flood_reach(checks, scratch, program):
     answer = reproduced(scratch, program, "flood_reach", "--data", scratch)
-    refused(checks, answer, 66, "without the crawl", "p2p-Gnutella04.txt: is not there", "snap.stanford.edu", "--data")
+    refused(checks, answer, 66, "without the crawl", "p2p-Gnutella04.txt: does not exist",
+            "snap.stanford.edu", "--data")
     names, papers.NAMES = papers.NAMES, ("flood_reach",)
     try:
         answer = reproduced(scratch, program, "--data", scratch)

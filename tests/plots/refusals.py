@@ -23,14 +23,14 @@ SPECS = (
     (ECDF | {"value": {"column": "a", "from": 0, "log": True}}, "value.from: a log axis"),
     (ECDF | {"value": "stable_leader"}, "has no column 'stable_leader'; did you mean 'stable_leader_ms'?"),
     (ECDF | {"value": "down"}, "down: '[]' is not a number"),
-    (ECDF | {"by": {"column": "down", "names": {"[]": 0}}}, "by.names.[]: expected a text"),
+    (ECDF | {"by": {"column": "down", "names": {"[]": 0}}}, "by.names.[]: expected a string"),
     (ECDF | {"by": "dwon"}, "did you mean 'down'?"),
     (ECDF | {"by": "down", "published": {"[]": [400]}}, "published.[]: expected pairs"),
     (ECDF | {"by": "down", "published": {"none": [[400, 0.5]]}}, "published.none: no series"),
     (ECDF | {"where": {"down": "n7"}}, "where: no row is left; down has"),
     (ECDF | {"where": {"nowhere": 1}}, "has no column 'nowhere'"),
     (ECDF | {"size": "poster"}, "size: no 'poster' here"),
-    (ECDF | {"title": 5}, "title: expected a text"),
+    (ECDF | {"title": 5}, "title: expected a string"),
     (ECDF | {"data": "runs.csv"}, "data: expected a list"),
     (ECDF | {"data": [1]}, "data[0]: expected a path"),
     ({"kind": "box", "value": "seed"}, "by: is missing"),
@@ -126,9 +126,9 @@ def check_run_folders(checks, scratch, program):
 
 def check_usage(checks, scratch, program):
     for words in ((), ("--format", "gif", SWEEP), (SWEEP, "--kind", "pie"), (SWEEP, "--nothing")):
-        refused(checks, call_apart(*words), 64, f"words {words}", "--help says more")
+        refused(checks, call_apart(*words), 64, f"words {words}", "see lockstep plot --help")
     checks.equal(call("--help").code, 0, "--help")
-    refused(checks, call(SWEEP, "--value", "nothing"), 65, "no such figure", "has no figure 'nothing'")
+    refused(checks, call(SWEEP, "--value", "nothing"), 65, "no such figure", "has no metric 'nothing'")
     (scratch / "file").write_text("")
     refused(checks, call(SWEEP, "--out", scratch / "file"), 73, "a file for a folder", "--out")
     refused(checks, call(SWEEP, "--out", "/proc/nowhere"), 73, "where nobody can write", "--out")
