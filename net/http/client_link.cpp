@@ -92,13 +92,13 @@ void ClientLink::on_read(HttpChannel::Read outcome, std::size_t) {
       if (asked_) return take();
       return channel_->greeting() ? channel_->read() : talk();
     case HttpChannel::Read::not_tls:
-      return distrust("it speaks none; use http:// in place of https://");
+      return distrust("the server does not use TLS; use http:// in place of https://");
     case HttpChannel::Read::tls_failed:
       // With TLS 1.3 a server refuses a client's certificate when the request has left already.
       if (!used_ && !heard_) {
         return distrust(channel_->failure() +
-                        "; look at the authority, the name that is dialled, and the certificate "
-                        "of this client if the server wants one");
+                        "; check the CA certificate, the host name, and the client certificate if "
+                        "the server requires one");
       }
       [[fallthrough]];
     case HttpChannel::Read::broken: return break_off(": " + channel_->failure());

@@ -148,7 +148,7 @@ void Connection::begin_stream(const HttpResponse& response) {
   if (!websocket_) {
     append_response(out_, response, {.head = head_, .endless = true});
   } else if (!handshake_) {
-    return finish(refusal_response(400, "this is a WebSocket; ask with Upgrade: websocket"));
+    return finish(refusal_response(400, "this endpoint is a WebSocket; send Upgrade: websocket"));
   } else if (handshake_->status != 101) {
     return finish(*handshake_);
   } else {

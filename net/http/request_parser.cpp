@@ -77,7 +77,7 @@ void RequestParser::on_request_impl(http::verb, Text method, Text target, int ve
   version_ = version;
   request_.method.assign(method.data(), method.size());
   if (std::any_of(method.begin(), method.end(), [](char c) { return c >= 'a' && c <= 'z'; })) {
-    return refuse(400, "a method is written in upper case", error);
+    return refuse(400, "the HTTP method must be in upper case", error);
   }
   request_.target.assign(target.data(), target.size());
   auto parsed = decode_target(request_.target);
@@ -101,10 +101,10 @@ void RequestParser::on_field_impl(http::field field, Text name, Text value, Erro
   if (field == http::field::host) {
     ++hosts_;
   } else if (field == http::field::transfer_encoding && !beast::iequals(value, "chunked")) {
-    refuse(501, "the only transfer coding taken is chunked", error);
+    refuse(501, "only the chunked transfer coding is supported", error);
   } else if (field == http::field::expect) {
     if (!beast::iequals(value, "100-continue")) {
-      return refuse(417, "the only expectation met is 100-continue", error);
+      return refuse(417, "only Expect: 100-continue is supported", error);
     }
     expects_continue_ = true;
   }
@@ -113,9 +113,9 @@ void RequestParser::on_field_impl(http::field field, Text name, Text value, Erro
 void RequestParser::on_header_impl(Error& error) {
   headers_complete_ = true;
   if (version_ >= 11 && hosts_ != 1) {
-    refuse(400, "an HTTP/1.1 request has one Host header", error);
+    refuse(400, "an HTTP/1.1 request must have exactly one Host header", error);
   } else if (old() && chunked()) {
-    refuse(400, "an HTTP/1.0 request has no transfer coding", error);
+    refuse(400, "an HTTP/1.0 request must not use a transfer coding", error);
   }
 }
 
@@ -153,7 +153,7 @@ void RequestParser::refuse_for(Error error, std::string_view rest) {
   if (error == http::error::bad_version && names_a_version(rest)) {
     return refuse(505, "this server speaks HTTP/1.1 and HTTP/1.0");
   }
-  refuse(400, "this is no HTTP request: " + error.message());
+  refuse(400, "malformed HTTP request: " + error.message());
 }
 
 void RequestParser::refuse_headers(std::string_view rest) {

@@ -79,7 +79,7 @@ void expect_name(SSL_CTX* context, const std::string& name) {
       (is_ip_address(name) ? X509_VERIFY_PARAM_set1_ip_asc(wanted, name.c_str())
                            : X509_VERIFY_PARAM_set1_host(wanted, name.data(), name.size())) == 1;
   if (!taken) {
-    throw std::runtime_error("no certificate can be one for \"" + name +
+    throw std::runtime_error("cannot verify a certificate for \"" + name +
                              "\"; give a DNS name or an IP address");
   }
 }
@@ -116,7 +116,7 @@ TlsContext::TlsContext(const ClientTrust& trust, const std::string& host)
              "the authority");
   } else if (trust.name == "*") {
     throw std::runtime_error(
-        "any name under the authorities of the system is anybody at all; name an authority");
+        "accepting any host name with the system's CAs would trust anyone; name an authority");
   } else {
     trust_system(context);
   }

@@ -97,7 +97,8 @@ void refuse_foreign(const StorageOptions& options, const Header& log) {
   throw LogForeign(options.folder + ": the log of node " + std::to_string(log.node) +
                    " of cluster \"" + log.cluster + "\", not of node " +
                    std::to_string(options.node.value()) + " of cluster \"" + options.cluster +
-                   "\": start it as that one, or name the folder that is this node's");
+                   "\": start the node with the ID and cluster name of the log, or use this node's "
+                   "own data directory");
 }
 
 void warn(Log& log, const std::string& folder, std::string_view message, const Torn& torn) {
@@ -186,8 +187,8 @@ Opened open_folder(Files& files, const StorageOptions& options, Log& log) {
   files.make_folder(folder);
   opened.lock = files.lock(folder + "/lock");
   if (!opened.lock) {
-    throw LogLocked(folder + ": another process has this data folder open: stop it, or name the " +
-                    "folder that is this node's");
+    throw LogLocked(folder + ": another process has this data directory open: stop it, or use " +
+                    "this node's own data directory");
   }
   std::vector<std::string> names = files.list(folder);
   std::erase_if(names, [&](const std::string& name) {
@@ -199,7 +200,8 @@ Opened open_folder(Files& files, const StorageOptions& options, Log& log) {
   if (std::none_of(names.begin(), names.end(), is_segment)) {
     create_first(files, options, opened);
     log.info(
-        "begins an empty log; if this node has run before, stop it and give it its folder back",
+        "starting with an empty log; if this node has run before, stop it and restore its data "
+        "directory",
         {{"folder", folder}});
     return opened;
   }
@@ -218,8 +220,8 @@ Opened open_folder(Files& files, const StorageOptions& options, Log& log) {
   refuse_foreign(options, found.log);
   if (found.used.front().first > 1 && !options.releases)
     throw LogDamaged(folder + "/" + segment_name(1) +
-                     ": it is missing, and this log needs all of its segments: restore the folder "
-                     "as it was, or leave this member down, since the others serve");
+                     ": it is missing, and this log needs all of its segments: restore the data "
+                     "directory, or leave this node stopped while the other members keep serving");
   refuse_too_large(options, needed);
   for (const Torn& torn : found.ignored) warn(log, folder, "bytes behind the last record", torn);
   if (found.torn) warn(log, folder, "a torn tail of the log is cut", *found.torn);

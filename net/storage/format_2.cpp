@@ -90,8 +90,8 @@ std::vector<std::string> SortedRecords::take(MachineId machine, std::vector<std:
 
 void SortedRecords::damaged(const std::string& what) const {
   throw LogDamaged(folder_ + ": " + what +
-                   ": restore the folder as it was, or start this member with an empty one, and it "
-                   "learns everything anew");
+                   ": restore the data directory, or start this node with an empty one so that it "
+                   "copies the data from the other members");
 }
 
 }  // namespace lockstep::net::storage

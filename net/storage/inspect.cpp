@@ -57,7 +57,7 @@ Verdict looked_at(const std::string& folder, const Sink& sink) {
   try {
     const std::vector<std::string> names = segments_in(folder);
     if (names.empty()) {
-      says(Kind::unreadable, folder + ": no segment of a log in this folder");
+      says(Kind::unreadable, folder + ": no log segment in this directory");
       return verdict;
     }
     const Scan found = scan(folder, names, load, count);
@@ -110,7 +110,7 @@ Contents contents(const std::string& folder) {
   if (!std::filesystem::is_directory(folder, error))
     throw StorageFailed(folder + ": there is no such folder");
   const std::vector<std::string> names = segments_in(folder);
-  if (names.empty()) throw StorageFailed(folder + ": no segment of a log in this folder");
+  if (names.empty()) throw StorageFailed(folder + ": no log segment in this directory");
   const Scan all = scan(folder, names, load, [&](const Place&, const Record& record) {
     found.records.emplace_back(record.bytes);
   });

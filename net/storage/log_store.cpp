@@ -34,16 +34,16 @@ std::string advice(const FileError& error) {
     switch (error.number) {
       case EACCES:
       case EPERM:
-        return "the folder and all in it must belong to the user that the node runs as; mend that "
-               "and start the node again";
+        return "the data directory and its contents must belong to the user that the node runs as; "
+               "fix that and start the node again";
       case EROFS:
-        return "the file system can only be read, as after an error of its disk; look at the "
-               "kernel's log, and start the node again when it can be written";
+        return "the file system is read-only, possibly after a disk error; check the kernel log, "
+               "and start the node again when the file system is writable";
       case EMFILE:
       case ENFILE: return "raise the limit of open files and start the node again";
       default:
-        return "the disk is not to be trusted; look at the kernel's log and replace or repair it, "
-               "then start the node again with this folder";
+        return "the disk may be failing; check the kernel log, replace or repair the disk, then "
+               "start the node again with this data directory";
     }
   };
   return std::string(error.what()) + ": " + std::string(what_to_do());
@@ -390,11 +390,11 @@ class LogStore::Impl {
   std::uint32_t chain_ = 0;
   std::string waiting_, scratch_;
 
-  OpenSegment current_;  // of the thread that writes
+  OpenSegment current_;         // of the thread that writes
   std::uint64_t position_ = 0;  // likewise: bytes of all record frames
   std::atomic<std::uint64_t> format_2_from_ = 0;
 
-  std::mutex making_;  // held while a segment is made; before mutex_
+  std::mutex making_;    // held while a segment is made; before mutex_
   std::mutex deleting_;  // held while segments are deleted; after making_, before mutex_
   mutable std::mutex mutex_;
   Shared shared_;

@@ -32,12 +32,12 @@ class Scanner {
 
  private:
   [[noreturn]] void damaged(const Place& at, const std::string& reason) const {
-    throw LogDamaged(folder_ + "/" + at.file + ": damaged at offset " + std::to_string(at.offset) +
-                     ": " + reason +
-                     ". Records at or behind this place were durable and may have been " +
-                     "acknowledged, so the log is not used and nothing is changed: restore the " +
-                     "folder as it was, or leave this member down, since the others serve; " +
-                     "docs/how-to/operate.md says when it may start with an empty one");
+    throw LogDamaged(
+        folder_ + "/" + at.file + ": damaged at offset " + std::to_string(at.offset) + ": " +
+        reason + ". Records at or after this offset were durable and may have been " +
+        "acknowledged, so the log is not used and nothing is changed: restore the " +
+        "data directory, or leave this node stopped while the other members keep serving; " +
+        "docs/how-to/operate.md explains when the node may start with an empty data directory");
   }
 
   // Only one is made ahead, and only when the one before it is in use.

@@ -26,9 +26,9 @@ std::uint64_t stretch_bytes(const StorageOptions& options) {
 }
 
 [[noreturn]] void refuse_folder(const FileError& error) {
-  throw StorageFailed(
-      std::string(error.what()) +
-      ": the folder must be this user's, on a sound disk; mend that and start the node again");
+  throw StorageFailed(std::string(error.what()) +
+                      ": the data directory must belong to this user and be on a working disk; fix "
+                      "that and start the node again");
 }
 
 std::vector<std::string> segments_below(Files& files, const std::string& folder) try {
@@ -200,8 +200,8 @@ void SharedLog::copy_forward(const Batch& batch) {
                                                    needed_.tail, frame->record.bytes);
     if (!record)
       throw LogDamaged(options_.folder + ": record " + std::to_string(needed_.tail) +
-                       " is not what was written; lockstepctl wal verify tells where. Replace the "
-                       "disk, and start this member with an empty folder");
+                       " is corrupt; run lockstepctl wal verify to locate the damage. Replace the "
+                       "disk, and start this node with an empty data directory");
     const std::uint64_t* const first = needed_.first.find(record->machine);
     if (record->number >= (first == nullptr ? 1 : *first)) {
       append(*record);

@@ -113,7 +113,7 @@ void Datagrams::received(std::string_view bytes, const udp::endpoint& from) {
                      {Level::warning, "dropped a datagram", std::move(reason)});
   };
   auto datagram = unseal(bytes, shared_.options.datagram_key);
-  if (!datagram) return drop(nobody, "it is not sealed with this cluster's key");
+  if (!datagram) return drop(nobody, "it is not authenticated with this cluster's datagram_key");
   const NodeId claimed = datagram->from;
   Member* const member = shared_.find(claimed);
   if (datagram->cluster != shared_.options.cluster || datagram->to != shared_.options.self.id ||

@@ -127,7 +127,7 @@ TEST_CASE("a datagram that is forged, old or meant for others is dropped and sai
   std::string key = "a key", reason;
   SUBCASE("key") {
     key = "another";
-    reason = "it is not sealed with this cluster's key";
+    reason = "it is not authenticated with this cluster's datagram_key";
   }
   SUBCASE("cluster") {
     stranger.datagram.cluster = "red";

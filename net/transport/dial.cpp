@@ -84,7 +84,7 @@ void Dial::reached(const ErrorCode& error) {
   if (local == remote_) {
     // Where nobody listens on a port of the range that dialling draws from, TCP may connect a
     // socket to itself (RFC 9293, 3.5), and then the peer cannot listen there.
-    return fail(cannot_reach, "nobody listens there", Level::info);
+    return fail(cannot_reach, "nothing is listening at that address", Level::info);
   }
   tune(socket_);
   stream_ = shared_.stream(std::move(socket_));
@@ -117,7 +117,7 @@ void Dial::arrived(const ErrorCode& error, std::size_t bytes) {
   if (error) {
     return fail(connected() ? "lost a peer" : "a peer did not answer", stream_->explain(error));
   }
-  if (connected()) return fail("lost a peer", "it sent bytes where it has nothing to say");
+  if (connected()) return fail("lost a peer", "it sent unexpected data");
   inbox_.arrived(bytes);
   const auto next = inbox_.next();
   if (const auto* damaged = std::get_if<Inbox::Damaged>(&next)) {
@@ -136,7 +136,7 @@ void Dial::answered(std::string_view payload) {
                          ? answer && std::holds_alternative<Accepted>(*answer)
                          : welcome != nullptr;
   if (!taken || inbox_.rest() > 0)
-    return fail("a peer did not answer", "what it sent is no answer to a hello");
+    return fail("a peer did not answer", "it sent an invalid handshake reply");
   const auto card = welcome != nullptr ? std::optional(welcome->card) : std::nullopt;
   if (const auto reason = shared_.judge(peer_.id, card)) return fail("refused a peer", *reason);
   if (phase_ == Phase::closed) return;  // it was judged to be no peer

@@ -234,11 +234,11 @@ TEST_CASE("a hello that is wrong is refused with a reason in the answer and in t
   }
   SUBCASE("unknown node") {
     hello = hello_of(9, 1);
-    reason = "node 9 is no peer of this node";
+    reason = "node 9 is not a peer of this node";
   }
   SUBCASE("itself") {
     hello = hello_of(1, 1);
-    reason = "node 1 is no peer of this node";
+    reason = "node 1 is not a peer of this node";
   }
   SUBCASE("another one meant") {
     hello = hello_of(2, 3);

@@ -96,7 +96,7 @@ void Visitor::greeted(std::string_view payload) {
   if (const auto reason = foreign_version(payload)) return refuse(*reason);
   const auto message = read_handshake(payload);
   const auto* hello = message ? std::get_if<Hello>(&*message) : nullptr;
-  if (hello == nullptr) return fail(closed_it, "its first frame is no hello");
+  if (hello == nullptr) return fail(closed_it, "its first frame is not a handshake");
   claimed_ = hello->from;
   if (const auto reason = judge(*hello)) return refuse(*reason);
   timer_.cancel();
@@ -115,7 +115,7 @@ std::optional<std::string> Visitor::judge(const Hello& hello) {
   const auto card = hello.protocol == oldest_protocol ? std::nullopt : std::optional(hello.card);
   if (auto reason = shared_.judge(hello.from, card)) return reason;
   if (shared_.find(hello.from) == nullptr)
-    return "node " + std::to_string(hello.from.value()) + " is no peer of this node";
+    return "node " + std::to_string(hello.from.value()) + " is not a peer of this node";
   return host_.admit(*this, hello);
 }
 
