@@ -163,9 +163,10 @@ class Loader {
     std::vector<std::uint32_t> ids;
     for (const Member& member : config.members) ids.push_back(member.id.value());
     if (std::find(ids.begin(), ids.end(), config.id.value()) == ids.end()) {
-      return fail("id", fmt::format("{} is not one of the members {}; add it there, or choose one. "
-                                    "A member that joins has join in place of members",
-                                    config.id.value(), fmt::join(ids, ", ")));
+      return fail(
+          "id", fmt::format("{} is not one of the members {}; add it to members, or choose one of "
+                            "those IDs. To join a running cluster, set join instead of members",
+                            config.id.value(), fmt::join(ids, ", ")));
     }
     look_at_addresses();
     const Address peer = config.listen_peer.value_or(config.self().peer);
@@ -181,19 +182,20 @@ class Loader {
       for (const auto& [address, name] : {std::pair{member.peer, "peer"}, {member.api, "api"}}) {
         if (config.members.size() == 1 || !stands_for_any(address.host)) continue;
         fail("members",
-             fmt::format("the {} address {} of member {} is none that others reach; write the "
-                         "machine's own, and {} into listen.{} there",
+             fmt::format("the {} address {} of member {} cannot be reached by other hosts; use the "
+                         "host's own address, and put {} into listen.{} on that member",
                          name, to_text(address), member.id.value(), to_text(address), name));
       }
     }
     for (const auto& [id, url] : config.advertise.each) {
       const auto is_it = [id = id](const Member& member) { return member.id == id; };
       if (std::none_of(config.members.begin(), config.members.end(), is_it))
-        fail("advertise", fmt::format("{} is no member; name members only", id.value()));
+        fail("advertise", fmt::format("{} is not a member; list only member IDs", id.value()));
     }
     const bool all =
         config.advertise.each.empty() || config.advertise.each.size() >= config.members.size();
-    if (!all) fail("advertise", "lacks a member; give every one its address, or one for all");
+    if (!all)
+      fail("advertise", "lacks a member; give one URL for each member, or a single URL for all");
   }
 
   void look_at_raft() {
@@ -213,8 +215,8 @@ class Loader {
     const Duration needed = milliseconds(static_cast<std::int64_t>(config.body_bytes / 65536));
     if (config.members.size() < 2 || needed <= raft.election_timeout_low) return;
     fail(good("limits.body_bytes") ? "limits.body_bytes" : "raft.election_timeout",
-         fmt::format("a value of {} bytes keeps heartbeats waiting for longer than the election "
-                     "timeout {}; lower the one, or raise the other to {} at least",
+         fmt::format("a value of {} bytes would delay heartbeats for longer than the election "
+                     "timeout {}; lower this limit, or raise the timeout to at least {}",
                      config.body_bytes,
                      to_text(Range{raft.election_timeout_low, raft.election_timeout_high}),
                      lockstep::to_text(needed)));
@@ -248,7 +250,7 @@ class Loader {
     const Config& config = loaded_.config;
     const auto count = static_cast<std::uint32_t>(config.members.size());
     if (count > lamport::most_members)
-      return fail("members", fmt::format("with messages there are at most {}; run fewer",
+      return fail("members", fmt::format("the message log supports at most {} members; use fewer",
                                          lamport::most_members));
     if (const auto flaw = lamport::refusal(config.messages.machine); !flaw.empty())
       fail("messages.mode", std::string(flaw));
@@ -264,7 +266,7 @@ class Loader {
     const Config& config = loaded_.config;
     const GroupsConfig& groups = config.groups;
     if (groups.count > 0 && !groups.shards.empty())
-      fail("groups.count", "and groups.shards are two ways to say it; leave one out");
+      fail("groups.count", "cannot be combined with groups.shards; set only one of them");
     if (!groups.members.empty() && !groups.is_on())
       fail("groups.members", "needs groups.shards or groups.count; set one");
     for (const auto& [name, ids] : groups.members) {
@@ -280,9 +282,9 @@ class Loader {
   void look_at_joining() {
     const Config& config = loaded_.config;
     if (!config.join_as.empty() && !config.join)
-      fail("join_as", "needs join, the API of a member to log in at; set it");
+      fail("join_as", "needs join, the API address of a running member; set it");
     if (config.join_key.size() > 64)
-      fail("join_key", "is too long; give what lockstepctl members add printed");
+      fail("join_key", "is too long; use the key that lockstepctl members add printed");
   }
 
   // Whether the files are what they should be, the server says when it reads them.

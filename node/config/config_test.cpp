@@ -233,9 +233,9 @@ TEST_CASE("errors name the place, the key and what to do, all of them at once") 
   "keep_awake": "1 s",
   "log": { "level": "warn" }
 })") == R"(F:2:9: id: expected a whole number from 1 to 1000, found "first"
-F:3:14: cluster: expected a text of at least one character, none of control, found 7
+F:3:14: cluster: expected a non-empty text without control characters, found 7
 F:4:13: member: unknown key; did you mean members?
-F:5:11: data: expected a text of at least one character, none of control, )"
+F:5:11: data: expected a non-empty text without control characters, )"
         R"(found null; leave the key out for its default
 F:6:26: raft.heartbeat: expected a time above 0 and up to 1 h, like "50 ms" or "5 s", found "50"
 F:6:51: raft.electon_timeout: unknown key; did you mean election_timeout?
@@ -307,12 +307,14 @@ F:1:73: members[1]: expected { "id": 1, "peer": "host:port", "api": "host:port" 
 
 TEST_CASE("an address that others are told is one that they reach") {
   const std::string text = errors_of("LOCKSTEP_MEMBERS", "1=0.0.0.0:1/[::]:2,2=a:1/0.0.0.0:2");
-  CHECK(text == R"(LOCKSTEP_MEMBERS: members: the peer address 0.0.0.0:1 of member 1 is none that )"
-                R"(others reach; write the machine's own, and 0.0.0.0:1 into listen.peer there
-LOCKSTEP_MEMBERS: members: the api address [::]:2 of member 1 is none that others reach; )"
-                R"(write the machine's own, and [::]:2 into listen.api there
-LOCKSTEP_MEMBERS: members: the api address 0.0.0.0:2 of member 2 is none that others reach; )"
-                R"(write the machine's own, and 0.0.0.0:2 into listen.api there)");
+  CHECK(text == R"(LOCKSTEP_MEMBERS: members: the peer address 0.0.0.0:1 of member 1 cannot be )"
+                R"(reached by other hosts; use the host's own address, )"
+                R"(and put 0.0.0.0:1 into listen.peer on that member
+LOCKSTEP_MEMBERS: members: the api address [::]:2 of member 1 cannot be reached by other )"
+                R"(hosts; use the host's own address, and put [::]:2 into listen.api on that member
+LOCKSTEP_MEMBERS: members: the api address 0.0.0.0:2 of member 2 cannot be reached by other )"
+                R"(hosts; use the host's own address, )"
+                R"(and put 0.0.0.0:2 into listen.api on that member)");
   CHECK(errors_of("LOCKSTEP_MEMBERS", "2=0.0.0.0:1/0.0.0.0:2") == "none");  // nobody is told
 }
 
@@ -332,7 +334,7 @@ TEST_CASE("what clients call the members, and where they are sent") {
                            "1=https://a,1=https://b", "0=https://a", "https://me@a"})
     CHECK_MESSAGE(holds(errors_of("LOCKSTEP_ADVERTISE", text), "an address like"), text);
   CHECK(holds(errors_of("LOCKSTEP_ADVERTISE", "1=https://a"), "lacks a member"));
-  CHECK(holds(errors_of("LOCKSTEP_ADVERTISE", "1=https://a,3=https://b"), "3 is no member"));
+  CHECK(holds(errors_of("LOCKSTEP_ADVERTISE", "1=https://a,3=https://b"), "3 is not a member"));
   for (const char* text : {"lab:7000", "http://lab", "a b"})
     CHECK_MESSAGE(holds(errors_of("LOCKSTEP_LISTEN_NAMES", text), "names without ports"), text);
   CHECK(load_config("", with(smallest, "LOCKSTEP_LISTEN_NAMES", "Lab, *"), {}).config.names ==
@@ -417,9 +419,9 @@ TEST_CASE("what only makes sense together") {
               "LOCKSTEP_RAFT_ELECTION_TIMEOUT: raft.election_timeout: the heartbeat"));
   const auto large = with(smallest, "LOCKSTEP_LIMITS_BODY_BYTES", "16777216");
   CHECK(errors("", large, {}) ==
-        "LOCKSTEP_LIMITS_BODY_BYTES: limits.body_bytes: a value of 16777216 bytes keeps heartbeats "
-        "waiting for longer than the election timeout 150..300 ms; lower the one, or raise the "
-        "other to 256 ms at least");
+        "LOCKSTEP_LIMITS_BODY_BYTES: limits.body_bytes: a value of 16777216 bytes would delay "
+        "heartbeats for longer than the election timeout 150..300 ms; lower this limit, or "
+        "raise the timeout to at least 256 ms");
   CHECK(errors("", large, {{"raft.election_timeout", "300..600 ms"}}) == "none");
   CHECK(holds(errors_of("LOCKSTEP_LISTEN_PEER", "b:7000"), "cannot both use b:7000"));
   CHECK(holds(errors_of("LOCKSTEP_TLS_KEY", "docs/reference/configuration.md"),

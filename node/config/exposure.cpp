@@ -21,8 +21,8 @@ std::string exposure_of(const Config& config, bool has_tokens) {
   if (config.insecure || is_here(at) || (!lacks_tokens && !lacks_https)) return "";
   const bool both = lacks_tokens && lacks_https;
   return fmt::format(
-      "other machines reach the API at {} {}{}{}; set {}{}{} on every member, or insecure to true "
-      "if that is meant (docs/how-to/secure.md)",
+      "other hosts can reach the API at {} {}{}{}; set {}{}{} on every member, or set insecure to "
+      "true if this is intended (docs/how-to/secure.md)",
       to_text(at), lacks_tokens ? "without a token" : "", both ? " and " : "",
       lacks_https ? "in clear text" : "", lacks_tokens ? "auth.first_token" : "",
       both ? ", and " : "", lacks_https ? "https.certificate with https.key" : "");

@@ -41,7 +41,7 @@ std::vector<Value> parts_of(const Value& value, char between, bool named) {
 void expect_name(const std::string& name, const Value& at, Errors& errors, bool may_be_map) {
   if (!is_group_name(name) || (name == "map" && !may_be_map))
     errors.add(at, in_quotes(name) +
-                       " is no name for a group; take up to 64 letters, digits, _ and -, and "
+                       " is not a valid group name; use up to 64 letters, digits, _ and -, and "
                        "neither map nor store");
 }
 
@@ -57,7 +57,8 @@ Key shards_key() {
       if (part.name.size() > kv::longest_key ||
           !c.groups.shards.emplace(part.name, part.text).second)
         e.add(part,
-              "each shard begins at another key, of 1024 bytes at most; write FIRST_KEY=GROUP");
+              "each shard must begin at a different key of at most 1024 bytes; write "
+              "FIRST_KEY=GROUP");
     }
     if (!c.groups.shards.contains(""))
       e.add(v, R"(no shard has the lowest keys; begin with "=GROUP")");
@@ -70,8 +71,9 @@ Key shards_key() {
     return shown_list(parts);
   };
   return {"groups.shards", "FIRST_KEY=GROUP,…",
-          "the cluster is founded with these groups and ranges of keys; an object in a file", set,
-          show};
+          "Initial shards of a sharded cluster: the first key of each range and its group; an "
+          "object in a configuration file",
+          set, show};
 }
 
 Key group_members_key() {
@@ -83,7 +85,7 @@ Key group_members_key() {
       for (const Value& one : parts_of(part, '+', false)) {
         take(one, parse_id(one), ids.emplace_back(), e);
         if (std::count(ids.begin(), ids.end(), ids.back()) > 1)
-          e.add(one, "stands there twice; name each once");
+          e.add(one, "is listed twice; list each only once");
       }
     }
   };
@@ -97,7 +99,8 @@ Key group_members_key() {
     return shown_list(parts);
   };
   return {"groups.members", "GROUP=ID+ID,…",
-          "where groups begin, map among them; one without a shard is a spare; lists in a file",
+          "Initial members of each group, including the group named map; a group without a shard "
+          "is a spare; lists in a configuration file",
           set, show};
 }
 
@@ -107,7 +110,8 @@ Key hold_key() {
     for (const Value& part : parts_of(v, ',', false))
       expect_name(c.groups.hold.emplace_back(part.text), part, e, true);
   };
-  return {"groups.hold", "GROUP,…", "at each start this member adds itself to their replicas", set,
+  return {"groups.hold", "GROUP,…",
+          "Groups to which this node adds itself as a replica at every start", set,
           [](const Config& c) { return shown_list(c.groups.hold); }};
 }
 
@@ -116,21 +120,21 @@ Key hold_key() {
 std::vector<Key> group_keys() {
   return {shards_key(),
           whole_key("groups.count", 0, 4096, of_groups(&GroupsConfig::count),
-                    "or with so many groups, over which shards spread as they grow; 0: the store "
-                    "is one group"),
+                    "Number of groups to bootstrap, as an alternative to groups.shards; shards "
+                    "spread over the groups as they grow; 0 keeps the store in one Raft group"),
           whole_key("groups.split_bytes", 4096, std::uint64_t{1} << 30,
                     of_groups(&GroupsConfig::split_bytes),
-                    "with groups.count a heavier shard is split"),
+                    "Size above which a shard is split automatically; applies with groups.count"),
           whole_key("groups.replicas", 1, 9, of_groups(&GroupsConfig::replicas),
-                    "of each group at the founding, or as many as there are members"),
+                    "Number of replicas per group at bootstrap, limited to the number of members"),
           group_members_key(),
           hold_key(),
           whole_key("groups.piece_bytes", 1, kv::page_bytes, of_groups(&GroupsConfig::piece_bytes),
-                    "of a shard that moves, and of a group's snapshot"),
+                    "Size of the pieces in which a moving shard or a group's snapshot is sent"),
           whole_key("groups.move_bytes_per_s", 0, std::uint64_t{1} << 40,
                     of_groups(&GroupsConfig::move_bytes_per_s),
-                    "of each move, at most; beside clients 1/16 of it, and 1/8 for snapshots; 0: "
-                    "as fast as it can")};
+                    "Maximum rate of each shard move; under client load, moves use 1/16 of this "
+                    "rate and snapshots 1/8; 0 means unlimited")};
 }
 
 }  // namespace lockstep::node

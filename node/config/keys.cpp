@@ -43,14 +43,14 @@ constexpr std::uint64_t largest_message = 16 * mib;
 // Keys of a kind of their own.
 
 Key id_key() {
-  return {"id", "1 to 1000", "this node, one of members",
+  return {"id", "1 to 1000", "ID of this node; must be one of the IDs in members",
           [](Config& c, const Value& v, Errors& e) { take(v, parse_id(v), c.id, e); },
           [](const Config& c) { return c.id == nobody ? "none" : std::to_string(c.id.value()); }};
 }
 
 Key cluster_key() {
   Key key = text_key("cluster", of_node(&Config::cluster),
-                     "a name, the same on every member; members of another cluster are refused");
+                     "Cluster name, the same on every member; other clusters' nodes are refused");
   key.set = [set = key.set](Config& c, const Value& v, Errors& e) {
     set(c, v, e);
     if (c.cluster.size() > 255) e.add(v, "longer than 255 bytes; choose a shorter name");
@@ -63,19 +63,17 @@ Key members_key() {
     if (auto members = parse_members(v, e)) c.members = std::move(*members);
   };
   return {"members", "ID=PEER/API,…",
-          "every member, and where other nodes and clients reach it; a list in a file", set,
-          [](const Config& c) { return c.members.empty() ? "none" : to_text(c.members); }};
+          "ID, peer address and client API address of every member; a list in a configuration file",
+          set, [](const Config& c) { return c.members.empty() ? "none" : to_text(c.members); }};
 }
 
 Key data_key() {
   Key key =
-      text_key("data", of_node(&Config::data), "folder of the write-ahead log");
+      text_key("data", of_node(&Config::data), "Data directory, which holds the write-ahead log");
   key.set = [set = key.set](Config& c, const Value& v, Errors& e) {
     set(c, v, e);
     if (c.data.starts_with(' ') || c.data.ends_with(' '))
-      e.add(v,
-            "begins or ends with a blank; remove it, or write ./ before and / behind it if the "
-            "folder is called so");
+      e.add(v, "begins or ends with a blank; remove it, or write ./NAME/ if the blank is intended");
   };
   return key;
 }
@@ -97,14 +95,14 @@ Key listen_key(std::string_view name, std::optional<Address> Config::*field, Add
 
 Key join_key() {
   return {
-      "join", "HOST:PORT", "the API of a member that tells members and cluster, in their place",
+      "join", "HOST:PORT", "API address of a member that supplies members and cluster",
       [](Config& c, const Value& v, Errors& e) { take(v, parse_address(v), c.join.emplace(), e); },
       [](const Config& c) { return c.join ? to_text(*c.join) : "none"; }};
 }
 
 Key monitor_key() {
   return {"listen.monitor", "HOST:PORT",
-          "a further port for /livez, /readyz and /metrics: plain HTTP, without a token",
+          "Extra address that serves /livez, /readyz and /metrics over plain HTTP without a token",
           [](Config& c, const Value& v, Errors& e) {
             take(v, parse_address(v), c.listen_monitor.emplace(), e);
           },
@@ -113,7 +111,7 @@ Key monitor_key() {
 
 Key collector_key() {
   return {"traces.collector", "HOST:PORT",
-          "takes the spans of requests with a traceparent, as OTLP over plain HTTP",
+          "OTLP/HTTP collector (no TLS) for the spans of requests with a traceparent header",
           [](Config& c, const Value& v, Errors& e) {
             take(v, parse_address(v), c.trace_collector.emplace(), e);
           },
@@ -122,7 +120,7 @@ Key collector_key() {
 
 Key names_key() {
   return {"listen.names", "NAME,…",
-          "further names by which clients ask the members, the same on every member; *: any",
+          "Extra host names that clients use, the same on every member; * allows any name",
           [](Config& c, const Value& v, Errors& e) { take(v, parse_names(v), c.names, e); },
           [](const Config& c) {
             return c.names.empty() ? "none" : fmt::format("{}", fmt::join(c.names, ","));
@@ -131,7 +129,7 @@ Key names_key() {
 
 Key origins_key() {
   return {"listen.origins", "URL,…",
-          "where pages are served that may read and write here: a front end of your own",
+          "Origins of web pages, such as your own front end, that may read and write data",
           [](Config& c, const Value& v, Errors& e) { take(v, parse_origins(v), c.origins, e); },
           [](const Config& c) {
             return c.origins.empty() ? "none" : fmt::format("{}", fmt::join(c.origins, ","));
@@ -146,7 +144,7 @@ Key advertise_key() {
     return text.empty() ? "none" : text;
   };
   return {
-      "advertise", "URL, or ID=URL,…", "what stands before the API, such as a proxy that ends TLS",
+      "advertise", "URL, or ID=URL,…", "Public API URL, e.g. of a TLS-terminating proxy",
       [](Config& c, const Value& v, Errors& e) { take(v, parse_advertised(v), c.advertise, e); },
       show};
 }
@@ -162,13 +160,13 @@ Key election_timeout_key() {
     c.kv.raft.election_timeout_high = chosen.high;
   };
   return {"raft.election_timeout", "a range of times",
-          "without a word of a leader, before a member stands; drawn anew for every wait", set,
+          "Leader silence after which a node starts an election; random for each wait", set,
           [range](const Config& c) { return to_text(range(c)); }};
 }
 
 Key keep_awake_key() {
   return {"keep_awake", "a time up to 100 ms",
-          "for this long after each operation a processor is kept from halting; 0: never",
+          "Keep one CPU from going idle for this long after each operation; 0 disables this",
           [](Config& c, const Value& v, Errors& e) { take(v, parse_moment(v), c.keep_awake, e); },
           [](const Config& c) { return lockstep::to_text(c.keep_awake); }};
 }
@@ -193,7 +191,7 @@ Key weights_key() {
     return text.empty() ? "none" : text;
   };
   return {"election.weights", "0.1 to 2.0, …",
-          "of the votes of members 1, 2, …; 1.0 each where there is none",
+          "Vote weights of members 1, 2, … in that order; if unset, each weight is 1.0",
           [](Config& c, const Value& v, Errors& e) {
             take(v, parse_weights(v), c.election.weights, e);
           },
@@ -239,13 +237,12 @@ const std::vector<Key> table{
     join_key(),
     secret_key("join_key", '!', "expected what lockstepctl members add printed",
                of_node(&Config::join_key),
-               "that lockstepctl members add printed; needed until this member votes"),
-    text_key(
-        "join_as", of_node(&Config::join_as),
-        "PEER/API of a newcomer, which logs in at join with the admin.token and needs no join_key"),
+               "Key from lockstepctl members add; required until this node is a voter"),
+    text_key("join_as", of_node(&Config::join_as),
+             "PEER/API of a new node that joins using admin.token instead of a join_key"),
     data_key(),
-    listen_key("listen.peer", &Config::listen_peer, &Member::peer, "where to bind for other nodes"),
-    listen_key("listen.api", &Config::listen_api, &Member::api, "where to bind for clients"),
+    listen_key("listen.peer", &Config::listen_peer, &Member::peer, "Listen address for peers"),
+    listen_key("listen.api", &Config::listen_api, &Member::api, "Listen address for clients"),
     monitor_key(),
     names_key(),
     origins_key(),
@@ -255,108 +252,110 @@ const std::vector<Key> table{
         "raft.profile", {"lan", "wan"},
         [](const Config& c) { return std::string(c.wide_area ? "wan" : "lan"); },
         [](Config& c, const std::string& word) { c.wide_area = word == "wan"; },
-        "of the two times below: wan is for members on several continents"),
+        "Defaults for the two Raft timings below; use wan for members on several continents"),
     election_timeout_key(),
     time_key("raft.heartbeat", of_raft(&raft::Config::heartbeat),
-             "between two heartbeats of a leader"),
+             "Interval between the Raft leader's heartbeats"),
     switch_key("raft.pre_vote", of_raft(&raft::Config::pre_vote),
-               "who would stand asks first whether it would win"),
+               "Enable PreVote: a node checks that it could win before it starts an election"),
     switch_key("raft.check_quorum", of_raft(&raft::Config::check_quorum),
-               "a leader that hears no majority steps down"),
+               "Make a leader step down when it loses contact with a majority"),
     switch_key("raft.check_disk", of_raft(&raft::Config::check_disk),
-               "a leader whose disk keeps it waiting for an election timeout steps down"),
+               "Make a leader step down when its disk stalls for an election timeout"),
     switch_key("raft.dynamic_quorum", of_raft(&raft::Config::dynamic_quorum),
-               "unsafe, for experiments: a leader does without silent members, and loses writes"),
+               "Unsafe, for experiments: drop silent members from the quorum; can lose writes"),
     switch_key("raft.sticky", of_raft(&raft::Config::sticky),
-               "votes are refused while a leader is heard"),
+               "Refuse votes while the current leader is still in contact"),
     choice_key(
         "raft.reads", {kv::Reads::read_index, kv::Reads::local, kv::Reads::lease},
         [](auto& c) -> auto& { return c.kv.reads; },
-        "lease: without asking others, as safe as the clocks; local: unsafe, for experiments"),
+        "Read mode: lease skips the quorum check and relies on clocks; local is unsafe"),
     switch_key(
         "raft.follower_reads", [](auto& c) -> auto& { return c.follower_reads; },
-        "as a follower it answers linearizable reads itself, and redirects none"),
+        "Serve linearizable reads on a follower instead of redirecting them to the leader"),
     whole_key("raft.lease_margin_percent", 0, 99, of_raft(&raft::Config::lease_margin_percent),
-              "by so much a member's clock may gain on its leader's, with reads by lease"),
+              "Percentage by which a member's clock may outrun the leader's, for lease reads"),
     switch_key(
         "raft.sessions", [](auto& c) -> auto& { return c.kv.sessions; },
-        "false: a retried request is applied again; unsafe, for experiments"),
+        "Deduplicate retried requests; false applies a retry again (unsafe, for experiments)"),
     time_key(
         "raft.session_idle", [](auto& c) -> auto& { return c.kv.session_idle; },
-        "a session without a write for so long ends; the same on every member"),
+        "Time without a write after which a client session expires; the same on every member"),
     whole_key(
         "raft.max_answer_bytes", mib, tib, [](auto& c) -> auto& { return c.kv.max_answer_bytes; },
-        "of answers kept for retries; beyond it the sessions that keep most lose their oldest"),
+        "Maximum size of responses cached for retries; the largest sessions lose their oldest"),
     whole_key("raft.max_entries_per_message", 1, many,
-              of_raft(&raft::Config::max_entries_per_message), "of the log, to a follower"),
+              of_raft(&raft::Config::max_entries_per_message),
+              "Maximum log entries per append message"),
     whole_key("raft.max_bytes_per_message", 1, largest_message,
-              of_raft(&raft::Config::max_bytes_per_message), "a larger entry still travels, alone"),
+              of_raft(&raft::Config::max_bytes_per_message),
+              "Maximum bytes per append message; a larger entry is sent alone"),
     whole_key("raft.max_entries_in_flight", 1, many, of_raft(&raft::Config::max_entries_in_flight),
-              "on their way to one follower"),
+              "Maximum number of unacknowledged log entries per follower"),
     whole_key("raft.max_bytes_in_flight", 1, tib, of_raft(&raft::Config::max_bytes_in_flight),
-              "on their way to one follower"),
+              "Maximum size of the unacknowledged log entries per follower"),
     whole_key("raft.max_uncommitted_bytes", 1, tib, of_raft(&raft::Config::max_uncommitted_bytes),
-              "beyond it a leader refuses requests"),
+              "Maximum size of uncommitted entries; above it, the leader refuses requests"),
     whole_key("raft.snapshot_bytes", 0, tib, of_raft(&raft::Config::snapshot_bytes),
-              "written since the last snapshot, or as much as that has: the next one replaces the "
-              "log; 0: it grows"),
+              "Take a snapshot and compact the log after this many bytes are written, or after the "
+              "size of the last snapshot if that is larger; 0 disables compaction"),
     whole_key(
         "raft.watch_bytes", 4096, 1024 * mib, [](auto& c) -> auto& { return c.kv.watch_bytes; },
-        "of the latest changes, kept for watches that go on or fall behind"),
+        "Size of the history of recent changes, kept for watches that resume or fall behind"),
 
     time_key("request_timeout", of_node(&Config::request_timeout),
-             "after which an operation is answered 503 or 504"),
+             "Time after which an unfinished operation gets HTTP 503 or 504"),
     keep_awake_key(),
     whole_key("limits.body_bytes", 1, largest_message, of_node(&Config::body_bytes),
-              "the largest body of a request"),
-    whole_key("limits.connections", 1, many, of_node(&Config::connections), "of clients at a time"),
+              "Maximum size of a request body"),
+    whole_key("limits.connections", 1, many, of_node(&Config::connections), "Max API connections"),
     whole_key("limits.store_bytes", 0, 1024 * tib, of_node(&Config::store_bytes),
-              "beyond it keys are answered 507; 0: by this machine's memory and disk"),
-    whole_key("limits.watches", 2, 10 * many, of_node(&Config::watches), "at a time"),
+              "Store size above which new data gets HTTP 507; 0 derives it from memory and disk"),
+    whole_key("limits.watches", 2, 10 * many, of_node(&Config::watches), "Max concurrent watches"),
     whole_key("wal.segment_bytes", mib, 1024 * mib, of_node(&Config::segment_bytes),
-              "of a file of the write-ahead log"),
+              "Size of each segment file of the write-ahead log"),
     whole_key("wal.checkpoint_bytes", 4096, tib, of_node(&Config::checkpoint_bytes),
-              "written by the election or by files since their last checkpoint, or as much as that "
-              "has: the next one replaces their records"),
+              "Checkpoint and compact the records of the election or of file sharing after this "
+              "many bytes are written, or after the size of the last checkpoint if that is larger"),
     tls_key("tls.certificate", &net::TlsFiles::certificate,
-            "PEM; its name is node-ID; all three files or none"),
-    tls_key("tls.key", &net::TlsFiles::key, "PEM; of the certificate"),
-    tls_key("tls.authority", &net::TlsFiles::authority, "PEM; who signs every member's"),
+            "PEM certificate for peer TLS, issued for node-ID; set all three tls keys or none"),
+    tls_key("tls.key", &net::TlsFiles::key, "PEM private key of tls.certificate"),
+    tls_key("tls.authority", &net::TlsFiles::authority, "PEM CA of every member's certificate"),
     switch_key("https.enabled", of_https(&HttpsConfig::enabled),
-               "clients speak HTTPS; with tls.certificate, unless https.certificate is set"),
+               "Serve the API over HTTPS, with tls.certificate unless https.certificate is set"),
     text_key("https.certificate", of_https(&HttpsConfig::certificate),
-             "PEM file, with its chain; setting it enables HTTPS"),
-    text_key("https.key", of_https(&HttpsConfig::key), "PEM file; of that certificate"),
+             "PEM file with the client API's certificate and its chain; setting it enables HTTPS"),
+    text_key("https.key", of_https(&HttpsConfig::key), "PEM private key of https.certificate"),
     text_key("https.authority", of_https(&HttpsConfig::authority),
-             "PEM file; who signs the members' https.certificate, for one that joins"),
+             "PEM file of the CA that signs the members' https.certificate; used when joining"),
     text_key("https.client_authority", of_https(&HttpsConfig::client_authority),
-             "PEM file; clients must show a certificate that it signed"),
+             "PEM file of a CA; if set, clients must present a certificate signed by that CA"),
     secret_key("auth.first_token", '!',
                "expected a text of printable characters, without spaces and accents",
                of_node(&Config::first_token),
-               "closes the cluster, and is its first admin's token; the same on every member"),
+               "First admin token, the same on every member; makes authentication mandatory"),
     switch_key("insecure", of_node(&Config::insecure),
-               "it is meant that other machines reach the API without HTTPS or tokens"),
+               "Allow other hosts to reach the API without HTTPS or tokens"),
     switch_key("datagrams", of_node(&Config::datagrams),
-               "heartbeats always travel over UDP, or never; unset with a datagram_key: where it "
-               "gets through"),
+               "Send heartbeats over UDP always (true) or never (false); if unset and datagram_key "
+               "is set, UDP is used where it gets through"),
     secret_key("datagram_key", ' ', "expected a text of printable characters, without accents",
-               of_node(&Config::datagram_key), "authenticates datagrams, and is needed with them"),
+               of_node(&Config::datagram_key), "Secret that authenticates UDP; required to use it"),
     // A client sends it in a header.
-    secret_key("admin.token", '!',
-               "expected a text of printable characters, without spaces and accents",
-               of_node(&Config::admin_token), "without it the admin calls are refused"),
-    switch_key("admin.remote", of_node(&Config::admin_remote), "admin calls from other machines"),
+    secret_key(
+        "admin.token", '!', "expected a text of printable characters, without spaces and accents",
+        of_node(&Config::admin_token), "Token for admin requests; if unset, they are refused"),
+    switch_key("admin.remote", of_node(&Config::admin_remote), "Allow remote admin requests"),
     switch_key("enable_faults", of_node(&Config::enable_faults),
-               "POST /v1/admin/faults and /v1/admin/vote_twice work"),
+               "Enable fault injection through POST /v1/admin/faults and /v1/admin/vote_twice"),
     collector_key(),
     choice_key("log.level",
                {net::Level::debug, net::Level::info, net::Level::warning, net::Level::error},
-               of_node(&Config::log_level), "the least severe lines that are written"),
+               of_node(&Config::log_level), "Lowest severity that is logged"),
     word_key(
         "log.format", {"auto", "json", "text"}, [](const Config& c) { return c.log_format; },
         [](Config& c, const std::string& word) { c.log_format = word; },
-        "auto: text on a terminal, JSON elsewhere"),
+        "Log format; auto uses text on a terminal and JSON elsewhere"),
 
     mode_key<quorum::Mode>(
         "election.quorum",
@@ -364,66 +363,66 @@ const std::vector<Key> table{
          quorum::Mode::degraded},
         [](const Config& c) { return c.election.mode; },
         [](Config& c, std::optional<quorum::Mode> mode) { c.election.mode = mode; },
-        "whose votes elect; off: the node runs no election"),
+        "Quorum rule of the score-based leader election; off disables that election"),
     word_key(
         "election.profile", {"wan", "lan"},
         [](const Config& c) { return std::string(c.election.lan ? "lan" : "wan"); },
         [](Config& c, const std::string& word) { c.election.lan = word == "lan"; },
-        "of the times below: lan is ten times faster"),
+        "Defaults for the election's intervals and timeouts; lan is ten times faster than wan"),
     word_key(
         "election.leads", {"all", "election"},
         [](const Config& c) { return std::string(c.election.leads_all ? "all" : "election"); },
         [](Config& c, const std::string& word) { c.election.leads_all = word == "all"; },
-        "all: from level 3 on the elected one leads the store and the message log as well"),
+        "Scope of the elected leader; all adds the store and message log, from feature level 3"),
     whole_key("election.f", 0, 333, of_election(&ElectionConfig::f),
-              "how many members may lie or fail in a byzantine quorum"),
+              "Number of faulty or malicious members that a byzantine quorum tolerates"),
     weights_key(),
     text_key("election.keys", of_election(&ElectionConfig::keys),
-             "folder of every member's public key"),
+             "Directory with the public key of every member"),
     text_key("election.secret", of_election(&ElectionConfig::secret),
-             "file of this member's own secret"),
+             "File with this node's secret key"),
     whole_key("election.audit_bytes", 0, tib, of_election(&ElectionConfig::audit_bytes),
-              "beyond it the audit database drops its oldest events; 0: none"),
+              "Audit database size above which the oldest events are dropped; 0 means unlimited"),
     whole_key("election.audit_days", 0, 36500, of_election(&ElectionConfig::audit_days),
-              "older events are dropped from it; 0: none"),
+              "Maximum age in days of events in the audit database; 0 means unlimited"),
     switch_key("election.predicts", of_election(&ElectionConfig::predicts),
-               "members ask a leader that they expect to fail to hand over"),
+               "Predict failures: ask a leader that is likely to fail to transfer leadership"),
     profile_time_key(
         "election.heartbeat", &ElectionConfig::heartbeat,
-        [](const Election& e) { return e.heartbeat; }, "between two heartbeats of a leader"),
+        [](const Election& e) { return e.heartbeat; }, "Interval between the leader's heartbeats"),
     profile_time_key(
         "election.timeout", &ElectionConfig::timeout,
         [](const Election& e) { return e.election_timeout; },
-        "after so much silence a leader counts as dead"),
+        "Time without a heartbeat after which the elected leader is considered dead"),
     profile_time_key(
         "election.answer_timeout", &ElectionConfig::answer_timeout,
         [](const Election& e) { return e.answer_timeout; },
-        "for votes, longer than the longest round trip"),
+        "Time to wait for votes; must be longer than the longest round trip"),
     profile_time_key(
         "election.coordinator_timeout", &ElectionConfig::coordinator_timeout,
-        [](const Election& e) { return e.coordinator_timeout; }, "for the winner to say so"),
+        [](const Election& e) { return e.coordinator_timeout; }, "Time to wait for the winner"),
     profile_time_key(
         "election.lease", &ElectionConfig::lease, [](const Election& e) { return e.lease.length; },
-        "how long a leader may act without hearing a quorum, the same on every member"),
+        "Time for which a leader may act without hearing from a quorum; the same on every member"),
     profile_time_key(
         "election.lease_renewal", &ElectionConfig::lease_renewal,
-        [](const Election& e) { return e.lease.renew_every; }, "how often it asks for it"),
+        [](const Election& e) { return e.lease.renew_every; }, "Interval between lease renewals"),
     profile_time_key(
         "election.min_office", &ElectionConfig::min_office,
         [](const Election& e) { return e.min_office; },
-        "before a leader hands back to a fitter member"),
+        "Minimum time as leader before leadership is transferred to a member with a higher score"),
     profile_time_key(
         "election.cool_down", &ElectionConfig::cool_down,
         [](const Election& e) { return e.cool_down; },
-        "for how long one that resigned or failed is passed over"),
+        "Time for which a member that resigned or failed is passed over in elections"),
     points_key(
         "election.hysteresis", many, &ElectionConfig::hysteresis,
         [](const Election& e) { return static_cast<std::uint64_t>(e.hysteresis / 1000); },
-        "points by which a member must be fitter than the leader to be handed the office"),
+        "Points by which a member's score must exceed the leader's for it to take over"),
     points_key(
         "election.id_weight", bully::largest_score_weight, &ElectionConfig::id_weight,
         [](const Election& e) { return std::uint64_t{e.score.weights.id}; },
-        "points of fitness for each step of a member's id, the same on every member"),
+        "Score points per unit of a member's ID; must be the same on every member"),
 
     mode_key<lamport::Mode>(
         "messages.mode", {lamport::Mode::replicated, lamport::Mode::multicast},
@@ -434,56 +433,56 @@ const std::vector<Key> table{
           c.messages.on = mode.has_value();
           if (mode) c.messages.machine.mode = *mode;
         },
-        "who stamps messages: a leader, or everybody; off: the node keeps none"),
+        "Message log mode: the leader (replicated) or each member (multicast) assigns timestamps"),
     time_key("messages.sync", of_messages(&lamport::Config::sync),
-             "between two words of what a member holds, by which others learn of gaps"),
+             "Interval at which each node reports its stored messages, so peers can detect gaps"),
     time_key("messages.patience", of_messages(&lamport::Config::patience),
-             "after which a post is answered 504"),
+             "Time after which an unacknowledged post gets HTTP 504"),
     whole_key("messages.keep_bytes", 0, tib, of_messages(&lamport::Config::keep_bytes),
-              "of texts, and 64 for each: beyond it the oldest messages are dropped; 0: none"),
+              "Log size (text + 64 bytes each) above which old messages are dropped; 0: unlimited"),
     whole_key(
         "messages.keep_days", 0, 36500, [](auto& c) -> auto& { return c.messages.keep_days; },
-        "messages that have been here for longer are dropped; 0: none"),
+        "Number of days after which this node drops a stored message; 0 means unlimited"),
     time_key("messages.heartbeat", of_bully(&bully::Config::heartbeat),
-             "between two heartbeats of a leader"),
+             "Interval between the heartbeats of the message log's leader"),
     time_key("messages.heartbeat_timeout", of_bully(&bully::Config::heartbeat_timeout),
-             "after so much silence a leader counts as dead"),
+             "Time without a heartbeat after which the message log's leader is considered dead"),
     time_key("messages.answer_timeout", of_bully(&bully::Config::answer_timeout),
-             "for an answer to ELECTION, longer than the longest round trip"),
+             "Time to wait for a reply to ELECTION; must exceed the longest round trip"),
     time_key("messages.coordinator_timeout", of_bully(&bully::Config::coordinator_timeout),
-             "for COORDINATOR after an answer"),
+             "Time to wait for the Bully COORDINATOR message after a reply"),
 
     word_key(
         "files.mode", {"off", "on"},
         [](const Config& c) { return std::string(c.files.on ? "on" : "off"); },
         [](Config& c, const std::string& word) { c.files.on = word == "on"; },
-        "on: the shared folder is offered to other members, and theirs can be fetched"),
+        "Enable file sharing: offer the shared directory to other members and fetch their files"),
     text_key(
         "files.shared", [](auto& c) -> auto& { return c.files.shared; },
-        "the shared folder; without it files/shared below data"),
+        "Directory of the shared files; if unset, files/shared in the data directory"),
     whole_key("files.ttl", 1, flood::SearchConfig{}.max_ttl, of_search(&flood::SearchConfig::ttl),
-              "hops a search goes unless it says otherwise"),
+              "Default number of hops that a search travels"),
     time_key("files.answers_within", of_search(&flood::SearchConfig::answers_within),
-             "how long a search waits for hits"),
+             "Time that a search waits for results"),
     time_key("files.settles_after", of_search(&flood::SearchConfig::settles_after),
-             "since its first hit, until a search answers and a fetch begins"),
+             "Time after the first result until a search returns and a fetch begins"),
     whole_key("files.max_searches", 1, 65'535, of_search(&flood::SearchConfig::max_open),
-              "under way at a time; others wait"),
+              "Maximum number of concurrent searches; further searches wait"),
     whole_key("files.max_files", 1, 65'535, of_transfer(&flood::TransferConfig::max_files),
-              "offered by this member"),
+              "Maximum number of files that this node offers"),
     whole_key("files.max_fetches", 1, 65'535, of_transfer(&flood::TransferConfig::max_fetches),
-              "on their way here at a time; others wait"),
+              "Maximum number of concurrent fetches; further fetches wait"),
     whole_key("files.max_queued", 0, 65'535, of_transfer(&flood::TransferConfig::max_queued),
-              "fetches that wait; more are answered 503"),
+              "Maximum number of waiting fetches; further fetches get HTTP 503"),
     whole_key("files.first_searches", 1, flood::TransferConfig{}.max_searches,
               of_transfer(&flood::TransferConfig::first_searches),
-              "in vain, until a fetch says that nobody has the file"),
+              "Number of failed searches after which a fetch reports that no member has the file"),
     whole_key("files.max_sources", 1, 64, of_transfer(&flood::TransferConfig::max_sources),
-              "of one file at a time"),
+              "Maximum number of sources from which one file is fetched at a time"),
     whole_key("files.window", 1, 64, of_transfer(&flood::TransferConfig::window),
-              "chunks of 64 KiB asked of one source at a time"),
+              "Maximum number of 64 KiB chunks requested from one source at a time"),
     time_key("files.chunk_timeout", of_transfer(&flood::TransferConfig::chunk_timeout),
-             "after which a chunk is asked of another source"),
+             "Time after which a chunk is requested from another source"),
 };
 
 }  // namespace

@@ -142,7 +142,7 @@ Result<std::string> parse_text(const Value& value) {
   std::string text(without_line_end(value.text));
   const bool good = is_text(value) && !text.empty() && is_utf8(text) && one_line(text) == text;
   if (good) return {std::move(text), ""};
-  return refused<std::string>(value, "a text of at least one character, none of control");
+  return refused<std::string>(value, "a non-empty text without control characters");
 }
 
 Result<std::string> parse_choice(const Value& value, const std::vector<std::string>& words) {
