@@ -31,18 +31,20 @@ std::string wrong_with(const FaultWords& words) {
   const bool chosen = words.peer != 0 || words.in || words.out;
   for (const std::string& share : {words.drop, words.duplicate}) {
     if (!share.empty() && !is_ratio(share))
-      return fmt::format("\"{}\" is no share of messages; write it as 1/10", share);
+      return fmt::format("\"{}\" is not a fraction; write it like 1/10", share);
   }
   if (words.crash)
-    return link || words.clear || chosen || words.disk_delay || words.pause ? "--crash stands alone"
-                                                                            : "";
+    return link || words.clear || chosen || words.disk_delay || words.pause
+               ? "--crash cannot be combined with other faults"
+               : "";
   if (words.pause && (link || words.clear || chosen || words.disk_delay))
-    return "--pause stands alone";
-  if (words.disk_delay && (link || words.clear || chosen)) return "--disk-delay stands alone";
+    return "--pause cannot be combined with other faults";
+  if (words.disk_delay && (link || words.clear || chosen))
+    return "--disk-delay cannot be combined with other faults";
   if (words.clear && link) return "--clear ends faults; give it without --cut, --delay and others";
   if (!link && !words.clear && !words.pause && !words.disk_delay)
-    return "say which fault: --cut, --delay, --drop, --duplicate, --pause, --disk-delay, "
-           "--crash, or --clear";
+    return "specify a fault: --cut, --delay, --drop, --duplicate, --pause, --disk-delay, --crash, "
+           "or --clear";
   return "";
 }
 
@@ -63,8 +65,9 @@ std::vector<std::uint32_t> others(const Common& common, const Place& place) {
   const Answer answer = ask({.place = place, .target = "/v1/status"}, common.timeout);
   const auto status = parse_status(answer.body);
   if (!status)
-    throw Stop(exit_no_server, place.text() + ": " +
-                                   (answer.status == 0 ? answer.error : "its status is no status"));
+    throw Stop(exit_no_server,
+               place.text() + ": " +
+                   (answer.status == 0 ? answer.error : "it returned an invalid status"));
   std::vector<std::uint32_t> ids;
   for (const auto& member : status->members) {
     if (member.id != status->id) ids.push_back(member.id);
@@ -83,7 +86,7 @@ int transfer(const Common& common, const std::string& successor) {
   Order order{.place = {}, .target = "/v1/admin/transfer"};
   if (!successor.empty()) {
     const auto to = number_in(successor);
-    if (!to) throw Stop(exit_usage, "\"" + successor + "\" is no id of a member");
+    if (!to) throw Stop(exit_usage, "\"" + successor + "\" is not a member ID");
     order.target += fmt::format("?to={}", *to);
   }
   order.place = anybody(common);
@@ -116,7 +119,7 @@ int faults(const Common& common, const FaultWords& words) {
 }
 
 Word campaign_word(const Common& common) {
-  Word word("campaign", "Make a server stand for election, whoever leads");
+  Word word("campaign", "Make a server start an election, even if there is a leader");
   auto& server = word.keep<std::string>();
   word.argument("SERVER", server, server_meaning);
   asks_servers(word, common, [&] { return campaign(common, server); });
@@ -124,29 +127,30 @@ Word campaign_word(const Common& common) {
 }
 
 Word transfer_word(const Common& common) {
-  Word word("transfer", "Let the leader hand its office to another server");
+  Word word("transfer", "Transfer leadership to another server");
   auto& successor = word.keep<std::string>();
-  word.argument("[SUCCESSOR]", successor, "its id; otherwise the fittest");
+  word.argument("[SUCCESSOR]", successor,
+                "ID of the new leader (default: the most suitable member)");
   asks_servers(word, common, [&] { return transfer(common, successor); });
   return word;
 }
 
 Word faults_word(const Common& common) {
-  Word word("faults", "Make the links or the disk of a server worse, or better");
+  Word word("faults", "Inject or clear network, disk and process faults on a server");
   auto& words = word.keep<FaultWords>();
   word.argument("SERVER", words.target, server_meaning);
   word.flag("--peer ID", command_line::within(words.peer, 1, 1000),
-            "the link to this member; otherwise to all");
-  word.flag("--in", words.in, "only what comes from there");
-  word.flag("--out", words.out, "only what goes there");
-  word.flag("--cut", words.cut, "nothing gets through");
-  word.flag("--delay TIME", time_into(words.delay), "each message waits");
-  word.flag("--drop SHARE", words.drop, "this share is lost, as 1/10");
-  word.flag("--duplicate SHARE", words.duplicate, "this share comes twice");
-  word.flag("--pause TIME", time_into(words.pause), "the server does nothing for so long");
-  word.flag("--disk-delay TIME", time_into(words.disk_delay), "each write takes so much longer");
-  word.flag("--crash", words.crash, "the server ends at once, as if it were killed");
-  word.flag("--clear", words.clear, "links and disk are whole again");
+            "Affect only the link to this member (default: all links)");
+  word.flag("--in", words.in, "Affect only incoming messages");
+  word.flag("--out", words.out, "Affect only outgoing messages");
+  word.flag("--cut", words.cut, "Drop all messages");
+  word.flag("--delay TIME", time_into(words.delay), "Delay each message by TIME");
+  word.flag("--drop SHARE", words.drop, "Drop this fraction of messages, for example 1/10");
+  word.flag("--duplicate SHARE", words.duplicate, "Duplicate this fraction of messages");
+  word.flag("--pause TIME", time_into(words.pause), "Pause the server for TIME");
+  word.flag("--disk-delay TIME", time_into(words.disk_delay), "Add TIME to every disk write");
+  word.flag("--crash", words.crash, "Make the server exit immediately, as if it were killed");
+  word.flag("--clear", words.clear, "Clear all link and disk faults");
   asks_servers(word, common, [&] { return faults(common, words); });
   return word;
 }

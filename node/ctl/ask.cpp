@@ -63,7 +63,7 @@ void expect_admitted(const Place& place, const Answer& answer) {
   throw Stop(exit_refused,
              fmt::format("{} refuses ({}): {}{}", place.text(), answer.status, reason_in(answer),
                          answer.status == 401 && place.login.token.empty()
-                             ? "; here that is --token, or LOCKSTEP_TOKEN"
+                             ? "; with lockstepctl, use --token or LOCKSTEP_TOKEN"
                              : ""));
 }
 

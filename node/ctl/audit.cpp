@@ -128,21 +128,23 @@ Word audit_word(const Common& common) {
                         int (*look)(const Common&, const AuditWords&)) {
     Word word(name, what);
     auto& words = word.keep<AuditWords>();
-    word.argument("FILE", words.file, "the SQLite database of a node");
+    word.argument("FILE", words.file, "A node's SQLite audit database");
     if (look == audit_verify) {
-      word.flag("--head HASH", words.head, "a hash noted earlier: it must be of one of its events");
+      word.flag("--head HASH", words.head,
+                "Require this previously recorded hash to match an event in the trail");
       word.flag("--shortened", words.shortened,
-                "its node drops old events: check those that are left");
+                "Accept a trail whose oldest events the node has dropped, and check the rest");
     } else {
-      word.flag("--from N", words.from, "the first event to show");
+      word.flag("--from N", words.from, "Number of the first event to print");
     }
     word.runs([&common, &words, look] { return look(common, words); });
     return word;
   };
-  Word audit("audit", "Look at an audit trail, without touching it");
+  Word audit("audit", "Inspect an audit trail without modifying it");
   audit.words = {
-      part("verify", "Whether nobody changed it; exit code 1 if somebody did", audit_verify),
-      part("show", "A line for each event", audit_show)};
+      part("verify", "Check that the trail has not been tampered with; exit with 1 if it has",
+           audit_verify),
+      part("show", "Print one line per event", audit_show)};
   return audit;
 }
 

@@ -45,7 +45,7 @@ std::string insist(const Common& common, const Place& place, const std::string& 
 
 Stop no_member_at(const Place& place) {
   return {exit_no_server,
-          place.text() + " does not answer as a member does; name another with --at"};
+          place.text() + " did not respond like a cluster member; choose another server with --at"};
 }
 
 std::uint64_t read_index(const Common& common, const Place& place) {
@@ -72,14 +72,16 @@ void print_summary(const Common& common, const std::string& file, const BackupSu
 AllKeys keys_of_groups(const Common& common, const BackupWords& words) {
   require_token(common);
   if (words.local)
-    throw Stop(exit_usage, "no member of this cluster need have all its keys; leave --local out");
+    throw Stop(exit_usage,
+               "cannot use --local on a sharded cluster, because one node may not hold every key; "
+               "omit --local");
   try {
     node::RemoteStore store(members(common), common.timeout);
     return read_all_keys(store);
   } catch (const node::StoreError& error) {
     throw Stop(exit_failed,
-               fmt::format("{}; a backup needs every group, and raft.watch_bytes for what is "
-                           "written during one page",
+               fmt::format("{}; a backup needs every group to be available, and raft.watch_bytes "
+                           "must be large enough for the writes made while one page is read",
                            error.what()));
   }
 }
@@ -146,7 +148,8 @@ void refuse_used_folder(const std::string& folder) {
   std::error_code missing;  // it is made, or making it says what is wrong
   for (const auto& entry : std::filesystem::directory_iterator(folder, missing)) {
     if (entry.path().filename() != "lost+found")
-      throw Stop(exit_no, folder + " is not empty; move away what is in it, or name another");
+      throw Stop(exit_no,
+                 folder + " is not empty; move its contents away, or choose another directory");
   }
 }
 
@@ -166,11 +169,11 @@ int restore(const Common& common, const BackupWords& words) {
   print_summary(common, words.file, summary);
   if (common.json) return exit_ok;
   if (words.data.empty()) {
-    fmt::print("Nothing was restored; --data FOLDER says where to\n");
+    fmt::print("Nothing was restored; pass --data FOLDER to restore into a data directory\n");
   } else {
     fmt::print(
-        "{} is member {} of a new cluster of that name. Start it, then add the others, each with "
-        "an empty folder: lockstepctl members add ID=PEER/API ID=PEER/API\n",
+        "{} is member {} of a new cluster of that name. Start it, then add the other members, each "
+        "with an empty data directory: lockstepctl members add ID=PEER/API ID=PEER/API\n",
         words.data, words.id);
   }
   return exit_ok;
@@ -179,22 +182,24 @@ int restore(const Common& common, const BackupWords& words) {
 }  // namespace
 
 Word backup_word(const Common& common) {
-  Word word("backup", "Write the store as it is at one moment to a file");
+  Word word("backup", "Write a point-in-time backup of the store to a file");
   auto& words = word.keep<BackupWords>();
-  word.argument("FILE", words.file, "that is made");
-  word.flag("--at SERVER", words.at, "whose state is read: its id, or HOST:PORT");
-  word.flag("--local", words.local, "as that member has it, without asking a leader");
+  word.argument("FILE", words.file, "Backup file to create");
+  word.flag("--at SERVER", words.at, "Server to read from: a member ID or HOST:PORT");
+  word.flag("--local", words.local,
+            "Back up that member's local state without consulting the leader");
   asks_servers(word, common, [&] { return backup(common, words); });
   return word;
 }
 
 Word restore_word(const Common& common) {
-  Word word("restore", "Check a backup, and make a new cluster of it");
+  Word word("restore", "Verify a backup and restore it as a new cluster");
   auto& words = word.keep<BackupWords>();
-  word.argument("FILE", words.file, "that backup wrote");
+  word.argument("FILE", words.file, "File written by lockstepctl backup");
   word.flag("--data FOLDER", words.data,
-            "of the first member: empty, or not there; without it the file is only checked");
-  word.flag("--id N", command_line::within(words.id, 1, 1000), "of that member");
+            "Data directory of the first member, which must be empty or absent; without this flag, "
+            "the backup is only verified");
+  word.flag("--id N", command_line::within(words.id, 1, 1000), "ID of the first member");
   word.runs([&] { return restore(common, words); });
   return word;
 }

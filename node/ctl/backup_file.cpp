@@ -24,7 +24,7 @@ void writing(Work work) {
     work();
   } catch (const net::FileError& error) {
     throw Stop(exit_cannot_write,
-               fmt::format("{}; name a place that can be written, and has room", error.what()));
+               fmt::format("{}; choose a writable location with enough free space", error.what()));
   }
 }
 
@@ -34,9 +34,9 @@ class BackupFrames {
     if (!file_)
       throw Stop(exit_no_input, path + ": cannot be opened; check its path and its permissions");
     if (!fill(first_line.size()) || buffer_ != first_line)
-      throw Stop(
-          exit_no_input,
-          path + ": no backup, or of a newer version; name a file that lockstepctl backup wrote");
+      throw Stop(exit_no_input, path +
+                                    ": not a backup, or written by a newer version; use a file "
+                                    "that lockstepctl backup wrote");
   }
 
   // Valid until the next call.
@@ -102,9 +102,11 @@ BackupWriter::BackupWriter(std::string path)
     : path_(std::move(path)), partial_(path_ + ".partial") {
   writing([&] {
     if (net::real_files().exists(path_))
-      throw Stop(exit_no, path_ + " is there already; name another file");
+      throw Stop(exit_no, path_ + " already exists; choose another file name");
     if (net::real_files().exists(partial_))
-      throw Stop(exit_no, partial_ + " is being written, or was left; remove it then");
+      throw Stop(exit_no, partial_ +
+                              " is being written, or was left by an interrupted backup; if no "
+                              "backup is running, remove it");
     umask(077);
     file_ = net::real_files().create(partial_);
   });

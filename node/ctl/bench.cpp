@@ -175,14 +175,18 @@ int bench(const Common& common, const BenchWords& words) {
 }  // namespace
 
 Word bench_word(const Common& common) {
-  Word word("bench", "Clients that each start an operation when the one before is answered");
+  Word word(
+      "bench",
+      "Benchmark the store; each client sends its next operation when the previous one completes");
   auto& words = word.keep<BenchWords>();
-  word.flag("--clients N", within(words.clients, 1, 4096), "how many");
-  word.flag("--for TIME", time_into(words.length), "how long, 5s unless said");
+  word.flag("--clients N", within(words.clients, 1, 4096), "Number of concurrent clients");
+  word.flag("--for TIME", time_into(words.length), "Duration of the benchmark (default: 5s)");
   word.flag("--get-percent N", within(words.get_percent, 0, 100),
-            "share of reads; the rest are puts");
-  word.flag("--value-bytes N", within(words.value_bytes, 0, 1 << 20), "of a value");
-  word.flag("--keys N", within(words.keys, 1, 100'000'000), "how many, bench/0 and on");
+            "Percentage of operations that are reads; the rest are puts");
+  word.flag("--value-bytes N", within(words.value_bytes, 0, 1 << 20),
+            "Size of each value in bytes");
+  word.flag("--keys N", within(words.keys, 1, 100'000'000),
+            "Number of distinct keys, named bench/0, bench/1, …");
   asks_servers(word, common, [&] { return bench(common, words); });
   return word;
 }

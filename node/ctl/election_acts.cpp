@@ -33,7 +33,7 @@ int print_guarded(const Common& common, const Order& order, const Answer& answer
   const auto json = nlohmann::ordered_json::parse(answer.body, nullptr, false);
   const nlohmann::json::json_pointer epoch("/token/epoch"), number("/token/number");
   if (!json.is_object() || !json.contains(epoch) || !json.contains(number))
-    throw Stop(exit_failed, order.place.text() + ": its answer names no token");
+    throw Stop(exit_failed, order.place.text() + ": its response contains no token");
   if (common.json) {
     fmt::print("{}\n", json.dump());
   } else {
@@ -52,10 +52,10 @@ std::string vitals_json(const std::vector<std::string>& words) {
     const auto value =
         nlohmann::ordered_json::parse(word.substr(std::min(sign + 1, word.size())), nullptr, false);
     if (key.empty() || !(value.is_number() || value.is_null()))
-      throw Stop(exit_usage, fmt::format("\"{}\" is no vital; write cpu=0.9, or cpu=null to have "
-                                         "it measured again",
+      throw Stop(exit_usage, fmt::format("\"{}\" is not a health metric override; write cpu=0.9, "
+                                         "or cpu=null to return to the measured value",
                                          word));
-    if (json.contains(key)) throw Stop(exit_usage, "\"" + key + "\" is said twice");
+    if (json.contains(key)) throw Stop(exit_usage, "\"" + key + "\" is given twice");
     json[key] = value;
   }
   return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);

@@ -38,7 +38,7 @@ std::string take_events(const Heard& heard, std::vector<Happened>& events) {
                        event.at("sequence").get<std::uint64_t>(), heard.server.place, event});
     }
   } catch (const OrderedJson::exception&) {
-    return "its answer is no list of an election's events";
+    return "its response is not a list of election events";
   }
   events.insert(events.end(), taken.begin(), taken.end());
   return "";
@@ -69,13 +69,13 @@ int election_events(const Common& common) {
   }
   if (!told) {
     throw Stop(refused ? exit_refused : exit_no_server,
-               "no member tells of an election; is election.quorum set?" + missing);
+               "no member reports an election; is election.quorum set?" + missing);
   }
   std::stable_sort(events.begin(), events.end(), [](const Happened& a, const Happened& b) {
     return std::tie(a.time, a.node, a.sequence) < std::tie(b.time, b.node, b.sequence);
   });
   for (const Happened& happened : events) print_event(common, happened);
-  if (!missing.empty()) fmt::print(stderr, "lockstepctl: without those of:{}\n", missing);
+  if (!missing.empty()) fmt::print(stderr, "lockstepctl: events are missing from:{}\n", missing);
   return exit_ok;
 }
 

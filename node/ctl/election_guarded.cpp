@@ -22,8 +22,9 @@ int election_guarded(const Common& common, const std::string& prefix) {
     expect_taken(order, answer);
     const auto page = node::Json::parse(answer.body, nullptr, false);
     const auto no_list = [&] {
-      return Stop(exit_failed, order.place.text() +
-                                   ": its answer is no list of guarded values; check its version");
+      return Stop(
+          exit_failed,
+          order.place.text() + ": its response is not a list of guarded values; check its version");
     };
     if (!page.contains("values")) throw no_list();
     for (const node::Json& one : page["values"]) {
@@ -41,8 +42,8 @@ int election_guarded(const Common& common, const std::string& prefix) {
     if (page.value("more", false) && !page["values"].empty()) continue;
     if (const auto awaited = page.value("not_taken_over", node::Json()); !awaited.empty())
       fmt::print(stderr,
-                 "lockstepctl: members {} have not brought their older values yet; start them with "
-                 "an election\n",
+                 "lockstepctl: members {} have not migrated their older values yet; start them "
+                 "with the election enabled\n",
                  awaited.dump());
     return exit_ok;
   }

@@ -83,7 +83,7 @@ Voice voice_of(Heard heard) {
       voice.opinion.reset();
     }
   } catch (const Json::exception&) {
-    voice.why = "its answer is no status of an election";
+    voice.why = "its response is not an election status";
   }
   return voice;
 }

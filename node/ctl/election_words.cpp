@@ -12,7 +12,7 @@ Word election_part(const char* name, const char* what, const Common& common,
 }
 
 Word start_word(const Common& common) {
-  Word word("start", "Make a server stand, unless it hears a leader");
+  Word word("start", "Make a server start an election, unless it is in contact with a leader");
   auto& server = word.keep<std::string>();
   word.argument("SERVER", server, server_meaning);
   asks_servers(word, common, [&] { return election_start(common, server); });
@@ -23,27 +23,27 @@ Word guard_word(const Common& common) {
   struct Words {
     std::string key, value;
   };
-  Word word("guard", "Write a guarded value, as the leader");
+  Word word("guard", "Write a guarded value through the elected leader");
   auto& words = word.keep<Words>();
-  word.argument("KEY", words.key, "which");
-  word.argument("VALUE", words.value, "- reads it from stdin");
+  word.argument("KEY", words.key, "Key to write");
+  word.argument("VALUE", words.value, "Value to write; - reads it from stdin");
   asks_servers(word, common,
                [&] { return election_guard(common, words.key, value_of(words.value)); });
   return word;
 }
 
 Word unguard_word(const Common& common) {
-  Word word("unguard", "Delete a guarded value, as the leader");
+  Word word("unguard", "Delete a guarded value through the elected leader");
   auto& key = word.keep<std::string>();
-  word.argument("KEY", key, "which");
+  word.argument("KEY", key, "Key to delete");
   asks_servers(word, common, [&] { return election_guard(common, key, std::nullopt); });
   return word;
 }
 
 Word guarded_word(const Common& common) {
-  Word word("guarded", "List the guarded values, each with its token");
+  Word word("guarded", "List the guarded values with their fencing tokens");
   auto& prefix = word.keep<std::optional<std::string>>();
-  word.argument("[PREFIX]", prefix, "only keys that begin so");
+  word.argument("[PREFIX]", prefix, "List only keys with this prefix");
   asks_servers(word, common, [&] { return election_guarded(common, prefix.value_or("")); });
   return word;
 }
@@ -53,10 +53,11 @@ Word vitals_word(const Common& common) {
     std::string server;
     std::vector<std::string> vitals;
   };
-  Word word("vitals", "Say what a server is to count instead of what it measures");
+  Word word("vitals", "Override the health metrics that a server uses for its election score");
   auto& words = word.keep<Words>();
   word.argument("SERVER", words.server, server_meaning);
-  word.argument("VITALS", words.vitals, "cpu=0.9 …; cpu=null measures it again");
+  word.argument("VITALS", words.vitals,
+                "Overrides such as cpu=0.9; cpu=null returns to the measured value");
   asks_servers(word, common, [&] { return election_vitals(common, words.server, words.vitals); });
   return word;
 }
@@ -64,13 +65,15 @@ Word vitals_word(const Common& common) {
 }  // namespace
 
 Word election_word(const Common& common) {
-  Word election("election", "Who acts on guarded resources");
+  Word election("election",
+                "Inspect and control the score-based leader election and its guarded values");
   election.words = {
-      election_part("status", "What every member says of it", common, election_status),
-      election_part("events", "What the members saw and did, in the order of their clocks", common,
-                    election_events),
+      election_part("status", "Show each member's view of the election", common, election_status),
+      election_part("events", "Print the election events of all members, ordered by their clocks",
+                    common, election_events),
       start_word(common),
-      election_part("hand-over", "Let the leader resign in favour of the fittest other member",
+      election_part("hand-over",
+                    "Make the leader resign in favour of the other member with the best score",
                     common, election_hand_over),
       guard_word(common),
       unguard_word(common),

@@ -109,7 +109,7 @@ int files_search(const Common& common, const FilesWords& words) {
   } else if (!sources.empty()) {
     print_columns(rows);
   } else {
-    fmt::print(stderr, "lockstepctl: nobody within reach says that it has it\n");
+    fmt::print(stderr, "lockstepctl: no reachable member has the file\n");
   }
   return sources.empty() ? exit_no : exit_ok;
 }

@@ -57,7 +57,7 @@ class FetchWatcher {
         if (stop.code != exit_no_server) throw;
         if (net::now() - heard > common_.timeout)
           throw Stop(exit_unknown,
-                     std::string(stop.what()) + "; the fetch goes on when it is back");
+                     std::string(stop.what()) + "; the fetch resumes when the member is back");
       }
       std::this_thread::sleep_for(pause_between_looks);
     }
@@ -83,7 +83,7 @@ class FetchWatcher {
                       sources[0].value("name", std::string()) == name_;
     return FilesJson{{"name", name_},
                      {"outcome", here ? "done" : "failed"},
-                     {"reason", here ? "" : "the member gave it up"}};
+                     {"reason", here ? "" : "the member abandoned the fetch"}};
   }
 
   const Common& common_;

@@ -37,7 +37,8 @@ FilesJson ask_files(const Place& place, const std::string& method, const std::st
     throw Stop(code, fmt::format("{}: ({}) {}", place.text(), answer.status, reason_in(answer)));
   }
   auto json = FilesJson::parse(answer.body, nullptr, false);
-  if (!json.is_object()) throw Stop(exit_failed, place.text() + ": its answer is none of files");
+  if (!json.is_object())
+    throw Stop(exit_failed, place.text() + ": its response is not from the file sharing API");
   return json;
 }
 

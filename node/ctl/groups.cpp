@@ -33,7 +33,7 @@ MapJson ask_of_map(const Common& common, const std::vector<Known>& all, Order or
   expect_done(order, answer);
   MapJson said = MapJson::parse(answer.body, nullptr, false);
   if (!said.contains("number"))
-    throw Stop(exit_unknown, order.place.text() + " gives no answer of a member");
+    throw Stop(exit_unknown, order.place.text() + " did not respond like a cluster member");
   return said;
 }
 
@@ -119,7 +119,7 @@ int change_map(const Common& common, const MapWords& words, const MapJson& wish)
     const std::string rest = still_to_do(map, wish, number);
     if (rest.empty()) break;
     if (rest != told && std::chrono::steady_clock::now() > begun + before_a_word)
-      fmt::print(stderr, "lockstepctl: {}; that goes on without this command\n", told = rest);
+      fmt::print(stderr, "lockstepctl: {}; the change continues in the background\n", told = rest);
   }
   const char* const outcome = words.detach ? "begun" : "done";
   fmt::print("{}\n",
@@ -136,11 +136,11 @@ struct MapChange {
 Word change_word(const Common& common, const MapChange& change) {
   Word word(change.word, change.help);
   auto& words = word.keep<MapWords>();
-  if (change.key != nullptr) word.argument("KEY", words.key, "as the keys of put are written");
-  if (change.group != nullptr) word.argument("GROUP", words.group, "its name");
+  if (change.key != nullptr) word.argument("KEY", words.key, "Key, written as for put");
+  if (change.group != nullptr) word.argument("GROUP", words.group, "Group name");
   if (change.member != nullptr)
-    word.argument("ID", command_line::within(words.member, 1, 1000), "of a member");
-  word.flag("--detach", words.detach, "do not wait until it is done");
+    word.argument("ID", command_line::within(words.member, 1, 1000), "Member ID");
+  word.flag("--detach", words.detach, "Return without waiting for the change to finish");
   asks_servers(word, common, [&common, &words, change] {
     MapJson wish = MapJson::object();
     if (change.key != nullptr) node::put_bytes(wish, change.key, words.key);
@@ -155,24 +155,30 @@ Word change_word(const Common& common, const MapChange& change) {
 }  // namespace
 
 std::vector<Word> group_words(const Common& common) {
-  Word groups("groups", "Groups, their members and their shards");
+  Word groups(
+      "groups",
+      "Show or change the Raft groups of a sharded cluster, their members and their shards");
   groups.stands_alone = true;
   asks_servers(groups, common, [&] { return show_groups(common); });
   groups.words = {
       change_word(common,
-                  {"add", "Give a group a replica on that member", nullptr, "of", "add_replica"}),
-      change_word(common, {"remove", "Take one away", nullptr, "of", "remove_replica"}),
-      change_word(common, {"vacate", "Move all replicas of a member to others", nullptr, nullptr,
-                           "vacate"}),
-      change_word(common, {"join", "A group gets its share of the shards", nullptr, "join"}),
-      change_word(common, {"leave", "It gives all of them away", nullptr, "leave"})};
-  return {
-      std::move(groups), change_word(common, {"split", "Let a shard begin at this key", "split"}),
+                  {"add", "Add a replica of a group on a member", nullptr, "of", "add_replica"}),
+      change_word(common, {"remove", "Remove a group's replica from a member", nullptr, "of",
+                           "remove_replica"}),
+      change_word(common, {"vacate", "Move all replicas off a member", nullptr, nullptr, "vacate"}),
+      change_word(common, {"join", "Give a group its share of the shards", nullptr, "join"}),
       change_word(common,
-                  {"merge", "Join the shard that begins at this key to the one before", "merge"}),
-      change_word(common, {"move", "Move the shard with this key to a group", "move", "to"}),
-      change_word(common,
-                  {"balance", "Move the fewest shards after which all groups have as many"})};
+                  {"leave", "Move all of a group's shards to other groups", nullptr, "leave"})};
+  return {std::move(groups),
+          change_word(common,
+                      {"split", "Split a shard so that a new shard begins at this key", "split"}),
+          change_word(common,
+                      {"merge", "Merge the shard that begins at this key into the previous shard",
+                       "merge"}),
+          change_word(common,
+                      {"move", "Move the shard that contains this key to a group", "move", "to"}),
+          change_word(common, {"balance",
+                               "Even out the number of shards per group with the fewest moves"})};
 }
 
 }  // namespace lockstep::ctl

@@ -122,8 +122,8 @@ class KeyWatch {
   }
 
   [[nodiscard]] Stop too_old() const {
-    return {exit_no, fmt::format("{} has forgotten the changes after {}; `lockstepctl --json list` "
-                                 "tells the keys, and a position to watch after",
+    return {exit_no, fmt::format("{} no longer has the changes after {}; `lockstepctl --json list` "
+                                 "prints the current keys and a position to watch from",
                                  place().text(), text::one_line(position_))};
   }
   [[nodiscard]] Stop no_watch() const {

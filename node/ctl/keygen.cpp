@@ -53,11 +53,14 @@ int keygen_show(const Common& common, const std::string& file) {
 }  // namespace
 
 Word keygen_word(const Common& common) {
-  Word word("keygen", "Make the keys that a node signs votes with");
+  Word word("keygen", "Generate the key pair with which a node signs its votes");
   auto& words = word.keep<KeygenWords>();
-  word.flag("--node N", command_line::within(words.node, 1, 1000), "whose keys");
-  word.flag("--out FOLDER", words.folder, "where node-N.pub and node-N.secret are not there yet");
-  word.flag("--show FILE", words.file, "instead: print the public key of a key file");
+  word.flag("--node N", command_line::within(words.node, 1, 1000),
+            "ID of the node to generate keys for");
+  word.flag("--out FOLDER", words.folder,
+            "Directory for node-N.pub and node-N.secret, which must not exist yet");
+  word.flag("--show FILE", words.file,
+            "Print the public key of a key file instead of generating keys");
   word.runs([&] {
     if (words.file ? words.node || words.folder : !words.node || !words.folder)
       throw Stop(exit_usage, "keygen --node N --out FOLDER, or keygen --show FILE");

@@ -83,19 +83,18 @@ std::size_t size_of(const kv::Operation& operation) {
 
 int print_result(const Common& common, const kv::Operation& operation, const kv::Result& result) {
   return std::visit(
-      Overloaded{
-          [&](const kv::Done&) { return print_word(common, "done"); },
-          [&](const kv::Swapped&) { return print_word(common, "swapped"); },
-          [&](const kv::Found& found) { return print_found(common, found.value); },
-          [&](const kv::Missing&) { return print_missing(common, key_in(operation)); },
-          [&](const kv::NotSwapped& r) { return print_not_swapped(common, r); },
-          [&](const kv::Committed&) { return print_word(common, "done"); },
-          [&](const kv::Refused& r) { return print_why_not(common, r.why); },
-          [](const auto&) -> int {
-            throw Stop(
-                exit_failed,
-                "the server speaks of a fencing token, and none was sent; check its version");
-          }},
+      Overloaded{[&](const kv::Done&) { return print_word(common, "done"); },
+                 [&](const kv::Swapped&) { return print_word(common, "swapped"); },
+                 [&](const kv::Found& found) { return print_found(common, found.value); },
+                 [&](const kv::Missing&) { return print_missing(common, key_in(operation)); },
+                 [&](const kv::NotSwapped& r) { return print_not_swapped(common, r); },
+                 [&](const kv::Committed&) { return print_word(common, "done"); },
+                 [&](const kv::Refused& r) { return print_why_not(common, r.why); },
+                 [](const auto&) -> int {
+                   throw Stop(exit_failed,
+                              "the server reports a fencing token error, but no token was sent; "
+                              "check its version");
+                 }},
       result);
 }
 
@@ -103,7 +102,7 @@ int print_result(const Common& common, const kv::Operation& operation, const kv:
 int print_lack(const Common& common, bool unknown, kv::Reason reason) {
   const bool late = reason == kv::Reason::timed_out || reason == kv::Reason::never_sent;
   std::string text = late ? "no leader answered within " + to_text(common.timeout)
-                          : "the servers have forgotten this client's session";
+                          : "the client's session has expired";
   text += unknown ? "; it may have taken effect, or may yet: read the key to find out"
                   : "; nothing was changed: `lockstepctl status` shows who leads";
   const char* outcome = unknown ? "unknown" : "failed";
@@ -186,17 +185,18 @@ int get_stale(const Common& common, const std::string& key) {
   throw Stop(exit_no_server, "no server answers the read; see --servers:" + errors);
 }
 
-void add_key(Word& word, std::string& key) { word.argument("KEY", key, "1 to 1024 bytes"); }
+void add_key(Word& word, std::string& key) { word.argument("KEY", key, "Key of 1 to 1024 bytes"); }
 
 Word get_word(const Common& common) {
   struct Words {
     std::string key;
     bool stale = false;
   };
-  Word word("get", "Print the value, as it is");
+  Word word("get", "Print the value of a key, byte for byte");
   auto& words = word.keep<Words>();
   add_key(word, words.key);
-  word.flag("--stale", words.stale, "from the first server that answers, whatever it knows");
+  word.flag("--stale", words.stale,
+            "Read from the first server that responds; the value may be out of date");
   asks_servers(word, common, [&] {
     return words.stale ? get_stale(common, words.key) : operate(common, kv::Get{words.key});
   });
@@ -213,8 +213,8 @@ Word changing_word(const char* name, const char* what, const Common& common,
   Word word(name, what);
   auto& words = word.keep<ChangeWords>();
   add_key(word, words.key);
-  word.argument("VALUE", words.value, "- reads it from stdin");
-  if (takes_ttl) word.flag("--ttl TIME", ttl_into(words.ttl), "after which the key is deleted");
+  word.argument("VALUE", words.value, "Value to write; - reads it from stdin");
+  if (takes_ttl) word.flag("--ttl TIME", ttl_into(words.ttl), "Delete the key after TIME");
   asks_servers(word, common, [&, change] { return operate(common, change(words)); });
   return word;
 }
@@ -231,7 +231,7 @@ kv::Operation append_of(const ChangeWords& words) {
 }
 
 Word delete_word(const Common& common) {
-  Word word("delete", "Delete the key, there or not");
+  Word word("delete", "Delete a key; succeeds even if the key does not exist");
   auto& key = word.keep<std::string>();
   add_key(word, key);
   asks_servers(word, common, [&] { return operate(common, kv::Delete{key}); });
@@ -244,12 +244,13 @@ Word cas_word(const Common& common) {
     std::optional<std::string> value;
     bool absent = false;
   };
-  Word word("cas", "Set the value if it is EXPECTED");
+  Word word("cas", "Compare and swap: set a key only if its value is EXPECTED");
   auto& words = word.keep<Words>();
   add_key(word, words.key);
-  word.argument("EXPECTED", words.expected, "with --absent: the value");
-  word.argument("[VALUE]", words.value, "- reads it from stdin");
-  word.flag("--absent", words.absent, "cas --absent KEY VALUE: if the key is absent");
+  word.argument("EXPECTED", words.expected, "Expected current value; with --absent, the new value");
+  word.argument("[VALUE]", words.value, "New value; - reads it from stdin");
+  word.flag("--absent", words.absent,
+            "Set the key only if it does not exist: cas --absent KEY VALUE");
   asks_servers(word, common, [&] {
     if (words.absent == words.value.has_value())
       throw Stop(exit_usage, "cas KEY EXPECTED VALUE, or cas --absent KEY VALUE");
@@ -263,9 +264,9 @@ Word cas_word(const Common& common) {
 }  // namespace
 
 std::vector<Word> key_words(const Common& common) {
-  return {get_word(common), changing_word("put", "Set the value", common, put_of, true),
+  return {get_word(common), changing_word("put", "Set the value of a key", common, put_of, true),
           delete_word(common),
-          changing_word("append", "Append to the value", common, append_of, false),
+          changing_word("append", "Append to the value of a key", common, append_of, false),
           cas_word(common)};
 }
 

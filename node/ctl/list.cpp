@@ -33,7 +33,8 @@ std::string from_base64(const std::string& letters) {
   // OpenSSL gives a zero for each letter of the padding.
   const auto size = count - std::count(letters.begin(), letters.end(), '=');
   if (size <= 0)
-    throw Stop(exit_failed, "the server names a key that is no base64; check its version");
+    throw Stop(exit_failed,
+               "the server returned a key that is not valid base64; check its version");
   return {bytes.begin(), bytes.begin() + size};
 }
 
@@ -85,7 +86,8 @@ class ListPrinter {
 };
 
 int list_keys(const Common& common, const ListWords& words) {
-  if (words.values && words.count) throw Stop(exit_usage, "--count prints no --values; give one");
+  if (words.values && words.count)
+    throw Stop(exit_usage, "--count and --values cannot be combined; give one");
   const std::string first =
       fmt::format("/v1/kv?prefix={}{}{}", percent_encoded(words.prefix),
                   words.count ? "&count" : fmt::format("&limit={}", kv::most_listed),
@@ -102,7 +104,8 @@ int list_keys(const Common& common, const ListWords& words) {
       printer.add(page);
       after = behind(page);
     } catch (const ListJson::exception&) {
-      throw Stop(exit_failed, order.place.text() + " answers no list of keys; check its version");
+      throw Stop(exit_failed,
+                 order.place.text() + " did not return a list of keys; check its version");
     }
   }
   printer.finish();
@@ -112,14 +115,14 @@ int list_keys(const Common& common, const ListWords& words) {
 }  // namespace
 
 Word list_word(const Common& common) {
-  Word word("list", "Print the keys that begin so, in order");
+  Word word("list", "List the keys with a prefix, in order");
   word.more =
-      "Control characters are shown as \\xNN, and what is no UTF-8 as base64:…; --json has all as "
-      "it is,\nand the position after which one can watch.";
+      "Control characters are shown as \\xNN, and invalid UTF-8 as base64:….\n--json prints the "
+      "exact data, and the position to pass to watch --after.";
   auto& words = word.keep<ListWords>();
-  word.argument("[PREFIX]", words.prefix, "otherwise all");
-  word.flag("--values", words.values, "each with its value, behind a tab");
-  word.flag("--count", words.count, "only how many there are");
+  word.argument("[PREFIX]", words.prefix, "Key prefix (default: all keys)");
+  word.flag("--values", words.values, "Print each key's value after a tab");
+  word.flag("--count", words.count, "Print only the number of keys");
   asks_servers(word, common, [&] { return list_keys(common, words); });
   return word;
 }

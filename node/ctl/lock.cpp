@@ -46,8 +46,8 @@ std::unique_ptr<node::Lock> take_lock(const Common& common, LockWords words) {
   } catch (const std::invalid_argument& error) {
     throw Stop(exit_usage, error.what());
   }
-  throw Stop(exit_no, fmt::format("another holds the lock, and the command was not run; "
-                                  "`lockstepctl get {}{}` tells who",
+  throw Stop(exit_no, fmt::format("another client holds the lock, and the command was not run; "
+                                  "`lockstepctl get {}{}` shows the holder",
                                   kv::lock_prefix, words.name));
 }
 
@@ -82,13 +82,13 @@ int run_locked(const Common& common, const LockWords& words) {
   try {
     lock->release();
   } catch (const node::StoreError& error) {
-    fmt::print(stderr, "lockstepctl: the lock is free when its lease runs out, not before: {}\n",
+    fmt::print(stderr, "lockstepctl: the lock will not be released until its lease expires: {}\n",
                error.what());
   }
   if (held) return *command.exit_code();
   throw Stop(exit_lock_lost,
              fmt::format("the lock {} was lost, and the command was ended: {}; a longer --ttl "
-                         "bears more",
+                         "tolerates longer outages",
                          words.name, trouble.empty() ? "no keep-alive came in time" : trouble));
 }
 
@@ -103,16 +103,16 @@ program gets, and its exit code is this program's. Where the lease cannot be kep
 process group gets SIGTERM, then SIGKILL, before the lease can have ended: exit code 75. What it
 leaves in that group is ended likewise before the lock is released.)";
   auto& words = word.keep<LockWords>();
-  word.argument("NAME", words.name, "up to 200 letters, digits and ._-/");
-  word.argument("COMMAND…", words.command, "with its arguments, behind --");
+  word.argument("NAME", words.name, "Lock name: up to 200 letters, digits and ._-/");
+  word.argument("COMMAND…", words.command, "Command and its arguments, after --");
   word.flag("--ttl TIME", ttl_into(words.options.ttl),
-            "how long it outlasts a holder that dies, 15s unless said");
+            "Time until the lock is released if its holder dies (default: 15s)");
   const auto into_wait = [&words](const std::string& text) {
     const bool none = text == "0" || parse_duration(text) == Duration{};
     words.options.wait = none ? Duration{} : parse_time(text);
   };
   word.flag("--wait TIME", command_line::read_by(into_wait),
-            "for the lock, 0 for not at all; otherwise for ever");
+            "Time to wait for the lock; 0 does not wait (default: wait forever)");
   asks_servers(word, common, [&] { return run_locked(common, words); });
   return word;
 }

@@ -16,47 +16,56 @@ namespace {
 using namespace lockstep::ctl;
 
 constexpr const char* exit_codes = R"(Exit codes:
-  0   done
-  1   no: the key is missing, nothing was swapped, the log or a backup is damaged,
-      the audit trail was changed, a file that is to be made is there already,
-      an experiment found a flaw, another holds the lock, a position is too old,
-      a server is not ready
-  2   unknown: it may have taken effect, or may yet
+  0   success
+  1   negative result: the key is missing, cas did not swap, the log or a backup is damaged,
+      the audit trail was changed, an output file already exists, an experiment found a
+      flaw, another client holds the lock, a watch position is too old, or a server is not ready
+  2   unknown result: the operation may have taken effect, or may still do so
   3   failed: no leader answered in time, and nothing was changed;
-      of a status: nobody who answers knows a leader
-  64  the command is wrong
-  66  no log can be read in that folder, no audit trail, backup, key or
-      certificate in that file
+      for status subcommands: no responding member knows a leader
+  64  invalid command line
+  66  unreadable input: the directory has no log, or the file is not an audit trail,
+      backup, key or certificate
   69  no server can be reached
   70  internal error
-  74  the answer cannot be written to stdout, or a key, backup or result not to its file
-  75  the lock was lost, and its command ended; otherwise lock has the command's code
-  77  the server refuses: a value above limits.body_bytes, the token or its roles, a full
-      store, admin.remote, enable_faults, a call that it does not know
+  74  cannot write to stdout, or cannot write a key, backup or result file
+  75  the lock was lost and its command was stopped; otherwise lock exits with the
+      command's exit code
+  77  the server refuses the request: a value exceeds limits.body_bytes, the token is invalid
+      or lacks a role, the store is full, admin.remote or enable_faults is off, or the
+      server does not support the request
 
-Without --token and LOCKSTEP_TOKEN the token is that of LOCKSTEP_ADMIN_TOKEN.
-A value that starts with "-" comes after "--": lockstepctl put KEY -- -x)";
+If neither --token nor LOCKSTEP_TOKEN is set, LOCKSTEP_ADMIN_TOKEN is used.
+Put "--" before a value that starts with "-": lockstepctl put KEY -- -x)";
 
 Word command_line_of(Common& common) {
-  Word program("lockstepctl", "The client of a Lockstep cluster.");
+  Word program("lockstepctl", "Command-line client for a Lockstep cluster.");
   program.more = exit_codes;
   program
       .flag("--servers HOST:PORT,…", common.servers,
-            "API addresses (one is enough); https://HOST:PORT for TLS")
+            "API addresses of the members (one is enough); use https://HOST:PORT for TLS")
       .variable = "LOCKSTEP_SERVERS";
-  program.flag("--json", common.json, "answers as JSON");
+  program.flag("--json", common.json, "Print results as JSON");
   // The flag, or its own variable, goes before the one that has always held the admin's.
   if (const char* const admin = std::getenv("LOCKSTEP_ADMIN_TOKEN")) common.login.token = admin;
   const auto into_token = [&common](const std::string& text) { common.login.token = text; };
-  program.flag("--token TOKEN", lockstep::command_line::read_by(into_token), "sent with every call")
+  program
+      .flag("--token TOKEN", lockstep::command_line::read_by(into_token),
+            "Authentication token to send with every request")
       .variable = "LOCKSTEP_TOKEN";
   auto& trust = common.login.trust;
-  program.flag("--authority FILE", trust.authority, "who signed the servers' certificates")
+  program
+      .flag("--authority FILE", trust.authority,
+            "Certificate of the CA that signed the servers' certificates")
       .variable = "LOCKSTEP_AUTHORITY";
-  program.flag("--certificate FILE", trust.certificate, "of this client, where servers want one")
+  program
+      .flag("--certificate FILE", trust.certificate,
+            "Client certificate, for servers that require one")
       .variable = "LOCKSTEP_CERTIFICATE";
-  program.flag("--key FILE", trust.key, "of that certificate").variable = "LOCKSTEP_KEY";
-  program.flag("--timeout TIME", time_into(common.timeout), "of an operation, 5s unless said");
+  program.flag("--key FILE", trust.key, "Private key of the client certificate").variable =
+      "LOCKSTEP_KEY";
+  program.flag("--timeout TIME", time_into(common.timeout),
+               "Timeout for each operation (default: 5s)");
   const auto add = [&](std::vector<Word> words) {
     std::move(words.begin(), words.end(), std::back_inserter(program.words));
   };

@@ -33,9 +33,10 @@ Json members_at(const Common& common, const Place& place) {
   const Answer answer = ask({.place = place, .target = "/v1/members"}, common.timeout);
   Json json = Json::parse(answer.body, nullptr, false);
   if (answer.status != 200 || !json.is_object())
-    throw Stop(answer.status == 404 ? exit_refused : exit_no_server,
-               place.text() + (answer.status == 404 ? " runs a version without this"
-                                                    : ": " + why_nothing(answer)));
+    throw Stop(
+        answer.status == 404 ? exit_refused : exit_no_server,
+        place.text() + (answer.status == 404 ? " runs a version that does not support this command"
+                                             : ": " + why_nothing(answer)));
   return json;
 }
 
@@ -44,9 +45,11 @@ Json member_in(const std::string& word) {
   const std::size_t equals = word.find('='), slash = word.find('/');
   const auto id = number_in(word.substr(0, std::min(equals, word.size())));
   if (equals == std::string::npos || slash == std::string::npos || slash < equals || !id)
-    throw Stop(exit_usage, fmt::format("\"{}\" is no member; write ID=PEER/API, as in "
-                                       "4=10.0.0.4:7100/10.0.0.4:7000",
-                                       node::one_line(word)));
+    throw Stop(
+        exit_usage,
+        fmt::format(
+            "\"{}\" is not a valid member; write ID=PEER/API, as in 4=10.0.0.4:7100/10.0.0.4:7000",
+            node::one_line(word)));
   return {{"id", *id},
           {"peer", word.substr(equals + 1, slash - equals - 1)},
           {"api", word.substr(slash + 1)}};
@@ -74,15 +77,17 @@ int show(const Common& common) {
   }
   std::vector<std::vector<std::string>> rows{{"ID", "PEER", "API", "BEHIND", "ROLE"}};
   for (const Json& member : json.value("members", Json::array()))
-    rows.push_back({fmt::format("{}", member.value("id", 0U)), member.value("peer", std::string()),
-                    member.value("api", std::string()),
-                    member.value("behind", Json()).is_number() ? member["behind"].dump() : "?",
-                    member.value("role", std::string()) +
-                        (member.value("counts", true) ? "" : ", learns after it lost its folder")});
+    rows.push_back(
+        {fmt::format("{}", member.value("id", 0U)), member.value("peer", std::string()),
+         member.value("api", std::string()),
+         member.value("behind", Json()).is_number() ? member["behind"].dump() : "?",
+         member.value("role", std::string()) +
+             (member.value("counts", true) ? ""
+                                           : ", catching up after losing its data directory")});
   print_columns(rows);
   std::string wanted;
   for (const Json& id : json.value("wanted", Json::array()))
-    wanted += (wanted.empty() ? "; the voters shall be " : ", ") + id.dump();
+    wanted += (wanted.empty() ? "; the voters will be " : ", ") + id.dump();
   if (json.value("level", 0U) >= 2)
     fmt::print("latest change: {}{}{}\n", node::one_line(json.value("change", std::string())),
                json.value("committed", true) ? "" : ", not committed yet", wanted);
@@ -108,15 +113,15 @@ int change(const Common& common, const Json& body) {
   expect_taken(order, answer);
   const Json said = Json::parse(answer.body, nullptr, false);
   if (!said.is_object())
-    throw Stop(exit_unknown, order.place.text() + " gives no answer of a member");
+    throw Stop(exit_unknown, order.place.text() + " did not respond like a cluster member");
   if (common.json) {
     fmt::print("{}\n", said.dump());
     return exit_ok;
   }
-  fmt::print("begun at {}; lockstepctl members tells how it gets on\n", order.place.text());
+  fmt::print("begun at {}; run lockstepctl members to see the progress\n", order.place.text());
   for (const Json& member : said.value("join", Json::array()))
-    fmt::print("start member {} with this key, which is told once:\n  {}\n", member.value("id", 0U),
-               node::one_line(member.value("command", std::string())));
+    fmt::print("start member {} with this key, which is shown only once:\n  {}\n",
+               member.value("id", 0U), node::one_line(member.value("command", std::string())));
   return exit_ok;
 }
 
@@ -124,8 +129,7 @@ Json ids_in(const std::vector<std::string>& words) {
   Json ids = Json::array();
   for (const std::string& word : words) {
     const auto id = number_in(word);
-    if (!id)
-      throw Stop(exit_usage, fmt::format("\"{}\" is no id of a member", node::one_line(word)));
+    if (!id) throw Stop(exit_usage, fmt::format("\"{}\" is not a member ID", node::one_line(word)));
     ids.push_back(*id);
   }
   return ids;
@@ -149,7 +153,8 @@ std::string brought_between(std::uint32_t level, std::uint32_t newest) {
   if (level < raft::fencing_level) gains.emplace_back("checks fencing tokens");
   if (level < raft::revisions_level && newest >= raft::revisions_level)
     gains.emplace_back("has versions, lists, watches, leases, transactions and tokens");
-  if (newest > raft::newest_level) gains.emplace_back("does what a later lockstepctl can tell");
+  if (newest > raft::newest_level)
+    gains.emplace_back("gains features that this lockstepctl does not know");
   return fmt::format("the store {}", fmt::join(gains, " and "));
 }
 
@@ -166,13 +171,13 @@ int upgrade(const Common& common, bool finish) {
     fmt::print("{{\"level\":{}}}\n", level);
   } else if (level < 2) {
     fmt::print(
-        "level {}: every member can go back to the version before. With --finish the log "
-        "names the members, and none can\n",
+        "level {}: every member can still be downgraded to the previous version. With --finish the "
+        "membership is stored in the log, and downgrading becomes impossible\n",
         level);
   } else if (const auto newest = members.value("newest_level", level); level < newest) {
     fmt::print(
-        "level {}: every member can go back to the version before. With --finish {}, and none "
-        "can\n",
+        "level {}: every member can still be downgraded to the previous version. With --finish {}, "
+        "and downgrading becomes impossible\n",
         level, brought_between(level, newest));
   } else {
     fmt::print("level {}: nothing to finish\n", level);
@@ -181,53 +186,59 @@ int upgrade(const Common& common, bool finish) {
 }
 
 Word with_even(Word word, MemberWords& words) {
-  word.flag("--even", words.even, "although an even number of voters bears no more than one fewer");
+  word.flag("--even", words.even,
+            "Allow an even number of voters. Four voters tolerate only one failure, like three.");
   return word;
 }
 
 }  // namespace
 
 std::vector<Word> member_words(const Common& common) {
-  Word bootstrap("bootstrap", "Found the cluster, once, when all its members run");
+  Word bootstrap("bootstrap",
+                 "Bootstrap a new cluster; run this once, when all its members are running");
   asks_servers(bootstrap, common, [&] {
     const Place place = anybody(common);
     require_token(common);
     return carry_out(common, {.place = place, .target = "/v1/admin/bootstrap"}, "started");
   });
 
-  Word members("members", "Who the members are, and changes of them");
-  Word list("list", "Who they are, and what changes");
+  Word members("members", "Show or change the cluster's membership");
+  Word list("list", "List the members and any membership change in progress");
   asks_servers(list, common, [&] { return show(common); });
   asks_servers(members, common, [&] { return show(common); });
   members.stands_alone = true;
   auto& words = members.keep<MemberWords>();
-  Word adds("add", "Add voters, which learn first");
-  adds.argument("ID=PEER/API…", words.who, "as in the configuration's members");
-  adds.flag("--learner", words.learner, "they vote only when they are promoted");
+  Word adds("add", "Add voters; each joins as a learner and votes once it has caught up");
+  adds.argument("ID=PEER/API…", words.who,
+                "New members, written as in the members configuration key");
+  adds.flag("--learner", words.learner, "Add learners, which do not vote until they are promoted");
   asks_servers(adds, common, [&] {
     return change(
         common, {{"add", members_in(words.who)}, {"learner", words.learner}, {"even", words.even}});
   });
   Word removes("remove", "Remove members");
-  removes.argument("ID…", words.who, "of members");
+  removes.argument("ID…", words.who, "IDs of the members to remove");
   asks_servers(removes, common, [&] {
     return change(common, {{"remove", ids_in(words.who)}, {"even", words.even}});
   });
-  Word replaces("replace", "Put a new member in the place of one, which may be dead");
-  replaces.argument("OLD", words.old, "its id");
-  replaces.argument("NEW", words.fresh, "ID=PEER/API, or the id of a learner");
+  Word replaces("replace", "Replace a member, which may be down, with a new one");
+  replaces.argument("OLD", words.old, "ID of the member to replace");
+  replaces.argument("NEW", words.fresh, "New member as ID=PEER/API, or the ID of a learner");
   asks_servers(replaces, common, [&] { return change(common, replacement(words)); });
-  Word promotes("promote", "Let learners vote, as soon as they have caught up");
-  promotes.argument("ID…", words.who, "of learners");
+  Word promotes("promote", "Promote learners to voters as soon as they have caught up");
+  promotes.argument("ID…", words.who, "IDs of the learners to promote");
   asks_servers(promotes, common, [&] {
     return change(common, {{"promote", ids_in(words.who)}, {"even", words.even}});
   });
-  Word address("address", "Tell where members that moved are reached");
-  address.argument("ID=PEER/API…", words.who, "as in the configuration's members");
+  Word address("address", "Update the addresses of members that have moved");
+  address.argument("ID=PEER/API…", words.who,
+                   "Members with their new addresses, written as in the members configuration key");
   asks_servers(address, common, [&] {
     return change(common, {{"address", members_in(words.who)}});
   });
-  Word cancel("cancel", "Take back the change that waits for its learners, and remove those");
+  Word cancel(
+      "cancel",
+      "Cancel a change that is waiting for its learners to catch up, and remove those learners");
   asks_servers(cancel, common, [&] { return change(common, {{"cancel", true}}); });
   members.words = {std::move(list),
                    with_even(std::move(adds), words),
@@ -237,8 +248,10 @@ std::vector<Word> member_words(const Common& common) {
                    std::move(address),
                    std::move(cancel)};
 
-  Word upgrades("upgrade", "What the members agreed to understand, after all run a new version");
-  upgrades.flag("--finish", words.finish, "raise it; no member can go back then");
+  Word upgrades("upgrade",
+                "Show the cluster feature level, or raise it once all members run a new version");
+  upgrades.flag("--finish", words.finish,
+                "Raise the feature level; no member can be downgraded afterwards");
   asks_servers(upgrades, common, [&] { return upgrade(common, words.finish); });
   std::vector<Word> all;
   all.push_back(std::move(bootstrap));

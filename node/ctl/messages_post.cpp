@@ -36,7 +36,7 @@ int print_posted(const Common& common, const Place& place, const Answer& answer)
   const auto json = nlohmann::ordered_json::parse(answer.body, nullptr, false);
   const nlohmann::json::json_pointer time("/stamp/time"), node("/stamp/node");
   if (!json.is_object() || !json.contains(time) || !json.contains(node))
-    throw Stop(exit_failed, place.text() + ": its answer names no stamp");
+    throw Stop(exit_failed, place.text() + ": its response contains no timestamp");
   if (common.json) {
     fmt::print("{}\n", json.dump());
   } else {
@@ -49,7 +49,7 @@ int print_not_posted(const Common& common, bool unknown, const std::string& why)
   const char* outcome = unknown ? "unknown" : "failed";
   if (common.json) fmt::print("{{\"outcome\":\"{}\",\"reason\":{}}}\n", outcome, json_text(why));
   fmt::print(stderr, "lockstepctl: {}: {}; {}\n", outcome, why,
-             unknown ? "it may be in the log, or come there"
+             unknown ? "the message may be in the log already, or may still be added"
                      : "nothing was added: `lockstepctl messages status` shows who leads");
   return unknown ? exit_unknown : exit_failed;
 }
@@ -57,7 +57,7 @@ int print_not_posted(const Common& common, bool unknown, const std::string& why)
 }  // namespace
 
 int messages_post(const Common& common, const std::string& text) {
-  if (!node::is_utf8(text)) throw Stop(exit_usage, "a message is a text in UTF-8");
+  if (!node::is_utf8(text)) throw Stop(exit_usage, "a message must be valid UTF-8");
   const Instant end = net::now() + common.timeout;
   const std::vector<Known> servers = discover(common);
   const std::string name = fresh_name();

@@ -53,7 +53,7 @@ MessagesPage ask_page(const Common& common, const Place& place, const std::strin
     }
     return page;
   } catch (const MessageJson::exception&) {
-    throw Stop(exit_failed, place.text() + ": its answer is no page of messages");
+    throw Stop(exit_failed, place.text() + ": its response is not a page of messages");
   }
 }
 

@@ -66,7 +66,7 @@ LogVoice log_voice_of(Heard heard) {
       voice.opinion.reset();
     }
   } catch (const nlohmann::json::exception&) {
-    voice.why = "its answer is no status of a message log";
+    voice.why = "its response is not a message log status";
   }
   return voice;
 }

@@ -28,7 +28,7 @@ Place next_place(const Common& common, const Place& from, const Answer& answer) 
   }
   const auto json = nlohmann::json::parse(answer.body, nullptr, false);
   if (!json.is_object() || !json.contains("leader") || !json["leader"].is_number_unsigned())
-    throw Stop(exit_failed, from.text() + " passes it on to nowhere");
+    throw Stop(exit_failed, from.text() + " redirected the request without a usable address");
   Place leader = place_of(common, json["leader"].dump());
   leader.https = leader.https || from.https;
   return leader;
@@ -100,8 +100,8 @@ int print_outcome(const Common& common, std::string_view word, const Place& plac
 void require_token(const Common& common) {
   if (!common.login.token.empty()) return;
   throw Stop(exit_usage,
-             "admin calls need an admin's token or the servers' admin.token: give it with --token "
-             "or, unseen by others, in LOCKSTEP_TOKEN or LOCKSTEP_ADMIN_TOKEN");
+             "admin requests need an admin token or the servers' admin.token: pass it with --token "
+             "or, to hide it from other users, in LOCKSTEP_TOKEN or LOCKSTEP_ADMIN_TOKEN");
 }
 
 std::optional<std::uint32_t> number_in(const std::string& text) {
@@ -123,7 +123,7 @@ Place place_of(const Common& common, const std::string& target) {
     if (known.id == *id) return known.place;
     if (known.id != 0) ids += fmt::format("{}{}", ids.empty() ? "" : ", ", known.id);
   }
-  throw Stop(exit_usage, fmt::format("{} is no member; the members are {}", *id, ids));
+  throw Stop(exit_usage, fmt::format("{} is not a member; the members are {}", *id, ids));
 }
 
 Place anybody(const Common& common) { return anybody(discover(common)); }

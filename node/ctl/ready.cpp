@@ -36,7 +36,9 @@ int tell_readiness(const Common& common) {
 }  // namespace
 
 Word ready_word(const Common& common) {
-  Word word("ready", "Whether each of --servers serves; its API or its listen.monitor");
+  Word word(
+      "ready",
+      "Check that each address in --servers (an API or listen.monitor address) is ready to serve");
   asks_servers(word, common, [&] { return tell_readiness(common); });
   return word;
 }

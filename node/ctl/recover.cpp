@@ -63,11 +63,14 @@ void refuse_others(const std::vector<Survivor>& all) {
   const Survivor& first = all.front();
   for (const Survivor& one : all) {
     if (one.log.cluster != first.log.cluster || one.members.cluster != first.members.cluster)
-      throw Stop(exit_usage, fmt::format("{} and {} are of different clusters; name folders of one",
-                                         first.folder, one.folder));
+      throw Stop(exit_usage,
+                 fmt::format(
+                     "{} and {} belong to different clusters; give data directories of one cluster",
+                     first.folder, one.folder));
     if (one.folder != first.folder && one.log.node == first.log.node)
-      throw Stop(exit_usage, fmt::format("{} and {} are both of member {}; name the newer one",
-                                         first.folder, one.folder, one.log.node));
+      throw Stop(exit_usage,
+                 fmt::format("{} and {} both belong to member {}; give only the newer one",
+                             first.folder, one.folder, one.log.node));
   }
 }
 
@@ -106,15 +109,14 @@ void found_anew(const Survivor& from) {
 
 int recover(const RecoverWords& words) {
   if (words.folders.empty())
-    throw Stop(exit_usage, "name the data folders that are left, each with --from");
+    throw Stop(exit_usage, "give each surviving data directory with --from");
   std::vector<Survivor> all;
   for (const std::string& folder : words.folders) all.push_back(read(folder));
   refuse_others(all);
   if (node::has_groups(all.front().members.cluster))
-    throw Stop(
-        exit_no_input,
-        "the keys of this cluster are in groups, which are not recovered from folders; start "
-        "a majority of each group, or restore a backup");
+    throw Stop(exit_no_input,
+               "a sharded cluster cannot be recovered from data directories; start a majority of "
+               "each group, or restore a backup");
   const Survivor& newest = *std::max_element(all.begin(), all.end(), is_older);
   std::vector<std::vector<std::string>> rows{{"MEMBER", "LAST ENTRY", "OF TERM", "FOLDER"}};
   for (const Survivor& one : all)
@@ -125,8 +127,8 @@ int recover(const RecoverWords& words) {
   const std::uint64_t last = newest.state.log.last_index().value();
   if (is_majority(all, newest)) {
     fmt::print(
-        "These are a majority: every write that was acknowledged is among them. Start the "
-        "members as they are; nothing has to be recovered\n");
+        "These are a majority, so they hold every acknowledged write. Start the members as they "
+        "are; nothing has to be recovered\n");
     if (!words.yes) return exit_ok;
   } else if (words.committed > 0) {
     fmt::print(
@@ -135,14 +137,14 @@ int recover(const RecoverWords& words) {
         newest.log.node, last, words.committed - std::min(words.committed, last), words.committed);
   } else {
     fmt::print(
-        "Member {} has the newest log that is left, up to entry {}. What was acknowledged "
-        "after that is gone; how much, only the lost folders could tell, or --committed\n",
+        "Member {} has the newest log that is left, up to entry {}. Writes acknowledged after that "
+        "entry are lost; pass --committed to find out how many\n",
         newest.log.node, last);
   }
   if (!words.yes) {
     fmt::print(
-        "Nothing was changed. With --yes member {} becomes a cluster of its own, with a new "
-        "id; members of the old one are refused by it\n",
+        "Nothing was changed. With --yes, member {} becomes a new single-node cluster with a new "
+        "cluster ID, and refuses members of the old cluster\n",
         newest.log.node);
     return exit_ok;
   }
@@ -152,8 +154,8 @@ int recover(const RecoverWords& words) {
     throw Stop(exit_failed, error.what());
   }
   fmt::print(
-      "Member {} is a cluster of its own. Start it, then add the others, each with an empty "
-      "folder: lockstepctl members add ID=PEER/API ID=PEER/API\n",
+      "Member {} is now a single-node cluster. Start it, then add the other members, each with an "
+      "empty data directory: lockstepctl members add ID=PEER/API ID=PEER/API\n",
       newest.log.node);
   return exit_ok;
 }
@@ -161,13 +163,15 @@ int recover(const RecoverWords& words) {
 }  // namespace
 
 Word recover_word() {
-  Word word("recover", "A new cluster from what is left of one that lost most of its folders");
+  Word word("recover",
+            "Create a new cluster from the surviving data directories after a majority was lost");
   auto& words = word.keep<RecoverWords>();
-  word.flag("--from FOLDER", words.folders, "a data folder that is left; its member is stopped");
-  word.flag(
-      "--committed INDEX", words.committed,
-      "the highest commit index that your monitoring saw: tells how many entries are missing");
-  word.flag("--yes", words.yes, "do it; otherwise it only says what there is");
+  word.flag("--from FOLDER", words.folders, "A surviving data directory; its node must be stopped");
+  word.flag("--committed INDEX", words.committed,
+            "Highest commit index that your monitoring recorded; used to report how many entries "
+            "are missing");
+  word.flag("--yes", words.yes,
+            "Perform the recovery; without this flag, only report what was found");
   word.runs([&words] { return recover(words); });
   return word;
 }

@@ -134,7 +134,7 @@ int status(const Common& common) {
 }  // namespace
 
 Word status_word(const Common& common) {
-  Word word("status", "What every member says of itself");
+  Word word("status", "Show the status of every member");
   asks_servers(word, common, [&] { return status(common); });
   return word;
 }

@@ -25,8 +25,8 @@ int ask_of_tokens(const Common& common, Order order, void (*print)(const TokensJ
   const Answer answer = give_patiently(common, all, order);
   if (order.method != "GET" && (answer.status == 0 || answer.status == 504)) {
     throw Stop(exit_unknown,
-               fmt::format("{}: {}; it may have taken effect: see `lockstepctl tokens`, and revoke "
-                           "one whose secret nobody was told",
+               fmt::format("{}: {}; it may have taken effect: check `lockstepctl tokens`, and "
+                           "revoke any token whose secret you did not receive",
                            order.place.text(), answer.status ? reason_in(answer) : answer.error));
   }
   expect_done(order, answer);
@@ -34,7 +34,7 @@ int ask_of_tokens(const Common& common, Order order, void (*print)(const TokensJ
     const TokensJson said = TokensJson::parse(answer.body);
     common.json ? fmt::print("{}\n", said.dump()) : print(said);
   } catch (const TokensJson::exception&) {
-    throw Stop(exit_unknown, order.place.text() + " gives no answer of a member");
+    throw Stop(exit_unknown, order.place.text() + " did not respond like a cluster member");
   }
   return exit_ok;
 }
@@ -54,7 +54,7 @@ std::string roles_text(const TokensJson& token) {
 
 void print_tokens(const TokensJson& said) {
   if (!said.at("closed").get<bool>())
-    return fmt::print("none: the cluster is open to whoever reaches it\n");
+    return fmt::print("none: the cluster is open to anyone who can reach it\n");
   std::vector<std::vector<std::string>> rows{
       {"NAME", "RATE", "CONNECTIONS", "BYTES", "USED", "ROLES"}};
   for (const TokensJson& token : said.at("tokens")) {
@@ -85,7 +85,7 @@ std::string wish_for(const kv::Token& token) {
   try {
     return wish.dump();
   } catch (const TokensJson::type_error&) {
-    throw Stop(exit_usage, "the name and the prefixes of a token are texts in UTF-8");
+    throw Stop(exit_usage, "a token's name and prefixes must be valid UTF-8");
   }
 }
 
@@ -93,7 +93,7 @@ int add_token(const Common& common, const kv::Token& token) {
   const Order order{.place = {}, .target = "/v1/admin/tokens", .body = wish_for(token)};
   return ask_of_tokens(common, order, [](const TokensJson& said) {
     fmt::print("{}\n", said.at("token").get<std::string>());
-    fmt::print(stderr, "lockstepctl: keep this secret; it is told only once\n");
+    fmt::print(stderr, "lockstepctl: save this secret; it is shown only once\n");
   });
 }
 
@@ -105,19 +105,28 @@ int revoke_token(const Common& common, const std::string& name) {
 
 Word add_token_word(const Common& common) {
   using command_line::within;
-  Word word("add", "Make a token, and print its secret; the first closes the cluster for good");
+  Word word("add",
+            "Create a token and print its secret; the first token permanently turns on "
+            "authentication for the cluster");
   auto& token = word.keep<kv::Token>();
-  word.argument("NAME", token.label, "up to 64 letters, digits and ._-@");
-  word.flag("--admin", token.roles.admin, "it may do everything");
-  word.flag("--read PREFIX", token.roles.read, "get, list and watch keys that begin so; '' is all");
-  word.flag("--write PREFIX", token.roles.write, "that, and write them; locks/NAME is a lock");
-  word.flag("--messages", token.roles.messages, "the log of messages");
-  word.flag("--files", token.roles.files, "shared files");
-  word.flag("--metrics", token.roles.metrics, "/metrics, the election's status and figures");
-  word.flag("--rate N", within(token.rate, 1, 1'000'000'000), "requests a second at each member");
-  word.flag("--connections N", within(token.connections, 1, 1'000'000), "at each member");
+  word.argument("NAME", token.label, "Token name: up to 64 letters, digits and ._-@");
+  word.flag("--admin", token.roles.admin, "Allow every operation");
+  word.flag("--read PREFIX", token.roles.read,
+            "Allow get, list and watch on keys with this prefix; '' means all keys");
+  word.flag(
+      "--write PREFIX", token.roles.write,
+      "Allow reads and writes on keys with this prefix; the lock NAME uses the key locks/NAME");
+  word.flag("--messages", token.roles.messages, "Allow access to the message log");
+  word.flag("--files", token.roles.files, "Allow access to shared files");
+  word.flag("--metrics", token.roles.metrics,
+            "Allow access to /metrics and to the election's status and metrics");
+  word.flag("--rate N", within(token.rate, 1, 1'000'000'000),
+            "Maximum requests per second on each member");
+  word.flag("--connections N", within(token.connections, 1, 1'000'000),
+            "Maximum connections on each member");
   word.flag("--bytes N", within(token.bytes, 1, std::uint64_t{1} << 53),
-            "of the keys that it wrote last, and its leases");
+            "Storage quota in bytes, counting the token's leases and the keys that it was the last "
+            "to write");
   asks_servers(word, common, [&] { return add_token(common, token); });
   return word;
 }
@@ -125,14 +134,14 @@ Word add_token_word(const Common& common) {
 }  // namespace
 
 Word tokens_word(const Common& common) {
-  Word tokens("tokens", "Who may ask the cluster, and changes of that");
+  Word tokens("tokens", "List, create and revoke access tokens");
   tokens.stands_alone = true;
   asks_servers(tokens, common, [&] { return show_tokens(common); });
-  Word list("list", "Their names, roles and limits");
+  Word list("list", "List the tokens with their roles and limits");
   asks_servers(list, common, [&] { return show_tokens(common); });
-  Word revoke("revoke", "End a token, at every member");
+  Word revoke("revoke", "Revoke a token on every member");
   auto& name = revoke.keep<std::string>();
-  revoke.argument("NAME", name, "of the token");
+  revoke.argument("NAME", name, "Name of the token");
   asks_servers(revoke, common, [&] { return revoke_token(common, name); });
   tokens.words = {std::move(list), add_token_word(common), std::move(revoke)};
   return tokens;

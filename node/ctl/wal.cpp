@@ -8,11 +8,11 @@
 #include "core/advanced_bully/alphabet.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/flood/records.hpp"
+#include "core/groups/alphabet.hpp"
 #include "core/kv/plain.hpp"
 #include "core/kv/protocol.hpp"
 #include "core/lamport/alphabet.hpp"
 #include "core/raft/configuration.hpp"
-#include "core/groups/alphabet.hpp"
 #include "core/raft/snapshot.hpp"
 #include "core/text/to_text.hpp"
 #include "core/wire/codec.hpp"
@@ -232,13 +232,14 @@ Word wal_word(const Common& common) {
                         int (*look)(const Common&, const std::string&)) {
     Word word(name, what);
     auto& folder = word.keep<std::string>();
-    word.argument("FOLDER", folder, "`data` of a node");
+    word.argument("FOLDER", folder, "A node's data directory");
     word.runs([&common, &folder, look] { return look(common, folder); });
     return word;
   };
-  Word wal("wal", "Look at a data folder, without touching it");
-  wal.words = {part("dump", "A line for each record", wal_dump),
-               part("verify", "Whether it is whole; exit code 1 if it is damaged", wal_verify)};
+  Word wal("wal", "Inspect the write-ahead log in a data directory without modifying it");
+  wal.words = {
+      part("dump", "Print one line per record", wal_dump),
+      part("verify", "Check the log's integrity; exit with 1 if it is damaged", wal_verify)};
   return wal;
 }
 

@@ -74,7 +74,7 @@ class Follower {
       const OrderedJson json = OrderedJson::parse(result.body);
       take(json.at("events"), json.at("next").get<std::uint64_t>());
     } catch (const OrderedJson::exception&) {
-      away("its answer is no list of events; is it a lockstepd?");
+      away("its response is not a list of events; is it a lockstepd?");
     }
   }
 
@@ -186,13 +186,15 @@ int watch(const Common& common, const WatchWords& words) {
 }  // namespace
 
 Word watch_word(const Common& common) {
-  Word word("watch", "Print the changes of keys as they come, or the events of all members");
+  Word word("watch", "Stream changes to keys, or the events of all members");
   auto& words = word.keep<WatchWords>();
-  word.argument("[KEY]", words.key, "its changes; without it and --prefix, the members' events");
-  word.flag("--prefix PREFIX", words.prefix, "the changes of all keys that begin so");
-  word.flag("--after POSITION", words.after, "those behind it; otherwise from the present on");
-  word.flag("--for TIME", time_into(words.bound), "until then; otherwise until Ctrl-C");
-  word.flag("--recent", words.recent, "of events: first what the servers kept from before");
+  word.argument("[KEY]", words.key,
+                "Key to watch; without KEY or --prefix, print the members' events");
+  word.flag("--prefix PREFIX", words.prefix, "Watch all keys with this prefix");
+  word.flag("--after POSITION", words.after, "Start after this position (default: start now)");
+  word.flag("--for TIME", time_into(words.bound), "Stop after TIME (default: run until Ctrl-C)");
+  word.flag("--recent", words.recent,
+            "When watching events, first print the recent events that the servers have kept");
   asks_servers(word, common, [&] { return watch(common, words); });
   return word;
 }

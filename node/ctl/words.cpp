@@ -15,7 +15,7 @@ namespace {
 void check_login(const node::Login& login) {
   const auto breaks_line = [](unsigned char c) { return c < ' ' && c != '\t'; };
   if (std::any_of(login.token.begin(), login.token.end(), breaks_line))
-    throw Stop(exit_usage, "the token has a line break in it; give it alone");
+    throw Stop(exit_usage, "the token contains a line break; remove it");
   if (login.trust == net::ClientTrust{}) return;
   try {
     net::check_trust(login.trust);
@@ -29,7 +29,8 @@ void check_login(const node::Login& login) {
 void asks_servers(Word& word, const Common& common, std::function<int()> action) {
   word.runs([&common, act = std::move(action)] {
     if (common.servers.empty())
-      throw Stop(exit_usage, "which servers? Give --servers HOST:PORT,… or set LOCKSTEP_SERVERS");
+      throw Stop(exit_usage,
+                 "no servers given; pass --servers HOST:PORT,… or set LOCKSTEP_SERVERS");
     check_login(common.login);
     return act();
   });

@@ -35,7 +35,7 @@ Word recover_word();
 Word audit_word(const Common& common);
 Word keygen_word(const Common& common);
 
-inline constexpr const char* server_meaning = "its id, or HOST:PORT";
+inline constexpr const char* server_meaning = "Member ID or HOST:PORT";
 
 [[nodiscard]] std::vector<Word> group_words(const Common& common);
 

@@ -78,7 +78,7 @@ LOCKSTEPCTL = [
 ]
 
 # A whole line, its exit code, and what stdout (after 0) or stderr says. Who asks for servers has read the line.
-READ = "which servers?"
+READ = "no servers given"
 CTL_LINES = [
     ("", 64, "--help"),
     ("fly", 64, "--help"),

@@ -116,7 +116,7 @@ def admin(ctl, cluster):
     check(until(lambda: leader_of(ctl) == target), "the successor leads")
     settled(ctl)
     expect(ctl("transfer", "9", "--token", TOKEN), 64, "a transfer to nobody", "", "9 is none")
-    expect(ctl("transfer", "x", "--token", TOKEN), 64, "no id", "", '"x" is no id')
+    expect(ctl("transfer", "x", "--token", TOKEN), 64, "no id", "", '"x" is not a member ID')
 
     faults = lambda *more: ctl("faults", *more, "--token", TOKEN)
     links = lambda: {m["id"]: m.get("faults") for s in ctl("status", "--json").json()["members"]
@@ -137,7 +137,7 @@ def admin(ctl, cluster):
     expect(faults(target, "--disk-delay", "1ms"), 0, "a slower disk")
     expect(faults(target), 64, "no fault", "", "--cut")
     expect(faults(target, "--drop", "2/1"), 64, "no share", "", "1/10")
-    expect(faults(target, "--pause", "1s", "--cut"), 64, "pause and more", "", "alone")
+    expect(faults(target, "--pause", "1s", "--cut"), 64, "pause and more", "", "cannot be combined")
     expect(faults(target, "--peer", target, "--cut"), 64, "its own link", "", "another member")
 
 

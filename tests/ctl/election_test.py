@@ -122,9 +122,9 @@ def status(ctl, members, gone):
     answer = ctl("election", "status")
     check(answer.code == 0 and answer.out.splitlines()[5:] == said, "disagreements", answer)
     check(ctl("election", "status", "--json").json()["disagreements"] == said, "and as JSON")
-    for m, wrong, why in ((one, {"node": 1}, "its answer is no status of an election"),
+    for m, wrong, why in ((one, {"node": 1}, "its response is not an election status"),
                           (two, status_of(7), "says that it is node 7"),
-                          (three, b"<html>", "its answer is no status of an election")):
+                          (three, b"<html>", "its response is not an election status")):
         get(m, "/v1/election/status", wrong)
         answer = ctl("election", "status")
         led = 0 if m is one else 3  # the second one knew a leader
@@ -157,7 +157,7 @@ def events(ctl, members, _):
            "2026-01-02T03:04:03.500Z  n1       2  won{epoch=3}\n"
            "2026-01-02T03:04:03.500Z  n2       9  leader_changed{after=n1}\n"
            "2026-01-02T03:04:03.500Z  n2      10  voted{}\n",
-           f"{three.place}: its answer is no list of an election's events")
+           f"{three.place}: its response is not a list of election events")
     check("cannot connect" in answer.err, "whose are missing", answer)
     rows = [json.loads(line) for line in ctl("election", "events", "--json").out.splitlines()]
     check(rows[2] == {"node": 1, "server": one.place, **mine[1]} and len(rows) == 5, "as JSON", rows)
@@ -199,7 +199,7 @@ def orders(ctl, members, gone):
     expect(hand_over(), 3, "in a circle", "", "each server says that another one leads")
     check(len(asked(one)) == len(asked(two)) == 3, "that ends")
     post(one, "/v1/admin/hand_over", 307, {})
-    expect(hand_over(), 3, "to nowhere", "", f"{one.place} passes it on to nowhere")
+    expect(hand_over(), 3, "to nowhere", "", f"{one.place} redirected the request without a usable address")
     asked(one), asked(two)
 
     vitals = lambda *words: ctl("election", "vitals", "2", *words, "--token", TOKEN)
@@ -207,8 +207,8 @@ def orders(ctl, members, gone):
     expect(vitals("cpu=0.93", "load=null", "beds_free=2"), 0, "vitals", f"done at {two.place}\n")
     check(asked(two) == [("/v1/admin/vitals", bearer, b'{"cpu":0.93,"load":null,"beds_free":2}')], "as JSON")
     for wrong in ("cpu", "cpu=", "=1", "cpu=high", 'cpu="1"', "cpu=true", "cpu=1,2", "cpu=[1]"):
-        expect(vitals(wrong), 64, f"vitals {wrong}", "", " is no vital; write cpu=0.9")
-    expect(vitals("cpu=1", "cpu=0"), 64, "twice", "", '"cpu" is said twice')
+        expect(vitals(wrong), 64, f"vitals {wrong}", "", " is not a health metric override; write cpu=0.9")
+    expect(vitals("cpu=1", "cpu=0"), 64, "twice", "", '"cpu" is given twice')
     expect(vitals(), 64, "no vitals", "", "VITALS")
     expect(ctl("election", "vitals", "2", "cpu=1"), 64, "no token", "", "LOCKSTEP_ADMIN_TOKEN")
     check(asked(two) == [], "nothing of it was sent")
@@ -232,7 +232,7 @@ def guard(ctl, members, _):
     expect(write("-", stdin=odd), 0, "any bytes from stdin")
     check(asked(two) == [(path, None, odd)], "as they are")
     post(two, path, 200, b"{}")
-    expect(write(), 3, "an answer without a token", "", "names no token")
+    expect(write(), 3, "an answer without a token", "", "contains no token")
     post(two, path, 503, {"outcome": "no_lease", "reason": "the lease has run out"})
     expect(write(), 3, "no lease", "", "(503): the lease has run out")
     post(two, path, 413, {"reason": "a body is at most 7 bytes"})

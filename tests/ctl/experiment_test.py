@@ -85,7 +85,7 @@ def check_refusals(cluster, ctl, out):
 
 def check_failover(cluster, ctl, out):
     told, _, _ = perform(ctl, out, "failover", "--pause", "100ms", code=1)
-    check("back before another one led" in told["flaws"][0], "a short pause is no failover", told)
+    check("back before a new leader was elected" in told["flaws"][0], "a short pause is no failover", told)
     told, _, picture = perform(ctl, out, "failover")
     figures, events = told["figures"], [row["event"] for row in rows(out / "failover/latest/timeline.csv")]
     check(cluster.processes[3].wait(20) == 137, "the leader is dead")

@@ -79,7 +79,7 @@ def never_over(ctl, folder):
         out = fresh(folder, f"there-{name}")
         (out / name).write_text("precious")
         expect(ctl("keygen", "--node", 1, "--out", out), 1, f"{name} is there", "",
-               f"{out / name}: there already; a key is never overwritten")
+               f"{out / name}: already exists; a key is never overwritten")
         check(names(out) == [name] and (out / name).read_text() == "precious", "it stays", names(out))
 
 

@@ -93,7 +93,8 @@ def watches(ctl: Ctl, cluster: Cluster) -> None:
     with Running(ctl, "watch", "--prefix", "w/", "--after", before) as again:
         check(again.prints("w/later") and again.out == many.out, "and again after the position of a list", again)
     expect(ctl("watch", "w/a", "--for", "300ms"), 0, "a watch for a time", "")
-    expect(ctl("watch", "w/a", "--after", "0123456789abcdef-0-1"), 1, "another cluster's position", "", "forgotten")
+    expect(ctl("watch", "w/a", "--after", "0123456789abcdef-0-1"), 1, "another cluster's position", "",
+           "no longer has the changes")
     expect(ctl("watch", "w/a", "--after", "nonsense"), 64, "what is no position", "")
 
 
@@ -114,7 +115,7 @@ def locks(ctl: Ctl, cluster: Cluster) -> None:
     with Running(ctl, "lock", "job", "--ttl", "2s", "--", "sh", "-c", script) as holder:
         check(holder.prints("locks/job:"), "a holder runs", holder)
         with Running(ctl, "lock", "job", "--", "echo", "next") as waiter:
-            expect(ctl("lock", "job", "--wait", "0", "--", "echo"), 1, "it is held", "", "another holds")
+            expect(ctl("lock", "job", "--wait", "0", "--", "echo"), 1, "it is held", "", "another client holds")
             expect(ctl("lock", "job", "--wait", "3s", "--", "echo"), 1, "and beyond its time to live", "")
             server = cluster.api[leader_of(ctl)]
             lease = ctl("--json", "list", "locks/job").json()["keys"][0]["lease"]
@@ -194,7 +195,7 @@ def main() -> int:
             sys.exit(f"the cluster has no leader: {ctl('status')}\n{cluster.log(1)}")
         lists(ctl, cluster)
         expect(ctl("upgrade"), 0, "a cluster of this version", "level 4: nothing to finish\n")
-        expect(ctl("tokens", "--token", TOKEN), 0, "is open", "none: the cluster is open to whoever reaches it\n")
+        expect(ctl("tokens", "--token", TOKEN), 0, "is open", "none: the cluster is open to anyone who can reach it\n")
         example(build, cluster)
         locks(ctl, cluster)
         lock_at_a_terminal(ctl)

@@ -48,7 +48,8 @@ def posting(ctl, members):
     check(len(one.names + two.names + three.names) > 3 and len({*one.names, *two.names, *three.names}) == 1, "all tries have one name")
     everybody(members, 503, NO_LEADER)
     post(two, "/v1/messages", 504, TIMED_OUT)
-    expect(ctl("messages", "post", "x", "--timeout", "1s"), 2, "one may have taken it", "", "it may be in the log, or come there")
+    expect(ctl("messages", "post", "x", "--timeout", "1s"), 2, "one may have taken it", "",
+           "the message may be in the log already, or may still be added")
     answer = ctl("messages", "post", "x", "--timeout", "1s", "--json")
     check(answer.code == 2 and answer.json()["outcome"] == "unknown", "as JSON", answer)
     post(two, "/v1/messages", 200, hang_up)
@@ -58,7 +59,7 @@ def posting(ctl, members):
     post(one, "/v1/messages", 504, TIMED_OUT)
     expect(ctl("messages", "post", "x"), 2, "it is refused after one may have taken it", "", "(413)")
     everybody(members, 200, {"outcome": "done"})
-    expect(ctl("messages", "post", "x"), 3, "an answer without a stamp", "", "names no stamp")
+    expect(ctl("messages", "post", "x"), 3, "an answer without a stamp", "", "contains no timestamp")
 
 
 def reading(ctl, members):
@@ -73,7 +74,7 @@ def reading(ctl, members):
     expect(ctl("messages", "read", "--after", "7.7"), 77, "a node without messages", "", "refuses (404)")
     for rubbish in (b"<html>", {"messages": [{}], "more": False}, {"messages": []}):
         get(one, "/v1/messages?limit=1000&after=0.0", rubbish)
-        expect(ctl("messages", "read"), 3, f"rubbish: {rubbish}", "", "no page of messages")
+        expect(ctl("messages", "read"), 3, f"rubbish: {rubbish}", "", "not a page of messages")
 
 
 def watching(ctl, members):
@@ -107,7 +108,8 @@ def status(ctl, members, gone):
     del members[2].says["GET", "/v1/lamport"]
     get(members[0], "/v1/lamport", b"<html>")
     out = ctl("messages", "status").out
-    for m, why in zip(members, ("its answer is no status of a message log", "says that it is node 7", "no messages (404): ")):
+    for m, why in zip(members, ("its response is not a message log status", "says that it is node 7",
+                                "no messages (404): ")):
         check(f"{m.place}  {why}" in out, why, out)
 
 

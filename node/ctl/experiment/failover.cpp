@@ -20,7 +20,8 @@ constexpr std::size_t most_open_posts = 8;      // as many as a client has conne
 // Throws Stop where the leader's death would be the end of the log.
 std::vector<LogMember> survivors_of(const Common& common, std::vector<LogMember> members) {
   if (!members[0].has_leaders)
-    throw Stop(exit_refused, "in multicast nobody leads; this needs messages.mode replicated");
+    throw Stop(exit_refused,
+               "multicast mode has no leader; this experiment needs messages.mode replicated");
   const Place place = members[0].server.place;
   if (std::erase_if(members, [](const auto& one) { return one.server.id == one.leader; }) == 0)
     throw Stop(exit_no_server, "the leader does not answer here; name its address in --servers");
@@ -91,8 +92,8 @@ class Failover {
                                     [&](const Watched& one) { return one.server.id == old_; });
     if (load_.open() > 0 || !works_ || leader.views.back().second != old_)
       throw Stop(exit_failed,
-                 "the log does not work steadily as it is, so its leader was left alone; see "
-                 "`lockstepctl messages status`");
+                 "the message log is not stable, so no fault was injected; see `lockstepctl "
+                 "messages status`");
     const Json fault =
         words_.pause ? Json{{"pause_ms", words_.pause->ns() / 1'000'000}} : Json{{"crash", true}};
     Order order{.place = leader.server.place, .target = "/v1/admin/faults", .body = fault.dump()};
@@ -100,7 +101,7 @@ class Failover {
     if (answer.status == 400)
       throw Stop(
           exit_refused,
-          fmt::format("n{} is of a version that knows no crash; upgrade it, or use --pause 20s",
+          fmt::format("n{} runs a version without crash injection; upgrade it, or use --pause 20s",
                       old_));
     expect_taken(order, answer);
     struck_ = net::now();
@@ -187,7 +188,7 @@ Result Failover::result() const {
   Result result;
   result.title = fmt::format("The leader of {} members is {}", watched_.size(),
                              words_.pause ? "paused for " + to_text(*words_.pause) : "killed");
-  result.why = "How long does the log stand still when its leader fails, and is a message lost?";
+  result.why = "How long is the log unavailable when its leader fails, and are any messages lost?";
   result.method = fmt::format(
       "A client posts to the other members every {} while fewer than {} posts wait, and all "
       "members are asked every {} whom they follow. Times count from the leader's failure.",
@@ -202,12 +203,12 @@ Result Failover::result() const {
                     {"recovered_ms", ms(again_)}};
   result.timeline = timeline();
   if (!elected_) {
-    result.flaws.push_back(
-        again_ ? fmt::format("n{} was back before another one led; keep it away for longer, as "
-                             "with --pause 20s",
-                             old_)
-               : fmt::format("nobody took over within {}; allow more with --within",
-                             to_text(words_.within)));
+    result.flaws.push_back(again_
+                               ? fmt::format("n{} came back before a new leader was elected; pause "
+                                             "it for longer, for example with --pause 20s",
+                                             old_)
+                               : fmt::format("nobody took over within {}; allow more with --within",
+                                             to_text(words_.within)));
   }
   TimeChart chart = load_.conclude(common_, *struck_, result);
   chart.since = "the leader's failure";

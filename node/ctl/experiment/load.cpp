@@ -57,15 +57,15 @@ std::vector<LogMember> log_members(const Common& common) {
         others += fmt::format("\n  {}: {}", server.place.text(),
                               answer.status >= 400 ? reason_in(answer) : why_nothing(answer));
     }
-    if (members.empty()) throw Stop(exit_refused, "no member tells of a message log:" + others);
+    if (members.empty()) throw Stop(exit_refused, "no member reports a message log:" + others);
     if (agree(members)) {
-      if (!others.empty()) fmt::print(stderr, "lockstepctl: goes on without{}\n", others);
+      if (!others.empty()) fmt::print(stderr, "lockstepctl: continuing without{}\n", others);
       return members;
     }
     std::this_thread::sleep_for(between_looks);
   }
   throw Stop(exit_failed,
-             "the members agree on no leader of the messages, and nothing was done; see "
+             "the members do not agree on a leader of the message log, so nothing was done; see "
              "`lockstepctl messages status`, or wait longer with --timeout");
 }
 

@@ -24,7 +24,7 @@ Result messages(const Common& common, const MessagesWords& words) {
                              members.size());
   result.why = "What does a message cost, and do all members show concurrent ones in one order?";
   result.method =
-      "The clients are spread over the members, and each posts when its post before is "
+      "The clients are spread over the members, and each client posts when its previous post is "
       "acknowledged. Then the logs of all members are read and compared.";
   TimeChart chart = load.conclude(common, begun, result);
   chart.from = 0;

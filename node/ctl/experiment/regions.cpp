@@ -116,7 +116,7 @@ std::optional<double> add_route(const Route& route, const std::vector<std::strin
   if (lost > 0) {
     result.flaws.push_back(fmt::format("{} to {}: {} of {} pings were lost ({})", from, to, lost,
                                        sent, route.trouble));
-    result.advice = "`lockstepctl status` shows who is there, and connected";
+    result.advice = "`lockstepctl status` shows which members are up and connected";
   }
   return times.empty() ? std::nullopt : std::optional(row["mean_ms"].get<double>());
 }

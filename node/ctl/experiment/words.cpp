@@ -32,7 +32,8 @@ void performs(Word& word, const Common& common, const Words& words,
               Result (*perform)(const Common&, const Words&)) {
   auto& out = word.keep<std::string>();
   out = "results/experiments";
-  word.flag("--out FOLDER", out, "JSON, CSV and picture go into a folder below it");
+  word.flag("--out FOLDER", out,
+            "Directory in which to create a subdirectory with the JSON, CSV and plot");
   asks_servers(word, common, [&common, &words, &out, perform, name = word.name] {
     const auto home = std::filesystem::path(out) / name;
     require_writable(home);
@@ -53,30 +54,37 @@ void performs(Word& word, const Common& common, const Words& words,
 }
 
 Word posting_word(const Common& common) {
-  Word word("messages", "Clients post at once: latency, throughput, and one order at all members");
+  Word word("messages",
+            "Post messages concurrently, measure latency and throughput, and check that all "
+            "members show the same order");
   auto& words = word.keep<MessagesWords>();
-  word.flag("--messages N", within(words.messages, 1, 100'000), "of all clients together");
-  word.flag("--clients N", within(words.clients, 1, 256), "how many");
+  word.flag("--messages N", within(words.messages, 1, 100'000),
+            "Total number of messages from all clients");
+  word.flag("--clients N", within(words.clients, 1, 256), "Number of concurrent clients");
   performs(word, common, words, messages);
   return word;
 }
 
 Word failover_word(const Common& common) {
-  Word word("failover", "Kill the leader of the messages, and time what follows");
-  word.more = "Needs the admin token, and enable_faults at the leader. It is not started again.";
+  Word word("failover", "Kill the message log's leader and measure the failover");
+  word.more =
+      "Requires the admin token, and enable_faults on the leader. The leader is not restarted.";
   auto& words = word.keep<FailoverWords>();
   word.flag("--pause TIME", time_into(words.pause),
-            "in place of dying it does nothing for so long");
-  word.flag("--within TIME", time_into(words.within), "for the next leader, 60s unless said");
+            "Pause the leader for TIME instead of killing it");
+  word.flag("--within TIME", time_into(words.within),
+            "Time to wait for a new leader (default: 60s)");
   performs(word, common, words, failover);
   return word;
 }
 
 Word regions_word(const Common& common) {
-  Word word("regions", "Round trips from every member to every other one");
+  Word word("regions", "Measure the round-trip time between every pair of members");
   auto& words = word.keep<RegionsWords>();
-  word.flag("--pings N", within(words.pings, 1, 10'000), "from each to each");
-  word.flag("--names NAME,…", words.names, "where the members are, by ascending id");
+  word.flag("--pings N", within(words.pings, 1, 10'000),
+            "Number of pings from each member to each other member");
+  word.flag("--names NAME,…", words.names,
+            "Location names of the members, in ascending order of ID");
   performs(word, common, words, regions);
   return word;
 }
@@ -85,7 +93,7 @@ Word regions_word(const Common& common) {
 }  // namespace experiment
 
 Word experiment_word(const Common& common) {
-  Word word("experiment", "Measure running members; results as JSON, CSV and picture");
+  Word word("experiment", "Run an experiment on a running cluster and write JSON, CSV and a plot");
   word.words = {experiment::posting_word(common), experiment::failover_word(common),
                 experiment::regions_word(common)};
   return word;
