@@ -29,7 +29,7 @@ async function withoutToken(page) {
   await becomes(page, 'a token is asked for', asks);
   await picture(page, 'asked');
   await page.keyboard.press('Escape');
-  await becomes(page, 'without one the page says why it is empty', verdict, 'This cluster is closed');
+  await becomes(page, 'without one the page says why it is empty', verdict, 'This cluster requires authentication');
   await page.getByRole('button', {name: 'Give a token'}).click();
   await giveToken(page, 'not-a-token-of-this-cluster');
   await becomes(page, 'a wrong one is said to be wrong', says, ['ask-complaint', 'That token was refused']);
@@ -62,7 +62,7 @@ async function asShop(page) {
   await giveToken(page, token);
   await becomes(page, 'a lesser one shows the members', allAnswer);
   await becomes(page, 'and what it does not show', headline, 'This token is not an admin’s');
-  await becomes(page, 'with the role that is lacking', headline, 'the message log, which takes the role messages');
+  await becomes(page, 'with the role that is lacking', headline, 'the message log, which needs the role messages');
   await puts(page, 'shop/a', 'is stored');
   await puts(page, 'bank/a', 'Refused, nothing happened');
   await page.evaluate(() => scrollTo(0, 0));

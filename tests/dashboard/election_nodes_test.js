@@ -40,7 +40,7 @@ async function handsOverInTime(nodes, page) {
 async function setsHospitalFigures(nodes, page) {
   const set = async (free) => {
     await page.getByLabel('Free beds of node 2').fill(free);
-    await page.getByRole('button', {name: 'Set the figures of node 2'}).click();
+    await page.getByRole('button', {name: 'Set the metrics of node 2'}).click();
   };
   const cardSays = (text) => document.getElementById('score-2').closest('.card').textContent.includes(text);
   await page.getByLabel('Beds of node 2', {exact: true}).fill('10');
@@ -102,6 +102,6 @@ run(async (browser) => {
   nodes.kill(leader);
   await becomes(page, 'the killed leader is last known', (id) => document.getElementById(`score-${id}`).closest('.card').classList.contains('stale'), leader);
   await showsTheLeader(nodes, page, 'the next leader shows', leader);
-  await becomes(page, 'the death is in the trail', trailHas, `node ${leader} is taken for dead`);
+  await becomes(page, 'the death is in the trail', trailHas, `node ${leader} is considered dead`);
   expect(page.errors.length === 0, `the script met no error ${page.errors}`);
 });

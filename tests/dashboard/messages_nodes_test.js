@@ -4,7 +4,7 @@ const {Nodes} = require('./nodes.js');
 const {expect, becomes, openPage, overflow, run} = require('./browser.js');
 
 const lamport = 'v1/lamport';
-const leads = (id) => document.getElementById('messages-verdict').textContent === `Node ${id} leads and stamps what every member takes`;
+const leads = (id) => document.getElementById('messages-verdict').textContent === `Node ${id} leads and timestamps all messages`;
 const firstRow = (text) => document.querySelector('#message-rows tr')?.textContent.includes(text);
 
 run(async (browser) => {

@@ -32,7 +32,7 @@ async function showsTheElection(browser) {
     const [sum, box] = [bar.querySelector('.sum').getBoundingClientRect(), bar.getBoundingClientRect()];
     return wide('id') > wide('health') && wide('health') > wide('load') && sum.left > box.left && sum.right <= box.right + 1;
   })), 'to one scale, with the sum on it');
-  await becomes(page, 'the trail names all who saw it', trailHas, 'node 4 leads in epoch 1 – said by all');
+  await becomes(page, 'the trail names all who saw it', trailHas, 'node 4 leads in epoch 1 – reported by all');
 
   await page.click('#guarded button[type=submit]');
   await becomes(page, 'a write shows its token', () => document.querySelector('#guarded-outcomes .done')?.textContent.includes('under token 1.2'));
@@ -65,7 +65,7 @@ async function handsOver(made, page) {
 async function losesItsLeader(made, page) {
   const leader = made.election.leader;
   made.kill(leader);
-  await becomes(page, 'the death is in the trail', trailHas, `node ${leader} is taken for dead`);
+  await becomes(page, 'the death is in the trail', trailHas, `node ${leader} is considered dead`);
   await becomes(page, 'and the next leader shows', electionVerdict, `Node ${made.election.leader} leads in epoch 4`);
   await becomes(page, 'what is known of the dead one is last known', (id) => document.getElementById(`score-${id}`).closest('.card').classList.contains('stale'), leader);
 }
@@ -82,7 +82,7 @@ async function showsDisagreement(browser) {
   await becomes(page, 'until they agree', electionVerdict, 'Node 4 leads in epoch 1');
   made.election.strike(3, [1]);
   await becomes(page, 'who was struck, for what, shows', () => document.getElementById('struck').textContent.includes('Node 3 voted for two candidates in one epoch'));
-  await becomes(page, 'by whom, and who knows nothing of it', () => document.getElementById('struck').textContent.includes('Struck by node 4; node 1 does not know of it.'));
+  await becomes(page, 'by whom, and who knows nothing of it', () => document.getElementById('struck').textContent.includes('Banned by node 4; node 1 does not know of it.'));
   await page.locator('#struck summary').click();
   await becomes(page, 'with the evidence', () => document.querySelector('#struck code').textContent.includes('<b>votes</b>=0123456789abcdef'));
   expect(await page.locator('#struck code').isVisible() && await page.locator('#struck code b').count() === 0, 'which can be read, as text');

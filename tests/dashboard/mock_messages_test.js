@@ -19,7 +19,7 @@ async function showsMessages(browser) {
   const made = await cluster();
   made.messages.add('before the page', '7.1');
   const page = await openPage(browser, made.address(1));
-  await becomes(page, 'who leads shows', verdictSays, 'Node 3 leads and stamps what every member takes');
+  await becomes(page, 'who leads shows', verdictSays, 'Node 3 leads and timestamps all messages');
   await becomes(page, 'what was there before shows', rowsAre, JSON.stringify(['3.3 | before the page | 09:30:03.002 | all']));
   made.messages.add('second', '7.2', {time: 9});
   made.messages.add('first <b>', '7.3', {time: 6, late: [2]});

@@ -124,8 +124,8 @@ async function growsAfterARestore(made, page) {
   made.node(4).stalls = false;
   await page.waitForTimeout(2000);
   expect(await page.evaluate(() => samples.every((sample) => sample.commits < 1e6)), 'a snapshot is no throughput');
-  await press(page, 'Take the change back');
-  await becomes(page, 'a change is taken back', rosterSays, 'taken back');
+  await press(page, 'Cancel the change');
+  await becomes(page, 'a change is taken back', rosterSays, 'was cancelled');
   await becomes(page, 'with its members', membersAre, [1, 2, 3]);
   made.roster.begin({add: places, learner: true});
   made.node(1000).alive = true;
@@ -138,10 +138,10 @@ async function growsAfterARestore(made, page) {
 }
 
 async function founds(made, page) {
-  await becomes(page, 'members that wait hold no election', verdict, 'No cluster is founded yet');
+  await becomes(page, 'members that wait hold no election', verdict, 'The cluster is not bootstrapped yet');
   await becomes(page, 'their reason is said once, as text', rosterSays, 'Nodes 1, 2 and 3: no cluster is founded; say <b>bootstrap</b>');
   expect(await page.locator('#roster button:visible').count() === 1, 'there is one thing to do');
-  await press(page, 'Found the cluster');
+  await press(page, 'Bootstrap the cluster');
   await giveToken(page, adminToken);
   await becomes(page, 'founded, they agree', headline, 'All 3 members answer and agree');
 }
@@ -156,7 +156,7 @@ async function upgrades(made, page) {
   for (const node of made.nodes) node.began = Date.now();
   await becomes(page, 'started with the new one, they are at level 1', rosterSays, 'At level 1');
   await press(page, 'Finish the upgrade');
-  expect(made.posts.length === 0 && (await page.locator('#change').innerText()).includes('cannot be taken back'), 'finishing asks first');
+  expect(made.posts.length === 0 && (await page.locator('#change').innerText()).includes('cannot be undone'), 'finishing asks first');
   await page.click('#change-go');
   await giveToken(page, adminToken);
   await becomes(page, 'the leader finishes it', () => document.getElementById('roster-source').textContent.includes('level 2'));

@@ -33,7 +33,7 @@ function askToken(complaint = '') {
   if (token !== null) return Promise.resolve(token);
   if (question) return question;
   const dialog = byId('ask');
-  say(byId('ask-title'), closedCluster ? 'This cluster is closed' : 'The admin token');
+  say(byId('ask-title'), closedCluster ? 'This cluster requires authentication' : 'The admin token');
   byId('ask-why').hidden = closedCluster;
   byId('ask-why-closed').hidden = !closedCluster;
   say(byId('ask-complaint'), complaint);
@@ -63,13 +63,13 @@ function turnedAway(member, sent, reason) {
 
 // The role that each part of the page takes, by the paths that it asks.
 const partsByRole = [
-  [/^\/v1\/election\/status/, 'the election, which takes the role metrics'],
-  [/^\/v1\/election\/events/, 'the election’s trail, which takes the role admin'],
-  [/^\/v1\/(lamport|messages)/, 'the message log, which takes the role messages'],
-  [/^\/v1\/(directory|fetches)/, 'shared files, which take the role files']];
+  [/^\/v1\/election\/status/, 'the election, which needs the role metrics'],
+  [/^\/v1\/election\/events/, 'the election’s audit trail, which needs the role admin'],
+  [/^\/v1\/(lamport|messages)/, 'the message log, which needs the role messages'],
+  [/^\/v1\/(directory|fetches)/, 'shared files, which need the role files']];
 function tokenNotes() {
   const notes = forbidden.has('/v1/events')
-    ? ['This token is not an admin’s: the page shows no events, no earlier leaders and no latencies, asks each second, and its orders are refused.'] : [];
+    ? ['This token is not an admin’s: the page shows no events, no earlier leaders and no latencies, polls once per second, and cannot send admin requests.'] : [];
   const unseen = partsByRole.filter(([paths]) => [...forbidden].some((path) => paths.test(path))).map(([, words]) => words);
   return unseen.length > 0 ? [...notes, `Not shown with this token: ${unseen.join('; ')}.`] : notes;
 }

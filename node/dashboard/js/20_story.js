@@ -56,7 +56,7 @@ function holds(claim, isTrue, now) {
 }
 
 function verdictOn(all, fresh, leaders, now) {
-  if (!all.some((m) => m.status)) return {tone: 'wait', text: 'Waiting for the first word of the node this page came from'};
+  if (!all.some((m) => m.status)) return {tone: 'wait', text: 'Waiting for the first response from the node that served this page'};
   if (fresh.length === 0) return {tone: 'bad', text: 'No member answers: everything below is last known'};
   const several = holds('several leaders', leaders.length > 1, now);
   if (several && leaders[0].status.term === leaders[1].status.term) {
@@ -67,7 +67,7 @@ function verdictOn(all, fresh, leaders, now) {
     return {tone: 'odd', text: `${leaders.length === 2 ? 'Two members say' : leaders.length + ' members say'} they lead: ${say.slice(0, -1).join(', ')} and ${say.at(-1)}`};
   }
   if (leaders.length > 0) return {tone: 'good', text: `Node ${leaders[0].id} leads in term ${leaders[0].status.term}`};
-  if (unfounded(now)) return {tone: 'wait', text: 'No cluster is founded yet'};
+  if (unfounded(now)) return {tone: 'wait', text: 'The cluster is not bootstrapped yet'};
   const few = shortfall(idsOf(fresh), now);
   if (few) {
     const who = few.of === all.length && few.there === fresh.length ? 'members' : 'voters';
@@ -76,14 +76,14 @@ function verdictOn(all, fresh, leaders, now) {
   }
   const candidates = fresh.filter((m) => standing(m.status.role));
   const term = Math.max(...fresh.map((m) => m.status.term));
-  if (candidates.length === 0) return {tone: 'odd', text: `No leader in term ${term}: the members wait, then one of them stands for election`};
+  if (candidates.length === 0) return {tone: 'odd', text: `No leader in term ${term}: the members wait, then one of them starts an election`};
   return {tone: 'odd', text: `No leader: ${nodes(idsOf(candidates))} ${verb(candidates, 'asks', 'ask')} for votes`};
 }
 
 function notesOn(all, fresh, leaders, now, first = []) {
   const notes = [...first];
   const top = leaders[0];
-  if (former.has(home.id)) notes.push(`Node ${home.id}, which this page came from, is no member any more, and the others may refuse this page: open that of a member.`);
+  if (former.has(home.id)) notes.push(`Node ${home.id}, which this page came from, is no member any more, and the others may refuse this page: open a current member’s dashboard.`);
   if (holds('several leaders', leaders.length > 1, now) && leaders.at(-1).status.term < top.status.term) {
     const old = leaders.filter((m) => m.status.term < top.status.term);
     notes.push(`Only the highest term counts. ${capital(nodes(idsOf(old)))} can commit nothing, because a majority listens to node ${top.id}, and ${verb(old, 'steps', 'step')} down on hearing of term ${top.status.term}.`);
@@ -107,7 +107,7 @@ function notesOn(all, fresh, leaders, now, first = []) {
       const there = fresh.filter((m) => m.status.term === t);
       return `${nodes(idsOf(there))} ${verb(there, 'is', 'are')} in term ${t}`;
     });
-    notes.push(`The members are not in the same term: ${say.slice(0, -1).join(', ')} and ${say.at(-1)}. The lower term ends when word of the higher one arrives.`);
+    notes.push(`The members are not in the same term: ${say.slice(0, -1).join(', ')} and ${say.at(-1)}. The lower term ends when a message with the higher term arrives.`);
   }
   if (top) {
     const others = fresh.filter((m) => m !== top && m.status.role !== 'leader' && m.status.leader !== null && m.status.leader !== top.id);
@@ -119,7 +119,7 @@ function notesOn(all, fresh, leaders, now, first = []) {
   } else {
     const named = [...new Set(fresh.map((m) => m.status.leader).filter((id) => id !== null))];
     const gone = named.filter((id) => !members.get(id)?.fresh(now));
-    if (gone.length > 0) notes.push(`${capital(nodes(gone))} led until lately. Members wait for their election time-out before they look for another leader.`);
+    if (gone.length > 0) notes.push(`${capital(nodes(gone))} was the leader until recently. Members wait for their election time-out before they look for another leader.`);
   }
   const cut = linksOf(all).filter((l) => l.there || l.back);
   if (cut.length > 0) notes.push('Cut: ' + cut.map((l) => l.there && l.back ? `${l.a.id}–${l.b.id}` : l.there ? `${l.a.id} to ${l.b.id} only` : `${l.b.id} to ${l.a.id} only`).join(', ') + '.');
@@ -133,7 +133,7 @@ function lonely(leader, now) {
 }
 
 function story(now) {
-  if (shutOut()) return {verdict: {tone: 'wait', text: 'This cluster is closed: it tells nothing without a token'}, notes: []};
+  if (shutOut()) return {verdict: {tone: 'wait', text: 'This cluster requires authentication: enter a token to see its state'}, notes: []};
   const all = inOrder();
   const fresh = all.filter((m) => m.fresh(now));
   const leaders = leadersNow(now);

@@ -53,15 +53,15 @@ function electionNotes(now) {
   return notes;
 }
 
-const offences = {double_vote: 'voted for two candidates in one epoch', bad_signature: 'showed a signature that is wrong',
-  unsupported_score: 'claimed a score that its figures do not give', no_quorum: 'claimed a quorum it did not have'};
+const offences = {double_vote: 'voted for two candidates in one epoch', bad_signature: 'presented an invalid signature',
+  unsupported_score: 'claimed a score that its health metrics do not support', no_quorum: 'claimed a quorum it did not have'};
 const offenceText = (name) => offences[name] || String(name).replaceAll('_', ' ');
 
 const trailWords = {
   election_started: (f) => `node ${f.by} calls an election for epoch ${f.epoch}`,
   election_won: (f) => `node ${f.winner} wins epoch ${f.epoch} with ${points(f.score)} points`,
   leader_changed: (f) => f.after ? `node ${f.after} leads in epoch ${f.epoch}${f.before ? `, after node ${f.before}` : ''}` : `nobody leads after epoch ${f.epoch} of node ${f.before}`,
-  node_failed: (f) => `node ${f.node} is taken for dead`,
+  node_failed: (f) => `node ${f.node} is considered dead`,
   node_recovered: (f) => `node ${f.node} is back`,
   heartbeat_missed: (f) => `${f.in_a_row === 1 ? 'a heartbeat' : `${f.in_a_row} heartbeats`} of node ${f.node} did not come`,
   preemptive_election: (f) => `node ${f.leader} is asked to hand over: it fails with a probability of ${percent(f.failure_permille)}`,

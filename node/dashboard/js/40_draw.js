@@ -53,7 +53,7 @@ const colour = (name) => getComputedStyle(document.documentElement).getPropertyV
 const tint = (id) => colour('node-' + (Math.max(0, inOrder().findIndex((m) => m.id === id)) % 7 + 1));
 // What a member is at this moment, as a class and a word.
 function stateOf(member, now) {
-  if (!member.status) return {kind: 'unknown', word: 'no word yet'};
+  if (!member.status) return {kind: 'unknown', word: 'no response yet'};
   const role = member.status.role === 'follower' && isLearner(member.id, now) ? 'learner' : member.status.role;
   const kind = role === 'leader' ? 'leader' : standing(role) ? 'candidate' : 'follower';
   return {kind, word: member.paused(now) ? 'paused' : roleWord(role), stale: !member.fresh(now)};

@@ -65,8 +65,8 @@ function buildCard(member) {
     make('p', {class: 'numbers'}, part('stored-text'), part('committed-text'), part('lag'), part('trip'), part('vote'), part('disk')),
     make('div', {class: 'buttons fault-buttons', hidden: true},
       button('cut', 'Cut off', 'Cut every link of this member'), button('heal', 'Heal', 'Heal every link of this member'),
-      button('pause', 'Pause 5 s', 'It does nothing for five seconds, as if its machine had stopped'),
-      button('campaign', 'Force an election', 'It stands for election at once')));
+      button('pause', 'Pause 5 s', 'Pause this member for five seconds, as if its host had frozen'),
+      button('campaign', 'Force an election', 'Make this member start an election immediately')));
 }
 
 function updateCard(card, member, log, leader, now) {

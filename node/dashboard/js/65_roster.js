@@ -4,7 +4,7 @@ const counted = (n, word) => `${n} ${word}${n === 1 ? '' : 's'}`;
 const nodesOrNobody = (ids) => ids.length > 0 ? nodes(ids) : 'nobody';
 
 function rosterVerdict(roster, now) {
-  if (unfounded(now)) return {tone: 'wait', text: 'The members wait for the cluster to be founded'};
+  if (unfounded(now)) return {tone: 'wait', text: 'The members wait for the cluster to be bootstrapped'};
   const [before, after] = electorates(now);
   if (after) return {tone: 'pending', text: `Joint configuration: a decision takes a majority of ${nodesOrNobody(before)}, and one of ${nodesOrNobody(after)}`};
   if (roster.change === 'joint') return {tone: 'pending', text: 'Joint configuration: a decision takes a majority of the old voters, and one of the new'};
@@ -21,8 +21,8 @@ function rosterNotes(roster, now) {
   const notes = [];
   if (!roster.committed) notes.push('This list is not committed yet.');
   if (typeof roster.change_waits_for === 'string') notes.push(`The change waits: ${roster.change_waits_for}.`);
-  if (roster.change === 'taken_back') notes.push('The last change was taken back.');
-  if (roster.level === 1 && !unfounded(now)) notes.push('At level 1 the log does not name its members: they can be changed when the upgrade is finished.');
+  if (roster.change === 'taken_back') notes.push('The last change was cancelled.');
+  if (roster.level === 1 && !unfounded(now)) notes.push('At level 1 the membership is not stored in the log. Finish the upgrade to change it.');
   const fresh = watched().filter((m) => m.fresh(now));
   const older = idsOf(fresh.filter((m) => m.roster.older));
   if (older.length > 0) notes.push(`${capital(nodes(older))} ${verb(older, 'runs', 'run')} an older version.`);
@@ -33,9 +33,9 @@ function rosterNotes(roster, now) {
   return notes;
 }
 function prospectOf(seat, roster) {
-  if (!seat.counts) return 'came back with another folder: does not count yet';
-  if (seat.role === 'coming') return 'of the new voters only';
-  if (seat.role === 'leaving') return 'of the old voters only';
+  if (!seat.counts) return 'returned with a different data directory: does not count yet';
+  if (seat.role === 'coming') return 'in the new configuration only';
+  if (seat.role === 'leaving') return 'in the old configuration only';
   const wanted = roster.wanted.includes(seat.id);
   if (seat.role === 'learner') return wanted ? 'votes when it has caught up' : 'does not vote until it is promoted';
   return roster.wanted.length > 0 && !wanted ? 'leaves with this change' : '';

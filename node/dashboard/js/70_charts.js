@@ -5,10 +5,10 @@ const charts = [
     {name: 'committed', colour: 'commit', of: (s) => s.commits},
     {name: 'requests', colour: 'chief', of: (s) => s.requests, dash: [4, 3]}]},
   {id: 'latency', unit: millis, decades: true, lines: () => [
-    {name: 'put, half below', colour: 'chief', of: (s) => s.put_p50},
-    {name: 'put, 99 % below', colour: 'chief', of: (s) => s.put_p99, dash: [4, 3]},
-    {name: 'get, half below', colour: 'get', of: (s) => s.get_p50},
-    {name: 'get, 99 % below', colour: 'get', of: (s) => s.get_p99, dash: [4, 3]}]},
+    {name: 'PUT p50', colour: 'chief', of: (s) => s.put_p50},
+    {name: 'PUT p99', colour: 'chief', of: (s) => s.put_p99, dash: [4, 3]},
+    {name: 'GET p50', colour: 'get', of: (s) => s.get_p50},
+    {name: 'GET p99', colour: 'get', of: (s) => s.get_p99, dash: [4, 3]}]},
   {id: 'trips', unit: millis, least: 0.5, lines: () => inOrder().map((m) => (
     {name: `to ${m.id}`, tint: m.id, of: (s) => s.trips.get(m.id) ?? null}))},
 ];

@@ -57,7 +57,7 @@ function drawElectionHistory() {
       put(item, 'data-kind', event.kind);
       say(item.children[0], clock(at));
       say(item.children[1], words);
-      say(item.children[2], ` – said by ${by.length > 1 && by.length === voters().length ? 'all' : nodes([...by].sort((a, b) => a - b))}`);
+      say(item.children[2], ` – reported by ${by.length > 1 && by.length === voters().length ? 'all' : nodes([...by].sort((a, b) => a - b))}`);
     });
   drawStruck();
 }
@@ -65,10 +65,10 @@ function drawStruck() {
   const struck = struckMembers();
   byId('nobody-struck').hidden = struck.length > 0;
   list(byId('struck'), struck, (s) => s.key, (s) => make('li', {}, make('b', {}, `Node ${s.node}`), make('span', {}, ` ${offenceText(s.offence)}, epoch ${s.epoch}`),
-    make('div', {class: 'note'}), make('details', {}, make('summary', {}, 'The evidence, as anybody with the keys can check it'), make('code'))),
+    make('div', {class: 'note'}), make('details', {}, make('summary', {}, 'Evidence, which anyone with the public keys can verify'), make('code'))),
   (item, s) => {
     const unaware = voters().filter((m) => m.id !== s.node && !s.by.includes(m.id)).map((m) => m.id);
-    say(item.children[2], `Struck by ${nodes(s.by)}${unaware.length > 0 ? `; ${nodes(unaware)} ${verb(unaware, 'does', 'do')} not know of it` : ''}.`);
+    say(item.children[2], `Banned by ${nodes(s.by)}${unaware.length > 0 ? `; ${nodes(unaware)} ${verb(unaware, 'does', 'do')} not know of it` : ''}.`);
     say(item.children[3].lastChild, s.evidence);
   });
 }

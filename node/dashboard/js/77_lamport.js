@@ -8,7 +8,7 @@ charts.push(
     {name: 'posts done', colour: 'chief', of: (s) => s.posted ?? null, dash: [4, 3]}]},
   {id: 'post-latency', unit: millis, decades: true, led: (s) => s.stamping, lines: () => [
     {name: 'mean', colour: 'chief', of: (s) => s.post_mean ?? null},
-    {name: '95 % below', colour: 'chief', of: (s) => s.post_p95 ?? null, dash: [4, 3]}]});
+    {name: 'p95', colour: 'chief', of: (s) => s.post_p95 ?? null, dash: [4, 3]}]});
 
 function lamportVerdict(now) {
   const fresh = keepers().filter((m) => m.lamport.fresh(now));
@@ -16,13 +16,13 @@ function lamportVerdict(now) {
   if (fresh[0].lamport.status.mode === 'multicast') {
     const away = keepers().filter((m) => !m.lamport.fresh(now));
     return away.length > 0 ? {tone: 'odd', text: `Nothing is delivered while ${nodes(idsOf(away))} ${verb(away, 'is', 'are')} away: everybody has to be heard`}
-      : {tone: 'good', text: 'Every member stamps, and delivers once all clocks have passed'};
+      : {tone: 'good', text: 'Every member timestamps its own messages, which are delivered once all clocks have passed the timestamp'};
   }
   const leaders = fresh.filter((m) => m.lamport.status.role === 'coordinator');
   if (holds('several lead the messages', leaders.length > 1, now))
-    return {tone: 'odd', text: `${capital(nodes(idsOf(leaders)))} each lead: their logs become one when they meet`};
+    return {tone: 'odd', text: `${capital(nodes(idsOf(leaders)))} each lead: their logs will merge when they reconnect`};
   if (leaders.length === 0) return {tone: 'odd', text: 'Nobody leads: posts wait for the next leader'};
-  return {tone: 'good', text: `Node ${leaders[0].id} leads and stamps what every member takes`};
+  return {tone: 'good', text: `Node ${leaders[0].id} leads and timestamps all messages`};
 }
 function lamportNotes(now) {
   const notes = [];
@@ -31,7 +31,7 @@ function lamportNotes(now) {
   for (const m of fresh) {
     const {log, gaps, room} = m.lamport.status;
     if (holds('messages behind ' + m.id, everShown(log) < most, now)) notes.push(`Node ${m.id} shows ${whole(everShown(log))} of ${whole(most)} messages.`);
-    if (holds('messages parked ' + m.id, gaps.parked > 0, now)) notes.push(`At node ${m.id} ${whole(gaps.parked)} messages wait for what stands before them.`);
+    if (holds('messages parked ' + m.id, gaps.parked > 0, now)) notes.push(`At node ${m.id} ${whole(gaps.parked)} messages wait for earlier messages.`);
     if (!room) notes.push(`The disk of node ${m.id} is full: it takes no messages.`);
   }
   const without = inOrder().filter((m) => m.fresh(now) && m.status.messages === false);

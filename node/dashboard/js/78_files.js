@@ -7,14 +7,14 @@ function bytes(n) {
   return `${Math.round(n)} B`;
 }
 // Of another member's file, as that member tells it.
-const fetchWords = {queued: 'waits for its turn', searching: 'looks for somebody who has it', waiting: 'waits for a source to be found again', finishing: 'is whole, gets its name'};
+const fetchWords = {queued: 'waits for its turn', searching: 'searching for a source', waiting: 'waits for a source to be found again', finishing: 'complete, being renamed'};
 
 function filesVerdict(now) {
   const fresh = sharers().filter((m) => m.files.fresh(now));
   if (fresh.length === 0) return {tone: 'bad', text: 'No member that shares files answers: what follows is last known'};
   const under = fresh.reduce((sum, m) => sum + m.files.status.fetches.length, 0);
   const most = Math.max(...fresh.map((m) => m.files.status.neighbours.length));
-  if (holds('no neighbours', most === 0 && members.size > 1, now)) return {tone: 'odd', text: 'Nobody has a neighbour: searches find only what is at home'};
+  if (holds('no neighbours', most === 0 && members.size > 1, now)) return {tone: 'odd', text: 'Nobody has a neighbour: searches find only local files'};
   return {tone: 'good', text: `${capital(nodes(idsOf(fresh)))} ${verb(fresh, 'shares', 'share')} files${under === 0 ? '' : `; ${under} ${under === 1 ? 'is' : 'are'} on the way`}`};
 }
 function filesNotes(now) {
@@ -74,7 +74,7 @@ function drawUnderWay(item, {state, size, here, chunks, chunks_here: got, source
   item.children[2].firstChild.style.width = `${100 * share}%`;
   put(item.children[2], 'aria-label', `${Math.floor(100 * share)} %`);
   const from = sources.length > 0 ? `from ${nodes(sources)}` : '';
-  const words = [state === 'fetching' ? from : fetchWords[state] + (vain > 0 ? ` (${vain} searches in vain)` : ''),
+  const words = [state === 'fetching' ? from : fetchWords[state] + (vain > 0 ? ` (${vain} unsuccessful searches)` : ''),
     chunks > 0 ? `${whole(got)} of ${whole(chunks)} chunks, ${bytes(here)} of ${bytes(size)}` : '', rate > 0 ? `${bytes(rate)}/s` : ''];
   say(item.lastChild, words.filter(Boolean).join(' · '));
 }
@@ -84,7 +84,7 @@ function drawSearches(now) {
   byId('no-searches').hidden = all.length > 0;
   list(byId('searches'), all, (one) => one.query, () => make('tr', {}, ...Array.from({length: 5}, () => make('td'))), (row, one) => {
     const reached = [...one.reached].filter((id) => id !== one.asker?.id).sort((a, b) => a - b);
-    const found = one.sources === null ? (now - one.at < 20000 ? 'travelling' : 'not told') : `${whole(one.sources)} in ${span(one.took)}`;
+    const found = one.sources === null ? (now - one.at < 20000 ? 'travelling' : 'not reported') : `${whole(one.sources)} in ${span(one.took)}`;
     put(row, 'class', one.sources === null && now - one.at < 20000 ? 'travels' : null);
     [ago(now - one.at), one.asker ? `node ${one.asker.id}` : '–', one.text ?? '–',
       reached.length > 0 ? `${nodes(reached)}, ${whole(one.messages)} messages${one.ttl ? `, at most ${one.ttl} hops` : ''}` : 'nobody', found].forEach((text, i) => say(row.children[i], text));

@@ -62,7 +62,7 @@ function drawGroups(now) {
   if (byId('groups').hidden) return;
   askForGroups(now);
   const {map, refusal} = groupsSeen;
-  const verdict = refusal ? {tone: 'odd', text: `Groups are not known${map ? ', and what follows is last known' : ''}: ${refusal}`} : map ? groupsVerdict(map) : {tone: 'odd', text: 'No word yet'};
+  const verdict = refusal ? {tone: 'odd', text: `Groups are not known${map ? ', and what follows is last known' : ''}: ${refusal}`} : map ? groupsVerdict(map) : {tone: 'odd', text: 'No response yet'};
   say(byId('groups-verdict'), verdict.text);
   put(byId('groups-headline'), 'data-tone', verdict.tone);
   if (!map) return;

@@ -12,7 +12,7 @@ function readable(bytes) {
   try {
     const text = asText.decode(bytes);
     return text.length > 300 ? `“${text.slice(0, 300)}…” (${whole(bytes.length)} bytes)` : `“${text}”`;
-  } catch { return `${whole(bytes.length)} bytes that are no text`; }
+  } catch { return `${whole(bytes.length)} bytes of binary data`; }
 }
 async function reasonIn(answer) {
   try { return (await answer.json()).reason || ''; } catch { return ''; }
@@ -60,7 +60,7 @@ async function order(member, path, body) {
   try {
     answer = await sendOrder(member, path, body, 4000);
   } catch {
-    return member.fresh(Date.now()) ? `node ${member.id} takes no orders from this page; open its own page` : `node ${member.id} does not answer`;
+    return member.fresh(Date.now()) ? `node ${member.id} refuses admin requests from this page; open its own page` : `node ${member.id} does not answer`;
   }
   if (answer.ok) return '';
   const reason = await reasonIn(answer);
@@ -120,7 +120,7 @@ async function command(name, subject, outcome = byId('command-outcome')) {
     if (!(error instanceof Refusal)) throw error;
     // In a closed cluster the next status tells whether the token is good for nothing any more.
     if (!closedCluster) useToken(null);
-    say(outcome, `Not done: ${error.message}.${closedCluster ? '' : ' The next order asks for the token again.'}`);
+    say(outcome, `Not done: ${error.message}.${closedCluster ? '' : ' The next admin request asks for the token again.'}`);
   } finally {
     busy = false;
     for (const member of inOrder()) member.ask();

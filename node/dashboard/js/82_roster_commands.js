@@ -6,19 +6,19 @@ const membersPath = '/v1/admin/members?forward=1';
 // What the dialog says and which of its `parts` it has. Where that is only to confirm, Enter does not do so by itself.
 const changes = {
   add: {title: () => 'Add voters', go: 'Add', parts: ['places', 'more', 'even'],
-    why: 'A new member learns the log first, and votes when it has caught up.'},
+    why: 'A new member joins as a learner, and votes when it has caught up.'},
   learner: {title: () => 'Add learners', go: 'Add', parts: ['places', 'more'],
     why: 'A learner gets the log, and does not vote until it is promoted.'},
   replace: {title: (id) => `Replace node ${id}`, go: 'Replace', parts: ['places'],
     why: 'The old member is removed, and may be dead. A voter stays until the new one has caught up.'},
   address: {title: (id) => `New address of node ${id}`, go: 'Change the address', parts: ['places'],
-    why: 'For a member that has moved with its folder. The others look for it there from now on.'},
+    why: 'For a member that has moved with its data directory. The other members will use the new address.'},
   promote: {title: (id) => `Promote node ${id}`, go: 'Promote', parts: ['others', 'even'],
     why: 'It votes when it has caught up.'},
   remove: {title: (id) => `Remove node ${id}?`, go: 'Remove', parts: ['others', 'even'], confirms: true,
-    why: 'It serves no client afterwards, and comes back only as a new member with an empty folder. A leader hands over first.'},
+    why: 'The node stops serving clients, and can only return as a new member with an empty data directory. A leader transfers leadership first.'},
   upgrade: {title: () => 'Finish the upgrade?', go: 'Finish the upgrade', parts: [], confirms: true,
-    why: 'This cannot be taken back: the log names its members from then on, and no older version reads it.'},
+    why: 'This cannot be undone: the membership will be stored in the log, and older versions cannot read that log.'},
 };
 let draft = null;              // {kind, id, learner}: what the dialog was last opened for
 
@@ -131,8 +131,8 @@ function showJoins(joins) {
     const code = make('code', {}, String(line));
     const outcome = make('span', {class: 'note', role: 'status'});
     const [copy, dismiss] = ['Copy', 'Dismiss'].map((word) => make('button', {'aria-label': `${word}: the command of node ${id}`}, word));
-    const item = make('li', {}, make('p', {}, make('b', {}, `Start node ${id} with this command and an empty folder.`),
-      ` Its key was told at ${clock(Date.now())}, this once only: it is gone when this page is closed or loaded again.`),
+    const item = make('li', {}, make('p', {}, make('b', {}, `Start node ${id} with this command and an empty data directory.`),
+      ` Its key was issued at ${clock(Date.now())} and is shown only once: the key is lost when this page is closed or reloaded.`),
     code, make('div', {class: 'buttons'}, copy, dismiss, outcome));
     copy.addEventListener('click', async () => say(outcome, await copyText(code) ? 'Copied.' : 'It is selected: copy it from here.'));
     dismiss.addEventListener('click', () => { item.remove(); focusRoster(); });

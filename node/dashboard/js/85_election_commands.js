@@ -12,8 +12,8 @@ function vitalsControls(member) {
   slider.addEventListener('input', () => say(slider.nextElementSibling, `${slider.value} %`));
   slider.addEventListener('change', () => setCpu(member, Number(slider.value) / 100));
   return make('div', {class: 'vitals'}, make('label', {}, 'CPU ', slider, make('output')), make('span', {class: 'set'}),
-    make('div', {class: 'buttons'}, button('measure', 'Measure', 'Stop pretending: measure the CPU again', () => setCpu(member, null)),
-      button('stand', 'Stand for election', 'It stands for election, unless it hears a leader', () => stand(member))));
+    make('div', {class: 'buttons'}, button('measure', 'Measure', 'Remove the override and measure the CPU again', () => setCpu(member, null)),
+      button('stand', 'Stand for election', 'Make this member start an election, unless it is in contact with a leader', () => stand(member))));
 }
 function updateVitals(row, member, stale, now) {
   const {status, ordered} = member.election;
@@ -43,7 +43,7 @@ orders.vitals = async ({member, share}) => {
 orders.handOver = async () => {
   const leader = coordinatorsNow(Date.now())[0];
   if (!leader) return 'Not done: nobody leads.';
-  return orderText(await order(leader, '/v1/admin/hand_over'), `Node ${leader.id} has resigned in favour of the fittest other member.`);
+  return orderText(await order(leader, '/v1/admin/hand_over'), `Node ${leader.id} has resigned in favour of the other member with the best score.`);
 };
 // Takes no token in an open cluster: it changes nothing while a leader is heard.
 async function stand(member) {

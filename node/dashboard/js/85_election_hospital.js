@@ -6,7 +6,7 @@ function hospitalForm(member) {
   const field = ([name, word]) => make('label', {}, word,
     make('input', {type: 'number', name, min: 0, max: 1000000, required: '', 'aria-label': `${word} of node ${member.id}`}));
   const form = make('form', {class: 'hospital'}, ...Object.entries(hospitalFigures).map(field),
-    make('button', {type: 'submit', 'aria-label': `Set the figures of node ${member.id}`}, 'Set'), make('p', {class: 'note', role: 'status'}));
+    make('button', {type: 'submit', 'aria-label': `Set the metrics of node ${member.id}`}, 'Set'), make('p', {class: 'note', role: 'status'}));
   form.addEventListener('input', (event) => event.target.classList.add('edited'));
   form.addEventListener('submit', (event) => {
     event.preventDefault();
@@ -25,5 +25,5 @@ function updateHospital(form, hospital, stale) {
 }
 orders.hospital = async ({member, edited}) => {
   const figures = Object.fromEntries(edited.map((input) => [input.name, input.valueAsNumber]));
-  return orderText(await order(member, '/v1/admin/vitals', figures), `Node ${member.id} counts these figures.`);
+  return orderText(await order(member, '/v1/admin/vitals', figures), `Node ${member.id} now uses these metrics.`);
 };

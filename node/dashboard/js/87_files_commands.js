@@ -40,7 +40,7 @@ async function fetchFile(name) {
   if (answer) tell(line, 'done', answer.outcome === 'done' ? 'It is here' : `It is on its way to node ${home.id}`);
 }
 async function indexFiles() {
-  const line = addOutcome('Read the shared folder again', byId('find-outcomes'));
+  const line = addOutcome('Rescan the shared directory', byId('find-outcomes'));
   const answer = await askFiles(line, '/v1/files/index', 'POST');
   if (!answer) return;
   const skipped = answer.skipped.map((one) => `; skipped ${one.name}: ${one.reason}`).join('');

@@ -9,7 +9,7 @@ function drawHeadline(now) {
   const status = home.status;
   if (!status) return;
   say(byId('cluster'), `Lockstep, cluster ${status.cluster}`);
-  say(byId('origin'), `page of node ${home.id}, ${home.live ? 'live' : home.fresh(now) ? 'asked each second' : 'not answering'} · version ${status.version}`);
+  say(byId('origin'), `page of node ${home.id}, ${home.live ? 'live' : home.fresh(now) ? 'polled every second' : 'not answering'} · version ${status.version}`);
   const title = `${verdict.text} – Lockstep`;
   if (document.title !== title) document.title = title;
 }
@@ -29,7 +29,7 @@ const eventWords = {
   leaders_apart: (e) => `does not see one leader: ${e.text}`,
   became_leader: (e) => `became leader of term ${e.term}`,
   became_candidate: (e) => `stands for election in term ${e.term}`,
-  became_pre_candidate: (e) => `heard no leader in term ${e.term}, asks whether an election would help`,
+  became_pre_candidate: (e) => `heard no leader in term ${e.term}, starts a pre-vote`,
   became_follower: (e) => leaderIn(e) ? `follows node ${leaderIn(e)} in term ${e.term}` : `is a follower in term ${e.term}, knows no leader`,
   stepped_down: endWords,
   transfer_began: (e) => e.text.replace(/.*to=n(\d+).*/, 'hands the store over to node $1'),
