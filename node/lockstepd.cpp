@@ -42,15 +42,15 @@ constexpr int exit_hung_up = 128 + SIGHUP;  // as a shell has it; systemd starts
 constexpr std::size_t files_besides_clients = 330;
 
 constexpr const char* exit_codes = R"(Exit codes:
-  0    after SIGTERM
-  64   the command is wrong
+  0    clean shutdown after SIGTERM
+  64   invalid command line
   70   internal error
   74   the disk failed
-  75   data folder or address taken, or nobody to join
+  75   the data directory or an address is in use, or no cluster answers at the join address
   76   the log is damaged
-  78   configuration, or too little memory for the log
-  129  its terminal was closed
-  137  an operator ordered a crash (enable_faults))";
+  78   invalid configuration, or too little memory for the log
+  129  the terminal was closed
+  137  an admin injected a crash (enable_faults))";
 
 struct Flags {
   std::string file;
@@ -153,7 +153,7 @@ class Scratch {
     std::error_code untold;
     path_ = (std::filesystem::temp_directory_path(untold) / "lockstep-coordinator-XXXXXX").string();
     if (untold || mkdtemp(path_.data()) == nullptr)
-      throw node::ConfigError("--coordinator: no temporary folder can be made; set TMPDIR");
+      throw node::ConfigError("--coordinator: cannot create a temporary directory; set TMPDIR");
   }
   Scratch(const Scratch&) = delete;
   Scratch& operator=(const Scratch&) = delete;
@@ -171,7 +171,8 @@ void become_coordinator(Flags& flags, const Scratch& scratch) {
   flags.keys.emplace_back("data", scratch.path());
   flags.keys.emplace_back("id", "1000");
   const char* const needs =
-      "--coordinator: needs --join, the API of a member, and --join_as PEER/API, its own addresses";
+      "--coordinator: needs --join with the API address of a member, and --join_as PEER/API with "
+      "the coordinator's own addresses";
   node::Config config;
   try {
     config = node::load_config(flags.file, lockstep_environment(), flags.keys).config;
@@ -180,7 +181,7 @@ void become_coordinator(Flags& flags, const Scratch& scratch) {
   }
   if (!config.join || config.join_as.empty()) throw node::ConfigError(needs);
   if (!config.groups.hold.empty())
-    throw node::ConfigError("--coordinator: holds no group; leave groups.hold out");
+    throw node::ConfigError("--coordinator: a coordinator holds no group; remove groups.hold");
   if (!flags.check && !flags.print)
     flags.keys.back().second = std::to_string(node::id_to_join_with(config).value());
 }
@@ -190,10 +191,12 @@ node::Loaded load_and_join(Flags& flags) {
   node::Loaded loaded = node::load_config(flags.file, lockstep_environment(), flags.keys);
   if (flags.print && access((loaded.config.data + "/identity").c_str(), F_OK) == 0)
     loaded.origins["members"] +=
-        "; for the first start: the log knows them, see lockstepctl members";
+        "; used for the first start only: the membership is now stored in the log, see lockstepctl "
+        "members";
   if (!loaded.config.join || flags.check || flags.print) return loaded;
   if (flags.bootstrap)
-    throw node::ConfigError("--bootstrap: who joins founds nothing; leave one of the two out");
+    throw node::ConfigError(
+        "--bootstrap: a node cannot both bootstrap and join a cluster; remove --bootstrap or join");
   const node::Joined joined = node::join(loaded.config);
   flags.keys.emplace_back("cluster", joined.cluster);
   flags.keys.emplace_back("members", joined.members);
@@ -234,7 +237,7 @@ int run(Flags flags) {
       if (const std::string soon = node::ending_soon(https_end, std::time(nullptr)); !soon.empty())
         fmt::print(stderr, "warning: https.certificate: {}\n", soon);
       if (const std::string open = node::exposure_of(loaded.config, false); !open.empty())
-        fmt::print(stderr, "warning: unless its log has tokens, {}\n", open);
+        fmt::print(stderr, "warning: unless the cluster already has tokens, {}\n", open);
     }
     if (flags.print || flags.check) return 0;
     return serve(loaded, std::move(keyring), flags);
@@ -245,7 +248,8 @@ int run(Flags flags) {
     fmt::print(stderr, "{}\n", error.what());
     return exit_taken;
   } catch (const net::FileError& error) {
-    fmt::print(stderr, "{}: the data folder must be this user's, and have room\n", error.what());
+    fmt::print(stderr, "{}: the data directory must belong to this user and have free space\n",
+               error.what());
     return exit_disk;
   }
 }
@@ -260,17 +264,19 @@ int main(int argc, char** argv) {
   // Before there is a second thread. One with its own arena keeps its own memory, and takes 64 MiB
   // of a limited address space, perhaps just after the start has reckoned with them.
   mallopt(M_ARENA_MAX, 1);
-  command_line::Word program("lockstepd", "One member of a Lockstep cluster.");
+  command_line::Word program("lockstepd", "Run one node of a Lockstep cluster.");
   Flags flags;
-  program.flag("--config FILE", flags.file, "the configuration; flags go before what it says");
+  program.flag("--config FILE", flags.file, "Configuration file; flags override its values");
   program.flag("--bootstrap", flags.bootstrap,
-               "found the cluster, once: at its first start, at one member");
+               "Bootstrap a new cluster; use once, on the first start of one member");
   program.flag("--coordinator", flags.coordinator,
-               "route clients to the groups of the cluster at --join, and keep nothing");
+               "Run as a stateless router that forwards client requests to the groups of the "
+               "cluster at --join");
   program.flag("--check-config", flags.check,
-               "say what is wrong with the configuration; exit 0 or 78");
-  program.flag("--print-config", flags.print, "every value and where it came from");
-  program.flag("--version", flags.version, "of this program");
+               "Validate the configuration and exit with 0 (valid) or 78 (invalid)");
+  program.flag("--print-config", flags.print,
+               "Print every configuration value and where it came from");
+  program.flag("--version", flags.version, "Print the version");
   program.others = &flags.keys;
   const node::Config defaults;
   for (const node::Key& key : node::keys())

@@ -32,7 +32,8 @@ std::vector<Shown> Calendar::shown_in(Span window) const {
     instances.clear();
     days += add_instances(event, window, instances, most_shown + 1);
     if (days > most_days_looked_at || shown.size() + instances.size() > most_shown)
-      throw trouble_of({Why::too_many, "too much recurs in that time; ask for a shorter one"});
+      throw trouble_of(
+          {Why::too_many, "too many recurring events in that time range; request a shorter range"});
     const Guest* const own = event.guest(owner);
     const bool is_busy =
         !event.plan.leaves_free && (own == nullptr || own->answer != Answer::declined);

@@ -133,7 +133,8 @@ std::optional<std::string> Multistatus::of_event(const std::string& id,
   else
     add_instances(event, range_in(*expand), instances);
   if (instances.size() * listed.bytes > largest_answer)
-    throw trouble_of({Why::too_many, "too much recurs in that time; ask for a shorter one"});
+    throw trouble_of(
+        {Why::too_many, "too many recurring events in that time range; request a shorter range"});
   for (const Instance& one : instances) writer.add(id, event, one);
   return xml_text(writer.finish());
 }

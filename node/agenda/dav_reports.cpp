@@ -78,7 +78,8 @@ bool Filter::passes(const Listed& listed) {
   found_.clear();
   days_ += add_instances(event, *range_, found_, 1);
   if (days_ > most_days_looked_at)
-    throw trouble_of({Why::too_many, "too much recurs in that time; ask for a shorter one"});
+    throw trouble_of(
+        {Why::too_many, "too many recurring events in that time range; request a shorter range"});
   return !found_.empty();
 }
 

@@ -16,8 +16,7 @@ constexpr std::size_t most_triers = 10'000;
 }  // namespace
 
 Trouble unknown_caller() {
-  return {401, "unknown",
-          "the name, the password or the session is not good; sign in with POST /sessions"};
+  return {401, "unknown", "invalid name, password or session; sign in with POST /sessions"};
 }
 
 void Door::find(const std::string& name, const std::function<bool(const Person&)>& passes,

@@ -22,7 +22,8 @@ Span window_of(const Visit& visit) {
   const Zone* const own = visit.house.zones.find(visit.who->person.zone);
   const auto edge = [&](const char* name) {
     const std::string* const said = visit.request.parameter(name);
-    if (said == nullptr) throw malformed("say from and to, as in ?from=2027-01-01&to=2027-02-01");
+    if (said == nullptr)
+      throw malformed("from and to are required, as in ?from=2027-01-01&to=2027-02-01");
     return moment_of(own != nullptr ? *own : Zone{}, stated_in(*said, name));
   };
   const Span window{edge("from"), edge("to")};

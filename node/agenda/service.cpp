@@ -177,9 +177,9 @@ void let_in(const Visiting& visit, const Route& route, const Reach& reach) {
     attempt(visit->fail, [&] {
       if (is_admin) return serve(nullptr);
       if (!may_be_person)
-        throw Trouble(
-            403, "forbidden",
-            "an admin does that; send Authorization: Bearer and the cluster's admin token");
+        throw Trouble(403, "forbidden",
+                      "this request requires an admin; send Authorization: Bearer with the "
+                      "cluster's admin token");
       visit->house.door.by_token(credentials_in(visit->request, "bearer"), visit->fail, serve);
     });
   });

@@ -35,8 +35,8 @@ Trouble trouble_of(const Refusal& refusal) {
 
 Trouble unavailable() {
   return {503, "unavailable",
-          "the cluster did not answer in time, and a change may yet be made; ask again, which does "
-          "no harm"};
+          "the cluster did not answer in time, and the change may still take effect; it is safe to "
+          "retry"};
 }
 
 }  // namespace lockstep::agenda

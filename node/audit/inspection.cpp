@@ -30,7 +30,7 @@ AuditVerdict Inspection::verdict(bool shortened) {
     if (verdict_.dropped != audit::Sequence() && !shortened)
       found("dropped", audit::Sequence(1),
             "all up to " + event_text(verdict_.dropped) +
-                " are gone; if a limit of the node dropped them, say --shortened");
+                " are gone; if the node's retention limit dropped them, pass --shortened");
     look_at_events();
     if (verdict_.wrong.empty())
       if (const auto flaw = verifier_.flaw())
@@ -83,14 +83,15 @@ void Inspection::look_at_event(Statement& row) {
   const bool own_hash = row.bytes(7) == view_of(hash);
   // Only an event in its place is at odds with its own row; otherwise the chain says more.
   if (before.next() == place && event->sequence == place && !own_hash)
-    return found("changed", place, event_text(place) + " was changed: its hash is another");
+    return found("changed", place, event_text(place) + " was changed: its hash does not match");
   verifier_.add(*event);
   if (verifier_.trail().last() == before) return;
   const EventColumns columns{row.number(0), row.number(1), std::string(row.bytes(2)),
                              row.number(3), row.number(4), std::string(row.bytes(5))};
   if (columns != columns_of(*event))
-    return found("changed", event->sequence,
-                 event_text(event->sequence) + " was changed: a column is not what its body says");
+    return found(
+        "changed", event->sequence,
+        event_text(event->sequence) + " was changed: a column does not match the event's body");
   look_at_snapshots(place);
 }
 
@@ -129,7 +130,7 @@ void Inspection::look_at_state() {
   }
   if (there != expected)
     found("other_state", audit::Sequence(),
-          "the table `state` does not say what the events come to");
+          "the table `state` does not match the state computed from the events");
 }
 
 }  // namespace lockstep::node

@@ -32,7 +32,7 @@ kv::ClientConfig config_within(Duration timeout) {
 StoreError lack_of_result(bool unknown, kv::Reason reason, const Refusal& refusal,
                           Duration timeout) {
   const bool rejected = reason == kv::Reason::rejected;
-  std::string text = "the members have forgotten this client's session";
+  std::string text = "the client's session has expired";
   if (reason == kv::Reason::timed_out || reason == kv::Reason::never_sent) {
     text = "no leader answered within " + to_text(timeout);
   } else if (rejected && refusal.status == 0) {
@@ -41,7 +41,9 @@ StoreError lack_of_result(bool unknown, kv::Reason reason, const Refusal& refusa
     text = fmt::format("node {} says ({}): {}", refusal.server.value(), refusal.status,
                        refusal.reason);
   }
-  if (unknown) return {Kind::unknown, text + "; it may have taken effect, or may yet: read to see"};
+  if (unknown)
+    return {Kind::unknown,
+            text + "; it may have taken effect, or may yet: read the key to find out"};
   return {rejected ? Kind::refused : Kind::failed, text + "; nothing was changed"};
 }
 
@@ -51,8 +53,9 @@ Wanted result_as(kv::Result result) {
   if (const auto* const refused = std::get_if<kv::Refused>(&result))
     throw StoreError(Kind::refused, std::string(kv::advice_on(refused->why)), refused->why);
   if (std::holds_alternative<kv::FencedOut>(result))
-    throw StoreError(Kind::fenced_out, "the fencing token is good no more; take the lock anew");
-  throw StoreError(Kind::unknown, "the leader answers something else; check its version");
+    throw StoreError(Kind::fenced_out,
+                     "the fencing token is no longer valid; acquire the lock again");
+  throw StoreError(Kind::unknown, "unexpected response from the leader; check its version");
 }
 
 }  // namespace

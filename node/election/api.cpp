@@ -79,7 +79,9 @@ void ElectionApi::start(const Respond& answer) {
     return answer(refused(409, "this member leads; POST /v1/admin/hand_over lets another one"));
   if (machine.role() != RoleName::follower) return answer(refused(409, "an election is under way"));
   ask(advanced_bully::StartElection{}, answer, [&machine, answer](auto&&) {
-    answer(machine.role() == RoleName::follower ? refused(409, "a leader is heard") : started());
+    answer(machine.role() == RoleName::follower
+               ? refused(409, "this member is in contact with a leader")
+               : started());
   });
 }
 

@@ -23,7 +23,7 @@ using advanced_bully::Record;
 std::vector<Record> records_of(net::MachineLog& store) {
   auto records = decode_records<Record>(store.take_recovered());
   if (const std::string flaw = advanced_bully::flaw_in(records); !flaw.empty())
-    throw net::LogDamaged("the log of the election is not one: " + flaw);
+    throw net::LogDamaged("the election log is invalid: " + flaw);
   return records;
 }
 

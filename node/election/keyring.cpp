@@ -11,9 +11,11 @@ quorum::Keyring keyring_of(const Config& config) {
   Errors errors;
   const auto ring = read_keyring(election.keys, election.secret, errors);
   if (ring && ring->self != config.id) {
-    errors.add(election.secret, "election.secret",
-               fmt::format("is the secret of node {}, and this is node {}; name its own",
-                           ring->self.value(), config.id.value()));
+    errors.add(
+        election.secret, "election.secret",
+        fmt::format(
+            "is the secret key of node {}, and this is node {}; use this node's own secret key",
+            ring->self.value(), config.id.value()));
   }
   if (ring) {
     const auto& members = config.members;

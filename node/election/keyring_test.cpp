@@ -52,7 +52,8 @@ TEST_CASE("a member without a key and another node's secret are refused; a furth
   Config config = config_of(folder, {1, 2, 3});
   config.id = NodeId(3);
   CHECK(holds(refusal_of(config),
-              "election.secret: is the secret of node 2, and this is node 3; name its own"));
+              "election.secret: is the secret key of node 2, and this is node 3; use this node's "
+              "own secret key"));
   config.election.secret = folder.path() + "/nowhere";
   CHECK(holds(refusal_of(config), "there is no such file"));
 }

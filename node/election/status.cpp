@@ -117,21 +117,22 @@ void ElectionApi::add_metrics(Exposition& out) const {
   };
   const Instant now = election_.now();
   const auto until = machine.lease_until();
-  gauge("lockstep_election_epoch", "Epoch of the newest leader known.",
+  gauge("lockstep_election_epoch", "Epoch of the newest known leader.",
         static_cast<double>(machine.epoch().value()));
-  gauge("lockstep_election_is_leader", "1 while this member leads.",
+  gauge("lockstep_election_is_leader", "1 if this member is the elected leader.",
         machine.role() == advanced_bully::RoleName::coordinator ? 1 : 0);
-  gauge("lockstep_election_has_leader", "1 while this member knows a leader.",
+  gauge("lockstep_election_has_leader", "1 if this member knows the elected leader.",
         machine.leader() != nobody ? 1 : 0);
-  gauge("lockstep_election_may_act", "1 while this member leads and has a lease.",
+  gauge("lockstep_election_may_act", "1 if this member is the elected leader and holds a lease.",
         machine.may_act(now) ? 1 : 0);
-  gauge("lockstep_election_lease_seconds", "What is left of this leader's lease.",
+  gauge("lockstep_election_lease_seconds", "Time remaining on this leader's lease.",
         until ? std::max((*until - now).seconds(), 0.0) : 0);
-  gauge("lockstep_election_score_points", "Fitness of this member.",
+  gauge("lockstep_election_score_points", "Election score of this member.",
         static_cast<double>(bully::total(machine.breakdown(now))) / 1000);
-  gauge("lockstep_election_failure_ratio", "Probability that the leader fails, as seen from here.",
+  gauge("lockstep_election_failure_ratio",
+        "Probability that the leader will fail, as estimated by this member.",
         machine.assessment().probability / 1000.0);
-  gauge("lockstep_election_struck_members", "Members that vote no more.",
+  gauge("lockstep_election_struck_members", "Members banned from voting.",
         static_cast<double>(machine.struck().size()));
   out.metric("lockstep_election_events_total", "counter", "Events of the audit trail since start.");
   for (std::size_t place = 0; place < enumerator_count(audit::Kind{}); ++place) {
@@ -143,7 +144,7 @@ void ElectionApi::add_metrics(Exposition& out) const {
   gauge("lockstep_audit_written_events", "Last event in the audit database.",
         static_cast<double>(status.written.value()));
   out.metric("lockstep_audit_dropped_events_total", "counter",
-             "Events that the audit database lacks until the next start.");
+             "Events missing from the audit database until the next restart.");
   out.value(static_cast<double>(status.dropped));
 }
 

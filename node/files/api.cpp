@@ -24,7 +24,7 @@ std::optional<std::uint64_t> whole(std::string_view text) {
 }
 
 std::optional<net::HttpResponse> refusal_of(const std::string& name) {
-  if (!is_utf8(name)) return refused(400, "a name is UTF-8");
+  if (!is_utf8(name)) return refused(400, "a file name must be valid UTF-8");
   const auto why = flood::refusal_of_name(name);
   return why.empty() ? std::nullopt : std::optional(refused(400, std::string(why)));
 }
@@ -121,7 +121,7 @@ net::HttpResponse FilesApi::heard_since(const std::string& query) const {
   for (const Heard& heard : heard_) {
     if (number == heard.query.value()) return answers::json(200, search_json(heard));
   }
-  return refused(404, "that query is none of this member's last " + std::to_string(most_heard) +
+  return refused(404, "that query is not among this member's last " + std::to_string(most_heard) +
                           "; search again");
 }
 
@@ -172,7 +172,7 @@ void FilesApi::fetch(const std::string& name, const Respond& answer) {
     if (host_.shelf().open(name))
       return answer(refused(409, "it lies in the shared folder and is not offered; index it"));
     if (const std::string other = host_.shelf().in_the_way_of(name); !other.empty())
-      return answer(refused(409, other + " in the shared folder is in its way; move that"));
+      return answer(refused(409, other + " in the shared directory is in the way; move it"));
   }
   bool answered = false;
   begin_fetch(name, [&](const flood::Reply& reply) {

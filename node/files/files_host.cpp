@@ -39,7 +39,7 @@ std::string own_folder(const Config& config) try {
   return config.data + "/files";
 } catch (const net::FileError& error) {
   throw net::StorageFailed(std::string(error.what()) +
-                           ": the data folder must be this user's, and have room");
+                           ": the data directory must belong to this user and have free space");
 }
 
 std::uint64_t place_of(std::uint32_t number) { return std::uint64_t{number} * flood::chunk_size; }

@@ -63,7 +63,8 @@ class FilesHost final : public GuestHost<flood::Flood> {
   void allow_subfolders() { subfolders_ = true; }
   [[nodiscard]] bool has_subfolders() const { return subfolders_; }
   static constexpr const char* no_subfolders =
-      "subfolders wait until all members run this version for good; see lockstepctl upgrade";
+      "subdirectories are not shared until the cluster upgrade is finished; see lockstepctl "
+      "upgrade";
   // Who has sent chunks of a fetch that is over; told once.
   [[nodiscard]] std::set<NodeId> take_senders(const std::string& name);
   [[nodiscard]] Shelf& shelf() { return shelf_; }

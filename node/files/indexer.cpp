@@ -64,11 +64,11 @@ void Indexer::look(Scan& scan) {
 void Indexer::look_at(const std::string& name, Scan& scan) {
   const auto skip = [&](std::string_view why) { scan.outcome.skipped.emplace_back(name, why); };
   if (const auto why = flood::refusal_of_name(name); !why.empty()) return skip(why);
-  if (!is_utf8(name)) return skip("its name is no UTF-8");
+  if (!is_utf8(name)) return skip("its name is not valid UTF-8");
   const OpenFile file = host_.shelf().open(name);
   const auto offered = scan.offered.find(name);
   if (!file && offered != scan.offered.end()) return;  // it is gone
-  if (!file) return skip("it is no plain file, or may not be read");
+  if (!file) return skip("it is not a regular file, or is not readable");
   if (flood::is_in_subfolder(name) && !scan.subfolders && offered == scan.offered.end())
     return skip(FilesHost::no_subfolders);
   const FileStamp stamp = Shelf::stamp_of(*file);

@@ -48,7 +48,7 @@ bool is_there(const OnItsWay& fetch, std::uint32_t number, std::string& chunk) {
 RecoveredFiles recover_files(net::MachineLog& store, const Shelf& shelf) {
   auto records = decode_records<Record>(store.take_recovered());
   if (const std::string flaw = flood::flaw_in(records); !flaw.empty())
-    throw net::LogDamaged("the log of files is not one: " + flaw);
+    throw net::LogDamaged("the file sharing log is invalid: " + flaw);
   const auto begun = begun_in(records, shelf);
   RecoveredFiles recovered;
   std::vector<bool> keeps(records.size(), true);

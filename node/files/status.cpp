@@ -141,37 +141,38 @@ void FilesApi::add_metrics(Exposition& out) const {
     out.metric(name, type, help);
     out.value(static_cast<double>(number));
   };
-  add("gauge", "lockstep_files_neighbours", "Neighbours in the search.",
+  add("gauge", "lockstep_files_neighbours", "Neighbours in the search network.",
       machine.directory().neighbours().size());
   add("gauge", "lockstep_files_offered", "Files this member offers.", machine.index().size());
-  add("gauge", "lockstep_files_fetches", "Files on their way here.",
+  add("gauge", "lockstep_files_fetches", "Fetches in progress.",
       machine.transfers().fetching().size());
-  add("gauge", "lockstep_files_queued_fetches", "Fetches that wait for their turn.",
+  add("gauge", "lockstep_files_queued_fetches", "Fetches waiting in the queue.",
       machine.transfers().queued().size());
-  add("gauge", "lockstep_files_open_searches", "Searches this member has under way.",
+  add("gauge", "lockstep_files_open_searches", "Searches in progress on this member.",
       machine.searches().open());
   add("gauge", "lockstep_files_wal_bytes", "Bytes of the log on disk.", host_.bytes_on_disk());
-  add("counter", "lockstep_files_searches_total", "Searches of clients of this member.", searches_);
-  add("counter", "lockstep_files_found_total", "Those that found something.", found_);
-  add("counter", "lockstep_files_queries_total", "Queries this member began.", counts.queries);
+  add("counter", "lockstep_files_searches_total", "Searches requested by this member's clients.",
+      searches_);
+  add("counter", "lockstep_files_found_total", "Client searches that found at least one file.",
+      found_);
+  add("counter", "lockstep_files_queries_total", "Queries started by this member.", counts.queries);
   add("counter", "lockstep_files_dropped_queries_total",
-      "Queries of neighbours that were dropped: too many.", counts.dropped_queries);
+      "Queries from neighbours dropped because there were too many.", counts.dropped_queries);
   add("counter", "lockstep_files_sent_bytes_total", "Bytes of files sent to other members.",
       counts.bytes_sent);
-  add("counter", "lockstep_files_received_bytes_total", "Bytes of files received and found right.",
+  add("counter", "lockstep_files_received_bytes_total", "Bytes of files received and verified.",
       counts.bytes_received);
-  add("counter", "lockstep_files_false_chunks_total", "Chunks received with another hash.",
+  add("counter", "lockstep_files_false_chunks_total", "Chunks received with a wrong hash.",
       counts.false_chunks);
-  add("counter", "lockstep_files_unreadable_total", "Chunks asked for that could not be read.",
+  add("counter", "lockstep_files_unreadable_total", "Requested chunks that could not be read.",
       counts.unreadable);
-  add("counter", "lockstep_files_lost_chunks_total", "Chunks for which the disk had no room.",
+  add("counter", "lockstep_files_lost_chunks_total", "Chunks not stored because the disk was full.",
       counts.lost);
-  add("counter", "lockstep_files_dropped_sources_total", "Sources that were slow, empty or false.",
-      counts.dropped_sources);
-  add("counter", "lockstep_files_finished_total", "Files fetched whole.", counts.finished);
-  add("counter", "lockstep_files_failed_fetches_total", "Fetches that were given up.",
-      failed_fetches_);
-  add("counter", "lockstep_files_syncs_total", "Syncs of the shared folder.", counts.syncs);
+  add("counter", "lockstep_files_dropped_sources_total",
+      "Sources that were too slow, lacked the file or sent wrong data.", counts.dropped_sources);
+  add("counter", "lockstep_files_finished_total", "Fetches completed.", counts.finished);
+  add("counter", "lockstep_files_failed_fetches_total", "Fetches abandoned.", failed_fetches_);
+  add("counter", "lockstep_files_syncs_total", "Disk syncs of the shared directory.", counts.syncs);
 }
 
 }  // namespace lockstep::node

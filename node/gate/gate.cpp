@@ -65,8 +65,8 @@ Admission by_token(kv::TokenId id, Caller caller, const Knowledge& known) {
   const kv::Roles& roles = *known.tokens.roles_of(id);
   if (!has_role(roles, caller))
     return refuse(net::refusal_response(
-        403,
-        fmt::format("this takes a token with the role {}; ask an admin for one", role_of(caller))));
+        403, fmt::format("this request needs a token with the role {}; ask an admin for one",
+                         role_of(caller))));
   const bool waits = needs_confirming(caller) && !known.is_current;
   return {waits ? Verdict::confirm : Verdict::pass, id, roles.admin};
 }
@@ -91,7 +91,8 @@ Admission while_closed(const net::HttpRequest& request, std::string_view secret,
   if (may_lack_tokens && known.can_confirm) return {Verdict::confirm};
   if (may_lack_tokens) {
     auto response = net::refusal_response(
-        503, "this member knows neither that token nor a leader to ask; try another member");
+        503,
+        "this member does not know the token and has no leader to verify it; try another member");
     response.headers.emplace_back("Retry-After", "1");
     return refuse(std::move(response));
   }
@@ -125,7 +126,8 @@ Admission admission_of(const net::HttpRequest& request, Caller caller, const Con
 net::HttpResponse no_admin(const net::HttpRequest& request, const Config& config) {
   if (!request.loopback && !config.admin_remote)
     return net::refusal_response(
-        403, "admin calls come from this machine only; admin.remote allows others");
+        403,
+        "admin requests are accepted only from this host; set admin.remote to allow other hosts");
   if (config.admin_token.empty())
     return net::refusal_response(403, "no admin.token is configured, so admin calls are refused");
   return unauthorized("send Authorization: Bearer and the admin.token");

@@ -43,9 +43,9 @@ GroupsPart::GroupsPart(const Setting& node, Carry carry, std::function<void()> w
       recovered_(decode_records<groups::Record>(store_.take_recovered())),
       bulk_alarm_(node.io, [this](TimerEpoch /*any*/) { persist({}); }) {
   if (const std::string flaw = groups::flaw_in(recovered_); !flaw.empty())
-    throw net::LogDamaged(
-        "the log is not that of a node of many groups: " + flaw +
-        "; start this member with an empty folder, and it learns everything anew");
+    throw net::LogDamaged("the log was not written by a node of a sharded cluster: " + flaw +
+                          "; start this node with an empty data directory so that it copies the "
+                          "data from the other members");
 }
 
 void GroupsPart::read(const std::string& encoded) {
@@ -53,8 +53,8 @@ void GroupsPart::read(const std::string& encoded) {
   if (!founding_ || founding_->map.groups.size() < 2 ||
       !founding_->map.groups.contains(groups::map_group))
     throw net::LogDamaged(
-        fmt::format("{}/{} is not how groups are founded in this version; restore the folder as it "
-                    "was, or start with an empty one",
+        fmt::format("{}/{} is not a group bootstrap file that this version can read; restore the "
+                    "data directory, or start with an empty one",
                     node_.config.data, first_map));
 }
 
@@ -100,7 +100,8 @@ void GroupsPart::end_of_burst(Duration /*sync*/) {
     try {
       net::storage::replace_file(net::real_files(), node_.config.data, first_map, buffer_);
     } catch (const net::FileError& error) {
-      throw net::StorageFailed(fmt::format("{}; the data folder must have room", error.what()));
+      throw net::StorageFailed(
+          fmt::format("{}; the data directory must have free space", error.what()));
     }
     return begin();
   }
@@ -187,14 +188,14 @@ void GroupsPart::add_metrics(Exposition& out) const {
       out.value(static_cast<double>(value_of(*machine().replica(group))),
                 fmt::format(R"(group="{}")", label_of(group)));
   };
-  each("lockstep_group_has_leader", "1 while this member knows a leader of that group",
+  each("lockstep_group_has_leader", "1 if this member knows the group's leader.",
        [](const groups::Replica& one) { return one.raft().leader() != nobody; });
-  each("lockstep_group_is_leader", "1 while this member leads that group",
+  each("lockstep_group_is_leader", "1 if this member is the group's leader.",
        [](const groups::Replica& one) { return one.leads(); });
   each("lockstep_group_commit_index",
-       "Entries that this member knows to be committed in that group",
+       "Entries that this member knows to be committed in the group.",
        [](const groups::Replica& one) { return one.raft().commit().value(); });
-  each("lockstep_group_bytes", "What the keys of that group weigh here",
+  each("lockstep_group_bytes", "Size of the group's data on this member.",
        [](const groups::Replica& one) { return one.state().shards().store().stamps().weight(); });
 }
 

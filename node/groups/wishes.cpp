@@ -32,7 +32,7 @@ struct WishReader {
     const bool fits = json[field].is_number_unsigned() && json[field] <= 1000;
     const NodeId id(fits ? json[field].get<std::uint32_t>() : 0);
     if (!groups::is_among(nodes, id) && (comes || !map.needs(id)))
-      wrong = std::string(field) + ": that is the id of no member; lockstepctl members lists them";
+      wrong = std::string(field) + ": no member has that ID; lockstepctl members lists them";
     return id;
   }
 
@@ -81,7 +81,7 @@ std::string advice_on(groups::NoChange refusal) {
     case moving:
       return "that shard is moving; ask again when lockstepctl groups shows no such move";
     case apart: return "the two shards are in different groups; move one to the other's first";
-    case last_group: return "no other group has a share; join one first";
+    case last_group: return "no other group accepts shards; run lockstepctl groups join first";
     case too_many_shards: return "there are 16384 shards; merge some first";
     case last_replica: return "a group would have no replica left; add another one first";
   }

@@ -194,7 +194,7 @@ TEST_CASE("without room nothing arrives") {
 
 TEST_CASE("a log of something else is refused with the record") {
   CHECK_THROWS_WITH_AS((void)decode_records<Note>({encoded("a"), "\xff"}),
-                       doctest::Contains("record 2 of the log is none of this version"),
+                       doctest::Contains("record 2 of the log cannot be read by this version"),
                        net::LogDamaged);
 }
 

@@ -21,7 +21,9 @@ inline constexpr GuestKind kinds[] = {
     {"election", "this node runs no election; election.quorum turns it on"},
     {"messages", "this node keeps no messages; messages.mode turns them on"},
     {"files", "this node shares no files; files.mode turns that on"},
-    {"groups", "this cluster is one group; groups.shards or groups.count founds one of many"}};
+    {"groups",
+     "this cluster is not sharded; set groups.shards or groups.count when you bootstrap a "
+     "cluster"}};
 }  // namespace guests
 
 constexpr std::size_t enumerator_count(Guest) { return std::size(guests::kinds); }

@@ -19,8 +19,8 @@ template <class Record>
     auto record = wire::decode<Record>(std::exchange(bytes, {}));  // its memory serves the next
     if (!record) {
       throw net::LogDamaged("record " + std::to_string(records.size() + 1) +
-                            " of the log is none of this version; start the version that wrote it, "
-                            "or look with lockstepctl wal dump");
+                            " of the log cannot be read by this version; start the version that "
+                            "wrote it, or inspect it with lockstepctl wal dump");
     }
     records.push_back(std::move(*record));
   }

@@ -68,8 +68,8 @@ std::string explain(X509_STORE_CTX* judge) {
                        day_of(X509_get0_notBefore(at)));
   }
   return fmt::format(
-      "peers refuse it ({}); it is signed by tls.authority, and for clients and "
-      "servers",
+      "peers refuse it ({}); it must be signed by tls.authority and valid for both client and "
+      "server use",
       X509_verify_cert_error_string(error));
 }
 
@@ -79,7 +79,7 @@ std::string judged(X509* certificate, STACK_OF(X509) * chain, X509_STORE* truste
   for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     const Judge judge(X509_STORE_CTX_new());
     if (!judge || X509_STORE_CTX_init(judge.get(), trusted, certificate, chain) != 1)
-      return "cannot be judged; is there memory left?";
+      return "cannot be verified; the process may be out of memory";
     X509_VERIFY_PARAM* const rules = X509_STORE_CTX_get0_param(judge.get());
     X509_VERIFY_PARAM_set_purpose(rules, purpose);
     X509_VERIFY_PARAM_set_flags(rules, X509_V_FLAG_PARTIAL_CHAIN);
@@ -132,7 +132,7 @@ std::vector<CertificateFlaw> flaws_in(const net::TlsFiles& files, NodeId node, s
   const std::string name = fmt::format("node-{}", node.value());
   constexpr unsigned rules = X509_CHECK_FLAG_ALWAYS_CHECK_SUBJECT | X509_CHECK_FLAG_NO_WILDCARDS;
   if (X509_check_host(certificate.get(), name.data(), name.size(), rules, nullptr) != 1)
-    flaws.push_back({"tls.certificate", "is not one for " + name + ", so peers refuse it"});
+    flaws.push_back({"tls.certificate", "is not issued for " + name + ", so peers refuse it"});
   if (X509_check_private_key(certificate.get(), key.get()) != 1)
     flaws.push_back({"tls.key", "is the key of another certificate than tls.certificate"});
   if (auto why = judged(certificate.get(), chain.get(), trusted.get(), now); !why.empty())
@@ -177,7 +177,7 @@ std::optional<std::time_t> https_certificate_end(const Config& config) {
 std::string ending_soon(std::optional<std::time_t> end, std::time_t now) {
   if (!end || *end - now > 30 * seconds_a_day) return {};
   const std::time_t days = (*end - now) / seconds_a_day;
-  return fmt::format("it or an authority above it ends on {:%Y-%m-%d}, {}; make another one before",
+  return fmt::format("it or a CA in its chain expires on {:%Y-%m-%d}, {}; renew it before then",
                      fmt::gmtime(*end),
                      days > 0 ? fmt::format("in {} days", days) : "within a day");
 }

@@ -56,9 +56,9 @@ TEST_CASE("its end is known ahead, and said when it is near") {
   CHECK(*end <= now + hour);
   constexpr std::time_t day = 24 * hour;
   CHECK(ending_soon(end, *end - 31 * day) == "");
-  CHECK(tells(ending_soon(end, *end - 9 * day), ", in 9 days; make another one before"));
+  CHECK(tells(ending_soon(end, *end - 9 * day), ", in 9 days; renew it before then"));
   const std::string last_day = ending_soon(std::time_t{1'800'000'000}, 1'799'999'999);
-  CHECK(tells(last_day, "ends on 2027-01-15, within a day"));
+  CHECK(tells(last_day, "expires on 2027-01-15, within a day"));
   CHECK(ending_soon(std::nullopt, now) == "");
   CHECK_FALSE(certificate_end(Config{}).has_value());
   CHECK_FALSE(https_certificate_end(config).has_value());
@@ -76,7 +76,7 @@ TEST_CASE("a certificate is for this member, signed by the authority, and of the
   const auto other = shown.authority("other");
   shown.files.certificate =
       shown.node("third", "node-3", shown.authority_of_all, shown.authority_of_all).certificate;
-  CHECK(tells(shown.flaws(), "tls.certificate: is not one for node-2"));
+  CHECK(tells(shown.flaws(), "tls.certificate: is not issued for node-2"));
   CHECK(tells(shown.flaws(), "tls.key: is the key of another certificate"));
   shown.files = shown.node("foreign", "node-2", other, shown.authority_of_all);
   CHECK(tells(shown.flaws(), "tls.certificate: peers refuse it (unable to get"));

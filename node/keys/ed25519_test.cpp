@@ -112,7 +112,7 @@ TEST_CASE("the thread's OpenSSL errors stay as they were") {
   Signature wrong = scheme.sign(example_secret(1), "x");
   wrong.bytes.back() = 0xFF;
   PublicKey no_point = key;
-  while (refusal(no_point).find("no point") == std::string_view::npos) ++no_point.bytes[0];
+  while (refusal(no_point).find("not a point") == std::string_view::npos) ++no_point.bytes[0];
   CHECK(!scheme.verify(key, "x", wrong));
   CHECK(!scheme.verify(no_point, "x", wrong));
   CHECK(ERR_peek_error() == 0);
@@ -171,16 +171,16 @@ TEST_CASE("keys that everybody can sign for are verified, so they are refused wh
         "26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05",
         "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a"}) {
     auto weak = from_hex<PublicKey>(y);
-    CHECK(refusal(weak) == "is one that everybody can sign for");
+    CHECK(refusal(weak) == "is a weak key for which anyone can forge signatures");
     weak.bytes.back() |= 0x80;  // the other x
-    CHECK(refusal(weak) == "is one that everybody can sign for");
+    CHECK(refusal(weak) == "is a weak key for which anyone can forge signatures");
   }
 }
 
 TEST_CASE("keys that are no point, or are not written as they must be, are refused") {
   const auto says = [](std::string_view y) { return refusal(from_hex<PublicKey>(y)); };
   const std::string_view not_canonical = "is not written as RFC 8032 wants it";
-  const std::string_view no_point = "is no point of the curve; is a digit wrong?";
+  const std::string_view no_point = "is not a point on the curve; is a digit wrong?";
   CHECK(says("edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f") == not_canonical);
   CHECK(says("eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f") == not_canonical);
   CHECK(says("ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff") == not_canonical);

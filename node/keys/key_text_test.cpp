@@ -88,9 +88,9 @@ TEST_CASE("what is no public key is refused with file and line") {
 TEST_CASE("a key that nobody should be known by is refused") {
   const std::string zeros(62, '0');
   CHECK(key_text_refused("#\nlockstep-ed25519 2 01" + zeros) ==
-        "F:2: this key is one that everybody can sign for");
+        "F:2: this key is a weak key for which anyone can forge signatures");
   CHECK(key_text_refused("lockstep-ed25519 2 02" + zeros) ==
-        "F:1: this key is no point of the curve; is a digit wrong?");
+        "F:1: this key is not a point on the curve; is a digit wrong?");
 }
 
 TEST_CASE("what is no secret key is refused and never shown") {

@@ -61,13 +61,13 @@ std::string_view refusal(const quorum::PublicKey& key) {
   Hash y_bytes{.bytes = key.bytes};
   y_bytes.bytes.back() &= 0x7F;
   if (std::ranges::find(small_orders, y_bytes.hex()) != std::end(small_orders))
-    return "is one that everybody can sign for";
+    return "is a weak key for which anyone can forge signatures";
   const Number p = number_of(p_digits);
   const Number y(BN_lebin2bn(y_bytes.bytes.data(), static_cast<int>(y_bytes.bytes.size()), nullptr),
                  BN_free);
   check(y != nullptr, "there is memory for a number");
   if (BN_cmp(y.get(), p.get()) >= 0) return "is not written as RFC 8032 wants it";
-  if (!has_x(y.get(), p.get())) return "is no point of the curve; is a digit wrong?";
+  if (!has_x(y.get(), p.get())) return "is not a point on the curve; is a digit wrong?";
   return {};
 }
 

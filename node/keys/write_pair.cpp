@@ -28,7 +28,7 @@ class NewFile {
       : path_(std::move(path)),
         descriptor_(::open(path_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, for_owner)) {
     if (descriptor_ < 0 && errno == EEXIST)
-      throw KeysThere(fmt::format("{}: there already; a key is never overwritten", path_));
+      throw KeysThere(fmt::format("{}: already exists; a key is never overwritten", path_));
     if (descriptor_ < 0) fail(path_);
   }
   ~NewFile() {

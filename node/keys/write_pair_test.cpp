@@ -83,7 +83,7 @@ TEST_CASE("a file that is there is never written over, nor is the other one left
       write_pair(folder.path() + "/", secret_of(1));
       FAIL("written");
     } catch (const KeysThere& there) {
-      CHECK(there.what() == file + ": there already; a key is never overwritten");
+      CHECK(there.what() == file + ": already exists; a key is never overwritten");
     }
     CHECK(folder.names() == std::vector<std::string>{name});
     CHECK(content(file) == "precious");

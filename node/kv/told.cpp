@@ -150,7 +150,8 @@ net::HttpResponse transaction_response(const kv::Committed& committed, const Out
   const bool names_lease =
       (outline.then_grants || outline.otherwise_grants) && committed.found.size() == got + 1;
   if (got != committed.found.size() && !names_lease)
-    return net::refusal_response(409, "that Idempotency-Key was used for something else");
+    return net::refusal_response(409,
+                                 "that Idempotency-Key was already used for a different request");
   net::HttpResponse response;
   std::string& out = response.body;
   out.append(R"({"outcome":"done","succeeded":)").append(committed.succeeded ? "true" : "false");

@@ -18,7 +18,8 @@ constexpr std::uint64_t ticks_between_progress = 5;
 // Longer than an election: who waits that out need not go elsewhere.
 constexpr std::uint64_t most_ticks_without_leader = 3;
 
-constexpr const char* too_many = "too many watches: 1000 a WebSocket, limits.watches a member";
+constexpr const char* too_many =
+    "too many watches: the limits are 1000 per WebSocket and limits.watches per member";
 
 bool takes_more(const net::HttpStream& stream) {
   return stream.open() && stream.backlog() < full_backlog;
@@ -124,7 +125,7 @@ void Watchers::begin_at_present(std::uint64_t number, WatchWish wish) {
     later.after = present;
     present ? begin(number, later)
             : say_why(found->second, later.name, "ended",
-                      "a group of these keys has no leader; wish it again");
+                      "a group that holds these keys has no leader; request the watch again");
   });
 }
 
@@ -279,7 +280,7 @@ void Watchers::look_after(std::uint64_t number, bool tells_progress) {
   if (replica_.store().tokens().roles_of(listener.by) == nullptr)
     return end(number, advice_on(kv::Why::unknown_token));
   if (ticks_without_leader_ >= most_ticks_without_leader)
-    return end(number, "this member has no leader; go on at another one");
+    return end(number, "this member has no leader; resume the watch on another member");
   const bool is_full = listener.stream->backlog() >= full_backlog;
   if (!is_full && !tells_progress) return;
   bool is_lost = false;

@@ -32,7 +32,7 @@ class Fields {
   // A name with "*" behind it may also have "_base64" there.
   Fields(const Json& json, std::string place, std::initializer_list<std::string_view> names)
       : json_(json), place_(std::move(place)) {
-    if (!json.is_object()) refuse("is no JSON object");
+    if (!json.is_object()) refuse("is not a JSON object");
     for (const auto& field : json.items()) {
       const std::string& key = field.key();
       const auto fits = [&](std::string_view name) {
@@ -41,7 +41,7 @@ class Fields {
         return key == name || (key == std::string(name) + "_base64" && !json.contains(name));
       };
       if (std::none_of(names.begin(), names.end(), fits))
-        refuse(fmt::format("has a field \"{}\" that does not belong there",
+        refuse(fmt::format("has an unexpected field \"{}\"",
                            text::one_line(text::beginning_of(key, longest_label))));
     }
   }
@@ -119,7 +119,7 @@ kv::Step step_in(const Json& json, std::string place, const Marks& marks) {
   if (says("delete"))
     return {kv::Verb::erase, Fields(json, std::move(place), {"delete*"}).key("delete")};
   if (says("get")) return {kv::Verb::get, Fields(json, std::move(place), {"get*"}).key("get")};
-  throw BadWish(place + " is none of get, put, append and delete; nothing was done");
+  throw BadWish(place + " is not one of get, put, append and delete; nothing was done");
 }
 
 std::vector<kv::Step> steps_in(const Fields& body, const std::string& branch, const Marks& marks) {
@@ -192,13 +192,13 @@ Duration ttl_in(std::string_view text) { return time_in(text, "ttl", seconds(1),
 
 kv::LeaseId lease_in(std::string_view text, const Marks& marks) {
   const auto index = marks.index_in(text);
-  if (!index) throw BadWish("that is no id of a lease; POST /v1/leases?ttl=SECONDS tells one");
+  if (!index) throw BadWish("invalid lease ID; POST /v1/leases?ttl=SECONDS returns one");
   return kv::LeaseId(*index);
 }
 
 kv::Revision position_in(std::string_view text, const Marks& marks) {
   const auto index = marks.index_in(text);
-  if (!index) throw BadWish("after takes a position, as a list, an event or an ETag told it");
+  if (!index) throw BadWish("after must be a position from a list, an event or an ETag");
   return kv::Revision(*index);
 }
 

@@ -60,17 +60,17 @@ TEST_CASE("a transaction is read whole") {
 
 TEST_CASE("what is wrong with a transaction is said with its place") {
   const std::pair<const char*, const char*> cases[] = {
-      {"[", "a transaction is no JSON object"},
-      {R"({"iff":[]})", R"(a transaction has a field "iff")"},
+      {"[", "a transaction is not a JSON object"},
+      {R"({"iff":[]})", R"(a transaction has an unexpected field "iff")"},
       {R"({"if":{}})", "a transaction needs a list"},
       {R"({"if":[{"key":"a"}]})", "if[0] needs one of"},
       {R"({"if":[{"key":"a","absent":true,"value":""}]})", "if[0] needs one of"},
       {R"({"if":[{"key":"a","absent":"yes"}]})", "if[0] needs true or false"},
       {R"({"then":[{"get":"a"},{"put":"a"}]})", "then[1] needs a text"},
-      {R"({"then":[{"put":"a","value":"","value_base64":""}]})", "then[0] has a field"},
-      {R"({"then":[{"put":"a","value":"","delete":"b"}]})", "then[0] has a field"},
+      {R"({"then":[{"put":"a","value":"","value_base64":""}]})", "then[0] has an unexpected field"},
+      {R"({"then":[{"put":"a","value":"","delete":"b"}]})", "then[0] has an unexpected field"},
       {R"({"else":[{"get":""}]})", "else[0] has no key"},
-      {R"({"else":[7]})", "else[0] is none of"},
+      {R"({"else":[7]})", "else[0] is not one of"},
       {R"({"ttl":[]})", "ttl is"}};
   for (const auto& one : cases) {
     const std::string said = refusal_of([&] { return transaction_in(one.first, ours); });

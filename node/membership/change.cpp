@@ -30,28 +30,28 @@ std::string text_in(const Json& json, const char* key) {
 
 // These three say what is wrong, or nothing.
 std::string read_into(const Json& json, bool& flag) {
-  if (!json.is_boolean()) return "is true or false";
+  if (!json.is_boolean()) return "must be true or false";
   flag = json.get<bool>();
   return "";
 }
 
 std::string read_into(const Json& json, std::vector<NodeId>& ids) {
-  if (!json.is_array() || json.size() > highest_id) return "is a list of ids";
+  if (!json.is_array() || json.size() > highest_id) return "must be a list of IDs";
   for (const Json& one : json) {
     const auto id = id_in(one);
-    if (!id) return "an id is a number from 1 to 1000";
+    if (!id) return "an ID must be a number from 1 to 1000";
     ids.push_back(*id);
   }
   return "";
 }
 
 std::string read_into(const Json& json, std::vector<Member>& members) {
-  if (!json.is_array()) return "is a list of members";
+  if (!json.is_array()) return "must be a list of members";
   std::set<NodeId> seen;
   for (const Json& one : json) {
     const auto id = one.contains("id") ? id_in(one["id"]) : std::nullopt;
-    if (!id) return "an id is a number from 1 to 1000";
-    if (!seen.insert(*id).second) return fmt::format("{} stands there twice", id->value());
+    if (!id) return "an ID must be a number from 1 to 1000";
+    if (!seen.insert(*id).second) return fmt::format("{} is listed twice", id->value());
     const auto member = member_at(*id, text_in(one, "peer") + "/" + text_in(one, "api"));
     if (!member || stands_for_any(member->peer.host) || stands_for_any(member->api.host))
       return fmt::format(R"({} needs "peer" and "api", each a HOST:PORT that others reach)",
@@ -72,21 +72,23 @@ std::string objection_to_ids(const MemberChange& change, const raft::Configurati
   for (const Member& member : change.add) {
     if (voters.contains(member.id))
       return fmt::format(
-          "{} votes already; choose another id, or say members address where it has moved",
+          "{} votes already; choose another ID, or use lockstepctl members address if the member "
+          "has moved",
           member.id.value());
   }
   for (const NodeId id : change.promote) {
     if (!learners.contains(id))
-      return fmt::format("{} is no learner; lockstepctl members lists them", id.value());
+      return fmt::format("{} is not a learner; lockstepctl members lists them", id.value());
   }
   std::vector<NodeId> named = change.remove;
   for (const Member& member : change.address) named.push_back(member.id);
   for (const NodeId id : named) {
     if (!is.names(id))
-      return fmt::format("{} is no member; lockstepctl members lists them", id.value());
+      return fmt::format("{} is not a member; lockstepctl members lists them", id.value());
   }
   if (change.cancel && is.wanted.empty())
-    return "no change waits; one that is joint or done is undone by its opposite";
+    return "no change is waiting; to undo a change that is in joint consensus or complete, make "
+           "the opposite change";
   return "";
 }
 
@@ -116,8 +118,8 @@ std::string objection_to_moves(const MemberChange& change, const raft::Configura
   for (const Member& member : change.address) moved += std::erase(reached, member.id);
   if (moved == 0 || voters.size() <= 2 || reached.size() >= raft::majority(voters.size()))
     return "";
-  return "were those addresses wrong, no majority would be left; move one member at a time, while "
-         "the others run";
+  return "if those addresses were wrong, no majority would be left; move one member at a time "
+         "while the others are running";
 }
 
 // Of four voters three have to live, as of five: one of three that is down already would be one too
@@ -135,8 +137,8 @@ std::string objection_to_count(const MemberChange& change, const raft::Configura
   const std::size_t count = after.size();
   if (change.even || count % 2 == 1 || count == before || count == 0 || after == voters) return "";
   return fmt::format(
-      "that leaves {} voters, of which {} must live, no fewer than of {}; add or remove two at a "
-      "time, or replace one",
+      "that leaves {} voters, of which {} must be up, so it tolerates no more failures than {} "
+      "voters; add or remove two at a time, or replace one",
       count, count / 2 + 1, count + 1);
 }
 
@@ -147,7 +149,7 @@ std::variant<std::string, MemberChange> change_in(const std::string& body) {
   if (!json.is_object()) return "the body is one JSON object; see docs/reference/http_api.md";
   MemberChange change;
   for (const auto& [key, value] : json.items()) {
-    std::string wrong = "is no key of a change";
+    std::string wrong = "is not a field of a membership change";
     if (key == "add") wrong = read_into(value, change.add);
     if (key == "address") wrong = read_into(value, change.address);
     if (key == "remove") wrong = read_into(value, change.remove);
@@ -166,7 +168,7 @@ std::variant<std::string, MemberChange> change_in(const std::string& body) {
     return "learner and promote are two changes; make one after the other";
   if (change.add.empty() && change.address.empty() && change.remove.empty() &&
       change.promote.empty() && !change.cancel)
-    return "nobody comes or goes; say whom to add or to remove";
+    return "the change is empty; specify members to add or remove";
   return change;
 }
 

@@ -47,7 +47,7 @@ std::string obstacle_of(Guest guest, const Roster& roster, const Seats& next, co
   };
   if (static_cast<std::size_t>(std::count_if(old.begin(), old.end(), may_run_it)) <= old.size() / 2)
     return "";
-  if (said.empty()) return "most voters have not answered yet";
+  if (said.empty()) return "a majority of the voters has not answered yet";
   if (!roster.is_joint()) {
     if (std::string why = unreadiness(guest, roster, next, all, said); !why.empty()) return why;
   }
@@ -56,8 +56,8 @@ std::string obstacle_of(Guest guest, const Roster& roster, const Seats& next, co
   if (guest == Guest::election)
     return "the election needs a quorum of the old voters and of the new, and a dead leader's "
            "lease to run out; see lockstepctl election status";
-  return "the messages are copied to the new voters, which needs most of them and of the old; see "
-         "lockstepctl messages status";
+  return "the messages are being copied to the new voters, which needs a majority of both the old "
+         "and the new voters; see lockstepctl messages status";
 }
 
 // The map's leader speaks for all of them.

@@ -22,7 +22,7 @@ TEST_CASE("a leader that runs nothing beside the store asks until no majority ca
   Step step;
   step.runs_nothing(1);
   step.runs_nothing(4);
-  CHECK(step.obstacle() == "most voters have not answered yet");
+  CHECK(step.obstacle() == "a majority of the voters has not answered yet");
   step.runs_nothing(2);
   CHECK(step.obstacle().empty());
   step.runs(3);
@@ -42,7 +42,7 @@ TEST_CASE("before a joint roster every newcomer runs the same, and one member co
   newcomer = {Guest::messages, false, 1, ""};
   CHECK(step.obstacle() == "members 1 and 4 differ in messages.mode; give both the same");
   newcomer.settings = 0;
-  CHECK(step.obstacle().starts_with("the messages are copied"));
+  CHECK(step.obstacle().starts_with("the messages are being copied"));
   second.consents = true;
   CHECK(step.obstacle().empty());
 }
@@ -52,7 +52,7 @@ TEST_CASE("a joint roster waits for the consent alone") {
   step.roster.outgoing = std::exchange(step.roster.voters, step.next);
   step.runs(1).lacks = "something";
   Opinion& second = step.runs(2);
-  CHECK(step.obstacle().starts_with("the messages are copied"));
+  CHECK(step.obstacle().starts_with("the messages are being copied"));
   second.consents = true;
   CHECK(step.obstacle().empty());
 }

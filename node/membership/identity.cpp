@@ -29,8 +29,8 @@ Start start_in(const Json& json) {
 
 net::StorageFailed failure(const net::FileError& error) {
   return net::StorageFailed(std::string(error.what()) +
-                            ": the disk is not to be trusted, or the folder not to be written; "
-                            "mend that and start the node again");
+                            ": the disk may be failing, or the data directory is not writable; fix "
+                            "that and start the node again");
 }
 
 }  // namespace
@@ -80,7 +80,8 @@ Identity::State Identity::read(std::uint32_t log, bool has_records) const {
   const Json json = Json::parse(file->read(0, file->size()), nullptr, false);
   try {
     if (json.at("version").get<std::uint32_t>() != file_version)
-      throw net::LogForeign(path + ": of another version of lockstepd; start that one, or a newer");
+      throw net::LogForeign(
+          path + ": written by another version of lockstepd; start that version or a newer one");
     State state;
     state.start = start_in(json);
     if (state.start.folder != fresh.start.folder) return fresh;
@@ -92,8 +93,8 @@ Identity::State Identity::read(std::uint32_t log, bool has_records) const {
     return state;
   } catch (const Json::exception&) {
     throw net::LogDamaged(path +
-                          ": not as it was written; give the folder its own file back, or start "
-                          "this member with an empty folder, and it learns everything anew");
+                          ": the file is damaged; restore it, or start this node with an empty "
+                          "data directory so that it copies the data from the other members");
   }
 }
 

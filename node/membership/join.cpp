@@ -108,10 +108,12 @@ std::string log_in(const Config& config) {
   if (text_at("/outcome") == "begun" || text_at("/outcome") == "known")
     return text_at("/join/0/key");
   const std::string reason = answer.status == 0 ? answer.error : one_line(text_at("/reason"));
-  const std::string sentence =
-      fmt::format("join_as: no login at {}: {}", to_text(*config.join),
-                  reason.empty() ? "it takes none; name a member of this version" : reason);
-  if (!is_decided) throw NobodyToJoin(sentence + "; try again when it and most voters run");
+  const std::string sentence = fmt::format(
+      "join_as: no login at {}: {}", to_text(*config.join),
+      reason.empty() ? "it does not support logins; use a member that runs this version" : reason);
+  if (!is_decided)
+    throw NobodyToJoin(sentence +
+                       "; try again when that member and a majority of the voters are running");
   throw ConfigError(sentence);
 }
 
@@ -152,18 +154,18 @@ Joined learn_members(const Config& config, const std::string& key) {
   if (kept && !is_news) return kept->joined;
   if (answer.status == 0)
     throw NobodyToJoin(
-        fmt::format("join: {}: {}; name the API address of a member that runs", at, answer.error));
+        fmt::format("join: {}: {}; give the API address of a running member", at, answer.error));
   if (answer.status == 401 || answer.status == 403)
     throw ConfigError(fmt::format(
         "join: {} asks for a token; give the --join_key that lockstepctl members add printed", at));
   if (!told)
     throw ConfigError(
-        fmt::format("join: {} tells of no cluster that takes members (status {}); name the address "
-                    "that lockstepctl members add printed",
+        fmt::format("join: {} did not report a cluster that accepts members (status {}); use the "
+                    "address that lockstepctl members add printed",
                     at, answer.status));
   if (!told->has_self)
     throw ConfigError(
-        fmt::format("join: the cluster at {0} has no member {1}; say lockstepctl members add "
+        fmt::format("join: the cluster at {0} has no member {1}; run lockstepctl members add "
                     "{1}=PEER/API first, or log in with --join_as PEER/API",
                     at, config.id.value()));
   files.make_folder(config.data);
@@ -193,12 +195,13 @@ NodeId id_to_join_with(const Config& config) {
   });
   if (!is_decided)
     throw NobodyToJoin(fmt::format(
-        "join: no cluster answers at {}; name the API address of a member that runs", at));
+        "join: no cluster answers at {}; give the API address of a running member", at));
   if (!told)
     throw ConfigError(fmt::format("join: {} asks for a token; set LOCKSTEP_ADMIN_TOKEN", at));
   if (!has_groups(raft::ClusterId(std::strtoull(told->cluster_id.c_str(), nullptr, 16))))
     throw ConfigError(fmt::format(
-        "--coordinator: the cluster at {} is one group; ask its members themselves", at));
+        "--coordinator: the cluster at {} is not sharded; send requests directly to its members",
+        at));
   const std::string members = "," + told->joined.members + ",";
   const std::size_t own = members.find("=" + config.join_as + ",");
   if (own != std::string::npos)
@@ -210,7 +213,8 @@ NodeId id_to_join_with(const Config& config) {
     if (members.find(fmt::format(",{}=", id)) == std::string::npos) return NodeId(id);
   }
   throw ConfigError(
-      "--coordinator: there are 500; remove those that are gone with lockstepctl members remove");
+      "--coordinator: the cluster already has 500 coordinators; remove unused ones with "
+      "lockstepctl members remove");
 }
 
 }  // namespace lockstep::node

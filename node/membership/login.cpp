@@ -46,8 +46,8 @@ std::variant<LoginRefused, Login> login_in(const std::string& body,
   const auto member = member_at(id, address);
   if (!member || stands_for_any(member->peer.host) || stands_for_any(member->api.host))
     return LoginRefused{400,
-                        "a newcomer's address is PEER/API, where members and where clients reach "
-                        "it, as in 10.0.0.4:7100/10.0.0.4:7000"};
+                        "a new node's address must be PEER/API, its addresses for peers and for "
+                        "clients, as in 10.0.0.4:7100/10.0.0.4:7000"};
   return Login{*member, false, false};
 }
 

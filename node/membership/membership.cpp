@@ -138,39 +138,40 @@ std::optional<std::string> Membership::judge(const raft::Raft& raft, NodeId from
     return std::nullopt;
   }
   auto card = wire::decode<Card>(*bytes);
-  if (!card) return "what it says of itself is no card of a member";
+  if (!card) return "it sent an invalid description of itself";
   if (named && card->level < raft.configuration().level) return too_old;
   const raft::ClusterId ours = raft.configuration().cluster;
   if (named && card->cluster != raft::ClusterId() && card->cluster != ours)
     return fmt::format(
-        "it belongs to another cluster of this name (id {:016x}, this one is {:016x}); the one "
-        "that shall join the other starts with an empty folder",
+        "it belongs to another cluster of this name (id {:016x}, this one is {:016x}); to move a "
+        "node to the other cluster, start it with an empty data directory",
         card->cluster.value(), ours.value());
   if (lacks_key(raft, from, *card))
     return fmt::format(
         "node {} lacks the key that it was added with; start it with the --join_key that "
-        "lockstepctl members add printed, or add it again for another",
+        "lockstepctl members add printed, or add it again to get a new key",
         from.value());
   const Start* const known = identity_.latest_of(from);
   if (known != nullptr && is_of_older_copy(*known, card->start))
     return fmt::format(
-        "node {} runs on an older copy of its folder, or on a second one, and has forgotten what "
-        "it "
-        "promised since; start it with an empty folder, and it learns everything anew",
+        "node {} runs on an older copy of its data directory, or on a second one, and has lost its "
+        "later votes and log entries; start it with an empty data directory so that it copies the "
+        "data from the other members",
         from.value());
   if (!is_known) {
     const auto member = member_at(from, card->at);
     if (!member || card->configured <= raft.configured_at())
       return fmt::format(
-          "node {} is no member of this cluster; lockstepctl members add makes it one",
+          "node {} is no member of this cluster; add it with lockstepctl members add",
           from.value());
     newcomers_.insert_or_assign(from, *member);
   }
   const bool is_replaced = known != nullptr && known->folder != card->start.folder;
   if (is_replaced) {
-    log_.warning(named ? "a member comes with another folder; it learns, and counts again then"
-                       : "a member comes with another folder than it had, and does not count until "
-                         "the upgrade is finished (lockstepctl upgrade --finish)",
+    log_.warning(named ? "a member returned with a different data directory; it does not count "
+                         "towards a quorum until it has caught up"
+                       : "a member returned with a different data directory, and does not count "
+                         "until the upgrade is finished (lockstepctl upgrade --finish)",
                  {{"peer", from}});
   }
   if (named || !is_replaced) identity_.remember(from, card->start);
@@ -219,8 +220,9 @@ std::string Membership::refusal_to_found() const {
   for (const auto& [id, card] : introduced_) {
     if (!card) continue;
     if (!card->waits)
-      return fmt::format("member {} has a log already; this one learns from its cluster",
-                         id.value());
+      return fmt::format(
+          "member {} has a log already; this node will catch up from the existing cluster",
+          id.value());
     if (card->members != digest_)
       return fmt::format("member {} lists other members or groups; give all of them the same list",
                          id.value());
@@ -246,9 +248,8 @@ std::string Membership::found(const raft::Raft& raft) {
   if (!waits(raft)) return "there is a cluster already; lockstepctl status shows it";
   if (const std::string reason = refusal_to_found(); !reason.empty()) return reason;
   if (const auto missing = silent(); !missing.empty())
-    return fmt::format(
-        "a cluster is founded with all its members, and {} did not answer yet; start them",
-        list_of(missing));
+    return fmt::format("bootstrapping needs all members, and {} did not answer yet; start them",
+                       list_of(missing));
   asked_ = true;
   return "";
 }
@@ -270,14 +271,15 @@ std::string Membership::waits_for(const raft::Raft& raft) const {
   if (is_removed(raft)) return "this member was removed from its cluster; stop it";
   if (!waits(raft)) return "";
   if (config_.join || !config_.join_key.empty())
-    return "no leader has taken this member yet; if it is refused, its log says why";
+    return "no leader has accepted this member yet; if it is being refused, its log says why";
   const std::string reason = refusal_to_found();
   if (!reason.empty()) return reason;
   if (implied_ || asked_) {
     const auto missing = silent();
     return missing.empty() ? "" : "members " + list_of(missing) + " do not answer yet; start them";
   }
-  return "no cluster is founded; when all members run, say lockstepctl bootstrap once";
+  return "the cluster is not bootstrapped; when all members are running, run lockstepctl bootstrap "
+         "once";
 }
 
 bool Membership::names_by_itself(const raft::Raft& raft) const {

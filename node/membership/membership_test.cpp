@@ -86,7 +86,7 @@ TEST_CASE("members that others reach found no cluster without protection, but le
   Card old = one.fresh(3);
   old.waits = false;
   CHECK(one.hear(3, old).empty());
-  CHECK(one.membership.waits_for(one.raft).find("learns from its cluster") != std::string::npos);
+  CHECK(one.membership.waits_for(one.raft).find("from the existing cluster") != std::string::npos);
   CHECK_FALSE(one.membership.saw_founding());
 }
 
@@ -127,7 +127,7 @@ TEST_CASE("who is refused, and why") {
   CHECK(one.hear(2, card).find("another cluster of this name") != std::string::npos);
   card.cluster = {};
   card.start = {raft::FolderId(102), 1, {99}};  // its mark was 2
-  CHECK(one.hear(2, card).find("an older copy of its folder") != std::string::npos);
+  CHECK(one.hear(2, card).find("an older copy of its data directory") != std::string::npos);
   card.start = {raft::FolderId(500), 1, {7}};
   CHECK(one.membership.has_its_folder(one.raft, NodeId(2)));
   CHECK(one.hear(2, card).empty());  // an empty one: it learns

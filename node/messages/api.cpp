@@ -61,17 +61,17 @@ std::optional<net::HttpResponse> MessagesApi::refusal(const net::HttpRequest& re
     return counted(Outcome::refused, refused(status, reason));
   };
   if (request.header("idempotency-key") != nullptr && !origin_in(request))
-    return no(400, "Idempotency-Key is ORIGIN.SEQUENCE, two whole numbers from 1 on");
+    return no(400, "Idempotency-Key must be ORIGIN.SEQUENCE, two positive integers");
   if (const auto* time = request.header("lamport-time")) {
     const auto number = whole(*time);
     if (!number || *number > host_.machine().time().value() + furthest_jump)
-      return no(400, "Lamport-Time is the highest time that a member told");
+      return no(400, "Lamport-Time must be the highest time that a member has returned");
   }
   if (request.body.size() > config_.messages.machine.max_text_bytes) {
     return no(413, fmt::format("a message has at most {} bytes",
                                config_.messages.machine.max_text_bytes));
   }
-  if (!is_utf8(request.body)) return no(400, "a message is a text in UTF-8");
+  if (!is_utf8(request.body)) return no(400, "a message must be valid UTF-8");
   if (host_.is_full()) return counted(Outcome::failed, answers::disk_full());
   if (held_.size() >= config_.messages.machine.max_waiting)
     return counted(Outcome::failed, failed("busy"));

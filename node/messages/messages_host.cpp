@@ -16,14 +16,14 @@ using lamport::Record;
 std::vector<Record> records_of(net::MachineLog& store, std::uint32_t highest) {
   auto records = decode_records<Record>(store.take_recovered());
   if (const std::string flaw = lamport::flaw_in(records); !flaw.empty())
-    throw net::LogDamaged("the log of messages is not one: " + flaw);
+    throw net::LogDamaged("the message log is invalid: " + flaw);
   if (store.releases()) return records;  // the log names the members, and they change
   for (const Record& record : records) {
     const auto* entry = std::get_if<lamport::Entry>(&record);
     if (entry != nullptr && entry->stamp.node.value() > highest) {
       throw net::LogForeign(
-          fmt::format("the log of messages has one of member {}, and there are {}; "
-                      "list the members it was written with",
+          fmt::format("the message log has a message from member {}, but there are {} members; "
+                      "configure the members that the log was written with",
                       entry->stamp.node.value(), highest));
     }
   }

@@ -25,15 +25,18 @@ std::optional<Opinion> MessagesPart::opinion(RosterNumber roster, const Seats& n
   if (machine.roster().number != roster) return said;
   said.consents = machine.consents(host_.now(), next);
   if (next.size() > lamport::most_members)
-    said.lacks =
-        "messages are for " + std::to_string(lamport::most_members) + " members at most; add fewer";
+    said.lacks = "the message log supports " + std::to_string(lamport::most_members) +
+                 " members at most; add fewer";
   if (mode_ != lamport::Mode::multicast) return said;
   const Seats& voters = machine.roster().voters;
   if (std::find_first_of(next.begin(), next.end(), voters.begin(), voters.end()) == next.end())
-    said.lacks = "in multicast one of the voters has to stay; cancel, and change in two steps";
+    said.lacks =
+        "in multicast mode, one of the current voters has to stay; cancel, and make the change in "
+        "two steps";
   if (machine.comes_back(next))
     said.lacks =
-        "it has been a voter before, and in multicast comes back with an empty folder only";
+        "it has been a voter before, and in multicast mode can only return with an empty data "
+        "directory";
   return said;
 }
 

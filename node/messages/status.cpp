@@ -71,35 +71,38 @@ void MessagesApi::add_metrics(Exposition& out) const {
   };
   add("gauge", "lockstep_messages_clock_time", "Lamport time of this member.",
       machine.time().value());
-  add("gauge", "lockstep_messages_is_leader", "1 while this member leads the messages.",
+  add("gauge", "lockstep_messages_is_leader", "1 if this member is the message log's leader.",
       machine.leads() ? 1 : 0);
-  add("gauge", "lockstep_messages_has_leader", "1 while this member knows a leader of them.",
+  add("gauge", "lockstep_messages_has_leader", "1 if this member knows the message log's leader.",
       machine.leader() != nobody ? 1 : 0);
-  add("gauge", "lockstep_messages_log_messages", "Messages that are shown here.",
+  add("gauge", "lockstep_messages_log_messages", "Delivered messages held by this member.",
       machine.log().order().size());
-  add("gauge", "lockstep_messages_waiting_posts", "Posts without an answer.", machine.waiting());
-  add("gauge", "lockstep_messages_parked", "Messages that wait for what stands before them.",
+  add("gauge", "lockstep_messages_waiting_posts", "Posts waiting for a response.",
+      machine.waiting());
+  add("gauge", "lockstep_messages_parked", "Messages waiting for earlier messages to arrive.",
       machine.parked());
   add("gauge", "lockstep_messages_wal_bytes", "Bytes of the log on disk.", host_.bytes_on_disk());
-  add("counter", "lockstep_messages_shown_total", "Messages shown since start.", counts.shown);
+  add("counter", "lockstep_messages_shown_total", "Messages delivered since start.", counts.shown);
   add("counter", "lockstep_messages_sent_total",
-      "Messages sent to other members, forwarded ones among them.", counts.sent);
-  add("counter", "lockstep_messages_received_total", "Messages of other members written here.",
-      counts.received);
+      "Messages sent to other members, including forwarded messages.", counts.sent);
+  add("counter", "lockstep_messages_received_total",
+      "Messages from other members stored by this member.", counts.received);
   add("counter", "lockstep_messages_violations_total",
-      "Fresh messages that arrived after one with a later stamp.", machine.violations());
+      "New messages that arrived after a message with a later timestamp.", machine.violations());
   add("counter", "lockstep_messages_sorted_in_total",
-      "Messages that came after a later stamp, also by catching up.", machine.sorted_in());
-  add("counter", "lockstep_messages_gaps_total", "How often this member asked for what it lacks.",
+      "Messages that arrived after a message with a later timestamp, including during catch-up.",
+      machine.sorted_in());
+  add("counter", "lockstep_messages_gaps_total", "Requests by this member for missing messages.",
       counts.gaps);
-  add("counter", "lockstep_messages_elections_total", "Elections this member stood in.",
-      counts.elections);
-  out.metric("lockstep_messages_posts_total", "counter", "Posts of clients of this member.");
+  add("counter", "lockstep_messages_elections_total",
+      "Elections in which this member was a candidate.", counts.elections);
+  out.metric("lockstep_messages_posts_total", "counter", "Posts by this member's clients.");
   constexpr const char* words[] = {"done", "failed", "unknown", "refused"};
   for (std::size_t place = 0; place < outcomes_.size(); ++place) {
     out.value(static_cast<double>(outcomes_[place]), fmt::format(R"(outcome="{}")", words[place]));
   }
-  out.metric("lockstep_messages_post_seconds", "histogram", "From a post here to done.");
+  out.metric("lockstep_messages_post_seconds", "histogram",
+             "Time from receiving a post to completing it.");
   out.value(times_);
 }
 

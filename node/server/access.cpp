@@ -40,7 +40,7 @@ bool is_followed_link(const net::HttpRequest& request) {
 std::string refused_page(const std::string& whose) {
   return "cross_site: a page of " + whose +
          " may not read or change anything here; open the dashboard of a member, add the page's "
-         "origin to listen.origins, or ask with something that is no browser";
+         "origin to listen.origins, or use a client that is not a browser";
 }
 
 }  // namespace
@@ -68,7 +68,7 @@ Access::Verdict Access::judge(const net::HttpRequest& request, Caller caller) {
     const std::string name = site_of(*host, "").host;
     if (!is_called(name))
       return {"host: no member is called " + name +
-              "; ask by an IP address, or add the name to listen.names of every member"};
+              "; use an IP address, or add the name to listen.names on every member"};
     last_host_ = *host;
   }
   // Admin calls have a token, which no page of others knows.

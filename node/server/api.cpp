@@ -194,8 +194,8 @@ void Api::let_in(const Call& call, Request&& request, const net::HttpAnswer& ans
   reads_.confirm([this, &call, answer, first = admission.by,
                   asked = std::move(request)](bool is_current) mutable {
     if (!is_current)
-      return answer(
-          answers::failed("no leader says whether a token is needed here, or still good"));
+      return answer(answers::failed(
+          "no leader is available to confirm whether a token is required or still valid"));
     serve(call, asked, answer, door_.admit_current(asked, call.caller, first), true);
   });
 }
@@ -221,7 +221,8 @@ void Api::serve(const Call& call, Request& request, const net::HttpAnswer& answe
 void Api::handle_monitor(Request&& request, const net::HttpAnswer& answer) {
   const Call* const call = find_call(request.method, request.path);
   if (call == nullptr || name_of(call->caller) != name_of(Caller::monitor))
-    return answer(refused(404, "this port has /livez, /readyz and /metrics; ask the API's"));
+    return answer(
+        refused(404, "this port serves only /livez, /readyz and /metrics; use the API port"));
   if (!has_method(*call, request.method)) return answer(wrong_method(*call, request.path));
   serve(*call, request, answer, {}, false);
 }
@@ -236,8 +237,9 @@ void Api::post_message(Exchange& exchange) {
   const auto* const part = guests_.find<MessagesPart>();
   if (part != nullptr && door_.is_closed() && config_.messages.machine.keep_bytes == 0 &&
       part->kept_bytes() + exchange.request.body.size() > capacity_ / 4)
-    return exchange.answer(
-        refused(507, "the messages have a quarter of limits.store_bytes; set messages.keep_bytes"));
+    return exchange.answer(refused(
+        507,
+        "the message log has reached a quarter of limits.store_bytes; set messages.keep_bytes"));
   const auto post = [](MessagesPart& to, Exchange& e) { to.api().post(e.request, e.answer); };
   hand_to(+post, exchange);
 }

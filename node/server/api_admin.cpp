@@ -106,7 +106,8 @@ net::HttpResponse Api::set_faults(const Request& request) {
     return well_done();
   }
   if (json.contains("crash")) {
-    if (json != Json{{"crash", true}}) return refused(400, "crash is true, and stands alone");
+    if (json != Json{{"crash", true}})
+      return refused(400, "crash must be true and cannot be combined with other faults");
     // Behind the answer; nothing is handed over, written or closed.
     net::asio::post(ticker_.get_executor(), [] { std::_Exit(exit_killed); });
     return well_done();
@@ -121,7 +122,7 @@ net::HttpResponse Api::set_faults(const Request& request) {
   }
   if (json.contains("disk_delay_ms")) {
     const auto& time = json["disk_delay_ms"];
-    if (!is_time(time)) return refused(400, "disk_delay_ms is a number up to 60000");
+    if (!is_time(time)) return refused(400, "disk_delay_ms must be a number up to 60000");
     host_.delay_disk(microseconds(static_cast<std::int64_t>(time.get<double>() * 1000)));
     events_.add(host_.raft().term(), "faults", "the disk is slower: " + dumped(json));
     return well_done();
@@ -135,7 +136,7 @@ net::HttpResponse Api::set_faults(const Request& request) {
     return refused(400, "peer is the id of another member");
   const auto direction = json.value("direction", Json("both"));
   if (direction != "in" && direction != "out" && direction != "both")
-    return refused(400, "direction is in, out or both");
+    return refused(400, "direction must be in, out or both");
   std::string wrong;
   const auto fault = fault_of(json, wrong);
   if (!fault)

@@ -99,8 +99,7 @@ void Api::change_groups(Exchange& exchange) {
         [answer](groups::Reply&& reply) {
           const auto* const changed = std::get_if<groups::MapChanged>(&reply);
           if (changed == nullptr)
-            return answer(
-                answers::unknown("the group map has no leader; ask again, which does no harm"));
+            return answer(answers::unknown("the group map has no leader; it is safe to retry"));
           if (changed->refusal) return answer(refused(409, advice_on(*changed->refusal)));
           answer(answers::json(202, {{"outcome", "begun"}, {"number", changed->number.value()}}));
         });
@@ -131,7 +130,7 @@ void Api::unless_replicas_stay(std::vector<NodeId> leaving, const net::HttpAnswe
     for (const NodeId id : leaving) {
       if (map->needs(id))
         return answer(refused(
-            409, fmt::format("member {0} holds replicas; say lockstepctl groups vacate {0} first",
+            409, fmt::format("member {0} holds replicas; run lockstepctl groups vacate {0} first",
                              id.value())));
     }
     next();

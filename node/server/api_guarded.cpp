@@ -63,7 +63,7 @@ Json guarded_list(const kv::Replica& store, const std::string& prefix, const std
 bool Api::lacks_level(const Exchange& exchange) const {
   if (leadership::store_guards(host_.raft())) return false;
   exchange.answer(refused(409,
-                          "this needs a cluster at level 3; with all members running, say "
+                          "this needs a cluster at level 3; with all members running, run "
                           "lockstepctl upgrade --finish"));
   return true;
 }

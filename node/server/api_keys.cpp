@@ -70,7 +70,9 @@ void Api::open_watch(const WatchWish& first, kv::TokenId by, bool is_websocket,
     if (first.after->value() == Marks::foreign || watchers_.source().is_forgotten(*first.after))
       return answer(response_of(kv::Refused{kv::Why::too_old}));
     if (!watchers_.has_room(by))
-      return answer(answers::failed("this member has limits.watches, or this token half of them"));
+      return answer(
+          answers::failed("too many watches: this member has reached limits.watches, or this token "
+                          "has reached half of that limit"));
   }
   net::HttpResponse response{101};
   if (!is_websocket)  // the second header keeps nginx from gathering events

@@ -76,7 +76,8 @@ bool Api::go_elsewhere(const Exchange& exchange) const {
 // The others do not hear it, and its clients would wait for nothing.
 bool Api::is_removed(const Exchange& exchange) const {
   if (!host_.is_shut_out()) return false;
-  exchange.answer(refused(503, "this member leaves its cluster, or has left it; ask another one"));
+  exchange.answer(
+      refused(503, "this member is leaving or has left its cluster; use another member"));
   return true;
 }
 
@@ -93,7 +94,7 @@ bool Api::lacks_actions(const Exchange& exchange) const {
   exchange.answer(is_coming ? answers::failed("this member does not know its cluster yet")
                             : refused(409,
                                       "this needs a cluster at level 4; with all members running, "
-                                      "say lockstepctl upgrade --finish"));
+                                      "run lockstepctl upgrade --finish"));
   return true;
 }
 
@@ -222,7 +223,8 @@ void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
   if (once == nullptr) return run(std::move(operation), answer, std::move(show));
   const auto parsed = parse_idempotency_key(*once);
   if (!parsed)
-    return answer(refused(400, "Idempotency-Key is SESSION.SERIAL; POST /v1/sessions opens one"));
+    return answer(
+        refused(400, "Idempotency-Key must be SESSION.SERIAL; POST /v1/sessions opens a session"));
   if (auto* own = std::get_if<kv::Authorized>(&operation)) own->own_session = true;
   run_once({parsed->first, parsed->second, kv::Serial(0), std::move(operation)}, answer,
            std::move(show));
@@ -248,10 +250,11 @@ bool Api::takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence)
   fence = fence_in(*header);
   if (!fence)
     exchange.answer(
-        refused(400, "Fencing-Token is EPOCH.NUMBER or ISSUER:EPOCH.NUMBER, such as 9.2"));
+        refused(400, "Fencing-Token must be EPOCH.NUMBER or ISSUER:EPOCH.NUMBER, such as 9.2"));
   if (fence && coordinator_.has_groups() && !fence->issuer.starts_with(kv::lock_prefix)) {
-    exchange.answer(refused(
-        409, "keys in groups take the Fencing-Token of a lock only; use one, or a guarded value"));
+    exchange.answer(refused(409,
+                            "a sharded cluster accepts only the Fencing-Token of a lock; use a "
+                            "lock, or a guarded value"));
     return false;
   }
   return fence && !lacks_level(exchange);
@@ -313,15 +316,14 @@ void Api::run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Sho
   auto attempt = [this, leader, request, answer, shown = std::move(show)](
                      kv::Operation write, const CriticalActions::Ended& ended) mutable {
     request.operation = std::move(write);
-    ask_once(
-        leader, std::move(request), [answer, ended, shown](std::optional<kv::Reply>&& reply) {
-          auto* const completed = reply ? std::get_if<kv::Completed>(&*reply) : nullptr;
-          if (ended)
-            ended(completed != nullptr ? kv::ClientReply(kv::Finished{completed->result})
-                                       : kv::Unknown{});
-          if (completed != nullptr) return answer(shown(std::move(completed->result)));
-          answer(reply ? response_of(*reply) : answers::unknown("timed_out"));
-        });
+    ask_once(leader, std::move(request), [answer, ended, shown](std::optional<kv::Reply>&& reply) {
+      auto* const completed = reply ? std::get_if<kv::Completed>(&*reply) : nullptr;
+      if (ended)
+        ended(completed != nullptr ? kv::ClientReply(kv::Finished{completed->result})
+                                   : kv::Unknown{});
+      if (completed != nullptr) return answer(shown(std::move(completed->result)));
+      answer(reply ? response_of(*reply) : answers::unknown("timed_out"));
+    });
   };
   if (!is_critical(operation)) return attempt(std::move(operation), nullptr);
   if (!critical_.begin(std::move(operation), attempt)) answer(answers::failed("never_sent"));

@@ -19,7 +19,7 @@ net::HttpResponse plainly(const kv::Result& result) { return response_of(result)
 kv::LeaseId holder_in(const net::HttpRequest& request, const Marks& marks) {
   const auto* lease = request.parameter("lease");
   if (lease == nullptr)
-    throw BadWish("a lock is a lease's: say ?lease=ID; POST /v1/leases?ttl=30 grants one");
+    throw BadWish("a lock needs a lease: pass ?lease=ID; POST /v1/leases?ttl=30 grants one");
   return lease_in(*lease, marks);
 }
 
@@ -127,7 +127,8 @@ void Api::try_lock(const kv::Authorized& wish, Instant until, const net::HttpAns
     }
     if (net::now() >= until) return answer(answers::json(409, {{"outcome", "held"}}));
     if (retired_ || !watchers_.has_room(wish.by))
-      return answer(answers::failed("the lock is held, and this member lets nobody more wait"));
+      return answer(
+          answers::failed("the lock is held, and this member cannot queue any more waiters"));
     watchers_.await(wish.by, {put.key}, tried->revision, until,
                     [this, wish, until, answer] { try_lock(wish, until, answer); });
   });
@@ -141,7 +142,8 @@ void Api::unlock(Exchange& exchange) {
   perform(authorized(exchange.by, std::move(wish)), exchange, [](const kv::Result& result) {
     const auto* const committed = std::get_if<kv::Committed>(&result);
     if (committed == nullptr || committed->succeeded) return response_of(result);
-    return refused(412, "that lease does not hold this lock; it was given back, or has run out");
+    return refused(
+        412, "that lease does not hold this lock; the lock was released, or the lease expired");
   });
 }
 

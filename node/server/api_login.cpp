@@ -19,7 +19,7 @@ void Api::log_in(Exchange& exchange) {
   // Who may not log a member out may not undo that either.
   if ((names_somebody || (files != nullptr && files->api().is_logged_out())) && !exchange.is_admin)
     return exchange.answer(door_.is_closed()
-                               ? refused(403, "this takes a token with the role admin")
+                               ? refused(403, "this request needs a token with the role admin")
                                : no_admin(request, config_));
   if (names_somebody) return admit(exchange);
   if (files == nullptr)
@@ -41,8 +41,9 @@ void Api::admit(Exchange& exchange) {
     return exchange.answer(
         {200, "application/json", dumped({{"outcome", "known"}, {"id", member.id.value()}}), {}});
   if (raft.configured_at() == raft::LogIndex())
-    return exchange.answer(
-        refused(503, "the log names no members yet; lockstepctl members says what it waits for"));
+    return exchange.answer(refused(503,
+                                   "the membership is not stored in the log yet; lockstepctl "
+                                   "members shows what the cluster is waiting for"));
   const Json added{{"id", member.id.value()},
                    {"peer", net::address_text(member.peer.host, member.peer.port)},
                    {"api", net::address_text(member.api.host, member.api.port)}};

@@ -91,7 +91,9 @@ void Api::finish_upgrade(Exchange& exchange) {
   const std::string reason = host_.membership().refusal_to_finish(host_.raft());
   if (!reason.empty()) return answer(refused(409, reason));
   gateway_.ask_once(config_.id, host_.naming(), [answer](std::optional<kv::Reply>&& reply) {
-    answer(reply ? response_of(*reply) : refused(504, "nothing is known of it yet; look at it"));
+    answer(reply ? response_of(*reply)
+                 : refused(504,
+                           "the result is not known yet; check the current state before retrying"));
   });
 }
 
@@ -101,7 +103,8 @@ void Api::change_members(Exchange& exchange) {
   if (const auto* wrong = std::get_if<std::string>(&change)) return answer(refused(400, *wrong));
   if (go_elsewhere(exchange)) return;
   const NodeId leader = host_.raft().leader();
-  if (leader == nobody) return answer(refused(503, "no leader is known, who could change them"));
+  if (leader == nobody)
+    return answer(refused(503, "no leader is known, so the membership cannot be changed"));
   if (host_.raft().configured_at() == raft::LogIndex())
     return answer(response_of(kv::ChangeRefused{raft::NoChange::unnamed}));
   const MemberChange& wish = std::get<MemberChange>(change);
@@ -128,7 +131,9 @@ void Api::change_members(Exchange& exchange) {
   const raft::ChangeMembers request = request_for(wish, keys, is, host_.members());
   unless_replicas_stay(wish.remove, answer, [this, leader, request, answer, join] {
     gateway_.ask_once(leader, request, [answer, join](std::optional<kv::Reply>&& reply) {
-      if (!reply) return answer(refused(504, "nothing is known of it yet; look at it"));
+      if (!reply)
+        return answer(
+            refused(504, "the result is not known yet; check the current state before retrying"));
       const auto* const begun = std::get_if<kv::ChangeBegun>(&*reply);
       if (begun == nullptr) return answer(response_of(*reply));
       answer({202,

@@ -37,8 +37,8 @@ void add_raft(Exposition& out, Host& host) {
   };
   const auto as_number = [](auto id) { return static_cast<double>(id.value()); };
   gauge("lockstep_raft_term", "Current term.", as_number(raft.term()));
-  gauge("lockstep_raft_is_leader", "1 while this member leads.", host.leads() ? 1 : 0);
-  gauge("lockstep_raft_has_leader", "1 while this member knows a leader.",
+  gauge("lockstep_raft_is_leader", "1 if this member is the leader.", host.leads() ? 1 : 0);
+  gauge("lockstep_raft_has_leader", "1 if this member knows the leader.",
         raft.leader() != nobody ? 1 : 0);
   gauge("lockstep_raft_last_index", "Last index of the log.", as_number(raft.log().last_index()));
   gauge("lockstep_raft_commit_index", "Commit index.", as_number(raft.commit()));
@@ -50,23 +50,25 @@ void add_raft(Exposition& out, Host& host) {
           static_cast<double>(timings.proposals));
   counter("lockstep_raft_proposals_committed_total", "Entries known to be committed since start.",
           static_cast<double>(timings.committed - timings.committed_at_start));
-  counter("lockstep_raft_elections_total", "Elections this member stood in.",
+  counter("lockstep_raft_elections_total", "Elections in which this member was a candidate.",
           static_cast<double>(timings.elections));
-  counter("lockstep_failed_writes_total",
-          "Plain writes of clients that no leader answered in time.",
+  counter("lockstep_failed_writes_total", "Plain client writes that no leader answered in time.",
           static_cast<double>(timings.failed_writes));
   const auto histogram = [&](const char* name, const char* help, const Histogram& times) {
     out.metric(name, "histogram", help);
     out.value(times);
   };
-  histogram("lockstep_raft_election_seconds", "From standing to a known leader.", timings.election);
-  histogram("lockstep_raft_commit_seconds", "From a proposal here to its commit.", timings.commit);
-  histogram("lockstep_raft_step_seconds", "One message of a peer, with what it led to.",
-            timings.step);
-  histogram("lockstep_wal_queue_seconds", "From the first record of a batch to its write.",
-            timings.queue);
-  histogram("lockstep_wal_fsync_seconds", "Write and fdatasync of a batch.", timings.sync);
-  out.metric("lockstep_operation_seconds", "histogram", "Clients' operations that finished here.");
+  histogram("lockstep_raft_election_seconds",
+            "Time from starting an election until a leader is known.", timings.election);
+  histogram("lockstep_raft_commit_seconds",
+            "Time from proposing an entry on this member to committing it.", timings.commit);
+  histogram("lockstep_raft_step_seconds",
+            "Time to handle one peer message, including the work that it triggers.", timings.step);
+  histogram("lockstep_wal_queue_seconds",
+            "Time from the first record of a batch until the batch is written.", timings.queue);
+  histogram("lockstep_wal_fsync_seconds", "Time to write and fdatasync a batch.", timings.sync);
+  out.metric("lockstep_operation_seconds", "histogram",
+             "Client operations completed on this member.");
   out.value(timings.put, R"(operation="write")");
   out.value(timings.get, R"(operation="read")");
 }
@@ -78,7 +80,7 @@ void add_peers(Exposition& out, Host& host) {
     for (const auto& peer : peers)
       out.value(static_cast<double>(figure(peer)), fmt::format(R"(peer="{}")", peer.id.value()));
   };
-  each("lockstep_peer_connected", "gauge", "1 while this member is connected to the peer.",
+  each("lockstep_peer_connected", "gauge", "1 if this member is connected to the peer.",
        [](const auto& p) { return p.connected ? 1 : 0; });
   each("lockstep_peer_sent_messages_total", "counter", "Messages sent to the peer.",
        [](const auto& p) { return p.sent_messages; });
@@ -89,18 +91,19 @@ void add_peers(Exposition& out, Host& host) {
   each("lockstep_peer_received_bytes_total", "counter", "Bytes received from the peer.",
        [](const auto& p) { return p.received_bytes; });
   each("lockstep_peer_dropped_messages_total", "counter",
-       "Messages dropped because the peer was away or its queue full.",
+       "Messages dropped because the peer was unreachable or its queue was full.",
        [](const auto& p) { return p.dropped_messages; });
-  each("lockstep_peer_queued_bytes", "gauge", "Bytes that wait for the peer.",
+  each("lockstep_peer_queued_bytes", "gauge", "Bytes queued for the peer.",
        [](const auto& p) { return p.queued_bytes; });
   out.metric("lockstep_peer_ping_seconds", "gauge",
-             "To the peer and back: the median of the latest five pings.");
+             "Round-trip time to the peer: the median of the last five pings.");
   for (const auto& peer : peers) {
     if (const auto usual = host.pings().usual(peer.id))
       out.value(usual->seconds(), fmt::format(R"(peer="{}")", peer.id.value()));
   }
-  out.metric("lockstep_peer_round_trip_seconds", "histogram",
-             "From an append to the peer's acceptance, its disk included.");
+  out.metric(
+      "lockstep_peer_round_trip_seconds", "histogram",
+      "Time from sending an append until the peer accepts it, including the peer's disk write.");
   for (const auto& peer : peers)
     out.value(host.round_trip(peer.id), fmt::format(R"(peer="{}")", peer.id.value()));
 }
@@ -111,11 +114,12 @@ void add_process(Exposition& out, std::chrono::system_clock::time_point started)
   const auto seconds = [](const timeval& time) {
     return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
   };
-  out.metric("process_cpu_seconds_total", "counter", "Time of processors, user and system.");
+  out.metric("process_cpu_seconds_total", "counter", "User and system CPU time.");
   out.value(seconds(used.ru_utime) + seconds(used.ru_stime));
   out.metric("process_resident_memory_bytes", "gauge", "Memory in use.");
   out.value(resident_bytes());
-  out.metric("process_start_time_seconds", "gauge", "Start, in seconds since 1970.");
+  out.metric("process_start_time_seconds", "gauge",
+             "Start time of the process, in seconds since 1970.");
   out.value(std::chrono::duration<double>(started.time_since_epoch()).count());
 }
 
@@ -123,7 +127,7 @@ void add_process(Exposition& out, std::chrono::system_clock::time_point started)
 
 std::string Api::metrics_text() const {
   Exposition out;
-  out.metric("lockstep_build_info", "gauge", "1, with what this build is.");
+  out.metric("lockstep_build_info", "gauge", "Always 1; the labels describe this build.");
   out.value(1, fmt::format(R"(version="{}",commit="{}")", label_text(version_text()),
                            label_text(commit_text())));
   add_raft(out, host_);
@@ -133,64 +137,68 @@ std::string Api::metrics_text() const {
   if (tracing_ != nullptr) tracing_->add_metrics(out);
   out.metric("lockstep_wal_bytes", "gauge", "Bytes of the log on disk.");
   out.value(static_cast<double>(store_.bytes_on_disk()));
-  out.metric("lockstep_wal_has_room", "gauge", "0 while the disk is full and no write is taken.");
+  out.metric("lockstep_wal_has_room", "gauge", "0 while the disk is full and writes are refused.");
   out.value(host_.is_full() ? 0 : 1);
   if (const auto free = host_.free_bytes()) {
-    out.metric("lockstep_disk_free_bytes", "gauge", "Left on the file system of the data folder.");
+    out.metric("lockstep_disk_free_bytes", "gauge", "Free space on the data directory's disk.");
     out.value(static_cast<double>(*free));
   }
-  out.metric("lockstep_raft_snapshot_index", "gauge", "The last entry in the newest snapshot.");
+  out.metric("lockstep_raft_snapshot_index", "gauge", "Last index in the newest snapshot.");
   out.value(static_cast<double>(host_.raft().snapshot_index().value()));
-  out.metric("lockstep_kv_answer_bytes", "gauge", "Bytes of answers that are kept for retries.");
+  out.metric("lockstep_kv_answer_bytes", "gauge", "Bytes of responses cached for retries.");
   out.value(static_cast<double>(host_.replica().store().answer_bytes()));
   out.metric("lockstep_kv_keys", "gauge", "Keys in the store.");
   out.value(static_cast<double>(host_.replica().store().data().size()));
   out.metric("lockstep_kv_sessions", "gauge", "Sessions in the store.");
   out.value(static_cast<double>(host_.replica().store().session_count()));
   const kv::Store& store = host_.replica().store();
-  out.metric("lockstep_store_bytes", "gauge", "What keys and leases weigh; 0 below level 4.");
+  out.metric("lockstep_store_bytes", "gauge", "Size of keys and leases; 0 below feature level 4.");
   out.value(static_cast<double>(store.stamps().weight()));
-  out.metric("lockstep_store_capacity_bytes", "gauge", "Beyond it writes that add weight get 507.");
+  out.metric("lockstep_store_capacity_bytes", "gauge", "Size above which new data gets 507.");
   out.value(static_cast<double>(capacity_));
   out.metric("lockstep_kv_leases", "gauge", "Leases in the store.");
   out.value(static_cast<double>(store.leases().size()));
-  out.metric("lockstep_kv_watches", "gauge", "Watches here, and requests that wait for a change.");
+  out.metric("lockstep_kv_watches", "gauge", "Active watches and requests waiting for a change.");
   out.value(static_cast<double>(watchers_.size()));
   out.metric("lockstep_kv_watches_dropped_total", "counter", "Watches that fell too far behind.");
   out.value(static_cast<double>(watchers_.dropped()));
-  out.metric("lockstep_http_unauthorized_requests_total", "counter", "Without a good token.");
+  out.metric("lockstep_http_unauthorized_requests_total", "counter",
+             "Requests refused for lack of a valid token.");
   out.value(static_cast<double>(door_.unauthorized()));
-  out.metric("lockstep_http_limited_requests_total", "counter", "Beyond a token's limits: 429.");
+  out.metric("lockstep_http_limited_requests_total", "counter",
+             "Requests refused with HTTP 429 for exceeding a token's limits.");
   out.value(static_cast<double>(door_.limited()));
   out.metric("lockstep_kv_follower_reads_total", "counter",
-             "Reads answered here at an index that the leader named.");
+             "Reads served by this follower at a read index from the leader.");
   out.value(static_cast<double>(reads_.answered()));
   if (certificate_ends_.for_peers) {
     out.metric("lockstep_certificate_end_time_seconds", "gauge",
-               "Peers refuse this member's certificate from then on, in seconds since 1970.");
+               "Expiry time of this member's peer certificate, in seconds since 1970.");
     out.value(static_cast<double>(*certificate_ends_.for_peers));
   }
   if (certificate_ends_.for_clients) {
     out.metric("lockstep_https_certificate_end_time_seconds", "gauge",
-               "Clients refuse this member's certificate from then on, in seconds since 1970.");
+               "Expiry time of this member's HTTPS certificate, in seconds since 1970.");
     out.value(static_cast<double>(*certificate_ends_.for_clients));
   }
   if (counters_) {
     const net::HttpCounters http = counters_();
-    out.metric("lockstep_http_requests_total", "counter", "Requests of clients.");
+    out.metric("lockstep_http_requests_total", "counter", "Client requests.");
     out.value(static_cast<double>(http.requests));
-    out.metric("lockstep_http_failed_requests_total", "counter", "Answered with 500 or more.");
+    out.metric("lockstep_http_failed_requests_total", "counter", "Responses with a 5xx status.");
     out.value(static_cast<double>(http.failed));
-    out.metric("lockstep_http_malformed_requests_total", "counter", "What was no proper request.");
+    out.metric("lockstep_http_malformed_requests_total", "counter", "Malformed requests.");
     out.value(static_cast<double>(http.malformed));
-    out.metric("lockstep_http_timed_out_connections_total", "counter", "Closed for being slow.");
+    out.metric("lockstep_http_timed_out_connections_total", "counter",
+               "Connections closed for being too slow.");
     out.value(static_cast<double>(http.timed_out));
-    out.metric("lockstep_http_refused_connections_total", "counter", "Beyond limits.connections.");
+    out.metric("lockstep_http_refused_connections_total", "counter",
+               "Connections refused because of limits.connections.");
     out.value(static_cast<double>(http.refused));
     out.metric("lockstep_http_evicted_connections_total", "counter",
-               "Closed to make room: without a token, or with an answer that was not read.");
+               "Connections closed to make room, because they had no token or an unread response.");
     out.value(static_cast<double>(http.evicted));
-    out.metric("lockstep_http_open_connections", "gauge", "Connections of clients.");
+    out.metric("lockstep_http_open_connections", "gauge", "Client connections.");
     out.value(static_cast<double>(http.open));
   }
   add_process(out, started_at_);

@@ -35,7 +35,7 @@ void Api::ping(Exchange& exchange) {
   const auto peer = std::find_if(peers.begin(), peers.end(), [&](const net::PeerStatus& one) {
     return to != nullptr && std::to_string(one.id.value()) == *to;
   });
-  if (peer == peers.end()) return answer(refused(400, "to is the id of another member"));
+  if (peer == peers.end()) return answer(refused(400, "to must be the ID of another member"));
   if (host_.raft().level() < level_of_pings) {
     return answer(refused(409,
                           "not every member is known to answer pings; start all of them, and "

@@ -20,7 +20,8 @@ constexpr Duration follow_patience = milliseconds(250);
 void refuse_what_has_a_call(const kv::Operation& operation) {
   const auto* const asked = std::get_if<kv::Authorized>(&operation);
   if (is_critical(operation))
-    throw BadWish("tokens are not taken here; send Fencing-Token with a write to /v1/kv");
+    throw BadWish(
+        "fencing tokens are not accepted here; send Fencing-Token with a write to /v1/kv");
   if (asked != nullptr && std::holds_alternative<kv::AddToken>(asked->action))
     throw BadWish("tokens are added by POST /v1/admin/tokens");
   const std::string& key = key_in(operation);
@@ -43,7 +44,7 @@ void Api::run_encoded(Exchange& exchange) {
   if (const auto* given = std::get_if<kv::Authorized>(&wish->operation);
       given != nullptr && std::holds_alternative<kv::Procedure>(given->action) &&
       !coordinator_.has_groups())
-    throw BadWish("procedures run in a cluster that was founded with groups");
+    throw BadWish("procedures require a sharded cluster");
   if (std::holds_alternative<kv::Authorized>(wish->operation) && lacks_actions(exchange)) return;
   if (!has_actions()) return ask_encoded(*std::move(request), kv::Plain::none, answer);
 

@@ -42,7 +42,7 @@ void Api::add_token(Exchange& exchange) {
   kv::Token token = token_in(exchange.request.body);
   if (token.bytes != 0 && coordinator_.has_groups())
     return exchange.answer(
-        refused(409, "groups do not count a token's bytes; leave that limit out"));
+        refused(409, "a sharded cluster does not support a token's bytes limit; omit it"));
   const std::string secret = make_secret();
   token.hash = sha256(secret);
   const Json told{{"outcome", "done"}, {"name", token.label}, {"token", secret}};

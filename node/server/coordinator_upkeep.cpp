@@ -66,7 +66,7 @@ void Coordinator::ask_for_replicas() {
     const auto found = std::find_if(map->groups.begin(), map->groups.end(),
                                     [&](const auto& one) { return one.second.label == label; });
     if (found == map->groups.end()) {
-      log_.warning("groups.hold names a group that there is not; see lockstepctl groups",
+      log_.warning("groups.hold names a group that does not exist; see lockstepctl groups",
                    {{"group", label}});
       unheld_.erase(label);
       return void(asks_ = false);

@@ -100,11 +100,12 @@ Admission Doorkeeper::ration(const net::HttpRequest& request, Admission admissio
   const std::size_t connections = token == nullptr ? SIZE_MAX : token->connections;
   if (request.seat != nullptr && !rations_.seat(admission.by, connections, *request.seat)) {
     ++limited_;
-    return too_many("this token has all its connections at this member; use one of those");
+    return too_many(
+        "this token has reached its connection limit on this member; reuse an open connection");
   }
   if (token == nullptr || rations_.spend(admission.by, token->rate, net::now())) return admission;
   ++limited_;
-  return too_many("this token is above its rate at this member; wait a moment");
+  return too_many("this token has exceeded its rate limit on this member; wait a moment");
 }
 
 void Doorkeeper::charge(kv::TokenId by, std::size_t operations) {

@@ -32,12 +32,12 @@ constexpr auto at_one_address = std::chrono::seconds(3);
 std::vector<raft::Record> records_of(net::MachineLog& store) {
   auto records = decode_records<raft::Record>(store.take_recovered());
   const raft::Recovered found = raft::recover(records);
-  if (!found.flaw.empty())
-    throw net::LogDamaged("the log is not that of a Raft server: " + found.flaw);
+  if (!found.flaw.empty()) throw net::LogDamaged("the log is not a valid Raft log: " + found.flaw);
   if (store.begins_late() && found.snapshot.index == raft::LogIndex())
     throw net::LogDamaged(
-        "the first segments of the log are missing, and no snapshot takes their place: restore the "
-        "folder as it was, or start this member with an empty one, and it learns everything anew");
+        "the first segments of the log are missing, and no snapshot replaces them: restore the "
+        "data directory, or start this node with an empty one so that it copies the data from the "
+        "other members");
   return records;
 }
 

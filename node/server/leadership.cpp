@@ -74,16 +74,16 @@ std::string Leadership::why_apart(const Who& leads) const {
   if (!config_.election.leads_all) return "election.leads is election: each elects its own";
   if (leads.store == nobody) return "the store has no leader; it needs a majority of its voters";
   if (!leadership::store_guards(host_.raft()))
-    return "each elects its own below level 3; with all members running, say lockstepctl upgrade "
-           "--finish";
+    return "each protocol elects its own leader below level 3; with all members running, run "
+           "lockstepctl upgrade --finish";
   if (leads.elected == nobody)
     return "nobody is elected; meanwhile the store has a leader of its own";
   const Epoch granted =
       host_.replica().store().fences().granted(leadership::election_issuer).first.epoch;
   if (election_.machine().epoch() < granted)
     return fmt::format(
-        "the store has granted epoch {}, and the election is at {}; if that lasts, say lockstepctl "
-        "election hand-over until it has caught up",
+        "the store has granted epoch {}, and the election is at {}; if this persists, run "
+        "lockstepctl election hand-over until the election has caught up",
         granted.value(), election_.machine().epoch().value());
   if (leads.store != leads.elected)
     return fmt::format(

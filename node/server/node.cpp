@@ -107,8 +107,9 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
       leadership_(config.election.mode
                       ? std::make_unique<Leadership>(config_, host_, *gateway_, guests_, events_)
                       : nullptr),
-      api_(io_, config_, host_, *gateway_, events_, store_.segments(), guests_, leadership_.get(),
-           [this](Duration time) { pause_ = time; }, log),
+      api_(
+          io_, config_, host_, *gateway_, events_, store_.segments(), guests_, leadership_.get(),
+          [this](Duration time) { pause_ = time; }, log),
       http_(
           io_, http_options(config, api_.doorkeeper()),
           [this](net::HttpRequest&& request, net::HttpAnswer answer) {
@@ -169,7 +170,7 @@ void Node::look_at_exposure() {
   if (api_.doorkeeper().is_closed() && !config_.tls && !config_.insecure &&
       !is_here(config_.listen_peer.value_or(config_.self().peer)))
     log_.warning(
-        "whoever reaches the port for peers passes for a member, and needs no token; set tls.*");
+        "anyone who can reach the peer port can act as a member without a token; set tls.*");
   const std::string exposure = exposure_of(config_, api_.doorkeeper().is_closed());
   if (exposure.empty()) return;
   if (is_founded || host_.membership().means_to_found(host_.raft())) throw ConfigError(exposure);
@@ -183,19 +184,20 @@ void Node::look_at_groups() const {
                           : !has_groups(host_.membership().new_id(host_.raft()));
   if (config_.groups.is_on() && is_one)
     throw ConfigError(
-        "groups: this cluster was founded as one group, and stays so; leave groups.* out, or found "
-        "another cluster with empty folders and copy the keys");
+        "groups: this cluster was bootstrapped as one group and cannot be sharded; remove "
+        "groups.*, or bootstrap a new cluster with empty data directories and copy the keys");
 }
 
 void Node::serve_agenda() {
   if (!config_.listen_agenda) return;
   const Address& at = *config_.listen_agenda;
   if (!config_.groups.is_on() && !config_.groups.is_coordinator && !config_.join)
-    throw ConfigError("listen.agenda: the agenda needs a cluster that is founded with groups; see "
-                      "docs/explanation/agenda.md");
+    throw ConfigError(
+        "listen.agenda: the calendar needs a sharded cluster; see docs/explanation/agenda.md");
   if (!is_here(at) && !config_.https.enabled && !config_.insecure)
-    throw ConfigError("listen.agenda: other machines would send passwords in clear text; set "
-                      "https.certificate with https.key, or insecure to true if that is meant");
+    throw ConfigError(
+        "listen.agenda: other hosts would send passwords in clear text; set https.certificate with "
+        "https.key, or set insecure to true if this is intended");
   net::HttpOptions options = http_options(config_, api_.doorkeeper());
   options.host = at.host;
   options.port = at.port;

@@ -30,7 +30,8 @@ Json operation_json(const Call& call, std::size_t largest_body) {
                  {"x-role", role_of(call.caller)},
                  {"parameters", std::move(parameters)}};
   operation["responses"]["2XX"]["description"] = "done";
-  operation["responses"]["default"]["description"] = "not done, or not known to be: see outcome";
+  operation["responses"]["default"]["description"] =
+      "The request failed or its result is unknown; see outcome";
   operation["responses"]["default"]["content"]["application/json"]["schema"]["$ref"] =
       "#/components/schemas/Outcome";
   if (role_of(call.caller) == "none") operation["security"] = Json::array();

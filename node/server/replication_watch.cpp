@@ -62,19 +62,20 @@ void ReplicationWatch::add_metrics(Exposition& out, const raft::Raft& raft, Inst
              "Appends without entries received from the peer.");
   each(members.size(), [&](std::size_t place) { return heartbeats_of(members[place]).received; });
   out.metric("lockstep_raft_replication_lag_entries", "gauge",
-             "At the leader: its entries that the peer has not acknowledged.");
+             "On the leader: entries that the peer has not acknowledged.");
   each(progress.size(), [&](std::size_t place) {
     return raft.log().last_index().value() - progress[place].match.value();
   });
   out.metric("lockstep_raft_replication_lag_seconds", "gauge",
-             "At the leader: the age of the oldest of them, at most that of its office.");
+             "On the leader: age of the oldest entry that the peer has not acknowledged, capped at "
+             "the time since this member became leader.");
   each(progress.size(), [&](std::size_t place) {
     const raft::LogIndex match = progress[place].match;
     if (raft.term() != term_ || last_ <= match) return 0.0;
     return (now - appended_.when(match.value() + 1).value_or(began_)).seconds();
   });
   out.metric("lockstep_raft_failover_seconds", "histogram",
-             "From the last word of a leader until this member knew the next one.");
+             "Time from the last message of a leader until this member knew the next leader.");
   out.value(failovers_);
 }
 

@@ -20,16 +20,17 @@ const char* why_no_change(raft::NoChange reason) {
   switch (reason) {
     case raft::NoChange::nobody_left: return "no voter would be left";
     case raft::NoChange::unnamed:
-      return "the members of this cluster are those of its configuration; with all of them "
-             "running, say lockstepctl upgrade --finish first";
+      return "the membership of this cluster is still fixed by its configuration; with all members "
+             "running, run lockstepctl upgrade --finish first";
     case raft::NoChange::another_pending:
       return "another change is under way, or the leader is new; ask again in a moment";
     case raft::NoChange::no_majority:
-      return "of those who would vote too few are there; start them first";
-    case raft::NoChange::named: return "the log names its members already";
+      return "too few of the new voters are reachable; start them first";
+    case raft::NoChange::named: return "the membership is already stored in the log";
     case raft::NoChange::older_member:
-      return "a member runs a version that cannot read what the log would say; upgrade it first";
-    case raft::NoChange::no_list: return "that is no list of members with this one in it";
+      return "a member runs a version that could not read the new log entries; upgrade it first";
+    case raft::NoChange::no_list:
+      return "the member list is invalid or does not include this member";
   }
   return "?";
 }
@@ -63,8 +64,8 @@ Json result_json(const kv::Result& result) {
                  [](const kv::FencedOut& e) {
                    return Json{{"outcome", "fenced"},
                                {"reason",
-                                "the token is older than the latest grant, or was never given out; "
-                                "nothing was changed. Ask its issuer again"},
+                                "the fencing token is older than the latest grant, or was never "
+                                "issued; nothing was changed. Request a new token from its issuer"},
                                {"newest", e.newest.none() ? Json() : described_json(e.newest)}};
                  },
                  [](const kv::Refused& e) {
@@ -126,11 +127,12 @@ net::HttpResponse response_of(const kv::Reply& reply) {
           [](const kv::NotLeader&) { return answers::failed("no_leader"); },
           [](const kv::Busy&) { return answers::failed("busy"); },
           [](const kv::Stale&) {
-            return refused(409, "this serial was acknowledged, its answer is forgotten");
+            return refused(409,
+                           "this serial number was already acknowledged, and its response is no "
+                           "longer cached");
           },
           [](const kv::SessionExpired&) {
-            return refused(410,
-                           "the session is not there any more; open one with POST /v1/sessions");
+            return refused(410, "the session no longer exists; open one with POST /v1/sessions");
           },
           [](const kv::LeadershipLost&) { return answers::unknown("leadership_lost"); },
           [](const kv::CampaignStarted&) {

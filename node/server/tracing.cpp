@@ -115,10 +115,10 @@ void Tracing::tick() {
 }
 
 void Tracing::add_metrics(Exposition& out) const {
-  out.metric("lockstep_trace_spans_exported_total", "counter", "Spans that the collector took.");
+  out.metric("lockstep_trace_spans_exported_total", "counter", "Spans accepted by the collector.");
   out.value(static_cast<double>(exporter_.exported()));
   out.metric("lockstep_trace_spans_dropped_total", "counter",
-             "Spans that it did not take, or for which there was no room.");
+             "Spans lost because the collector did not accept them or the queue was full.");
   out.value(static_cast<double>(exporter_.dropped() + unfollowed_));
 }
 

@@ -93,15 +93,15 @@ TEST_CASE("what is refused, and how") {
       {R"({"critical": 1.0})",
        "critical: expected a whole number from 0 to 1000000 or null, found 1.0"},
       {R"({"disk_latency": 4})",
-       R"("disk_latency" is no key of vitals; did you mean disk_latency_ms?)"},
-      {R"({"mem": 0.5})", R"("mem" is no key of vitals; did you mean memory?)"},
+       R"("disk_latency" is not a health metric; did you mean disk_latency_ms?)"},
+      {R"({"mem": 0.5})", R"("mem" is not a health metric; did you mean memory?)"},
       {R"({"nurses": 5})",
-       R"("nurses" is no key of vitals; known: cpu, memory, load, disk_latency_ms, visits, )"
+       R"("nurses" is not a health metric; known: cpu, memory, load, disk_latency_ms, visits, )"
        "beds_free, beds_total, doctors_free, doctors_total, critical"},
       {R"({"": 5})",
-       R"("" is no key of vitals; known: cpu, memory, load, disk_latency_ms, visits, )"
+       R"("" is not a health metric; known: cpu, memory, load, disk_latency_ms, visits, )"
        "beds_free, beds_total, doctors_free, doctors_total, critical"},
-      {R"({"cpu": 0.1, "load": 0.2, "cpu": 0.9})", R"("cpu" is said twice)"},
+      {R"({"cpu": 0.1, "load": 0.2, "cpu": 0.9})", R"("cpu" is given twice)"},
       {R"({"cpu": 0.1, "memory": 2})", "memory: expected a number from 0 to 1 or null, found 2"},
   };
   for (const Case& one : cases) {

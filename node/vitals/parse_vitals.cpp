@@ -43,7 +43,7 @@ std::string unknown(const std::string& key) {
   for (const Named& one : shares) names.emplace_back(one.name);
   names.emplace_back(latency_name);
   for (const Named& one : figures) names.emplace_back(one.name);
-  return in_quotes(key) + " is no key of vitals; " + suggestion(key, names);
+  return in_quotes(key) + " is not a health metric; " + suggestion(key, names);
 }
 
 std::string expected(std::string_view key, std::string_view what, const Json& found) {
@@ -97,7 +97,7 @@ std::variant<VitalsChange, std::string> parse_vitals(std::string_view body) {
   const Json json = Json::parse(body, note, false);
   if (!json.is_object())
     return R"(the body is one JSON object, as {"cpu": 0.93}; see docs/explanation/election.md)";
-  if (!twice.empty()) return in_quotes(twice) + " is said twice";
+  if (!twice.empty()) return in_quotes(twice) + " is given twice";
   VitalsChange change;
   for (const auto& [key, value] : json.items()) {
     std::string refusal = take(change, key, value);

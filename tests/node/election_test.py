@@ -80,7 +80,8 @@ def check_status(cluster):
     other = next(n for n in cluster.processes if n != leader)
     check(until(lambda: status(cluster, other)["leader_heard_ms"] is not None), "a follower hears its leader")
     answer = ask(cluster.api[other], "POST", "/v1/election/start")
-    check(answer.status == 409 and b"a leader is heard" in answer.body, "no election while a leader is heard", answer)
+    check(answer.status == 409 and b"in contact with a leader" in answer.body,
+          "no election while a leader is heard", answer)
     answer = ask(cluster.api[leader], "POST", "/v1/election/start")
     check(answer.status == 409 and b"leads" in answer.body, "a leader starts none", answer)
     check(until(lambda: sum(one.get("datagrams", 0) > 0 for one in ask(cluster.api[leader], "GET", "/v1/status").json()["members"]) == 3),
@@ -215,7 +216,7 @@ def check_start_errors(program, cluster, folder):
     down = next(n for n in cluster.api if n not in cluster.processes)
     other = down % 4 + 1
     said = start(down, "--election.secret", str(folder / f"secrets-{other}/node-{other}.secret"))
-    check(said.returncode == 78 and f"is the secret of node {other}, and this is node {down}" in said.stderr,
+    check(said.returncode == 78 and f"is the secret key of node {other}, and this is node {down}" in said.stderr,
           "another node's secret", said)
     few = folder / "few"
     few.mkdir()

@@ -60,7 +60,8 @@ def check_tokens(cluster):
                           (old_token, 200), ("election:" + old_token, 200)]:
         check(write(old, token).status == status, f"the token {token} is answered {status}", write(old, token))
     grant = bytes([0, 1, 1, 0, 5, 8]) + b"election" + bytes([99, 1, 1])
-    check(b"tokens are not taken" in ask(cluster.api[old], "POST", "/v1/rpc", grant).body, "no client grants a token")
+    check(b"tokens are not accepted" in ask(cluster.api[old], "POST", "/v1/rpc", grant).body,
+          "no client grants a token")
 
     cluster.guard("bed", "before")
     cut_off(cluster, old)

@@ -217,7 +217,7 @@ def check_growth_and_backup(build, folder):
         check(ask(place, "POST", "/v1/admin/backup?name=1&after=0&part=0", None, ADMIN).status == 409,
               "none without keys")
         stop(cluster, 1)
-        check("in groups" in ctl("recover", "--from", cluster.data(1), "--yes").err, "recover loses no keys")
+        check("sharded cluster" in ctl("recover", "--from", cluster.data(1), "--yes").err, "recover loses no keys")
     (folder / "anew").mkdir()
     anew = Cluster(build / "lockstepd", folder / "anew", size=1)
     Ctl(build / "lockstepctl", [])("restore", folder / "backup", "--data", anew.data(1), "--id", 1)

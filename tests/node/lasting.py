@@ -101,7 +101,7 @@ def check_killed_receiver(program, ctl, folder):
                 time.sleep(moments.uniform(0.02, 0.7))
                 cluster.kill(receiver)
                 said = Ctl(ctl, [])("wal", "verify", cluster.data(receiver))
-                check(said.code == 0 or "torn tail" in said.out + said.err or "no segment" in said.out + said.err,
+                check(said.code == 0 or "torn tail" in said.out + said.err or "no log segment" in said.out + said.err,
                       "what it has is whole", said)
             cluster.start(receiver)
             check(until(lambda: is_settled(cluster, receiver, [1, 2, 3])), "in the end it is a member",
@@ -141,7 +141,7 @@ def check_removed_leader(program, ctl_program, folder):
             cluster.join(said)
             left = sorted({1, 2, 3, 4} - {leader})
             check(until(lambda: is_settled(cluster, 4, left)), "the others go on", members(cluster, 4))
-            check(until(lambda: b"ask another one" in get(cluster, leader, "any").body), "it sends its clients away")
+            check(until(lambda: b"use another member" in get(cluster, leader, "any").body), "it sends its clients away")
             stop(cluster, leader)
             time.sleep(0.5)
         check(writer.longest < 0.6, "writes pause for less than an election", writer.longest)

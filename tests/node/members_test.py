@@ -91,7 +91,7 @@ def check_older_copy(program, _, folder):
         shutil.rmtree(cluster.data(3))
         shutil.copytree(folder / "copy", cluster.data(3))
         cluster.start(3)
-        refused = "node 3 runs on an older copy of its folder"
+        refused = "node 3 runs on an older copy of its data directory"
         check(until(lambda: refused in cluster.log(3)), "the older copy is told so", cluster.log(3)[-600:])
         check(put(cluster, 1, "without"), "the others go on")
         stop(cluster, 3)
@@ -150,7 +150,7 @@ def check_changes(program, ctl_program, folder):
                   members(cluster, 1))
         with Writers(cluster, [1, 1]) as writers:
             one = ctl("members", "add", cluster.place(4), "--token", TOKEN)
-            check(one.code == 3 and "no fewer than of 5" in one.err, "four voters bear no more than three", one)
+            check(one.code == 3 and "no more failures than 5" in one.err, "four voters bear no more than three", one)
             change([1, 2, 3, 4, 5], "add", cluster.place(4), cluster.place(5))
             cluster.kill(3)
             change([1, 2, 4, 5, 6], "replace", 3, cluster.place(6))
@@ -216,7 +216,7 @@ def check_moves(program, ctl_program, folder):
 def check_founding(program, ctl_program, folder):
     """Members that do not all say that they are on this machine wait for an operator."""
     with Cluster(program, folder, host="127.1", words=lambda node: ["--insecure"]) as cluster:
-        waits = "no cluster is founded; when all members run, say lockstepctl bootstrap once"
+        waits = "the cluster is not bootstrapped; when all members are running, run lockstepctl bootstrap once"
         check(until(lambda: all(waits in cluster.log(n) for n in cluster.api)), "they wait and name the command",
               cluster.log(1)[-500:])
         ready = ask(cluster.api[1], "GET", "/readyz")
@@ -237,7 +237,7 @@ def check_founding(program, ctl_program, folder):
             shutil.rmtree(cluster.data(node))
         for node in (3, 1, 2):
             cluster.start(node)
-        learns = "member 3 has a log already; this one learns from its cluster"
+        learns = "member 3 has a log already; this node will catch up from the existing cluster"
         check(until(lambda: learns in cluster.log(1) + cluster.log(2)), "two fresh ones found no other beside it",
               cluster.log(1)[-500:])
         check(leader_of(cluster) is None, "and nobody leads")
@@ -268,7 +268,7 @@ def check_snapshots(program, ctl_program, folder):
             said = ctl("recover", "--from", cluster.data(3), "--committed", committed)
             check(f"at least {missing} of the {committed} committed" in said.out, "and what is missing", said)
         said = ctl("recover", "--from", cluster.data(3), "--yes")
-        check(said.code == 0 and "is a cluster of its own" in said.out, "one folder makes a new cluster", said)
+        check(said.code == 0 and "is now a single-node cluster" in said.out, "one folder makes a new cluster", said)
         check(ctl("wal", "verify", cluster.data(3)).code == 0, "its log is whole")
         cluster.start(3)
         check(until(lambda: is_settled(cluster, 3, [3])), "member 3 is alone", members(cluster, 3))

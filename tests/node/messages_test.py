@@ -350,7 +350,8 @@ def check_damaged(program, cluster):
         if path.is_file():
             path.unlink()
     said = start()
-    check(said.returncode == 76 and "of the log is none of this version" in said.stderr, "records of something else are refused", said)
+    check(said.returncode == 76 and "of the log cannot be read by this version" in said.stderr,
+          "records of something else are refused", said)
 
 
 def check_multicast(program, folder):
