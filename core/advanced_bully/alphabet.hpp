@@ -9,6 +9,7 @@
 #include "core/advanced_bully/messages.hpp"
 #include "core/audit/trail.hpp"
 #include "core/bully/messages.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::advanced_bully {
 
@@ -167,3 +168,7 @@ struct Alphabet {
 };
 
 }  // namespace lockstep::advanced_bully
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Request);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Reply);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Record);

@@ -11,6 +11,7 @@
 #include "core/advanced_bully/leader_messages.hpp"
 #include "core/base/machine.hpp"
 #include "core/base/roster.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::advanced_bully {
 
@@ -86,3 +87,6 @@ inline constexpr WhoLeads are_you_back{};
 }
 
 }  // namespace lockstep::advanced_bully
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Words<>);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Message);

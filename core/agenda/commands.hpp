@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/agenda/records.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::agenda {
 
@@ -247,3 +248,6 @@ struct Needs {
 using Outcome = std::variant<Done, Refusal, Needs>;
 
 }  // namespace lockstep::agenda
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::agenda::Wish);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::agenda::Outcome);

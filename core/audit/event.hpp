@@ -17,6 +17,7 @@
 #include "core/base/hash.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::audit {
 
@@ -67,3 +68,5 @@ struct Event {
 [[nodiscard]] Hash hash_of(const Event& event);
 
 }  // namespace lockstep::audit
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::audit::What);

@@ -6,6 +6,7 @@
 #include "core/flood/directory_messages.hpp"
 #include "core/flood/search_messages.hpp"
 #include "core/flood/transfer_messages.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::flood {
 
@@ -20,3 +21,5 @@ using Message = std::variant<Login, Welcome, Full, Leave, Ping, Pong, Stranger, 
 }
 
 }  // namespace lockstep::flood
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::flood::Message);

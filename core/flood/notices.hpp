@@ -8,6 +8,7 @@
 #include "core/base/machine.hpp"
 #include "core/flood/requests.hpp"
 #include "core/flood/types.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::flood {
 
@@ -118,3 +119,5 @@ using Notice = std::variant<NeighbourJoined, NeighbourLost, QueryStarted, Search
                             FetchBegan, Progress, SourceDropped, FileFinished, FoundLater>;
 
 }  // namespace lockstep::flood
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::flood::Notice);

@@ -10,6 +10,7 @@
 #include "core/base/machine.hpp"
 #include "core/flood/content.hpp"
 #include "core/flood/manifest.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::flood {
 
@@ -62,3 +63,5 @@ using Record = std::variant<Begun, Kept, Offered, Withdrawn, Checkpoint>;
 [[nodiscard]] std::string flaw_in(const std::vector<Record>& records);
 
 }  // namespace lockstep::flood
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::flood::Record);

@@ -12,6 +12,7 @@
 #include "core/flood/index.hpp"
 #include "core/flood/manifest.hpp"
 #include "core/flood/types.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::flood {
 
@@ -122,3 +123,6 @@ struct Fetched {
 using Reply = std::variant<Done, Refused, Found, Fetched>;
 
 }  // namespace lockstep::flood
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::flood::Request);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::flood::Reply);

@@ -10,6 +10,7 @@
 #include "core/base/roster.hpp"
 #include "core/groups/calls.hpp"
 #include "core/raft/alphabet.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::groups {
 
@@ -124,3 +125,7 @@ struct Alphabet {
 };
 
 }  // namespace lockstep::groups
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::groups::Message);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::groups::Request);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::groups::Reply);

@@ -13,6 +13,7 @@
 #include "core/groups/moves.hpp"
 #include "core/groups/placement.hpp"
 #include "core/groups/scans.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::groups {
 
@@ -132,3 +133,6 @@ using Outcome =
                  Piece, Prepared, Confirmed, Underway, Scanned, SplitShard, Report>;
 
 }  // namespace lockstep::groups
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::groups::Call);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::groups::Outcome);

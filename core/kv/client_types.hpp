@@ -8,6 +8,7 @@
 
 #include "core/base/time.hpp"
 #include "core/kv/protocol.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::kv {
 
@@ -76,3 +77,5 @@ struct Rejected {
 };
 
 }  // namespace lockstep::kv
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::ClientReply);

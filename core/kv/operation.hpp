@@ -14,6 +14,7 @@
 #include "core/kv/actions.hpp"
 #include "core/kv/fence.hpp"
 #include "core/kv/outcomes.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::kv {
 
@@ -197,3 +198,6 @@ using Result = std::variant<Done, Found, Missing, Swapped, NotSwapped, Issued, F
                             Page, Followed, Refused>;
 
 }  // namespace lockstep::kv
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Operation);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Result);

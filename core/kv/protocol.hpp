@@ -13,6 +13,7 @@
 #include "core/kv/ids.hpp"
 #include "core/kv/operation.hpp"
 #include "core/raft/alphabet.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::kv {
 
@@ -221,3 +222,7 @@ using Reply = std::variant<Completed, SessionOpened, NotLeader, Busy, Stale, Ses
                            ChangeBegun, ChangeRefused, ReadReady, BackupPart>;
 
 }  // namespace lockstep::kv
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Request);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Command);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Reply);

@@ -14,6 +14,7 @@
 #include "core/kv/ids.hpp"
 #include "core/kv/operation.hpp"
 #include "core/raft/types.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::kv {
 
@@ -237,3 +238,5 @@ using Saved =
                  SavedRevisions, SavedStamp, SavedLease, SavedToken, SavedOwner>;
 
 }  // namespace lockstep::kv
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Saved);

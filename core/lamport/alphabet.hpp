@@ -8,6 +8,7 @@
 
 #include "core/lamport/messages.hpp"
 #include "core/lamport/requests.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::lamport {
 
@@ -118,3 +119,6 @@ struct Alphabet {
 };
 
 }  // namespace lockstep::lamport
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::lamport::Record);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::lamport::Notice);

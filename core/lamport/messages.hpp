@@ -10,6 +10,7 @@
 #include "core/base/roster.hpp"
 #include "core/bully/messages.hpp"
 #include "core/lamport/stamp.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::lamport {
 
@@ -135,3 +136,5 @@ using Message =
 }
 
 }  // namespace lockstep::lamport
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::lamport::Message);

@@ -14,6 +14,7 @@
 #include "core/base/roster.hpp"
 #include "core/bully/messages.hpp"
 #include "core/lamport/stamp.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::lamport {
 
@@ -125,3 +126,6 @@ struct ElectionWanted {
 using Reply = std::variant<Posted, Busy, TooLong, Overdue, Messages, ElectionWanted>;
 
 }  // namespace lockstep::lamport
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::lamport::Request);
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::lamport::Reply);

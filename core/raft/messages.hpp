@@ -15,6 +15,7 @@
 #include "core/raft/configuration.hpp"
 #include "core/raft/snapshot.hpp"
 #include "core/raft/types.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::raft {
 
@@ -230,3 +231,5 @@ template <class Answer>
 }
 
 }  // namespace lockstep::raft
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::raft::Message);

@@ -8,6 +8,7 @@
 
 #include "core/base/describe.hpp"
 #include "core/raft/types.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::raft {
 
@@ -121,3 +122,5 @@ using Notice = std::variant<BecameFollower, BecamePreCandidate, BecameCandidate,
                             ConfigurationChanged, ReceiverDropped>;
 
 }  // namespace lockstep::raft
+
+LOCKSTEP_DECLARE_SERIALISATION(lockstep::raft::Notice);

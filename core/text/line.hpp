@@ -105,7 +105,7 @@ class Line {
   }
   template <Variant T>
   void put(const T& value) {
-    std::visit([this](const auto& alternative) { this->put(alternative); }, value);
+    put_variant(value);
   }
 
   // A verb, and then what it is about.
@@ -124,6 +124,9 @@ class Line {
   void put(Word value) { out_ += value.word; }
 
  private:
+  // Not inline, so that a variant can be instantiated once (core/wire/instantiate.hpp).
+  template <class T>
+  void put_variant(const T& value);
   void list(const auto& items) {
     out_ += '[';
     const std::size_t shown = items.size() > longest_list ? shown_items : items.size();
@@ -145,5 +148,10 @@ class Line {
 
   std::string& out_;
 };
+
+template <class T>
+void Line::put_variant(const T& value) {
+  std::visit([this](const auto& alternative) { this->put(alternative); }, value);
+}
 
 }  // namespace lockstep::text

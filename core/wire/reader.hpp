@@ -112,12 +112,13 @@ class Reader {
   }
   template <Variant T>
   void get(T& value) {
-    constexpr std::size_t size = std::variant_size_v<T>;
-    const auto index = static_cast<std::size_t>(source_.varint(size - 1));
-    if (source_.good()) alternative(value, index, std::make_index_sequence<size>());
+    get_variant(value);
   }
 
  private:
+  // Not inline, so that a variant can be instantiated once (core/wire/instantiate.hpp).
+  template <class T>
+  void get_variant(T& value);
   template <class T, std::size_t... Is>
   void alternative(T& value, std::size_t index, std::index_sequence<Is...>) {
     (void)((index == Is && (get(held<Is>(value)), true)) || ...);
@@ -142,5 +143,12 @@ class Reader {
   Source source_;
   bool keeps_;
 };
+
+template <class T>
+void Reader::get_variant(T& value) {
+  constexpr std::size_t size = std::variant_size_v<T>;
+  const auto index = static_cast<std::size_t>(source_.varint(size - 1));
+  if (source_.good()) alternative(value, index, std::make_index_sequence<size>());
+}
 
 }  // namespace lockstep::wire

@@ -107,11 +107,14 @@ class Writer {
   }
   template <Variant T>
   void put(const T& value) {
-    varint(value.index());
-    std::visit([this](const auto& alternative) { this->put(alternative); }, value);
+    put_variant(value);
   }
 
  private:
+  // Not inline, so that a variant can be instantiated once (core/wire/instantiate.hpp).
+  template <class T>
+  void put_variant(const T& value);
+
   static constexpr std::size_t longest_varint = 10;
 
   template <class T>
@@ -146,5 +149,11 @@ class Writer {
   std::array<char, 1024> buffer_;
   char* at_ = buffer_.data();
 };
+
+template <class T>
+void Writer::put_variant(const T& value) {
+  varint(value.index());
+  std::visit([this](const auto& alternative) { this->put(alternative); }, value);
+}
 
 }  // namespace lockstep::wire
