@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <exception>
 #include <filesystem>
@@ -26,17 +27,22 @@ namespace {
 struct Flags {
   bool json = false;
   bool https = false;
+  bool quick = false;
   int runs = 3;
   unsigned seconds = 5;
   int kills = 50;
   std::string folder;
 };
 
+// ZooKeeper takes too long to start and to warm up for a quick run.
+bool is_left_out(Kind kind, const Flags& flags) { return flags.quick && kind == Kind::zookeeper; }
+
 // The kinds beside ours that are installed.
-std::vector<std::unique_ptr<BenchCluster>> others_in(const std::string& folder) {
+std::vector<std::unique_ptr<BenchCluster>> others_in(const std::string& folder,
+                                                     const Flags& flags) {
   std::vector<std::unique_ptr<BenchCluster>> others;
   for (const Kind kind : other_kinds)
-    if (is_installed(kind))
+    if (is_installed(kind) && !is_left_out(kind, flags))
       others.push_back(std::make_unique<BenchCluster>(kind, folder + "/" + name_of(kind)));
   return others;
 }
@@ -45,10 +51,12 @@ std::string headline(const Flags& flags) {
   std::string text =
       fmt::format("three nodes, durable writes, {}-byte values, medians of {} runs of {} s",
                   value_bytes, flags.runs, flags.seconds);
-  for (const Kind kind : other_kinds)
+  for (const Kind kind : other_kinds) {
+    if (is_left_out(kind, flags)) continue;
     text += is_installed(kind)
                 ? fmt::format("; {} in alternation", name_of(kind))
                 : fmt::format("; Debian's package {} is not installed", package_of(kind));
+  }
   return text;
 }
 
@@ -59,7 +67,7 @@ void print(const Load& load, const nlohmann::ordered_json& figures, const Flags&
 }
 
 nlohmann::ordered_json measure_loads(const BenchCluster& ours, const Flags& flags) {
-  const auto others = others_in(flags.folder);
+  const auto others = others_in(flags.folder, flags);
   std::vector<const BenchCluster*> views;
   for (const auto& other : others) views.push_back(other.get());
   if (!flags.json) fmt::print("{}\n", headline(flags));
@@ -85,7 +93,7 @@ nlohmann::ordered_json measure_posts(const Flags& flags) {
 nlohmann::ordered_json measure_items(const Flags& flags) {
   const BenchCluster ours(Kind::lockstep, flags.folder + "/items");
   fill_for_items(ours, flags.folder);
-  const auto others = others_in(flags.folder + "/others-items");
+  const auto others = others_in(flags.folder + "/others-items", flags);
   std::vector<const BenchCluster*> views;
   for (const auto& other : others) {
     fill_for_items(*other, flags.folder);
@@ -106,6 +114,11 @@ nlohmann::ordered_json measure_tls(const Flags& flags) {
 }
 
 int run(Flags flags) {
+  if (flags.quick) {
+    flags.runs = 1;
+    flags.seconds = 1;
+    flags.kills = std::min(flags.kills, 5);
+  }
   if (!wrk_is_installed()) {
     fmt::print(stderr,
                "lockstep bench node: wrk drives the load; install the Debian package wrk\n");
@@ -170,17 +183,19 @@ int main(int argc, char** argv) {
   using lockstep::command_line::within;
   lockstep::command_line::Word program(
       "lockstep-bench-node",
-      "How fast a cluster of real nodes on this machine is, beside etcd and ZooKeeper where "
+      "Measure a cluster of real nodes on this machine, and etcd and ZooKeeper if they are "
       "installed.");
   lockstep::processes::Flags flags;
   program.flag("--json", flags.json, "print one JSON object");
-  program.flag("--https", flags.https, "only what HTTPS costs");
+  program.flag("--https", flags.https, "measure only the cost of HTTPS");
+  program.flag("--quick", flags.quick,
+               "finish within a minute: one run of 1 s for each load, 5 kills, no ZooKeeper");
   program.flag("--runs N", within(flags.runs, 1, 99),
                "measurements of each load; medians are printed");
-  program.flag("--seconds N", within(flags.seconds, 1, 600), "of one measurement");
-  program.flag("--kills N", within(flags.kills, 0, 10000), "of the leader");
+  program.flag("--seconds N", within(flags.seconds, 1, 600), "duration of one measurement");
+  program.flag("--kills N", within(flags.kills, 0, 10000), "how often to kill the leader");
   program.flag("--folder FOLDER", flags.folder,
-               "where data goes meanwhile; on the disk to measure");
+               "folder for temporary data; choose one on the disk that you want to measure");
   program.runs([&] { return lockstep::processes::run(flags); });
   try {
     return lockstep::command_line::start(program, argc, argv);

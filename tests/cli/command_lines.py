@@ -50,7 +50,7 @@ LOCKSTEP = [
     ("stats", "x", {"--csv": SWITCH}),
     ("report", "x y", {"--out": One("x"), "--template": One("ieee", "acm"), "--column": Many("x"), **BOOTSTRAP}),
     ("bundle", "x y", {"--out": One("x.tar.zst"), "--license": One("x")}),
-    ("bench sim", "", {"--json": SWITCH, "--runs": One("5", "0", "100", "x")}),
+    ("bench sim", "", {"--json": SWITCH, "--quick": SWITCH, "--runs": One("5", "0", "100", "x")}),
     ("bench fuzz", "", {
         "--json": SWITCH, "--batches": One("5", "0", "100"), "--runs": One("5", "0", "1000001"),
         "--memory": SWITCH}),
@@ -68,7 +68,7 @@ PROCESSES = [
 ]
 BENCH_NODE = [
     ("", "", {"--json": SWITCH, "--runs": One("5", "0", "100"), "--seconds": One("5", "0", "601"),
-          "--kills": One("5", "-1", "10001"), "--folder": One("x"), "--https": SWITCH}),
+          "--kills": One("5", "-1", "10001"), "--folder": One("x"), "--https": SWITCH, "--quick": SWITCH}),
 ]
 
 # A whole line, its exit code, and what stdout (after 0) or stderr says.

@@ -226,21 +226,21 @@ void print_sim(const SimBench& b, int runs) {
     fmt::print("{:<64} {:>14}   {}\n", what, value, target);
   };
   fmt::print("5 nodes, 4 clients, every check on, trace text off; medians of {} runs\n", runs);
-  row("loop: delivered messages a second", fmt::format("{:.0f}", b.messages), "at least 1000000");
+  row("loop: delivered messages per second", fmt::format("{:.0f}", b.messages), "at least 1000000");
   row("loop: the same, every message through encode and decode",
       fmt::format("{:.0f}", b.messages_wire), "");
-  row("loop: committed entries a second (pipelined clients)", fmt::format("{:.0f}", b.commits),
+  row("loop: committed entries per second (pipelined clients)", fmt::format("{:.0f}", b.commits),
       "at least 100000");
-  row("loop: simulated seconds a second at 50 operations/s", fmt::format("{:.0f}", b.sim_seconds),
+  row("loop: simulated seconds per second at 50 operations/s", fmt::format("{:.0f}", b.sim_seconds),
       "at least 1500");
-  row("a bare event loop, ns an event", fmt::format("{:.1f}", b.bare_ns), "");
+  row("a bare event loop, ns per event", fmt::format("{:.1f}", b.bare_ns), "");
   row("one step with all checks against a bare event, times", fmt::format("{:.1f}", b.ratio_bare),
       "");
   if (simgrid_is_built()) {
-    row("SimGrid: delivered messages a second", fmt::format("{:.0f}", b.simgrid_messages),
+    row("SimGrid: delivered messages per second", fmt::format("{:.0f}", b.simgrid_messages),
         "at least 400000");
-    row("SimGrid: dearer than the loop, us a message", fmt::format("{:.3f}", b.simgrid_extra_us),
-        "at most 1.5");
+    row("SimGrid: extra cost over the loop, us per message",
+        fmt::format("{:.3f}", b.simgrid_extra_us), "at most 1.5");
     row("SimGrid: 10000 Bully nodes start and run 1 s, seconds",
         fmt::format("{:.2f}", b.ten_thousand.seconds), "at most 2");
     row("SimGrid: the same, MiB at most", fmt::format("{:.0f}", b.ten_thousand.mebibytes),
@@ -273,15 +273,17 @@ nlohmann::ordered_json sim_json(const SimBench& b) {
 
 struct SimBenchFlags {
   bool json = false;
+  bool quick = false;
   int runs = 5;
 };
 
 int bench_and_print(const SimBenchFlags& flags) {
-  const SimBench b = bench_sim(flags.runs);
+  const int runs = flags.quick ? 1 : flags.runs;
+  const SimBench b = bench_sim(runs);
   if (flags.json) {
     fmt::print("{}\n", sim_json(b).dump());
   } else {
-    print_sim(b, flags.runs);
+    print_sim(b, runs);
   }
   return exit_pass;
 }
@@ -290,9 +292,11 @@ int bench_and_print(const SimBenchFlags& flags) {
 
 Word bench_sim_word() {
   Word word("sim",
-            "The simulator: messages, commits and simulated seconds a second, on both fabrics.");
+            "Measure the simulator: messages, commits and simulated seconds per second, on both "
+            "network backends.");
   auto& flags = word.keep<SimBenchFlags>();
   word.flag("--json", flags.json, "print one JSON object");
+  word.flag("--quick", flags.quick, "finish within a minute: one measurement of each kind");
   word.flag("--runs N", within(flags.runs, 1, 99),
             "measurements of each kind; medians are printed");
   word.runs([&] { return bench_and_print(flags); });
