@@ -10,8 +10,8 @@ if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)
 endif()
 find_program(CCACHE ccache)
 if(CCACHE)
-  # ccache looks at precompiled headers only when it is told to.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
+  # The sloppiness lets ccache handle precompiled headers. In depend mode a miss costs no run of the preprocessor.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 ${CCACHE})
 endif()
 
 # -O2 in place of CMake's -O3: the targets of bench sim are met with it, and it builds faster.
@@ -20,41 +20,7 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-# Most of a compilation is headers and what they instantiate, so files of one folder are compiled together, at most twenty at
-# a time: names local to a file do not stand twice in its folder or, ACROSS_FOLDERS, in its target. `./lockstep test determinism`
-# compiles every file by itself.
-option(LOCKSTEP_UNITY "Compile the files of a folder together" ON)
-function(compile_together)
-  cmake_parse_arguments(together ACROSS_FOLDERS "" "" ${ARGN})
-  foreach(target ${together_UNPARSED_ARGUMENTS})
-    get_target_property(sources ${target} SOURCES)
-    list(SORT sources)
-    set(folder "")
-    set(group 0)
-    set(held 0)
-    foreach(source ${sources})
-      set(here ${target})
-      if(NOT together_ACROSS_FOLDERS)
-        get_filename_component(here ${source} DIRECTORY)
-      endif()
-      if(NOT here STREQUAL folder OR held EQUAL 20)
-        set(folder ${here})
-        math(EXPR group "${group} + 1")
-        set(held 0)
-      endif()
-      math(EXPR held "${held} + 1")
-      set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${target}_${group})
-    endforeach()
-    set_target_properties(${target} PROPERTIES UNITY_BUILD ${LOCKSTEP_UNITY} UNITY_BUILD_MODE GROUP)
-  endforeach()
-endfunction()
-
-# For what waits for people and for other programs: it compiles in three quarters of the time.
-function(compile_lightly)
-  foreach(target ${ARGN})
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
-  endforeach()
-endfunction()
+include(cmake/libraries.cmake)
 
 # Every target builds with the same warnings, and with nothing that could let two builds compute different numbers or
 # say of a failed check where this machine keeps its sources.
@@ -65,8 +31,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ 12 sees overlapping copies in plain string concatenation (GCC bug 105651), and uninitialised
   # memory in optionals that hold nothing (GCC bug 80635).
   list(APPEND ours -Wno-restrict -Wno-maybe-uninitialized)
-  # A twentieth of a compilation was the compiler's own collecting of garbage, which half a gigabyte makes rare.
-  list(APPEND ours "SHELL:--param ggc-min-heapsize=524288")
+  # The compiler's garbage collection costs a twentieth of its time. With these values it collects only above 840 MB,
+  # and then often enough to stay below 1.5 GB.
+  list(APPEND ours "SHELL:--param ggc-min-heapsize=716800" "SHELL:--param ggc-min-expand=20")
 endif()
 if(PROJECT_IS_TOP_LEVEL)
   set(warnings -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror=switch)
@@ -74,17 +41,6 @@ endif()
 target_compile_options(lockstep_flags INTERFACE "$<BUILD_INTERFACE:${warnings}>" -ffp-contract=off "$<BUILD_INTERFACE:${ours}>")
 target_include_directories(lockstep_flags INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
                                                     $<INSTALL_INTERFACE:include/lockstep>)
-
-# A room is a library of the sources below its folder; tests stand beside what they test as *_test.cpp.
-function(room_sources out folder)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
-  set(${out} ${sources} PARENT_SCOPE)
-endfunction()
-function(room_tests out folder)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*_test.cpp)
-  set(${out} ${sources} PARENT_SCOPE)
-endfunction()
 
 execute_process(COMMAND git describe --always --dirty --abbrev=12 --exclude=* WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
                 OUTPUT_VARIABLE LOCKSTEP_COMMIT OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
@@ -95,6 +51,7 @@ endif()
 add_subdirectory(core)
 add_subdirectory(allocator)
 add_subdirectory(command_line)
+add_subdirectory(json)
 add_subdirectory(sim)
 if(LOCKSTEP_NODE)
   add_subdirectory(net)
@@ -103,8 +60,11 @@ if(LOCKSTEP_NODE)
 endif()
 if(LOCKSTEP_TESTS)
   enable_testing()
+  include(cmake/tests.cmake)
+  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_subdirectory(tests)
   add_subdirectory(property_tests)
+  write_test_list()
 endif()
 
 # The same names for who takes this by FetchContent and by find_package.

@@ -6,6 +6,12 @@ find_package(Threads REQUIRED)
 add_library(lockstep_asio INTERFACE)
 target_link_libraries(lockstep_asio INTERFACE lockstep_core Boost::headers Threads::Threads)
 
+# For net, node and processes.
+find_package(fmt REQUIRED)
+set(headers ${PROJECT_SOURCE_DIR}/net/asio.hpp ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h>)
+add_precompiled_header(node_headers HEADERS ${headers} LINKS Boost::headers Threads::Threads lockstep_json fmt::fmt)
+add_precompiled_header(node_cold_headers COLD HEADERS ${headers} LINKS Boost::headers Threads::Threads lockstep_json fmt::fmt)
+
 # A folder is a library, so that it links, and sees, only what it names.
 function(net_room name)
   room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR}/${name})
@@ -17,7 +23,7 @@ net_room(storage lockstep_core)
 net_room(driver lockstep_asio)
 net_room(http lockstep_asio OpenSSL::SSL)
 net_room(transport lockstep_asio OpenSSL::SSL ZLIB::ZLIB)
-target_precompile_headers(lockstep_net_driver PRIVATE ${PROJECT_SOURCE_DIR}/net/asio.hpp)
-foreach(room http transport)
-  target_precompile_headers(lockstep_net_${room} REUSE_FROM lockstep_net_driver)
+foreach(room driver http transport)
+  target_precompile_headers(lockstep_net_${room} REUSE_FROM node_headers)
+  target_link_libraries(lockstep_net_${room} PRIVATE lockstep_json fmt::fmt)  # as the precompiled header does
 endforeach()

@@ -1,18 +1,19 @@
-find_package(nlohmann_json 3.11 REQUIRED)
 find_package(fmt REQUIRED)
 find_package(OpenSSL 3 REQUIRED)
 find_package(SQLite3 3.37 REQUIRED)
 find_package(EXPAT REQUIRED)
 
+set(cold_rooms audit config keys membership start vitals)
 function(node_room name)
   room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR}/${name})
   list(FILTER sources EXCLUDE REGEX "/example/main\\.cpp$")
   add_library(lockstep_node_${name} STATIC ${sources})
-  target_link_libraries(lockstep_node_${name} PUBLIC lockstep_asio nlohmann_json::nlohmann_json fmt::fmt ${ARGN})
-  if(name STREQUAL config)
-    target_precompile_headers(lockstep_node_config PRIVATE ${PROJECT_SOURCE_DIR}/net/asio.hpp <nlohmann/json.hpp> <fmt/format.h>)
+  target_link_libraries(lockstep_node_${name} PUBLIC lockstep_asio lockstep_json fmt::fmt ${ARGN})
+  if(name IN_LIST cold_rooms)
+    compile_lightly(lockstep_node_${name})
+    target_precompile_headers(lockstep_node_${name} REUSE_FROM node_cold_headers)
   else()
-    target_precompile_headers(lockstep_node_${name} REUSE_FROM lockstep_node_config)
+    target_precompile_headers(lockstep_node_${name} REUSE_FROM node_headers)
   endif()
   compile_together(lockstep_node_${name})
 endfunction()
@@ -36,7 +37,11 @@ node_room(traces lockstep_node_config lockstep_net_http lockstep_net_driver)
 node_room(agenda lockstep_node_config lockstep_node_kv lockstep_node_pages lockstep_net_http lockstep_net_driver OpenSSL::Crypto EXPAT::EXPAT)
 node_room(server lockstep_node_agenda lockstep_node_config lockstep_node_traces lockstep_node_gate lockstep_node_kv lockstep_node_membership lockstep_node_election lockstep_node_messages lockstep_node_files lockstep_node_groups lockstep_node_metrics lockstep_node_start lockstep_node_pages lockstep_net_transport lockstep_net_storage
           lockstep_net_http lockstep_net_driver)
-set_source_files_properties(server/version.cpp PROPERTIES COMPILE_DEFINITIONS
+compile_apart(lockstep_node_server node_server_api "/node/server/api[^/]*$")
+# Every list and watch uses this file of config.
+set_source_files_properties(config/json_bytes.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>
+                            SKIP_PRECOMPILE_HEADERS ON)
+set_source_files_properties(server/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_DEFINITIONS
   "LOCKSTEP_VERSION=\"${PROJECT_VERSION}\";LOCKSTEP_COMMIT=\"${LOCKSTEP_COMMIT}\"")
 
 # The dashboard and the agenda, each embedded as one page.
@@ -58,13 +63,14 @@ embed_page(agenda agenda/page)
 
 add_executable(lockstepd lockstepd.cpp)
 target_link_libraries(lockstepd PRIVATE lockstep_allocator lockstep_node_server lockstep_command_line)
-target_precompile_headers(lockstepd REUSE_FROM lockstep_node_config)
+target_precompile_headers(lockstepd REUSE_FROM node_cold_headers)
 add_subdirectory(client/example)
 room_sources(ctl ${CMAKE_CURRENT_SOURCE_DIR}/ctl)
 add_executable(lockstepctl ${ctl})
 target_link_libraries(lockstepctl PRIVATE lockstep_node_audit lockstep_node_client lockstep_node_config lockstep_node_keys lockstep_net_storage
                                           lockstep_command_line)
-target_precompile_headers(lockstepctl PRIVATE ${PROJECT_SOURCE_DIR}/net/asio.hpp <nlohmann/json.hpp> <fmt/format.h>)
+target_precompile_headers(lockstepctl REUSE_FROM node_cold_headers)
 compile_together(lockstepctl)
-compile_lightly(lockstepctl)
+compile_apart(lockstepctl node_ctl_services "/node/ctl/(election|files|messages)[^/]*$")
+compile_lightly(lockstepctl lockstepd)
 set_target_properties(lockstepd lockstepctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

@@ -36,7 +36,7 @@ endif()
 # For programs with protocols of their own in them (docs/tutorials/add_a_protocol.md): find_package(Lockstep), and link Lockstep::program.
 include(CMakePackageConfigHelpers)
 set(package lib/cmake/Lockstep)
-install(TARGETS lockstep_flags lockstep_core lockstep_command_line lockstep_sim lockstep_results lockstep_program
+install(TARGETS lockstep_flags lockstep_core lockstep_command_line lockstep_json lockstep_sim lockstep_results lockstep_program
         EXPORT Lockstep ARCHIVE DESTINATION lib/lockstep COMPONENT lockstep-dev)
 install(EXPORT Lockstep NAMESPACE Lockstep:: FILE LockstepTargets.cmake DESTINATION ${package} COMPONENT lockstep-dev)
 install(DIRECTORY core command_line sim DESTINATION include/lockstep COMPONENT lockstep-dev

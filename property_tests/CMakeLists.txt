@@ -11,9 +11,9 @@ target_link_libraries(property_tests PRIVATE lockstep_sim lockstep_doctest rapid
 if(LOCKSTEP_NODE)
   target_link_libraries(property_tests PRIVATE lockstep_net_storage)
 endif()
+set_target_properties(property_tests PROPERTIES LOCKSTEP_COMPUTES ON)
 # rapidcheck's templates are in one file, support/property.cpp; the rest sees its own few headers.
-target_precompile_headers(property_tests PRIVATE <doctest/doctest.h> <functional> <map> <string> <variant> <vector>)
+target_precompile_headers(property_tests REUSE_FROM core_test_headers)
 set_source_files_properties(support/property.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 compile_together(ACROSS_FOLDERS property_tests)
-add_test(NAME properties COMMAND property_tests)
-set_tests_properties(properties PROPERTIES WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} TIMEOUT 180)
+lockstep_test(properties quick BUILDS property_tests RUN property_tests)

@@ -3,13 +3,74 @@ find_package(fmt REQUIRED)
 find_package(xtensor 0.24 REQUIRED)
 find_package(ZLIB REQUIRED)
 
-# Everything but SimGrid and the program, so that tests and fuzzers build without SimGrid.
+set(libraries lockstep_json fmt::fmt)
+# Every file includes what it uses all the same; the test `headers` checks that.
+set(headers ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h> <deque> <functional> <map> <set> <variant> <vector>)
+add_precompiled_header(sim_headers HEADERS ${headers} LINKS ${libraries})
+add_precompiled_header(sim_cold_headers COLD HEADERS ${headers} LINKS ${libraries})
+
 room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR})
-list(FILTER sources EXCLUDE REGEX "/fabric/simgrid[^/]*\\.cpp$|/program/")
-add_library(lockstep_sim STATIC ${sources})
-target_link_libraries(lockstep_sim PUBLIC lockstep_core nlohmann_json::nlohmann_json fmt::fmt PRIVATE xtensor ZLIB::ZLIB)
-# Half of the time to compile is these headers. Every file includes what it uses all the same; the test `headers` looks.
-target_precompile_headers(lockstep_sim PRIVATE <nlohmann/json.hpp> <fmt/format.h> <functional> <map> <variant> <vector>)
+list(FILTER sources EXCLUDE REGEX "/sim/fabric/simgrid[^/]*\\.cpp$|/sim/program/(main|main_[a-z]+)\\.cpp$")
+
+# sim_part(NAME [COLD] [BY_FOLDER] TAKES REGEX [USES PART...]): as add_part. A part is one unit of compilation, or
+# with BY_FOLDER one unit for each of its folders.
+function(sim_part name)
+  cmake_parse_arguments(sim "COLD;BY_FOLDER" "" "" ${ARGN})
+  add_part(${name} FROM sources ${sim_UNPARSED_ARGUMENTS})
+  set(sources ${sources} PARENT_SCOPE)
+  target_link_libraries(lockstep_${name} PRIVATE ${libraries})
+  if(sim_COLD)
+    compile_lightly(lockstep_${name})
+    target_precompile_headers(lockstep_${name} REUSE_FROM sim_cold_headers)
+  else()
+    target_precompile_headers(lockstep_${name} REUSE_FROM sim_headers)
+  endif()
+  if(sim_BY_FOLDER)
+    compile_together(lockstep_${name})
+  else()
+    compile_together(ACROSS_FOLDERS lockstep_${name})
+  endif()
+endfunction()
+
+# What one run needs, whatever its protocol.
+sim_part(sim_lin TAKES "check/(edn|histories_of_others|jepsen_events|judge)[.]" USES sim_world)
+sim_part(sim_check TAKES "check/")
+sim_part(sim_faults TAKES "faults/|fuzz/(dice|draw|draw_faults|draw_members|estimates|harms|kinds|owed|stage)[.]")
+sim_part(sim_scenario COLD TAKES "scenario/|claims/parse")
+sim_part(sim_trace COLD TAKES "trace/")
+sim_part(sim_report COLD TAKES "report/(clients|columns|data|data_[a-z]+|groups|html_text|report|select)[.]")
+sim_part(sim_world TAKES "(claims|fabric|process|workload|world)/|protocols/sides[.]|stats/quantiles[.]"
+         USES core_base sim_check sim_faults sim_scenario sim_trace sim_report)
+target_link_libraries(lockstep_sim_scenario PRIVATE ZLIB::ZLIB)
+
+# One part for each protocol. It uses the folder of its name in core, and the parts named here.
+set(raft_uses core_kv)
+set(store_uses protocol_raft)
+set(groups_uses protocol_store)
+set(flood_uses sim_topology)
+set(raft_and_flood_uses protocol_raft protocol_flood)
+set(one_leader_uses protocol_raft protocol_advanced_bully protocol_lamport core_leadership)
+subfolders(protocols ${CMAKE_CURRENT_SOURCE_DIR}/protocols)
+foreach(protocol ${protocols})
+  sim_part(protocol_${protocol} BY_FOLDER TAKES "protocols/${protocol}/" USES sim_world ${${protocol}_uses})
+  if(TARGET lockstep_core_${protocol})
+    set_property(TARGET lockstep_protocol_${protocol} APPEND PROPERTY LOCKSTEP_USES core_${protocol})
+  endif()
+endforeach()
+foreach(protocol groups one_leader)
+  compile_apart(lockstep_protocol_${protocol} world "/protocol[.]cpp$")
+endforeach()
+sim_part(sim_registry COLD TAKES "protocols/")
+
+sim_part(sim_fuzz TAKES "fuzz/" USES sim_world)
+sim_part(sim_topology TAKES "topology/")
+sim_part(sim_overview COLD TAKES "report/")
+set(program_sources ${sources})
+list(FILTER program_sources INCLUDE REGEX "/sim/program/")
+list(REMOVE_ITEM sources ${program_sources})
+sim_part(sim_rest TAKES ".*")
+target_link_libraries(lockstep_sim_rest PRIVATE xtensor)
+set(sources ${program_sources})
 
 # The fixed parts of report.html, embedded.
 file(GLOB page_parts CONFIGURE_DEPENDS report/template.html report/report.css report/js/*.js)
@@ -29,36 +90,64 @@ add_custom_command(
           -P ${CMAKE_CURRENT_SOURCE_DIR}/report/embed_papers.cmake
   DEPENDS ${paper_parts} ${CMAKE_CURRENT_SOURCE_DIR}/report/embed_papers.cmake
   VERBATIM)
-target_sources(lockstep_sim PRIVATE ${page} ${papers})
-compile_together(lockstep_sim)
+target_sources(lockstep_sim_report PRIVATE ${page})
+target_sources(lockstep_sim_overview PRIVATE ${papers})
+set_source_files_properties(${page} ${papers} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+
+# Everything but SimGrid and the program, so that tests and fuzzers build without SimGrid.
+get_directory_property(parts LOCKSTEP_PARTS)
+add_library(lockstep_sim STATIC)
+add_objects(lockstep_sim ${parts})
+target_link_libraries(lockstep_sim PUBLIC lockstep_core ${libraries} PRIVATE ZLIB::ZLIB)
 
 # The results folder, and the tables of sweeps, for every program that runs scenarios, and for their tests.
-set(results "")
-foreach(part files_below interrupts progress_log worker_pool run/crate run/keep_inputs run/kept_scenario run/metrics run/recording run/results
-             run/stamps stats/compared_run stats/csv_text stats/grouped stats/rows sweep/home sweep/judged sweep/plan sweep/rows sweep/shards
-             terminal version whole_files)
-  list(APPEND results ${CMAKE_CURRENT_SOURCE_DIR}/program/${part}.cpp)
-endforeach()
-add_library(lockstep_results STATIC ${results})
+sim_part(results_run COLD USES sim_world
+         TAKES "program/(files_below|interrupts|progress_log|terminal|version|whole_files|worker_pool|run/(crate|keep_inputs|metrics|recording|results|stamps))[.]")
+sim_part(results_tables COLD BY_FOLDER
+         TAKES "program/(run/kept_scenario|stats/(compared_run|csv_text|grouped|rows)|sweep/(home|judged|plan|rows|shards))[.]")
+add_library(lockstep_results STATIC)
+add_objects(lockstep_results results_run results_tables)
 target_link_libraries(lockstep_results PUBLIC lockstep_sim)
-target_precompile_headers(lockstep_results PRIVATE <nlohmann/json.hpp> <fmt/format.h>)
+set_source_files_properties(program/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_DEFINITIONS
+  "LOCKSTEP_VERSION=\"${PROJECT_VERSION}\";LOCKSTEP_COMMIT=\"${LOCKSTEP_COMMIT}\";LOCKSTEP_BUILD_TYPE=\"${CMAKE_BUILD_TYPE}\"")
 
 # The program as a library, for programs with further protocols in them, and ours.
-room_sources(program ${CMAKE_CURRENT_SOURCE_DIR}/program)
-list(REMOVE_ITEM program ${results} ${CMAKE_CURRENT_SOURCE_DIR}/program/main.cpp)
-add_library(lockstep_program STATIC ${program})
+sim_part(program_run COLD TAKES "program/(scenario_flags|start|run/(execute|load_simgrid|run))[.]" USES results_run arguments)
+sim_part(program_fuzz COLD TAKES "program/fuzz/" USES program_run sim_fuzz)
+sim_part(program_rest COLD BY_FOLDER TAKES "program/")
+add_library(lockstep_program STATIC)
+add_objects(lockstep_program program_run program_fuzz program_rest)
 target_link_libraries(lockstep_program PUBLIC lockstep_results lockstep_command_line)
-add_executable(lockstep program/main.cpp)
-target_link_libraries(lockstep PRIVATE lockstep_allocator lockstep_program)
-compile_together(lockstep_results lockstep_program)
-compile_lightly(lockstep_results lockstep_program lockstep)
 # What others are measured against is compiled as they are.
 set_source_files_properties(program/bench/bare_loop.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>
                             SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
-target_precompile_headers(lockstep_program REUSE_FROM lockstep_results)
-set_source_files_properties(program/version.cpp PROPERTIES COMPILE_DEFINITIONS
-  "LOCKSTEP_VERSION=\"${PROJECT_VERSION}\";LOCKSTEP_COMMIT=\"${LOCKSTEP_COMMIT}\";LOCKSTEP_BUILD_TYPE=\"${CMAKE_BUILD_TYPE}\"")
-set_target_properties(lockstep PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+
+function(sim_program name)
+  target_link_libraries(${name} PRIVATE lockstep_allocator)
+  compile_lightly(${name})
+  target_precompile_headers(${name} REUSE_FROM sim_cold_headers)
+  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}
+                        BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH "$ORIGIN;$ORIGIN/../lib/lockstep")
+endfunction()
+add_executable(lockstep program/main.cpp)
+target_link_libraries(lockstep PRIVATE lockstep_program)
+sim_program(lockstep)
+
+# A program with one protocol and a few subcommands. Only its main() and its registry are its own.
+function(small_program name main protocol)
+  add_executable(${name} EXCLUDE_FROM_ALL program/${main}.cpp protocols/registry.cpp)
+  target_compile_definitions(${name} PRIVATE LOCKSTEP_ONLY_PROTOCOL=${protocol}_protocol)
+  link_parts(${name} protocol_${protocol} ${ARGN})
+  target_link_libraries(${name} PRIVATE ${libraries} ZLIB::ZLIB Boost::program_options)
+  set_target_properties(${name} PROPERTIES UNITY_BUILD ${LOCKSTEP_UNITY})
+  sim_program(${name})
+endfunction()
+find_package(Boost 1.74 REQUIRED COMPONENTS program_options)
+small_program(lockstep-demo main_demo raft program_run)
+# For ./lockstep mutants: a planted bug rebuilds only the protocol that is attacked.
+foreach(protocol ${protocols})
+  small_program(lockstep-fuzz-${protocol} main_fuzz ${protocol} program_fuzz)
+endforeach()
 
 # SimGrid, in a module that is loaded when a run needs it (sim/program/run/load_simgrid.cpp). What it uses of the simulator it
 # finds in the program that loads it.
@@ -73,7 +162,11 @@ if(LOCKSTEP_SIMGRID)
   compile_together(lockstep-simgrid)
   compile_lightly(lockstep-simgrid)
   target_link_options(lockstep_program INTERFACE -rdynamic)
-  add_dependencies(lockstep lockstep-simgrid)
-  set_target_properties(lockstep PROPERTIES BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH "$ORIGIN;$ORIGIN/../lib/lockstep")
-  target_compile_definitions(lockstep_program PRIVATE LOCKSTEP_HAS_SIMGRID=1)
+  target_link_options(lockstep-demo PRIVATE -rdynamic)
+  foreach(program lockstep lockstep-demo)
+    add_dependencies(${program} lockstep-simgrid)
+  endforeach()
+  foreach(part program_run program_rest)
+    target_compile_definitions(lockstep_${part} PRIVATE LOCKSTEP_HAS_SIMGRID=1)
+  endforeach()
 endif()

@@ -1,13 +1,6 @@
-#!/usr/bin/env bash
-# The tests that look at pages in a browser, with what they need: Debian's Chromium, Node.js where
-# there is none, and playwright-core in build/browser. `./lockstep test` skips these tests where
-# that is missing; here none is skipped. Called by `./lockstep test browser`.
-set -uo pipefail
-
-root=$(CDPATH='' cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P) || exit 70
-readonly root
-# shellcheck source=tools/setup.sh
-source "$root/tools/setup.sh"
+# shellcheck shell=bash disable=SC2154  # root and system_path come from the script that sources this
+# Set-up for the tests that open pages in a browser: Debian's Chromium, Node.js where there is none,
+# and playwright-core in build/browser. Sourced by tools/test.sh.
 
 readonly playwright_core=1.64.1  # of the npm registry
 readonly modules=$root/build/browser
@@ -24,15 +17,8 @@ install_playwright() {
     failed "installing playwright-core $playwright_core" npm "${npm[*]@Q}"
 }
 
-take_lock
-install_packages build
-has chromium || has chromium-browser || has google-chrome || install_packages browser
-{ has node && has npm; } || install_packages browser-node
-install_playwright
-build "$root/build" browser_tests "${plain_build[@]}"
-release_lock
-
-[[ -z ${NO_COLOR:-} ]] || export CLICOLOR=0
-cd -- "$root" || exit 70
-exec "${build_env[@]}" NO_SKIP=1 ctest --test-dir build --output-on-failure -j2 \
-  --no-tests=error -L '^browser$'
+install_browser() {
+  has chromium || has chromium-browser || has google-chrome || install_packages browser
+  { has node && has npm; } || install_packages browser-node
+  install_playwright
+}

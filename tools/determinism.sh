@@ -19,7 +19,7 @@ readonly names=('g++ Release' 'g++ Debug' 'clang++ Release' 'clang++ Debug')
 folders=("$root/build")
 
 build_all() {
-  local name folder
+  local name folder unity
   take_lock
   install_packages build
   install_packages determinism
@@ -28,8 +28,11 @@ build_all() {
     read -r compiler type <<<"$name"
     folder=$root/build-determinism-${compiler/++/xx}-${type,,}
     folders+=("$folder")
+    # One build compiles every file by itself, which shows that each includes what it uses.
+    unity=ON
+    [[ $name != 'clang++ Debug' ]] || unity=OFF
     build "$folder" lockstep -DCMAKE_BUILD_TYPE="$type" -DCMAKE_CXX_COMPILER="$compiler" \
-      -DLOCKSTEP_TESTS=OFF -DLOCKSTEP_UNITY=OFF
+      -DCMAKE_CXX_FLAGS_DEBUG=-O0 -DLOCKSTEP_TESTS=OFF -DLOCKSTEP_NODE=OFF -DLOCKSTEP_UNITY="$unity"
   done
   release_lock
 }

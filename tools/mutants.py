@@ -25,7 +25,7 @@ PATCHES = ROOT / "property_tests" / "mutants"
 FORMATS = ROOT / "sim" / "protocols"
 SCRATCH = ROOT / "build" / "mutants"
 # What the program is built from.
-SOURCES = ("CMakeLists.txt", "packaging/install.cmake", "core", "allocator", "command_line", "sim")
+SOURCES = ("CMakeLists.txt", "cmake", "packaging/install.cmake", "core", "allocator", "command_line", "json", "sim")
 FIELDS = ("Title", "Kind", "Rule", "Source")
 OPTIONAL = {"Protocol": "raft"}  # which `lockstep fuzz` attacks it, and whose rules are checked
 KINDS = ("safety", "liveness")
@@ -144,14 +144,15 @@ class Workshop:
         self.plain = folder / "plain"
         folder.mkdir(parents=True, exist_ok=True)
 
-    @property
-    def program(self):
-        return self.build / "lockstep"
+    def program(self, protocol):
+        """The fuzzer for this protocol alone."""
+        return self.build / f"lockstep-fuzz-{protocol}"
 
-    def _ninja(self):
+    def _ninja(self, protocols):
         log = SCRATCH / "build.log"
+        targets = [self.program(protocol).name for protocol in protocols]
         with open(log, "w", encoding="utf-8") as out:
-            code = subprocess.run(["ninja", "-C", str(self.build), "-j", str(self.jobs), "lockstep"],
+            code = subprocess.run(["ninja", "-C", str(self.build), "-j", str(self.jobs), *targets],
                                   stdout=out, stderr=subprocess.STDOUT).returncode
         return code == 0, log
 
@@ -164,11 +165,11 @@ class Workshop:
                             "-DLOCKSTEP_CORE_BY_FILE=ON"],
                            check=True, stdout=subprocess.DEVNULL)
 
-    def prepare(self):
+    def prepare(self, protocols):
         if self.plain.exists():
             mirror(self.plain, self.build)
         self.configure()
-        good, log = self._ninja()
+        good, log = self._ninja(protocols)
         if not good:
             raise SetUpError(f"the sources do not build; see {log}")
         mirror(self.build, self.plain)
@@ -176,7 +177,7 @@ class Workshop:
     def mutate(self, patch):
         """None, or why it is no mutant."""
         patch.apply(self.tree)
-        good, log = self._ninja()
+        good, log = self._ninja([patch.protocol])
         if good:
             return None
         kept = SCRATCH / f"{patch.name}.log"
@@ -190,7 +191,7 @@ class Workshop:
 
 def campaign(workshop, name, protocol, number, flags):
     first = number * CAMPAIGNS_APART + 1
-    command = [str(workshop.program), "fuzz", protocol, "--seeds",
+    command = [str(workshop.program(protocol)), "fuzz", protocol, "--seeds",
                f"{first}..{first + flags.seeds - 1}", "--jobs", str(flags.jobs), "--stop-at", "1", "--json",
                "--out", str(SCRATCH / "found" / name)]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
@@ -208,9 +209,9 @@ def campaign(workshop, name, protocol, number, flags):
     return row
 
 
-def shrunk(workshop, file, flags):
+def shrunk(program, file, flags):
     """Of the scenario that shrinking leaves: rule, faults, operations, seconds it took."""
-    done = subprocess.run([str(workshop.program), "shrink", file, "--json", "--jobs", str(flags.jobs),
+    done = subprocess.run([str(program), "shrink", file, "--json", "--jobs", str(flags.jobs),
                            "--seconds", str(flags.shrink_seconds)], cwd=ROOT, capture_output=True, text=True)
     if done.returncode != 0:
         return {"error": done.stderr.strip() or f"shrink ends with {done.returncode}"}
@@ -233,7 +234,7 @@ def measure(workshop, patch, flags):
                                 for number in range(flags.campaigns)]
             files = [one["file"] for one in row["campaigns"] if one.get("file")]
             if files and flags.shrink_seconds > 0:
-                row["shrunk"] = shrunk(workshop, files[0], flags)
+                row["shrunk"] = shrunk(workshop.program(patch.protocol), files[0], flags)
     finally:
         workshop.restore()
     killed = [one for one in row["campaigns"] if one["seeds_to_kill"] is not None]
@@ -278,7 +279,7 @@ def run(flags):
         return 0
     start = time.monotonic()
     workshop = Workshop(flags.jobs)
-    workshop.prepare()
+    workshop.prepare(sorted({patch.protocol for patch in patches}))
     print(f"the unmutated program is built after {time.monotonic() - start:.0f} s", flush=True)
     out = pathlib.Path(flags.out)
     out.mkdir(parents=True, exist_ok=True)

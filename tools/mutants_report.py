@@ -6,12 +6,16 @@ import statistics
 
 HEAD = """# Planted bugs
 
-Each mutant is one patch of [property_tests/mutants](../property_tests/mutants) on the sources, attacked by the default
-fuzzer of its protocol (`lockstep fuzz PROTOCOL --seeds A..B --jobs 2 --stop-at 1`, faults within a budget that leaves a
-majority) in disjoint ranges of seeds. Seeds are those drawn until the first finding; median and worst are over the campaigns, and
-`>` means that a campaign ended without one. Times are of one campaign: simulated and wall seconds, medians. The last
-three columns are the first finding after `lockstep shrink`. Written by `./lockstep mutants`; `mutants.json` has
-every campaign.
+This page shows how soon the fuzzer finds bugs that were planted on purpose. `./lockstep mutants` generates the page,
+and `mutants.json` has every campaign.
+
+Each mutant is one patch in [property_tests/mutants](../property_tests/mutants). A campaign attacks the mutant with the
+default fuzzer of its protocol (`lockstep fuzz PROTOCOL --seeds A..B --jobs 2 --stop-at 1`), whose faults always leave a
+majority. Each campaign has its own range of seeds. A mutant is *killed* when a campaign finds a violation.
+
+The seed columns count the seeds up to the first finding, as the median and the worst case over the campaigns. `>` means
+that a campaign ended without a finding. The times are medians for one campaign, in simulated and wall-clock seconds.
+The last three columns describe the first finding after `lockstep shrink`.
 """
 
 
@@ -77,7 +81,7 @@ def summary(rows):
         killed = sum(row["killed"] for row in some)
         ever = sum(map(ever_killed, some))
         quick = sum(statistics.median(seeds(row)) <= 300 for row in some)
-        yield f"{protocol}, {kind}: {len(some)} mutants, {killed} killed in every campaign, {ever} in one at least, {quick} in a median of at most 300 seeds"
+        yield f"{protocol}, {kind}: {len(some)} mutants, {killed} killed in every campaign, {ever} in at least one, {quick} in a median of at most 300 seeds"
     small = [row["shrunk"] for row in measured if "faults" in row.get("shrunk", {})]
     if small:
         yield (f"shrunk: {len(small)} scenarios, median {statistics.median(one['faults'] for one in small):g} faults and "
@@ -91,9 +95,9 @@ def pages(rows, unmutated):
     yield from (f"- {text}" for text in summary(rows))
     for protocol in sorted(set(map(protocol_of, unmutated)), reverse=True):
         some = [one for one in unmutated if protocol_of(one) == protocol]
-        yield (f"- {protocol}, the sources as they are: {sum(one['runs'] for one in some)} seeds of the same ranges, "
+        yield (f"- {protocol}, without a planted bug: {sum(one['runs'] for one in some)} seeds of the same ranges, "
                f"{sum(one['seeds_to_kill'] is not None for one in some)} findings")
-    yield "\n| mutant | protocol | kind | killed | rule that fired | median seeds | worst | simulated s | wall s | faults | operations | shrunk in s |"
+    yield "\n| mutant | protocol | kind | killed | violated invariant | median seeds | worst | simulated s | wall s | faults | operations | shrunk in s |"
     yield "|---|---|---|---|---|---|---|---|---|---|---|---|"
     yield from map(line, rows)
     left = [row for row in rows if not row["killed"]]
@@ -102,7 +106,7 @@ def pages(rows, unmutated):
         if some:
             yield f"\n## {heading}\n"
             yield from (f"- `{row['name']}`: {row['title']}. {row['what']}" for row in some)
-    yield "\n## What each is, and where it comes from\n"
+    yield "\n## The planted bugs and their sources\n"
     yield from (f"- `{row['name']}`: {row['title']}. {row['source']}. Expected: {row['rule_expected']}."
                 for row in rows)
 

@@ -2,8 +2,8 @@
 # Builds twice with sanitizers, in folders of their own, and runs what those can judge:
 #
 #   address, undefined   the unit tests of every room, with a million damaged frames, a million
-#                        mutated requests and 20 000 damaged files of each kind that is read; three
-#                        nodes from outside (tests/node, tests/ctl)
+#                        mutated requests and 20 000 damaged files of each kind that is read; real
+#                        nodes from outside: a plain cluster, one with groups, and the agenda
 #   thread               the unit tests of what has threads, and the same nodes
 #
 # A report of a sanitizer is kept in build/log and printed; so is a test that fails. Exit code 1 then.
@@ -17,12 +17,12 @@ source "$root/tools/setup.sh"
 
 # As in a Release build assertions of libraries are off: Beast 1.74 has one that an ordinary time-out
 # breaks. check() is always on, and the containers of libstdc++ check themselves.
-readonly flags='-O1 -g1 -fno-omit-frame-pointer -DNDEBUG -D_GLIBCXX_ASSERTIONS'
+readonly flags='-Og -g1 -fno-omit-frame-pointer -DNDEBUG -D_GLIBCXX_ASSERTIONS'
 readonly frames=${LOCKSTEP_FUZZ_FRAMES:-1000000}
 readonly texts=${LOCKSTEP_FUZZ_TEXTS:-20000}
-readonly from_outside='ctl|node|node[.]addresses|node[.]abuse'
+readonly from_outside='ctl|node|node[.]addresses|node[.]abuse|node[.]groups|agenda[.](api|caldav|failover)'
 readonly fuzzed='net_http|net_transport'
-readonly alone='core|sim|net_driver|net_storage|node_.*|processes'
+readonly alone='core[.].*|sim|net_driver|net_storage|node_.*|processes'
 readonly threaded='net_driver|net_http|net_storage|net_transport|node_config|node_client'
 
 # sanitized FOLDER TARGET SANITIZERS
@@ -40,6 +40,7 @@ tests() {
 
 take_lock
 install_packages build
+install_packages agenda
 sanitized build-asan sanitized address,undefined
 sanitized build-tsan sanitized_threads thread
 release_lock

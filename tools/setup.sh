@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154  # root comes from the script that sources this
-# Set-up for ./lockstep and tools/determinism.sh, which source this with `root` set: packages,
+# Set-up for ./lockstep and the scripts in tools/, which source this with `root` set: packages,
 # configure, build. A step is skipped when a stamp says that it ended well for the same input, so
 # one that failed or was interrupted is simply done again.
 
@@ -19,6 +19,22 @@ build_env+=(PATH="$system_path:$PATH" 'NINJA_STATUS=[%f/%t] ')
 complain() { printf 'lockstep: %s\n' "$*" >&2; }
 
 on_terminal() { [[ -t 2 && ${TERM:-dumb} != dumb ]]; }
+
+# progress_bar DONE TOTAL SECONDS: a bar, and an estimate of the time left once enough is done to make one.
+progress_bar() {
+  local done=$1 total=$2 spent=$3 bar='' left i
+  for ((i = 0; i < 20; ++i)); do
+    if ((i * total < done * 20)); then bar+='#'; else bar+='.'; fi
+  done
+  printf '[%s] %d/%d, %d s' "$bar" "$done" "$total" "$spent"
+  ((spent >= 15 && done >= 4 && done < total)) || return 0
+  left=$((spent * (total - done) / done))
+  if ((left >= 90)); then
+    printf ', about %d min left' $(((left + 30) / 60))
+  else
+    printf ', about %d s left' $((left / 10 * 10 + 10))
+  fi
+}
 
 # Reads a command's output, appends it to a log and keeps one line of progress on stderr. Silent
 # until there is something to tell: an up-to-date check prints nothing.
@@ -50,10 +66,8 @@ follow() {
     fi
     if ((total > 0 || SECONDS - start >= 2)); then shown=1; fi
     ((shown)) || continue
-    now=$label
-    if ((total > 0)); then now+=" $((100 * done / total)) %"; fi
-    if ((total > 0)) && [[ $kind == ninja ]]; then now+=" [$done/$total]"; fi
-    now+=", $((SECONDS - start)) s"
+    now="$label, $((SECONDS - start)) s"
+    if ((total > 0)); then now="$label $(progress_bar "$done" "$total" $((SECONDS - start)))"; fi
     if on_terminal; then
       printf '\r\e[K%s' "$now" >&2
     elif ((SECONDS - told >= 20)); then
@@ -146,22 +160,23 @@ install_packages() {
   cp -- "$root/tools/packages.txt" "$stamp"
 }
 
-# Memory limits the compilers that run at once: about 1 GB each.
+# Memory limits the compilers that run at once: at most 1.5 GB each.
 build_jobs() {
   local cores free
   cores=$(nproc)
-  free=$(awk '/^MemAvailable:/ { print int($2 / 1000000) }' /proc/meminfo)
-  if ((free >= 1 && free < cores)); then cores=$free; fi
+  free=$(awk '/^MemAvailable:/ { print int($2 / 1500000) }' /proc/meminfo)
+  if [[ -n $free ]] && ((free < cores)); then cores=$((free > 0 ? free : 1)); fi
   printf '%s\n' "$cores"
 }
 
-# build FOLDER TARGET CMAKE-OPTION…: configures FOLDER if need be, then builds TARGET there.
+# build FOLDER 'TARGET…' CMAKE-OPTION…: configures FOLDER if need be, then builds the targets there.
 build() {
-  local folder=$1 target=$2 stamp=$1/.configured where='' suffix=''
+  local folder=$1 targets stamp=$1/.configured where='' suffix=''
+  read -ra targets <<<"$2"
   shift 2
   if [[ $folder != "$root/build" ]]; then where=" ${folder##*/}" suffix=${folder##*/build}; fi
   local configure=(cmake --fresh -S "$root" -B "$folder" -G Ninja "$@")
-  local make=(ninja -C "$folder" -j "$(build_jobs)" "$target")
+  local make=(ninja -C "$folder" -j "$(build_jobs)" "${targets[@]}")
   # A stamp of another checkout or of other options is as good as none.
   if [[ ! -e $stamp || $(<"$stamp") != "${configure[*]}" ]]; then
     rm -f -- "$stamp"
@@ -203,29 +218,34 @@ release_lock() {
 readonly plain_build=(-DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_COMPILER=g++
   -DPython3_FIND_STRATEGY=LOCATION)
 
-# is_up_to_date TARGET: whether its programs are there, and nothing in the checkout or of the system's packages
+# is_up_to_date PROGRAM…: whether these programs are there, and nothing in the checkout or of the system's packages
 # changed since set_up began to build them. Ninja takes ten times as long to say so.
 is_up_to_date() {
-  local stamp=$root/build/.built-$1 program programs=(lockstep)
-  case $1 in
-    lockstep) ;;
-    programs) programs+=(lockstepd lockstepctl lockstep-processes) ;;
-    *) return 1 ;;
-  esac
-  # A checkout that was moved is another one.
-  [[ -e $stamp && $(<"$stamp") == "$root" && ! /var/lib/dpkg/status -nt $stamp ]] || return 1
-  for program in "${programs[@]}"; do [[ -x $root/build/$program ]] || return 1; done
-  [[ -z $(find "$root" -mindepth 1 \( -path "$root/build*" -o -path "$root/.git" -o -path "$root/results" \
-    -o -name __pycache__ \) -prune -o -cnewer "$stamp" -print -quit 2>&1) ]]
+  local program stamp
+  for program in "$@"; do
+    stamp=$root/build/.built-$program
+    # A checkout that was moved is another one.
+    [[ -x $root/build/$program && -e $stamp && $(<"$stamp") == "$root" && ! /var/lib/dpkg/status -nt $stamp ]] || return 1
+    [[ -z $(find "$root" -mindepth 1 \( -path "$root/build*" -o -path "$root/.git" -o -path "$root/results" \
+      -o -name __pycache__ \) -prune -o -cnewer "$stamp" -print -quit 2>&1) ]] || return 1
+  done
 }
 
-# set_up TARGET: packages, and a Release build of TARGET in build/.
+# set_up TARGET…: packages, and a Release build of the targets in build/. `programs` stands for all programs.
 set_up() {
-  if is_up_to_date "$1"; then return; fi
+  local target targets=()
+  for target in "$@"; do
+    if [[ $target == programs ]]; then
+      targets+=(lockstep lockstepd lockstepctl lockstep-processes lockstep-bench-node)
+    else
+      targets+=("$target")
+    fi
+  done
+  if is_up_to_date "${targets[@]}"; then return; fi
   take_lock
   install_packages build
-  printf '%s' "$root" >"$root/build/.building-$1"
-  build "$root/build" "$1" "${plain_build[@]}"
-  mv -- "$root/build/.building-$1" "$root/build/.built-$1"
+  for target in "${targets[@]}"; do printf '%s' "$root" >"$root/build/.building-$target"; done
+  build "$root/build" "${targets[*]}" "${plain_build[@]}"
+  for target in "${targets[@]}"; do mv -- "$root/build/.building-$target" "$root/build/.built-$target"; done
   release_lock
 }

@@ -39,18 +39,17 @@ struct KeyHistory {
 // The operation that returned first of those that found a value before anybody began to write it;
 // nothing where something is appended, for then a value may come about in many ways.
 std::optional<std::uint32_t> first_out_of_nowhere(const Cell& cell, const Timeline<Action>& time) {
-  using Kind = Action::Kind;
   std::vector<std::uint32_t> begun(cell.numbers(), std::numeric_limits<std::uint32_t>::max());
   for (const std::uint32_t i : time.by_call) {
     const Action& action = time.actions[i];
-    if (action.kind == Kind::append) return std::nullopt;
-    if (action.kind == Kind::write || action.kind == Kind::swap)
+    if (action.kind == Action::Kind::append) return std::nullopt;
+    if (action.kind == Action::Kind::write || action.kind == Action::Kind::swap)
       begun[action.value] = std::min(begun[action.value], time.call_place[i]);
   }
   begun[cell.initial()] = 0;
   for (std::uint32_t i = 0; i < time.returned; ++i) {
     const Action& action = time.actions[i];
-    if (action.kind != Kind::read && action.kind != Kind::swap) continue;
+    if (action.kind != Action::Kind::read && action.kind != Action::Kind::swap) continue;
     if (begun[action.expected] > time.return_place[i]) return i;
   }
   return std::nullopt;

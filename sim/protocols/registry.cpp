@@ -19,8 +19,12 @@ LOCKSTEP_PROTOCOLS(LOCKSTEP_DECLARED)
 namespace {
 
 std::deque<Protocol>& registered() {
+#ifdef LOCKSTEP_ONLY_PROTOCOL  // in the small programs of sim/CMakeLists.txt, such as the demo
+  static std::deque<Protocol> all{LOCKSTEP_ONLY_PROTOCOL()};
+#else
 #define LOCKSTEP_LISTED(name) name##_protocol(),
   static std::deque<Protocol> all{LOCKSTEP_PROTOCOLS(LOCKSTEP_LISTED)};
+#endif
   return all;
 }
 

@@ -160,15 +160,15 @@ class TreeBuilder {
   }
 
   [[noreturn]] void fail(const Flaw& flaw) const {
-    using Kind = Flaw::Kind;
-    if (root_.json->is_null() && flaw.kind != Kind::open_comment) {
+    if (root_.json->is_null() && flaw.kind != Flaw::Kind::open_comment) {
       if (!flaw.found.empty()) fail_root(flaw.part);
       fail(flaw.at, "", "the file is empty; a scenario is one JSON object { … }");
     }
     const bool in_member = flaw.expected == Flaw::Expected::value &&
-                           flaw.kind != Kind::open_comment && flaw.kind != Kind::extra_comma;
+                           flaw.kind != Flaw::Kind::open_comment &&
+                           flaw.kind != Flaw::Kind::extra_comma;
     fail(flaw.at, path(in_member),
-         flaw.kind == Kind::unexpected ? words_for_unexpected(flaw) : words_for(flaw));
+         flaw.kind == Flaw::Kind::unexpected ? words_for_unexpected(flaw) : words_for(flaw));
   }
 
   [[nodiscard]] std::string words_for_unexpected(const Flaw& flaw) const {

@@ -61,10 +61,12 @@ def check_fetch_content(folder):
 
 
 def main():
-    if not shutil.which("dh") or not (ROOT / "build/lockstepd").exists() or not (ROOT / ".git").exists():
+    trials = [one for one in (check_packages, check_fetch_content) if one.__name__ in sys.argv[1:] or not sys.argv[1:]]
+    built = shutil.which("dh") and (ROOT / "build/lockstepd").exists()
+    if check_packages in trials and not built or not (ROOT / ".git").exists():
         print("skipped: it takes debhelper, and a clone in which ./lockstep has built; ./lockstep test packages does")
         return SKIPPED
-    for trial in (check_packages, check_fetch_content):
+    for trial in trials:
         with tempfile.TemporaryDirectory(prefix="lockstep-packages-") as name:
             trial(pathlib.Path(name))
     return report()

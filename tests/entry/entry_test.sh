@@ -27,7 +27,7 @@ fresh() {
   rm -rf -- "$repo" "$actions" "$stubs"
   mkdir -p "$repo/tools" "$actions" "$stubs"
   cp "$source_root/lockstep" "$repo/"
-  cp "$source_root"/tools/{setup.sh,determinism.sh,browser.sh,sanitizers.sh,packages.txt} "$repo/tools/"
+  cp "$source_root"/tools/{setup.sh,test.sh,test_records.py,determinism.sh,browser.sh,sanitizers.sh,packages.txt} "$repo/tools/"
   cat >"$stubs/stub" <<'STUB'
 #!/usr/bin/env bash
 tool=${0##*/}
@@ -41,9 +41,18 @@ STUB
   done
   action dpkg-query 'for package in "${@:4}"; do echo "$package installed"; done'
   # The program prints each argument in brackets and exits with 7 when told to `fail`.
-  action ninja 'printf "%s\n" "#!/bin/bash" "printf \"<%s>\" \"\$@\"" "[[ \$1 != fail ]] || exit 7" \
-    >"$2/lockstep"; chmod +x "$2/lockstep"; echo "[1/1] Linking lockstep"'
+  action ninja 'for target in "${@:5}"; do
+    printf "%s\n" "#!/bin/bash" "printf \"<%s>\" \"\$@\"" "[[ \$1 != fail ]] || exit 7" >"$2/$target"
+    chmod +x "$2/$target"
+  done
+  printf "%s\n" core.raft:quick:core_raft_tests: core.kv:quick:core_kv_tests: tidy.self_test:quick:: \
+    "node:default:lockstepd lockstepctl:" lint.changed:default::lint plots:full:lockstep:plot \
+    dashboard.nodes:full:lockstepd:browser >"$2/tests.txt"
+  echo "[1/1] Linking lockstep"'
 }
+
+# The targets that ninja was asked for, apart from its own file.
+built() { sed -n 's/^ninja -C .* -j [0-9]* //p' "$calls" | grep -vx build.ninja | xargs; }
 
 # entry WORD…: leaves its streams in out and err, its exit code in `code`, the stubs' calls in calls.
 entry() {
@@ -54,13 +63,23 @@ entry() {
 }
 
 fresh 'help needs no set-up'
-for words in help --help -h 'test --help'; do
-  # shellcheck disable=SC2086  # two words
-  entry $words
+for word in help --help -h; do
+  entry "$word"
   is 'exit code' "$code" 0
   has out './lockstep demo'
   has out './lockstep test'
   has out './lockstep run FILE'
+  is 'the calls' "$(<"$calls")" ''
+done
+mkdir -p "$repo/docs/reference"
+cp "$source_root/docs/reference/commands.md" "$repo/docs/reference/"
+for case in 'test:./lockstep test quick' 'demo:--fabric' 'run:Usage: lockstep run' 'list:Usage: lockstep list' \
+  'bench sim:Usage: lockstep bench sim' 'ctl:Usage: lockstepctl'; do
+  # shellcheck disable=SC2086  # one or two words
+  entry ${case%%:*} --help
+  is 'exit code' "$code" 0
+  has out "${case#*:}"
+  lacks out '```'
   is 'the calls' "$(<"$calls")" ''
 done
 entry
@@ -104,6 +123,28 @@ entry demo
 is 'stdout' "$(<"$folder/out")" "$demo"
 cd / || exit 1
 
+echo '{"protocol": "raft"}' >"$folder/raft.json"
+echo '{"protocol": "bully"}' >"$folder/bully.json"
+for case in demo:lockstep-demo node:lockstepd 'ctl status:lockstepctl' list:lockstep \
+  "run $folder/raft.json:lockstep-demo" "run $folder/bully.json:lockstep" \
+  "run $folder/raft.json --set protocol=store:lockstep" \
+  "run $folder/raft.json --on processes:lockstep lockstepd lockstep-processes" \
+  'test core.raft:core_raft_tests' 'test tidy:' 'test -N:' 'test quick:core_raft_tests core_kv_tests' \
+  'test:core_raft_tests core_kv_tests lockstepd lockstepctl'; do
+  fresh "${case%:*} builds only what it needs"
+  # shellcheck disable=SC2086  # several words
+  entry ${case%:*}
+  is 'exit code' "$code" 0
+  is 'the targets' "$(built)" "${case##*:}"
+done
+
+fresh 'a long build shows a bar and the time left'
+# shellcheck source=/dev/null disable=SC2034  # setup.sh reads root
+bar() { (root=$repo && source "$repo/tools/setup.sh" && progress_bar "$@"); }
+is 'the bar' "$(bar 10 40 60)" '[#####...............] 10/40, 60 s, about 3 min left'
+is 'the bar' "$(bar 30 40 60)" '[###############.....] 30/40, 60 s, about 30 s left'
+is 'the bar at the start' "$(bar 2 40 3)" '[#...................] 2/40, 3 s'
+
 fresh 'a call through a link, from elsewhere'
 ln -sf "$repo/lockstep" "$folder/link"
 program=$folder/link entry list
@@ -114,9 +155,22 @@ action ctest 'echo "Total Test time (real) = 1 sec"; exit 8'
 entry test
 is 'exit code' "$code" 8
 is 'last line' "$(tail -n 1 "$folder/out")" 'Total Test time (real) = 1 sec'
-has calls 'ctest --test-dir build --output-on-failure -j2'
+has calls 'ctest --test-dir build --output-on-failure'
+has calls '-R ^(core[.]raft|core[.]kv|tidy[.]self_test|node|lint[.]changed)$'
+has calls 'clang-tidy'
+lacks calls 'matplotlib'
 entry test core tidy.self_test -V
-has calls '-V --no-tests=error -R ^(core|tidy[.]self_test)([._/-].*)?$'
+has calls '-R ^(core[.]raft|core[.]kv|tidy[.]self_test)$ -V'
+entry test plots
+has calls '-R ^(plots)$'
+has calls 'matplotlib'
+entry test nothing
+is 'exit code' "$code" 8
+has err "no test matches 'nothing'"
+action ctest 'echo "<testsuite><testcase name=\"node\"><skipped/><system-out>skipped: no room</system-out></testcase>
+  </testsuite>" >"$5"; printf "%s\n" "1/1 Test" "100% tests passed" "Total Test time"'
+entry test
+is 'stdout' "$(<"$folder/out")" $'1/1 Test\nskipped node: no room\n100% tests passed\nTotal Test time'
 entry test 'a b'
 is 'exit code' "$code" 64
 has err "no suite is named 'a b'"
@@ -204,7 +258,7 @@ is 'exit code' "$code" 0
 lacks calls 'apt-get'
 has calls "npm install --prefix $repo/build/browser"
 has calls 'playwright-core@'
-has calls '-L ^browser$'
+has calls '-R ^(dashboard[.]nodes)$'
 has out 'no skip: 1'
 version=$(sed -n 's/.*playwright-core@//p' "$calls")
 mkdir -p "$repo/build/browser/node_modules/playwright-core"
@@ -276,7 +330,7 @@ if ((EUID == 0)) && command -v setpriv >/dev/null; then
     --clear-groups "$repo/lockstep" run >"$folder/out" 2>"$folder/err" </dev/null
   code=$?
   is 'exit code' "$code" 70
-  has err 'install them as root (apt-get install cmake doctest-dev g++ '
+  has err 'install them as root (apt-get install ccache cmake doctest-dev g++ '
   lacks calls 'apt-get'
 fi
 

@@ -2,12 +2,16 @@
 # Every header of the named rooms compiles alone, without a warning; prints those that do not and
 # exits 1. A header that includes what it uses can be included anywhere, in any order.
 #
-#   tests/headers/compile_alone.sh COMPILER ROOM...      from any folder
+#   tests/headers/compile_alone.sh [--changed] COMPILER ROOM...      from any folder
+#
+# With --changed, only headers that changed since the full tier last passed are compiled.
 #
 # A header that its own source or test includes first is left to the build, which has compiled it so;
 # the others are compiled here, two at a time. The SimGrid fabric is left out: this also runs where
 # SimGrid is not installed.
 set -eu
+only_changed=
+if test "$1" = --changed; then only_changed=1; shift; fi
 compiler=$1
 shift
 cd "$(dirname "$0")/../.."
@@ -34,6 +38,9 @@ built_alone() {
 
 headers=$(find "$@" -name '*.hpp' ! -path 'sim/fabric/simgrid*' | LC_ALL=C sort)
 test -n "$headers" || { echo "no headers in $*" >&2; exit 1; }
+if test -n "$only_changed" && changed=$(python3 -B tools/test_records.py changed); then
+  headers=$(for header in $headers; do printf '%s\n' "$changed" | grep -xF "$header" || true; done)
+fi
 alone=$(for header in $headers; do built_alone "$header" || echo "$header"; done)
 if test -n "$alone"; then
   printf '%s\n' "$alone" | xargs -P 2 -I '{}' sh -c "$one" sh '{}' || exit 1

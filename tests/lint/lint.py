@@ -2,6 +2,7 @@
 """Runs clang-format, clang-tidy, flake8, mypy and shellcheck, and prints what they find.
 
   tests/lint/lint.py              look at every file that is not exempt
+  tests/lint/lint.py --changed    look at those of them that changed since the full tier last passed
   tests/lint/lint.py FILE…        look at these, exempt or not
   tests/lint/lint.py --list       name the files that are not exempt
   tests/lint/lint.py --self-test  let every tool find a known-bad file
@@ -24,6 +25,11 @@ sys.dont_write_bytecode = True
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 EXEMPT = os.path.join(ROOT, "tests", "lint", "exempt.txt")
 CPP = (".cpp", ".hpp", ".ipp")
+# When one of these changes, a file that passed before may fail now.
+SETTINGS = {".clang-format", ".clang-tidy", "setup.cfg", "tests/lint/exempt.txt", "tests/lint/lint.py"}
+
+sys.path.insert(0, os.path.join(ROOT, "tools"))
+from test_records import changed_files  # noqa: E402
 
 
 def git(*words):
@@ -56,6 +62,13 @@ def files_to_check():
     exempt = exempt_files()
     return [path for path in sorted(set(there)) if path not in exempt and os.path.isfile(os.path.join(ROOT, path))
             and (path.endswith((*CPP, ".py")) or is_shell(path))]
+
+
+def changed_among(paths, changed):
+    """All paths if nobody knows what changed (None), or if the settings did."""
+    if changed is None or SETTINGS.intersection(changed):
+        return paths
+    return [path for path in paths if path in changed]
 
 
 def is_test(path):
@@ -158,6 +171,10 @@ def self_test():
         failures = [f"{name}: no finding of {word}" for name, (_, word) in BAD.items() if word not in "".join(found)]
     if not exempt_files() or "tests/lint/lint.py" in exempt_files():
         failures.append("exempt.txt: empty, or it names this script")
+    for changed, expected in ((["a.py", "old.py"], ["a.py"]), ([], []), (None, ["a.py", "b.py"]),
+                              (["setup.cfg"], ["a.py", "b.py"])):
+        if changed_among(["a.py", "b.py"], changed) != expected:
+            failures.append(f"after a change of {changed}, {expected} must be checked")
     for line in failures or missing:
         print(line)
     return 77 if missing else 1 if failures else 0
@@ -166,13 +183,15 @@ def self_test():
 def main(arguments):
     if arguments == ["--self-test"]:
         return self_test()
-    if arguments and arguments[0].startswith("-") and arguments != ["--list"]:
+    if arguments and arguments[0].startswith("-") and arguments not in (["--list"], ["--changed"]):
         print(__doc__.strip(), file=sys.stderr)
         return 64
     if not git("cat-file", "-t", first_commit()):
         print("lint: skipped: no git history here, which tells how exempt files were renamed; clone all of it")
         return 77
-    paths = [os.path.relpath(path, ROOT) for path in arguments if path != "--list"] or files_to_check()
+    paths = [os.path.relpath(path, ROOT) for path in arguments if not path.startswith("--")] or files_to_check()
+    if arguments == ["--changed"]:
+        paths = changed_among(paths, changed_files())
     if arguments == ["--list"]:
         print("\n".join(paths))
         return 0

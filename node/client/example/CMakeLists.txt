@@ -1,4 +1,4 @@
 add_executable(store_example main.cpp)
 target_link_libraries(store_example PRIVATE lockstep_node_client)
-target_precompile_headers(store_example REUSE_FROM lockstep_node_config)
+target_precompile_headers(store_example REUSE_FROM node_headers)
 set_target_properties(store_example PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

@@ -38,7 +38,7 @@ constexpr const char* death = R"json({
   "faults": [{"random": {"times": 1, "from": "20 s", "until": "25 s"}, "crash": "coordinator"}],
   "expect": {"recovers_within": "20 s"}})json";
 
-constexpr const char* load = R"json({
+constexpr const char* lamport_load = R"json({
   "format": 1, "title": "bench", "protocol": "lamport", "nodes": 3,
   "network": {"latency": "constant 1 ms"}, "disk": {"latency": "1 ms"},
   "workload": {"clients": 64, "pipeline": 4, "start": "1 s"}})json";
@@ -96,7 +96,7 @@ std::vector<double> recoveries_s(std::uint64_t seeds) {
 // Messages a second of this processor, with everything that the simulator does around the machines.
 double messages_per_s(const char* duration) {
   const auto start = std::chrono::steady_clock::now();
-  const Outcome outcome = passing(load, {{"duration", duration}});
+  const Outcome outcome = passing(lamport_load, {{"duration", duration}});
   const std::chrono::duration<double> spent = std::chrono::steady_clock::now() - start;
   return outcome.figure("operations_ok") / spent.count();
 }

@@ -1,0 +1,61 @@
+# How a test is declared. docs/how-to/build_and_test.md explains the tiers.
+
+# The seconds that each test took when the full tier last passed. ctest starts the longest tests first.
+file(STRINGS ${PROJECT_SOURCE_DIR}/tests/last_full_run.txt durations REGEX "^[a-z_.]+ [0-9.]+$")
+foreach(line ${durations})
+  string(REPLACE " " ";" line ${line})
+  list(GET line 0 name)
+  list(GET line 1 seconds_of_${name})
+endforeach()
+
+# lockstep_test(NAME TIER [CORES N | ALONE] [TIMEOUT SECONDS] [BUILDS TARGET...] [PACKAGES GROUP...] RUN COMMAND...)
+#
+# TIER is quick, default or full. CORES says how many cores the test keeps busy. BUILDS and PACKAGES (groups of
+# tools/packages.txt) are all that `./lockstep test NAME` sets up. A Python script runs without its interpreter being
+# named. A test that cannot run here prints the reason and exits with 77.
+function(lockstep_test name tier)
+  cmake_parse_arguments(test ALONE "CORES;TIMEOUT" "BUILDS;PACKAGES;RUN" ${ARGN})
+  list(GET test_RUN 0 program)
+  if(program MATCHES "\\.(py|sh)$")
+    list(TRANSFORM test_RUN PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ AT 0)
+  endif()
+  if(program MATCHES "\\.py$")
+    list(PREPEND test_RUN ${Python3_EXECUTABLE} -B)
+  endif()
+  if(NOT test_CORES)
+    set(test_CORES 1)
+  endif()
+  if(NOT test_TIMEOUT)
+    set(test_TIMEOUT 300)
+  endif()
+  if(CMAKE_BUILD_TYPE STREQUAL "Sanitized")
+    math(EXPR test_TIMEOUT "5 * ${test_TIMEOUT}")
+  endif()
+  add_test(NAME ${name} COMMAND ${test_RUN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set_tests_properties(${name} PROPERTIES LABELS ${tier} PROCESSORS ${test_CORES} RUN_SERIAL ${test_ALONE}
+                                          TIMEOUT ${test_TIMEOUT} SKIP_RETURN_CODE 77)
+  if(DEFINED seconds_of_${name})
+    set_tests_properties(${name} PROPERTIES COST ${seconds_of_${name}})
+  endif()
+  list(JOIN test_BUILDS " " targets)
+  list(JOIN test_PACKAGES " " packages)
+  set_property(GLOBAL APPEND_STRING PROPERTY LOCKSTEP_TESTS "${name}:${tier}:${targets}:${packages}\n")
+endfunction()
+
+# Writes the list that tools/test.sh reads. Call it after the last test is declared.
+function(write_test_list)
+  get_property(tests GLOBAL PROPERTY LOCKSTEP_TESTS)
+  file(WRITE ${CMAKE_BINARY_DIR}/tests.txt "${tests}")
+endfunction()
+
+# unit_tests(NAME HEADERS PRECOMPILED [LINKS LIBRARY...] SOURCES FILE...) makes the program NAME_tests, with the dots
+# of NAME as underscores, and its test in the quick tier.
+function(unit_tests name)
+  cmake_parse_arguments(unit "" "HEADERS" "LINKS;SOURCES" ${ARGN})
+  string(MAKE_C_IDENTIFIER ${name}_tests target)
+  add_executable(${target} ${unit_SOURCES})
+  target_link_libraries(${target} PRIVATE ${unit_LINKS} lockstep_doctest)
+  target_precompile_headers(${target} REUSE_FROM ${unit_HEADERS})
+  compile_together(${target})
+  lockstep_test(${name} quick BUILDS ${target} RUN ${target})
+endfunction()

@@ -1,0 +1,4 @@
+#include "json/instances.hpp"
+
+LOCKSTEP_JSON_INSTANCES(template, nlohmann::json);
+LOCKSTEP_JSON_INSTANCES(template, nlohmann::ordered_json);

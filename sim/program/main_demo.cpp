@@ -1,0 +1,9 @@
+// lockstep-demo: the subcommand `run` for Raft alone. It builds in a fraction of the time.
+#include "allocator/small_blocks.hpp"
+#include "sim/program/start.hpp"
+
+int main(int argc, char** argv) {
+  using namespace lockstep::sim;
+  lockstep::allocator::keep_small_blocks();
+  return start_program(argc, argv, [] { return std::vector<Word>{run_word()}; });
+}

@@ -1,0 +1,9 @@
+// lockstep-fuzz-PROTOCOL: the subcommands `fuzz` and `shrink` for one protocol, for planted bugs.
+#include "allocator/small_blocks.hpp"
+#include "sim/program/start.hpp"
+
+int main(int argc, char** argv) {
+  using namespace lockstep::sim;
+  lockstep::allocator::keep_small_blocks();
+  return start_program(argc, argv, [] { return std::vector<Word>{fuzz_word(), shrink_word()}; });
+}

@@ -1,0 +1,240 @@
+#!/usr/bin/env python3
+"""The data of releases from 18bf908 on opens whole: released_kit_test.py BUILD_FOLDER.
+
+The kits lie beside the checkout in ../shared/released, and their README describes them. Each has a cluster that
+requires tokens, a sharded cluster with an agenda, backups of both, and results of the simulator. The clusters start
+with this version on all members, and again with the released program on one. The logs name the members' ports, so the
+ports are fixed. released_test.py opens the older kit, which has another layout.
+"""
+
+import base64
+import contextlib
+import hashlib
+import json
+import pathlib
+import platform
+import subprocess
+import sys
+import tarfile
+import tempfile
+import urllib.parse
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
+from cluster import Ctl, environment, free_ports, until  # noqa: E402
+from node_test import ask, check, report  # noqa: E402
+
+RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"
+SKIPPED = 77
+
+
+def value_of(item):
+    return item["value"].encode() if "value" in item else base64.b64decode(item["value_base64"])
+
+
+def includes(found, expected):
+    """Whether `found` has all that `expected` has. A later version may add fields to an object."""
+    if isinstance(expected, dict):
+        return isinstance(found, dict) and all(key in found and includes(found[key], expected[key]) for key in expected)
+    if isinstance(expected, list):
+        return isinstance(found, list) and len(found) == len(expected) and all(map(includes, found, expected))
+    return found == expected
+
+
+class Members:
+    """Running members in one folder: `commands` and `api` are by member."""
+
+    def __init__(self, folder, commands, api, token):
+        self.folder, self.commands, self.api, self.token = folder, commands, api, token
+        self.processes = []
+
+    def __enter__(self):
+        for n, command in self.commands.items():
+            with open(self.folder / f"log-{n}", "ab") as log:
+                self.processes.append(subprocess.Popen(command, cwd=self.folder, env=environment(),
+                                                       stdin=subprocess.DEVNULL, stdout=log, stderr=log))
+        ready = until(lambda: all(self.ask("GET", "/readyz", node=n).status == 200 for n in self.api))
+        logs = {n: (self.folder / f"log-{n}").read_text(errors="replace")[-500:] for n in self.api}
+        check(ready, f"{self.folder.name}: all members are ready", logs)
+        return self
+
+    def __exit__(self, *_):
+        for process in self.processes:
+            process.terminate()
+        for process in self.processes:
+            process.wait(20)
+
+    def ask(self, method, target, body=None, node=None, token=None, **headers):
+        headers = {name.replace("_", "-"): value for name, value in headers.items()}
+        place = self.api[node or max(self.api)]
+        return ask(place, method, target, body, {"Authorization": f"Bearer {token or self.token}", **headers})
+
+    def key(self, method, key, body=None, **more):
+        return self.ask(method, f"/v1/kv/{urllib.parse.quote(key, safe='')}?forward=1", body, **more)
+
+    def shows(self, target, expected, node=None):
+        def answer():
+            return self.ask("GET", target, node=node)
+        check(until(lambda: includes(answer().json(), expected)), f"{self.folder.name}: {target} is as released", answer())
+
+
+def released_members(folder, expected, programs):
+    """The members of a kit's folder. The first one runs programs[0], and the others programs[1]."""
+    config = json.loads((folder / "n1.json").read_text())
+    first_port = int(config["members"][0]["api"].rpartition(":")[2])
+    commands = {n: [programs[n != 1], "--config", f"n{n}.json"] for n in expected["members"]}
+    api = {n: f"127.0.0.1:{first_port + n - 1}" for n in expected["members"]}
+    return Members(folder, commands, api, config["admin"]["token"])
+
+
+def check_keys(members, keys):
+    def differs(item):
+        reply = members.key("GET", item["key"])
+        etag = reply.headers.get("ETag", "").strip('"')
+        return reply.status != 200 or reply.body != value_of(item) or item.get("etag", etag) != etag
+    different = [item["key"] for item in keys if differs(item)]
+    check(keys and not different, f"{members.folder.name}: all {len(keys)} keys are as released", different[:5])
+
+
+def check_session_and_lease(members, expected):
+    key, session, serial = expected.get("last_key", "of a session"), expected["session"], expected["last_serial"]
+    before = members.key("GET", key)
+    again = members.key("PUT", key, b"again", Idempotency_Key=f"{session}.{serial}")
+    after = members.key("GET", key)
+    check(again.status == 200 and (after.status, after.body) == (before.status, before.body),
+          "a repeated write is acknowledged and has no second effect", again)
+    members.key("PUT", key, b"next", Idempotency_Key=f"{session}.{serial + 1}")
+    check(members.key("GET", key).body == b"next", "the session goes on")
+    lease = expected["lease"]
+    members.shows(f"/v1/leases/{lease['id']}?forward=1",
+                  {"ttl_seconds": lease["ttl_seconds"], "keys": [{"key": key} for key in lease["keys"]]})
+
+
+def check_secrets(members, secrets):
+    found = {name: members.key("GET", "key/absent", token=secret).status for name, secret in secrets.items()}
+    check(found == {"ops": 404, "shop": 404, "late": 403, "revoked": 401}, "each token has its rights", found)
+
+
+def check_store(members, expected):
+    members.shows("/v1/members", {"cluster_id": expected["cluster_id"],
+                                  "members": [{"id": n} for n in expected["members"]]})
+    check_keys(members, expected["keys"])
+    members.shows("/v1/admin/tokens?forward=1", {"tokens": expected["tokens"]})
+    check_secrets(members, expected["secrets"])
+    check_session_and_lease(members, expected)
+    lock = members.ask("POST", f"/v1/locks/{expected['lock']['name']}?lease={expected['lease']['id']}&forward=1")
+    check(lock.json().get("token") == expected["lock"]["token"], "the lock is held with its fencing token", lock)
+    members.shows("/v1/guarded", {"values": expected["guarded"]})
+    for n in expected["members"]:
+        members.shows("/v1/messages?limit=1000", {"messages": expected["messages"]}, n)
+        files = expected["files"][str(n)]
+        members.shows("/v1/files", {"files": files}, n)
+        for name in (file["name"] for file in files):
+            content = members.ask("GET", f"/v1/files/{urllib.parse.quote(name)}", node=n).body
+            check(hashlib.sha256(content).hexdigest() == expected["files_sha256"][name], f"member {n} serves {name}")
+
+
+def check_agenda(members, agenda):
+    place = json.loads((members.folder / "n1.json").read_text())["listen"]["agenda"]
+    for name, answers in agenda["answers"].items():
+        login = {"Authorization": "Basic " + base64.b64encode(f"{name}:{agenda['password']}".encode()).decode()}
+        for target, expected in answers.items():
+            answer = ask(place, "GET", target, headers=login)
+            check(includes(answer.json(), expected), f"the agenda answers {target} for {name} as released", answer)
+        exported = ask(place, "GET", "/export", headers=login).body.decode().replace("\r\n ", "").splitlines()
+        missing = [line for line in agenda["export"][name] if line not in exported]
+        check(not missing, f"the export of {name} is whole", missing)
+        clash = ask(place, "POST", "/events", json.dumps(agenda["taken"]), login)
+        check(clash.status == 409, f"{name} cannot book the room that is taken", clash)
+
+
+def check_groups(members, expected):
+    members.shows("/v1/groups", {"shards": expected["shards"]})
+    check_keys(members, expected["keys"])
+    listed = [item["key"] for prefix in expected["prefixes"]
+              for item in members.ask("GET", f"/v1/kv?prefix={prefix}&forward=1").json().get("keys", [])]
+    check(listed == [item["key"] for item in expected["keys"]], "lists over the groups have every key", listed[:5])
+    check_session_and_lease(members, expected)
+    check_agenda(members, expected["agenda"])
+
+
+def check_folders(ctl, folder, expected):
+    """Without starting a member."""
+    for n in expected["members"]:
+        said = ctl("wal", "verify", folder / f"data-{n}")
+        check(said.code == 0, f"{folder.name}: the log of member {n} is whole", said)
+    for n, trail in expected.get("audit", {}).items():
+        said = ctl("audit", "verify", folder / f"data-{n}" / "audit.db", "--json")
+        check(said.code == 0 and trail["head"] in said.out, f"the audit trail of member {n} ends as released", said)
+
+
+def check_backups(build, folder):
+    for name, expected in json.loads((folder / "expected.json").read_text()).items():
+        data = folder / f"{name}.data"
+        said = Ctl(build / "lockstepctl", [])("restore", folder / name, "--data", data, "--id", 1)
+        check(said.code == 0, f"{name} is restored", said)
+        peer, api = (f"127.0.0.1:{port}" for port in free_ports(2))
+        command = [build / "lockstepd", "--id", "1", "--data", data, "--cluster", expected["cluster"],
+                   "--members", f"1={peer}/{api}", "--admin.token", "token-of-the-restored-cluster"]
+        with Members(folder, {1: command}, {1: api}, command[-1]) as members:
+            check_keys(members, expected["keys"])
+            if "secrets" in expected:
+                check_secrets(members, expected["secrets"])
+                members.shows("/v1/guarded", {"values": expected["guarded"]})
+
+
+def check_results(build, folder):
+    expected = json.loads((folder / "expected.json").read_text())
+
+    def lockstep(*words):
+        done = subprocess.run([build / "lockstep", *words], cwd=folder, capture_output=True, text=True, timeout=120)
+        check(done.returncode == 0, f"lockstep {' '.join(words)} succeeds", done.stdout[-300:] + done.stderr[-300:])
+        return done.stdout
+
+    for path, rows in expected["stats"].items():
+        check(includes(json.loads(lockstep("stats", path, "--json") or "{}"), rows), f"the statistics of {path} are as released")
+    check(expected["digest_of_run"] in lockstep("replay", expected["run"]), "the run repeats with its digest")
+    lockstep("replay", expected["bundle"])
+    lockstep("report", expected["run"], expected["sweep"], "-o", "report.html")
+
+
+@contextlib.contextmanager
+def unpacked(archive):
+    with tempfile.TemporaryDirectory(prefix="lockstep-released-") as name:
+        with tarfile.open(archive) as packed:
+            packed.extractall(name)
+        yield pathlib.Path(name)
+
+
+def check_clusters(build, kit, first_program):
+    with unpacked(kit / "folders.tar.xz") as folder:
+        ctl = Ctl(build / "lockstepctl", [])
+        for name, check_cluster in (("store", check_store), ("groups", check_groups)):
+            expected = json.loads((folder / name / "expected.json").read_text())
+            check_folders(ctl, folder / name, expected)
+            with released_members(folder / name, expected, [first_program, build / "lockstepd"]) as members:
+                check_cluster(members, expected)
+
+
+def main():
+    build = pathlib.Path(sys.argv[1]).resolve()
+    kits = [archive.parent for archive in sorted(RELEASED.glob("*/folders.tar.xz"))]
+    if not kits:
+        print(f"skipped: no released data in {RELEASED}")
+        return SKIPPED
+    for kit in kits:
+        print(f"{kit.name}: all members of this version", flush=True)
+        check_clusters(build, kit, build / "lockstepd")
+        with unpacked(kit / "folders.tar.xz") as folder:
+            check_backups(build, folder / "backup")
+            check_results(build, folder / "results")
+        if platform.machine() != "x86_64":
+            print("left out: the released programs do not run on this processor")
+            continue
+        print(f"{kit.name}: one member of that version", flush=True)
+        with unpacked(kit / "programs.tar.xz") as programs:
+            check_clusters(build, kit, programs / "lockstepd")
+    return report()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
