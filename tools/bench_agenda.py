@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """How fast the agenda is with one member of four groups and a coordinator, and beside Radicale where that is there.
-Called by `./lockstep bench agenda`; docs/explanation/agenda.md says what was measured. It needs wrk.
+Called by `./lockstep bench agenda`; docs/reference/benchmarks.md says what was measured. It needs wrk.
 
 Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupted.
 """

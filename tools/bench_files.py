@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """How fast a file goes from one real node to another on this machine, beside curl from nginx where both are installed.
-Called by `./lockstep bench files`; docs/explanation/files.md says what was measured.
+Called by `./lockstep bench files`; docs/reference/benchmarks.md says what was measured.
 
 Exit codes: 0, 64 usage, 69 curl is not installed, 70 a program does not do what it should, 130 interrupted.
 """

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """What many groups cost and gain: on real nodes of this machine, and in the simulator.
-Called by `./lockstep bench groups`; docs/how-to/shard.md says what was measured. It needs wrk.
+Called by `./lockstep bench groups`; docs/reference/benchmarks.md says what was measured. It needs wrk.
 
 Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupted.
 """

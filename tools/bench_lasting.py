@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """What a store takes after a long time: folder, memory and restart of real nodes that were written to without end.
-Called by `./lockstep bench lasting`; docs/reference/storage.md says what was measured.
+Called by `./lockstep bench lasting`; docs/reference/benchmarks.md says what was measured.
 
 Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupted.
 """

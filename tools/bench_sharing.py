@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Twenty searches and fetches at once at one of three real nodes: how many succeed, how many a second, how soon.
-Called by `./lockstep bench sharing`; docs/explanation/files.md says what was measured.
+Called by `./lockstep bench sharing`; docs/reference/benchmarks.md says what was measured.
 
 Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupted.
 """

@@ -158,7 +158,8 @@ def make_outside(name: str, folder: Path) -> str:
         text = re.sub(r"(?:core|sim/protocols|scenarios)/ring_election/", "",
                       (TEMPLATES / place).read_text(encoding="utf-8"))
         if place.suffix == ".md":
-            text = text.replace("./lockstep test core sim", "cmake -S . -B build -DCMAKE_BUILD_TYPE=Release\n"
+            text = text.replace("./lockstep test core.ring_election sim",
+                                "cmake -S . -B build -DCMAKE_BUILD_TYPE=Release\n"
                                 "cmake --build build\nctest --test-dir build")
             place = Path("README.md")
         files[folder / renamed(place.name, name)] = renamed(text.replace("./lockstep", "build/lockstep"), name)

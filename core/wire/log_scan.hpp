@@ -1,5 +1,5 @@
 // Scan of a run of log records in a file that was zeros before them: what is believed, and what the
-// place is where it ends (docs/reference/storage.md, "How recovery decides").
+// place is where it ends (docs/reference/storage.md, "Crash recovery").
 //
 // Records are believed up to the first place that is not the next record. That place is a torn
 // tail, which may be cut, only if nothing behind it in this file shows that it was ever whole: no

@@ -18,7 +18,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-// GET /v1/election/status (docs/explanation/election.md), as far as the table shows it.
+// GET /v1/election/status (docs/reference/services_api.md), as far as the table shows it.
 struct Opinion {
   std::uint32_t node = 0;
   std::string role;

@@ -16,7 +16,7 @@
 namespace lockstep::ctl {
 namespace {
 
-// GET /v1/lamport (docs/explanation/messages.md), as far as the table shows it.
+// GET /v1/lamport (docs/reference/services_api.md), as far as the table shows it.
 struct LogOpinion {
   std::uint32_t node = 0;
   std::string mode, role;

@@ -1,5 +1,5 @@
 // ElectionApi: what clients and operators ask of the election over HTTP
-// (docs/explanation/election.md).
+// (docs/reference/services_api.md).
 #pragma once
 
 #include <functional>

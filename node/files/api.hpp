@@ -1,4 +1,4 @@
-// FilesApi: what clients ask of the shared files over HTTP (docs/explanation/files.md).
+// FilesApi: what clients ask of the shared files over HTTP (docs/reference/services_api.md).
 #pragma once
 
 #include <cstdint>

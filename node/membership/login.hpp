@@ -1,5 +1,5 @@
-// A newcomer's login: from the body of POST /v1/directory/login (docs/explanation/files.md) to a
-// member.
+// A newcomer's login: from the body of POST /v1/directory/login (docs/reference/services_api.md) to
+// a member.
 //
 // Promises that the same login twice means the same member, and that none takes another's id.
 #pragma once

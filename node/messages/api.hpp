@@ -1,4 +1,4 @@
-// MessagesApi: what clients ask of the message log over HTTP (docs/explanation/messages.md).
+// MessagesApi: what clients ask of the message log over HTTP (docs/reference/services_api.md).
 #pragma once
 
 #include <array>

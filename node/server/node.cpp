@@ -193,7 +193,7 @@ void Node::serve_agenda() {
   const Address& at = *config_.listen_agenda;
   if (!config_.groups.is_on() && !config_.groups.is_coordinator && !config_.join)
     throw ConfigError(
-        "listen.agenda: the calendar needs a sharded cluster; see docs/explanation/agenda.md");
+        "listen.agenda: the calendar needs a sharded cluster; see docs/tutorials/calendar.md");
   if (!is_here(at) && !config_.https.enabled && !config_.insecure)
     throw ConfigError(
         "listen.agenda: other hosts would send passwords in clear text; set https.certificate with "

@@ -1,4 +1,4 @@
-// What an operator says of a node with POST /v1/admin/vitals (docs/explanation/election.md): what
+// What an operator says of a node with POST /v1/admin/vitals (docs/reference/services_api.md): what
 // counts in place of what is measured, and the hospital figures, which nothing measures.
 #pragma once
 

@@ -63,7 +63,7 @@ TEST_CASE("what is refused, and how") {
     const char* refusal;
   };
   constexpr auto no_object =
-      R"(the body is one JSON object, as {"cpu": 0.93}; see docs/explanation/election.md)";
+      R"(the body is one JSON object, as {"cpu": 0.93}; see docs/reference/services_api.md)";
   const Case cases[] = {
       {"", no_object},
       {"cpu=1", no_object},

@@ -96,7 +96,7 @@ std::variant<VitalsChange, std::string> parse_vitals(std::string_view body) {
   };
   const Json json = Json::parse(body, note, false);
   if (!json.is_object())
-    return R"(the body is one JSON object, as {"cpu": 0.93}; see docs/explanation/election.md)";
+    return R"(the body is one JSON object, as {"cpu": 0.93}; see docs/reference/services_api.md)";
   if (!twice.empty()) return in_quotes(twice) + " is given twice";
   VitalsChange change;
   for (const auto& [key, value] : json.items()) {

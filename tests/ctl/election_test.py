@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """lockstepctl election against servers that say what a script tells them: election_test.py BUILD_FOLDER.
 
-They speak as docs/explanation/election.md says, and write down what they are asked.
+They speak as docs/reference/services_api.md says, and write down what they are asked.
 """
 
 import http.server

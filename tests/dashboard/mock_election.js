@@ -1,4 +1,4 @@
-// The election of a made-up cluster (mock.js), behind the calls of docs/explanation/election.md: enough to elect, hand over when the
+// The election of a made-up cluster (mock.js), behind the calls of docs/reference/services_api.md: enough to elect, hand over when the
 // leader's CPU is full, strike a liar and answer writes to the guarded resource.
 'use strict';
 

@@ -1,4 +1,4 @@
-// The shared files of a made-up cluster (mock.js), behind the calls of docs/explanation/files.md: enough to know neighbours, to search, and to have
+// The shared files of a made-up cluster (mock.js), behind the calls of docs/reference/services_api.md: enough to know neighbours, to search, and to have
 // a file come chunk by chunk at the test's own pace.
 'use strict';
 

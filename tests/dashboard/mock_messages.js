@@ -1,4 +1,4 @@
-// The message log of a made-up cluster (mock.js), behind the calls of docs/explanation/messages.md: enough to stamp what is posted, show it
+// The message log of a made-up cluster (mock.js), behind the calls of docs/reference/services_api.md: enough to stamp what is posted, show it
 // at every member in order, and have some of it arrive late.
 'use strict';
 

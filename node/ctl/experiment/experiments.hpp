@@ -1,4 +1,4 @@
-// The experiments of `lockstepctl experiment` (docs/explanation/messages.md). They see members
+// The experiments of `lockstepctl experiment` (docs/how-to/measure.md). They see members
 // through HTTP alone, so those may run anywhere. Each throws Stop where it cannot begin; what goes
 // wrong later is its result.
 #pragma once

@@ -1,4 +1,4 @@
-// What a member last said of its election (docs/explanation/election.md), and when. Nothing here draws.
+// What a member last said of its election (docs/reference/services_api.md), and when. Nothing here draws.
 
 class ElectionFacts {
   constructor(member) {

@@ -1,4 +1,4 @@
-// What a member last said of its message log (docs/explanation/messages.md), and the latest messages it shows. Nothing here draws.
+// What a member last said of its message log (docs/reference/services_api.md), and the latest messages it shows. Nothing here draws.
 
 const messagesKept = 100;      // of each member, the latest
 

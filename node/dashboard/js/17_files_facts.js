@@ -1,4 +1,4 @@
-// What a member last said of its files (docs/explanation/files.md), and the searches that were seen to travel. Nothing here draws.
+// What a member last said of its files (docs/reference/services_api.md), and the searches that were seen to travel. Nothing here draws.
 
 const searchesKept = 30;
 
