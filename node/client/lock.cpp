@@ -51,28 +51,32 @@ std::unique_ptr<Lock> Lock::take(RemoteStore& store, const std::string& name,
   for (;;) {
     const auto asked = Clock::now();
     // The lease comes with the key, so who only waits has none to keep alive.
-    const kv::Committed tried = store.transact({.conditions = {{key, kv::Test::revision_is, 0}},
-                                                .then = {{kv::Verb::put, key, options.note}},
-                                                .ttl = options.ttl});
+    // The get returns the lease's id, which in a sharded cluster is not the revision of the write.
+    const kv::Committed tried =
+        store.transact({.conditions = {{key, kv::Test::revision_is, 0}},
+                        .then = {{kv::Verb::put, key, options.note}, {kv::Verb::get, key}},
+                        .ttl = options.ttl});
     if (!tried.succeeded) {
       if (net::now() >= end) return nullptr;
       await_change(store, key, tried.revision, end);
       continue;
     }
+    const kv::LeaseId lease = tried.found.at(0).lease;
     // An answer that took long leaves little of the lease that one could count on.
     const auto answered = Clock::now();
     const bool slow = (answered - asked) * renewals_a_ttl > Clock::duration(options.ttl.ns());
-    if (slow && !store.keep_alive(kv::LeaseId(tried.revision.value()))) continue;
+    if (slow && !store.keep_alive(lease)) continue;
     return std::unique_ptr<Lock>(
-        new Lock(store, key, tried.revision, options.ttl, slow ? answered : asked));
+        new Lock(store, key, tried.revision, lease, options.ttl, slow ? answered : asked));
   }
 }
 
-Lock::Lock(const RemoteStore& store, const std::string& key, kv::Revision revision, Duration ttl,
-           Clock::time_point asked)
+Lock::Lock(const RemoteStore& store, const std::string& key, kv::Revision revision,
+           kv::LeaseId lease, Duration ttl, Clock::time_point asked)
     : store_(store.servers(), std::min(store.timeout(), ttl / renewals_a_ttl)),
       fence_(kv::fence_of_lock(key, revision)),
       revision_(revision),
+      lease_(lease),
       ttl_(std::chrono::nanoseconds(ttl.ns())),
       until_(asked + ttl_) {
   const net::SignalsBlocked blocked;
@@ -103,7 +107,7 @@ void Lock::keep(Clock::time_point asked) {
 bool Lock::renew() {
   const auto asked = Clock::now();
   try {
-    if (!store_.keep_alive(kv::LeaseId(revision_.value()))) {
+    if (!store_.keep_alive(lease_)) {
       lose("its lease has ended");
       return false;
     }
@@ -139,7 +143,7 @@ void Lock::release() {
   }
   wake_.notify_one();
   keeper_.join();
-  store_.revoke(kv::LeaseId(revision_.value()));
+  store_.revoke(lease_);
 }
 
 std::string Lock::token() const {

@@ -50,9 +50,9 @@ class Lock {
   void release();
 
  private:
-  // Taken at that revision, which is its lease as well, by a transaction that was `asked` then.
-  Lock(const RemoteStore& store, const std::string& key, kv::Revision revision, Duration ttl,
-       Clock::time_point asked);
+  // Taken at that revision, with that lease, by a transaction that was `asked` then.
+  Lock(const RemoteStore& store, const std::string& key, kv::Revision revision, kv::LeaseId lease,
+       Duration ttl, Clock::time_point asked);
   void keep(Clock::time_point asked);
   [[nodiscard]] bool renew();
   void lose(std::string why);
@@ -60,6 +60,7 @@ class Lock {
   RemoteStore store_;  // the keeper's, and after it that of release()
   const kv::Fence fence_;
   const kv::Revision revision_;
+  const kv::LeaseId lease_;
   const Clock::duration ttl_;
   mutable std::mutex mutex_;  // of the next three
   Clock::time_point until_;

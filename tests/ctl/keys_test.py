@@ -126,6 +126,16 @@ def locks(ctl: Ctl, cluster: Cluster) -> None:
             check(waiter.end() == 0 and waiter.out == "next\n", "and the next one has its turn", waiter)
 
 
+def locks_spare_other_leases(ctl: Ctl) -> None:
+    for number in range(30):
+        ctl("put", f"other/{number}", "v", "--ttl", "600s")
+    codes = {ctl("lock", f"job{number}", "--", "true").code for number in range(25)}
+    check(codes == {0}, "25 locks are taken and released", codes)
+    left = ctl("--json", "list", "other/").json().get("keys", [])
+    check(len(left) == 30, "and the keys of other leases are all there", len(left))
+    expect(ctl("list", "locks/"), 0, "and no lock is left", "")
+
+
 def lock_at_a_terminal(ctl: Ctl) -> None:
     process, terminal = pty.fork()
     if process == 0:
@@ -198,9 +208,17 @@ def main() -> int:
         expect(ctl("tokens", "--token", TOKEN), 0, "is open", "none: the cluster is open to anyone who can reach it\n")
         example(build, cluster)
         locks(ctl, cluster)
+        locks_spare_other_leases(ctl)
         lock_at_a_terminal(ctl)
         watches(ctl, cluster)
         lost_locks(ctl, cluster)
+    shards = ["--groups.shards", "=a,locks/=b,other/=c"]
+    with tempfile.TemporaryDirectory() as name, \
+            Cluster(build / "lockstepd", pathlib.Path(name), words=lambda node: shards) as cluster:
+        ctl = Ctl(build / "lockstepctl", cluster.api.values())
+        check(until(lambda: ctl("ready").code == 0), "a sharded cluster is ready", cluster.log(1)[-600:])
+        locks_spare_other_leases(ctl)
+        locks(ctl, cluster)
     return int(verdict())
 
 
