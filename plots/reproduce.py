@@ -1,4 +1,4 @@
-"""lockstep reproduce: the sweeps behind published figures, the figures, and published against ours."""
+"""lockstep reproduce: runs sweeps, draws their plots and compares the results with reference values."""
 
 import argparse
 import csv
@@ -54,8 +54,9 @@ CSV files, the column `published` holds the reference value, whatever its origin
 
 def parser():
     made = Parser(prog="lockstep reproduce", allow_abbrev=False, description=(
-        "Run the sweeps and runs behind published figures, draw them into results/paper/NAME, and compare the "
-        "published numbers with ours in results/paper/README.md. Exit 1 if one is outside of its limit."))
+        "Run simulations, plot them into results/paper/NAME, and compare the results with reference values in "
+        "results/paper/README.md. The reference values are published results, computed values or measurements of a "
+        "deployment. Exit 1 if a result is outside its limit."))
     made.add_argument("names", nargs="*", metavar="NAME", help=f"any of {', '.join(papers.NAMES)} (default: all)")
     made.add_argument("--set", type=assignment, action="append", default=[], metavar="PATH=VALUE",
                       help="change a scenario value and plot the result next to the original, without checking limits; "
@@ -71,7 +72,7 @@ def parser():
                       help="simulator program to run (default: build/lockstep)")
     made.add_argument("--jobs", type=int, default=2, help="worker processes per sweep (default: 2)")
     made.add_argument("--repeat", type=int, help="runs per parameter point, for a quick preview; "
-                      "the limits assume the paper's number of runs")
+                      "the limits assume the default number of runs")
     made.add_argument("--format", type=formats, default=["svg"], metavar="svg,pdf,png",
                       help="one or more output formats (default: svg)")
     add_looks(made)
@@ -225,7 +226,8 @@ def vary(name: str, paper: types.ModuleType, options: argparse.Namespace) -> Non
     paths = draw(name, variation.side_by_side(figures(paper, unchanged), figures(paper, changed), options.set), out,
                  options)
     table = variation.compared(name, paper, opened(unchanged), opened(changed))
-    print(table.to_string(index=False, float_format=number, na_rep="none"))
+    shown = table.rename(columns={"published": "reference", "ours": "simulated"})  # table.csv keeps its columns
+    print(shown.to_string(index=False, float_format=number, na_rep="none"))
     print(*paths, variation.write(table, out / "table.csv"), sep="\n")
 
 
@@ -257,7 +259,7 @@ def reproduce(name, options):
     print(f"{name}: {len(rows)} numbers, {len(outside)} outside of their limits; {runs} runs in {swept:.0f} s, "
           f"{time.monotonic() - start:.0f} s in all", flush=True)
     for row in outside:
-        print(f"  {row.what}: published {number(row.published)}, ours {number(row.ours)}, "
+        print(f"  {row.what}: reference {number(row.published)}, simulated {number(row.ours)}, "
               f"off by {row.off:+.1f} {row.limit_unit}, limit {row.limit:g}")
     return not outside
 

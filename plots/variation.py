@@ -61,7 +61,7 @@ def compared(name: str, paper: types.ModuleType, unchanged: dict[str, Any], chan
         after = {row.what: row.ours for row in paper.rows(changed)}
     except (ArithmeticError, AssertionError, LookupError, StopIteration, ValueError) as error:
         # A paper's module counts on its story, which a change may undo: nobody crashes, nobody is elected.
-        print(f"lockstep: {name}: the changed runs lack what the paper measures ({error!r}), so the column "
+        print(f"lockstep: {name}: the changed runs lack what the comparison measures ({error!r}), so the column "
               "'changed' is empty; the figures show what happened", file=sys.stderr)
         after = {}
     return pd.DataFrame([(row.what, row.unit, float(row.published), float(row.ours), float(after.get(row.what, "nan")))

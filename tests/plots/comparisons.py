@@ -159,6 +159,7 @@ def check_clients(checks, scratch, program):
 def check_variation(checks, scratch, program):
     answer = reproduced(scratch, program, "raft_wan_elections", "--repeat", 20, "--set", "network.latency=100 ms")
     checks.equal(answer.code, 0, "a change is not judged", answer)
+    checks.equal(answer.out.split()[:5], ["what", "unit", "reference", "simulated", "changed"], "the printed columns")
     folder, = (scratch / "paper").iterdir()
     checks.equal({row["panel"] for row in rows_of(folder / "raft_wan_elections.csv")},
                  {"as published", "network.latency = 100 ms"}, "side by side")

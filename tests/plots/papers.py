@@ -37,7 +37,8 @@ def check_page(checks, scratch, program):
     answer = reproduced(scratch, program, "raft_wan_elections", "--repeat", 3)
     page = (scratch / "paper/README.md").read_text()
     checks.equal(answer.code, 1, "three runs are not the published numbers", answer)
-    checks.that("published" in answer.out and "| **0 down" in page, "it says which", answer)
+    checks.that(": reference " in answer.out and ", simulated " in answer.out and "| **0 down" in page,
+                "it says which", answer)
     checks.that(page.endswith(alone[alone.index("## "):]) and page.count("\n## ") == 2,
                 "the other part of the page is as it was")
     checks.that(not [line for line in page.splitlines() if "](" in line and str(scratch) in line],
