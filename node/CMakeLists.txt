@@ -37,7 +37,7 @@ node_room(traces lockstep_node_config lockstep_net_http lockstep_net_driver)
 node_room(agenda lockstep_node_config lockstep_node_kv lockstep_node_pages lockstep_net_http lockstep_net_driver OpenSSL::Crypto EXPAT::EXPAT)
 node_room(server lockstep_node_agenda lockstep_node_config lockstep_node_traces lockstep_node_gate lockstep_node_kv lockstep_node_membership lockstep_node_election lockstep_node_messages lockstep_node_files lockstep_node_groups lockstep_node_metrics lockstep_node_start lockstep_node_pages lockstep_net_transport lockstep_net_storage
           lockstep_net_http lockstep_net_driver)
-compile_apart(lockstep_node_server node_server_api "/node/server/api[^/]*$")
+compile_apart(lockstep_node_server node_server_api "/node/server/(api|coordinator|critical|doorkeeper|follower|leadership|openapi|responses|tracing)[^/]*$")
 # Every list and watch uses this file of config.
 set_source_files_properties(config/json_bytes.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>
                             SKIP_PRECOMPILE_HEADERS ON)

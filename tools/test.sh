@@ -67,6 +67,8 @@ select_tests() {
   names=() targets=() groups=()
   while IFS=: read -r name tier builds packages; do
     [[ $tier =~ ^(${tiers#|})$ || $name =~ ^(${suites#|})([._/-].*)?$ ]] || continue
+    # The full tier checks all files instead.
+    [[ $tiers != *full || $name != *.changed ]] || continue
     names+=("${name//./[.]}")
     # shellcheck disable=SC2206  # lists of plain words
     targets+=($builds) groups+=($packages)

@@ -13,8 +13,8 @@ from xml.etree import ElementTree
 
 ROOT = Path(__file__).resolve().parent.parent
 RECORD = Path("tests/last_full_run.txt")
-HEAD = """# Written by `./lockstep test full` when it passes. The default tier lints the files that changed since this commit,
-# and ctest starts the tests that took the most seconds first.
+HEAD = """# Written by `./lockstep test full` when it passes. The default tier lints the files that changed since
+# this commit, and ctest starts the tests that took the most seconds first.
 """
 # The default tier repeats these checks only for changed files, so they must have run.
 CHECKS_OF_ALL_FILES = ("lint.all", "headers.all")

@@ -1,4 +1,5 @@
-"""A client of Lockstep's store: one file, the standard library, Python 3.10 or later. docs/how-to/client_libraries.md has a tour.
+"""A client of Lockstep's store: one file, the standard library, Python 3.10 or later.
+docs/how-to/client_libraries.md has a tour.
 
 A write takes effect once, however often it has to be sent; where the client cannot know whether it did, it raises
 Unknown and nothing else. It talks to the servers that it was given and to no other. Threads may share a Client.

@@ -233,7 +233,8 @@ class Loader {
         machine.weights.push_back(by_id[member.id.value() - 1]);
     } else if (!by_id.empty()) {
       return fail("election.quorum",
-                  fmt::format("weights must name one for each node, or none; the ids go up to {}",
+                  fmt::format("weights must be empty or have one entry for each node; the ids "
+                              "go up to {}",
                               highest));
     }
     // A cluster that is joined may be on its way to that many.

@@ -281,7 +281,7 @@ TEST_CASE("ranges") {
     CHECK_MESSAGE(holds(errors_of("LOCKSTEP_DATAGRAMS", yes), "true or false"), yes);
   CHECK(holds(errors_of("LOCKSTEP_CLUSTER", std::string(256, 'x')), "255 bytes"));
   CHECK(holds(errors_of("LOCKSTEP_CLUSTER", "a\nb"), R"(found "a\nb")"));
-  CHECK(holds(errors_of("LOCKSTEP_CLUSTER", "\xFF"), "expected a text"));
+  CHECK(holds(errors_of("LOCKSTEP_CLUSTER", "\xFF"), "expected a non-empty text"));
 }
 
 TEST_CASE("members") {

@@ -90,7 +90,7 @@ TEST_CASE(
     desk.write({bound, entry(5, 4, 1)});
     net::SharedLog store(net::real_files(), desk.options(), desk.log);
     CHECK_THROWS_WITH_AS((void)desk.host(store),
-                         doctest::Contains("has a message from member 4, and there are 3"),
+                         doctest::Contains("has a message from member 4, but there are 3"),
                          net::LogForeign);
   }
 }

@@ -45,7 +45,7 @@ TEST_CASE("a failover lasts from the crash of the leader, whatever a protocol ca
 
 std::string figures_section(const std::string& heading, const FigureSpecs& figures) {
   std::string text =
-      "## " + heading + "\n\n| figure | kind | unit | meaning |\n|---|---|---|---|\n";
+      "## " + heading + "\n\n| metric | kind | unit | meaning |\n|---|---|---|---|\n";
   for (const auto& [name, kind, meaning, same_as] : figures) {
     const std::string first = same_as.empty() ? "" : fmt::format("`{}`, also ", same_as);
     text += fmt::format("| {}`{}` | {} | {} | {} |\n", first, name, name_of(kind), unit_of(kind),
@@ -55,14 +55,15 @@ std::string figures_section(const std::string& heading, const FigureSpecs& figur
 }
 
 TEST_CASE("docs/reference/metrics.md has every figure; LOCKSTEP_REWRITE=1 writes its tables") {
-  std::string tables = figures_section("Of every run", world_figures()) +
+  std::string tables = figures_section("Every run", world_figures()) +
                        figures_section("With clients", client_figures()) +
                        figures_section("With a leader or coordinator", leader_figures());
   for (const char* name : {"raft", "bully", "advanced_bully", "lamport", "flood", "groups"})
-    tables += figures_section(fmt::format("Of `{}`", name), protocol_named(name).format.figures);
+    tables +=
+        figures_section(fmt::format("Protocol `{}`", name), protocol_named(name).format.figures);
   const std::string page = read_whole("docs/reference/metrics.md", "run this from the checkout");
-  const std::string wanted = page.substr(0, page.find("## Of every run")) + tables +
-                             page.substr(page.find("## Of a sweep"));
+  const std::string wanted =
+      page.substr(0, page.find("## Every run")) + tables + page.substr(page.find("## Sweeps"));
   if (std::getenv("LOCKSTEP_REWRITE") != nullptr)
     return write_whole("docs/reference/metrics.md", wanted);
   CHECK(page == wanted);

@@ -8,16 +8,17 @@ import tempfile
 
 from support import SCENARIOS, Checks, Program, program_from_arguments
 
-STAMP = re.compile(r"\d{8}T\d{6}Z")
-# These files hold the wall time of the run.
-TIMED = {"manifest.json", "summary.json", "ro-crate-metadata.json"}
+# When a run began, and how long it took.
+STAMP = re.compile(r'\d{4}-?\d\d-?\d\dT[\d:]+Z|"wall_seconds": *[\d.e-]+')
+# This file holds checksums of the others, with their stamps.
+CHECKSUMS = "ro-crate-metadata.json"
 
 
 def run_demo(program, fabric):
     """What the run printed, and its files by name."""
     with tempfile.TemporaryDirectory(prefix="lockstep-demo-") as folder:
         answer = program.run("run", SCENARIOS / "raft/leader_partitioned.json", "--fabric", fabric, cwd=folder)
-        files = {path.name: path.name in TIMED or STAMP.sub("", path.read_text())
+        files = {path.name: path.name == CHECKSUMS or STAMP.sub("", path.read_text())
                  for path in pathlib.Path(folder).glob("results/runs/*/latest/*") if path.is_file()}
         return answer, files
 

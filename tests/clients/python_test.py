@@ -123,7 +123,8 @@ def check_example(cluster):
     check(said.returncode == 0 and said.stdout.splitlines() == [
         "sold: True", "[('append', 'shop/orders', b'tea;')]",
         "[('put', 'shop/stock', b'9'), ('put', 'shop/sold', b'1')]", "shop/sold=1, shop/stock=9"], "the example", said)
-    page, example = ((ROOT / name).read_text() for name in ("docs/how-to/client_libraries.md", "clients/python/example.py"))
+    page, example = ((ROOT / name).read_text()
+                     for name in ("docs/how-to/client_libraries.md", "clients/python/example.py"))
     check(example.split("\n\n", 1)[1] in page, "docs/how-to/client_libraries.md shows it as it is")
 
 

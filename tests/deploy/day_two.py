@@ -1,4 +1,4 @@
-"""docs/how-to/operate.md on five machines with the package. The trial fails where it leaves a command of the page out."""
+"""docs/how-to/operate.md on five machines with the package. The trial fails if it leaves out a command."""
 
 import json
 import re

@@ -142,7 +142,7 @@ fresh 'a long build shows a bar and the time left'
 # shellcheck source=/dev/null disable=SC2034  # setup.sh reads root
 bar() { (root=$repo && source "$repo/tools/setup.sh" && progress_bar "$@"); }
 is 'the bar' "$(bar 10 40 60)" '[#####...............] 10/40, 60 s, about 3 min left'
-is 'the bar' "$(bar 30 40 60)" '[###############.....] 30/40, 60 s, about 30 s left'
+is 'the bar' "$(bar 8 40 16)" '[####................] 8/40, 16 s, about 70 s left'
 is 'the bar at the start' "$(bar 2 40 3)" '[#...................] 2/40, 3 s'
 
 fresh 'a call through a link, from elsewhere'

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""ETags, lists, watches, leases, locks and transactions of real members (docs/reference/keys_api.md): keys_test.py BUILD_FOLDER."""
+"""ETags, lists, watches, leases, locks and transactions of real members (docs/reference/keys_api.md).
+
+keys_test.py BUILD_FOLDER
+"""
 
 import concurrent.futures
 import contextlib

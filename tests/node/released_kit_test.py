@@ -27,8 +27,8 @@ RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"
 SKIPPED = 77
 
 
-def value_of(item):
-    return item["value"].encode() if "value" in item else base64.b64decode(item["value_base64"])
+def bytes_of(item, field):
+    return item[field].encode() if field in item else base64.b64decode(item[f"{field}_base64"])
 
 
 def includes(found, expected):
@@ -74,7 +74,8 @@ class Members:
     def shows(self, target, expected, node=None):
         def answer():
             return self.ask("GET", target, node=node)
-        check(until(lambda: includes(answer().json(), expected)), f"{self.folder.name}: {target} is as released", answer())
+        holds = until(lambda: includes(answer().json(), expected))
+        check(holds, f"{self.folder.name}: {target} is as released", answer())
 
 
 def released_members(folder, expected, programs):
@@ -88,10 +89,10 @@ def released_members(folder, expected, programs):
 
 def check_keys(members, keys):
     def differs(item):
-        reply = members.key("GET", item["key"])
+        reply = members.key("GET", bytes_of(item, "key"))
         etag = reply.headers.get("ETag", "").strip('"')
-        return reply.status != 200 or reply.body != value_of(item) or item.get("etag", etag) != etag
-    different = [item["key"] for item in keys if differs(item)]
+        return reply.status != 200 or reply.body != bytes_of(item, "value") or item.get("etag", etag) != etag
+    different = [bytes_of(item, "key") for item in keys if differs(item)]
     check(keys and not different, f"{members.folder.name}: all {len(keys)} keys are as released", different[:5])
 
 
@@ -150,9 +151,9 @@ def check_agenda(members, agenda):
 def check_groups(members, expected):
     members.shows("/v1/groups", {"shards": expected["shards"]})
     check_keys(members, expected["keys"])
-    listed = [item["key"] for prefix in expected["prefixes"]
+    listed = [bytes_of(item, "key") for prefix in expected["prefixes"]
               for item in members.ask("GET", f"/v1/kv?prefix={prefix}&forward=1").json().get("keys", [])]
-    check(listed == [item["key"] for item in expected["keys"]], "lists over the groups have every key", listed[:5])
+    check(listed == [bytes_of(item, "key") for item in expected["keys"]], "lists have every key", listed[:5])
     check_session_and_lease(members, expected)
     check_agenda(members, expected["agenda"])
 
@@ -163,7 +164,8 @@ def check_folders(ctl, folder, expected):
         said = ctl("wal", "verify", folder / f"data-{n}")
         check(said.code == 0, f"{folder.name}: the log of member {n} is whole", said)
     for n, trail in expected.get("audit", {}).items():
-        said = ctl("audit", "verify", folder / f"data-{n}" / "audit.db", "--json")
+        said = ctl("audit", "verify", folder / f"data-{n}" / "audit.db", "--json",
+                   *(["--shortened"] if trail["format"] > 1 else []))
         check(said.code == 0 and trail["head"] in said.out, f"the audit trail of member {n} ends as released", said)
 
 
@@ -191,7 +193,8 @@ def check_results(build, folder):
         return done.stdout
 
     for path, rows in expected["stats"].items():
-        check(includes(json.loads(lockstep("stats", path, "--json") or "{}"), rows), f"the statistics of {path} are as released")
+        statistics = json.loads(lockstep("stats", path, "--json") or "{}")
+        check(includes(statistics, rows), f"the statistics of {path} are as released")
     check(expected["digest_of_run"] in lockstep("replay", expected["run"]), "the run repeats with its digest")
     lockstep("replay", expected["bundle"])
     lockstep("report", expected["run"], expected["sweep"], "-o", "report.html")

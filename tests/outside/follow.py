@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Follows docs/tutorials/add_a_protocol.md to the letter: every command that stands there, in an overlay of the checkout.
+"""Follows docs/tutorials/add_a_protocol.md to the letter: all its commands, in an overlay of the checkout.
 
 What they write, a protocol in the tree, an installed copy and a folder of its own, is gone afterwards. Exit code 77
 where there can be no overlay, or where ./lockstep would have to build everything first.

@@ -129,7 +129,8 @@ def check_scenarios(checks, program, page):
 def help_of(program, *words):
     if words == ("bench", "node") and not pathlib.Path(program).with_name("lockstep-bench-node").exists():
         # The tests do not build it. Where it is built, the test `cli` holds this page to its --help.
-        return (ROOT / "docs/reference/commands.md").read_text(encoding="utf-8").partition("### bench node")[2].split("\n#")[0]
+        page = (ROOT / "docs/reference/commands.md").read_text(encoding="utf-8")
+        return page.partition("### bench node")[2].split("\n#")[0]
     script = ROOT / "tools" / f"{'_'.join(words)}.py"  # ./lockstep hands some benches to a script
     command = [sys.executable, "-B", script] if script.exists() else [program, *words]
     return subprocess.run([*command, "--help"], capture_output=True, text=True, timeout=20).stdout

@@ -69,7 +69,8 @@ def check_glossary(checks):
             rows += 1
             text = (ROOT / path).read_text(encoding="utf-8").lower()
             words = [word[:5] for word in re.findall(r"[a-z0-9]{3,}", cells[0].lower())]
-            checks.that(any(word in text for word in words), f"docs/reference/glossary.md:{number}: {path} knows of: {cells[0]}")
+            checks.that(any(word in text for word in words),
+                        f"docs/reference/glossary.md:{number}: {path} knows of: {cells[0]}")
     checks.that(rows > 30, "the glossary names files", rows)
 
 

@@ -74,7 +74,7 @@ TEST_CASE("watches: no write follows one that a watcher lacks, and that is told 
   Watched watched([](const std::string&) { return ""; });
   CHECK(what_is_thrown([&] {
           (void)watched.run(milliseconds(500));
-        }).starts_with("watchers of zookeeper: 0 of 2 changes reached all;"));
+        }).starts_with("watchers of zookeeper: 0 of 2 changes reached all watchers;"));
 }
 
 TEST_CASE("watches: an event too many is told of") {
