@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Makes a protocol of one's own: a small one that builds and runs at once, ready to be changed.
+"""Create a protocol of your own from a small template that builds and runs as it is.
 
   ./lockstep new NAME                   in this checkout
-  ./lockstep new NAME --outside FOLDER  in a folder of its own, which uses an installed Lockstep
+  ./lockstep new NAME --outside FOLDER  in a separate project, which uses an installed Lockstep
 
-NAME is a word in small letters, digits and underscores. docs/tutorials/add_a_protocol.md goes on from here.
+NAME consists of lower-case letters, digits and underscores. docs/tutorials/add_a_protocol.md has the next steps.
 """
 
 import os
@@ -55,8 +55,8 @@ def meaning_of(name: str) -> str:
 
 def refuse_bad_name(name: str) -> None:
     if not re.fullmatch(r"[a-z][a-z0-9]*(_[a-z0-9]+)*", name) or name in KEYWORDS:
-        raise Refused(f"'{name}' cannot name a protocol: take small letters, digits and single underscores, as in "
-                      "ring_election, and no word of C++")
+        raise Refused(f"'{name}' cannot name a protocol: use lower-case letters, digits and single underscores, as "
+                      "in ring_election, and no C++ keyword")
     if (ROOT / name).is_dir() or (ROOT / "core" / name).is_dir() or f"ours({name})" in REGISTRY.read_text():
         raise Refused(f"there is a '{name}' already: choose another name")
     place = meaning_of(name)
@@ -159,7 +159,8 @@ def make_outside(name: str, folder: Path) -> str:
                       (TEMPLATES / place).read_text(encoding="utf-8"))
         if place.suffix == ".md":
             text = text.replace("./lockstep test core.ring_election sim",
-                                "cmake -S . -B build -DCMAKE_BUILD_TYPE=Release\n"
+                                "# The prefix is the folder that you gave to `lockstep install`.\n"
+                                'cmake -S . -B build -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$HOME/lockstep"\n'
                                 "cmake --build build\nctest --test-dir build")
             place = Path("README.md")
         files[folder / renamed(place.name, name)] = renamed(text.replace("./lockstep", "build/lockstep"), name)
@@ -173,7 +174,7 @@ def main(arguments: list[str]) -> int:
         return 0
     words = [word for word in arguments if word != "--outside"]
     if len(words) != 1 + (len(arguments) - len(words)) or arguments[0] == "--outside" or words[0].startswith("-"):
-        print("lockstep new: say ./lockstep new NAME, or ./lockstep new NAME --outside FOLDER", file=sys.stderr)
+        print("lockstep new: usage: ./lockstep new NAME, or ./lockstep new NAME --outside FOLDER", file=sys.stderr)
         return 64
     try:
         refuse_bad_name(words[0])

@@ -200,8 +200,8 @@ Opened open_folder(Files& files, const StorageOptions& options, Log& log) {
   if (std::none_of(names.begin(), names.end(), is_segment)) {
     create_first(files, options, opened);
     log.info(
-        "starting with an empty log; if this node has run before, stop it and restore its data "
-        "directory",
+        "starting with an empty log; if this node has run before, check that the data directory is "
+        "the right one and that its disk is mounted",
         {{"folder", folder}});
     return opened;
   }

@@ -165,7 +165,8 @@ class Loader {
     if (std::find(ids.begin(), ids.end(), config.id.value()) == ids.end()) {
       return fail(
           "id", fmt::format("{} is not one of the members {}; add it to members, or choose one of "
-                            "those IDs. To join a running cluster, set join instead of members",
+                            "those IDs. To join a running cluster, set join instead of members, "
+                            "and unset LOCKSTEP_MEMBERS",
                             config.id.value(), fmt::join(ids, ", ")));
     }
     look_at_addresses();

@@ -27,7 +27,7 @@ async function showsMessages(browser) {
     JSON.stringify(['9.3 | second | 09:30:09.002 | all', '6.3 | first <b> | 09:30:06.002 | all; arrived out of order at node 2', '3.3 | before the page | 09:30:03.002 | all']));
   expect(await page.locator('#message-rows .late').count() === 1 && await page.locator('#message-rows b').count() === 0, 'as text');
   await becomes(page, 'every member’s clock and violations show', clockSays, [2, 'node 2follows11301631']);
-  await becomes(page, 'the charts have the messages', () => /shown 2\.4posts done 2\.4.*95 % below 2\.2 ms/s.test(document.querySelector('.message-charts').textContent));
+  await becomes(page, 'the charts have the messages', () => /shown 2\.4posts done 2\.4.*p95 2\.2 ms/s.test(document.querySelector('.message-charts').textContent));
 
   await page.fill('#post-text', 'from the page');
   await page.click('#post-button');

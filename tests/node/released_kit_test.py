@@ -25,6 +25,9 @@ from node_test import ask, check, report  # noqa: E402
 
 RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"
 SKIPPED = 77
+# Guarded values are served only by a member that runs an election.
+ELECTION = ["--election.quorum", "majority", "--election.profile", "lan", "--election.keys", "../store/keys",
+            "--election.secret", "../store/k1/node-1.secret"]
 
 
 def bytes_of(item, field):
@@ -137,7 +140,8 @@ def check_store(members, expected):
 def check_agenda(members, agenda):
     place = json.loads((members.folder / "n1.json").read_text())["listen"]["agenda"]
     for name, answers in agenda["answers"].items():
-        login = {"Authorization": "Basic " + base64.b64encode(f"{name}:{agenda['password']}".encode()).decode()}
+        session = ask(place, "POST", "/sessions", json.dumps({"name": name, "password": agenda["password"]}))
+        login = {"Authorization": f"Bearer {session.json().get('token')}"}
         for target, expected in answers.items():
             answer = ask(place, "GET", target, headers=login)
             check(includes(answer.json(), expected), f"the agenda answers {target} for {name} as released", answer)
@@ -177,7 +181,8 @@ def check_backups(build, folder):
         peer, api = (f"127.0.0.1:{port}" for port in free_ports(2))
         command = [build / "lockstepd", "--id", "1", "--data", data, "--cluster", expected["cluster"],
                    "--members", f"1={peer}/{api}", "--admin.token", "token-of-the-restored-cluster"]
-        with Members(folder, {1: command}, {1: api}, command[-1]) as members:
+        election = ELECTION if "guarded" in expected else []
+        with Members(folder, {1: command + election}, {1: api}, command[-1]) as members:
             check_keys(members, expected["keys"])
             if "secrets" in expected:
                 check_secrets(members, expected["secrets"])

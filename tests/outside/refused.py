@@ -8,9 +8,9 @@ import tempfile
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 REFUSED = {
-    "raft": "there is a 'raft' already", "tests": "already", "Ring": "small letters", "9lives": "small letters",
-    "ring-election": "small letters", "a__b": "small letters", "../x": "small letters", "": "small letters",
-    "switch": "no word of C++", "seconds": "means something else in core/base/time.hpp",
+    "raft": "there is a 'raft' already", "tests": "already", "Ring": "lower-case", "9lives": "lower-case",
+    "ring-election": "lower-case", "a__b": "lower-case", "../x": "lower-case", "": "lower-case",
+    "switch": "no C++ keyword", "seconds": "means something else in core/base/time.hpp",
     "candidate": "means something else in tools/new/",
 }
 
@@ -33,7 +33,7 @@ def main():
         for name, why in REFUSED.items():
             failures.append((name, wrong_with(new(name, "--outside", own), why, folder)))
         for words in ([], ["a", "b"], ["a", "--outside"], ["--inside", "a"]):
-            failures.append((words, wrong_with(new(*words), "say ./lockstep new NAME", folder)))
+            failures.append((words, wrong_with(new(*words), "usage: ./lockstep new NAME", folder)))
         made = new("token_bus", "--outside", own)
         text = "".join(open(os.path.join(own, name), encoding="utf-8").read() for name in os.listdir(own))
         if made.returncode or "class TokenBus {" not in text or "ring_election" in text or "RingElection" in text:
