@@ -241,6 +241,7 @@ set_up() {
       targets+=("$target")
     fi
   done
+  mapfile -t targets < <(printf '%s\n' "${targets[@]}" | awk '!seen[$0]++')
   if is_up_to_date "${targets[@]}"; then return; fi
   take_lock
   install_packages build

@@ -136,7 +136,7 @@ std::vector<std::string> tell_clients(const std::vector<TraceLine>& lines,
   const LongestWait wait = longest_wait(history, end);
   std::string line = "clients: " + all.counts();
   if (wait.length > Duration(0))
-    line += fmt::format("; longest wait for a response {}, from {}{}", rounded(wait.length),
+    line += fmt::format("; longest time without success {}, from {}{}", rounded(wait.length),
                         seconds_text(wait.from), wait.to_the_end ? " to the end" : "");
   told.push_back(std::move(line));
 

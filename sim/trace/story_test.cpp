@@ -93,7 +93,7 @@ TEST_CASE("the story of a partitioned leader") {
            "   5.287 s    n4 is leader in term 2: 287 ms after the cut",
            "   6.000 s    n3 is no longer leader in term 1; n4 took over 713 ms earlier",
            "  15.000 s    healed",
-           "clients: 5 operations ok, 1 unknown, 1 failed; longest wait for a response 522 ms, "
+           "clients: 5 operations ok, 1 unknown, 1 failed; longest time without success 522 ms, "
            "from 4.990 s",
            "  from the start: 3 ok; p50 20 ms, p99 522 ms",
            "  from 5.000 s, cut n1 n3 | n2 n4 n5: 1 ok, 1 unknown, 1 failed; p50 12 ms, p99 12 ms",
