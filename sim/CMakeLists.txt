@@ -68,7 +68,7 @@ sim_part(sim_overview COLD TAKES "report/")
 set(program_sources ${sources})
 list(FILTER program_sources INCLUDE REGEX "/sim/program/")
 list(REMOVE_ITEM sources ${program_sources})
-sim_part(sim_rest TAKES ".*")
+sim_part(sim_rest TAKES ".*" USES sim_world core_advanced_bully)
 target_link_libraries(lockstep_sim_rest PRIVATE xtensor)
 set(sources ${program_sources})
 
@@ -103,7 +103,7 @@ target_link_libraries(lockstep_sim PUBLIC lockstep_core ${libraries} PRIVATE ZLI
 # The results folder, and the tables of sweeps, for every program that runs scenarios, and for their tests.
 sim_part(results_run COLD USES sim_world
          TAKES "program/(files_below|interrupts|progress_log|terminal|version|whole_files|worker_pool|run/(crate|keep_inputs|metrics|recording|results|stamps))[.]")
-sim_part(results_tables COLD BY_FOLDER
+sim_part(results_tables COLD BY_FOLDER USES results_run sim_rest
          TAKES "program/(run/kept_scenario|stats/(compared_run|csv_text|grouped|rows)|sweep/(home|judged|plan|rows|shards))[.]")
 add_library(lockstep_results STATIC)
 add_objects(lockstep_results results_run results_tables)
@@ -113,7 +113,7 @@ set_source_files_properties(program/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADE
 
 # The program as a library, for programs with further protocols in them, and ours.
 sim_part(program_run COLD TAKES "program/(scenario_flags|start|run/(execute|load_simgrid|run))[.]" USES results_run arguments)
-sim_part(program_fuzz COLD TAKES "program/fuzz/" USES program_run sim_fuzz)
+sim_part(program_fuzz COLD TAKES "program/fuzz/" USES program_run results_tables sim_fuzz)
 sim_part(program_rest COLD BY_FOLDER TAKES "program/")
 add_library(lockstep_program STATIC)
 add_objects(lockstep_program program_run program_fuzz program_rest)
