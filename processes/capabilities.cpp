@@ -1,6 +1,7 @@
 #include "processes/capabilities.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

@@ -1,6 +1,7 @@
 #include "node/agenda/fields.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>

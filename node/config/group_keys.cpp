@@ -1,4 +1,6 @@
 // The keys groups.*.
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <optional>
 #include <sstream>

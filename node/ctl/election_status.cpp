@@ -1,5 +1,6 @@
 // `lockstepctl election status`: what every member says of the election, and where they disagree.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,7 @@
 // `lockstepctl groups`, `split`, `merge`, `move` and `balance`: the map of a cluster of many groups
 // (docs/how-to/shard.md).
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>

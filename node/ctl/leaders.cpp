@@ -1,6 +1,7 @@
 #include "node/ctl/leaders.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <functional>
 #include <map>

@@ -1,5 +1,6 @@
 // `lockstepctl bootstrap`, `members` and `upgrade`: what makes a cluster, and changes it.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>

@@ -1,5 +1,6 @@
 // `lockstepctl messages status`: what every member says of its log, and where they disagree.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

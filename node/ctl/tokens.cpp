@@ -1,5 +1,6 @@
 // `lockstepctl tokens`: who may ask the cluster (docs/how-to/secure.md).
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <nlohmann/json.hpp>
 #include <string>

@@ -1,6 +1,7 @@
 #include "node/server/node.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <signal.h>
 #include <unistd.h>
 

@@ -198,6 +198,12 @@ def foreign_library(source):
             yield number, f"<{path}> costs seconds to compile: only bodies in sim/stats/ see it"
 
 
+@rule
+def join_without_header(source):
+    if source.is_cpp and all(path != "fmt/ranges.h" for _, path, _ in source.includes):
+        yield from _search(source.code, re.compile(r"fmt::join\b"), "`{}` needs <fmt/ranges.h> from fmt 11 on")
+
+
 # What knows every protocol alike. A protocol has a folder of its own in sim/protocols.
 GENERIC = tuple(f"sim/{folder}/" for folder in (
     "check", "fabric", "faults", "fuzz", "report", "scenario", "stats", "topology", "trace", "workload", "world"))

@@ -1,6 +1,7 @@
 #include "processes/protocols/groups/protocol.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

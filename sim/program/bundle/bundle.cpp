@@ -1,5 +1,6 @@
 // bundle: results as one file, which somebody else checks and repeats with `replay`.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,7 @@
 #include "sim/program/bundle/repeat.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <cstdio>
 

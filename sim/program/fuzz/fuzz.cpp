@@ -1,5 +1,6 @@
 // fuzz: attacks a protocol with drawn scenarios; each finding is saved as a scenario.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <charconv>

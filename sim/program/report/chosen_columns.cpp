@@ -1,6 +1,7 @@
 #include "sim/program/report/chosen_columns.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

@@ -1,6 +1,7 @@
 #include "sim/program/report/overview_of.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>

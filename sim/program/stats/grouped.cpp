@@ -1,6 +1,7 @@
 #include "sim/program/stats/grouped.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

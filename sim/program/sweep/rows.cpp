@@ -1,6 +1,7 @@
 #include "sim/program/sweep/rows.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>
