@@ -41,10 +41,9 @@ void ClientLink::connect() {
     return connect_to(
         std::array<asio::ip::tcp::endpoint, 1>{asio::ip::tcp::endpoint(address, server_.port)});
   }
-  resolver_.async_resolve(
-      server_.host, std::to_string(server_.port),
-      [self = shared_from_this()](ErrorCode error, asio::ip::tcp::resolver::results_type found) {
-        if (self->closed_) return;
+  resolver_.start(
+      server_.host, server_.port,
+      [self = shared_from_this()](ErrorCode error, const NameLookup::Endpoints& found) {
         if (error) return self->fail("cannot find " + self->server_.host + ": " + error.message());
         self->connect_to(found);
       });

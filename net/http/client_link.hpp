@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "net/driver/name_lookup.hpp"
 #include "net/http/channel.hpp"
 #include "net/http/response_parser.hpp"
 #include "net/http/tls_context.hpp"
@@ -56,7 +57,7 @@ class ClientLink final : public HttpChannel::User, public std::enable_shared_fro
   void finish(HttpResult result, bool stale);
 
   Address server_;
-  asio::ip::tcp::resolver resolver_;
+  NameLookup resolver_;
   Socket socket_;                         // until it is connected
   std::shared_ptr<HttpChannel> channel_;  // from then on
   std::shared_ptr<const Request> request_;

@@ -55,16 +55,12 @@ void Dial::reach() {
   ErrorCode is_a_name;
   const auto address = asio::ip::make_address(peer_.host, is_a_name);
   if (!is_a_name) return connect(std::array{tcp::endpoint(address, peer_.port)});
-  resolver_.async_resolve(peer_.host, std::to_string(peer_.port), tcp::resolver::numeric_service,
-                          [self = shared_from_this()](const ErrorCode& error,
-                                                      const tcp::resolver::results_type& found) {
-                            if (self->phase_ == Phase::closed) return;
-                            if (error) {
-                              return self->fail(cannot_reach,
-                                                "no address known: " + error.message());
-                            }
-                            self->connect(found);
-                          });
+  resolver_.start(
+      peer_.host, peer_.port,
+      [self = shared_from_this()](const ErrorCode& error, const NameLookup::Endpoints& found) {
+        if (error) return self->fail(cannot_reach, "no address known: " + error.message());
+        self->connect(found);
+      });
 }
 
 template <class Endpoints>

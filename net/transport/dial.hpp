@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "net/driver/name_lookup.hpp"
 #include "net/transport/handshake.hpp"
 #include "net/transport/inbox.hpp"
 #include "net/transport/outbox.hpp"
@@ -63,7 +64,7 @@ class Dial final : public StreamUser, public std::enable_shared_from_this<Dial> 
   Owner& owner_;
   Phase phase_ = Phase::waiting;
   asio::steady_timer timer_;  // until the attempt starts, then until it must have succeeded
-  asio::ip::tcp::resolver resolver_;
+  NameLookup resolver_;
   asio::ip::tcp::socket socket_;  // becomes the stream's
   asio::ip::tcp::endpoint remote_;
   std::unique_ptr<Stream> stream_;

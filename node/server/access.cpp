@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <memory>
 
+#include "net/driver/name_lookup.hpp"
+
 namespace lockstep::node {
 namespace {
 
@@ -133,24 +135,18 @@ bool Access::lives_at(const Member& member, const std::string& address) {
 }
 
 Access::LookUp look_up_with(net::asio::io_context& io) {
-  using net::asio::ip::tcp;
-  struct State {
-    explicit State(net::asio::io_context& context) : resolver(context) {}
-    tcp::resolver resolver;
-    std::set<std::string> under_way;
-  };
-  return [state = std::make_shared<State>(io)](const std::string& name, Access::Found found) {
-    if (!state->under_way.insert(name).second) return;
-    state->resolver.async_resolve(
-        name, "",
-        [weak = std::weak_ptr(state), name, found = std::move(found)](
-            const net::ErrorCode& error, const tcp::resolver::results_type& results) {
-          const auto self = weak.lock();
-          if (!self) return;
-          self->under_way.erase(name);
+  const auto under_way = std::make_shared<std::set<std::string>>();
+  return [&io, under_way](const std::string& name, Access::Found found) {
+    if (!under_way->insert(name).second) return;
+    net::NameLookup(io).start(
+        name, 0,
+        [weak = std::weak_ptr(under_way), name, found = std::move(found)](
+            const net::ErrorCode& error, const net::NameLookup::Endpoints& results) {
+          const auto names = weak.lock();
+          if (!names) return;
+          names->erase(name);
           std::set<std::string> addresses;
-          for (const auto& result : results)
-            addresses.insert(result.endpoint().address().to_string());
+          for (const auto& result : results) addresses.insert(result.address().to_string());
           if (!error) found(std::move(addresses));
         });
   };

@@ -43,6 +43,7 @@ BAD = [
     ("foreign library", "property_tests/raft/a.cpp", '#include "sim/fabric/simgrid.hpp"\n'),
     ("foreign library", "sim/world/a.cpp", '#include "sim/fabric/simgrid.hpp"\n'),
     ("foreign library", "sim/world/a.cpp", "#include <simgrid/s4u.hpp>\n"),
+    ("shared resolver", "net/http/a.cpp", "auto found = resolver.async_resolve(host, port, token);\n"),
     ("join without header", "sim/stats/a.cpp", "auto text = fmt::join(names, comma);\n"),
     ("foreign library", "sim/stats/a.hpp", "// A.\n#pragma once\n#include <xtensor/xtensor.hpp>\n"),
     ("foreign library", "sim/program/a.cpp", "#include <xtensor/xtensor.hpp>\n"),

@@ -204,6 +204,13 @@ def join_without_header(source):
         yield from _search(source.code, re.compile(r"fmt::join\b"), "`{}` needs <fmt/ranges.h> from fmt 11 on")
 
 
+@rule
+def shared_resolver(source):
+    if source.is_cpp:
+        yield from _search(source.code, re.compile(r"\basync_resolve\b"),
+                           "with `{}` one slow name delays all others: use net::NameLookup")
+
+
 # What knows every protocol alike. A protocol has a folder of its own in sim/protocols.
 GENERIC = tuple(f"sim/{folder}/" for folder in (
     "check", "fabric", "faults", "fuzz", "report", "scenario", "stats", "topology", "trace", "workload", "world"))
