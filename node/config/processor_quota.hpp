@@ -5,7 +5,7 @@
 
 namespace lockstep::node {
 
-// True in a control group (version 2) that has, or stands below one that has, a quota (cpu.max):
+// True in a control group that has, or stands below one that has, a quota of processor time:
 // who uses it up is stopped until the next period, for longer than an election may take. False
 // where nothing can be read. The paths are for tests.
 [[nodiscard]] bool has_processor_quota(const std::string& membership = "/proc/self/cgroup",

@@ -39,5 +39,15 @@ TEST_CASE("a quota counts on the group itself and on those above it") {
   CHECK(groups.quota());
 }
 
+TEST_CASE("a quota counts in a control group of version 1") {
+  const Groups groups;
+  std::filesystem::create_directories(groups.root / "cpu/a");
+  groups.put("member", "3:cpuset:/x\n2:cpu,cpuacct:/a\n");
+  groups.put("cpu/a/cpu.cfs_quota_us", "-1\n");
+  CHECK_FALSE(groups.quota());
+  groups.put("cpu/a/cpu.cfs_quota_us", "50000\n");
+  CHECK(groups.quota());
+}
+
 }  // namespace
 }  // namespace lockstep::node

@@ -24,18 +24,19 @@ std::uint64_t rest(std::uint64_t whole, std::uint64_t used) {
 
 // Of a group with a limit, with as much of the machine's swap as it may use; nothing of another
 // one.
-std::optional<std::uint64_t> left_in(const std::string& group, std::uint64_t swap) {
-  const auto limit = parse_bytes(text_of(group + "/memory.max"));
-  const auto current = parse_bytes(text_of(group + "/memory.current"));
+std::optional<std::uint64_t> left_in(const MemoryGroup& group, std::uint64_t swap) {
+  const auto limit = parse_bytes(text_of(group.limit));
+  const auto current = parse_bytes(text_of(group.usage));
   if (!limit || !current) return std::nullopt;
-  const std::string counts = text_of(group + "/memory.stat");
-  const std::uint64_t files = parse_count(counts, "inactive_file").value_or(0) +
-                              parse_count(counts, "active_file").value_or(0);
-  if (const auto most = parse_bytes(text_of(group + "/memory.swap.max"))) {
-    const auto swapped = parse_bytes(text_of(group + "/memory.swap.current")).value_or(0);
-    swap = std::min(swap, rest(*most, swapped));
-  }
-  return rest(*limit, rest(*current, files)) + swap;
+  const std::string counts = text_of(group.counts);
+  const std::uint64_t files = parse_count(counts, group.inactive_file).value_or(0) +
+                              parse_count(counts, group.active_file).value_or(0);
+  const std::uint64_t left = rest(*limit, rest(*current, files));
+  const auto most = parse_bytes(text_of(group.swap_limit));
+  if (!most) return left + swap;
+  const std::uint64_t used = parse_bytes(text_of(group.swap_usage)).value_or(0);
+  if (group.swap_includes_memory) return std::min(left + swap, rest(*most, rest(used, files)));
+  return left + std::min(swap, rest(*most, used));
 }
 
 std::optional<std::uint64_t> left_of_process(const std::string& proc) {
@@ -55,7 +56,7 @@ std::uint64_t free_memory(const std::string& proc, const std::string& groups) {
   const std::string machine = text_of(proc + "/meminfo");
   const std::uint64_t swap = parse_count(machine, "SwapFree:").value_or(0) * 1024;
   if (const auto memory = parse_meminfo(machine)) at_most(memory->total - memory->used + swap);
-  for (const std::string& group : control_groups(proc + "/self/cgroup", groups))
+  for (const MemoryGroup& group : memory_groups(proc + "/self/cgroup", groups))
     at_most(left_in(group, swap));
   at_most(left_of_process(proc));
   return left;
@@ -64,8 +65,8 @@ std::uint64_t free_memory(const std::string& proc, const std::string& groups) {
 std::uint64_t whole_memory(const std::string& proc, const std::string& groups) {
   const auto machine = parse_meminfo(text_of(proc + "/meminfo"));
   std::uint64_t whole = machine ? machine->total : UINT64_MAX;
-  for (const std::string& group : control_groups(proc + "/self/cgroup", groups))
-    whole = std::min(whole, parse_bytes(text_of(group + "/memory.max")).value_or(whole));
+  for (const MemoryGroup& group : memory_groups(proc + "/self/cgroup", groups))
+    whole = std::min(whole, parse_bytes(text_of(group.limit)).value_or(whole));
   return whole;
 }
 

@@ -6,7 +6,7 @@
 
 namespace lockstep::node {
 
-// Bytes: what the machine has left, swap included, or less where a control group (version 2) or a
+// Bytes: what the machine has left, swap included, or less where a control group or a
 // limit of the process (RLIMIT_AS) leaves less. Files that the kernel keeps in memory do not count,
 // since they go. What cannot be read limits nothing.
 [[nodiscard]] std::uint64_t free_memory(const std::string& proc = "/proc",

@@ -67,5 +67,24 @@ TEST_CASE("a group takes as much of the swap as it may") {
   CHECK(machine.left() == 1040);
 }
 
+TEST_CASE("a control group of version 1 limits memory too") {
+  const Machine machine;
+  machine.put("proc/self/cgroup", "5:cpu,cpuacct:/other\n4:memory:/pods/a\n0::/\n");
+  std::string stem;
+  SUBCASE("on the host") { stem = "groups/memory/pods/memory."; }
+  SUBCASE("in a container, which sees its group as the root") { stem = "groups/memory/memory."; }
+  machine.put(stem + "limit_in_bytes", "9223372036854771712\n");
+  machine.put(stem + "usage_in_bytes", "300000\n");
+  CHECK(machine.left() == 600 * 1024);
+  machine.put(stem + "limit_in_bytes", "500000\n");
+  machine.put(stem + "stat", "active_file 1\ntotal_active_file 60000\ntotal_inactive_file 40000\n");
+  CHECK(machine.left() == 300'000);
+  CHECK(whole_memory(machine.path + "/proc", machine.path + "/groups") == 500'000);
+  machine.put("proc/meminfo", "MemTotal: 1000 kB\nMemAvailable: 1000 kB\nSwapFree: 100 kB\n");
+  machine.put(stem + "memsw.limit_in_bytes", "500070\n");
+  machine.put(stem + "memsw.usage_in_bytes", "300030\n");
+  CHECK(machine.left() == 300'040);
+}
+
 }  // namespace
 }  // namespace lockstep::node

@@ -6,8 +6,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/config/control_groups.hpp"
-
 namespace lockstep::node {
 namespace {
 
@@ -29,6 +27,9 @@ double microseconds_of(Duration time) { return static_cast<double>(time.ns()) / 
 
 VitalsSampler::VitalsSampler(Instant now, std::string proc, const std::string& groups)
     : proc_(std::move(proc)),
+      memory_groups_(memory_groups(proc_ + "/self/cgroup", groups)),
+      quotas_v1_(control_groups_v1("cpu", proc_ + "/self/cgroup", groups)),
+      usages_v1_(control_groups_v1("cpuacct", proc_ + "/self/cgroup", groups)),
       folders_(control_groups(proc_ + "/self/cgroup", groups)),
       last_(now),
       machine_(machine_time()),
@@ -80,6 +81,14 @@ std::optional<VitalsSampler::GroupTime> VitalsSampler::group_time(std::uint32_t 
     const auto usage = parse_count(content(folders_[i] + "/cpu.stat"), "usage_usec");
     if (usage) return GroupTime{i, *quota, *usage};
   }
+  if (quotas_v1_.size() != usages_v1_.size()) return std::nullopt;  // they count different groups
+  for (std::size_t i = 0; i < quotas_v1_.size(); ++i) {
+    const auto quota = parse_bytes(content(quotas_v1_[i] + "/cpu.cfs_quota_us")).value_or(0);
+    const auto period = parse_bytes(content(quotas_v1_[i] + "/cpu.cfs_period_us")).value_or(0);
+    if (quota == 0 || period == 0 || (processors > 0 && quota / period >= processors)) continue;
+    const auto usage_ns = parse_bytes(content(usages_v1_[i] + "/cpuacct.usage"));
+    if (usage_ns) return GroupTime{i, {quota, period}, *usage_ns / 1000};
+  }
   return std::nullopt;
 }
 
@@ -92,12 +101,12 @@ std::optional<Memory> VitalsSampler::memory() const {
 // Files that were read once count as used in a group, but go where memory is short; those which are
 // still in use (active) may not.
 std::optional<Memory> VitalsSampler::group_memory(std::uint64_t below) const {
-  for (const std::string& folder : folders_) {
-    const auto limit = parse_bytes(content(folder + "/memory.max"));
+  for (const MemoryGroup& group : memory_groups_) {
+    const auto limit = parse_bytes(content(group.limit));
     if (!limit || *limit == 0 || *limit >= below) continue;
-    const auto current = parse_bytes(content(folder + "/memory.current"));
+    const auto current = parse_bytes(content(group.usage));
     if (!current) continue;
-    const auto spare = parse_count(content(folder + "/memory.stat"), "inactive_file").value_or(0);
+    const auto spare = parse_count(content(group.counts), group.inactive_file).value_or(0);
     return Memory{*limit, std::min(*limit, *current - std::min(*current, spare))};
   }
   return std::nullopt;

@@ -1,6 +1,6 @@
 // VitalsSampler: how hard this machine works, as the election wants to know it.
 //
-// Where the process stands in a control group (version 2) with a limit below what the machine has,
+// Where the process stands in a control group with a limit below what the machine has,
 // processor and memory are shares of that limit, of the nearest group that has one; otherwise of
 // the machine. The load is always the machine's: nobody counts it for a group.
 //
@@ -14,6 +14,7 @@
 
 #include "core/base/machine.hpp"
 #include "core/base/time.hpp"
+#include "node/config/control_groups.hpp"
 #include "node/vitals/proc.hpp"
 
 namespace lockstep::node {
@@ -30,7 +31,7 @@ class VitalsSampler {
 
  private:
   struct GroupTime {
-    std::size_t folder;  // of folders_
+    std::size_t folder;  // of folders_, or of quotas_v1_
     Quota quota;
     std::uint64_t usage;  // microseconds of processor time
   };
@@ -44,6 +45,9 @@ class VitalsSampler {
   [[nodiscard]] std::optional<Memory> group_memory(std::uint64_t below) const;
 
   std::string proc_;
+  std::vector<MemoryGroup> memory_groups_;
+  // Folders of the controllers cpu and cpuacct, which version 1 may mount separately.
+  std::vector<std::string> quotas_v1_, usages_v1_;
   std::vector<std::string> folders_;  // of control groups, the process's own first
   Instant last_;                      // when these two were read
   std::optional<ProcessorTime> machine_;

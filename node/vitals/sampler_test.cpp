@@ -158,5 +158,18 @@ TEST_CASE("this machine") {
   CHECK(measured.load_permille <= 1000);
 }
 
+TEST_CASE("shares are those of a control group of version 1") {
+  const Machine machine;
+  machine.put("proc/self/cgroup", "4:memory:/a\n2:cpu,cpuacct:/a\n");
+  machine.put("groups/memory/a/memory.limit_in_bytes", "1000\n");
+  machine.put("groups/memory/a/memory.usage_in_bytes", "500\n");
+  machine.put("groups/cpu/a/cpu.cfs_quota_us", "50000\n");
+  machine.put("groups/cpu/a/cpu.cfs_period_us", "100000\n");
+  machine.put("groups/cpuacct/a/cpuacct.usage", "0\n");
+  VitalsSampler sampler = machine.sampler();
+  machine.put("groups/cpuacct/a/cpuacct.usage", "62500000\n");
+  CHECK(sampler.sample(at(1), Duration()) == vitals(125, 500, 250));
+}
+
 }  // namespace
 }  // namespace lockstep::node
