@@ -15,6 +15,7 @@
 #include "sim/fabric/layout.hpp"
 #include "sim/fabric/simgrid.hpp"
 #include "sim/fabric/simgrid_platform.hpp"
+#include "sim/fabric/simgrid_versions.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -62,13 +63,14 @@ class SimGridFabric final : public Fabric {
   void start_flow(Instant, std::uint32_t from, std::uint32_t to, std::uint64_t bytes, Duration late,
                   Slot slot) override {
     ++flows_;
-    auto worker = sg::Actor::create("flow", hosts_[from], [this, from, to, bytes, late, slot] {
-      sg::Comm::sendto(hosts_[from], hosts_[to], bytes);
-      const Instant arrived(nanoseconds_of(sg::Engine::get_clock()));
-      stepper_->agenda().add(std::max(arrived, reached_) + late, slot);
-      --flows_;
-      wake_->release();
-    });
+    auto worker =
+        simgrid_calls::add_actor("flow", hosts_[from], [this, from, to, bytes, late, slot] {
+          sg::Comm::sendto(hosts_[from], hosts_[to], bytes);
+          const Instant arrived(nanoseconds_of(sg::Engine::get_clock()));
+          stepper_->agenda().add(std::max(arrived, reached_) + late, slot);
+          --flows_;
+          wake_->release();
+        });
     worker->daemonize();
   }
 
@@ -112,7 +114,7 @@ class SimGridFabric final : public Fabric {
 
   // A dispatcher that performs what is due while flows are under way.
   void run_with_flows() {
-    sg::Actor::create("dispatcher", hosts_.front(), [this] {
+    simgrid_calls::add_actor("dispatcher", hosts_.front(), [this] {
       try {
         dispatch();
       } catch (...) {

@@ -11,6 +11,7 @@
 #include <stdexcept>
 
 #include "sim/fabric/simgrid_trial.hpp"
+#include "sim/fabric/simgrid_versions.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/markup.hpp"
 #include "sim/scenario/packed_text.hpp"
@@ -172,31 +173,26 @@ sg::Engine& simgrid_engine() {
 }
 
 SimGridPlatform build_platform(const Layout& layout, const std::string& file) {
-  (void)simgrid_engine();  // the first zone would make an engine of its own, without our settings
-  auto* world = sg::create_full_zone("world");
-  std::vector<sg::NetZone*> zones;
-  std::vector<simgrid::kernel::routing::NetPoint*> routers;
-  for (std::size_t r = 0; r < layout.regions(); ++r) {
-    zones.push_back(sg::create_star_zone("region" + std::to_string(r)));
-    zones.back()->set_parent(world);
-    routers.push_back(zones.back()->create_router("router" + std::to_string(r)));
-  }
+  using namespace simgrid_calls;
+  auto* world = root_zone();
+  std::vector<Star> zones;
+  for (std::size_t r = 0; r < layout.regions(); ++r)
+    zones.push_back(add_region(*world, "region" + std::to_string(r), "router" + std::to_string(r)));
   const double bandwidth =
       layout.bandwidth() == 0 ? simgrid_unlimited : static_cast<double>(layout.bandwidth()) / 8;
   SimGridPlatform platform;
   for (std::uint32_t e = 0; e < layout.endpoints().size(); ++e) {
     const std::size_t r = layout.region(e);
     const std::string name = "host" + std::to_string(e);
-    auto* host = zones[r]->create_host(name, 1e9);
-    auto* link = zones[r]->create_split_duplex_link("link" + std::to_string(e), bandwidth);
+    auto* host = add_host(*zones[r].zone, name, 1e9);
+    auto* link = add_duplex_link(*zones[r].zone, "link" + std::to_string(e), bandwidth);
     link->set_latency(layout.one_way(r, r).seconds() / 2);
     link->seal();
-    zones[r]->add_route(host->get_netpoint(), nullptr, nullptr, nullptr,
-                        {{link, sg::LinkInRoute::Direction::UP}}, true);
+    add_uplink(*zones[r].zone, *host, {link, sg::LinkInRoute::Direction::UP});
     platform.hosts.push_back(host);
     platform.links.push_back(link);
   }
-  for (auto* zone : zones) zone->seal();
+  for (const auto& star : zones) star.zone->seal();
   for (std::size_t a = 0; a < zones.size(); ++a) {
     for (std::size_t b = 0; b < zones.size(); ++b) {
       if (a == b) continue;
@@ -208,11 +204,10 @@ SimGridPlatform build_platform(const Layout& layout, const std::string& file) {
             "two regions are nearer to each other than hosts inside one of them, which SimGrid's "
             "routes cannot express; use --fabric loop");
       }
-      auto* link = world->create_link("between" + std::to_string(a) + "to" + std::to_string(b),
-                                      simgrid_unlimited);
+      auto* link = add_link(*world, "between" + std::to_string(a) + "to" + std::to_string(b),
+                            simgrid_unlimited);
       link->set_sharing_policy(sg::Link::SharingPolicy::FATPIPE)->set_latency(between)->seal();
-      world->add_route(zones[a]->get_netpoint(), zones[b]->get_netpoint(), routers[a], routers[b],
-                       {sg::LinkInRoute(link)}, false);
+      add_one_way(*world, zones[a], zones[b], sg::LinkInRoute(link));
     }
   }
   world->seal();
