@@ -113,9 +113,18 @@ missing_packages() {
   local wanted
   mapfile -t wanted < <(sed 's/#.*//' "$root/tools/packages.txt" |
     while read -r package group _; do [[ $group != "$1" ]] || printf '%s\n' "$package"; done)
+  ((${#wanted[@]})) || return 0
   dpkg-query -W -f '${Package} ${db:Status-Status}\n' "${wanted[@]}" 2>/dev/null |
     sed -n 's/ installed$//p' | sort -u |
     comm -13 - <(printf '%s\n' "${wanted[@]}" | sort -u)
+}
+
+# The missing packages of a group that only some releases have, if this release has them.
+missing_where_known() {
+  local package
+  for package in $(missing_packages "$1?"); do
+    [[ $(LC_ALL=C apt-cache policy "$package") != *'Candidate: '[0-9]* ]] || printf '%s\n' "$package"
+  done
 }
 
 # Asks for the password here, where a person can see the question, if there is one to ask.
@@ -131,7 +140,7 @@ install_packages() {
   fi
   # Elsewhere than on Debian the packages are the user's affair; configuring tells what is missing.
   command -v dpkg-query >/dev/null || return 0
-  mapfile -t missing < <(missing_packages "$group")
+  mapfile -t missing < <(missing_packages "$group"; missing_where_known "$group")
   if ((${#missing[@]})); then
     if ((EUID != 0)); then
       if ! can_sudo; then
@@ -146,13 +155,14 @@ install_packages() {
       [[ -z ${!variable:-} ]] || as_root+=("$variable=${!variable}")
     done
     local apt=("${as_root[@]}" apt-get -q -o DPkg::Lock::Timeout=300)
-    local install=(install -y --fix-broken --no-install-recommends "${missing[@]}")
     # An installation that was cut off leaves packages half configured, and apt refuses until they
     # are whole. Here and with old lists or a broken source, it is for install to say what is wrong.
     run_step plain 'finishing half-installed packages' dpkg "${as_root[@]}" dpkg --configure -a ||
       complain "dpkg --configure -a failed ($logs/dpkg.log); trying to repair with apt-get"
     run_step plain 'reading package lists' apt-update "${apt[@]}" update ||
       complain "apt-get update failed ($logs/apt-update.log); trying with the lists at hand"
+    mapfile -t missing < <({ printf '%s\n' "${missing[@]}"; missing_where_known "$group"; } | sort -u)
+    local install=(install -y --fix-broken --no-install-recommends "${missing[@]}")
     run_step apt "installing ${#missing[@]} packages and what they need" apt-install \
       "${apt[@]}" "${install[@]}" ||
       failed 'installing packages' apt-install "apt-get ${install[*]}"

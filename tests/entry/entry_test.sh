@@ -36,7 +36,7 @@ if [[ -e $ACTIONS/$tool ]]; then source "$ACTIONS/$tool"; fi
 STUB
   chmod +x "$stubs/stub"
   local tool
-  for tool in cmake ninja ctest dpkg dpkg-query apt-get sudo g++; do
+  for tool in cmake ninja ctest dpkg dpkg-query apt-get apt-cache sudo g++; do
     ln -s stub "$stubs/$tool"
   done
   action dpkg-query 'for package in "${@:4}"; do echo "$package installed"; done'
@@ -113,6 +113,15 @@ entry run
 echo 'extra-package build # why' >>"$repo/tools/packages.txt"
 entry run
 has calls 'extra-package'
+
+for case in '2025b-4:tzdata-legacy zstd' '(none):zstd'; do
+  fresh "a package that only some releases have, with the candidate ${case%:*} after the update"
+  action dpkg-query 'printf "%s installed\n" "${@:4}" | grep -v -e zstd -e tzdata-legacy'
+  action apt-cache "! grep -q update \"\$CALLS\" || echo '  Candidate: ${case%:*}'"
+  action sudo 'if [[ $1 == env ]]; then shift; env "$@"; fi'
+  entry run
+  has calls "--no-install-recommends ${case#*:}"
+done
 
 fresh 'demo runs its scenario from the root of the checkout'
 demo='<run><scenarios/raft/leader_partitioned.json><--fabric><simgrid>'
