@@ -25,6 +25,7 @@ sys.dont_write_bytecode = True
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 EXEMPT = os.path.join(ROOT, "tests", "lint", "exempt.txt")
 CPP = (".cpp", ".hpp", ".ipp")
+FORMAT_VERSION = 14
 # When one of these changes, a file that passed before may fail now.
 SETTINGS = {".clang-format", ".clang-tidy", "setup.cfg", "tests/lint/exempt.txt", "tests/lint/lint.py"}
 
@@ -114,6 +115,14 @@ def units(paths):
     return groups.values()
 
 
+def has_other_formatter():
+    """Other versions of clang-format lay out some of the same code differently."""
+    if not shutil.which("clang-format"):
+        return False
+    version = subprocess.run(["clang-format", "--version"], capture_output=True, text=True, check=True).stdout
+    return f"version {FORMAT_VERSION}." not in version
+
+
 def commands(paths, scratch):
     """What is to be run, as argument lists; tests get no types and no clang-tidy."""
     cpp = [path for path in paths if path.endswith(CPP)]
@@ -141,10 +150,10 @@ def run(command):
     return done.stdout + done.stderr or f"{command[0]} ended with {done.returncode}\n"
 
 
-def check(paths):
+def check(paths, skipped=()):
     """(findings by command, missing tools)."""
     with tempfile.TemporaryDirectory() as scratch:
-        wanted = commands(paths, scratch)
+        wanted = [command for command in commands(paths, scratch) if command[0] not in skipped]
         missing = sorted({command[0] for command in wanted if not shutil.which(command[0])})
         with ThreadPoolExecutor(os.cpu_count()) as pool:
             found = list(pool.map(run, [command for command in wanted if command[0] not in missing]))
@@ -195,13 +204,16 @@ def main(arguments):
     if arguments == ["--list"]:
         print("\n".join(paths))
         return 0
-    found, missing = check(paths)
+    skipped = ["clang-format"] if any(path.endswith(CPP) for path in paths) and has_other_formatter() else []
+    found, missing = check(paths, skipped)
+    if skipped:
+        print(f"lint: skipped: the layout is checked only with clang-format {FORMAT_VERSION}")
     for text in found:
         print(text.rstrip())
     for tool in missing:
         print(f"lint: {tool} is not installed: tools/packages.txt names its package")
     print(f"lint: {len(paths)} files, {'findings above' if found else 'nothing found'}")
-    return 1 if found else 77 if missing else 0
+    return 1 if found else 77 if missing or skipped else 0
 
 
 if __name__ == "__main__":
