@@ -98,7 +98,7 @@ std::string still_to_do(const MapJson& map, const MapJson& wish, std::uint64_t n
   }
   for (const MapJson& group : map.at("groups")) {
     if (group.at("changing") == true &&
-        (wish.contains("vacate") || wish.value("of", "") == group.at("name")))
+        (wish.contains("vacate") || wish.value("of", "") == group.value("name", "")))
       return group.value("name", "") + " changes its members";
   }
   return "";
