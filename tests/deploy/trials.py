@@ -24,6 +24,7 @@ import in_a_cloud
 import in_containers
 import installed
 import machines
+import rollout
 from support import Failed, LeftOut, check, must, report
 
 # These may fetch packages of Debian, or providers; the others have a network of their own, which leads nowhere else.
@@ -33,7 +34,8 @@ APART = {"by_hand": by_hand.check_three_machines, "upgrade": by_hand.check_upgra
          "day_two": day_two.check_day_two,
          "gcp": functools.partial(in_a_cloud.follow_pages, "gcp"),
          "aws": functools.partial(in_a_cloud.follow_pages, "aws"),
-         "compose": in_containers.check_compose, "kubernetes": in_containers.check_chart}
+         "compose": in_containers.check_compose, "kubernetes": in_containers.check_chart,
+         "rollout": rollout.check_rollout}
 TRIALS = CONNECTED | APART
 LEFT_OUT = 77
 # $1: an empty folder. The trial gets a control group below the caller's, and sees no other.

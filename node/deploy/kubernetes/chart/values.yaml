@@ -10,5 +10,7 @@ storageClass: ""
 memory: 2Gi
 # No two members stand where this label of nodes is alike; "": anywhere.
 apart: kubernetes.io/hostname
+# With OnDelete, an upgrade restarts no pod: each pod is upgraded when you delete it.
+updateStrategy: RollingUpdate
 # Further keys of the configuration, such as raft.profile: wan.
 settings: {}

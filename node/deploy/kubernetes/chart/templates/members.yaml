@@ -1,9 +1,20 @@
 {{- $name := .Release.Name }}
 {{- $count := int .Values.members }}
 {{- $secret := default $name .Values.secret }}
+{{- $strategy := default "RollingUpdate" .Values.updateStrategy }}
 {{- if ne (mod $count 2) 1 }}{{ fail "members is odd: of four three must live, as of five" }}{{ end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{- if not (has (int .spec.replicas) (list 0 $count)) }}{{ fail "the log names the members, and pods that come or go do not change it; keep members as it is" }}{{ end }}
+{{- /* The controller restarts pods from the highest number down, and does not look at the lower ones. */}}
+{{- $down := "" }}
+{{- range untilStep 1 (int (add1 $count)) 1 }}
+{{- $pod := printf "%s-%d" $name . }}
+{{- if not (include "lockstep.isReady" (lookup "v1" "Pod" $.Release.Namespace $pod)) }}
+{{- $down = $pod }}
+{{- else if and $down (ne $strategy "OnDelete") }}
+{{- fail (printf "%s is not ready, and an upgrade would restart %s as well; repair %s first, or add --set updateStrategy=OnDelete and delete that pod to upgrade it alone" $down $pod $down) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- $members := list }}
 {{- range untilStep 1 (int (add1 $count)) 1 }}
@@ -22,6 +33,13 @@ spec:
   podManagementPolicy: Parallel
   # For a member that came back to catch up, before the next one goes.
   minReadySeconds: 10
+  updateStrategy:
+    type: {{ $strategy }}
+    {{- if eq $strategy "OnDelete" }}
+    rollingUpdate: null
+    {{- else }}
+    rollingUpdate: { partition: 0 }
+    {{- end }}
   selector:
     matchLabels: {{ include "lockstep.labels" . }}
   template:
