@@ -130,6 +130,8 @@ def check_ansible(folder):
     need("ansible-playbook")
     reader = Reader(folder, ANSIBLE_SSH_PIPELINING="1", ANSIBLE_SSH_TRANSFER_METHOD="piped", ANSIBLE_REMOTE_USER="root")
     machines = three_machines(folder)
+    for machine in machines.values():
+        machine.remove_dependency()
     # Its last two words are the host and the command.
     script(reader.tools / "ssh", '#!/bin/bash\ncase ${@: -2:1} in\n' + "".join(
         f'{one.name}) exec {" ".join(map(str, one.words("")))} "${{@: -1}}" ;;\n'

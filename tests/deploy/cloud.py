@@ -72,6 +72,32 @@ def rendered(variables):
     return json.loads(kept.read_text())
 
 
+def planned(step, variables=()):
+    """By address, the changes that Terraform plans after a deployment. `step` is the body of a `run` block."""
+    test = pathlib.Path("tests/step.tftest.hcl")
+    test.write_text(f'{mocked_test()}run "step" {{\n command = plan\n {step}\n}}\n')
+    said = real_terraform("test", "-json", "-verbose", f"-filter={test}", *variables)
+    made, = (line["test_plan"] for line in map(json.loads, said.splitlines()) if line["type"] == "test_plan")
+    return {one["address"]: one["change"] for one in made["resource_changes"]}
+
+
+def replacing(*addresses):
+    return f"plan_options {{ replace = [{', '.join(addresses)}] }}"
+
+
+def objections(changes):
+    """Why a real cloud would refuse these changes, or be left with a member that does not work."""
+    for address, change in changes.items():
+        if change["actions"] == ["create", "delete"] and (name := change["before"].get("name")):
+            if name == change["after"].get("name"):
+                yield f"{address}: {name} already exists"
+        for machine, disk in KINDS.items():
+            if f".{disk}." in address and "delete" in change["actions"]:
+                owner = changes.get(address.replace(f"{disk}.data", f"{machine}.member[0]"))
+                if owner and "delete" not in owner["actions"]:
+                    yield f"{address}: its machine stays, and would never mount the new disk"
+
+
 def current():
     path = CLOUD / "state.json"
     return json.loads(path.read_text()) if path.exists() else {"outputs": {}, "resources": {}}
@@ -84,14 +110,18 @@ def members_with(state, kinds):
 
 
 def plan(words):
-    state = {"outputs": {},
-             "resources": {}} if "-destroy" in words else rendered([w for w in words if w[:5] == "-var="])
+    variables = [word for word in words if word.startswith("-var=")]
+    state = {"outputs": {}, "resources": {}} if "-destroy" in words else rendered(variables)
+    requested = [word.removeprefix("-replace=") for word in words if word.startswith("-replace=")]
+    changes = planned(replacing(*requested), variables) if requested else {}
+    if refusal := "\n".join(objections(changes)):
+        sys.exit(refusal)
     before, going = current(), {}
     for kinds in (KINDS, KINDS.values()):
         for address in members_with(before, kinds).values():
             if address not in state["resources"]:
                 going[address] = "will be destroyed"
-            elif f"-replace={address}" in words:
+            elif address in changes and "delete" in changes[address]["actions"]:
                 going[address] = "will be replaced, as requested"
     out = next(word for word in words if word.startswith("-out="))[5:]
     pathlib.Path(out).write_text(json.dumps({"state": state, "going": going}))
@@ -105,6 +135,7 @@ def create(member, state, address):
     machine = Machine(CLOUD / f"machines/m{member}").create(
         [outside, *([f"10.77.{member}.10"] if "metadata" in values else [])],
         [f"{Disk(CLOUD / f'disk-{member}').device()}:{device}", f"{STORE}:/cloud"])
+    machine.remove_dependency()
     for name in ("gcloud", "aws"):
         (machine.root / "usr/local/bin" / name).write_text(f'#!/bin/sh\nexec python3 /cloud/cloud.py {name} "$@"\n')
         (machine.root / "usr/local/bin" / name).chmod(0o755)

@@ -11,7 +11,7 @@ import time
 from cloud import real_terraform
 from experiments import SETTINGS, compare_with_simulator, delay_links
 from machines import Disk, machines_in
-from replacements import check_script_replaces_nothing
+from replacements import check_disks_and_zones, check_script_replaces_nothing
 from support import ROOT, Reader, blocks, check, must, need, script, wait_for
 
 PAGES = "node/deploy/terraform"
@@ -28,6 +28,7 @@ def check_modules(folder):
             real_terraform("init")
             check("Warning" not in real_terraform("validate"), f"{cloud}: nothing is deprecated")
             check(re.search(r"Success! [1-9]", real_terraform("test")), f"{cloud}: its tests pass")
+            check_disks_and_zones(cloud)
         check_script_replaces_nothing(cloud, reader.checkout / PAGES)
 
 
@@ -128,8 +129,7 @@ def check_day_two(cloud, folder, reader, writer):
     kind = "google_compute_disk.data" if cloud == "gcp" else "aws_ebs_volume.data"
     refused = reader.attempt("../../deploy.sh" + "".join(f" -replace='module.member[\"{n}\"].{kind}'" for n in (1, 2)))
     check(refused.returncode == 1 and "members 1 2 at once" in refused.stderr, "two disks at once are refused", refused)
-    machine = "google_compute_instance.member[0]" if cloud == "gcp" else "aws_instance.member[0]"
-    reader.follow(f"../../deploy.sh -replace='module.member[\"2\"].{kind}' -replace='module.member[\"2\"].{machine}'")
+    reader.follow(f"../../deploy.sh -replace='module.member[\"2\"].{kind}'")
     check(Disk(folder / "disk-2").uuid() != disk and writer.voters() == [1, 2, 3],
           "one with a blank disk learns, and votes")
     machines["m3"].switch_off(in_order=False)

@@ -16,23 +16,27 @@ BASE = CACHE / "root"
 # What a cloud's image has, and what apt would fetch for the package: these machines reach no mirror.
 INSTALLED = ("systemd,systemd-sysv,dbus,cloud-init,python3,python3-apt,openssl,e2fsprogs,curl,iproute2,adduser,"
              "nftables,libexpat1,libfmt9,libsqlite3-0,libboost-program-options1.74.0")
+MIRRORED = "libfmt9"  # a dependency of the package that a machine can install from its own disk
 GROUPS = pathlib.Path("/sys/fs/cgroup")
 
 
 def make_base():
     stamp = CACHE / "root.packages"
-    if stamp.exists() and stamp.read_text() == INSTALLED:
+    if stamp.exists() and stamp.read_text() == INSTALLED + MIRRORED:
         return
     shutil.rmtree(BASE, ignore_errors=True)
     CACHE.mkdir(exist_ok=True)
     must(ROOT / "packaging/debian_root.sh", BASE, "--variant=apt", f"--include={INSTALLED}", timeout=1800)
-    stamp.write_text(INSTALLED)
+    (BASE / "var/mirror").mkdir()
+    must("sh", "-ec", f"apt-get download {MIRRORED}; dpkg-scanpackages . >Packages", cwd=BASE / "var/mirror")
+    stamp.write_text(INSTALLED + MIRRORED)
 
 
 def make_network():
-    """Every address is at the bridge."""
+    """Every address is at the bridge, but only machines reach the internal addresses of a cloud."""
     for words in ("link set lo up", "link add machines type bridge", "link set machines up",
-                  "address add 198.51.100.1/32 dev machines", "route add default dev machines"):
+                  "address add 198.51.100.1/32 dev machines", "route add default dev machines",
+                  "route add unreachable 10.77.0.0/16"):
         must("ip", *words.split())
 
 
@@ -63,8 +67,11 @@ class Machine:
             (self.folder / name).mkdir(parents=True)
         layers = f"lowerdir={BASE},upperdir={self.folder}/written,workdir={self.folder}/overlay"
         must("mount", "-t", "overlay", "-o", layers, "none", self.root)
-        for name in ("apt/sources.list", "machine-id", "resolv.conf"):
+        for name in ("machine-id", "resolv.conf"):
             (self.root / "etc" / name).write_text("")
+        # Like a cloud image: no package lists yet, and a source that no longer exists.
+        (self.root / "etc/apt/sources.list").write_text(
+            "deb [trusted=yes] copy:/var/mirror ./\ndeb [trusted=yes] file:/var/removed-backports ./\n")
         (self.root / "etc/hostname").write_text(self.name)
         (self.root / "etc/cloud/cloud-init.disabled").touch()
         (self.folder / "binds").write_text("".join(f"{bind}\n" for bind in binds))
@@ -72,6 +79,10 @@ class Machine:
             f"ip address add {address}/32 dev host0\n" for address in addresses) + "ip route add default dev host0\n",
             "Before=network-online.target lockstepd.service")
         return self
+
+    def remove_dependency(self):
+        """The package can then be installed only after the package lists are updated."""
+        must("dpkg", f"--root={self.root}", "--remove", MIRRORED)
 
     def at_boot(self, name, commands, order):
         script(self.root / f"usr/local/sbin/{name}", commands if commands[:2] == "#!" else f"#!/bin/sh -e\n{commands}")

@@ -6,8 +6,8 @@ import json
 import pathlib
 import re
 
-from cloud import TERRAFORM, real_terraform
-from support import check, must
+from cloud import TERRAFORM, objections, planned, real_terraform, replacing
+from support import Failed, check, must
 
 PROVIDERS = {
     "gcp": ("google", 'access_token = "none"\nproject = "my-project"'),
@@ -26,7 +26,7 @@ DEFAULTS = {'"google_compute_address" "outside"': 'address_type = "EXTERNAL"',
             '"aws_security_group" "ports"': 'description = "Managed by Terraform"'}
 # What others write, and are surprised by: a pattern in the module, and what takes its place.
 MISTAKES = {"gcp": (r"metadata = \{ startup-script = (\S+) \}", r"metadata_startup_script = \1"),
-            "aws": (r"(  lifecycle \{\n    ignore_changes = \[ami, instance_type,) user_data,",
+            "aws": (r"(  lifecycle \{\n    ignore_changes += \[ami, instance_type,) user_data,",
                     r"  user_data_replace_on_change = true\n\1")}
 TEST = """
 mock_provider "{name}" {{
@@ -83,3 +83,24 @@ def check_script_replaces_nothing(cloud, modules):
         replaced = replaced_by_the_change()
         check(sum("_instance." in address for address in replaced) == 3,
               f"{cloud}: with the usual mistake it replaces three machines", replaced)
+
+
+def check_disks_and_zones(cloud):
+    """In the folder of the example, with mocked providers: Terraform itself decides on order and triggers."""
+    variables = ["-var=package=main.tf", *["-var=project=my-project"] * (cloud == "gcp")]
+    kind, zone = ("google_compute_disk", "zone") if cloud == "gcp" else ("aws_ebs_volume", "availability_zone")
+    changes = planned(replacing(f'module.member["2"].{kind}.data'), variables)
+    check(not list(objections(changes)), f"{cloud}: a disk can be replaced", list(objections(changes)))
+    going = [address for address, change in changes.items() if "delete" in change["actions"]]
+    check(going and all('member["2"]' in address for address in going), f"{cloud}: other members stay", going)
+    zones = [change["before"][zone] for address, change in changes.items() if f".{kind}." in address]
+    check(all(re.fullmatch("zone-[a-c]", one) for one in zones), f"{cloud}: members are in ordinary zones", zones)
+    changes = planned("variables { disk_gb = 500 }", variables)
+    check(not any("delete" in one["actions"] for one in changes.values()), f"{cloud}: larger disks replace nothing")
+    if cloud == "gcp":
+        try:
+            planned('variables { regions = ["us-central1", "us-east1", "asia-east1"] }', variables)
+            refusal = ""
+        except Failed as error:
+            refusal = str(error)
+        check("Member 2 cannot move" in refusal, "gcp: a change of region is refused with advice", refusal)

@@ -83,7 +83,9 @@ def start_node(config: Json) -> None:
     is_current = not is_new and int(started.strip("@\n") or 0) >= written
     if not succeeds("systemctl", "start" if is_current else "restart", "lockstepd"):
         stays_down = succeeds("systemctl", "is-failed", "lockstepd")
-        raise (Wrong if stays_down else NotYet)("the node does not start; journalctl -u lockstepd says why")
+        # The console may be all that the operator can read.
+        log = run("journalctl", "--boot", "--unit=lockstepd", "--lines=10", "--output=cat")
+        raise (Wrong if stays_down else NotYet)(f"the node does not start; its log ends with:\n{log}")
 
 
 def host_of(me: Description, member: int) -> str:

@@ -73,7 +73,8 @@ IFS=, read -ra servers <<<"$(output servers)"
 ids=$(output ids | tr , '\n' | sort -n | paste -sd,)
 SECONDS=0 waits='' told=''
 until is_whole; do
-  ((SECONDS < patience)) || fail 75 "$waits after $patience s; on its machine journalctl -u lockstep-member says why"
+  ((SECONDS < patience)) || fail 75 "$waits after $patience s; the machine's console shows why: read it with
+  gcloud compute instances get-serial-port-output, or aws ec2 get-console-output --latest"
   [[ $waits == "$told" ]] || echo "waits: $waits" >&2
   told=$waits
   sleep 2

@@ -23,8 +23,9 @@ data "aws_ami" "debian" {
 }
 
 locals {
-  tags  = { Name = "${var.name}-${var.id}" }
-  zones = sort(data.aws_ec2_instance_type_offerings.zones.locations)
+  tags = { Name = "${var.name}-${var.id}" }
+  # Not the Local Zones, such as us-east-1-bos-1a, in which an elastic IP of the region cannot be used.
+  zones = sort([for zone in data.aws_ec2_instance_type_offerings.zones.locations : zone if !startswith(zone, "${var.region}-")])
 }
 
 resource "aws_vpc" "member" {
@@ -95,6 +96,11 @@ resource "aws_ebs_volume" "data" {
   tags              = local.tags
 }
 
+# Changes when the volume is replaced or was lost. A machine only ever mounts the volume in its first user data.
+resource "terraform_data" "disk" {
+  triggers_replace = aws_ebs_volume.data.id
+}
+
 module "start_up" {
   source        = "../start_up"
   fetch_package = ["aws", "s3", "cp", "--region", var.home, var.package]
@@ -128,7 +134,8 @@ resource "aws_instance" "member" {
 
   # These would stop or replace all machines in one apply. They count for the next machine, by -replace.
   lifecycle {
-    ignore_changes = [ami, instance_type, user_data, associate_public_ip_address]
+    ignore_changes       = [ami, instance_type, user_data, associate_public_ip_address]
+    replace_triggered_by = [terraform_data.disk]
   }
   depends_on = [aws_route.outside]
 }

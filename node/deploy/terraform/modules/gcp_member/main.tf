@@ -8,6 +8,17 @@ data "google_compute_zones" "here" {
 locals {
   name    = "${var.name}-${var.id}"
   address = var.members[var.id]
+  # Not the AI zones, such as us-central1-ai1a, which lack ordinary machine types.
+  zones = [for zone in data.google_compute_zones.here.names : zone if can(regex("-[a-z]$", zone))]
+}
+
+# Where the member was first created. A zone that the region gains moves nothing.
+resource "terraform_data" "location" {
+  input = { region = var.region, zone = local.zones[var.id % length(local.zones)] }
+
+  lifecycle {
+    ignore_changes = [input]
+  }
 }
 
 resource "google_compute_subnetwork" "member" {
@@ -15,6 +26,14 @@ resource "google_compute_subnetwork" "member" {
   region        = var.region
   network       = var.network
   ip_cidr_range = "${cidrhost("${local.address}/24", 0)}/24"
+
+  # The load balancer keeps the old subnetwork in use until the new one exists, and both would have the same range.
+  lifecycle {
+    precondition {
+      condition     = terraform_data.location.input.region == var.region
+      error_message = "Member ${var.id} cannot move from ${terraform_data.location.input.region} to ${var.region}. Set its entry in regions to \"\", and append the new region."
+    }
+  }
 }
 
 resource "google_compute_address" "inside" {
@@ -51,17 +70,20 @@ resource "google_compute_firewall" "ports" {
   }
 }
 
-# A zone that the region gains moves nothing; another region is another disk.
 resource "google_compute_disk" "data" {
   name = "${local.name}-data"
-  zone = data.google_compute_zones.here.names[var.id % length(data.google_compute_zones.here.names)]
+  zone = google_compute_network_endpoint_group.member.zone
   type = "pd-ssd"
   size = var.disk_gb
 
   lifecycle {
-    ignore_changes       = [zone]
-    replace_triggered_by = [google_compute_address.outside.region]
+    ignore_changes = [zone]
   }
+}
+
+# Changes when the disk is replaced or was lost. An attached disk cannot be deleted, and a new one is mounted at boot.
+resource "terraform_data" "disk" {
+  triggers_replace = google_compute_disk.data.id
 }
 
 module "start_up" {
@@ -110,21 +132,24 @@ resource "google_compute_instance" "member" {
 
   # These would stop or replace all machines in one apply. They count for the next machine, by -replace.
   lifecycle {
-    ignore_changes = [boot_disk, machine_type]
+    ignore_changes       = [boot_disk, machine_type]
+    replace_triggered_by = [terraform_data.disk]
   }
 }
 
 # For a load balancer. A machine that is deleted leaves the group, and the next one of its name has to enter it.
 resource "google_compute_network_endpoint_group" "member" {
   name         = local.name
-  zone         = google_compute_disk.data.zone
+  zone         = terraform_data.location.input.zone
   network      = var.network
   subnetwork   = google_compute_subnetwork.member.id
   default_port = 7000
 
-  # The balancer lets go of it before it is deleted.
+  # The balancer lets go of it before it is deleted. Everything that this group depends on inherits the order, so the
+  # group must not depend on the disk, whose name is fixed.
   lifecycle {
     create_before_destroy = true
+    ignore_changes        = [zone]
   }
 }
 

@@ -5,6 +5,12 @@
 - name: Copy the package
   ansible.builtin.copy: { src: "{{ lockstep_package }}", dest: /var/cache/lockstep-node.deb, mode: "0644" }
 
+# One broken source fails the update. If a dependency is then missing, the next task reports it.
+- name: Update the package lists, which a new machine may lack
+  ansible.builtin.apt: { update_cache: true, update_cache_retries: 1 }
+  changed_when: false
+  ignore_errors: true
+
 - name: Install it, which restarts a node that runs
   ansible.builtin.apt: { deb: /var/cache/lockstep-node.deb }
 

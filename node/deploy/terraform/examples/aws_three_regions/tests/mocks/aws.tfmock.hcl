@@ -1,5 +1,5 @@
 mock_data "aws_ec2_instance_type_offerings" {
-  defaults = { locations = ["zone-b", "zone-a"] }
+  defaults = { locations = ["zone-b", "zone-a", "us-east-2-mci-1a", "us-east-2-msp-1a"] }
 }
 
 mock_resource "aws_eip" {

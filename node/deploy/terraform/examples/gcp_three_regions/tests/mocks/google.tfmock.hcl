@@ -1,5 +1,5 @@
 mock_data "google_compute_zones" {
-  defaults = { names = ["zone-a", "zone-b", "zone-c"] }
+  defaults = { names = ["zone-a", "zone-ai1a", "zone-b", "zone-c"] }
 }
 
 mock_resource "google_service_account" {
