@@ -1,7 +1,8 @@
 // SpanExporter: spans go to a collector as OTLP/HTTP JSON, in batches.
 //
-// A collector that is slow or away keeps nobody waiting: what finds no room, and a batch that is
-// not taken, is counted and gone. Used by one thread at a time: that of `io`.
+// A collector that is slow or away keeps nobody waiting: a span that finds no room is counted and
+// dropped. A batch is retried where OTLP asks for that, and otherwise dropped too.
+// Used by one thread at a time: that of `io`.
 #pragma once
 
 #include <cstddef>
@@ -9,6 +10,7 @@
 #include <deque>
 #include <string>
 
+#include "core/base/random.hpp"
 #include "net/http/client.hpp"
 #include "net/log/log.hpp"
 #include "node/config/config.hpp"
@@ -26,19 +28,26 @@ class SpanExporter {
   // Its instants are those of net::now().
   void add(Span span);
   // Sends what waits, unless a batch is under way: that one is followed by the next.
+  // Call it regularly, since it also starts a retry that is due.
   void flush();
 
   [[nodiscard]] std::uint64_t exported() const { return exported_; }
   [[nodiscard]] std::uint64_t dropped() const { return dropped_; }
 
  private:
-  void sent(std::size_t spans, const net::HttpResult& result);
+  void sent(const net::HttpResult& result);
+  [[nodiscard]] bool schedule_retry(const net::HttpResult& result);
 
   net::HttpClient client_;
   std::string collector_;
   SpanAttributes resource_;
   net::Log& log_;
   std::deque<Span> waiting_;
+  std::string body_;          // the batch that is being sent or retried
+  std::size_t in_batch_ = 0;  // its spans; 0: there is none
+  int retries_ = 0;           // of that batch
+  Instant next_attempt_;
+  Random jitter_;
   bool is_sending_ = false, has_warned_ = false;
   std::uint64_t exported_ = 0, dropped_ = 0;
 };

@@ -27,16 +27,22 @@ def values(attributes):
 class Collector(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     spans, bodies, answer = collections.defaultdict(list), [], 200
+    refused = []  # when
 
     def do_POST(self):
         body = self.rfile.read(int(self.headers["Content-Length"]))
+        answer = self.answer
+        if answer != 200:
+            self.refused.append(time.monotonic())
         is_otlp = (self.path, self.headers["Content-Type"]) == ("/v1/traces", "application/json")
-        for part in json.loads(body)["resourceSpans"] if is_otlp and self.answer == 200 else []:
+        for part in json.loads(body)["resourceSpans"] if is_otlp and answer == 200 else []:
             member = int(values(part["resource"]["attributes"])["service.instance.id"])
             for span in part["scopeSpans"][0]["spans"]:
                 self.spans[span["traceId"]].append(span | values(span["attributes"]) | {"member": member})
         self.bodies.append(body)
-        self.send_response(self.answer)
+        self.send_response(answer)
+        if answer == 429:
+            self.send_header("Retry-After", "1")
         self.send_header("Content-Length", "0")
         self.end_headers()
 
@@ -101,8 +107,15 @@ def check_refusing_collector(cluster, leader):
     def dropped():
         text = ask(cluster.api[leader], "GET", "/metrics").body.decode()
         return float(re.search(r"^lockstep_trace_spans_dropped_total (\S+)", text, re.M)[1])
+    for status, delay in ((503, 0.25), (429, 1)):
+        Collector.answer, Collector.refused = status, []
+        spans = traced(cluster.api[leader], "GET", "/v1/kv/a", 0)[1]
+        until(lambda: Collector.refused)
+        Collector.answer = 200
+        check(until(lambda: spans) and len(spans) == 1, f"after {status} the span is sent again", spans)
+        check(time.monotonic() - Collector.refused[0] >= delay, f"and not before {delay} s have passed")
     check(dropped() == 0, "no span was lost so far")
-    Collector.answer = 503
+    Collector.answer = 400
     for count in (1, 2):
         check(traced(cluster.api[leader], "GET", "/v1/kv/a", 0)[0].status == 200, "clients do not mind the collector")
         check(until(lambda: dropped() == count), "what it refuses is counted")
