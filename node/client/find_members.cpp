@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <chrono>
-#include <nlohmann/json.hpp>
 #include <thread>
 
 #include "net/driver/alarm.hpp"
+#include "node/client/member_list.hpp"
 #include "node/client/reason.hpp"
 #include "node/client/store_error.hpp"
 
@@ -16,18 +16,15 @@ namespace {
 constexpr auto pause_after_429 = std::chrono::milliseconds(100);
 
 // Of GET /v1/status at `asked`, where that member is reached whatever it says of itself.
-std::vector<Server> members_told(const Place& asked, const std::string& body) {
+std::vector<Server> members_told(const std::vector<Place>& given, const Place& asked,
+                                 const std::string& body) {
+  const auto list = read_member_list(asked, body);
+  if (!list) return {};
   std::vector<Server> members;
-  try {
-    const auto status = nlohmann::json::parse(body);
-    for (const auto& member : status.at("members")) {
-      const auto place = member.at("id") == status.at("id")
-                             ? asked
-                             : asked.names(member.at("api").get<std::string>());
-      if (place) members.push_back(server_at(NodeId(member.at("id").get<std::uint32_t>()), *place));
-    }
-  } catch (const nlohmann::json::exception&) {
-    return {};  // the caller says whose answer it was
+  for (const auto& [id, listed] : list->places) {
+    Server& server = members.emplace_back(server_at(id, id == list->self ? asked : listed));
+    server.has_answered = id == list->self;
+    if (!list->has_all(given)) server.outside = given;
   }
   return members;
 }
@@ -45,7 +42,7 @@ RollCall call_roll(const std::vector<Place>& places, Duration timeout) {
   for (const Place& place : places) {
     clients.push_back(place.client(io));
     clients.back()->call({.target = "/v1/status"}, timeout, [&](const net::HttpResult& result) {
-      if (result.status == 200) roll.members = members_told(place, result.body);
+      if (result.status == 200) roll.members = members_told(places, place, result.body);
       if (!roll.members.empty()) return io.stop();
       roll.shut_out = roll.shut_out || result.status == 401 || result.status == 403;
       roll.too_fast = roll.too_fast || result.status == 429;

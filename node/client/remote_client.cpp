@@ -10,6 +10,7 @@
 #include "core/wire/codec.hpp"
 #include "net/driver/driver.hpp"
 #include "net/http/client.hpp"
+#include "node/client/member_routes.hpp"
 #include "node/client/reason.hpp"
 
 namespace lockstep::node {
@@ -48,10 +49,9 @@ class RemoteClient::Impl final : public net::Outside<kv::Client::Alphabet>,
       : timeout_(config.timeout),
         shows_token_(!servers.empty() && !servers.front().login.token.empty()),
         road_(road),
+        routes_(io, servers),
         driver_(io, kv::Client(NodeId(client_base + number), ids_of(servers), config, seed),
-                *this) {
-    for (const Server& server : servers) http_[server.id] = server.place().client(io);
-  }
+                *this) {}
 
   void start() { driver_.start({}); }
 
@@ -96,13 +96,14 @@ class RemoteClient::Impl final : public net::Outside<kv::Client::Alphabet>,
   // Nobody waits for an answer longer than the operation that asked.
   void post(NodeId to, kv::Serial serial, std::string body) {
     net::HttpCall call{.method = "POST",
-                       .target = "/v1/rpc",
+                       .target = routes_.rpc_target(to),
                        .headers = {{"Content-Type", "application/octet-stream"}},
                        .body = std::move(body)};
-    http_.at(to)->call(std::move(call), timeout_,
-                       [weak = weak_from_this(), to, serial](const net::HttpResult& result) {
-                         if (const auto self = weak.lock()) self->hear(to, serial, result);
-                       });
+    routes_.connection_for(to).call(
+        std::move(call), timeout_,
+        [weak = weak_from_this(), to, serial](const net::HttpResult& result) {
+          if (const auto self = weak.lock()) self->hear(to, serial, result);
+        });
   }
 
   void hear(NodeId from, kv::Serial serial, const net::HttpResult& result) {
@@ -128,9 +129,9 @@ class RemoteClient::Impl final : public net::Outside<kv::Client::Alphabet>,
     // A token has the same roles everywhere. Whether it is known may differ for a while: that holds
     // when it is said twice, even if another server is down.
     const bool twice = !by.insert(from).second;
-    const bool everywhere = is_too_large(result.status) || result.status == 507 ||
-                            by.size() == http_.size() || (result.status == 403 && shows_token_) ||
-                            (result.status == 401 && twice);
+    const bool everywhere =
+        is_too_large(result.status) || result.status == 507 || by.size() == routes_.members() ||
+        (result.status == 403 && shows_token_) || (result.status == 401 && twice);
     if (everywhere) refused_by_.erase(serial);
     driver_.receive(from, Message(kv::Rejected{serial, everywhere}));
   }
@@ -138,7 +139,7 @@ class RemoteClient::Impl final : public net::Outside<kv::Client::Alphabet>,
   Duration timeout_;
   bool shows_token_;
   Road* road_;
-  std::map<NodeId, std::unique_ptr<net::HttpClient>> http_;
+  MemberRoutes routes_;
   std::map<RequestId, Done> waiting_;
   std::map<kv::Serial, std::set<NodeId>> refused_by_;  // since anybody took that call
   Refusal refusal_;

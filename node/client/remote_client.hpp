@@ -27,6 +27,10 @@ struct Server {
   std::uint16_t port = 0;
   bool https = false;
   Login login = {};
+  // The addresses that the user gave, if the member list lacks one of them. The client then uses
+  // host and port only after the member has answered there (member_routes.hpp).
+  std::vector<Place> outside = {};
+  bool has_answered = false;
   [[nodiscard]] Place place() const { return {host, port, https, login}; }
 };
 [[nodiscard]] inline Server server_at(NodeId id, const Place& place) {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <list>
 #include <memory>
+#include <optional>
 
 #include "net/driver/alarm.hpp"
 #include "node/ctl/cluster.hpp"
@@ -69,19 +70,24 @@ void expect_admitted(const Place& place, const Answer& answer) {
 
 std::vector<Answer> ask(const std::vector<Question>& questions, Duration timeout,
                         Duration patience) {
+  return ask(questions, timeout, [patience](const std::vector<Answer>&) { return patience; });
+}
+
+std::vector<Answer> ask(const std::vector<Question>& questions, Duration timeout,
+                        const Patience& patience) {
   net::asio::io_context io;
   net::asio::steady_timer late(io);
   std::vector<Answer> answers(questions.size(), {0, "", "it answers later than the others", ""});
   std::list<Asking> askings;
   std::size_t open = questions.size();
-  bool heard = false;
+  std::optional<Instant> heard;
   for (std::size_t i = 0; i < questions.size(); ++i) {
     askings.emplace_back(io, questions[i], timeout, [&, i](Answer answer) {
       answers[i] = std::move(answer);
       if (--open == 0) return io.stop();
-      if (heard || answers[i].status == 0) return;
-      heard = true;
-      late.expires_after(std::chrono::nanoseconds(patience.ns()));
+      if (answers[i].status == 0) return;
+      if (!heard) heard = net::now();
+      late.expires_after(std::chrono::nanoseconds((*heard + patience(answers) - net::now()).ns()));
       late.async_wait([&io](net::ErrorCode cancelled) {
         if (!cancelled) io.stop();
       });

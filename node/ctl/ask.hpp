@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -35,6 +36,10 @@ struct Answer {
 // within that time. Throws Stop where all who answer refuse the token (401, 403).
 [[nodiscard]] std::vector<Answer> ask(const std::vector<Question>& questions, Duration timeout,
                                       Duration patience);
+// The same, with a patience that depends on the answers so far. It counts from the first answer.
+using Patience = std::function<Duration(const std::vector<Answer>&)>;
+[[nodiscard]] std::vector<Answer> ask(const std::vector<Question>& questions, Duration timeout,
+                                      const Patience& patience);
 [[nodiscard]] Answer ask(const Question& question, Duration timeout);
 
 // Throws Stop, with the server's sentence, if it refuses the token.

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <utility>
 
+#include "node/client/member_list.hpp"
 #include "node/client/reason.hpp"
 #include "node/ctl/everybody.hpp"
 #include "node/ctl/exit_codes.hpp"
@@ -65,6 +67,21 @@ std::optional<Status> read_status(const Json& json) {
   throw Stop(exit_no_server, why);
 }
 
+// Whether a member that has not answered may be at a given address that the member list lacks.
+bool may_be_unlisted(const std::vector<Place>& places, const std::vector<Answer>& answers) {
+  std::optional<node::MemberList> list;
+  std::set<NodeId> answered;
+  std::vector<Place> silent;
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    if (answers[i].status == 0) silent.push_back(places[i]);
+    if (auto one = node::read_member_list(places[i], answers[i].body)) {
+      answered.insert(one->self);
+      list = std::move(one);
+    }
+  }
+  return !list || (answered.size() < list->places.size() && !list->has_all(silent));
+}
+
 }  // namespace
 
 std::optional<Status> parse_status(const std::string& json) {
@@ -85,18 +102,23 @@ std::vector<Place> parse_places(const Common& common, const std::string& text) {
   }
 }
 
-std::vector<Known> discover(const Common& common) {
+std::vector<Known> discover(const Common& common, Duration for_unlisted) {
   const std::vector<Place> places = parse_places(common, common.servers);
   std::vector<Question> questions;
   for (const Place& place : places) questions.push_back({.place = place, .target = "/v1/status"});
-  const std::vector<Answer> answers = ask(questions, common.timeout, patience);
+  const std::vector<Answer> answers =
+      ask(questions, common.timeout, [&](const std::vector<Answer>& so_far) {
+        return may_be_unlisted(places, so_far) ? std::max(patience, for_unlisted) : patience;
+      });
 
+  bool from_outside = false;
   std::map<std::uint32_t, Place> members;
   std::map<std::uint32_t, Place> reached;
   std::optional<std::pair<std::string, Place>> cluster;
   for (std::size_t i = 0; i < places.size(); ++i) {
     const auto status = answers[i].status == 200 ? parse_status(answers[i].body) : std::nullopt;
-    if (!status) continue;
+    const auto list = node::read_member_list(places[i], answers[i].body);
+    if (!status || !list) continue;
     if (!cluster) cluster = {status->cluster, places[i]};
     if (cluster->first != status->cluster) {
       throw Stop(exit_usage, fmt::format("{} belongs to cluster \"{}\" and {} to \"{}\"; name the "
@@ -105,15 +127,15 @@ std::vector<Known> discover(const Common& common) {
                                          status->cluster));
     }
     reached.emplace(status->id, places[i]);
-    for (const auto& member : status->members) {
-      if (const auto api = places[i].names(member.api)) members.emplace(member.id, *api);
-    }
+    for (const auto& [id, place] : list->places) members.emplace(id.value(), place);
+    from_outside = from_outside || !list->has_all(places);
   }
   if (!cluster) nobody_answers(places, answers);
   for (const auto& [id, place] : reached) members[id] = place;
 
   std::vector<Known> known;
-  for (const auto& [id, place] : members) known.push_back({id, place, reached.contains(id)});
+  for (const auto& [id, place] : members)
+    known.push_back({id, place, reached.contains(id), from_outside});
   for (std::size_t i = 0; i < places.size(); ++i) {
     const bool listed = std::any_of(known.begin(), known.end(),
                                     [&](const Known& one) { return one.place == places[i]; });

@@ -54,12 +54,17 @@ struct Known {
   std::uint32_t id = 0;  // 0: an address that was given and is no known member's
   Place place;
   bool answers = false;  // it did, there
+  // Some given address is not in the member list, so `place` may be unreachable unless it answers.
+  bool from_outside = false;
 };
 
 // All members, ids ascending, then given addresses that belong to none. A server that answers at a
 // given address is used there, other members at the address that the first answer gives. Throws
 // Stop if nobody answers or the servers belong to different clusters.
-[[nodiscard]] std::vector<Known> discover(const Common& common);
+//
+// `for_unlisted`: how long to wait, after the first answer, for given addresses that are not in the
+// member list. Such an address may be the only way to a distant member.
+[[nodiscard]] std::vector<Known> discover(const Common& common, Duration for_unlisted = seconds(2));
 
 // Why it refused.
 [[nodiscard]] std::string reason_in(const Answer& answer);

@@ -142,7 +142,9 @@ void check_key(const std::string& key) {
 int operate(const Common& common, kv::Operation operation) {
   check_key(key_in(operation));
   net::asio::io_context io;
-  node::RemoteClient client(io, members(common), client_config(common), 1, std::random_device()());
+  // The client finds distant members while it works.
+  node::RemoteClient client(io, members(common, Duration()), client_config(common), 1,
+                            std::random_device()());
   std::optional<kv::ClientReply> reply;
   client.start(operation, [&](const kv::ClientReply& answer) {
     reply = answer;

@@ -1,6 +1,7 @@
 // `lockstepctl messages post`: one message, tried at one member after another under one name.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <nlohmann/json.hpp>
 #include <random>
@@ -59,7 +60,10 @@ int print_not_posted(const Common& common, bool unknown, const std::string& why)
 int messages_post(const Common& common, const std::string& text) {
   if (!node::is_utf8(text)) throw Stop(exit_usage, "a message must be valid UTF-8");
   const Instant end = net::now() + common.timeout;
-  const std::vector<Known> servers = discover(common);
+  std::vector<Known> servers = discover(common, Duration());
+  // An address that leads nowhere would use up all the time.
+  std::stable_partition(servers.begin(), servers.end(),
+                        [](const Known& known) { return known.answers || !known.from_outside; });
   const std::string name = fresh_name();
   bool unknown = false;
   std::set<std::size_t> full;  // places in `servers`

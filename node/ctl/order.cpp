@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "net/driver/alarm.hpp"
+#include "node/client/member_list.hpp"
 #include "node/ctl/cluster.hpp"
 #include "node/ctl/exit_codes.hpp"
 
@@ -34,6 +35,13 @@ Place next_place(const Common& common, const Place& from, const Answer& answer) 
   return leader;
 }
 
+// From outside the members' network, the address in a redirect may lead nowhere.
+bool is_asked_from_outside(const Common& common, const Place& place) {
+  const Answer status = ask({.place = place, .target = "/v1/status"}, common.timeout);
+  const auto list = node::read_member_list(place, status.body);
+  return list && !list->has_all({place});
+}
+
 }  // namespace
 
 Answer give(const Common& common, Order& order) {
@@ -47,7 +55,11 @@ Answer give(const Common& common, Order& order) {
     if (answer.status != 307) return answer;
     if (redirects == most_redirects)
       throw Stop(exit_failed, "each server says that another one leads; nothing was done");
-    order.place = next_place(common, order.place, answer);
+    if (!order.target.ends_with("forward=1") && is_asked_from_outside(common, order.place)) {
+      order.target += order.target.find('?') == std::string::npos ? "?forward=1" : "&forward=1";
+    } else {
+      order.place = next_place(common, order.place, answer);
+    }
   }
 }
 
@@ -61,7 +73,8 @@ Answer give_patiently(const Common& common, const std::vector<Known>& members, O
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
     // Of an order that changes something, silence says nothing: only who was there is asked.
     const Known& other = members[next % members.size()];
-    if (other.answers || order.method == "GET") order.place = other.place;
+    if (other.answers || (order.method == "GET" && (silent || !other.from_outside)))
+      order.place = other.place;
   }
 }
 

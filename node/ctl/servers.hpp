@@ -10,10 +10,14 @@
 namespace lockstep::ctl {
 
 // Throws Stop, as discover() does.
-[[nodiscard]] inline std::vector<node::Server> members(const Common& common) {
+[[nodiscard]] inline std::vector<node::Server> members(const Common& common,
+                                                       Duration for_unlisted = seconds(2)) {
   std::vector<node::Server> servers;
-  for (const Known& known : discover(common)) {
-    if (known.id != 0) servers.push_back(node::server_at(NodeId(known.id), known.place));
+  for (const Known& known : discover(common, for_unlisted)) {
+    if (known.id == 0) continue;
+    node::Server& server = servers.emplace_back(node::server_at(NodeId(known.id), known.place));
+    server.has_answered = known.answers;
+    if (known.from_outside) server.outside = parse_places(common, common.servers);
   }
   return servers;
 }

@@ -160,7 +160,7 @@ class Api final : public Streams {
   void run_all(const std::shared_ptr<Batch>& batch);
 
   // api_rpc.cpp
-  void ask_encoded(kv::Request request, kv::Plain plain, const net::HttpAnswer& answer);
+  void ask_encoded(NodeId at, kv::Request request, kv::Plain plain, const net::HttpAnswer& answer);
 
   // api_leases.cpp
   void try_lock(const kv::Authorized& wish, Instant until, const net::HttpAnswer& answer);

@@ -53,7 +53,7 @@ constexpr Call table[] = {
      [](Api& api, Exchange& e) { api.open_session(e); }},
     {"POST", "/v1/rpc", Caller::keys, any_body,
      "Send an encoded kv::Request and receive a kv::Reply",
-     [](Api& api, Exchange& e) { api.run_encoded(e); }},
+     [](Api& api, Exchange& e) { api.run_encoded(e); }, "member"},
     {"GET", "/v1/watch", Caller::keys, no_body, "Open a WebSocket for watches",
      [](Api& api, Exchange& e) { api.watch(std::nullopt, e); }},
     {"POST", "/v1/leases", Caller::keys, no_body, "Grant a lease",
