@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <ctime>
 #include <filesystem>
 #include <map>
@@ -96,10 +97,15 @@ int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, co
     log.error(what, {{"exit_code", code}});
     return code;
   };
-  const auto wanted = config.connections + files_besides_clients;
+  const std::size_t ports = config.listen_agenda ? 2 : 1;
+  const auto wanted = ports * config.connections + files_besides_clients;
   if (const auto allowed = node::allow_open_files(wanted); allowed < wanted) {
+    // Clients must not take the descriptors that the log and the peers need.
+    const auto reserved = std::min<std::size_t>(files_besides_clients, allowed / 2);
+    config.connections =
+        std::clamp<std::size_t>((allowed - reserved) / ports, 1, config.connections);
     log.warning("fewer open files are allowed than limits.connections needs; raise the hard limit",
-                {{"allowed", allowed}, {"wanted", wanted}});
+                {{"allowed", allowed}, {"wanted", wanted}, {"connections", config.connections}});
   }
   if (loaded.origins.at("keep_awake") == "default" && node::has_processor_quota()) {
     config.keep_awake = Duration();
@@ -114,6 +120,8 @@ int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, co
         auto read = node::load_config(flags.file, lockstep_environment(), flags.keys);
         if (read.config.keep_awake == loaded.config.keep_awake)
           read.config.keep_awake = config.keep_awake;
+        if (read.config.connections == loaded.config.connections)
+          read.config.connections = config.connections;
         return read.config;
       });
       mask_hang_up(SIG_UNBLOCK);

@@ -15,6 +15,28 @@ constexpr std::size_t chunk_lines = 8 * 1024;
 constexpr std::size_t gathered_bytes = 64 * 1024;
 constexpr auto linger_time = std::chrono::seconds(2);
 constexpr std::size_t linger_bytes = 8 * 1024 * 1024;
+// How long pipelined requests are handled before other connections get a turn.
+constexpr auto pipeline_slice = std::chrono::microseconds(500);
+// A larger body would take too long to copy and encrypt at once.
+constexpr std::size_t largest_whole_body = 2 * 1024 * 1024;
+
+class StringBody final : public HttpBody {
+ public:
+  explicit StringBody(std::string bytes) : bytes_(std::move(bytes)) {}
+  [[nodiscard]] std::uint64_t size() const override { return bytes_.size(); }
+  [[nodiscard]] bool read(std::string& out) override {
+    constexpr std::size_t piece = 256 * 1024;
+    out.append(bytes_, at_, piece);
+    at_ += piece;
+    return true;
+  }
+  [[nodiscard]] bool done() const override { return at_ >= bytes_.size(); }
+  [[nodiscard]] std::size_t held_bytes() const override { return bytes_.size(); }
+
+ private:
+  std::string bytes_;
+  std::size_t at_ = 0;
+};
 
 class Reply final : public HttpAnswer::Sink {
  public:
@@ -29,7 +51,8 @@ class Reply final : public HttpAnswer::Sink {
   void send(HttpResponse&& response) override {
     if (sent_) return;
     sent_ = true;
-    if (const auto connection = connection_.lock()) connection->answer(request_, response);
+    if (const auto connection = connection_.lock())
+      connection->answer(request_, std::move(response));
   }
 
  private:
@@ -78,14 +101,31 @@ void Connection::advance() {
   if (advancing_ || state_ == State::greeting) return;
   const auto kept = shared_from_this();
   advancing_ = true;
-  while (state_ == State::parsing && !channel_->writing()) parse();
+  parse_for_a_slice();
   advancing_ = false;
   flush();
   if (state_ == State::closed) return seat.reset();
   if (state_ == State::streaming) return hand_over();
   if (channel_->writing()) return;
   if (state_ == State::pouring) return pour();
+  if (state_ == State::parsing) return advance_later();
   if (state_ == State::finishing) linger();
+}
+
+void Connection::advance_later() {
+  asio::post(channel_->executor(), [self = self()] { self->advance(); });
+}
+
+// Reads the clock only if requests are pipelined.
+void Connection::parse_for_a_slice() {
+  auto end = Clock::time_point::max();
+  while (state_ == State::parsing && !channel_->writing()) {
+    parse();
+    if (channel_->arrived().empty()) continue;
+    const auto now = Clock::now();
+    if (now >= end) return;
+    end = std::min(end, now + pipeline_slice);
+  }
 }
 
 // A piece, and then it is the others' turn: a client that reads fast must not hold them up.
@@ -100,7 +140,7 @@ void Connection::pour() {
   } else {
     return close();
   }
-  asio::post(channel_->executor(), [self = self()] { self->advance(); });
+  advance_later();
 }
 
 void Connection::parse() {
@@ -137,6 +177,7 @@ void Connection::deliver() {
   request.websocket = wants_stream;
   request.seat = &seat;
   handshake_ = wants_stream ? std::make_unique<HttpResponse>(answer_handshake(request)) : nullptr;
+  conditions_ = Preconditions::of_read(request);
   state_ = State::handling;
   const std::weak_ptr<Connection> weak = self();
   service_->handler(std::move(request), HttpAnswer(std::make_shared<Reply>(weak, ++request_)));
@@ -167,13 +208,24 @@ void Connection::hand_over() {
               {channel_, client_.address, websocket_, std::exchange(opened_, nullptr)});
 }
 
-void Connection::answer(std::uint64_t request, const HttpResponse& response) {
+void Connection::answer(std::uint64_t request, HttpResponse&& response) {
   if (state_ != State::handling || request != request_) return;
+  if (response.rest && !response.rest->prepare()) {
+    rest_ = response.rest;
+    return asio::post(channel_->executor(),
+                      [self = self(), request, later = std::move(response)]() mutable {
+                        self->answer(request, std::move(later));
+                      });
+  }
+  rest_.reset();
   if (response.status >= 500) ++service_->counters.failed;
   if (response.stream) {
     begin_stream(response);
     return advance();
   }
+  if (conditions_) conditions_->apply(response);
+  if (response.body.size() > largest_whole_body && !response.rest)
+    response.rest = std::make_shared<StringBody>(std::exchange(response.body, {}));
   keep_alive_ = keep_alive_ && !service_->draining;
   append_response(out_, response, {.head = head_, .keep_alive = keep_alive_, .old = old_});
   deadline_ = Clock::now() + to_clock(service_->options.idle_time);
@@ -181,6 +233,7 @@ void Connection::answer(std::uint64_t request, const HttpResponse& response) {
   if (response.rest && !head_) {
     rest_ = response.rest;
     state_ = State::pouring;
+    if (rest_->held_bytes() != 0) service_->bound_unsent();
   }
   if (out_.size() >= gathered_bytes) flush();
   advance();
@@ -262,6 +315,16 @@ void Connection::flush() {
 }
 
 void Connection::on_written(ErrorCode error) { error ? close() : advance(); }
+
+std::optional<Clock::time_point> Connection::idle_since() const {
+  if (state_ == State::greeting) return deadline_ - to_clock(service_->options.header_time);
+  if (state_ != State::reading || parser_) return std::nullopt;
+  return deadline_ - to_clock(service_->options.idle_time);
+}
+
+std::size_t Connection::unsent_bytes() const {
+  return channel_->backlog() + (rest_ ? rest_->held_bytes() : 0);
+}
 
 void Connection::sweep(Clock::time_point now) {
   const bool stuck = channel_->writing() &&

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "net/http/channel.hpp"
+#include "net/http/preconditions.hpp"
 #include "net/http/request_parser.hpp"
 #include "net/http/service.hpp"
 
@@ -23,12 +24,14 @@ class Connection final : public Session, public HttpChannel::User {
   // Instead of start().
   void turn_away(HttpResponse response);
   // Of the request with that number; nothing if it is not the one that waits.
-  void answer(std::uint64_t request, const HttpResponse& response);
+  void answer(std::uint64_t request, HttpResponse&& response);
 
   void sweep(Clock::time_point now) override;
   void drain() override;
   void close() override;
   [[nodiscard]] const HttpChannel& channel() const override { return *channel_; }
+  [[nodiscard]] std::optional<Clock::time_point> idle_since() const override;
+  [[nodiscard]] std::size_t unsent_bytes() const override;
 
  private:
   enum class State : std::uint8_t {
@@ -45,6 +48,8 @@ class Connection final : public Session, public HttpChannel::User {
 
   [[nodiscard]] std::shared_ptr<Connection> self();
   void advance();
+  void advance_later();
+  void parse_for_a_slice();
   void parse();
   void deliver();
   void begin_stream(const HttpResponse& response);
@@ -63,10 +68,11 @@ class Connection final : public Session, public HttpChannel::User {
   std::shared_ptr<Service> service_;
   std::shared_ptr<HttpChannel> channel_;
   Client client_;
-  std::unique_ptr<RequestParser> parser_;    // from the first byte of a request to its last
-  std::string out_;                          // not yet given to the socket
-  std::shared_ptr<HttpBody> rest_;           // while pouring
-  std::unique_ptr<HttpResponse> handshake_;  // what answers the latest request's, if it has one
+  std::unique_ptr<RequestParser> parser_;      // from the first byte of a request to its last
+  std::string out_;                            // not yet given to the socket
+  std::shared_ptr<HttpBody> rest_;             // while it is prepared, and while pouring
+  std::unique_ptr<Preconditions> conditions_;  // of the latest request, if it has any
+  std::unique_ptr<HttpResponse> handshake_;    // what answers the latest request's, if it has one
   std::function<void(std::shared_ptr<HttpStream>)> opened_;  // while streaming
   Clock::time_point deadline_;  // of the state: greeting, parsing and reading, or lingering
   std::size_t linger_left_;

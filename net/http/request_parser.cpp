@@ -83,7 +83,7 @@ void RequestParser::on_request_impl(http::verb, Text method, Text target, int ve
   auto parsed = decode_target(request_.target);
   if (!parsed) {
     return refuse(400,
-                  "the target is neither a path nor an http:// address, or has a percent sign "
+                  "the target is neither a path nor an http(s):// address, or has a percent sign "
                   "without two hexadecimal digits",
                   error);
   }
@@ -107,6 +107,16 @@ void RequestParser::on_field_impl(http::field field, Text name, Text value, Erro
       return refuse(417, "only Expect: 100-continue is supported", error);
     }
     expects_continue_ = true;
+  } else if (field == http::field::content_range && request_.method == "PUT") {
+    // Otherwise the fragment would replace the whole (RFC 9110, 14.5).
+    refuse(400, "a PUT cannot have Content-Range; send the whole content", error);
+  } else if (field == http::field::if_match || field == http::field::if_none_match) {
+    // Repeated lines are one list (RFC 9110, 5.3).
+    auto first = request_.headers.begin();
+    while (first->first != key) ++first;
+    if (&first->second == &text) return;
+    first->second.append(", ").append(text);
+    request_.headers.pop_back();
   }
 }
 

@@ -1,6 +1,7 @@
 #include "net/http/response_text.hpp"
 
 #include <algorithm>
+#include <array>
 #include <boost/beast/http/status.hpp>
 #include <charconv>
 #include <cstdint>
@@ -47,18 +48,33 @@ class Pen {
   char* at_;
 };
 
+// Formats the line once a second. No program here leaves the C locale, whose names HTTP uses.
+std::string_view date_line(std::time_t date) {
+  thread_local std::time_t formatted = -1;
+  thread_local std::array<char, 48> line;
+  thread_local std::size_t size = 0;
+  if (std::tm parts; date != formatted && gmtime_r(&date, &parts) != nullptr) {
+    size = std::strftime(line.data(), line.size(), "Date: %a, %d %b %Y %T GMT\r\n", &parts);
+    formatted = date;
+  }
+  return {line.data(), size};
+}
+
 }  // namespace
 
 void append_response(std::string& out, const HttpResponse& response, const ResponseForm& form) {
   const auto reason =
       boost::beast::http::obsolete_reason(boost::beast::http::int_to_status(response.status));
-  constexpr std::size_t own_words = 128;  // more than all that is written here without being given
+  constexpr std::size_t own_words = 224;  // more than all that is written here without being given
   std::size_t room = own_words + reason.size() + response.type.size();
   for (const auto& [name, value] : response.headers) room += name.size() + value.size() + 4;
   out.resize(out.size() + room);
   Pen pen(out.data() + out.size() - room);
   pen << "HTTP/1.1 " << response.status << " " << std::string_view(reason.data(), reason.size())
-      << "\r\n";
+      << "\r\n"
+      << date_line(form.date);
+  // The only protocol that this server upgrades to (RFC 9110, 15.5.22).
+  if (response.status == 426) pen << "Upgrade: websocket\r\nConnection: Upgrade\r\n";
   const bool without_body =
       response.status == 101 || response.status == 204 || response.status == 304;
   if (!without_body && !response.type.empty()) pen.header("Content-Type", response.type);

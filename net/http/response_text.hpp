@@ -1,6 +1,7 @@
 // A response as the bytes that go out.
 #pragma once
 
+#include <ctime>
 #include <string>
 #include <string_view>
 
@@ -13,6 +14,7 @@ struct ResponseForm {
   bool keep_alive = false;  // the connection stays open
   bool old = false;         // to an HTTP/1.0 client, which has to be told that it stays open
   bool endless = false;     // the body has no length, and ends with the connection
+  std::time_t date = std::time(nullptr);
 };
 
 // A line break within a header goes out as a space: nobody adds headers through a value.

@@ -1,6 +1,7 @@
 #include "net/http/server.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <optional>
 #include <stdexcept>
 
@@ -19,8 +20,11 @@ using Acceptor = asio::basic_socket_acceptor<asio::ip::tcp, asio::io_context::ex
 constexpr auto sweep_interval = std::chrono::milliseconds(250);
 constexpr auto accept_retry = std::chrono::milliseconds(100);
 constexpr auto accept_log_interval = std::chrono::seconds(1);
-// Connections above the limit that are given time to read their 503; the next are just closed.
-constexpr std::size_t turned_away_at_once = 64;
+
+// How many connections above the limit get time to read their 503.
+std::size_t turned_away_at_once(const HttpOptions& options) {
+  return std::clamp<std::size_t>(options.connections / 4, 4, 64);
+}
 
 template <class List>
 const std::string* find(const List& list, std::string_view name) {
@@ -102,6 +106,7 @@ class HttpServer::Impl : public std::enable_shared_from_this<Impl> {
   asio::steady_timer sweep_;
   std::shared_ptr<Service> service_;
   std::shared_ptr<Turns> handshakes_ = std::make_shared<Turns>(io_);
+  std::deque<std::weak_ptr<Session>> turned_away_;  // the oldest first
   std::function<void()> drained_;
   std::optional<Clock::time_point> logged_;  // when the latest failure to accept was
   bool sweeping_ = false;
@@ -126,7 +131,6 @@ void HttpServer::Impl::welcome(Socket socket) {
   const std::size_t open = service_->sessions.size();
   const bool full = open >= service_->options.connections && !service_->make_room();
   if (full) ++service_->counters.refused;
-  if (full && open >= service_->options.connections + turned_away_at_once) return;
   Client client = describe(socket, endpoint);
   auto channel = std::make_shared<HttpChannel>(std::move(socket), tls_ ? tls_->session() : nullptr,
                                                handshakes_);
@@ -134,7 +138,12 @@ void HttpServer::Impl::welcome(Socket socket) {
       std::make_shared<Connection>(service_, std::move(channel), std::move(client));
   service_->add(connection);
   sweep_later();
-  full ? connection->turn_away(too_many_connections()) : connection->start();
+  if (!full) return connection->start();
+  connection->turn_away(too_many_connections());
+  turned_away_.push_back(connection);
+  if (turned_away_.size() <= turned_away_at_once(service_->options)) return;
+  if (const auto oldest = turned_away_.front().lock()) oldest->close();
+  turned_away_.pop_front();
 }
 
 // Out of file descriptors or memory: what is open goes on, and closes in time.
@@ -145,6 +154,7 @@ void HttpServer::Impl::retry_after(ErrorCode error) {
     service_->log.error("cannot accept clients; raise the limit of open files if it is that",
                         {{"error", error.message()}, {"open", service_->sessions.size()}});
   }
+  if (error == asio::error::no_descriptors && service_->close_longest_idle()) return accept();
   retry_.expires_after(accept_retry);
   retry_.async_wait([self = shared_from_this()](ErrorCode cancelled) {
     if (!cancelled && self->acceptor_.is_open()) self->accept();

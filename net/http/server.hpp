@@ -3,6 +3,7 @@
 // Promises that answers leave in the order of their requests, pipelined or not, that every
 // connection's memory and time are bounded, and that what is no proper request is answered with the
 // status that says so (400, 408, 413, 414, 417, 431, 501, 505) and closed, the others unharmed.
+// Evaluates If-Match and If-None-Match of a GET or HEAD whose response has an ETag.
 //
 // Used by one thread at a time: that of `io`.
 #pragma once
@@ -51,6 +52,10 @@ class HttpBody {
   // closed. REQUIRES: !done().
   [[nodiscard]] virtual bool read(std::string& out) = 0;
   [[nodiscard]] virtual bool done() const = 0;
+  // Does a short part of the work that size() needs. Called until it returns true, before all else.
+  [[nodiscard]] virtual bool prepare() { return true; }
+  // The memory that the body holds, which counts towards HttpOptions::unsent_bytes.
+  [[nodiscard]] virtual std::size_t held_bytes() const { return 0; }
 };
 
 // What goes on after an answer: a WebSocket with text messages, or a body without an end, as that
@@ -112,7 +117,9 @@ struct HttpOptions {
   std::uint16_t port = 0;
   std::size_t header_bytes = 8 * 1024;
   std::size_t body_bytes = 1024 * 1024;
-  std::size_t connections = 4096;      // further ones are answered 503 and closed
+  // A further one replaces the longest idle connection with an empty seat, if that has been idle
+  // for a second. Otherwise it is answered 503 and closed.
+  std::size_t connections = 4096;
   Duration header_time = seconds(10);  // from the first byte of a request to the end of its headers
   Duration body_time = seconds(30);    // to the end of its body; as long for reading an answer
   Duration idle_time = seconds(120);   // between requests

@@ -193,6 +193,23 @@ TEST_CASE("connections above the limit are turned away with 503") {
   CHECK(server.counters().refused == 1);
 }
 
+TEST_CASE("at the limit, the longest idle connection gives way, and a stream does not") {
+  HttpOptions options;
+  options.connections = 3;
+  TestServer server(options);
+  RawClient stream(server.port);
+  CHECK(stream.get("/events").status == 200);
+  RawClient active(server.port);
+  RawClient idle(server.port);
+  CHECK(idle.get("/a").status == 200);
+  CHECK(eventually([&] {
+    return active.get("/a").status == 200 && RawClient(server.port).get("/a").status == 200;
+  }));
+  CHECK(idle.closes());
+  CHECK(active.get("/a").status == 200);
+  CHECK(server.open());
+}
+
 TEST_CASE("a server that cannot listen says where and why") {
   TestServer server;
   HttpOptions options;

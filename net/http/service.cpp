@@ -44,23 +44,41 @@ void Service::look_at_seat(Session& session) {
 }
 
 bool Service::make_room() {
-  if (standing.empty() || !options.makes_room || !options.makes_room()) return false;
+  if (standing.empty() || !options.makes_room || !options.makes_room()) return close_longest_idle();
   ++counters.evicted;
   standing.front()->shared_from_this()->close();
   return true;
 }
 
+bool Service::close_longest_idle() {
+  // A client that was active more recently may well have its next request on the way.
+  auto earliest = Clock::now() - std::chrono::seconds(1);
+  Session* longest = nullptr;
+  for (Session* const session : standing) {
+    if (const auto since = session->idle_since(); since && *since < earliest) {
+      earliest = *since;
+      longest = session;
+    }
+  }
+  if (longest == nullptr) return false;
+  ++counters.evicted;
+  longest->shared_from_this()->close();
+  return true;
+}
+
 void Service::bound_unsent() {
   std::size_t unsent = 0;
-  for (const auto& session : sessions) unsent += session->channel().backlog();
+  for (const auto& session : sessions) unsent += session->unsent_bytes();
   if (unsent <= options.unsent_bytes) return;
   auto slow = sessions;
-  std::erase_if(slow, [](const auto& session) { return session->channel().backlog() == 0; });
-  std::sort(slow.begin(), slow.end(), [](const auto& one, const auto& other) {
-    return one->channel().moved() < other->channel().moved();
-  });
+  std::erase_if(slow, [](const auto& session) { return session->unsent_bytes() == 0; });
+  const auto moved = [](const auto& session) {
+    return session->channel().writing() ? session->channel().moved() : Clock::time_point::max();
+  };
+  std::sort(slow.begin(), slow.end(),
+            [&](const auto& one, const auto& other) { return moved(one) < moved(other); });
   for (std::size_t i = 0; i + 1 < slow.size() && unsent > options.unsent_bytes; ++i) {
-    unsent -= slow[i]->channel().backlog();
+    unsent -= slow[i]->unsent_bytes();
     ++counters.evicted;
     slow[i]->close();
   }

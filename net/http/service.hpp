@@ -36,6 +36,9 @@ class Session : public std::enable_shared_from_this<Session> {
   virtual void drain() = 0;                       // ends itself when what is under way is done
   virtual void close() = 0;                       // at once
   [[nodiscard]] virtual const HttpChannel& channel() const = 0;
+  // Since when it has been waiting for the first byte of a request, if it is.
+  [[nodiscard]] virtual std::optional<Clock::time_point> idle_since() const { return std::nullopt; }
+  [[nodiscard]] virtual std::size_t unsent_bytes() const { return channel().backlog(); }
 
   std::shared_ptr<void> seat;  // HttpRequest::seat
 
@@ -55,8 +58,10 @@ struct Service {
   void replace(Session& session, std::shared_ptr<Session> next);
   // After its seat may have changed: whether it can be closed to make room.
   void look_at_seat(Session& session);
-  // Closes the oldest session without a seat, if the options want that; whether it did.
+  // Closes the oldest session without a seat, if the options want that, or else an idle one.
   [[nodiscard]] bool make_room();
+  // Considers the sessions without a seat, and takes time in their number. False: none was closed.
+  [[nodiscard]] bool close_longest_idle();
   // To options.unsent_bytes. Takes time in the number of sessions.
   void bound_unsent();
   void each(const std::function<void(Session&)>& visit);  // which may remove the one it is given

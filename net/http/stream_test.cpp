@@ -251,8 +251,9 @@ TEST_CASE("an endless body has no length, and ends after what was sent") {
   TestServer server;
   RawClient client(server.port);
   const auto answer = client.get("/events");
-  CHECK(answer.head ==
-        "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nCache-Control: no-store\r\n"
+  CHECK(answer.head.starts_with("HTTP/1.1 200 OK\r\nDate: "));
+  CHECK(answer.head.substr(answer.head.find(" GMT")) ==
+        " GMT\r\nContent-Type: text/event-stream\r\nCache-Control: no-store\r\n"
         "Connection: close\r\n\r\n");
   REQUIRE(server.opened(1));
   server.on_io([&] {

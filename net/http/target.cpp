@@ -1,5 +1,7 @@
 #include "net/http/target.hpp"
 
+#include <strings.h>
+
 namespace lockstep::net {
 namespace {
 
@@ -33,13 +35,22 @@ bool decode(std::string_view text, bool plus_is_space, std::string& out) {
   return true;
 }
 
-constexpr std::string_view scheme = "http://";
+// The length of a leading http:// or https:// in any letter case, or 0.
+std::size_t scheme_length(std::string_view text) {
+  if (text.starts_with('/')) return 0;
+  for (const std::string_view scheme : {"http://", "https://"}) {
+    if (text.size() >= scheme.size() && strncasecmp(text.data(), scheme.data(), scheme.size()) == 0)
+      return scheme.size();
+  }
+  return 0;
+}
 
 }  // namespace
 
 std::string origin_form(std::string_view text) {
-  if (!text.starts_with(scheme)) return std::string(text);
-  const auto end = text.find_first_of("/?", scheme.size());
+  const std::size_t host = scheme_length(text);
+  if (host == 0) return std::string(text);
+  const auto end = text.find_first_of("/?", host);
   if (end == std::string_view::npos) return "/";
   return (text[end] == '?' ? "/" : "") + std::string(text.substr(end));
 }
@@ -52,7 +63,7 @@ std::optional<Target> decode_target(std::string_view text) {
   }
   if (text.empty()) return std::nullopt;
   std::string origin;
-  if (text.starts_with(scheme)) text = origin = origin_form(text);
+  if (scheme_length(text) != 0) text = origin = origin_form(text);
   if (text.find('#') != std::string_view::npos) return std::nullopt;
   const auto question = text.find('?');
   const auto path = text.substr(0, question);

@@ -18,6 +18,8 @@ TEST_CASE("the address of a server before the path is skipped") {
   CHECK(decode_target("http://node:7000/livez?x")->path == "/livez");
   CHECK(decode_target("http://node:7000")->path == "/");
   CHECK(decode_target("http://node:7000?x=1")->query == Query{{"x", "1"}});
+  CHECK(decode_target("https://node/livez")->path == "/livez");
+  CHECK(decode_target("HTTPS://node/livez")->path == "/livez");
   CHECK(decode_target("*")->path == "*");
 }
 

@@ -55,7 +55,7 @@ HttpResponse answer_handshake(const HttpRequest& request) {
   const std::string* const version = request.header("sec-websocket-version");
   if (version == nullptr || *version != "13") {
     HttpResponse refusal = refusal_response(426, "ask for a WebSocket of version 13");
-    refusal.headers = {{"Upgrade", "websocket"}, {"Sec-WebSocket-Version", "13"}};
+    refusal.headers = {{"Sec-WebSocket-Version", "13"}};
     return refusal;
   }
   const std::string* const key = request.header("sec-websocket-key");
