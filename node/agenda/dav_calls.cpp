@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "core/text/saved_text.hpp"
+#include "net/http/preconditions.hpp"
 #include "node/agenda/calls.hpp"
 #include "node/agenda/dav.hpp"
 #include "node/agenda/ical_write.hpp"
@@ -15,9 +16,10 @@ Expected expected_by(const net::HttpRequest& request, const Listed* listed) {
   const std::string* const match = request.header("if-match");
   const std::string* const none = request.header("if-none-match");
   if (none != nullptr && *none == "*") return {0};
+  if (none != nullptr && listed != nullptr && net::matches_weakly(*none, etag_of(listed->number)))
+    throw trouble_of({Why::outdated, request.path.substr(0, 300)});
   if (match == nullptr) return {};
-  const bool fits = listed != nullptr &&
-                    (*match == "*" || match->find(etag_of(listed->number)) != std::string::npos);
+  const bool fits = listed != nullptr && net::matches_strongly(*match, etag_of(listed->number));
   if (!fits) throw trouble_of({Why::outdated, request.path.substr(0, 300)});
   return *match == "*" ? Expected{} : Expected{listed->number};
 }
