@@ -10,6 +10,10 @@
 
 namespace lockstep::node {
 
+// The inside of a JSON string, and its size. The text is UTF-8, or any part of such a text.
+void append_escaped(std::string_view text, std::string& out);
+[[nodiscard]] std::size_t escaped_size(std::string_view text);
+
 void put_bytes(Json& object, const std::string& name, const std::string& bytes);
 // Under either name; nothing where there is neither, or no such text.
 [[nodiscard]] std::optional<std::string> bytes_in(const Json& object, const std::string& name);

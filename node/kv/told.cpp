@@ -4,8 +4,6 @@
 #include <utility>
 
 #include "net/http/response_text.hpp"
-#include "node/config/json_bytes.hpp"
-#include "node/config/value.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -52,22 +50,6 @@ bool grants_lease(Duration ttl, const std::vector<kv::Step>& steps) {
 
 }  // namespace
 
-void append_field(std::string_view name, std::string_view bytes, std::string& out) {
-  unsigned char unusual = 0;  // without a branch, so that the compiler looks at many at once
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    unusual |= static_cast<unsigned char>((byte < ' ') | (byte >= 0x80) | (c == '"') | (c == '\\'));
-  }
-  out.append("\"").append(name);
-  if (unusual == 0) {
-    out.append("\":\"").append(bytes) += '"';
-  } else if (is_utf8(bytes)) {
-    out.append("\":").append(dumped(Json(bytes)));
-  } else {
-    out.append("_base64\":\"").append(base64(bytes)) += '"';
-  }
-}
-
 void append_change(const kv::Change& change, const Marks& marks, std::string& out) {
   const bool expired = change.what == kv::Happened::expire;
   out += '{';
@@ -111,25 +93,29 @@ net::HttpResponse value_response(kv::Item item, std::string_view known, const Ma
   return response;
 }
 
-net::HttpResponse page_response(const kv::Page& page, kv::Detail detail, const Marks& marks) {
-  net::HttpResponse response;
-  std::string& out = response.body;
+net::HttpResponse page_response(kv::Page page, kv::Detail detail, const Marks& marks) {
+  JsonAnswer answer;
+  std::string& out = answer.text();
   out = R"({"count":)" + std::to_string(page.count);
   append_mark("position", page.revision, marks, out);
   page.more_after ? append_field("next", *page.more_after, out += ',')
                   : void(out += R"(,"next":null)");
   if (detail != kv::Detail::count) {
     out += R"(,"keys":[)";
-    for (const kv::Item& item : page.items) {
-      append_field("key", item.key, out += &item == page.items.data() ? "{" : ",{");
+    for (kv::Item& item : page.items) {
+      out += &item == page.items.data() ? "{" : ",{";
+      answer.add_field("key", std::move(item.key));
       append_stamp(item, marks, out);
-      if (detail == kv::Detail::values) append_field("value", item.value, out += ',');
+      if (detail == kv::Detail::values) {
+        out += ',';
+        answer.add_field("value", std::move(item.value));
+      }
       out += '}';
     }
     out += ']';
   }
   out += '}';
-  return response;
+  return std::move(answer).finish();
 }
 
 Outline::Outline(const kv::Transaction& wish)
@@ -143,7 +129,7 @@ kv::LeaseId lease_granted(const kv::Committed& committed, std::size_t gets) {
                                        : kv::LeaseId(committed.revision.value());
 }
 
-net::HttpResponse transaction_response(const kv::Committed& committed, const Outline& outline,
+net::HttpResponse transaction_response(kv::Committed committed, const Outline& outline,
                                        const Marks& marks) {
   const std::vector<bool>& gets = committed.succeeded ? outline.then : outline.otherwise;
   const auto got = static_cast<std::size_t>(std::count(gets.begin(), gets.end(), true));
@@ -152,8 +138,8 @@ net::HttpResponse transaction_response(const kv::Committed& committed, const Out
   if (got != committed.found.size() && !names_lease)
     return net::refusal_response(409,
                                  "that Idempotency-Key was already used for a different request");
-  net::HttpResponse response;
-  std::string& out = response.body;
+  JsonAnswer answer;
+  std::string& out = answer.text();
   out.append(R"({"outcome":"done","succeeded":)").append(committed.succeeded ? "true" : "false");
   append_mark("position", committed.revision, marks, out);
   if (committed.succeeded ? outline.then_grants : outline.otherwise_grants)
@@ -164,16 +150,17 @@ net::HttpResponse transaction_response(const kv::Committed& committed, const Out
     if (out.back() != '[') out += ',';
     if (!is_get) {
       out += R"({"outcome":"done"})";
-    } else if (const kv::Item& item = *found++; item.revision == kv::Revision{}) {
+    } else if (kv::Item& item = *found++; item.revision == kv::Revision{}) {
       out += R"({"outcome":"missing"})";
     } else {
-      append_field("value", item.value, out += R"({"outcome":"found",)");
+      out += R"({"outcome":"found",)";
+      answer.add_field("value", std::move(item.value));
       append_stamp(item, marks, out);
       out += '}';
     }
   }
   out += "]}";
-  return response;
+  return std::move(answer).finish();
 }
 
 }  // namespace lockstep::node

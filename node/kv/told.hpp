@@ -10,20 +10,18 @@
 
 #include "core/kv/operation.hpp"
 #include "net/http/server.hpp"
+#include "node/kv/json_answer.hpp"
 #include "node/kv/marks.hpp"
 
 namespace lockstep::node {
 
-// "NAME":"TEXT", or "NAME_base64":"…" where the bytes are no UTF-8.
-void append_field(std::string_view name, std::string_view bytes, std::string& out);
 void append_change(const kv::Change& change, const Marks& marks, std::string& out);
 
 [[nodiscard]] net::HttpResponse response_of(kv::Refused refused);
 // Of one key. `known`: the client's If-None-Match.
 [[nodiscard]] net::HttpResponse value_response(kv::Item item, std::string_view known,
                                                const Marks& marks);
-[[nodiscard]] net::HttpResponse page_response(const kv::Page& page, kv::Detail detail,
-                                              const Marks& marks);
+[[nodiscard]] net::HttpResponse page_response(kv::Page page, kv::Detail detail, const Marks& marks);
 
 // To a transaction with so many gets: its revision, or in groups that of one item more.
 [[nodiscard]] kv::LeaseId lease_granted(const kv::Committed& committed, std::size_t gets);
@@ -34,7 +32,7 @@ struct Outline {
   std::vector<bool> then, otherwise;  // which steps are gets
   bool then_grants = false, otherwise_grants = false;
 };
-[[nodiscard]] net::HttpResponse transaction_response(const kv::Committed& committed,
+[[nodiscard]] net::HttpResponse transaction_response(kv::Committed committed,
                                                      const Outline& outline, const Marks& marks);
 
 }  // namespace lockstep::node

@@ -14,7 +14,6 @@
 namespace lockstep::node {
 namespace {
 
-constexpr std::size_t widest_object = 64, deepest_nesting = 64;
 constexpr std::size_t longest_lock_name = 200, longest_label = 64, most_prefixes = 64;
 constexpr std::uint32_t usual_page = 1000;
 
@@ -140,37 +139,17 @@ std::vector<std::string> prefixes_in(const Fields& body, const std::string& role
 }
 
 // `matches`: of If-Match, and not of If-None-Match (RFC 9110, section 13.1).
-kv::Condition condition_of_header(const std::string& key, const std::string& header, bool matches,
+kv::Condition condition_of_header(const std::string& key, std::string_view header, bool matches,
                                   const Marks& marks) {
   if (header.find(',') != std::string::npos)
     throw BadWish("If-Match and If-None-Match of a write take one ETag, or *");
   if (header == "*") return {key, matches ? kv::Test::revision_is_not : kv::Test::revision_is};
+  if (!matches && header.starts_with("W/")) header.remove_prefix(2);  // the weak comparison
   return {key, matches ? kv::Test::revision_is : kv::Test::revision_is_not,
           marks.index_in(header).value_or(Marks::foreign)};
 }
 
 }  // namespace
-
-Json json_of_client(std::string_view text) {
-  // Fields keep their order, and each is compared with all before it.
-  std::vector<std::size_t> fields;
-  bool in_text = false;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (c == '"') in_text = !in_text;
-    if (in_text) {
-      i += c == '\\' ? 1 : 0;
-    } else if (c == '{' || c == '[') {
-      fields.push_back(0);
-    } else if (!fields.empty() && (c == '}' || c == ']')) {
-      fields.pop_back();
-    }
-    if (fields.size() > deepest_nesting ||
-        (!in_text && c == ':' && !fields.empty() && ++fields.back() > widest_object))
-      throw BadWish("the body has more than 64 fields in one object, or more than 64 levels");
-  }
-  return Json::parse(text, nullptr, false);
-}
 
 Duration time_in(std::string_view text, std::string_view what, Duration least, Duration most) {
   constexpr std::pair<std::string_view, double> units[] = {{"", 1},   {"s", 1},    {"ms", 0.001},

@@ -6,24 +6,15 @@
 #pragma once
 
 #include <optional>
-#include <stdexcept>
 #include <string>
 #include <string_view>
 
 #include "core/kv/actions.hpp"
 #include "net/http/server.hpp"
-#include "node/config/json.hpp"
+#include "node/config/json_body.hpp"
 #include "node/kv/marks.hpp"
 
 namespace lockstep::node {
-
-// A sentence for the client, who is answered 400. Nothing was done.
-struct BadWish : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
-
-// Discarded where it is no JSON. Refuses objects of so many fields that reading them takes long.
-[[nodiscard]] Json json_of_client(std::string_view text);
 
 // Seconds, or with a unit: "30", "1.5", "1500ms", "10m", "2h", "7d".
 [[nodiscard]] Duration time_in(std::string_view text, std::string_view what, Duration least,

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "core/base/mutated_for_tests.hpp"
 #include "node/config/json_bytes.hpp"
 #include "node/kv/told.hpp"
 
@@ -84,6 +85,23 @@ TEST_CASE("objects that would take long to read are refused, and texts are not l
   CHECK(refusal_of([&] { return json_of_client(wide); }).starts_with("the body has more"));
   CHECK(refusal_of([&] { return json_of_client(std::string(65, '[')); }) != "none");
   CHECK(json_of_client("\"\\\"" + std::string(99, '[') + "\"").is_string());
+}
+
+TEST_CASE("a damaged body is read as the JSON library reads it") {
+  const std::string_view good[]{
+      R"({"a":[1,-2,3.5e2,true,false,null,{},[]],"b":{"c":"\u00e9\ud800\udf48\n","c":0},"":"é"})",
+      "\xEF\xBB\xBF[18446744073709551615,18446744073709551616,-9223372036854775809,-0,1e-999]"};
+  const std::string_view words[]{"{", "}", "[", "]", ",", "\"", "e999", "0", "\\u0000", " "};
+  Random random(1);
+  for (std::uint64_t round = 0; round < mutation::rounds_wanted(2000); ++round) {
+    const std::string body = mutation::mutated(random, good, words);
+    CAPTURE(body);
+    Json read;
+    // The library takes a zero byte for the end of the text.
+    if (refusal_of([&] { return read = json_of_client(body); }) == "none" &&
+        body.find('\0') == body.npos)
+      REQUIRE(read.dump() == Json::parse(body, nullptr, false, true).dump());
+  }
 }
 
 TEST_CASE("whatever bytes a field has come out as they went in") {

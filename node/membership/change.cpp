@@ -7,7 +7,7 @@
 #include <optional>
 #include <set>
 
-#include "node/config/json.hpp"
+#include "node/config/json_body.hpp"
 #include "node/config/parse.hpp"
 #include "node/membership/membership.hpp"
 
@@ -145,7 +145,7 @@ std::string objection_to_count(const MemberChange& change, const raft::Configura
 }  // namespace
 
 std::variant<std::string, MemberChange> change_in(const std::string& body) {
-  const Json json = Json::parse(body, nullptr, false);
+  const Json json = json_of_client(body);
   if (!json.is_object()) return "the body is one JSON object; see docs/reference/http_api.md";
   MemberChange change;
   for (const auto& [key, value] : json.items()) {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "node/config/json.hpp"
+#include "node/config/json_body.hpp"
 #include "node/config/parse.hpp"
 #include "node/membership/membership.hpp"
 
@@ -26,7 +26,7 @@ bool is_login(const Json& json) {
 
 std::variant<LoginRefused, Login> login_in(const std::string& body,
                                            const std::vector<Member>& members) {
-  const Json json = Json::parse(body, nullptr, false);
+  const Json json = json_of_client(body);
   if (!is_login(json))
     return LoginRefused{400,
                         R"(a login is {"address":"PEER/API"}, perhaps with an "id" of 1 to 1000)"};

@@ -11,6 +11,7 @@
 #include "node/election/part.hpp"
 #include "node/files/part.hpp"
 #include "node/guest/answers.hpp"
+#include "node/kv/event_source.hpp"
 #include "node/messages/part.hpp"
 #include "node/start/free_memory.hpp"
 
@@ -89,7 +90,8 @@ Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& g
       pause_(std::move(pause)),
       started_(net::now()),
       started_at_(std::chrono::system_clock::now()),
-      ticker_(io) {
+      ticker_(io),
+      paused_batches_(std::make_shared<net::Turns>(io)) {
   events_.watch([this](const EventLine& line) {
     if (watched()) send(R"({"event":)" + event_json(line) + "}");
   });
@@ -152,6 +154,7 @@ void Api::handle(Request&& request, net::HttpAnswer answer) {
     return answer(refused(404, "there is no " + request.path + "; GET /v1 lists what there is"));
   if (request.method == "OPTIONS") return answer(options(*call, verdict.front_end));
   if (!has_method(*call, request.method)) return answer(wrong_method(*call, request.path));
+  if (is_event_source(request)) answer = reconnecting(request, std::move(answer));
   if (tracing_ != nullptr) tracing_->begin(*call, request, answer);
   // Sent on to the leader, a browser would call its origin "null" there, and be refused.
   if (verdict.front_end) request.query.emplace_back("forward", "1");

@@ -13,11 +13,13 @@
 
 #include "core/kv/plain.hpp"
 #include "net/http/server.hpp"
+#include "net/http/turns.hpp"
 #include "node/agenda/service.hpp"
 #include "node/config/config.hpp"
 #include "node/groups/shown.hpp"
 #include "node/guest/part.hpp"
 #include "node/keys/certificates.hpp"
+#include "node/kv/json_answer.hpp"
 #include "node/kv/throttle.hpp"
 #include "node/kv/watchers.hpp"
 #include "node/server/access.hpp"
@@ -157,7 +159,13 @@ class Api final : public Streams {
 
   // api_batch.cpp
   struct Batch;
+  void check_batch(const std::shared_ptr<Batch>& batch);
+  // Moves the next operation from the request to the batch, or returns why the batch is refused.
+  [[nodiscard]] std::optional<net::HttpResponse> take_operation(Batch& batch);
   void run_all(const std::shared_ptr<Batch>& batch);
+  // True: the batch has had its share of the thread, and `resume` is called later.
+  [[nodiscard]] bool pauses(const std::shared_ptr<Batch>& batch,
+                            void (Api::*resume)(const std::shared_ptr<Batch>&));
 
   // api_rpc.cpp
   void ask_encoded(NodeId at, kv::Request request, kv::Plain plain, const net::HttpAnswer& answer);
@@ -226,6 +234,7 @@ class Api final : public Streams {
   std::vector<std::pair<kv::TokenId, std::weak_ptr<net::HttpStream>>> streams_;
   net::asio::steady_timer ticker_;
   net::asio::steady_timer ping_again_{ticker_.get_executor()};
+  std::shared_ptr<net::Turns> paused_batches_;
   bool ticking_ = false;
   Timings last_timings_;  // of the tick before, for rates
   Instant last_tick_;
@@ -234,8 +243,8 @@ class Api final : public Streams {
 // The reply to one attempt, for those who bring their own session, and for operators.
 [[nodiscard]] net::HttpResponse response_of(const kv::Reply& reply);
 [[nodiscard]] net::HttpResponse response_of(const kv::ClientReply& reply);
-[[nodiscard]] net::HttpResponse response_of(const kv::Result& result);
-[[nodiscard]] Json result_json(const kv::Result& result);
+[[nodiscard]] net::HttpResponse response_of(kv::Result result);
+void add_result(kv::Result result, JsonAnswer& answer);
 [[nodiscard]] net::HttpResponse no_room();
 // {"outcome":"refused","reason":…}
 [[nodiscard]] net::HttpResponse refused(unsigned status, const std::string& reason);

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "node/config/json.hpp"
+#include "node/config/json_body.hpp"
 #include "node/server/api.hpp"
 
 namespace lockstep::node {
@@ -95,7 +95,7 @@ void Api::transfer(Exchange& exchange) {
 net::HttpResponse Api::set_faults(const Request& request) {
   if (!config_.enable_faults)
     return refused(403, "faults are not enabled; start the node with --enable_faults");
-  const Json json = Json::parse(request.body, nullptr, false);
+  const Json json = json_of_client(request.body);
   if (!json.is_object())
     return refused(400, "the body is one JSON object; see docs/reference/http_api.md");
   net::LinkFaults& faults = host_.transport().faults();
@@ -124,7 +124,8 @@ net::HttpResponse Api::set_faults(const Request& request) {
     const auto& time = json["disk_delay_ms"];
     if (!is_time(time)) return refused(400, "disk_delay_ms must be a number up to 60000");
     host_.delay_disk(microseconds(static_cast<std::int64_t>(time.get<double>() * 1000)));
-    events_.add(host_.raft().term(), "faults", "the disk is slower: " + dumped(json));
+    events_.add(host_.raft().term(), "faults",
+                "the disk is slower: " + dumped({{"disk_delay_ms", time}}));
     return well_done();
   }
   const auto peer = json.value("peer", Json());

@@ -1,7 +1,7 @@
 // Api, batches: several operations in one request, each on its own.
 #include <fmt/format.h>
 
-#include <algorithm>
+#include <deque>
 #include <utility>
 
 #include "node/config/json_bytes.hpp"
@@ -11,6 +11,8 @@
 
 namespace lockstep::node {
 namespace {
+
+constexpr Duration batch_slice = milliseconds(1);
 
 std::optional<kv::Operation> operation_of(const Json& json) {
   if (!json.is_object()) return std::nullopt;
@@ -29,70 +31,104 @@ std::optional<kv::Operation> operation_of(const Json& json) {
 }  // namespace
 
 struct Api::Batch {
+  net::HttpRequest request;
   net::HttpAnswer answer;
-  std::vector<std::pair<kv::Operation, kv::Plain>> operations = {};  // the last one goes first
-  std::string results = {};
+  kv::TokenId by;
+  std::optional<kv::Fence> fence;
+  Json asked;  // the list of operations; those that were taken are null
+  Instant slice_begun;
+  std::deque<std::pair<kv::Operation, kv::Plain>> operations = {};  // checked, and not yet run
+  std::size_t large_bytes = 0;
+  JsonAnswer results = {};
 };
 
 void Api::run_batch(Exchange& exchange) {
   if (is_removed(exchange)) return;
-  const net::HttpAnswer& answer = exchange.answer;
-  const Json json = json_of_client(exchange.request.body);
+  const Instant begun = net::now();
+  Json json = json_of_client(std::exchange(exchange.request.body, {}));
   if (!json.is_object() || !json.contains("operations") || !json["operations"].is_array())
-    return answer(refused(400, R"(a batch is {"operations":[…]})"));
+    return exchange.answer(refused(400, R"(a batch is {"operations":[…]})"));
   std::optional<kv::Fence> fence;
   if (!takes_fence(exchange, fence)) return;
-  const auto batch = std::make_shared<Batch>(Batch{answer});
-  std::size_t bytes = 0;
-  for (const Json& one : json["operations"]) {
-    auto operation = operation_of(one);
-    if (!operation || key_in(*operation).empty() || key_in(*operation).size() > kv::longest_key)
-      throw BadWish(
-          fmt::format("operations[{}] {}; nothing of the batch was done", batch->operations.size(),
-                      operation ? fmt::format("has none: a key has 1 to {} bytes", kv::longest_key)
-                                : "is none"));
-    if (fence) operation = fenced(std::move(*operation), *fence);
-    kv::Plain plain = kv::Plain::none;
-    if (has_actions()) {
-      plain = make_action(*operation, authorized(exchange.by, {}));
-      const kv::Action& action = std::get<kv::Authorized>(*operation).action;
-      if (const auto no = host_.replica().store().tokens().refusal(exchange.by, action))
-        return answer(response_of(*no));
-    }
-    bytes += large_bytes_read(*operation);
-    batch->operations.emplace_back(*std::move(operation), plain);
+  check_batch(std::make_shared<Batch>(Batch{exchange.request, exchange.answer, exchange.by, fence,
+                                            std::move(json["operations"]), begun}));
+}
+
+bool Api::pauses(const std::shared_ptr<Batch>& batch,
+                 void (Api::*resume)(const std::shared_ptr<Batch>&)) {
+  if (net::now() - batch->slice_begun < batch_slice) return false;
+  paused_batches_->add([this, batch, resume] {
+    batch->slice_begun = net::now();
+    (this->*resume)(batch);
+  });
+  return true;
+}
+
+std::optional<net::HttpResponse> Api::take_operation(Batch& batch) {
+  const std::size_t place = batch.operations.size();
+  auto operation = operation_of(std::exchange(batch.asked[place], nullptr));
+  if (!operation || key_in(*operation).empty() || key_in(*operation).size() > kv::longest_key)
+    return refused(400, fmt::format("operations[{}] {}; nothing of the batch was done", place,
+                                    operation ? fmt::format("has none: a key has 1 to {} bytes",
+                                                            kv::longest_key)
+                                              : "is none"));
+  if (batch.fence) operation = fenced(std::move(*operation), *batch.fence);
+  kv::Plain plain = kv::Plain::none;
+  if (has_actions()) {
+    plain = make_action(*operation, authorized(batch.by, {}));
+    const kv::Action& action = std::get<kv::Authorized>(*operation).action;
+    if (const auto no = host_.replica().store().tokens().refusal(batch.by, action))
+      return response_of(*no);
   }
-  if (lacks_room()) return answer(no_room());
-  if (go_elsewhere(exchange)) return;
-  door_.charge(exchange.by, batch->operations.size());
-  std::reverse(batch->operations.begin(), batch->operations.end());
-  if (bytes == 0) return run_all(batch);
+  batch.large_bytes += large_bytes_read(*operation);
+  batch.operations.emplace_back(*std::move(operation), plain);
+  return std::nullopt;
+}
+
+void Api::check_batch(const std::shared_ptr<Batch>& batch) {
+  while (batch->operations.size() < batch->asked.size()) {
+    if (auto no = take_operation(*batch)) return batch->answer(*std::move(no));
+    if (pauses(batch, &Api::check_batch)) return;
+  }
+  if (lacks_room()) return batch->answer(no_room());
+  if (go_elsewhere(Exchange{batch->request, {}, batch->answer, batch->by})) return;
+  door_.charge(batch->by, batch->operations.size());
+  batch->results.text() = R"({"results":[)";
+  if (batch->large_bytes == 0) return run_all(batch);
   const auto in_turn = [this, batch](const net::HttpAnswer& to) {
     batch->answer = to;
     run_all(batch);
   };
-  large_reads_.add(net::now(), answer, in_turn, bytes);
+  large_reads_.add(net::now(), batch->answer, in_turn, batch->large_bytes);
 }
 
 void Api::run_all(const std::shared_ptr<Batch>& batch) {
   // Or a short request that gets one large value over and over would take all memory.
   constexpr std::size_t most_told = 2 * kv::largest_value;
-  std::string& results = batch->results;
-  for (; results.size() > most_told && !batch->operations.empty(); batch->operations.pop_back())
-    results += R"(,{"outcome":"failed","reason":"the answer is too large; send the rest again"})";
-  if (batch->operations.empty())
-    return batch->answer({200, "application/json", R"({"results":[)" + results + "]}", {}});
-  auto next = std::move(batch->operations.back());
-  batch->operations.pop_back();
-  submit(std::move(next.first), [this, batch, plain = next.second](kv::ClientReply&& reply) {
-    if (!batch->results.empty()) batch->results += ',';
-    if (auto* finished = std::get_if<kv::Finished>(&reply)) {
-      batch->results += dumped(result_json(kv::plain_result(plain, std::move(finished->result))));
-    } else {
-      batch->results += response_of(reply).body;
+  JsonAnswer& results = batch->results;
+  while (!batch->operations.empty()) {
+    if (pauses(batch, &Api::run_all)) return;
+    if (!results.prepare()) continue;
+    auto next = std::move(batch->operations.front());
+    batch->operations.pop_front();
+    if (!results.text().ends_with('[')) results.text() += ',';
+    if (results.size() > most_told) {
+      results.text() +=
+          R"({"outcome":"failed","reason":"the answer is too large; send the rest again"})";
+      continue;
     }
-    run_all(batch);
-  });
+    auto done = [this, batch, plain = next.second](kv::ClientReply&& reply) {
+      if (auto* finished = std::get_if<kv::Finished>(&reply)) {
+        add_result(kv::plain_result(plain, std::move(finished->result)), batch->results);
+      } else {
+        batch->results.text() += response_of(reply).body;
+      }
+      run_all(batch);
+    };
+    return submit(std::move(next.first), std::move(done));
+  }
+  results.text() += "]}";
+  batch->answer(std::move(results).finish());
 }
 
 }  // namespace lockstep::node

@@ -46,7 +46,7 @@ Json guarded_list(const kv::Replica& store, const std::string& prefix, const std
     put_bytes(one, "key", next->key);
     put_bytes(one, "value", *next->kept.value);
     one["token"] = described_json(next->kept.token);
-    bytes += next->key.size() + next->kept.value->size();
+    bytes += escaped_size(next->key) + escaped_size(*next->kept.value);
   }
   Json awaited = Json::array();
   const kv::TakenOver& taken = values.taken_over();

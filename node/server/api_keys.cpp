@@ -18,10 +18,10 @@ void Api::list(Exchange& exchange) {
               by = exchange.by](const net::HttpAnswer& answer) mutable {
                Exchange later{request, {}, answer, by};
                perform(authorized(by, range), later,
-                       [this, detail = range.detail](const kv::Result& result) {
-                         const auto* const page = std::get_if<kv::Page>(&result);
+                       [this, detail = range.detail](kv::Result result) {
+                         auto* const page = std::get_if<kv::Page>(&result);
                          return page == nullptr ? response_of(result)
-                                                : page_response(*page, detail, marks());
+                                                : page_response(std::move(*page), detail, marks());
                        });
              });
 }
@@ -29,10 +29,10 @@ void Api::list(Exchange& exchange) {
 void Api::transact(Exchange& exchange) {
   if (lacks_actions(exchange)) return;
   kv::Transaction wish = transaction_in(exchange.request.body, marks());
-  Show show = [this, outline = Outline(wish)](const kv::Result& result) {
-    const auto* const committed = std::get_if<kv::Committed>(&result);
+  Show show = [this, outline = Outline(wish)](kv::Result result) {
+    auto* const committed = std::get_if<kv::Committed>(&result);
     return committed == nullptr ? response_of(result)
-                                : transaction_response(*committed, outline, marks());
+                                : transaction_response(std::move(*committed), outline, marks());
   };
   perform(authorized(exchange.by, std::move(wish)), exchange, std::move(show));
 }

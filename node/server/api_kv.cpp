@@ -32,15 +32,16 @@ std::optional<std::pair<kv::SessionId, kv::Serial>> parse_idempotency_key(std::s
 }
 
 // Of a put, an append or a delete.
-net::HttpResponse write_response(kv::Plain plain, const kv::Result& result, bool leaves_value,
+net::HttpResponse write_response(kv::Plain plain, kv::Result&& result, bool leaves_value,
                                  bool grants, const Marks& marks) {
   const auto* const committed = std::get_if<kv::Committed>(&result);
   if (committed == nullptr) return response_of(result);
   if (!committed->succeeded && plain == kv::Plain::write)
     return {412, "application/json", R"({"outcome":"not_swapped"})"};
+  if (!committed->succeeded) return response_of(kv::plain_result(plain, std::move(result)));
   net::HttpResponse response =
       response_of(plain == kv::Plain::write ? kv::Done{} : kv::plain_result(plain, result));
-  if (!committed->succeeded || !leaves_value) return response;
+  if (!leaves_value) return response;
   response.headers.emplace_back("ETag", marks.etag(committed->revision.value()));
   if (grants)
     response.headers.emplace_back("Lockstep-Lease", marks.text(lease_granted(*committed, 0)));
@@ -130,7 +131,7 @@ void Api::operate(kv::Operation operation, Exchange& exchange) {
   if (is_bound && lacks_actions(exchange)) return;
   if (!has_actions())
     return perform(std::move(operation), exchange,
-                   [](const kv::Result& result) { return response_of(result); });
+                   [](kv::Result result) { return response_of(std::move(result)); });
   const bool deletes = std::holds_alternative<kv::Delete>(operation);
   const kv::Plain plain = make_action(operation, authorized(exchange.by, {}));
   if (reads) {
@@ -146,8 +147,8 @@ void Api::operate(kv::Operation operation, Exchange& exchange) {
   auto& wish = std::get<kv::Transaction>(std::get<kv::Authorized>(operation).action);
   if (is_bound) add_terms(request, marks(), wish);
   const bool grants = wish.ttl > Duration{};
-  perform(std::move(operation), exchange, [this, plain, deletes, grants](const kv::Result& result) {
-    return write_response(plain, result, !deletes, grants, marks());
+  perform(std::move(operation), exchange, [this, plain, deletes, grants](kv::Result&& result) {
+    return write_response(plain, std::move(result), !deletes, grants, marks());
   });
 }
 

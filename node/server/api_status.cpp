@@ -160,8 +160,11 @@ std::string Api::log_json(const Request& request) const {
   const std::uint64_t from = std::max<std::uint64_t>(parameter(request, "from", 1), first);
   const std::uint64_t limit = std::min<std::uint64_t>(parameter(request, "limit", 100), 1000);
   Json entries = Json::array();
-  for (std::uint64_t index = from; index <= last && index - from < limit; ++index) {
+  std::size_t bytes = 0;
+  for (auto index = from; index <= last && index - from < limit && bytes < kv::page_bytes;
+       ++index) {
     const raft::Entry& entry = raft.log().entry(raft::LogIndex(index));
+    bytes += entry.command.size();
     entries.push_back({{"index", index},
                        {"term", entry.term.value()},
                        {"kind", name_of(entry.kind)},

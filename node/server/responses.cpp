@@ -4,7 +4,6 @@
 #include "core/base/overloaded.hpp"
 #include "core/wire/codec.hpp"
 #include "node/config/described_json.hpp"
-#include "node/config/json_bytes.hpp"
 #include "node/guest/answers.hpp"
 #include "node/kv/told.hpp"
 #include "node/server/api.hpp"
@@ -42,56 +41,50 @@ net::HttpResponse no_room() {
                  "the disk of this member is full, and no other one can lead; free some space");
 }
 
-Json result_json(const kv::Result& result) {
-  return std::visit(
-      Overloaded{[](const kv::Done&) {
-                   return Json{{"outcome", "done"}};
+void add_result(kv::Result result, JsonAnswer& answer) {
+  std::string& out = answer.text();
+  const auto with_value = [&](const char* begin, const char* name, std::string& value) {
+    out += begin;
+    answer.add_field(name, std::move(value));
+    out += '}';
+  };
+  const auto done = [&] { out += R"({"outcome":"done"})"; };
+  std::visit(
+      Overloaded{[&](const kv::Done&) { done(); },
+                 [&](kv::Found& e) { with_value(R"({"outcome":"found",)", "value", e.value); },
+                 [&](const kv::Missing&) { out += R"({"outcome":"missing"})"; },
+                 [&](const kv::Swapped&) { out += R"({"outcome":"swapped"})"; },
+                 [&](const kv::Issued& e) {
+                   out += dumped({{"outcome", "done"}, {"token", described_json(e.token)}});
                  },
-                 [](const kv::Found& e) {
-                   Json json{{"outcome", "found"}};
-                   put_bytes(json, "value", e.value);
-                   return json;
-                 },
-                 [](const kv::Missing&) {
-                   return Json{{"outcome", "missing"}};
-                 },
-                 [](const kv::Swapped&) {
-                   return Json{{"outcome", "swapped"}};
-                 },
-                 [](const kv::Issued& e) {
-                   return Json{{"outcome", "done"}, {"token", described_json(e.token)}};
-                 },
-                 [](const kv::FencedOut& e) {
-                   return Json{{"outcome", "fenced"},
+                 [&](const kv::FencedOut& e) {
+                   out +=
+                       dumped({{"outcome", "fenced"},
                                {"reason",
                                 "the fencing token is older than the latest grant, or was never "
                                 "issued; nothing was changed. Request a new token from its issuer"},
-                               {"newest", e.newest.none() ? Json() : described_json(e.newest)}};
+                               {"newest", e.newest.none() ? Json() : described_json(e.newest)}});
                  },
-                 [](const kv::Refused& e) {
-                   return Json{{"outcome", "refused"}, {"reason", advice_on(e.why)}};
+                 [&](const kv::Refused& e) {
+                   out += dumped({{"outcome", "refused"}, {"reason", advice_on(e.why)}});
                  },
                  // What these say, who asked for them shows (node/kv/told.hpp).
-                 [](const kv::Committed&) {
-                   return Json{{"outcome", "done"}};
-                 },
-                 [](const kv::Page&) {
-                   return Json{{"outcome", "done"}};
-                 },
-                 [](const kv::Followed&) {
-                   return Json{{"outcome", "done"}};
-                 },
-                 [](const kv::NotSwapped& e) {
-                   Json json{{"outcome", "not_swapped"}};
-                   e.found ? put_bytes(json, "found", *e.found) : void(json["found"] = nullptr);
-                   return json;
+                 [&](const kv::Committed&) { done(); }, [&](const kv::Page&) { done(); },
+                 [&](const kv::Followed&) { done(); },
+                 [&](kv::NotSwapped& e) {
+                   if (e.found)
+                     return with_value(R"({"outcome":"not_swapped",)", "found", *e.found);
+                   out += R"({"outcome":"not_swapped","found":null})";
                  }},
       result);
 }
 
-net::HttpResponse response_of(const kv::Result& result) {
-  if (const auto* found = std::get_if<kv::Found>(&result))
-    return {200, "application/octet-stream", found->value, {{"X-Content-Type-Options", "nosniff"}}};
+net::HttpResponse response_of(kv::Result result) {
+  if (auto* found = std::get_if<kv::Found>(&result))
+    return {200,
+            "application/octet-stream",
+            std::move(found->value),
+            {{"X-Content-Type-Options", "nosniff"}}};
   if (const auto* no = std::get_if<kv::Refused>(&result)) return response_of(*no);
   // The commonest answer, without a JSON library between.
   if (std::holds_alternative<kv::Done>(result))
@@ -100,7 +93,9 @@ net::HttpResponse response_of(const kv::Result& result) {
                           : std::holds_alternative<kv::NotSwapped>(result) ? 412
                           : std::holds_alternative<kv::FencedOut>(result)  ? 409
                                                                            : 200;
-  return {status, "application/json", dumped(result_json(result)), {}};
+  JsonAnswer answer;
+  add_result(std::move(result), answer);
+  return std::move(answer).finish(status);
 }
 
 net::HttpResponse response_of(const kv::ClientReply& reply) {

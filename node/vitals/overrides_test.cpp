@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "node/config/json_body.hpp"
+
 namespace lockstep::node {
 namespace {
 
@@ -109,7 +111,7 @@ TEST_CASE("what is refused, and how") {
     CHECK(parse_vitals(one.body) == Refused(one.refusal));
   }
   const std::string deep = R"({"cpu": )" + std::string(100'000, '[');
-  CHECK(parse_vitals(deep) == Refused(no_object));
+  CHECK_THROWS_AS((void)parse_vitals(deep), BadWish);
 }
 
 TEST_CASE("what is set counts until it is measured again; what is left out stays") {

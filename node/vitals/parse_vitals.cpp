@@ -2,16 +2,14 @@
 
 #include <algorithm>
 #include <cmath>
-#include <nlohmann/json.hpp>
-#include <set>
 
+#include "node/config/json_body.hpp"
 #include "node/config/value.hpp"
 #include "node/vitals/overrides.hpp"
 
 namespace lockstep::node {
 namespace {
 
-using Json = nlohmann::ordered_json;
 using Numbers = Change<std::uint32_t> VitalsChange::*;
 
 constexpr double longest_latency_ms = 3'600'000;
@@ -88,13 +86,8 @@ std::string take(VitalsChange& change, const std::string& key, const Json& value
 }  // namespace
 
 std::variant<VitalsChange, std::string> parse_vitals(std::string_view body) {
-  std::set<std::string> keys;
   std::string twice;
-  const auto note = [&](int depth, Json::parse_event_t event, const Json& key) {
-    if (event == Json::parse_event_t::key && depth == 1 && !keys.insert(key).second) twice = key;
-    return true;
-  };
-  const Json json = Json::parse(body, note, false);
+  const Json json = json_of_client(body, &twice);
   if (!json.is_object())
     return R"(the body is one JSON object, as {"cpu": 0.93}; see docs/reference/services_api.md)";
   if (!twice.empty()) return in_quotes(twice) + " is given twice";

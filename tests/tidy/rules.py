@@ -319,6 +319,16 @@ def emoji(source):
         yield from _search(source.lines, _EMOJI, "`{}`: say it in words")
 
 
+_PARSES_A_BODY = re.compile(r"\b\w*[Jj]son::parse\((\w+(\.|->))*(?<!answer\.)body\b")
+
+
+@rule
+def unbounded_json(source):
+    is_server = source.path.startswith("node/") and not source.path.startswith(("node/ctl/", "node/client/"))
+    if source.is_cpp and is_server and not source.is_test:
+        yield from _search(source.code, _PARSES_A_BODY, "`{}`: use json_of_client (node/config/json_body.hpp)")
+
+
 @rule
 def long_line(source):
     if not source.is_cpp:
