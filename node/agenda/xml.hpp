@@ -18,7 +18,8 @@ struct Element {
   [[nodiscard]] std::string attribute(const std::string& wanted) const;
 };
 
-// Throws Trouble, also at a DOCTYPE, whose entities could grow without end, and at deep nesting.
+// Throws Trouble, also at a DOCTYPE, whose entities could grow without end, and beyond the limits
+// in docs/reference/http_api.md.
 [[nodiscard]] Element xml_in(std::string_view text);
 // What XML cannot hold at all is left out.
 void add_xml_text(std::string& out, std::string_view text);
