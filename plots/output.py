@@ -17,7 +17,7 @@ import pyparsing
 from matplotlib import ticker
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 
-from . import style
+from . import csv_cell, style
 from .errors import BadSpec, CannotWrite, why
 from .kinds import Drawn, common
 from .spec import Spec
@@ -161,6 +161,7 @@ def write(made, spec, drawn, stem, formats, command):
 
 
 def write_csv(table: pd.DataFrame, path: pathlib.Path) -> pathlib.Path:
+    table = csv_cell.escaped_table(table)
     return _whole(path, lambda partial: table.to_csv(partial, index=False, lineterminator="\n", float_format="%.10g"))
 
 

@@ -14,7 +14,7 @@ import time
 import types
 from typing import Any
 
-from . import kinds, output, papers, run_folder, spec, tables, variation
+from . import csv_cell, kinds, output, papers, run_folder, spec, tables, variation
 from .errors import BAD_SPEC, INTERNAL, USAGE, BadSpec, CannotWrite, NoInput, UserError, why
 from .plot import Parser, add_looks, assignment, formats, looks, words_of_looks
 
@@ -197,8 +197,8 @@ def write_table(path, rows):
         table = csv.writer(file, lineterminator="\n")
         table.writerow([field.name for field in dataclasses.fields(papers.Row)] + ["within"])
         for row in rows:
-            table.writerow([f"{v:.8g}" if isinstance(v, float) else v for v in dataclasses.astuple(row)]
-                           + ["yes" if row.within else "no"])
+            table.writerow([f"{v:.8g}" if isinstance(v, float) else csv_cell.escaped(v)
+                            for v in dataclasses.astuple(row)] + ["yes" if row.within else "no"])
 
 
 def write_page(out):

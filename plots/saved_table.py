@@ -10,9 +10,12 @@ import dataclasses
 import io
 import re
 
+from .csv_cell import unescaped
 from .errors import BadSpec, NoInput, why
 
 SEPARATORS = (",", ";", "\t")
+# What may be a cell that csv_cell.escaped() has changed.
+ESCAPED = re.compile(rb"'[ \t\r\n]*[=+\-@]")
 # A line of blanks, quotes and separators alone.
 BARE = re.compile(rb'\n[ \t",]+\r?(?:\n|\Z)')
 
@@ -70,6 +73,8 @@ def is_even(data, columns):
     if BARE.match(b"\n" + data[:data.find(b"\n") + 1]):
         return False
     if not is_utf8(data) or b"\0" in data or data.count(b"\r") != data.count(b"\r\n") or BARE.search(data) or b', "' in data:
+        return False
+    if ESCAPED.search(data):
         return False
     if b'"' not in data:
         lines = data.count(b"\n") + (not data.endswith(b"\n"))
@@ -142,7 +147,7 @@ def split(path, text, at, line, separator):
             if match[4] != separator:
                 break
         if any(fields):
-            yield begun, fields
+            yield begun, [unescaped(field) for field in fields]
 
 
 def whole_rows(path, rows):

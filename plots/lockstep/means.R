@@ -4,6 +4,10 @@ if (length(words) != 2) stop("say: Rscript means.R FOLDER FIGURE")
 
 # Axes keep names such as faults[0].at, and a digest such as 12e4 stays a text.
 runs <- read.csv(file.path(words[1], "runs.csv"), check.names = FALSE, colClasses = c(digest = "character"))
+# Lockstep writes an apostrophe before a text that a spreadsheet would evaluate.
+unescaped <- function(x) if (is.character(x)) sub("^'(['[:space:]]*[-=+@])", "\\1", x) else x
+runs[] <- lapply(runs, unescaped)
+names(runs) <- unescaped(names(runs))
 if (!is.numeric(runs[[words[2]]])) stop(words[1], ": no numbers in ", words[2], "; name one of ", toString(names(runs)))
 point_and_axes <- 2:(match("seed", names(runs)) - 1)
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/text/csv_cell.hpp"
 #include "core/text/saved_text.hpp"
 
 namespace lockstep::sim {
@@ -44,7 +45,7 @@ std::vector<std::string> split_fields(std::string_view row, char separator) {
     }
     const std::size_t end = std::min(row.find(separator, at), row.size());
     field += row.substr(at, end - at);
-    fields.push_back(trimmed_field(std::move(field)));
+    fields.push_back(text::csv_cell_text(trimmed_field(std::move(field))));
     at = end;
     if (at == row.size()) return fields;
   }

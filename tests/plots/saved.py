@@ -7,6 +7,7 @@ import io
 import json
 
 from plots import saved_table
+from plots.results import TableFile
 
 from plotting import call, rows_of
 
@@ -45,6 +46,25 @@ REFUSED = {
     "a quote that is never closed": ("who,took_ms\na,1\n\"b,2\n", "line 3", "a quote is opened"),
     "infinite": ("who,took_ms\na,1\nb,inf\n", "line 3", "'inf' is not a number"),
 }
+
+
+def check_formulas(checks, scratch, program):
+    """The simulator and the plotter escape the same texts, and read back what the other has written."""
+    cells = {text: "'" + text for text in ("=1+1", "+A1", "-2+3", "@SUM(1,2)", '="x"', "-", "-1e", "'=x", "'-5")}
+    cells |= {text: text for text in ("-5", "+.5", "-1.5e-07", "a=b", "'tis")}
+    scenario, spec = scratch / "formulas.json", scratch / "spec.json"
+    scenario.write_text(json.dumps({"format": 1, "title": "t", "protocol": "raft", "nodes": 1, "duration": "1 s",
+                                    "sweep": {"title": list(cells)}}))
+    swept = program.run("sweep", scenario, "--out", scratch / "swept")
+    checks.equal(swept.code, 0, "a sweep over texts", swept)
+    runs = scratch / "swept/raft-formulas/runs.csv"
+    spec.write_text(json.dumps({"kind": "ecdf", "value": "seed", "by": "title"}))
+    checks.equal(call(spec, runs, "--out", scratch / "out").code, 0, "a plot of it")
+    (scratch / "stats.csv").write_text(program.run("stats", runs, "--by", "title", "--column", "seed", "--csv").out)
+    for table in runs, runs.with_name("points.csv"), scratch / "stats.csv", scratch / "out/spec.csv":
+        column = "series" if table.name == "spec.csv" else "title"
+        checks.equal({row[column] for row in rows_of(table)}, set(cells.values()), f"{table.name} has no formula")
+        checks.equal(set(TableFile(table).columns([column])[column]), set(cells), f"{table.name} is read back")
 
 
 def check_tables(checks, scratch, program):
@@ -87,4 +107,4 @@ def check_straight(checks, scratch, program):
         checks.equal(type(saved_table.read(scratch / "t.csv").text), io.BytesIO, f"{name}: straight to pandas")
 
 
-CHECKS = (check_tables, check_refused, check_specs, check_straight)
+CHECKS = (check_formulas, check_tables, check_refused, check_specs, check_straight)

@@ -11,6 +11,7 @@
 #include <map>
 #include <numeric>
 
+#include "core/text/csv_cell.hpp"
 #include "node/ctl/everybody.hpp"
 #include "node/ctl/exit_codes.hpp"
 
@@ -45,7 +46,10 @@ Cells cells_of(const Json& table) {
 
 std::string csv_of(const Json& table) {
   std::string text;
-  for (const auto& row : cells_of(table)) text += fmt::format("{}\n", fmt::join(row, ","));
+  for (auto& row : cells_of(table)) {
+    for (std::string& cell : row) cell = text::csv_cell(cell);
+    text += fmt::format("{}\n", fmt::join(row, ","));
+  }
   return text;
 }
 

@@ -1,18 +1,13 @@
 #include "sim/program/stats/csv_text.hpp"
 
 #include <algorithm>
+#include <utility>
+
+#include "core/text/csv_cell.hpp"
 
 namespace lockstep::sim {
 
-std::string csv_field(const std::string& text) {
-  if (text.find_first_of(",\"\n") == std::string::npos) return text;
-  std::string quoted = "\"";
-  for (const char c : text) {
-    if (c == '"') quoted += '"';
-    quoted += c;
-  }
-  return quoted + "\"";
-}
+std::string csv_field(const std::string& text) { return text::csv_cell(text); }
 
 std::vector<std::string> csv_fields(const std::string& line) {
   std::vector<std::string> fields(1);
@@ -28,6 +23,7 @@ std::vector<std::string> csv_fields(const std::string& line) {
       fields.back() += line[i];
     }
   }
+  for (std::string& field : fields) field = text::csv_cell_text(std::move(field));
   return fields;
 }
 

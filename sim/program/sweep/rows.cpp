@@ -67,7 +67,7 @@ std::string summary_row(std::uint64_t point, const std::string& figure,
   std::sort(values.begin(), values.end());
   double sum = 0;
   for (const double value : values) sum += value;
-  std::string row = fmt::format("{},{},{},{:.6g}", point, figure, values.size(),
+  std::string row = fmt::format("{},{},{},{:.6g}", point, csv_field(figure), values.size(),
                                 sum / static_cast<double>(values.size()));
   for (const double q : {0.01, 0.1, 0.5, 0.9, 0.99, 1.0})
     row += fmt::format(",{:.6g}", quantile_of_sorted(values, q));
@@ -90,7 +90,7 @@ std::string runs_header(const Scenario& scenario, const Outcome& sample) {
   std::string header = "run,point";
   for (const SweepAxis& axis : scenario.sweep.axes) header += "," + csv_field(axis.path);
   header += ",seed,verdict,broke,digest";
-  for (const auto& [name, value] : sample.figures) header += "," + name;
+  for (const auto& [name, value] : sample.figures) header += "," + csv_field(name);
   return header + "\n";
 }
 
