@@ -6,6 +6,8 @@
 #include <map>
 
 #include "core/base/sha256.hpp"
+#include "core/text/json_reader.hpp"
+#include "core/text/saved_text.hpp"
 #include "sim/program/bundle/archive.hpp"
 #include "sim/program/files_below.hpp"
 #include "sim/program/progress_log.hpp"
@@ -50,7 +52,7 @@ void require_checksums(const fs::path& root, const Checksums& sums) {
   std::string lines;
   for (const auto& [name, bundled] : sums) {
     const fs::path file = root / name;
-    if (!fs::is_regular_file(file)) {
+    if (std::error_code unusable; !fs::is_regular_file(file, unusable)) {
       lines += fmt::format("{}: is missing\n", file.string());
     } else if (const std::string sum = checksum_of(file); sum != bundled) {
       lines += fmt::format("{}: was changed: its checksum begins with {:.12}, not {:.12}\n",
@@ -60,6 +62,17 @@ void require_checksums(const fs::path& root, const Checksums& sums) {
   if (!lines.empty())
     throw BrokenRun(lines +
                     damaged(root, "differs from what was bundled, so nothing was replayed"));
+}
+
+// Copying or printing a document recurses, so a deep one would overflow the stack.
+void require_shallow(const fs::path& file) {
+  constexpr std::size_t deepest = 256;
+  const std::string bytes = read_whole(file, "check its permissions");
+  text::JsonReader reader(text::without_marks(bytes), {.depth = deepest, .values = bytes.size()});
+  while (reader.next()) {
+  }
+  if (reader.flaw() && reader.flaw()->kind == text::JsonFlaw::Kind::too_deep)
+    throw BrokenRun(damaged(file, fmt::format("is nested more than {} levels deep", deepest)));
 }
 
 std::vector<std::string> read_results(const fs::path& file, const Checksums& sums) {
@@ -116,8 +129,12 @@ void write_contents(const fs::path& root, const std::vector<std::string>& result
 BundleContents checked_contents(const fs::path& root) {
   const Checksums sums = read_checksums(root / checksums_name);
   require_checksums(root, sums);
+  const auto names = files_below(root);
+  for (const std::string& name : names) {
+    if (name.ends_with(".json")) require_shallow(root / name);
+  }
   BundleContents contents{read_results(root / index_name, sums), sums.size(), {}};
-  for (const std::string& name : files_below(root)) {
+  for (const std::string& name : names) {
     if (!sums.contains(name) && name != checksums_name &&
         fs::path(name).filename() != progress_log_name)
       contents.added.push_back(name);
