@@ -20,7 +20,28 @@ complain() { printf 'lockstep: %s\n' "$*" >&2; }
 
 on_terminal() { [[ -t 2 && ${TERM:-dumb} != dumb ]]; }
 
-# progress_bar DONE TOTAL SECONDS: a bar, and an estimate of the time left once enough is done to make one.
+# add_work STEP: adds to `work` roughly what a step of ninja costs. Counting steps would overestimate the time left
+# threefold, because the slowest steps come first and links take no time.
+add_work() {
+  case $1 in
+    *Building*protocol_*/Unity/* | *Building*node_server*/Unity/*) work=$((work + 6)) ;;
+    *Building*/Unity/*) work=$((work + 2)) ;;
+    *Building*) work=$((work + 1)) ;;
+  esac
+}
+
+# work_ahead FOLDER TARGET…: the sum for all steps that ninja will take, or 0 if that is unknown.
+work_ahead() {
+  local work=0 step
+  # With its own file, a dry run would end at the step that checks whether to configure again.
+  if [[ -e $1/build.ninja ]] && ln -sf build.ninja "$1/dry_run.ninja"; then
+    while read -r step; do add_work "$step"; done < <("${build_env[@]}" ninja -C "$1" -f dry_run.ninja -n "${@:2}" 2>&1)
+  fi
+  printf '%s\n' "$work"
+}
+
+# progress_bar DONE TOTAL SECONDS [WORK_DONE WORK_TOTAL]: a bar, and an estimate of the time left once enough is done to
+# make one.
 progress_bar() {
   local done=$1 total=$2 spent=$3 bar='' left i
   for ((i = 0; i < 20; ++i)); do
@@ -28,6 +49,7 @@ progress_bar() {
   done
   printf '[%s] %d/%d, %d s' "$bar" "$done" "$total" "$spent"
   ((spent >= 15 && done >= 4 && done < total)) || return 0
+  if ((${4:-0} > 0 && ${4:-0} <= ${5:-0})); then done=$4 total=$5; fi
   left=$((spent * (total - done) / done))
   if ((left >= 90)); then
     printf ', about %d min left' $(((left + 30) / 60))
@@ -40,7 +62,7 @@ progress_bar() {
 # until there is something to tell: an up-to-date check prints nothing.
 follow() {
   local label=$1 log=$2 kind=$3 line='' part start=$SECONDS told=-20 status=0
-  local done=0 total=0 now='' shown=0
+  local done=0 total=0 work=0 now='' shown=0
   while ((status == 0 || status > 128)); do
     IFS= read -r -t 0.5 part
     status=$?
@@ -51,6 +73,7 @@ follow() {
         ninja)
           if [[ $line =~ ^\[([0-9]+)/([0-9]+)\]\ (.*) && ${BASH_REMATCH[3]} != Re-* ]]; then
             done=${BASH_REMATCH[1]} total=${BASH_REMATCH[2]}
+            add_work "$line"
           fi
           ;;
         apt)
@@ -67,7 +90,9 @@ follow() {
     if ((total > 0 || SECONDS - start >= 2)); then shown=1; fi
     ((shown)) || continue
     now="$label, $((SECONDS - start)) s"
-    if ((total > 0)); then now="$label $(progress_bar "$done" "$total" $((SECONDS - start)))"; fi
+    if ((total > 0)); then
+      now="$label $(progress_bar "$done" "$total" $((SECONDS - start)) "$work" "${planned_work:-0}")"
+    fi
     if on_terminal; then
       printf '\r\e[K%s' "$now" >&2
     elif ((SECONDS - told >= 20)); then
@@ -181,7 +206,7 @@ build_jobs() {
 
 # build FOLDER 'TARGET…' CMAKE-OPTION…: configures FOLDER if need be, then builds the targets there.
 build() {
-  local folder=$1 targets stamp=$1/.configured where='' suffix=''
+  local folder=$1 targets stamp=$1/.configured where='' suffix='' planned_work
   read -ra targets <<<"$2"
   shift 2
   if [[ $folder != "$root/build" ]]; then where=" ${folder##*/}" suffix=${folder##*/build}; fi
@@ -196,6 +221,7 @@ build() {
     }
     printf '%s' "${configure[*]}" >"$stamp"
   fi
+  planned_work=$(work_ahead "$folder" "${targets[@]}")
   run_step ninja "building$where" "build$suffix" "${build_env[@]}" "${make[@]}" || {
     rm -f -- "$root"/build/.packages-*
     # Ninja configures again by itself when a CMakeLists.txt changes; after a failure start afresh.

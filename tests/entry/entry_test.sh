@@ -152,6 +152,7 @@ fresh 'a long build shows a bar and the time left'
 bar() { (root=$repo && source "$repo/tools/setup.sh" && progress_bar "$@"); }
 is 'the bar' "$(bar 10 40 60)" '[#####...............] 10/40, 60 s, about 3 min left'
 is 'the bar' "$(bar 8 40 16)" '[####................] 8/40, 16 s, about 70 s left'
+is 'the bar after the slowest steps' "$(bar 10 40 60 30 60)" '[#####...............] 10/40, 60 s, about 70 s left'
 is 'the bar at the start' "$(bar 2 40 3)" '[#...................] 2/40, 3 s'
 
 fresh 'a call through a link, from elsewhere'
