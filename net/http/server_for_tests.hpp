@@ -77,9 +77,17 @@ class TestServer {
   }
   template <class Do>
   auto on_io(Do act) {
-    const auto task = std::make_shared<std::packaged_task<decltype(act())()>>(std::move(act));
-    auto result = task->get_future();
-    asio::post(io, [task] { (*task)(); });
+    // This thread owns the task, and so destroys an exception that the task throws. The thread
+    // sanitizer cannot see the reference count by which libstdc++ shares one between threads.
+    std::packaged_task<decltype(act())()> task(std::move(act));
+    auto result = task.get_future();
+    const auto finished = std::make_shared<std::promise<void>>();
+    const auto has_finished = finished->get_future();
+    asio::post(io, [&task, finished] {
+      task();
+      finished->set_value();
+    });
+    has_finished.wait();
     return result.get();
   }
   ~TestServer() {
