@@ -52,6 +52,12 @@ Fence fence_of_lock(std::string key, Revision revision) {
   return {std::move(key), {Epoch(revision.value()), 1}};
 }
 
+bool grants_lease(Duration ttl, const std::vector<Step>& branch) {
+  return ttl > Duration{} && std::any_of(branch.begin(), branch.end(), [](const Step& step) {
+           return step.verb == Verb::put && step.lease == LeaseId{};
+         });
+}
+
 std::size_t bytes_in(const Action& action) {
   if (const auto* procedure = std::get_if<Procedure>(&action)) {
     std::size_t bytes = procedure->command.size();
@@ -75,6 +81,8 @@ bool is_well_formed(const Action& action) {
     return has_good_keys(*procedure) && procedure->command.size() <= largest_command;
   if (const Span* span = span_in(action))
     return span->key.size() <= longest_key && (span->is_prefix || !span->key.empty());
+  if (const auto* bound = std::get_if<GrantBoundLease>(&action))
+    return is_well_formed(GrantLease{bound->ttl});
   const auto* const grant = std::get_if<GrantLease>(&action);
   return grant == nullptr || (grant->ttl > Duration{} && grant->ttl <= longest_ttl);
 }

@@ -111,7 +111,7 @@ struct Transaction {
   std::vector<Step> then = {};
   std::vector<Step> otherwise = {};
   std::optional<Fence> fence = {};
-  Duration ttl = {};  // > 0: puts without a lease get one, whose id is the revision
+  Duration ttl = {};  // > 0: puts without a lease get a new one; see lease_granted()
   static constexpr std::string_view name = "transaction";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("conditions", self.conditions);
@@ -210,9 +210,29 @@ struct Procedure {
 inline constexpr std::size_t most_procedure_keys = 4096;
 inline constexpr std::size_t largest_command = std::size_t{1024} * 1024;
 
+// The store of a sharded cluster does not see the keys of its bound leases (leases.hpp), so the
+// members manage those leases with these two actions. Clients cannot send them.
+struct GrantBoundLease {
+  Duration ttl;
+  static constexpr std::string_view name = "grant_bound_lease";
+  static constexpr void fields(auto& self, auto&& visit) { visit("ttl", self.ttl); }
+  friend bool operator==(const GrantBoundLease&, const GrantBoundLease&) = default;
+};
+// Has no effect on a lease that is no longer bound.
+struct UnbindLease {
+  LeaseId lease;
+  bool ends = false;  // true: the lease has lost its last key; false: a client uses its id
+  static constexpr std::string_view name = "unbind_lease";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("lease", self.lease);
+    visit("ends", self.ends);
+  }
+  friend bool operator==(const UnbindLease&, const UnbindLease&) = default;
+};
+
 // In the log an alternative is its place here: add at the end only.
 using Action = std::variant<Transaction, Range, Follow, GrantLease, KeepAlive, RevokeLease,
-                            AddToken, RevokeToken, Procedure>;
+                            AddToken, RevokeToken, Procedure, GrantBoundLease, UnbindLease>;
 
 // A member fills in all but the action, whatever its client wrote there.
 struct Authorized {
@@ -233,6 +253,8 @@ struct Authorized {
 [[nodiscard]] constexpr bool only_reads(const Action& action) {
   return std::holds_alternative<Range>(action) || std::holds_alternative<Follow>(action);
 }
+// Whether a transaction with this `ttl` grants a lease when it takes this branch.
+[[nodiscard]] bool grants_lease(Duration ttl, const std::vector<Step>& branch);
 // Of the keys and values that a transaction or a procedure brings along; 0 for the other actions.
 [[nodiscard]] std::size_t bytes_in(const Action& action);
 // Its keys, counts and times are within the limits above.

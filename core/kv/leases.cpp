@@ -25,6 +25,31 @@ std::vector<std::string> Leases::keys_of(LeaseId id, std::size_t most) const {
   return keys;
 }
 
+bool Leases::has_keys(LeaseId id) const {
+  const auto first = keys_.lower_bound({id, {}});
+  return first != keys_.end() && first->first == id;
+}
+
+void Leases::bind(LeaseId id) {
+  if (binds_) bound_.insert(id);
+}
+
+void Leases::save_bound(std::vector<Saved>& pieces) const {
+  if (!binds_) return;
+  constexpr std::size_t in_a_piece = 16;
+  SavedBoundLeases piece;
+  for (const LeaseId id : bound_) {
+    if (piece.leases.size() == in_a_piece) pieces.emplace_back(std::exchange(piece, {}));
+    piece.leases.push_back(id);
+  }
+  pieces.emplace_back(std::move(piece));
+}
+
+void Leases::restore(const SavedBoundLeases& saved) {
+  binds_ = true;
+  bound_.insert(saved.leases.begin(), saved.leases.end());
+}
+
 bool Leases::add(LeaseId id, const Lease& lease) {
   if (!leases_.emplace(id, lease).second) return false;
   if (lease.ends) {
@@ -44,6 +69,7 @@ void Leases::renew(LeaseId id) {
 Lease Leases::remove(LeaseId id) {
   const Lease lease = leases_.at(id);
   leases_.erase(id);
+  bound_.erase(id);
   if (lease.ends) {
     counting_.erase({*lease.ends, id});
   } else {

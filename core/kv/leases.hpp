@@ -4,6 +4,10 @@
 // clocks. A grant or a renewal is an entry, and its time begins with the first tick behind it. So
 // a lease is never shorter than promised, whoever leads; a leader that is cut off prolongs none;
 // and what was counted stays counted when the leader changes.
+//
+// A lease that a write creates for its own keys is *bound* to them, and ends with the last of them.
+// Otherwise every refresh of a key would leave a lease behind. Once a client renews a bound lease
+// or attaches a key to it, the client relies on the lease, which is then no longer bound.
 #pragma once
 
 #include <cstddef>
@@ -21,6 +25,7 @@ namespace lockstep::kv {
 class Leases {
  public:
   [[nodiscard]] std::size_t size() const { return leases_.size(); }
+  [[nodiscard]] bool has_bound() const { return !bound_.empty(); }
   // Null where it has ended, or only waits for that.
   [[nodiscard]] const Lease* find(LeaseId id) const;
   // The first `most`, ascending.
@@ -33,6 +38,16 @@ class Leases {
   Lease remove(LeaseId id);
   void attach(LeaseId id, const std::string& key) { keys_.emplace(id, key); }
   void detach(LeaseId id, const std::string& key) { keys_.erase({id, key}); }
+
+  // Whether the log has reached BeginBoundLeases. Until then bind() does nothing.
+  [[nodiscard]] bool binds() const { return binds_; }
+  void begin_binding() { binds_ = true; }
+  [[nodiscard]] bool is_bound(LeaseId id) const { return bound_.contains(id); }
+  [[nodiscard]] bool has_keys(LeaseId id) const;
+  void bind(LeaseId id);
+  void unbind(LeaseId id) { bound_.erase(id); }
+  void save_bound(std::vector<Saved>& pieces) const;
+  void restore(const SavedBoundLeases& saved);
 
   // A tick has brought the log's time here. Those that are over; the caller removes them.
   [[nodiscard]] std::vector<LeaseId> tick(Duration time);
@@ -51,6 +66,8 @@ class Leases {
   Queue renewed_;   // that wait for a tick, by their time to live
   Queue counting_;  // the others, by their end
   std::set<std::pair<LeaseId, std::string>> keys_;
+  bool binds_ = false;
+  std::set<LeaseId> bound_;
 };
 
 }  // namespace lockstep::kv

@@ -1,6 +1,7 @@
 // Leases and revisions at a leader: what it proposes by itself, and when.
 #include <doctest/doctest.h>
 
+#include "core/kv/acting_store_for_tests.hpp"
 #include "core/kv/lone_replica_for_tests.hpp"
 #include "core/kv/refounding.hpp"
 
@@ -78,6 +79,71 @@ TEST_CASE("a cluster that is founded anew has the old one's leases for no longer
   CHECK(lone.act(Follow{{"a"}, Revision(lease.value())}) == Result(Refused{Why::too_old}));
   lone.pass(milliseconds(100));
   CHECK_FALSE(lone.has("a"));
+}
+
+LeaseId put_with_ttl(ActingStore& s, const std::vector<std::string>& keys) {
+  Transaction write{.ttl = seconds(60)};
+  for (const std::string& key : keys) write.then.push_back({Verb::put, key});
+  return lease_granted(std::get<Committed>(s.act(write)), 0);
+}
+
+TEST_CASE("refreshing a key leaves one lease, but an older log replays as it was written") {
+  ActingStore s;
+  for (int i = 0; i < 3; ++i) put_with_ttl(s, {"a"});
+  CHECK(s.store.leases().size() == 3);
+  s.apply(BeginBoundLeases{});
+  for (int i = 0; i < 200; ++i) put_with_ttl(s, {"a"});
+  CHECK(s.store.leases().size() == 4);
+}
+
+TEST_CASE("a bound lease ends with its last key, unless a client has used its id") {
+  ActingStore s;
+  s.apply(BeginBoundLeases{});
+  const std::uint64_t weight = s.store.stamps().weight();
+  const LeaseId lease = put_with_ttl(s, {"a", "b"});
+  s.run(Delete{"a"});
+  s.run(Append{"b", "x"});
+  REQUIRE(s.store.leases().find(lease) != nullptr);
+  bool stays = true;
+  SUBCASE("unused") { stays = false; }
+  SUBCASE("renewed") { s.act(KeepAlive{lease}); }
+  SUBCASE("attached in the transaction that deletes the last key") {
+    s.act(Transaction{.then = {{Verb::erase, "b"}, {Verb::put, "b", "", lease}}});
+  }
+  s.run(Delete{"b"});
+  CHECK((s.store.leases().find(lease) != nullptr) == stays);
+  CHECK(s.store.stamps().weight() == weight + (stays ? lease_weight : 0));
+}
+
+TEST_CASE("a transaction that deletes its own key leaves no lease") {
+  ActingStore s;
+  s.apply(BeginBoundLeases{});
+  s.act(Transaction{.then = {{Verb::put, "a"}, {Verb::erase, "a"}}, .ttl = seconds(60)});
+  CHECK(s.store.leases().size() == 0);
+}
+
+TEST_CASE("a snapshot records which leases are bound") {
+  for (const int count : {0, 16, 40}) {
+    ActingStore s;
+    s.apply(BeginBoundLeases{});
+    for (int i = 0; i < count; ++i) put_with_ttl(s, {std::to_string(i)});
+    s.grant(seconds(5));
+    s.store.begin_scan();
+    const Store restored = restored_from(s.store, [] {});
+    CHECK(restored.leases() == s.store.leases());
+  }
+}
+
+TEST_CASE("when a client's use of a bound lease races with its collection, the first one wins") {
+  for (const bool collected_first : {false, true}) {
+    ActingStore s;
+    s.apply(BeginBoundLeases{});
+    const LeaseId lease = lease_granted(std::get<Committed>(s.act(GrantBoundLease{seconds(5)})), 0);
+    s.act(UnbindLease{lease, collected_first});
+    const Result second = s.act(UnbindLease{lease, !collected_first});
+    CHECK((second == Result(Refused{Why::no_lease})) == collected_first);
+    CHECK((s.store.leases().find(lease) == nullptr) == collected_first);
+  }
 }
 
 }  // namespace

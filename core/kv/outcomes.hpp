@@ -40,6 +40,14 @@ struct Committed {
   friend bool operator==(const Committed&, const Committed&) = default;
 };
 
+// The lease that a write granted; `gets` counts the gets of the branch that the write took. Never
+// convert a revision to a lease id elsewhere: a sharded cluster numbers the two independently, and
+// names the lease in one further item of `found`.
+[[nodiscard]] inline LeaseId lease_granted(const Committed& committed, std::size_t gets) {
+  return committed.found.size() > gets ? committed.found.back().lease
+                                       : LeaseId(committed.revision.value());
+}
+
 // All of it is of one moment.
 struct Page {
   Revision revision;             // that moment

@@ -111,9 +111,17 @@ struct BeginRevisions {
   friend bool operator==(const BeginRevisions&, const BeginRevisions&) = default;
 };
 
+// A leader's entry at raft::bound_leases_level. From here on, a lease that a transaction grants is
+// bound (leases.hpp). The entry also begins revisions, if they have not begun.
+struct BeginBoundLeases {
+  static constexpr std::string_view name = "begin_bound_leases";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(const BeginBoundLeases&, const BeginBoundLeases&) = default;
+};
+
 // What the log holds. The first two are at their places in Request, so such a request is its own
 // command.
-using Command = std::variant<ClientRequest, OpenSession, Tick, BeginRevisions>;
+using Command = std::variant<ClientRequest, OpenSession, Tick, BeginRevisions, BeginBoundLeases>;
 
 // Replies. Each echoes the serial it answers; 0 where the request has none.
 

@@ -35,7 +35,9 @@ raft::Record Refounding::begin(raft::Member member, raft::ClusterId cluster,
 raft::Record Refounding::add(std::vector<Saved>&& part) {
   std::erase_if(part, [](const Saved& saved) {
     return std::holds_alternative<SavedSession>(saved) ||
-           std::holds_alternative<SavedVersion>(saved) || std::holds_alternative<SavedOwner>(saved);
+           std::holds_alternative<SavedVersion>(saved) ||
+           std::holds_alternative<SavedOwner>(saved) ||
+           std::holds_alternative<SavedBoundLeases>(saved);
   });
   for (Saved& saved : part) {
     // A token took an entry, so the old cluster's numbers are below this index.

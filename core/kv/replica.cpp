@@ -76,7 +76,9 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
   if (office_ != raft::Term{}) leave_office(out);
   if (reads_ready_) answer_reads(out);
   if (raft_.configured_at() == raft::LogIndex{}) return;
-  if (raft_.configuration().level >= raft::revisions_level && !store_.has_revisions())
+  if (const std::uint32_t level = raft_.configuration().level;
+      level >= raft::bound_leases_level ? !store_.leases().binds()
+                                        : level >= raft::revisions_level && !store_.has_revisions())
     begin_revisions(now, out);
   tend_snapshot(now, out);
 }
@@ -366,11 +368,17 @@ void Replica::tick(Instant now) {
     ticked_ = {proposed->term, now, proposed->index};
 }
 
+// Once in a term for each level: the level may rise while this server leads.
 void Replica::begin_revisions(Instant now, Out& out) {
-  if (raft_.role() != raft::RoleName::leader || raft_.level() < raft::revisions_level ||
-      began_revisions_ == raft_.term())
+  const std::uint32_t level = raft_.level();
+  if (raft_.role() != raft::RoleName::leader || level < raft::revisions_level ||
+      (began_revisions_ == raft_.term() && began_at_level_ == level))
     return;
-  if (propose_own(now, BeginRevisions{})) began_revisions_ = raft_.term();
+  const bool binds = level >= raft::bound_leases_level;
+  if (propose_own(now, binds ? Command(BeginBoundLeases{}) : BeginRevisions{})) {
+    began_revisions_ = raft_.term();
+    began_at_level_ = level;
+  }
   forward({}, out);
 }
 

@@ -110,6 +110,7 @@ class Replica {
   Store store_;
   Feed feed_{config_.watch_bytes};
   raft::Term began_revisions_;   // in which it proposed that
+  std::uint32_t began_at_level_ = 0;
   std::optional<Store> coming_;  // of a snapshot that is not whole yet
   raft::LogIndex applied_;
   bool put_off_ = false;              // applying, by the latest step, which took entries

@@ -233,9 +233,17 @@ struct SavedOwner {
   friend bool operator==(const SavedOwner&, const SavedOwner&) = default;
 };
 
+// Written from raft::bound_leases_level on, at least once in every snapshot.
+struct SavedBoundLeases {
+  std::vector<LeaseId> leases;
+  static constexpr std::string_view name = "saved_bound_leases";
+  static constexpr void fields(auto& self, auto&& visit) { visit("leases", self.leases); }
+  friend bool operator==(const SavedBoundLeases&, const SavedBoundLeases&) = default;
+};
+
 using Saved =
     std::variant<SavedValue, SavedSession, SavedVersion, SavedTime, Fences, SavedGuarded, TakenOver,
-                 SavedRevisions, SavedStamp, SavedLease, SavedToken, SavedOwner>;
+                 SavedRevisions, SavedStamp, SavedLease, SavedToken, SavedOwner, SavedBoundLeases>;
 
 }  // namespace lockstep::kv
 

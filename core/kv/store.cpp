@@ -54,6 +54,7 @@ Reply Store::apply(raft::LogIndex index, const Command& command, Feed* feed) {
     begin_revisions(index);
     if (feed != nullptr) feed->begin_after(index);
   }
+  if (std::holds_alternative<BeginBoundLeases>(command)) leases_.begin_binding();
   return Completed{Serial{}, Done{}};
 }
 
@@ -268,6 +269,7 @@ void Store::begin_scan(Purpose purpose) {
   guarded_.begin_scan(purpose);
   for (const auto& [id, owner] : owners_) others.emplace_back(SavedOwner{id, owner});
   leases_.save(others);
+  if (purpose == for_snapshot) leases_.save_bound(others);  // a restore ends all leases
   tokens_.save(others);
   stamps_.begin_scan(purpose);
   // Told from the back: in ascending order restore() appends each session, and moves none.
@@ -297,6 +299,7 @@ void Store::restore(std::vector<Saved>&& part) {
                    [&](SavedRevisions& revisions) { begin_revisions(revisions.since); },
                    [&](SavedStamp& one) { restore_stamp(one); },
                    [&](SavedLease& one) { add_lease(one.id, one.lease); },
+                   [&](SavedBoundLeases& some) { leases_.restore(some); },
                    [&](SavedToken& one) { tokens_.restore(std::move(one)); },
                    [&](SavedOwner& one) { owners_[one.session] = one.owner; },
                    [&](SavedVersion& version) { versions_.restore(std::move(version)); }},

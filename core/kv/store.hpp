@@ -142,6 +142,9 @@ class Store {
   void write(const Turn& turn, const Step& step, TokenId by, LeaseId lease);
   void erase(const Turn& turn, const std::string& key, Happened how);
   void let_go(const std::string& key, const std::string& value, const Stamp& stamp);
+  [[nodiscard]] std::vector<LeaseId> leases_of_keys(const std::vector<Step>& steps) const;
+  void end_keyless_leases(const Turn& turn, const std::vector<Step>& steps,
+                          const std::vector<LeaseId>& candidates);
   void add_lease(LeaseId id, const Lease& lease);
   void end_lease(const Turn& turn, LeaseId id, Happened how);
 

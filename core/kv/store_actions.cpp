@@ -206,6 +206,26 @@ void Store::end_lease(const Turn& turn, LeaseId id, Happened how) {
   stamps_.refund(leases_.remove(id).owner, lease_weight);
 }
 
+std::vector<LeaseId> Store::leases_of_keys(const std::vector<Step>& steps) const {
+  std::vector<LeaseId> found;
+  for (const Step& step : steps) {
+    if (step.verb != Verb::get && data_.contains(step.key))
+      found.push_back(stamps_.of(step.key).lease);
+  }
+  return found;
+}
+
+// Runs after all steps, because a later step may attach a key to a lease that has just lost one.
+void Store::end_keyless_leases(const Turn& turn, const std::vector<Step>& steps,
+                               const std::vector<LeaseId>& candidates) {
+  for (const Step& step : steps) {
+    if (step.verb == Verb::put) leases_.unbind(step.lease);
+  }
+  for (const LeaseId id : candidates) {
+    if (leases_.is_bound(id) && !leases_.has_keys(id)) end_lease(turn, id, Happened::erase);
+  }
+}
+
 Result Store::transact(const Turn& turn, const Authorized& asked, const Transaction& wish) {
   if (const auto fenced = wish.fence ? fence_refusal(*wish.fence) : std::nullopt) return *fenced;
   Committed committed{turn.revision};
@@ -217,6 +237,9 @@ Result Store::transact(const Turn& turn, const Authorized& asked, const Transact
     return *refused;
   const LeaseId granted(grants ? turn.revision.value() : 0);
   if (grants) add_lease(granted, {wish.ttl, asked.by});
+  std::vector<LeaseId> may_lose_keys;
+  if (leases_.has_bound()) may_lose_keys = leases_of_keys(steps);
+  if (grants) leases_.bind(may_lose_keys.emplace_back(granted));
   for (const Step& step : steps) {
     if (step.verb == Verb::erase) {
       erase(turn, step.key, Happened::erase);
@@ -231,6 +254,7 @@ Result Store::transact(const Turn& turn, const Authorized& asked, const Transact
                             found.revision, found.lease});
     }
   }
+  if (leases_.has_bound()) end_keyless_leases(turn, steps, may_lose_keys);
   return committed;
 }
 
@@ -257,6 +281,19 @@ Result Store::act(const Turn& turn, const Authorized& asked) {
                  [&](const RevokeLease& wish) -> Result {
                    if (const auto refused = lease_refusal(asked.by, wish.lease)) return *refused;
                    end_lease(turn, wish.lease, Happened::erase);
+                   return done;
+                 },
+                 [&](const GrantBoundLease& wish) -> Result {
+                   if (const auto refused = room_refusal(asked, {lease_weight})) return *refused;
+                   add_lease(LeaseId(index), {wish.ttl, asked.by});
+                   leases_.bind(LeaseId(index));
+                   return done;
+                 },
+                 [&](const UnbindLease& wish) -> Result {
+                   if (const auto refused = lease_refusal(asked.by, wish.lease)) return *refused;
+                   if (wish.ends && leases_.is_bound(wish.lease))
+                     end_lease(turn, wish.lease, Happened::erase);
+                   leases_.unbind(wish.lease);
                    return done;
                  },
                  [&](const AddToken& wish) -> Result {

@@ -29,7 +29,9 @@ using ClusterId = Strong<struct ClusterIdTag>;
 // configurations; at 3 fencing tokens as well; at 4 revisions, and all that is built on them. A
 // server refuses a log above the newest level it knows, and skips nothing.
 inline constexpr std::uint32_t naming_level = 2, fencing_level = 3, revisions_level = 4;
-inline constexpr std::uint32_t newest_level = revisions_level;
+// Level 5 adds bound leases, which end with their last key (core/kv/leases.hpp).
+inline constexpr std::uint32_t bound_leases_level = 5;
+inline constexpr std::uint32_t newest_level = bound_leases_level;
 
 // Where a member is reached, in words of those who send the messages; Raft reads none of them.
 struct Contact {

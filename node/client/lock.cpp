@@ -51,17 +51,15 @@ std::unique_ptr<Lock> Lock::take(RemoteStore& store, const std::string& name,
   for (;;) {
     const auto asked = Clock::now();
     // The lease comes with the key, so who only waits has none to keep alive.
-    // The get returns the lease's id, which in a sharded cluster is not the revision of the write.
-    const kv::Committed tried =
-        store.transact({.conditions = {{key, kv::Test::revision_is, 0}},
-                        .then = {{kv::Verb::put, key, options.note}, {kv::Verb::get, key}},
-                        .ttl = options.ttl});
+    const Transacted tried = store.transact({.conditions = {{key, kv::Test::revision_is, 0}},
+                                             .then = {{kv::Verb::put, key, options.note}},
+                                             .ttl = options.ttl});
     if (!tried.succeeded) {
       if (net::now() >= end) return nullptr;
       await_change(store, key, tried.revision, end);
       continue;
     }
-    const kv::LeaseId lease = tried.found.at(0).lease;
+    const kv::LeaseId lease = tried.lease;
     // An answer that took long leaves little of the lease that one could count on.
     const auto answered = Clock::now();
     const bool slow = (answered - asked) * renewals_a_ttl > Clock::duration(options.ttl.ns());
@@ -108,7 +106,7 @@ bool Lock::renew() {
   const auto asked = Clock::now();
   try {
     if (!store_.keep_alive(lease_)) {
-      lose("its lease has ended");
+      lose("its lease has ended, or somebody has deleted or changed its key");
       return false;
     }
     {

@@ -102,8 +102,15 @@ kv::Revision RemoteStore::erase(std::string key) {
   return transact({.then = {{kv::Verb::erase, std::move(key)}}}).revision;
 }
 
-kv::Committed RemoteStore::transact(kv::Transaction transaction) {
-  return result_as<kv::Committed>(perform(std::move(transaction)));
+Transacted RemoteStore::transact(kv::Transaction transaction) {
+  if (transaction.ttl == Duration())
+    return {result_as<kv::Committed>(perform(std::move(transaction)))};
+  Transacted done{result_as<kv::Committed>(perform(transaction))};
+  const std::vector<kv::Step>& branch = done.succeeded ? transaction.then : transaction.otherwise;
+  std::size_t gets = 0;
+  for (const kv::Step& step : branch) gets += step.verb == kv::Verb::get ? 1 : 0;
+  if (kv::grants_lease(transaction.ttl, branch)) done.lease = kv::lease_granted(done, gets);
+  return done;
 }
 
 kv::Page RemoteStore::page(kv::Range range) {
@@ -122,7 +129,7 @@ kv::Page RemoteStore::list(const std::string& prefix, kv::Detail detail) {
 }
 
 kv::LeaseId RemoteStore::grant(Duration ttl) {
-  return kv::LeaseId(result_as<kv::Committed>(perform(kv::GrantLease{ttl})).revision.value());
+  return kv::lease_granted(result_as<kv::Committed>(perform(kv::GrantLease{ttl})), 0);
 }
 
 bool RemoteStore::perform_on_lease(kv::Action action) {

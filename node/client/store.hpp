@@ -20,6 +20,10 @@
 
 namespace lockstep::node {
 
+struct Transacted : kv::Committed {
+  kv::LeaseId lease = {};  // created by the transaction's `ttl`; 0 if there is none
+};
+
 class RemoteStore {
  public:
   // `servers`: "HOST:PORT,…" or "https://HOST:PORT,…"; one that answers is enough, and tells the
@@ -36,7 +40,7 @@ class RemoteStore {
   kv::Revision append(std::string key, std::string value);
   kv::Revision erase(std::string key);
   // Conditions that do not hold are no error: see `succeeded`.
-  kv::Committed transact(kv::Transaction transaction);
+  Transacted transact(kv::Transaction transaction);
 
   // All keys that begin so. Each page is of one moment, and `revision` that of the first: who
   // watches after it misses nothing, but may be told of a change that is in the list already.

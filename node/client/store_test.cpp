@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <atomic>
+#include <cstdlib>
 #include <thread>
 
 #include "core/kv/feed.hpp"
@@ -67,6 +68,16 @@ class LoneStore final : private net::Log {
   std::thread thread_;
 };
 
+// The real members that tests/clients/cpp_test.py has started, or else a stand-in.
+struct AnyCluster {
+  [[nodiscard]] std::string address() const {
+    const char* const real = std::getenv("TEST_SERVERS");
+    return real != nullptr ? real : stand_in.address();
+  }
+  LoneStore stand_in;
+};
+const doctest::test_suite any_cluster("any cluster");
+
 template <class Act>
 StoreError error_of(Act act) {
   try {
@@ -85,8 +96,8 @@ bool comes_to_hold(Holds holds) {
   return holds();
 }
 
-TEST_CASE("a program writes, reads and lists, over as many pages as it takes") {
-  LoneStore cluster;
+TEST_CASE("a program writes, reads and lists, over as many pages as it takes" * any_cluster) {
+  AnyCluster cluster;
   RemoteStore store(cluster.address());
   for (const char* key : {"a/1", "a/2", "a/3", "a/4", "a/5", "a/6", "b"}) store.put(key, "v");
   const kv::Revision appended = store.append("a/5", "w");
@@ -123,8 +134,8 @@ TEST_CASE("a cluster that refuses the token says so at once") {
   CHECK(std::string(error.what()).ends_with("no such token"));
 }
 
-TEST_CASE("a watch tells the end of a lease, and that it is too old") {
-  LoneStore cluster;
+TEST_CASE("a watch tells the end of a lease, and that it is too old" * any_cluster) {
+  AnyCluster cluster;
   RemoteStore store(cluster.address());
   const kv::LeaseId lease = store.grant(seconds(5));
   const kv::Revision first = store.put("k", "v", lease);
@@ -139,12 +150,26 @@ TEST_CASE("a watch tells the end of a lease, and that it is too old") {
     return change.value != "again";
   });
   CHECK(told == std::vector{kv::Happened::erase, kv::Happened::put});
-  store.put("large", std::string(20'000, 'x'));
+  for (int i = 0; i < 3; ++i) store.put("k", std::string(600'000, 'x'));
   CHECK(error_of([&] { (void)store.changes({"k"}, first, {}); }).why == kv::Why::too_old);
 }
 
-TEST_CASE("a lock has one holder, and the fence of an earlier one opens nothing") {
-  LoneStore cluster;
+TEST_CASE("a transaction returns the lease that it created" * any_cluster) {
+  AnyCluster cluster;
+  RemoteStore store(cluster.address());
+  const kv::Transaction create{.conditions = {{"t", kv::Test::revision_is, 0}},
+                               .then = {{kv::Verb::get, "t"}, {kv::Verb::put, "t", "v"}},
+                               .otherwise = {{kv::Verb::get, "t"}},
+                               .ttl = seconds(600)};
+  const kv::LeaseId lease = store.transact(create).lease;
+  CHECK(store.get("t").value().lease == lease);
+  CHECK(store.transact(create).lease == kv::LeaseId());
+  CHECK(store.revoke(lease));
+  CHECK_FALSE(store.get("t").has_value());
+}
+
+TEST_CASE("a lock has one holder, and the fence of an earlier one opens nothing" * any_cluster) {
+  AnyCluster cluster;
   RemoteStore store(cluster.address());
   auto first = Lock::take(store, "job");
   const kv::Fence old = first->fence();

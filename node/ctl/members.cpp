@@ -154,6 +154,8 @@ std::string brought_between(std::uint32_t level, std::uint32_t newest) {
   if (level < raft::fencing_level) gains.emplace_back("checks fencing tokens");
   if (level < raft::revisions_level && newest >= raft::revisions_level)
     gains.emplace_back("has versions, lists, watches, leases, transactions and tokens");
+  if (level < raft::bound_leases_level && newest >= raft::bound_leases_level)
+    gains.emplace_back("ends the lease of a key with a TTL when the key is replaced or deleted");
   if (newest > raft::newest_level)
     gains.emplace_back("gains features that this lockstepctl does not know");
   return fmt::format("the store {}", fmt::join(gains, " and "));

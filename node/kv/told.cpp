@@ -42,12 +42,6 @@ std::vector<bool> gets_among(const std::vector<kv::Step>& steps) {
   return gets;
 }
 
-bool grants_lease(Duration ttl, const std::vector<kv::Step>& steps) {
-  return ttl > Duration{} && std::any_of(steps.begin(), steps.end(), [](const kv::Step& step) {
-           return step.verb == kv::Verb::put && step.lease == kv::LeaseId{};
-         });
-}
-
 }  // namespace
 
 void append_change(const kv::Change& change, const Marks& marks, std::string& out) {
@@ -123,11 +117,6 @@ Outline::Outline(const kv::Transaction& wish)
       otherwise(gets_among(wish.otherwise)),
       then_grants(grants_lease(wish.ttl, wish.then)),
       otherwise_grants(grants_lease(wish.ttl, wish.otherwise)) {}
-
-kv::LeaseId lease_granted(const kv::Committed& committed, std::size_t gets) {
-  return committed.found.size() > gets ? committed.found.back().lease
-                                       : kv::LeaseId(committed.revision.value());
-}
 
 net::HttpResponse transaction_response(kv::Committed committed, const Outline& outline,
                                        const Marks& marks) {

@@ -23,9 +23,6 @@ void append_change(const kv::Change& change, const Marks& marks, std::string& ou
                                                const Marks& marks);
 [[nodiscard]] net::HttpResponse page_response(kv::Page page, kv::Detail detail, const Marks& marks);
 
-// To a transaction with so many gets: its revision, or in groups that of one item more.
-[[nodiscard]] kv::LeaseId lease_granted(const kv::Committed& committed, std::size_t gets);
-
 // What the answer needs to know of a transaction.
 struct Outline {
   explicit Outline(const kv::Transaction& wish);

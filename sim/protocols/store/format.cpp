@@ -83,7 +83,7 @@ ProtocolFormat format() {
                   "revision goes back", "read differs", "change missed", "change out of order",
                   "torn transaction", "change from nowhere", "stream differs", "lease ends early",
                   "lease never ends", "lease outlives its end", "older token accepted",
-                  "revoked token accepted", "token misjudged"});
+                  "revoked token accepted", "token misjudged", "lease leaked"});
   add_missing(
       all.figures,
       {{"calls", FigureKind::count,

@@ -1,4 +1,4 @@
-// What the store at raft::revisions_level needs to be simulated: Raft's servers, and other clients.
+// What the store with transactions and leases needs to be simulated: Raft's servers, other clients.
 #include "sim/protocols/protocol.hpp"
 
 #include "sim/protocols/raft/adaptor.hpp"
@@ -17,7 +17,7 @@ struct SimulatedStore : RaftProtocol {
   static Config config(const Scenario& scenario) { return store::servers_of(scenario); }
   static std::vector<std::vector<raft::Record>> initial_records(const Scenario& scenario) {
     raft::Configuration first = first_members(config(scenario).members, scenario.nodes);
-    first.level = raft::revisions_level;
+    first.level = raft::bound_leases_level;
     std::vector<std::vector<raft::Record>> records(first.voters.size(),
                                                    {raft::founding_record(first)});
     records.resize(scenario.nodes);

@@ -37,6 +37,13 @@ void Watch::look_at_leases(Instant now, NodeId node, const kv::Store& store) {
     store.leases().save(all);
     for (const kv::Saved& saved : all) leases_.insert(std::get<kv::SavedLease>(saved).id);
   }
+  for (const kv::LeaseId id : leases_) {
+    if (!store.leases().is_bound(id) || !store.leases().keys_of(id, 1).empty()) continue;
+    violations().push_back({"lease leaked",
+                            member_name(node) + " keeps lease " + std::to_string(id.value()) +
+                                ", although all keys that the lease was created for are gone",
+                            node, now});
+  }
   if (ended == 0) return;
   for (const auto& [key, value] : store.data()) {
     const kv::LeaseId lease = store.stamps().of(key).lease;

@@ -46,6 +46,7 @@ class LeaseCheck {
   Findings& findings_;
   std::map<kv::LeaseId, Life> lives_;
   std::map<std::string, Holdings> locks_;
+  std::map<kv::LeaseId, Moment> unlocked_;  // when the release of its lock was first requested
 };
 
 void LeaseCheck::is_alive(kv::LeaseId id, Evidence evidence) {
@@ -86,8 +87,9 @@ void LeaseCheck::note_release(const Call& call) {
   Holding* const holding = wish != nullptr && wish->fence ? holding_of(*wish->fence) : nullptr;
   if (holding == nullptr) return;
   for (const kv::Step& step : wish->then) {
-    if (step.verb == kv::Verb::erase && step.key == wish->fence->issuer)
-      holding->is_released = true;
+    if (step.verb != kv::Verb::erase || step.key != wish->fence->issuer) continue;
+    holding->is_released = true;
+    unlocked_.emplace(holding->lease, call.sent);
   }
 }
 
@@ -173,7 +175,12 @@ void LeaseCheck::judge(kv::LeaseId id, const Life& life) {
                         ", and it or a key of it is there for " + source(*life.alive),
                     life.alive->when.at);
   }
-  const bool expired = life.ended && !(life.revoked && *life.revoked < life.ended->when);
+  // A lease that came with its lock and was never renewed may end once the lock is released.
+  const bool is_bound =
+      life.promised == life.granted && life.granted->asks<kv::Transaction>() != nullptr;
+  const auto unlocked = is_bound ? unlocked_.find(id) : unlocked_.end();
+  const bool expired = life.ended && !(life.revoked && *life.revoked < life.ended->when) &&
+                       !(unlocked != unlocked_.end() && unlocked->second < life.ended->when);
   if (expired) findings_.witnesses.insert("lease_expired");
   if (life.alive && life.promised != life.granted &&
       life.alive->when.at > life.granted->ended.at + life.ttl)

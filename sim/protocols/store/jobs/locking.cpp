@@ -58,8 +58,7 @@ Move LockJob::hear(Hands hands, const kv::Result& result) {
     stage_ = Stage::leaving;
     return hands.ask(kv::Range{{held_by(hands.wish)}});
   }
-  if (lease_ == kv::LeaseId() && committed->succeeded)
-    lease_ = kv::LeaseId(committed->revision.value());
+  if (lease_ == kv::LeaseId() && committed->succeeded) lease_ = kv::lease_granted(*committed, 0);
   if (stage_ == Stage::granting) return take(hands);
   if (stage_ == Stage::taking) {
     if (!committed->succeeded) return leave(hands);
