@@ -1,5 +1,7 @@
 #include "net/http/channel.hpp"
 
+#include <poll.h>
+
 #include <algorithm>
 #include <array>
 
@@ -183,6 +185,11 @@ void HttpChannel::shut() {
 void HttpChannel::close() {
   ErrorCode ignored;  // a socket is closed whatever close() says
   socket_.close(ignored);
+}
+
+bool HttpChannel::has_hung_up() {
+  pollfd watched{socket_.native_handle(), POLLRDHUP, 0};
+  return !socket_.is_open() || ::poll(&watched, 1, 0) > 0;
 }
 
 }  // namespace lockstep::net

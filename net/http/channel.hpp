@@ -81,6 +81,8 @@ class HttpChannel : public std::enable_shared_from_this<HttpChannel> {
   void close();
 
   [[nodiscard]] const std::string& failure() const { return failure_; }
+  // Whether the peer has closed its side, even if bytes before the end are still unread.
+  [[nodiscard]] bool has_hung_up();
   [[nodiscard]] asio::io_context::executor_type executor() { return socket_.get_executor(); }
 
  private:

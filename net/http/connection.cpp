@@ -54,6 +54,10 @@ class Reply final : public HttpAnswer::Sink {
     if (const auto connection = connection_.lock())
       connection->answer(request_, std::move(response));
   }
+  [[nodiscard]] bool is_abandoned() const override {
+    const auto connection = connection_.lock();
+    return !connection || connection->has_hung_up();
+  }
 
  private:
   std::weak_ptr<Connection> connection_;

@@ -25,6 +25,7 @@ class Connection final : public Session, public HttpChannel::User {
   void turn_away(HttpResponse response);
   // Of the request with that number; nothing if it is not the one that waits.
   void answer(std::uint64_t request, HttpResponse&& response);
+  [[nodiscard]] bool has_hung_up() { return channel_->has_hung_up(); }
 
   void sweep(Clock::time_point now) override;
   void drain() override;

@@ -104,9 +104,12 @@ class HttpAnswer {
    public:
     virtual ~Sink() = default;
     virtual void send(HttpResponse&& response) = 0;
+    [[nodiscard]] virtual bool is_abandoned() const { return false; }
   };
   explicit HttpAnswer(std::shared_ptr<Sink> sink) : sink_(std::move(sink)) {}
   void operator()(HttpResponse response) const { sink_->send(std::move(response)); }
+  // Whether the client has closed its side of the connection. Costs a system call.
+  [[nodiscard]] bool is_abandoned() const { return sink_->is_abandoned(); }
 
  private:
   std::shared_ptr<Sink> sink_;

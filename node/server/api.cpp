@@ -31,6 +31,7 @@ class OpenAnswer final : public net::HttpAnswer::Sink {
     response.headers.emplace_back("Vary", "Origin");
     answer_(std::move(response));
   }
+  [[nodiscard]] bool is_abandoned() const override { return answer_.is_abandoned(); }
 
  private:
   net::HttpAnswer answer_;

@@ -56,7 +56,7 @@ void Api::grant_lease(Exchange& exchange) {
             const auto* const committed = std::get_if<kv::Committed>(&result);
             if (committed == nullptr) return response_of(result);
             return answers::json(200, {{"outcome", "done"},
-                                       {"lease", marks().text(committed->revision)},
+                                       {"lease", marks().text(lease_granted(*committed, 0))},
                                        {"ttl_seconds", ttl.seconds()}});
           });
 }
@@ -129,8 +129,11 @@ void Api::try_lock(const kv::Authorized& wish, Instant until, const net::HttpAns
     if (retired_ || !watchers_.has_room(wish.by))
       return answer(
           answers::failed("the lock is held, and this member cannot queue any more waiters"));
-    watchers_.await(wish.by, {put.key}, tried->revision, until,
-                    [this, wish, until, answer] { try_lock(wish, until, answer); });
+    watchers_.await(wish.by, {put.key}, tried->revision, until, [this, wish, until, answer] {
+      // A client that has hung up would hold the lock without knowing.
+      if (answer.is_abandoned()) return answer(answers::json(409, {{"outcome", "held"}}));
+      try_lock(wish, until, answer);
+    });
   });
 }
 

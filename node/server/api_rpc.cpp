@@ -24,6 +24,9 @@ void refuse_what_has_a_call(const kv::Operation& operation) {
         "fencing tokens are not accepted here; send Fencing-Token with a write to /v1/kv");
   if (asked != nullptr && std::holds_alternative<kv::AddToken>(asked->action))
     throw BadWish("tokens are added by POST /v1/admin/tokens");
+  if (asked != nullptr && (std::holds_alternative<kv::GrantBoundLease>(asked->action) ||
+                           std::holds_alternative<kv::UnbindLease>(asked->action)))
+    throw BadWish("only members manage bound leases; send a transaction with a ttl instead");
   const std::string& key = key_in(operation);
   if (asked == nullptr && (key.empty() || key.size() > kv::longest_key))
     throw BadWish(fmt::format("a key has 1 to {} bytes", kv::longest_key));

@@ -10,31 +10,8 @@
 #include "node/server/doorkeeper.hpp"
 
 namespace lockstep::node {
-namespace {
 
-void each_put(auto& wish, const auto& visit) {
-  for (auto* const steps : {&wish.then, &wish.otherwise}) {
-    for (auto& step : *steps) {
-      if (step.verb == kv::Verb::put) visit(step);
-    }
-  }
-}
-
-bool names_lease(const kv::Action& action) {
-  bool any = false;
-  if (const auto* wish = std::get_if<kv::Transaction>(&action))
-    each_put(*wish, [&](const kv::Step& put) { any = any || put.lease != kv::LeaseId{}; });
-  return any;
-}
-
-kv::Committed* committed_in(kv::ClientReply& reply) {
-  auto* const finished = std::get_if<kv::Finished>(&reply);
-  return finished != nullptr ? std::get_if<kv::Committed>(&finished->result) : nullptr;
-}
-
-}  // namespace
-
-Coordinator::Coordinator(net::asio::io_context& io, const Config& config, const Host& host,
+Coordinator::Coordinator(net::asio::io_context& io, const Config& config, Host& host,
                          Gateway& gateway, FollowerReads& reads, GroupsPart& part, net::Log& log)
     : io_(io),
       config_(config),
@@ -43,7 +20,8 @@ Coordinator::Coordinator(net::asio::io_context& io, const Config& config, const 
       reads_(reads),
       part_(part),
       log_(log),
-      unheld_(config.groups.hold.begin(), config.groups.hold.end()) {}
+      unheld_(config.groups.hold.begin(), config.groups.hold.end()),
+      leases_(host, gateway, part) {}
 
 bool Coordinator::has_groups() const {
   const raft::ClusterId id = host_.raft().configuration().cluster;
@@ -140,7 +118,7 @@ void Coordinator::ask_in_session(kv::ClientRequest request, Gateway::DoneOnce do
 void Coordinator::carry_out(kv::Operation&& operation, const Perform& perform, Gateway::Done done) {
   auto* const asked = std::get_if<kv::Authorized>(&operation);
   if (asked == nullptr) return done(kv::Failed{kv::Reason::never_sent});  // it is not founded yet
-  if (!Doorkeeper::is_revocable(asked->by) && !names_lease(asked->action))
+  if (!Doorkeeper::is_revocable(asked->by) && leases_named(asked->action).empty())
     return carry_out_now(std::move(*asked), perform, std::move(done));
   reads_.confirm(
       [this, perform, later = std::move(*asked), then = std::move(done)](bool is_current) mutable {
@@ -152,53 +130,31 @@ void Coordinator::carry_out(kv::Operation&& operation, const Perform& perform, G
 std::optional<kv::Refused> Coordinator::refusal(const kv::Authorized& asked) const {
   const kv::Store& store = host_.replica().store();
   std::optional<kv::Refused> refused = store.tokens().refusal(asked.by, asked.action);
-  const auto* const wish = std::get_if<kv::Transaction>(&asked.action);
-  if (refused || wish == nullptr) return refused;
-  each_put(*wish, [&](const kv::Step& put) {
-    if (put.lease == kv::LeaseId{} || refused) return;
-    const kv::Lease* const lease = store.leases().find(put.lease);
-    if (lease == nullptr)
-      refused = {kv::Why::no_lease};
-    else if (lease->owner != asked.by && lease->owner != kv::anybody &&
-             !store.tokens().roles_of(asked.by)->admin)
-      refused = {kv::Why::forbidden};
-  });
-  return refused;
+  if (refused) return refused;
+  for (const kv::LeaseId id : leases_named(asked.action)) {
+    const kv::Lease* const lease = store.leases().find(id);
+    if (lease == nullptr) return kv::Refused{kv::Why::no_lease};
+    if (lease->owner != asked.by && lease->owner != kv::anybody &&
+        !store.tokens().roles_of(asked.by)->admin)
+      return kv::Refused{kv::Why::forbidden};
+  }
+  return std::nullopt;
 }
 
 void Coordinator::carry_out_now(kv::Authorized asked, const Perform& perform, Gateway::Done done) {
   if (const auto refused = refusal(asked)) return done(kv::Finished{*refused});
-  if (std::holds_alternative<kv::RevokeLease>(asked.action)) {
-    return perform(At::store, asked,
-                   [perform, asked, then = std::move(done)](kv::ClientReply&& ended) {
-                     if (committed_in(ended) == nullptr) return then(std::move(ended));
-                     perform(At::groups, asked, [then, ended](kv::ClientReply&& swept) {
-                       then(committed_in(swept) != nullptr ? kv::ClientReply(ended)
-                                                           : kv::Unknown{kv::Reason::timed_out});
-                     });
-                   });
+  if (std::holds_alternative<kv::RevokeLease>(asked.action))
+    return revoke(asked, perform, std::move(done));
+  for (const kv::LeaseId lease : leases_named(asked.action)) {
+    if (host_.replica().store().leases().is_bound(lease))
+      return unbind(lease, std::move(asked), perform, std::move(done));
   }
-  auto* const wish = std::get_if<kv::Transaction>(&asked.action);
-  const Duration ttl = wish != nullptr ? std::exchange(wish->ttl, {}) : Duration();
-  bool grants = false;
-  if (ttl > Duration())
-    each_put(*wish, [&](const kv::Step& put) { grants = grants || put.lease == kv::LeaseId{}; });
-  if (!grants) return perform(At::groups, std::move(asked), std::move(done));
-  const kv::Authorized grant{asked.by, asked.own_session, asked.capacity, kv::GrantLease{ttl}};
-  perform(At::store, grant,
-          [perform, write = std::move(asked),
-           then = std::move(done)](kv::ClientReply&& granted) mutable {
-            if (committed_in(granted) == nullptr) return then(std::move(granted));
-            const kv::LeaseId lease(committed_in(granted)->revision.value());
-            each_put(std::get<kv::Transaction>(write.action), [lease](kv::Step& put) {
-              if (put.lease == kv::LeaseId{}) put.lease = lease;
-            });
-            perform(At::groups, std::move(write), [then, lease](kv::ClientReply&& reply) {
-              if (kv::Committed* const committed = committed_in(reply))
-                committed->found.push_back({{}, {}, {}, lease});
-              then(std::move(reply));
-            });
-          });
+  const auto* const wish = std::get_if<kv::Transaction>(&asked.action);
+  if (wish != nullptr && wish->fence)
+    return check_fence(std::move(asked), perform, std::move(done));
+  if (wish != nullptr && wish->ttl > Duration())
+    return write_with_ttl(std::move(asked), perform, std::move(done));
+  perform(At::groups, std::move(asked), std::move(done));
 }
 
 const groups::Shards* Coordinator::shards_with(const std::string& key) const {

@@ -10,18 +10,20 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <vector>
 
 #include "node/groups/part.hpp"
 #include "node/kv/changes.hpp"
 #include "node/server/follower_reads.hpp"
 #include "node/server/gateway.hpp"
 #include "node/server/host.hpp"
+#include "node/server/lease_collector.hpp"
 
 namespace lockstep::node {
 
 class Coordinator {
  public:
-  Coordinator(net::asio::io_context& io, const Config& config, const Host& host, Gateway& gateway,
+  Coordinator(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway,
               FollowerReads& reads, GroupsPart& part, net::Log& log);
 
   // As the log says, and until it does, the configuration.
@@ -62,9 +64,15 @@ class Coordinator {
   Gateway& lane_for(const kv::Operation& operation);
   Gateway& lane_of(groups::GroupId group);
 
+  // coordinator_leases.cpp
+  [[nodiscard]] static std::vector<kv::LeaseId> leases_named(const kv::Action& action);
+  void check_fence(kv::Authorized write, const Perform& perform, Gateway::Done done);
+  void unbind(kv::LeaseId lease, kv::Authorized write, const Perform& perform, Gateway::Done done);
+  void write_with_ttl(kv::Authorized write, const Perform& perform, Gateway::Done done);
+  static void revoke(const kv::Authorized& asked, const Perform& perform, Gateway::Done done);
+
   // coordinator_upkeep.cpp
   void found();
-  void end_leases();
   void ask_for_replicas();
 
   net::asio::io_context& io_;
@@ -79,8 +87,7 @@ class Coordinator {
   std::map<groups::GroupId, std::unique_ptr<Gateway>> lanes_;
   bool founds_ = false, asks_ = false;  // under way
   std::set<std::string> unheld_;        // of groups.hold
-  std::set<std::pair<groups::GroupId, kv::LeaseId>> ending_;
-  std::set<kv::LeaseId> over_;  // at the latest look
+  LeaseCollector leases_;
   Instant looks_next_;
 };
 

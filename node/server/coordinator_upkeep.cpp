@@ -12,7 +12,7 @@ void Coordinator::end_of_burst() {
   if (!part_.is_founded()) return found();
   const Instant now = net::now();
   if (!part_.runs() || now < looks_next_) return;
-  end_leases();
+  leases_.collect(now);
   if (!unheld_.empty() && !asks_) ask_for_replicas();
   // It looks at every lease, and takes no more than a twentieth of the time for that.
   looks_next_ = now + std::max(config_.kv.raft.heartbeat, (net::now() - now) * 20);
@@ -33,29 +33,6 @@ void Coordinator::found() {
                [this](const kv::ClientReply& reply) {
                  founds_ = std::holds_alternative<kv::Finished>(reply);
                });
-}
-
-// A lease's id is the index of its grant, so a store that is further and lacks it has ended it.
-void Coordinator::end_leases() {
-  constexpr std::size_t at_a_time = 1024;
-  const kv::Replica& store = host_.replica();
-  const std::set<kv::LeaseId> before = std::exchange(over_, {});
-  for (const groups::GroupId group : part_.machine().groups()) {
-    const groups::Replica* const replica = part_.machine().replica(group);
-    if (replica == nullptr || !replica->leads()) continue;
-    for (const kv::LeaseId lease : replica->state().shards().leases()) {
-      if (lease.value() > store.applied().value() || store.store().leases().find(lease) != nullptr)
-        continue;
-      // Who revokes a lease deletes its keys, and has until the next look before they have expired.
-      over_.emplace(lease);
-      if (!before.contains(lease) || ending_.size() >= at_a_time) continue;
-      if (!ending_.emplace(group, lease).second) continue;
-      part_.ask(groups::EndLease{group, lease, true},
-                [this, group, lease](groups::Reply&& /*any*/) {
-                  ending_.erase({group, lease});
-                });
-    }
-  }
 }
 
 void Coordinator::ask_for_replicas() {

@@ -351,6 +351,7 @@ bool Host::deliver(NodeId from, std::string_view bytes) {
                         },
                         [&](LeadsLog) { on_leads_log_(from); },
                         [&](const Traced& write) { on_traced_(write); },
+                        [&](LeaseInquiry& one) { on_lease_inquiry_(from, std::move(one)); },
                         [&](Ping ping) { pings_.hear(net::now(), from, ping); },
                         [&](Poll& poll) { on_poll_(from, std::move(poll)); }, [](const Parcel&) {}},
              *envelope);
@@ -377,6 +378,12 @@ void Host::send(NodeId to, Poll&& poll) {
 void Host::send(NodeId to, Ping ping) {
   buffer_.clear();
   wire::encode(Envelope(ping), buffer_);
+  transport_.send(to, net::Channel::reliable, buffer_);
+}
+
+void Host::send(NodeId to, LeaseInquiry&& inquiry) {
+  buffer_.clear();
+  wire::encode(Envelope(std::move(inquiry)), buffer_);
   transport_.send(to, net::Channel::reliable, buffer_);
 }
 

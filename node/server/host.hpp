@@ -81,6 +81,10 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void consent(raft::Consent step);
   // To all others, and from them.
   void announce(const Envelope& word);
+  void send(NodeId to, LeaseInquiry&& inquiry);
+  void on_lease_inquiry(std::function<void(NodeId from, LeaseInquiry&&)> hear) {
+    on_lease_inquiry_ = std::move(hear);
+  }
   void on_traced(std::function<void(const Traced&)> hear) { on_traced_ = std::move(hear); }
   void on_leads_log(std::function<void(NodeId from)> hear) { on_leads_log_ = std::move(hear); }
 
@@ -155,6 +159,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   std::function<void(NodeId from, Poll&&)> on_poll_;
   std::function<void(NodeId from)> on_leads_log_ = [](NodeId) {};
   std::function<void(const Traced&)> on_traced_ = [](const Traced&) {};
+  std::function<void(NodeId from, LeaseInquiry&&)> on_lease_inquiry_;
   net::Transport transport_;
   net::asio::steady_timer look_again_;  // whether there is a cluster, while it knows none
   net::asio::steady_timer dial_again_;  // elsewhere, whoever does not answer

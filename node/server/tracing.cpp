@@ -35,6 +35,7 @@ class Tracing::Answer final : public net::HttpAnswer::Sink {
     exporter_.add(std::move(span_));
     answer_(std::move(response));
   }
+  [[nodiscard]] bool is_abandoned() const override { return answer_.is_abandoned(); }
 
  private:
   net::HttpAnswer answer_;

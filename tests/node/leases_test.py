@@ -1,0 +1,112 @@
+#!/usr/bin/env python3
+"""Leases end when they should, and take their keys and locks with them: leases_test.py BUILD_FOLDER."""
+
+import json
+import pathlib
+import re
+import socket
+import sys
+import tempfile
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
+from cluster import SHARDED, Cluster, until  # noqa: E402
+from keys_test import ADMIN, lease_for, transact  # noqa: E402
+from node_test import ask, check, report, settle  # noqa: E402
+
+
+def metric(place, name):
+    return int(re.search(rf"^lockstep_kv_{name} (\d+)$", ask(place, "GET", "/metrics").body.decode(), re.M)[1])
+
+
+def check_count(place, count, what):
+    check(until(lambda: metric(place, "leases") == count), what, metric(place, "leases"))
+
+
+def put_with_ttl(place, key):
+    return ask(place, "PUT", f"/v1/kv/{key}?ttl=1d", b"v").headers["Lockstep-Lease"]
+
+
+def check_no_leaks(place):
+    leases = [put_with_ttl(place, "a") for _ in range(200)]
+    check_count(place, 1, "200 refreshes of a key leave one lease")
+    check(ask(place, "GET", "/v1/kv/a").headers.get("Lockstep-Lease") == leases[-1], "the key has the last lease")
+    check(ask(place, "PUT", "/v1/kv/a?ttl=1d", b"", {"If-None-Match": "*"}).status == 412, "a condition fails")
+    check(ask(place, "PUT", "/v1/kv/a?ttl=1d", b"", {"Fencing-Token": "locks/a:1.1"}).status == 409, "a bad token")
+    failed = transact(place, {"if": [{"key": "a", "absent": True}], "then": [{"put": "w/c", "value": ""}], "ttl": 600})
+    check(failed.json().get("succeeded") is False, "a transaction across groups fails", failed)
+    check_count(place, 1, "refused writes leave no lease")
+    ask(place, "DELETE", "/v1/kv/a")
+    check_count(place, 0, "a deleted key leaves no lease")
+
+
+def check_leases_in_use_stay(place):
+    transact(place, {"then": [{"put": "a", "value": ""}, {"put": "w/c", "value": ""}], "ttl": 600})
+    renewed, attached = put_with_ttl(place, "b"), put_with_ttl(place, "c")
+    put_with_ttl(place, "d")
+    ask(place, "POST", f"/v1/leases/{renewed}/keep-alive")
+    check(ask(place, "PUT", f"/v1/kv/t/c?lease={attached}", b"").status == 200, "a second key joins a lease")
+    for key in ("a", "b", "c", "t/c", "d"):
+        ask(place, "DELETE", f"/v1/kv/{key}")
+    check_count(place, 3, "only the lease without keys or users ends")
+    check(ask(place, "GET", "/v1/kv/w/c").status == 200, "the remaining key of a lease stays")
+    ask(place, "PUT", "/v1/kv/w/c", b"")
+    check_count(place, 2, "that lease ends with its last key")
+    for lease in (renewed, attached):
+        check(ask(place, "DELETE", f"/v1/leases/{lease}").status == 200, "a lease that a client used has stayed")
+
+
+def check_fencing(place):
+    lease = lease_for(place, 3)
+    fence = {"Fencing-Token": ask(place, "POST", f"/v1/locks/fence?lease={lease}").json()["token"]}
+    once = fence | {"Idempotency-Key": f"{ask(place, 'POST', '/v1/sessions').json()['session']}.1"}
+    check(ask(place, "PUT", "/v1/kv/f", b"in time", once).status == 200, "the holder writes")
+    check(until(lambda: ask(place, "GET", f"/v1/leases/{lease}").status == 404), "the lease expires")
+    check(ask(place, "PUT", "/v1/kv/f", b"late", fence).status == 409, "the token is refused at once")
+    check(ask(place, "PUT", "/v1/kv/f", b"in time", once).status == 200, "a retry still gets its first response")
+    check(ask(place, "GET", "/v1/kv/f").body == b"in time", "the late write had no effect")
+
+
+def check_waiter_hangs_up(place):
+    holder, waiter, third = (lease_for(place, 600) for _ in range(3))
+    ask(place, "POST", f"/v1/locks/wait?lease={holder}")
+    with socket.create_connection(place.split(":")) as waiting:
+        waiting.sendall(f"POST /v1/locks/wait?lease={waiter}&wait=60 HTTP/1.1\r\nHost: {place}\r\n\r\n".encode())
+        check(until(lambda: metric(place, "watches") == 1), "a client waits for the lock")
+    ask(place, "DELETE", f"/v1/locks/wait?lease={holder}")
+    check(until(lambda: metric(place, "watches") == 0), "the wait ends")
+    taken = ask(place, "POST", f"/v1/locks/wait?lease={third}")
+    check(taken.status == 200, "a client that has hung up is not given the lock", taken)
+
+
+def check_cut_link(cluster):
+    """The store's leader cannot reach the only replica of the locks' group, but the third member reaches both."""
+    def leads():
+        ask(cluster.api[1], "POST", "/v1/admin/transfer?to=1", None, ADMIN)
+        return settle(cluster) == 1
+    check(until(leads), "member 1 leads the store")
+    place = cluster.api[2]
+    ask(cluster.api[1], "POST", "/v1/admin/faults", json.dumps({"peer": 3, "direction": "both", "cut": True}), ADMIN)
+    lease, other = lease_for(place, 3), lease_for(place, 600)
+    check(ask(place, "POST", f"/v1/locks/cut?lease={lease}").status == 200, "a lock is taken")
+    check(ask(place, "PUT", f"/v1/kv/w/short?forward=1&lease={lease}", b"").status == 200, "a key is written")
+    ask(place, "PUT", f"/v1/kv/w/long?forward=1&lease={other}", b"")
+    taken = ask(place, "POST", f"/v1/locks/cut?lease={other}&wait=20", timeout=30)
+    check(taken.status == 200, "the lock expires although a link is cut", taken)
+    statuses = [ask(place, "GET", f"/v1/kv/w/{key}?forward=1").status for key in ("short", "long")]
+    check(statuses == [404, 200], "and so does the key, but no other", statuses)
+
+
+def main():
+    words = ["--groups.members", "c=3"] if SHARDED else []
+    with tempfile.TemporaryDirectory(prefix="lockstep-leases-") as name, \
+            Cluster(pathlib.Path(sys.argv[1]) / "lockstepd", pathlib.Path(name), words=lambda node: words) as cluster:
+        place = cluster.api[settle(cluster)]
+        check(until(lambda: ask(place, "GET", "/v1/kv").status == 200), "the cluster serves keys", cluster.log(1))
+        for one in (check_no_leaks, check_leases_in_use_stay, check_fencing, check_waiter_hangs_up):
+            one(place)
+        check_cut_link(cluster)
+    return report()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
