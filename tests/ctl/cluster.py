@@ -19,6 +19,10 @@ LIMIT_SECONDS = 30
 TOKEN = "secret-of-a-test"
 # Tests and nodes share few cores: a node that waits for one is not to be taken for dead.
 PATIENCE = ["--raft.election_timeout", "600..1200 ms"]
+# Tests of the API and of clients run twice: as NAME, and as NAME.sharded with TEST_CLUSTER=sharded in the environment.
+SHARDED = os.environ.get("TEST_CLUSTER") == "sharded"
+# The borders lie between the keys that those tests use together.
+SHARDS = "=a,app/b=b,b=a,l/060=b,locks/=c,many/=b,s=a,t/b=b,w/b=c,x=a"
 
 
 def free_ports(count, host="127.0.0.1"):
@@ -87,15 +91,19 @@ class Ctl:
 
 
 class Cluster:
-    """`words(node)` are further words of that node's command line; `files` its limits of open files, soft and hard."""
+    """`words(node)` are further words of that node's command line; `files` its limits of open files, soft and hard.
 
-    def __init__(self, program, folder, size=3, host="127.0.0.1", words=lambda node: [], files=None):
+    `sharded` gives the founding members three Raft groups.
+    """
+
+    def __init__(self, program, folder, size=3, host="127.0.0.1", words=lambda node: [], files=None, sharded=SHARDED):
         self.program, self.folder, self.words = str(program), folder, words
         self.prepare = files and (lambda: resource.setrlimit(resource.RLIMIT_NOFILE, files))
         ports = free_ports(2 * size, host)
         self.api = {i + 1: f"{host}:{ports[2 * i]}" for i in range(size)}
         self.peer = {i + 1: f"{host}:{ports[2 * i + 1]}" for i in range(size)}
         self.members = ",".join(f"{i}={self.peer[i]}/{self.api[i]}" for i in self.api)
+        self.groups = ["--groups.shards", SHARDS] if sharded else []
         self.processes = {}
         self.joins = {}  # of a node that was added: its words in place of --members
 
@@ -105,8 +113,9 @@ class Cluster:
     def start(self, node):
         with open(self.folder / f"log-{node}", "ab") as log:
             self.processes[node] = subprocess.Popen(
-                [self.program, "--id", str(node), *self.joins.get(node, ["--members", self.members]), "--data",
-                 str(self.data(node)), "--admin.token", TOKEN, "--enable_faults", *PATIENCE, *self.words(node)],
+                [self.program, "--id", str(node), *self.joins.get(node, ["--members", self.members, *self.groups]),
+                 "--data", str(self.data(node)), "--admin.token", TOKEN, "--enable_faults", *PATIENCE,
+                 *self.words(node)],
                 env=environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=self.prepare)
 
     def place(self, node):

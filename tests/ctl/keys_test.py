@@ -204,7 +204,7 @@ def main() -> int:
         if not leader_of(ctl):
             sys.exit(f"the cluster has no leader: {ctl('status')}\n{cluster.log(1)}")
         lists(ctl, cluster)
-        expect(ctl("upgrade"), 0, "a cluster of this version", "level 4: nothing to finish\n")
+        expect(ctl("upgrade"), 0, "a cluster of this version", "level 5: nothing to finish\n")
         expect(ctl("tokens", "--token", TOKEN), 0, "is open", "none: the cluster is open to anyone who can reach it\n")
         example(build, cluster)
         locks(ctl, cluster)
@@ -212,13 +212,6 @@ def main() -> int:
         lock_at_a_terminal(ctl)
         watches(ctl, cluster)
         lost_locks(ctl, cluster)
-    shards = ["--groups.shards", "=a,locks/=b,other/=c"]
-    with tempfile.TemporaryDirectory() as name, \
-            Cluster(build / "lockstepd", pathlib.Path(name), words=lambda node: shards) as cluster:
-        ctl = Ctl(build / "lockstepctl", cluster.api.values())
-        check(until(lambda: ctl("ready").code == 0), "a sharded cluster is ready", cluster.log(1)[-600:])
-        locks_spare_other_leases(ctl)
-        locks(ctl, cluster)
     return int(verdict())
 
 

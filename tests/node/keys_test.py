@@ -187,7 +187,7 @@ def check_restart_and_restore(cluster, build, folder):
     place = cluster.api[settle(cluster)]
     check(ask(place, "GET", "/v1/kv?limit=10000").json().get("keys") == listed, "ETags and leases outlast a snapshot")
     (folder / "anew").mkdir()
-    anew = Cluster(build / "lockstepd", folder / "anew", size=1)
+    anew = Cluster(build / "lockstepd", folder / "anew", size=1, sharded=False)  # a restore creates a plain cluster
     check(ctl("restore", folder / "backup", "--data", anew.data(1), "--id", 1).code == 0, "it is restored")
     with anew:
         place = anew.api[settle(anew)]
