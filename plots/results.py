@@ -13,7 +13,7 @@ from typing import Any, Iterable, Sequence
 
 import pandas as pd
 
-from . import saved_table
+from . import saved_table, table_layout
 from .errors import BadSpec, NoInput, why
 
 Place = str | os.PathLike[str]
@@ -69,7 +69,8 @@ class TableFile:
 
     def columns(self, wanted: Sequence[str]) -> pd.DataFrame:
         """Those of them that the table has; all its rows, even where it has none of them."""
-        here = [column for column in self.header if column in wanted] or self.header[:1]
+        spelled = {name: column for name in wanted if (column := table_layout.find_column(self.header, name))}
+        here = [column for column in self.header if column in spelled.values()] or self.header[:1]
         if missing := [column for column in here if column not in self._read]:
             self.saved.text.seek(0)
             try:
@@ -79,7 +80,8 @@ class TableFile:
             except pd.errors.ParserError as error:
                 said = str(error).strip().splitlines()[-1]
                 raise BadSpec(f"{self.path}: is not a complete CSV table: {said}; run the sweep again") from None
-        return pd.DataFrame({column: self._read[column] for column in here})
+        return pd.DataFrame({column: self._read[column] for column in here}
+                            | {name: self._read[column] for name, column in spelled.items()})
 
 
 def steps_of(path: str) -> list[str]:

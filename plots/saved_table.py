@@ -1,16 +1,20 @@
 """Tables of text as people and spreadsheets save them: separated by commas, semicolons or tabs, in UTF-8 or UTF-16,
-with line ends in quotes, blank lines, and lines of remarks above the header. sim/stats/table.cpp reads the same.
+with line ends in quotes, blank lines, remarks, titles, units and totals. sim/stats/table.cpp reads the same.
 
 What is not certain is refused with its line. Tables as programs write them go to pandas as they are.
 """
 
 import codecs
+import contextlib
 import csv
 import dataclasses
 import io
+import itertools
 import re
+import sys
 
 from .csv_cell import unescaped
+from . import table_layout
 from .errors import BadSpec, NoInput, why
 
 SEPARATORS = (",", ";", "\t")
@@ -25,6 +29,7 @@ class Saved:
     header: list
     text: io.IOBase  # for pandas: commas, a header, no blank lines
     decimal_comma: bool = False
+    ambiguous: dict = dataclasses.field(default_factory=dict)  # see thousands_points()
 
 
 def contents(path):
@@ -38,24 +43,35 @@ def contents(path):
 def read(path):
     data = contents(path)
     header = plain_header(data)
-    if header and is_even(data, len(header)):
+    if header and is_even(data, len(header)) and has_only_data(data, header):
         return Saved(header, io.BytesIO(data))
-    rows, separator = rows_of(path, to_text(path, data))
+    rows, separator, notes = rows_of(path, to_text(path, data))
     first = next(rows, None)
     if first is None:
         raise NoInput(f"{path}: is empty; run the sweep again")
-    whole = io.StringIO()
+    rows, whole = list(rows), io.StringIO()
     writer = csv.writer(whole, lineterminator="\n")
     writer.writerow(first[1])
     writer.writerows(fields for _, fields in rows)
     whole.seek(0)
-    return Saved(first[1], whole, separator == ";")
+    for line, note in notes:
+        print(f"{path}: line {line}: {note}", file=sys.stderr)
+    return Saved(first[1], whole, separator == ";", thousands_points(first[1], rows) if separator == ";" else {})
+
+
+def thousands_points(header, rows):
+    """In a table with decimal commas: by column, (line, text) of the first cell like 1.234."""
+    if not any("," in cell and table_layout.is_number(cell) for _, cells in rows for cell in cells):
+        return {}
+    return {name: (line, cell) for line, cells in reversed(rows) for name, cell in zip(header, cells)
+            if re.fullmatch(r"-?[1-9]\d{0,2}\.\d{3}", cell)}
 
 
 def line_of(path, column, value):
     """The line of the first row with this value."""
-    rows, _ = rows_of(path, to_text(path, contents(path)))
-    place = next(rows)[1].index(column)
+    rows, _, _ = rows_of(path, to_text(path, contents(path)))
+    header = next(rows)[1]
+    place = header.index(table_layout.find_column(header, column))
     return next((line for line, fields in rows if fields[place] == value), 0)
 
 
@@ -86,6 +102,16 @@ def is_even(data, columns):
         return False
 
 
+def has_only_data(data, header):
+    """Whether an even table needs nothing skipped or renamed."""
+    lines = itertools.islice(io.BytesIO(data), 1, 2)
+    first = next(csv.reader(line.decode() for line in lines), [])
+    return (header[-1] != "" and header == table_layout.restored_names(header)
+            and not (len(header) == 1 and re.search(rb"[;\t]", data))
+            and not all(table_layout.is_unit(cell.strip()) for cell in first)
+            and not table_layout.MAY_HAVE_SUMMARIES.search(data))
+
+
 def is_utf8(data):
     try:
         return data.isascii() or bool(data.decode())
@@ -112,9 +138,9 @@ def to_text(path, data):
 
 
 def rows_of(path, text):
-    """(rows as (line, fields), the separator); the header is the first row."""
+    """(rows as (line, fields), the separator, notes as (line, text)); the header is the first row."""
     at = line = 0
-    separator, remarks = None, True
+    separators, remarks = SEPARATORS, True
     lines = text.split("\n", 100)
     for line, first in enumerate(lines[:100], 1):
         if first.strip(" \t") and not re.match(r"#[^,;\t\"]", first):
@@ -122,13 +148,36 @@ def rows_of(path, text):
             break
         at += len(first) + 1
     if remarks:
-        return iter(()), ","
+        return iter(()), ",", []
     if hint := re.fullmatch(r"sep=(.)", lines[line - 1], re.IGNORECASE):
-        separator, at, line = hint[1], at + 6, line + 1
-    else:
-        counts = [len(next(split(path, text, at, line, one))[1]) for one in SEPARATORS]
-        separator = SEPARATORS[counts.index(max(counts))]
-    return whole_rows(path, split(path, text, at, line, separator)), separator
+        separators, at, line = (hint[1],), at + 6, line + 1
+    separator, titles, columns = ",", 0, 0
+    for candidate in separators:
+        top = []
+        # With the wrong separator a quote may seem unclosed. With the right one, the error is raised again below.
+        with contextlib.suppress(BadSpec):
+            top.extend(itertools.islice(split(path, text, at, line, candidate), table_layout.TOP_ROWS))
+        above = table_layout.count_titles(top)
+        if top and len(top[above][1]) > columns:
+            separator, titles, columns = candidate, above, len(top[above][1])
+    rows, notes = measurements(list(split(path, text, at, line, separator)), titles)
+    return whole_rows(path, iter(rows)), separator, notes
+
+
+def measurements(rows, titles):
+    """(the header and the rows of data, notes on the other rows)."""
+    if not rows:
+        return [], []
+    notes = [(line, "skipped a title above the header") for line, _ in rows[:titles]]
+    (header_line, header), *body = rows[titles:]
+    if table_layout.starts_with_units(body[:table_layout.TOP_ROWS]):
+        notes.append((body.pop(0)[0], "skipped a row of units"))
+    summaries, doubtful = table_layout.find_summaries(body)
+    notes += [(line, "several rows are labelled as totals and are counted as data; delete them if they are sums")
+              for line in doubtful[:1]]
+    notes += [(line, "skipped a summary row") for line in summaries]
+    skipped = set(summaries)
+    return [(header_line, table_layout.restored_names(header)), *(row for row in body if row[0] not in skipped)], notes
 
 
 def split(path, text, at, line, separator):

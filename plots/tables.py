@@ -7,7 +7,7 @@ import pathlib
 import numpy as np
 import pandas as pd
 
-from . import results, rules, saved_table, units
+from . import results, rules, saved_table, table_layout, units
 from .errors import BadSpec, NoInput
 from .spec import meant
 
@@ -106,6 +106,10 @@ def numbers(table, quantity):
     column = table.frame[quantity.column]
     if quantity.broke is not None:
         return rules.broken(column, quantity.broke, table.files[0].path)
+    for file in table.files:
+        if cell := file.saved.ambiguous.get(table_layout.find_column(file.header, quantity.column)):
+            raise BadSpec(f"{file.path}: line {cell[0]}: {quantity.column}: '{cell[1]}' is ambiguous in a table with "
+                          "decimal commas; save the numbers without thousands separators")
     if not pd.api.types.is_numeric_dtype(column):
         known = {}
         for text in column.dropna().unique():
@@ -123,7 +127,7 @@ def numbers(table, quantity):
 
 def no_number(table, column, text):
     """Says where it stands."""
-    paths = [file.path for file in table.files if column in file.header]
+    paths = [file.path for file in table.files if table_layout.find_column(file.header, column)]
     file, line = next(((path, line) for path in paths if (line := saved_table.line_of(path, column, str(text)))),
                       (table.files[0].path, 0))
     todo = ("use a decimal point and no other separators, as in 1234.5" if units.has_odd_marks(str(text))

@@ -69,15 +69,19 @@ Table::Table(std::string_view bytes) {
     throw TableRefused("is not a text table; save it as CSV");
   text_ = std::move(saved.text);
   find_rows();
-  while (!rows_.empty() && is_remark(text_of(rows_.front()))) rows_.erase(rows_.begin());
-  choose_separator();
-  if (rows_.empty()) return;
-  header_ = split_fields(text_of(rows_.front()), separator_);
-  rows_.erase(rows_.begin());
-  const std::string nothing = std::string(" \t\"") + separator_;
+  rows_.erase(rows_.begin(), std::find_if(rows_.begin(), rows_.end(), [&](const Row& row) {
+                return !is_remark(text_of(row));
+              }));
+  const std::string separators = take_separators();
+  const std::string nothing = " \t\"" + separators;
   std::erase_if(rows_, [&](const Row& row) {
     return text_of(row).find_first_not_of(nothing) == std::string::npos;
   });
+  if (rows_.empty()) return;
+  find_header(separators);
+  if (!table_layout::starts_with_units(top(separator_))) return;
+  note_skipped(rows_.front(), "a row of units");
+  rows_.erase(rows_.begin());
 }
 
 // A line may end in \n, \r\n or \r; an end in quotes belongs to its field.
@@ -113,21 +117,61 @@ void Table::find_rows() {
   close(text_.size());
 }
 
-// That which makes most columns of the header, unless a first line says it as Excel does.
-void Table::choose_separator() {
-  if (rows_.empty()) return;
-  const std::string_view first = text_of(rows_.front());
-  if (says_separator(first)) {
-    separator_ = first.back();
-    rows_.erase(rows_.begin());
-    return;
+// The possible separators: the usual ones, unless a first line names one as Excel does.
+std::string Table::take_separators() {
+  if (rows_.empty() || !says_separator(text_of(rows_.front()))) return ",;\t";
+  const char named = text_of(rows_.front()).back();
+  rows_.erase(rows_.begin());
+  return {named};
+}
+
+// Chooses the separator that gives the header the most columns.
+void Table::find_header(std::string_view separators) {
+  std::size_t titles = 0;
+  for (const char candidate : separators) {
+    const auto rows = top(candidate);
+    const std::size_t above = table_layout::count_titles(rows);
+    if (rows[above].cells.size() <= header_.size()) continue;
+    header_ = rows[above].cells;
+    separator_ = candidate;
+    titles = above;
   }
-  std::size_t most = 1;
-  for (const char candidate : {',', ';', '\t'}) {
-    const std::size_t columns = split_fields(first, candidate).size();
-    if (columns > most) separator_ = candidate;
-    most = std::max(most, columns);
+  for (std::size_t i = 0; i < titles; ++i) note_skipped(rows_[i], "a title above the header");
+  rows_.erase(rows_.begin(), rows_.begin() + static_cast<std::ptrdiff_t>(titles) + 1);
+}
+
+std::vector<table_layout::Row> Table::top(char separator) const {
+  std::vector<table_layout::Row> rows;
+  for (std::size_t i = 0; i < std::min(rows_.size(), table_layout::top_rows); ++i)
+    rows.push_back({rows_[i].line, split_fields(text_of(rows_[i]), separator)});
+  return rows;
+}
+
+void Table::note_skipped(const Row& row, const std::string& what) {
+  notes_.push_back(in_line(row.line, "skipped " + what));
+}
+
+void Table::skip_summaries() {
+  std::map<std::size_t, std::string> labels;
+  for (std::size_t i = 0; i < rows_.size(); ++i) {
+    const std::string_view row = text_of(rows_[i]);
+    // A sweep's rows start with a number, and need not be split twice.
+    if (const auto end = row.find_first_not_of("0123456789");
+        end != 0 && end == row.find(separator_))
+      continue;
+    std::string label = table_layout::summary_label(split_fields(row, separator_));
+    if (!label.empty()) labels.emplace(i, std::move(label));
   }
+  const auto found = table_layout::find_summaries(labels, rows_.size());
+  if (!found.doubtful.empty())
+    notes_.push_back(in_line(line(found.doubtful.front()),
+                             "several rows are labelled as totals and are counted as data; delete "
+                             "them if they are sums"));
+  for (const std::size_t i : found.skipped) {
+    note_skipped(rows_[i], "a summary row");
+    rows_[i].length = 0;
+  }
+  std::erase_if(rows_, [](const Row& row) { return row.length == 0; });
 }
 
 Table::Texts Table::fields(std::size_t row) const {

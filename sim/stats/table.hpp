@@ -1,6 +1,6 @@
 // Tables of text as people and spreadsheets save them: separated by commas, semicolons or tabs, in
-// UTF-8 or UTF-16, with line ends in quotes, blank lines, and lines of remarks above the header.
-// What is not certain is refused with its line.
+// UTF-8 or UTF-16, with line ends in quotes, blank lines, remarks and titles above the header, and
+// units below it. What is not certain is refused with its line.
 #pragma once
 
 #include <cstddef>
@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "sim/stats/table_layout.hpp"
 
 namespace lockstep::sim {
 
@@ -31,12 +33,20 @@ class Table {
   // Whoever separates fields by semicolons does so because a comma is the decimal mark.
   [[nodiscard]] bool decimal_comma() const { return separator_ == ';'; }
 
+  // Removes rows such as "Total", which must not count as measurements.
+  void skip_summaries();
+  // What the user should know about skipped rows; each note begins with its line.
+  [[nodiscard]] const Texts& notes() const { return notes_; }
+
  private:
   struct Row {
     std::size_t from, length, line;
   };
   void find_rows();
-  void choose_separator();
+  [[nodiscard]] std::string take_separators();
+  void find_header(std::string_view separators);
+  [[nodiscard]] std::vector<table_layout::Row> top(char separator) const;
+  void note_skipped(const Row& row, const std::string& what);
   [[nodiscard]] std::string_view text_of(const Row& row) const {
     return std::string_view(text_).substr(row.from, row.length);
   }
@@ -44,7 +54,7 @@ class Table {
   std::string text_;
   char separator_ = ',';
   std::vector<Row> rows_;  // without the header
-  Texts header_;
+  Texts header_, notes_;
 };
 
 }  // namespace lockstep::sim

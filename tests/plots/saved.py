@@ -41,6 +41,7 @@ FORMS = {
     "a column without a name": PLAIN.replace("\n", ",\n").encode(),
 }
 REFUSED = {
+    "1.234 beside decimal commas": ("share;took_ms\n0,5;560\n1;1.200\n", "line 3", "'1.200' is ambiguous"),
     "1,234": ("who,took_ms\na,1\n\nb,\"1,234\"\n", "line 4", "'1,234' is not a number; use a decimal point"),
     "a line that is torn": ("who,took_ms\na,1\nb\n", "line 3", "1 fields, expected 2"),
     "a quote that is never closed": ("who,took_ms\na,1\n\"b,2\n", "line 3", "a quote is opened"),

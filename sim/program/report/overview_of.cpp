@@ -242,6 +242,7 @@ class Collector {
 
   void add_sweep(const fs::path& folder) {
     Grouped runs = group_result(folder / "runs.csv", {});
+    for (const std::string& note : runs.notes) fmt::print(stderr, "{}\n", note);
     fs::path named = fs::weakly_canonical(folder);
     if (begun_from(named.filename().string())) named = named.parent_path();
     const std::string name = named.filename().string();

@@ -39,15 +39,26 @@ std::string table_text(const fs::path& file) {
   throw BrokenRun(fmt::format("{}: {}", file, why));
 }
 
-bool has_name(const Texts& names, const std::string& name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
+using table_layout::find_column;
+using table_layout::name_key;
 
 std::size_t column_place(const std::string& file, const Texts& names, const std::string& name) {
-  const auto found = std::find(names.begin(), names.end(), name);
+  const auto found = find_column(names, name);
   if (found == names.end())
     refuse_table(file, fmt::format("has no column '{}'; it has {}", name, fmt::join(names, ", ")));
   return static_cast<std::size_t>(found - names.begin());
+}
+
+// Restores the column names of runs.csv, points.csv or metrics.csv if somebody has respelled them.
+Texts restored_names(const Texts& header) {
+  const auto is_ours = [](const Texts& names) {
+    return names.size() > 1 &&
+           (names[0] == "from_s" || (names[0] == "run" && names[1] == "point") ||
+            (names[0] == "point" && names[1] == "figure"));
+  };
+  Texts keys;
+  for (const std::string& name : header) keys.push_back(name_key(name));
+  return is_ours(keys) && !is_ours(header) ? keys : header;
 }
 
 // Groups in the order in which they came up.
@@ -70,11 +81,14 @@ class Groups {
 struct CsvTable {
   std::string file;
   Table table;
+  Texts names;
 
-  explicit CsvTable(const fs::path& path) : file(path.string()), table(read(path)) {
+  explicit CsvTable(const fs::path& path)
+      : file(path.string()), table(read(path)), names(restored_names(table.header())) {
     if (header().empty()) refuse_table(file, "is empty; run it again");
+    table.skip_summaries();
   }
-  [[nodiscard]] const Texts& header() const { return table.header(); }
+  [[nodiscard]] const Texts& header() const { return names; }
   [[nodiscard]] Texts fields(std::size_t row) const {
     try {
       return table.fields(row);
@@ -134,7 +148,7 @@ Texts numeric_columns(const CsvTable& csv) {
 // What is asked for where nothing is said, by the kind of table.
 void choose_columns(const CsvTable& csv, const Wanted& wanted, Grouped& out) {
   const Texts& header = csv.header();
-  const auto at = [&](const char* name) { return std::find(header.begin(), header.end(), name); };
+  const auto at = [&](const char* name) { return find_column(header, name); };
   out.columns = wanted.columns;
   out.by = wanted.by.value_or(Texts{});
   const auto point = at("point"), seed = at("seed"), digest = at("digest");
@@ -154,10 +168,31 @@ void choose_columns(const CsvTable& csv, const Wanted& wanted, Grouped& out) {
     });
   if (wanted.columns.empty())
     std::erase_if(out.columns, [&](const std::string& name) {
-      return has_name(out.by, name) || name == "from_s" || name == "point";
+      const auto groups_by_it = [&](const std::string& by) {
+        return header[column_place(csv.file, header, by)] == name;
+      };
+      return std::any_of(out.by.begin(), out.by.end(), groups_by_it) || name == "from_s" ||
+             name == "point";
     });
   if (out.columns.empty())
     refuse_table(csv.file, "has no column of numbers; name one with --column");
+}
+
+// As in "1.234".
+bool may_have_thousands_point(std::string_view field) {
+  if (field.starts_with('-')) field.remove_prefix(1);
+  const std::size_t point = field.find('.');
+  return point >= 1 && point <= 3 && field.size() == point + 4 && field.front() != '0' &&
+         field.find_first_not_of("0123456789.") == std::string_view::npos;
+}
+
+bool uses_decimal_commas(const CsvTable& csv) {
+  for (std::size_t row = 0; csv.table.decimal_comma() && row < csv.table.size(); ++row)
+    for (const std::string& field : csv.fields(row))
+      if (field.find(',') != std::string::npos &&
+          csv.quantity(field).kind == Quantity::Kind::number)
+        return true;
+  return false;
 }
 
 Grouped group_csv(const CsvTable& csv, const Wanted& wanted) {
@@ -168,7 +203,8 @@ Grouped group_csv(const CsvTable& csv, const Wanted& wanted) {
   const Texts& header = csv.header();
   for (const auto& name : out.by) by.push_back(column_place(csv.file, header, name));
   for (const auto& name : out.columns) columns.push_back(column_place(csv.file, header, name));
-  const auto verdict = std::find(header.begin(), header.end(), "verdict");
+  const auto verdict = find_column(header, "verdict");
+  const bool decimal_commas = uses_decimal_commas(csv);
   Groups groups(columns.size());
   for (std::size_t row = 0; row < csv.table.size(); ++row) {
     const Texts fields = csv.fields(row);
@@ -177,6 +213,10 @@ Grouped group_csv(const CsvTable& csv, const Wanted& wanted) {
     Group& group = groups.at(key);
     for (std::size_t c = 0; c < columns.size(); ++c) {
       const std::string& field = fields[columns[c]];
+      if (decimal_commas && may_have_thousands_point(field))
+        refuse_table(csv.file, fmt::format("line {}: {}: '{}' is ambiguous in a table with decimal "
+                                           "commas; save the numbers without thousands separators",
+                                           csv.table.line(row), out.columns[c], field));
       const Quantity found = csv.quantity(field);
       if (found.kind == Quantity::Kind::text) csv.no_number(row, out.columns[c], field);
       if (found.kind == Quantity::Kind::number) group.samples[c].push_back(found.value);
@@ -185,6 +225,7 @@ Grouped group_csv(const CsvTable& csv, const Wanted& wanted) {
                       fields[static_cast<std::size_t>(verdict - header.begin())] != "pass";
   }
   out.rows = csv.table.size();
+  for (const std::string& note : csv.table.notes()) out.notes.push_back(csv.file + ": " + note);
   out.groups = groups.take();
   return out;
 }
@@ -235,7 +276,7 @@ Grouped group_history(const fs::path& file, const Wanted& wanted) {
     refuse_table(file.string(), "has no operations; name another file, as metrics.csv beside it");
   Grouped out;
   out.by = wanted.by.value_or(wanted.window ? Texts{} : Texts{"verb"});
-  for (const auto& name : out.by) column_place(file.string(), history_keys, name);
+  for (auto& name : out.by) name = history_keys[column_place(file.string(), history_keys, name)];
   for (const auto& name : wanted.columns) column_place(file.string(), {latency}, name);
   out.columns = {latency};
   out.rows = history.size();

@@ -36,6 +36,7 @@ struct Grouped {
   std::uint64_t rows = 0;
   std::uint64_t not_passed = 0;  // of a sweep's runs; they are counted like the others
   bool of_operations = false;    // of a history
+  std::vector<std::string> notes = {};  // for the user: rows that were skipped, with file and line
 };
 
 // Throws NoRun where nothing is there, BrokenRun where something is no table, lacks a column, or

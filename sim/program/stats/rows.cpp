@@ -7,6 +7,7 @@
 
 #include "sim/program/stats/csv_text.hpp"
 #include "sim/stats/ecdf.hpp"
+#include "sim/stats/table_layout.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -27,7 +28,7 @@ StatsRow stats_row(const std::string& result, const Group& group, const std::str
 
 const Samples* samples_in(const Grouped& of, const std::vector<std::string>& key,
                           const std::string& column) {
-  const auto place = std::find(of.columns.begin(), of.columns.end(), column);
+  const auto place = table_layout::find_column(of.columns, column);
   const auto group = std::find_if(of.groups.begin(), of.groups.end(),
                                   [&](const Group& one) { return one.key == key; });
   if (place == of.columns.end() || group == of.groups.end()) return nullptr;

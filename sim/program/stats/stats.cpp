@@ -23,6 +23,8 @@ int print_stats(const StatsFlags& flags) {
   for (const std::string& result : flags.results)
     grouped.push_back(group_result(result, flags.wanted));
   const StatsTable table = stats_of(grouped, flags.how);
+  for (const Grouped& result : grouped)
+    for (const std::string& note : result.notes) fmt::print(stderr, "{}\n", note);
   if (flags.json)
     fmt::print("{}\n",
                stats_json(table).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
