@@ -46,6 +46,8 @@ void Lamport::take(NodeId from, LamportTime told, const std::vector<Entry>& entr
     const NodeId stream = entry.stamp.node;
     const Place place{stream, entry.number};
     if (entry.number <= log_.last(stream) || parked_.contains(place)) continue;
+    highest_arrived_ = std::max(highest_arrived_, entry.stamp);
+    if (entry.stamp < std::max(highest_arrived_, log_.highest())) ++out_of_order_;
     if (is_late(entry) && !is_caught_up_on(from, entry)) {
       ++violations_;
       out.emplace_back(Notify<Notice>{CausalityViolation{entry.stamp, log_.highest()}});

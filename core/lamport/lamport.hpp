@@ -81,6 +81,8 @@ class Lamport {
   // stamp, those that were caught up on too.
   [[nodiscard]] std::uint64_t violations() const { return violations_; }
   [[nodiscard]] std::uint64_t sorted_in() const { return sorted_in_; }
+  // Entries that arrived after any entry with a later stamp, including those that were held back.
+  [[nodiscard]] std::uint64_t out_of_order() const { return out_of_order_; }
 
   friend bool operator==(const Lamport&, const Lamport&) = default;
 
@@ -245,7 +247,8 @@ class Lamport {
   std::map<Place, std::vector<Asker>> pending_;  // who waits for an entry to be safe
   std::size_t askers_ = 0;                       // in pending_
   std::map<Place, Entry> parked_;                // arrived before what stands before them
-  std::uint64_t violations_ = 0, sorted_in_ = 0;
+  Stamp highest_arrived_;
+  std::uint64_t violations_ = 0, sorted_in_ = 0, out_of_order_ = 0;
   NodeId asked_last_;       // for a gap
   bool asked_ = false;      // since the last tick
   Counts last_at_tick_;

@@ -90,6 +90,16 @@ bool Peers::ahead(NodeId node, const Counts& here, const Counts& before) const {
   return false;
 }
 
+bool Peers::ahead(NodeId node, const std::vector<Number>& here,
+                  const std::vector<Number>& before) const {
+  const auto by_stream = [](const std::vector<Number>& numbers) {
+    Counts counts;
+    for (std::uint32_t i = 0; i < numbers.size(); ++i) counts[NodeId(i + 1)] = numbers[i];
+    return counts;
+  };
+  return ahead(node, by_stream(here), by_stream(before));
+}
+
 std::uint64_t Peers::in_flight(const Peer& peer, const Log& log) {
   std::uint64_t sum = 0;
   for (const auto& [stream, sent] : peer.sent) {

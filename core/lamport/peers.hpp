@@ -58,6 +58,9 @@ class Peers {
   // Whether the node has said that it holds more of a stream than is here, and that is no more than
   // was before.
   [[nodiscard]] bool ahead(NodeId peer, const Counts& here, const Counts& before) const;
+  // The same for streams 1..n, indexed by [node - 1] as Log::lasts() returns them.
+  [[nodiscard]] bool ahead(NodeId peer, const std::vector<Number>& here,
+                           const std::vector<Number>& before) const;
 
   friend bool operator==(const Peers&, const Peers&) = default;
 

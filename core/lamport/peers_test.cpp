@@ -79,7 +79,9 @@ TEST_CASE("what comes late takes nothing back; who holds more is ahead") {
   peers.heard(n3, holding(1, 1));
   CHECK(peers.held(n3, n1) == Number(3));
   const auto ahead = [&](const Log& before) {
-    return peers.ahead(n3, log.accepted(), before.accepted());
+    const bool found = peers.ahead(n3, log.accepted(), before.accepted());
+    CHECK(peers.ahead(n3, log.lasts(), before.lasts()) == found);
+    return found;
   };
   CHECK_FALSE(ahead(log));
   peers.heard(n3, holding(3, 3));

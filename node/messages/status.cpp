@@ -46,6 +46,7 @@ std::string MessagesApi::status_json() {
        {"gaps", {{"parked", machine.parked()}, {"asked", counts.gaps}}},
        {"violations", machine.violations()},
        {"sorted_in", machine.sorted_in()},
+       {"out_of_order", machine.out_of_order()},
        {"elections", counts.elections},
        {"sent", counts.sent},
        {"received", counts.received},

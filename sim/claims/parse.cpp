@@ -138,6 +138,14 @@ AnswerClaim read_answer(Reader reader, const Workload& load, const ParseContext&
   return claim;
 }
 
+// Released files use "causality_violation" for any reordering in `sometimes`, but for the narrower
+// "fresh_message_late" in `never`. Both keep their verdict.
+std::string read_unseen(const Value& item, const std::vector<std::string>& witnesses) {
+  const std::string& name = witnesses[item.choice(witnesses)];
+  const auto narrower = std::find(witnesses.begin(), witnesses.end(), "fresh_message_late");
+  return name == "causality_violation" && narrower != witnesses.end() ? *narrower : name;
+}
+
 }  // namespace
 
 const FigureSpec& figure_named(const std::string& name, const Value& place,
@@ -166,7 +174,7 @@ RunClaims read_run_claims(Reader& expect, const Scenario& scenario, const ParseC
     claims.states.push_back(read_state(item, false, context));
   for (const Value& item : list("never")) {
     if (item.json().is_string())
-      claims.unseen.push_back(context.format.witnesses[item.choice(context.format.witnesses)]);
+      claims.unseen.push_back(read_unseen(item, context.format.witnesses));
     else
       claims.states.push_back(read_state(item, true, context));
   }

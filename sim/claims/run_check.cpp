@@ -25,7 +25,7 @@ std::string unlike_answer(const AnswerClaim& claim, const HistoryOperation& oper
 }
 
 std::string unlike_answers(const AnswerClaim& claim, const std::vector<HistoryOperation>& history) {
-  std::string unlike = "is not asked for before the run ends";
+  std::string unlike = "is not requested before the run ends";
   for (const HistoryOperation& operation : history) {
     if (operation.client != claim.client || operation.invoked != claim.at) continue;
     unlike = unlike_answer(claim, operation);
@@ -39,7 +39,7 @@ void judge_number(const std::string& what, double number, const Limit& limit, In
   if (limit.admits(number)) return;
   violations.push_back(
       {"expected figure",
-       what + " is " + figure_text(number) + ", and is claimed to be " + limit.text, nobody, now});
+       what + " is " + figure_text(number) + ", but is expected to be " + limit.text, nobody, now});
 }
 
 }  // namespace
@@ -86,7 +86,7 @@ void RunCheck::judge_wait(Instant now, Recovery recovery) {
   if (waited_ > *bound)
     found_.push_back({"expected recovery",
                       "no progress within " + to_text(*bound) + " of " + to_text(*unrecovered_) +
-                          ", when a fault struck or ended",
+                          ", when a fault started or ended",
                       nobody, now});
   if (waited_ > *bound || recovery.recovered) unrecovered_.reset();
 }
@@ -114,6 +114,9 @@ void RunCheck::doubt(Instant ended, Outcome& outcome) const {
 
 Json claim_told_of(const Json& expect, const std::string& rule, const std::string& text) {
   Json alone = Json::object();
+  // The text names the witness itself, whereas the scenario may use an alias.
+  if (rule == "expected state" && text.ends_with(" was seen, but is listed in expect.never"))
+    alone["never"].push_back(text.substr(0, text.find(' ')));
   for (const std::string key : keys_of_run_claims) {
     if (!expect.contains(key)) continue;
     if (expect[key].is_string() && rule == "expected recovery") alone[key] = expect[key];
@@ -121,9 +124,7 @@ Json claim_told_of(const Json& expect, const std::string& rule, const std::strin
     for (const auto& [name, claim] : expect[key].items()) {
       if (text.starts_with((key == "messages" ? "the number of " : "") + name + " is "))
         alone[key][name] = claim;
-      if (text.starts_with(fmt::format("expect.{}[{}] ", key, name)) ||
-          (claim.is_string() && text.starts_with(claim.get<std::string>() + " was seen")))
-        alone[key].push_back(claim);
+      if (text.starts_with(fmt::format("expect.{}[{}] ", key, name))) alone[key].push_back(claim);
     }
   }
   return alone;
@@ -136,7 +137,7 @@ void judge_claims(const RunClaims& claims, const std::vector<HistoryOperation>& 
     if (const auto figure = outcome.find_figure(name))
       judge_number(name, *figure, limit, now, violations);
     else
-      outcome.reasons.push_back("not to be seen in this world: " + name);
+      outcome.reasons.push_back("not observable in this kind of run: " + name);
   }
   for (const AnswerClaim& claim : claims.answers) {
     if (const std::string unlike = unlike_answers(claim, history); !unlike.empty())
@@ -145,7 +146,7 @@ void judge_claims(const RunClaims& claims, const std::vector<HistoryOperation>& 
   for (const std::string& witness : claims.unseen) {
     if (witnesses.contains(witness))
       violations.push_back(
-          {"expected state", witness + " was seen, and is claimed never to be", nobody, now});
+          {"expected state", witness + " was seen, but is listed in expect.never", nobody, now});
   }
 }
 

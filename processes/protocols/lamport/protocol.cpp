@@ -67,6 +67,7 @@ NodeStatus LamportProtocol::read_status(std::uint32_t node, const nlohmann::json
   };
   count(&Counts::elections, number_in(status, "elections"));
   count(&Counts::violations, number_in(status, "violations"));
+  count(&Counts::out_of_order, number_in(status, "out_of_order"));
   count(&Counts::gaps, number_in(status.value("gaps", nlohmann::json()), "asked"));
   if (const std::string role = text_in(status, "role"); role != member.role)
     take_role(node, role, at);
@@ -182,7 +183,8 @@ Conclusion LamportProtocol::conclude(const std::vector<sim::TracedFault>&, Insta
   for (const sim::EndpointSet& group : groups_) judge_logs(group, ended);
   const std::pair<bool, const char*> witnesses[] = {
       {changes_ > 0, "coordinator_changed"},
-      {counts_.violations > 0, "causality_violation"},
+      {counts_.out_of_order > 0, "causality_violation"},
+      {counts_.violations > 0, "fresh_message_late"},
       {counts_.gaps > 0, "gap_asked_for"},
       {posts_.attempts > posts_.posts, "client_retried"}};
   for (const auto& [was, name] : witnesses) {

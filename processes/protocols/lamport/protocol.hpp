@@ -44,7 +44,7 @@ class LamportProtocol final : public Protocol {
 
  private:
   struct Counts {
-    std::uint64_t elections = 0, violations = 0, gaps = 0;
+    std::uint64_t elections = 0, violations = 0, out_of_order = 0, gaps = 0;
   };
   struct Member {  // as it last said, in this life
     std::string role = "down";

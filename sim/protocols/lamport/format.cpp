@@ -99,11 +99,11 @@ ProtocolFormat lamport_format() {
       .verbs = {"start_election", "name_members"},
       .messages = messages_of<lamport::Message>(),
       .operations = {"post"},
-      .witnesses =
-          with_those_of_the_world({"coordinator_changed", "two_coordinators", "causality_violation",
-                                   "logs_merged", "gap_asked_for", "delivery_waited",
-                                   "members_changed", "messages_dropped", "client_retried"},
-                                  true),
+      .witnesses = with_those_of_the_world(
+          {"coordinator_changed", "two_coordinators", "causality_violation", "fresh_message_late",
+           "logs_merged", "gap_asked_for", "delivery_waited", "members_changed", "messages_dropped",
+           "client_retried"},
+          true),
       .rules = {"clock goes back", "clock behind what it heard", "happened-before",
                 "stamp used twice", "said before durable", "acknowledged too early",
                 "order differs", "message lost", "message twice", "logs differ", "recovery",

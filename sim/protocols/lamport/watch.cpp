@@ -35,6 +35,7 @@ void LamportWatch::stepped(Instant now, NodeId node, const lamport::Lamport& mac
   const std::size_t shown = machine.log().order().size();
   changed_ = changed_ || std::holds_alternative<TimerFired<lamport::Timer>>(event);
   longest_log_ = std::max(longest_log_, shown);
+  out_of_order_ = out_of_order_ || machine.out_of_order() > 0;
   const bool leads = machine.leads();
   if (leads == leads_[node.value() - 1]) return;
   leads_[node.value() - 1] = leads;
@@ -137,7 +138,8 @@ void LamportWatch::judge_quiet(Instant now, const Cluster<lamport::Lamport>& clu
 void LamportWatch::add_witnesses(std::set<std::string>& witnesses) const {
   const std::pair<bool, const char*> seen[] = {{changes_ > 0, "coordinator_changed"},
                                                {two_, "two_coordinators"},
-                                               {causality_ > 0, "causality_violation"},
+                                               {out_of_order_, "causality_violation"},
+                                               {causality_ > 0, "fresh_message_late"},
                                                {merged_ > 0, "logs_merged"},
                                                {gaps_ > 0, "gap_asked_for"},
                                                {rules_.has_dropped(), "messages_dropped"},

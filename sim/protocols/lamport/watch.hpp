@@ -57,7 +57,7 @@ class LamportWatch {
   NodeId last_coordinator_;
   Instant since_;
   int coordinators_ = 0;
-  bool changed_ = false, two_ = false;
+  bool changed_ = false, two_ = false, out_of_order_ = false;
   Duration longest_wait_;  // from a stamp to where it is shown by whoever stamped it
   std::size_t longest_log_ = 0;
   std::uint64_t elections_ = 0, changes_ = 0, stamps_ = 0, causality_ = 0, merged_ = 0, gaps_ = 0;
