@@ -1,0 +1,210 @@
+#!/usr/bin/env python3
+"""interface_test.py BUILD_FOLDER: every name that a release offered still exists.
+
+Each line of a kit's interface.txt, in ../shared/released, is a kind, a tab and a name. Interface has one method for
+each kind. Names are looked up in the running programs where these can list them, and otherwise in the source tree.
+"""
+
+import functools
+import inspect
+import json
+import pathlib
+import pydoc
+import re
+import shutil
+import socket
+import subprocess
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / folder) for folder in ("tests/cli", "tests/ctl", "tests/node", "clients/python", ".")]
+
+from cluster import Cluster, Ctl, environment, free_ports, until  # noqa: E402
+from node_test import ask  # noqa: E402
+from support import Checks  # noqa: E402
+
+# Only a node with certificates has these metrics, so they are looked up in the source.
+NEEDS_CERTIFICATES = ("lockstep_certificate_end_time_seconds", "lockstep_https_certificate_end_time_seconds")
+# Each check must be able to fail.
+NEVER_RELEASED = {
+    "agenda_http": "PUT /rooms", "choice": "lockstep lin --model jepsen", "cmake_target": "Lockstep::none",
+    "command": "lockstepctl members none", "configuration": "raft", "exit_code": "lockstepd 3",
+    "flag": "lockstep run --see", "header": "core/none.hpp", "http": "PUT /v1/status",
+    "http_parameter": "GET /v1/log ttl", "metric": "lockstep_build_info counter",
+    "metric_label": "lockstep_build_info peer", "python": "lockstep_client.Client.put(key) at 1",
+    "scenario_file": "scenarios/none.json", "scenario_key": "faults[].cut.none"}
+
+
+@functools.cache
+def source(path):
+    return (ROOT / path).read_text(encoding="utf-8")
+
+
+def has_word(text, word):
+    return re.search(rf"(?<![\w.-]){re.escape(word)}(?![\w-]|\.\w)", text)
+
+
+def keys_in(schema, node, path="", followed=()):
+    """The paths of all keys below a node of the schema, such as faults[].cut.to."""
+    if not isinstance(node, dict):
+        return
+    yield path.lstrip(".")
+    if (target := node.get("$ref")) and (target, path) not in followed and path.count(".") < 8:
+        found = functools.reduce(lambda part, step: part[int(step) if step.isdigit() else step],
+                                 target.split("/")[1:], schema)
+        yield from keys_in(schema, found, path, (*followed, (target, path)))
+    below = [(f"{path}.{key}", part) for key, part in node.get("properties", {}).items()]
+    below += [(f"{path}.*", part)
+              for part in (node.get("additionalProperties"), *node.get("patternProperties", {}).values())]
+    below += [(f"{path}[]", node.get("items")), (path, node.get("then")), (path, node.get("else"))]
+    below += [(path, part) for key in ("allOf", "anyOf", "oneOf") for part in node.get(key, [])]
+    for place, part in below:
+        yield from keys_in(schema, part, place, followed)
+
+
+class Interface:
+    def __init__(self, build, cluster, agenda):
+        self.build, self.cluster, self.agenda = build, cluster, agenda
+        schema = json.loads(source("scenarios/scenario.schema.json"))
+        self.keys = set(keys_in(schema, schema))
+        self.calls = {f"{call['method']} {call['path']}" for call in ask(cluster.api[1], "GET", "/v1").json()["calls"]}
+        self.metrics = ""
+
+    def scrape(self):
+        self.metrics += "".join(ask(place, "GET", "/metrics").body.decode() for place in self.cluster.api.values())
+
+    @functools.cache
+    def help(self, command):
+        """Calls the program behind ./lockstep directly, so that nothing is built or installed."""
+        program, *words = command.split()
+        call = [self.build / program, *words]
+        if program == "lockstep":
+            script = ROOT / "tools" / f"{'_'.join(words)}.py"
+            if script.exists():
+                call = [sys.executable, "-B", script]
+            elif words in (["plot"], ["reproduce"]):
+                call = [sys.executable, "-B", "-m", "plots", *words]
+            elif words in ([], ["test"], ["package"]):
+                call = [ROOT / "lockstep", *words]
+        done = subprocess.run([*call, "--help"], cwd=ROOT, env=environment(), capture_output=True, text=True)
+        return done.stdout if done.returncode == 0 else ""
+
+    def command(self, name):
+        parent, _, word = name.rpartition(" ")
+        if parent in ("lockstep", "lockstep test"):
+            return has_word(self.help(parent), f"./{name}") or (parent == "lockstep" and name in self.help(name))
+        return name in self.help(name) or (parent and re.search(rf"^  {word}\s", self.help(parent), re.M))
+
+    def flag(self, name):
+        command, _, flag = name.rpartition(" ")
+        return has_word(self.help(command), flag)
+
+    def choice(self, name):
+        command, flag, value = name.rsplit(" ", 2)
+        return any(value in values.split(",") for values in re.findall(rf"{flag}\s+{{(.*?)}}", self.help(command)))
+
+    def configuration(self, name):
+        return self.flag(f"lockstepd --{name}")
+
+    def exit_code(self, name):
+        program, code = name.split()
+        return re.search(rf"^  {code} ", self.help(program).partition("Exit codes:")[2], re.M)
+
+    def http(self, name):
+        return name in self.calls
+
+    def http_parameter(self, name):
+        method, path, parameter = name.split()
+        table = source("node/server/calls.cpp")
+        row = re.search(rf'{{"{method}",\s+"{re.escape(path)}",(.*?)(?={{"[A-Z]+",|\Z)', table, re.S)
+        return row and any(parameter in names.split() for names in re.findall(r'"([a-z_ ]+)"', row[1]))
+
+    def agenda_http(self, name):
+        """Without credentials most calls are refused, but not as unknown."""
+        answer = ask(self.agenda, *name.replace("*", "x").split())
+        return answer.status >= 200 and not re.search(rb"no_such_(path|method)", answer.body)
+
+    def metric(self, name):
+        if name.startswith(NEEDS_CERTIFICATES):
+            return any(name.split()[0] in source(file) for file in ROOT.glob("node/server/*.cpp"))
+        return f"# TYPE {name}\n" in self.metrics
+
+    def metric_label(self, name):
+        metric, label = name.split()
+        return re.search(rf"\n{metric}{{(.*,)?{label}=", self.metrics)
+
+    def python(self, name):
+        path, parameter, position, base = re.fullmatch(r"([\w.]+)(?:\((\w+)\)(?: at (\d+))?| is (\w+))?", name).groups()
+        parent, _, member = path.rpartition(".")
+        owner = pydoc.locate(parent)
+        if not hasattr(owner, member):
+            return not (parameter or base) and member in getattr(owner, "__annotations__", {})
+        if base:
+            return base in (one.__name__ for one in getattr(owner, member).__mro__)
+        if not parameter:
+            return True
+        parameters = inspect.signature(getattr(owner, member)).parameters
+        positional = [key for key, one in parameters.items() if key != "self" and one.kind <= one.POSITIONAL_OR_KEYWORD]
+        return (int(position), parameter) in enumerate(positional) if position else parameter in parameters
+
+    def scenario_key(self, name):
+        """The test scenario_schema keeps the schema equal to what the program accepts."""
+        return name in self.keys
+
+    def header(self, name):
+        return (ROOT / name).is_file()
+
+    scenario_file = header
+
+    def cmake_target(self, name):
+        exported = re.search(r"install\(TARGETS ([^)]*)EXPORT Lockstep", source("packaging/install.cmake"))[1]
+        return name.replace("Lockstep::", "lockstep_") in exported.split()
+
+
+def full_cluster(build, folder, agenda, collector):
+    """Two members that run every service."""
+    (folder / "keys").mkdir()
+    for node in (1, 2):
+        for part in ("own", "shared"):
+            (folder / f"{part}-{node}").mkdir()
+        Ctl(build / "lockstepctl", [])("keygen", "--node", node, "--out", folder / f"own-{node}")
+        shutil.copy(folder / f"own-{node}/node-{node}.pub", folder / "keys")
+    return Cluster(build / "lockstepd", folder, size=2, words=lambda node: [
+        "--election.quorum", "majority", "--election.profile", "lan", "--election.keys", str(folder / "keys"),
+        "--election.secret", str(folder / f"own-{node}/node-{node}.secret"), "--messages.mode", "replicated",
+        "--files.mode", "on", "--files.shared", str(folder / f"shared-{node}"), "--groups.count", "2",
+        "--traces.collector", f"127.0.0.1:{collector.getsockname()[1]}",
+        *(["--listen.agenda", agenda] if node == 1 else [])])
+
+
+def main():
+    build, checks = pathlib.Path(sys.argv[1]).resolve(), Checks()
+    lists = sorted(ROOT.parent.glob("shared/released/*/interface.txt"))
+    if not lists:
+        print("skipped: no interface.txt in ../shared/released")
+        return 77
+    names = sorted({tuple(line.split("\t")) for file in lists for line in source(file).splitlines()})
+    agenda = f"127.0.0.1:{free_ports(1)[0]}"
+    with tempfile.TemporaryDirectory(prefix="lockstep-") as folder, socket.create_server(("127.0.0.1", 0)) as sink, \
+            full_cluster(build, pathlib.Path(folder), agenda, sink) as cluster:
+        ready = until(lambda: all(ask(place, "GET", "/readyz").status == 200 for place in cluster.api.values()))
+        if not checks.that(ready, "the members are ready", cluster.log(1)):
+            return checks.finish()
+        interface = Interface(build, cluster, agenda)
+
+        def has_all_metrics():
+            interface.scrape()
+            return all(getattr(interface, kind)(name) for kind, name in names if kind.startswith("metric"))
+
+        until(has_all_metrics)  # some appear only after an election or a ping; the missing ones are named below
+        for kind, name in names:
+            checks.that(getattr(interface, kind)(name), f"{kind} {name} was released and must still exist")
+        for kind, name in NEVER_RELEASED.items():
+            checks.that(not getattr(interface, kind)(name), f"{kind} {name} is reported as missing")
+    return checks.finish()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
