@@ -125,7 +125,7 @@ std::optional<std::uint32_t> Cell::apply(std::uint32_t state, const Action& acti
 
 std::string Cell::describe(std::uint32_t state) const {
   if (state == absent) return "absent";
-  if (state == unread_) return "one that nobody read";
+  if (state == unread_) return "a value that no client read";
   std::vector<std::uint32_t> parts{state};
   std::string text;
   while (!parts.empty() && text.size() < 60) {

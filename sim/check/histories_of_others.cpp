@@ -110,7 +110,8 @@ HistoryOperation register_operation(std::string_view name, const Edn& value, std
 
 std::vector<HistoryOperation::Part> parts_of(const Edn& value) {
   std::vector<HistoryOperation::Part> parts;
-  if (value.kind != Edn::Kind::vector) refuse(value.line, "a txn has a vector of reads and writes");
+  if (value.kind != Edn::Kind::vector)
+    refuse(value.line, "a txn must be a vector of reads and writes");
   for (const Edn& item : value.items) {
     const bool three = item.kind == Edn::Kind::vector && item.items.size() == 3;
     const bool writes = three && (item.items[0].is(":write") || item.items[0].is(":w"));
@@ -198,19 +199,14 @@ Outcome outcome_of(std::string_view type, std::size_t line, Outcome when_failed)
 }  // namespace
 
 std::vector<HistoryOperation> read_etcd_log(std::string_view text) {
-  constexpr std::string_view start = "jepsen.util - ";
   Assembler assembler;
-  std::size_t line = 0;
-  while (!text.empty()) {
-    const std::string_view whole = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(text.size(), whole.size() + 1));
-    ++line;
-    const std::size_t at = whole.find(start);
-    if (at == std::string_view::npos) continue;
-    const std::vector<Edn> words = parse_edn(whole.substr(at + start.size()), line);
+  for (const auto& [line, event] : jepsen_client_lines(text)) {
+    const std::vector<Edn> words = parse_edn(event, line);
     if (words.size() != 4) refuse(line, "an event is process, type, operation and value");
     const std::string& process = words[0].text;
     if (words[1].is(":invoke")) {
+      if (words[2].is(":read") && is_pair(words[3]))
+        refuse(line, "this log has several registers; use --format jepsen");
       assembler.invoke(line, process, register_operation(words[2].text, words[3], line));
       continue;
     }
@@ -225,7 +221,11 @@ std::vector<HistoryOperation> read_etcd_log(std::string_view text) {
 }
 
 std::vector<HistoryOperation> read_porcupine_kv(std::string_view text) {
-  const std::vector<Edn> events = parse_edn(text);
+  std::vector<Edn> events = parse_edn(text);
+  std::erase_if(events, [](const Edn& event) {
+    const Edn* const process = event.find(":process");
+    return process != nullptr && process->is(":nemesis");
+  });
   Assembler assembler;
   std::set<std::string> keys;
   for (const Edn& event : events) {

@@ -17,7 +17,9 @@ constexpr std::array<std::string_view, 4> types{":invoke", ":ok", ":fail", ":inf
 }
 
 // Fault injectors are named by keywords, clients by numbers.
-bool is_client(std::string_view process) { return !process.starts_with(':'); }
+bool is_client(std::string_view process) {
+  return !process.starts_with(':') && process != "nemesis";
+}
 
 std::string word_of(const Edn& event, std::string_view key) {
   const Edn* value = event.find(key);
@@ -45,35 +47,65 @@ std::vector<JepsenEvent> events_of_maps(std::vector<Edn> values) {
   return events;
 }
 
-// Where the event begins in a line of jepsen.log; npos: it holds none.
-std::size_t event_in(std::string_view line) {
-  constexpr std::string_view logger = "jepsen.util: ";
-  const std::size_t at = line.find(logger);
-  return at == std::string_view::npos ? at : at + logger.size();
+// Removes the first word from `line` and returns it.
+std::string_view take_word(std::string_view& line) {
+  line.remove_prefix(std::min(line.size(), line.find_first_not_of(" \t\r,")));
+  const std::string_view word = line.substr(0, line.find_first_of(" \t\r,"));
+  line.remove_prefix(word.size());
+  return word;
+}
+
+// The process of a line that starts like an event; empty for any other line. The rest of the line
+// is not parsed, because the nemesis and other log messages may contain anything.
+std::string_view process_in(std::string_view line) {
+  const std::string_view process = take_word(line), type = take_word(line);
+  return std::find(types.begin(), types.end(), type) != types.end() ? process : std::string_view();
+}
+
+// The event in a log line; empty if there is none. Depending on Jepsen's version and on whether it
+// logs to a file or the console, the logger's name is followed by ": ", " - " or " ".
+std::string_view logged_event(std::string_view line) {
+  for (const std::string_view logger : {"jepsen.util", "jepsen.print"}) {
+    const std::size_t at = line.find(logger);
+    if (at == std::string_view::npos) continue;
+    std::string_view event = line.substr(at + logger.size());
+    if (event.starts_with(": ") || event.starts_with(" -")) event.remove_prefix(2);
+    if (!process_in(event).empty()) return event;
+  }
+  return {};
 }
 
 // A line is process, type, operation, value, and sometimes an error in words.
 std::vector<JepsenEvent> events_of_lines(std::string_view text) {
-  const bool log = event_in(text) != std::string_view::npos;
   std::vector<JepsenEvent> events;
-  for (std::size_t number = 1; !text.empty(); ++number) {
-    std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(text.size(), line.size() + 1));
-    if (log) line.remove_prefix(std::min(line.size(), event_in(line)));
-    if (line.find_first_not_of(" \t\r") == std::string_view::npos) continue;
+  for (const auto& [number, line] : jepsen_client_lines(text)) {
     std::vector<Edn> words = parse_edn(line, number, 4);
-    const bool is_event =
-        words.size() > 1 && std::find(types.begin(), types.end(), words[1].text) != types.end();
-    if (!is_event && log) continue;
-    if (!is_event || words.size() != 4)
+    if (process_in(line).empty() || words.size() != 4)
       refuse_event(number, "an event is process, type, operation and value, such as 0 :ok :read 5");
-    if (is_client(words[0].text))
-      events.push_back({number, words[0].text, words[1].text, words[2].text, std::move(words[3])});
+    events.push_back({number, words[0].text, words[1].text, words[2].text, std::move(words[3])});
   }
   return events;
 }
 
 }  // namespace
+
+std::vector<JepsenLine> jepsen_client_lines(std::string_view text) {
+  std::vector<JepsenLine> logged, plain;
+  bool is_log = false;
+  for (std::size_t number = 1; !text.empty(); ++number) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(text.size(), line.size() + 1));
+    if (const std::string_view event = logged_event(line); !event.empty())
+      logged.push_back({number, event});
+    else if (line.find_first_not_of(" \t\r") != std::string_view::npos)
+      plain.push_back({number, line});
+    is_log = is_log || !logged.empty() ||
+             (line.find(" jepsen.") != std::string_view::npos && process_in(line).empty());
+  }
+  std::vector<JepsenLine> lines = is_log ? std::move(logged) : std::move(plain);
+  std::erase_if(lines, [](const JepsenLine& line) { return !is_client(process_in(line.text)); });
+  return lines;
+}
 
 std::vector<JepsenEvent> jepsen_events(std::string_view text) {
   if (is_json(text)) {

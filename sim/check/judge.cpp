@@ -149,12 +149,14 @@ std::string sentence(const Judgement& out, std::span<const HistoryOperation> his
     return std::to_string(out.operations) +
            (out.operations == 1 ? " operation on " : " operations on ") + std::to_string(out.keys) +
            (out.keys == 1 ? " key" : " keys") +
-           (out.operations == 1 ? " has an order" : " have an order");
+           (out.operations == 1 ? " can be linearized" : " can be linearized");
   const std::string key = out.key.empty() ? "" : "key " + out.key + ": ";
   if (out.verdict == Verdict::undecided)
-    return key + "not decided within " + std::to_string(out.steps) + " steps; allow more";
-  if (!out.stuck) return key + "no order exists; where it goes wrong was not found";
-  return key + named(history[*out.stuck]) + " fits nowhere; the value before it is " + out.state;
+    return key + "not decided within " + std::to_string(out.steps) + " steps; raise --steps";
+  if (!out.stuck)
+    return key + "the history is not linearizable, but the offending operation was not identified";
+  return key + named(history[*out.stuck]) + " cannot be linearized; the value before it is " +
+         out.state;
 }
 
 }  // namespace

@@ -63,7 +63,7 @@ TEST_CASE("the longest prefix, its order and what ends it") {
                 "the put that returns later took effect for the first read");
   CHECK(judgement.state == "\"b\"");
   CHECK(judgement.text ==
-        "key x: #4 c4 get x found \"a\" fits nowhere; the value before it is \"b\"");
+        "key x: #4 c4 get x found \"a\" cannot be linearized; the value before it is \"b\"");
 }
 
 TEST_CASE("of several keys the one that goes wrong first is told") {
@@ -90,7 +90,7 @@ TEST_CASE("a linearizable history is explained whole") {
   CHECK(judgement.verdict == Verdict::linearizable);
   CHECK(judgement.order == std::vector<std::uint32_t>{1, 0, 2});
   CHECK(judgement.prefix == 3);
-  CHECK(judgement.text == "3 operations on 1 key have an order");
+  CHECK(judgement.text == "3 operations on 1 key can be linearized");
   CHECK(judge(ModelName::kv, {}).verdict == Verdict::linearizable);
 }
 
@@ -152,8 +152,8 @@ TEST_CASE("a transaction takes effect at one instant") {
   CHECK(judgement.stuck == 1);
   CHECK(judgement.state == "x = \"1\", y = \"1\" or all absent");
   CHECK(judgement.text ==
-        "#0 n0 txn read x \"1\" read y absent fits nowhere; the value before it is x = \"1\", "
-        "y = \"1\" or all absent");
+        "#0 n0 txn read x \"1\" read y absent cannot be linearized; the value before it is x = "
+        "\"1\", y = \"1\" or all absent");
   // Each key alone is fine: that is what this model is for.
   std::vector apart{with_parts(1, 2, {write("x", "1"), write("y", "1")}),
                     with_parts(3, 4, {write("x", "2"), write("y", "2")}),

@@ -63,15 +63,16 @@ struct Blame {
 
 Blame found_out_of_nowhere(std::span<const HistoryOperation> history, std::uint32_t stuck) {
   return {stuck, describe(history[stuck]) +
-                     " fits nowhere: nobody had begun to write that value when it returned"};
+                     " cannot be linearized: no write of that value had started when it returned"};
 }
 
 Blame fits_nowhere(std::span<const HistoryOperation> history, std::uint64_t stuck,
                    std::uint64_t placed, std::uint64_t returned, const std::string& state) {
   const auto place = static_cast<std::uint32_t>(stuck);
-  return {place, describe(history[place]) + " fits nowhere: the furthest order explains " +
+  return {place, describe(history[place]) +
+                     " cannot be linearized: the longest valid order covers " +
                      std::to_string(placed) + " of the " + std::to_string(returned) +
-                     " answers, and the value is then " + state};
+                     " responses, and the value is then " + state};
 }
 
 // What is known of later operations moves the blame to earlier ones: without it the operation that
@@ -89,7 +90,8 @@ Blame blame(std::span<const HistoryOperation> history, const KeyPart& part,
                                     CellSolver(again.cell, again.time));
   if (found.stuck)
     return fits_nowhere(history, *found.stuck, found.prefix, found.returned, found.state);
-  return {part.operations.front(), "no order exists; where it goes wrong was not found"};
+  return {part.operations.front(),
+          "the history is not linearizable, but the offending operation was not identified"};
 }
 
 }  // namespace
@@ -134,7 +136,7 @@ Linearizability check_linearizable(std::span<const HistoryOperation> history,
     return out;
   }
   out.text = std::to_string(out.operations) + " operations on " + std::to_string(parts.size()) +
-             (parts.size() == 1 ? " key" : " keys") + " have an order";
+             (parts.size() == 1 ? " key" : " keys") + " can be linearized";
   return out;
 }
 

@@ -122,8 +122,8 @@ TEST_CASE("bad histories have none, and the operation that fits nowhere is named
     const auto result = check_linearizable(bad.history);
     CHECK(result.key == "x");
     CHECK(result.text ==
-          "key x: #3 c3 get x found \"a\" (5 ms to 6 ms) fits nowhere: the furthest order explains "
-          "2 of the 3 answers, and the value is then \"b\"");
+          "key x: #3 c3 get x found \"a\" (5 ms to 6 ms) cannot be linearized: the longest valid "
+          "order covers 2 of the 3 responses, and the value is then \"b\"");
   }
   SUBCASE("two reads that disagree about the order of two writes") {
     CHECK(verdict_of(Written()
@@ -153,8 +153,8 @@ TEST_CASE("bad histories have none, and the operation that fits nowhere is named
     CHECK(verdict_of(bad) == Verdict::violated);
     CHECK(stuck_in(bad) == 2);
     CHECK(check_linearizable(bad.history).text ==
-          "key x: #2 c2 get x found \"z\" (3 ms to 4 ms) fits nowhere: nobody had begun to write "
-          "that value when it returned");
+          "key x: #2 c2 get x found \"z\" (3 ms to 4 ms) cannot be linearized: no write of that "
+          "value had started when it returned");
   }
   SUBCASE("an append that took effect twice") {
     CHECK(

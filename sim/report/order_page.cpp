@@ -141,7 +141,7 @@ void list(Buffer& out, const std::vector<HistoryOperation>& history, const Judge
   const std::vector<std::uint32_t>& order = judgement.order;
   for (std::size_t i = order.size() - std::min(order.size(), listed); i < order.size(); ++i)
     add_row(out, std::to_string(i + 1), history[order[i]], false, timed);
-  if (judgement.stuck) add_row(out, "nowhere", history[*judgement.stuck], true, timed);
+  if (judgement.stuck) add_row(out, "invalid", history[*judgement.stuck], true, timed);
   add(out, "</table></div></section>\n");
 }
 

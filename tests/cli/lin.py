@@ -33,7 +33,7 @@ def check_verdicts(context):
                                 (["good.log", "--model", "register"], 0),
                                 (["bad.log", "--steps", "1"], 1),
                                 (["good.log", "--steps", "1"], 2),
-                                (["good.log", "--format", "knossos-edn"], 65),
+                                (["good.log", "--format", "porcupine-kv"], 65),
                                 (["txn.edn", "--model", "multi-register"], 1),
                                 (["lock.edn", "--model", "mutex"], 0), (["lock.edn"], 65),
                                 (["missing.log", "bad.log"], 66), (["lock.edn", "missing.log"], 65),
@@ -44,12 +44,12 @@ def check_verdicts(context):
             answer = context.program.run("lin", *arguments, cwd=folder)
             checks.equal(answer.code, code, f"lin {' '.join(arguments)}", answer)
         told = context.program.run("lin", "bad.log", cwd=folder).out
-        checks.equal(told, "bad.log: violated: key register: #3 c2 get register found \"5\" fits "
-                           "nowhere; the value before it is \"4\"\n"
+        checks.equal(told, "bad.log: violated: key register: #3 c2 get register found \"5\" cannot be "
+                           "linearized; the value before it is \"4\"\n"
                            "  longest linearizable prefix: 2 of 3 operations that returned\n"
                            "        1  #1 c0 put register \"4\"\n"
                            "        2  #2 c1 get register found \"4\"\n"
-                           "  nowhere  #3 c2 get register found \"5\"\n", "what a person is told")
+                           "  invalid  #3 c2 get register found \"5\"\n", "what a person is told")
         refused = context.program.run("lin", "lock.edn", cwd=folder)
         checks.equal(refused.err, "lock.edn: line 1: the operation is :acquire, not :read, :write "
                                   "or :cas\n", "a refusal is one line with its place")
@@ -59,10 +59,36 @@ def check_verdicts(context):
 READ = "{:type :invoke, :f :read, :process 0}\n{:type :ok, :f :read, :value 0, :process 0}\n"
 WRITE = "{:type :invoke, :f :write, :value 1, :process 0}\n{:type :ok, :f :write, :value 1, :process 0}\n"
 LINES = "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\t7\n"
+NEMESIS = (':nemesis\t:info\t:start\tnil\n:nemesis\t:info\t:start\t[:isolated {"n1" #{"n2"}}]\n'
+           ':nemesis\t:info\t:stop\n:nemesis\t:info\t:kill\t"cut short ]\n')
+OLD_LOGGER = "INFO  jepsen.util - "
+LOGGERS = (OLD_LOGGER, "INFO [2026-01-20 12:08:03,850] jepsen worker 0 - jepsen.util ",
+           "2026-01-20 12:08:03,850{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ",
+           "2026-01-20 12:08:03,850{GMT}\tINFO\t[jepsen worker 0] jepsen.print: ")
+
+
+def logged(logger, events):
+    """The events in a log with a nemesis and other messages."""
+    lines = ["retrying (attempt 1", *(NEMESIS + events + NEMESIS).splitlines()]
+    return "lein test\n" + "".join(f"{logger}{line}\n" for line in lines) + "\tat jepsen.util$retry.invoke(util.clj:1)\n"
+
+
 FORMS = (
+    *(("jepsen.log", logged(logger, LINES), [], 1, 'found "7" cannot be linearized') for logger in LOGGERS),
+    *(("jepsen.log", logged(logger, LINES.replace("7", "1")), [], 0, "2 operations") for logger in LOGGERS),
+    ("history.txt", NEMESIS + LINES, [], 1, 'found "7" cannot be linearized'),
+    ("old.log", logged(OLD_LOGGER, LINES), ["--format", "porcupine-etcd"], 1, 'found "7"'),
+    ("errors.log", logged(OLD_LOGGER, LINES.replace("7", "1") + "2 :invoke :cas [1 2]\n2 :fail :cas [1 2] :no-leader\n"),
+     [], 0, "can be linearized"),
+    ("keys.log", logged(OLD_LOGGER, "0 :invoke :write [1 5]\n0 :ok :write [1 5]\n0 :invoke :write [2 6]\n"
+                                    "0 :ok :write [2 6]\n0 :invoke :read [1 nil]\n0 :ok :read [1 5]\n"), [], 0, "on 2 keys"),
+    ("aborted.log", "lein test\nINFO  jepsen.core - Worker 0 starting\n", [], 65, "has no client operations"),
+    ("torn.log", logged(OLD_LOGGER, "0 :invoke :write\n"), [], 65, "line 7: an event is"),
+    ("kv.txt", '{:process :nemesis :type :info :f :start}\n{:process 0 :type :invoke :f :get :key "k" :value nil}\n'
+               '{:process 0 :type :ok :f :get :key "k" :value "x"}\n', [], 1, 'found "x"'),
     ("jepsen.log", "".join(f"2026-01-20 12:08:03,850{{GMT}}\tINFO\t[jepsen worker 0] jepsen.util: {line}\n"
-                           for line in LINES.splitlines()), [], 1, 'found "7" fits nowhere'),
-    ("history.txt", LINES, [], 1, 'found "7" fits nowhere'),
+                           for line in LINES.splitlines()), [], 1, 'found "7" cannot be linearized'),
+    ("history.txt", LINES, [], 1, 'found "7" cannot be linearized'),
     ("history.json", '[{"process":0,"type":"invoke","f":"write","value":1},\n'
                      '{"process":0,"type":"ok","f":"write","value":1}]', [], 0, "1 operation"),
     ("other.json", '{"Partitions":[{"History":[]}]}', [], 65, "this is JSON, but not a list of events"),
@@ -74,8 +100,8 @@ FORMS = (
                              (":invoke", ":write", 1, 0), (":ok", ":write", 1, 0), (":invoke", ":write", 2, 0),
                              (":ok", ":write", 2, 0), (":invoke", ":read", "nil", 1), (":ok", ":read", 1, 1))),
      [], 1, "key 7: "),
-    ("zero.edn", READ, [], 1, 'found "0" fits nowhere'),
-    ("zero.edn", READ, ["--start", "0"], 0, "have an order"),
+    ("zero.edn", READ, [], 1, 'found "0" cannot be linearized'),
+    ("zero.edn", READ, ["--start", "0"], 0, "can be linearized"),
     ("empty.edn", "", [], 65, "has no client operations"),
     ("empty.ndjson", "", [], 65, "has no client operations"),
     ("mutex.edn", "{:process 0, :type :invoke, :f :acquire}\n{:process 0, :type :ok, :f :acquire}", ["--model", "mutex"],
@@ -135,7 +161,7 @@ def check_json_and_page(context):
             "key": "register", "prefix": {"returned": 2, "longest": True, "order": [1, 2]},
             "stuck": {"id": 3, "client": "c2", "text": "get register found \"5\"", "invoked": 6,
                       "returned": 7},
-            "state": "\"4\"", "text": "key register: #3 c2 get register found \"5\" fits nowhere; "
+            "state": "\"4\"", "text": "key register: #3 c2 get register found \"5\" cannot be linearized; "
                                       "the value before it is \"4\""}, "--json")
         page = (folder / "page.html").read_text(encoding="utf-8")
         checks.that('class="verdict violated"' in page and 'id="stuck"' in page, "--html draws it")

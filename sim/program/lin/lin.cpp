@@ -116,7 +116,15 @@ Judged judged(const Flags& flags, const std::string& name) {
   const std::string text = content_of(file);
   out.format = &format_of(flags, file, text);
   out.model = flags.model.empty() ? out.format->model : *model_of(flags.model);
-  out.history = read_history(flags, out, text);
+  try {
+    out.history = read_history(flags, out, text);
+  } catch (const HistoryRefused&) {
+    if (!flags.format.empty() || out.format->name != "porcupine-etcd") throw;
+    // All logs of old Jepsen versions have this layout, also those with errors, keys or locks.
+    Flags general = flags;
+    general.format = "jepsen";
+    return judged(general, name);
+  }
   if (out.history.empty())
     throw HistoryRefused("has no client operations in the format " + std::string(out.format->name) +
                          "; name another with --format");
@@ -170,7 +178,7 @@ void print(const Judged& it) {
              }));
   for (std::size_t i = order.size() - std::min(order.size(), shown); i < order.size(); ++i)
     fmt::print("  {:>7}  {}\n", i + 1, named(it.history[order[i]]));
-  fmt::print("  nowhere  {}\n", named(it.history[*judgement.stuck]));
+  fmt::print("  invalid  {}\n", named(it.history[*judgement.stuck]));
 }
 
 void write_page(const std::string& path, const Judged& it) {
