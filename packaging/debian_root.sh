@@ -8,7 +8,7 @@ shift
 sources=$(apt-get indextargets --format '$(ORIGIN) $(COMPONENT) $(CODENAME) $(REPO_URI)' 'Identifier: Packages' |
   awk '$1 == "Debian" && $2 == "main" && $3 ~ /^bookworm(-updates|-security)?$/ { print "deb", $4, $3, "main" }' | sort -u)
 if [[ -z $sources ]]; then
-  echo "$0: apt knows no packages of Debian 12 here; say apt-get update, on a Debian 12" >&2
+  echo "$0: apt has no package lists for Debian 12; run apt-get update on a Debian 12 system" >&2
   exit 70
 fi
 options=()

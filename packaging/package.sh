@@ -12,8 +12,8 @@ Usage: lockstep package [--image] [--out FOLDER]
 
 Builds the Debian packages lockstep, lockstep-node and lockstep-dev for this machine's architecture, and prints their paths.
 
-  --image        a container image of the node as well; needs root
-  --out FOLDER   where they go, in place of older ones; build/packages unless said
+  --image        also build a container image of the node; needs root
+  --out FOLDER   write the packages here, replacing older ones (default: build/packages)
 TEXT
 }
 
@@ -29,7 +29,7 @@ while (($#)); do
   shift
 done
 if [[ -n $image ]] && ((EUID != 0)); then
-  complain 'the image is made of a Debian root, which takes root; say it with sudo'
+  complain 'building the image requires root; run the command with sudo'
   exit 64
 fi
 

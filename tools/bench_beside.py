@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
-"""This build beside another one: short rounds in turns, since on a shared machine two long measurements of one program
-differ by more than two versions do. Prints, for each rate, this build's to the other's: the geometric mean of the
-rounds, and two standard errors to each side.
+"""Compare the speed of this build with another build.
 
-`fuzz` and `node` run that bench of both builds. `standing` has the puts and gets of `bench node`; a round is two fresh
-clusters, loaded in turns of a fifth of a second. Of the other build it needs lockstepd alone.
+The builds run in short alternating rounds, because on a shared machine the noise between two long measurements exceeds
+the difference between two versions. For each rate, the output is the ratio of this build to the other: the geometric
+mean of the rounds, plus and minus two standard errors.
+
+`fuzz` and `node` run that benchmark in both builds. `standing` starts two fresh clusters per round and sends them the
+puts and gets of `bench node`, alternating every 0.2 s. It needs only lockstepd from the other build.
 
 Exit codes: 0, 2 usage, 70 a bench fails.
 """
@@ -94,7 +96,7 @@ def compare(rounds: list[tuple[Rates, Rates]]) -> None:
         for name in sorted(ours.keys() & theirs.keys()):
             logarithms.setdefault(name, []).append(math.log(ours[name] / theirs[name]))
     if min(map(len, logarithms.values()), default=0) < len(rounds) / 2:
-        raise Trouble("most rounds have no rate of one of the two")
+        raise Trouble("one of the builds gave no result in most rounds")
     for name, values in logarithms.items():
         mean, margin = statistics.mean(values), 2 * statistics.stdev(values) / math.sqrt(len(values))
         print(f"{name:<12} {math.exp(mean):.3f}   {math.exp(mean - margin):.3f} to {math.exp(mean + margin):.3f}"
@@ -106,7 +108,7 @@ def main() -> int:
     parser.add_argument("bench", choices=[*COMMANDS, "standing"])
     parser.add_argument("other", type=pathlib.Path, help="the folder with the other build's programs")
     parser.add_argument("--rounds", type=int, default=20, metavar="10..1000")
-    parser.add_argument("--loads", nargs="+", choices=LOADS, default=list(LOADS), help="of `standing`")
+    parser.add_argument("--loads", nargs="+", choices=LOADS, default=list(LOADS), help="workloads for `standing`")
     flags = parser.parse_args()
     if not 10 <= flags.rounds <= 1000:
         parser.error("--rounds: say 10 to 1000")
@@ -118,7 +120,7 @@ def main() -> int:
         else:
             compare([in_turns(lambda side: rates_of_bench(builds[side], flags.bench), n) for n in range(flags.rounds)])
     except (OSError, Trouble, subprocess.CalledProcessError) as error:
-        print(f"bench_beside: {error}; build both, and try that program by itself", file=sys.stderr)
+        print(f"bench_beside: {error}; build both, and run the failing benchmark directly", file=sys.stderr)
         return 70
     return 0
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""How fast a file goes from one real node to another on this machine, beside curl from nginx where both are installed.
+"""Measure file transfer between two real nodes on this machine, and compare with curl and nginx if installed.
 Called by `./lockstep bench files`; docs/reference/benchmarks.md says what was measured.
 
-Exit codes: 0, 64 usage, 69 curl is not installed, 70 a program does not do what it should, 130 interrupted.
+Exit codes: 0, 64 usage, 69 curl is not installed, 70 a program failed, 130 interrupted.
 """
 
 import argparse
@@ -51,7 +51,7 @@ def until(what, holds, seconds=60):
     end = time.monotonic() + seconds
     while not holds():
         if time.monotonic() > end:
-            raise Trouble(f"{what}: not within {seconds} s")
+            raise Trouble(f"timed out after {seconds} s while waiting until {what}")
         time.sleep(0.05)
 
 
@@ -104,7 +104,7 @@ def fetched(build, api, shared, source):
     if said.returncode != 0:
         raise Trouble(f"lockstepctl files fetch: {(said.stderr or said.stdout).strip()}")
     if not filecmp.cmp(shared / NAME, source, shallow=False):
-        raise Trouble("what was fetched is not what was offered")
+        raise Trouble("the downloaded file differs from the original")
     (shared / NAME).unlink()
     post(api, "/v1/files/index")
     return source.stat().st_size / took / 1e6
@@ -149,16 +149,16 @@ def table(result, flags):
     def judged(good, target):
         return f"target {target}" + ("" if good else ": MISSED")
 
-    rows = [f"a file of {flags.size} MiB between two nodes, medians of {flags.runs} runs in turn",
-            line("files fetch, on the disk", f"{result['fetch']:.0f}", "MB/s")]
+    rows = [f"a file of {flags.size} MiB between two nodes, medians of {flags.runs} alternating runs",
+            line("files fetch, written to disk", f"{result['fetch']:.0f}", "MB/s")]
     if result["ratio"] is None:
         rows.append("  Debian's package nginx-light is not installed: nothing to compare with")
     else:
         rows += [line("curl from nginx to a file", f"{result['curl_to_file']:.0f}", "MB/s"),
                  line("curl from nginx to /dev/null", f"{result['curl_to_null']:.0f}", "MB/s"),
-                 line("fetch against curl to a file", f"{result['ratio']:.2f}", "times",
+                 line("fetch / curl to a file", f"{result['ratio']:.2f}", "times",
                       judged(result["ratio"] >= WANTED_RATIO, f"{WANTED_RATIO:.2f}"))]
-    rows.append(line("memory of a node, at most", f"{result['peak_mib']:.1f}", "MiB",
+    rows.append(line("peak memory of a node", f"{result['peak_mib']:.1f}", "MiB",
                      judged(result["peak_mib"] < WANTED_MIB, f"below {WANTED_MIB}")))
     return "\n".join(rows)
 
@@ -166,15 +166,15 @@ def table(result, flags):
 def main():
     parser = argparse.ArgumentParser(prog="lockstep bench files", description=__doc__.splitlines()[0])
     parser.add_argument("--json", action="store_true", help="print one JSON object; MB/s and MiB")
-    parser.add_argument("--runs", type=int, default=3, help="of each kind; medians are printed")
-    parser.add_argument("--size", type=int, default=1024, help="of the file, in MiB")
-    parser.add_argument("--folder", help="where data lies: on the disk to be measured")
+    parser.add_argument("--runs", type=int, default=3, help="measurements of each kind; medians are printed")
+    parser.add_argument("--size", type=int, default=1024, help="file size in MiB")
+    parser.add_argument("--folder", help="folder for the nodes' data, on the disk to be measured")
     try:
         flags = parser.parse_args()
     except SystemExit as end:
         return 64 if end.code else 0
     if flags.runs < 1 or flags.size < 1:
-        print("lockstep bench files: --runs and --size are 1 or more", file=sys.stderr)
+        print("lockstep bench files: --runs and --size must be at least 1", file=sys.stderr)
         return 64
     if shutil.which("curl") is None:
         print("lockstep bench files: curl is not installed; install Debian's package curl", file=sys.stderr)

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""What many groups cost and gain: on real nodes of this machine, and in the simulator.
+"""Measure the cost and the throughput of many Raft groups, on real nodes of this machine and in the simulator.
 Called by `./lockstep bench groups`; docs/reference/benchmarks.md says what was measured. It needs wrk.
 
-Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupted.
+Exit codes: 0, 64 usage, 70 a program failed, 130 interrupted.
 """
 
 import argparse
@@ -104,7 +104,7 @@ class Servers:
 
     def fill(self, size: int, value: int) -> None:
         with self.wrk(size // value, value):
-            until("it is filled", lambda: self.keys() >= size // value, 900)
+            until("the store is filled", lambda: self.keys() >= size // value, 900)
 
     def send_signal(self, number: signal.Signals) -> None:
         for process in self.processes:
@@ -211,16 +211,16 @@ PARTS = {"node": measure_node, "restart": measure_restart, "simulated": measure_
 # Name in the result, what it is, unit, and its target.
 ROWS = (("idle_percent", "one node with 64 groups: idle", "% of a core", "below 2"),
         ("writes_per_s", "  writes of 256 bytes over 64 connections", "a second", ""),
-        ("ratio_one_group", "  to those of one group", "times", "above 0.9"),
-        ("ratio_store", "  to those of a node without groups", "times", ""),
-        ("restart_s", "  starts again with 1 GiB", "s", "below 15"),
-        ("ratio_eight_groups", "simulated: 8 groups on 24 disks, to 1 on 3", "times", "above 6"),
+        ("ratio_one_group", "  relative to one group", "times", "above 0.9"),
+        ("ratio_store", "  relative to a node without groups", "times", ""),
+        ("restart_s", "  restart with 1 GiB", "s", "below 15"),
+        ("ratio_eight_groups", "simulated: 8 groups on 24 disks versus 1 on 3", "times", "above 6"),
         ("thousand_groups_s", "  60 s of 1000 groups on 30 nodes take", "s", "below 60"),
         ("move_s", "three nodes: a shard of 100 MB moves in", "s", ""),
-        ("p99_ms", "  p99 of 1000 writes a second to another, no move", "ms", ""),
-        ("p99_ratio", "  during the move, to that", "times", "below 1.2"),
-        ("turn_p99_ratio", "  the same, in the median of turns of 0.5 s", "times", "below 1.2"),
-        ("pause_ms", "  the longest write to the shard itself", "ms", "below 500"),
+        ("p99_ms", "  p99 of 1000 writes/s to another shard, no move", "ms", ""),
+        ("p99_ratio", "  p99 during the move, relative to no move", "times", "below 1.2"),
+        ("turn_p99_ratio", "  the same ratio, median of 0.5 s rounds", "times", "below 1.2"),
+        ("pause_ms", "  slowest write to the moving shard", "ms", "below 500"),
         ("failed_writes", "  writes that failed", "", "below 1"))
 
 
@@ -239,8 +239,8 @@ def run_bench(name: str, about: str, parts: typing.Mapping[str, typing.Callable[
     """Each part gets a folder of its own."""
     parser = argparse.ArgumentParser(prog=f"lockstep bench {name}", description=about.partition("\n")[0])
     parser.add_argument("--json", action="store_true", help="print one JSON object")
-    parser.add_argument("--only", nargs="+", choices=parts, default=list(parts), help="these parts")
-    parser.add_argument("--folder", help="where data lies: on the disk to be measured")
+    parser.add_argument("--only", nargs="+", choices=parts, default=list(parts), help="run only these parts")
+    parser.add_argument("--folder", help="folder for the nodes' data, on the disk to be measured")
     try:
         flags = parser.parse_args()
     except SystemExit as end:

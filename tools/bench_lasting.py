@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""What a store takes after a long time: folder, memory and restart of real nodes that were written to without end.
+"""Measure the disk use, memory and restart time of real nodes after millions of writes.
 Called by `./lockstep bench lasting`; docs/reference/benchmarks.md says what was measured.
 
-Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupted.
+Exit codes: 0, 64 usage, 70 a program failed, 130 interrupted.
 """
 
 import argparse
@@ -96,7 +96,7 @@ class Nodes:
             time.sleep(2.5)
             return (before == [self.log(n, "bytes_on_disk") for n in MEMBERS]
                     and not any(self.log(n, "writes_snapshot") for n in MEMBERS))
-        until("the members rest", is_still, 600)
+        until("the members are idle", is_still, 600)
 
     def start_again(self, emptied: bool) -> float:
         """Seconds until a follower has everything that its leader had a moment before."""
@@ -217,7 +217,7 @@ def fill(api: str, keys: range) -> None:
         with connection.getresponse() as answer:
             said = answer.read()
             if answer.status != 200:
-                raise Trouble(f"a write is answered {answer.status}: {said!r}")
+                raise Trouble(f"a write failed with status {answer.status}: {said!r}")
     connection.close()
 
 
@@ -248,19 +248,19 @@ def measure(flags: argparse.Namespace, build: pathlib.Path, folder: pathlib.Path
 
 # Name in the result, what it is, unit, and the target that it should be below.
 ROWS = (("writes", "writes of 256 bytes to three members", "", None),
-        ("folder_mib", "  folder of a member, at most", "MiB", 200),
-        ("memory_mib", "  memory of a member, at most", "MiB", 200),
-        ("restart_s", "  a member starts again and has caught up", "s", 1),
+        ("folder_mib", "  peak size of a data directory", "MiB", 200),
+        ("memory_mib", "  peak memory of a member", "MiB", 200),
+        ("restart_s", "  restart and catch-up of a member", "s", 1),
         ("live_mib", f"values of 4 KiB, then {RATE} writes a second", "MiB", None),
-        ("large_folder_mib", "  folder of a member while it fills, at most", "MiB", None),
-        ("large_memory_mib", "  memory of a member while it fills, at most", "MiB", None),
+        ("large_folder_mib", "  peak data directory size while loading", "MiB", None),
+        ("large_memory_mib", "  peak memory of a member while loading", "MiB", None),
         ("p99_ms", "  p99 of a write", "ms", None),
         ("snapshot_s", "  the leader writes a snapshot", "s", None),
-        ("p99_ratio", "  p99 meanwhile, to that before", "times", 2),
-        ("memory_ratio", "  its memory meanwhile, to that before", "times", 1.3),
-        ("deleting_p99_ms", "  p99 while it deletes the old segments", "ms", None),
-        ("large_restart_s", "  a member starts again and has caught up", "s", 15),
-        ("fresh_s", "  one with an empty folder has caught up", "s", 60),
+        ("p99_ratio", "  p99 during the snapshot, relative to before", "times", 2),
+        ("memory_ratio", "  leader's memory, relative to before", "times", 1.3),
+        ("deleting_p99_ms", "  p99 while old segments are deleted", "ms", None),
+        ("large_restart_s", "  restart and catch-up of a member", "s", 15),
+        ("fresh_s", "  catch-up from an empty data directory", "s", 60),
         ("failed_writes", "  writes that failed", "", 1))
 
 
@@ -275,16 +275,16 @@ def table(result: dict[str, float]) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="lockstep bench lasting", description=(__doc__ or "").splitlines()[0])
     parser.add_argument("--json", action="store_true", help="print one JSON object")
-    parser.add_argument("--writes", type=int, default=20_000_000, help="at least so many; 0: that part is left out")
-    parser.add_argument("--keys", type=int, default=1000, help="that are written")
-    parser.add_argument("--live-mib", type=int, default=1024, help="of values in the second part; 0: it is left out")
-    parser.add_argument("--folder", help="where data lies: on the disk to be measured")
+    parser.add_argument("--writes", type=int, default=20_000_000, help="minimum writes in the first part; 0 skips it")
+    parser.add_argument("--keys", type=int, default=1000, help="number of distinct keys")
+    parser.add_argument("--live-mib", type=int, default=1024, help="MiB of values in the second part; 0 skips it")
+    parser.add_argument("--folder", help="folder for the nodes' data, on the disk to be measured")
     try:
         flags = parser.parse_args()
     except SystemExit as end:
         return 64 if end.code else 0
     if flags.keys < 1 or max(flags.writes, flags.live_mib) < 1:
-        print("lockstep bench lasting: --keys, and --writes or --live-mib, are 1 or more", file=sys.stderr)
+        print("lockstep bench lasting: --keys, and --writes or --live-mib, must be at least 1", file=sys.stderr)
         return 64
     build = pathlib.Path(__file__).resolve().parent.parent / "build"
     try:

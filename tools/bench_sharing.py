@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Twenty searches and fetches at once at one of three real nodes: how many succeed, how many a second, how soon.
+"""Measure the success rate, throughput and latency of concurrent searches and downloads on three real nodes.
 Called by `./lockstep bench sharing`; docs/reference/benchmarks.md says what was measured.
 
-Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupted.
+Exit codes: 0, 64 usage, 70 a program failed, 130 interrupted.
 """
 
 import argparse
@@ -86,7 +86,7 @@ def load(asker: Asker, operation: Callable[[int], bool], flags: argparse.Namespa
             asker.forget()
     times = [seconds for succeeded, seconds in ends if succeeded]
     if not times:
-        raise Trouble(f"no {operation.__name__} succeeded; ./lockstep test node.files tells more")
+        raise Trouble(f"no {operation.__name__} succeeded; run ./lockstep test node.files for details")
     return {"succeeded_percent": 100 * len(times) / len(ends), "per_s": len(times) / (time.monotonic() - begun),
             "mean_s": statistics.mean(times), "longest_s": max(times)}
 
@@ -100,7 +100,7 @@ def measure(flags: argparse.Namespace, folder: pathlib.Path) -> dict[str, Figure
     with contextlib.ExitStack() as running:
         nodes = [running.enter_context(started([*words, "--id", i, "--data", folder / i], folder / f"{i}.log", env))
                  for i in "123"]
-        until("all know all", lambda: listens(ports[2]) and len(asker.get("/v1/directory")["neighbours"]) == 2)
+        until("all peers are linked", lambda: listens(ports[2]) and len(asker.get("/v1/directory")["neighbours"]) == 2)
         for number in range(flags.at_once):
             write_random(asker.source / f"file-{number}", MEBIBYTE)
         post(f"127.0.0.1:{ports[0]}", "/v1/files/index")
@@ -125,16 +125,16 @@ def table(result: dict[str, Figures], at_once: int) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="lockstep bench sharing", description=(__doc__ or "").splitlines()[0])
     parser.add_argument("--json", action="store_true", help="print one JSON object")
-    parser.add_argument("--at-once", type=int, default=20, help="operations of a round")
-    parser.add_argument("--rounds", type=int, default=5, help="of each load, one right after the other")
+    parser.add_argument("--at-once", type=int, default=20, help="concurrent operations per round")
+    parser.add_argument("--rounds", type=int, default=5, help="consecutive rounds of each workload")
     parser.add_argument("--build", type=pathlib.Path, default=pathlib.Path(__file__).resolve().parent.parent / "build",
-                        help="the folder of lockstepd")
+                        help="the folder that contains lockstepd")
     try:
         flags = parser.parse_args()
     except SystemExit as end:
         return 64 if end.code else 0
     if flags.rounds < 1 or not 1 <= flags.at_once <= 500:
-        print("lockstep bench sharing: --rounds is 1 or more, --at-once 1 to 500", file=sys.stderr)
+        print("lockstep bench sharing: --rounds must be at least 1, and --at-once from 1 to 500", file=sys.stderr)
         return 64
     try:
         with tempfile.TemporaryDirectory(prefix="lockstep-bench-") as folder:

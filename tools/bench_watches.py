@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""What watches cost a real node in memory: 10 000 of them, and two that nobody reads under a flood of writes.
+"""Measure a real node's memory with 10 000 watches, and with two stalled watchers under heavy writes.
 Each is measured beside a node that takes the same writes unwatched. Called by `./lockstep bench watches`.
 
-Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupted.
+Exit codes: 0, 64 usage, 70 a program failed, 130 interrupted.
 """
 
 import argparse
@@ -46,7 +46,7 @@ class Node:
     def write(self, method: str, target: str, body: bytes) -> None:
         status, said = self.ask(method, target, body)
         if status != 200:
-            raise Trouble(f"{method} {target} was answered {status} {said[:200]!r}; see that the disk has room")
+            raise Trouble(f"{method} {target} was answered {status} {said[:200]!r}; check the free disk space")
 
 
 class Stream:
@@ -59,7 +59,7 @@ class Stream:
         self.file = self.socket.makefile("rb")
         first = self.file.readline()
         if first.split()[1:2] != [status]:
-            raise Trouble(f"GET {target} was answered {first!r}; build lockstepd anew")
+            raise Trouble(f"GET {target} was answered {first!r}; rebuild lockstepd")
         while self.file.readline().strip():
             pass
 
@@ -118,10 +118,10 @@ def next_of(stream: Stream, kind: str, count: int) -> list[Figures]:
         if event["event"] == kind:
             found.append(event)
         elif event["event"] != "progress":
-            raise Trouble(f"a watch said {event} in place of {kind}; ./lockstep test node tells more")
+            raise Trouble(f"a watch sent {event} instead of {kind}; run ./lockstep test node")
         if len(found) == count:
             return found
-    raise Trouble(f"a connection ended after {len(found)} of {count} times {kind}; ./lockstep test node tells more")
+    raise Trouble(f"a connection ended after {len(found)} of {count} {kind} events; run ./lockstep test node")
 
 
 def many(node: Node, watched: bool, held: contextlib.ExitStack) -> Figures:
@@ -196,8 +196,8 @@ def measure(flags: argparse.Namespace) -> dict[str, Figures]:
 def table(result: dict[str, Figures]) -> str:
     def lines(title: str, figures: Figures, part: int, whole: int, what: str) -> str:
         more = figures["mib"] - figures["unwatched_mib"]
-        return (f"{title}\n  most memory {figures['mib']:.1f} MiB, unwatched {figures['unwatched_mib']:.1f}: "
-                f"{more:+.1f}, under {WANTED_MIB}{'' if more < WANTED_MIB else '  MISSED'}\n"
+        return (f"{title}\n  peak memory {figures['mib']:.1f} MiB, without watches {figures['unwatched_mib']:.1f}: "
+                f"{more:+.1f}, target below {WANTED_MIB}{'' if more < WANTED_MIB else '  MISSED'}\n"
                 f"  {part} of {whole} {what}{'' if part == whole else '  MISSED'}")
     first, second = result["many"], result["flood"]
     return "\n".join([
@@ -210,15 +210,15 @@ def table(result: dict[str, Figures]) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="lockstep bench watches", description=(__doc__ or "").splitlines()[0])
     parser.add_argument("--json", action="store_true", help="print one JSON object")
-    parser.add_argument("--flood-mib", type=int, default=512, help="written while two watchers do not read")
+    parser.add_argument("--flood-mib", type=int, default=512, help="MiB to write while two watchers do not read")
     parser.add_argument("--build", type=pathlib.Path, default=pathlib.Path(__file__).resolve().parent.parent / "build",
-                        help="the folder of lockstepd")
+                        help="the folder that contains lockstepd")
     try:
         flags = parser.parse_args()
     except SystemExit as end:
         return 64 if end.code else 0
     if flags.flood_mib < 2 * WANTED_MIB:
-        print(f"lockstep bench watches: --flood-mib is {2 * WANTED_MIB} or more, or a node that kept it all would pass",
+        print(f"lockstep bench watches: --flood-mib must be at least {2 * WANTED_MIB} to detect unbounded buffering",
               file=sys.stderr)
         return 64
     try:

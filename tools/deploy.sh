@@ -8,7 +8,7 @@ trials=$root/tests/deploy/trials.py tools=$root/build/deploy/tools
 
 [[ " $* " != *' --help '* && " $* " != *' -h '* ]] || exec python3 -B "$trials" --help
 if ((EUID != 0)); then
-  complain 'the machines of this test are containers, which take root; say it with sudo'
+  complain 'this test starts containers, which requires root; run it with sudo'
   exit 64
 fi
 cd -- "$root" || exit 70

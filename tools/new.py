@@ -146,7 +146,7 @@ def make_inside(name: str) -> str:
     listed = ", ".join(str(path.relative_to(ROOT)) for path in LISTS)
     return (f"made:\n{made}\nlisted in {listed}\n"
             f"run it:  ./lockstep run scenarios/{name}/first.json\n"
-            f"go on:   docs/reference/{name}.md, docs/tutorials/add_a_protocol.md")
+            f"read:    docs/reference/{name}.md, docs/tutorials/add_a_protocol.md")
 
 
 def make_outside(name: str, folder: Path) -> str:

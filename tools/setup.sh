@@ -185,10 +185,10 @@ install_packages() {
     run_step plain 'finishing half-installed packages' dpkg "${as_root[@]}" dpkg --configure -a ||
       complain "dpkg --configure -a failed ($logs/dpkg.log); trying to repair with apt-get"
     run_step plain 'reading package lists' apt-update "${apt[@]}" update ||
-      complain "apt-get update failed ($logs/apt-update.log); trying with the lists at hand"
+      complain "apt-get update failed ($logs/apt-update.log); trying with the existing package lists"
     mapfile -t missing < <({ printf '%s\n' "${missing[@]}"; missing_where_known "$group"; } | sort -u)
     local install=(install -y --fix-broken --no-install-recommends "${missing[@]}")
-    run_step apt "installing ${#missing[@]} packages and what they need" apt-install \
+    run_step apt "installing ${#missing[@]} packages and their dependencies" apt-install \
       "${apt[@]}" "${install[@]}" ||
       failed 'installing packages' apt-install "apt-get ${install[*]}"
   fi
@@ -237,7 +237,7 @@ take_lock() {
     complain "cannot write $root/build: it must belong to you; clone the repository yourself"
     exit 70
   fi
-  trap 'on_terminal && printf "\r\e[K" >&2; complain "interrupted; the next call goes on from here"
+  trap 'on_terminal && printf "\r\e[K" >&2; complain "interrupted; run the command again to resume"
     exit 130' INT
   exec {lock}<"$root/build/.lock"
   flock -n "$lock" && return

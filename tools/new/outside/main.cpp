@@ -1,4 +1,4 @@
-// lockstep with ring_election beside its own protocols.
+// The lockstep program, with ring_election added to the built-in protocols.
 #include "sim/program/program.hpp"
 
 namespace lockstep::sim {

@@ -1,4 +1,4 @@
-// What the processes of a ring say to one another and report.
+// The protocol's messages, timers and notices. Notices go to the trace and the checker.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,7 @@
 
 namespace lockstep::ring_election {
 
-// Goes round the ring: this process would lead.
+// Travels around the ring to propose a node as leader.
 struct Candidate {
   NodeId id;
   static constexpr std::string_view name = "candidate";
@@ -20,7 +20,7 @@ struct Candidate {
   friend bool operator==(Candidate, Candidate) = default;
 };
 
-// Goes round the ring: this process leads.
+// Travels around the ring to announce the leader.
 struct Leader {
   NodeId id;
   static constexpr std::string_view name = "leader";
@@ -28,14 +28,14 @@ struct Leader {
   friend bool operator==(Leader, Leader) = default;
 };
 
-// Back to the process before: your message has come.
+// Acknowledges a message to the node that forwarded it.
 struct Arrived {
   static constexpr std::string_view name = "arrived";
   static constexpr void fields(auto&, auto&&) {}
   friend bool operator==(Arrived, Arrived) = default;
 };
 
-// On the wire an alternative is its place here: add at the end only.
+// A message type is encoded as its index in this variant, so add new types only at the end.
 using Message = std::variant<Candidate, Leader, Arrived>;
 
 struct ElectionStarted {
@@ -44,7 +44,7 @@ struct ElectionStarted {
   friend bool operator==(ElectionStarted, ElectionStarted) = default;
 };
 
-// Itself included.
+// This node has accepted a leader, which may be the node itself.
 struct LeaderAccepted {
   NodeId id;
   static constexpr std::string_view name = "leader_accepted";
@@ -54,7 +54,8 @@ struct LeaderAccepted {
 
 using Notice = std::variant<ElectionStarted, LeaderAccepted>;
 
-// answer: of the next process. leader: its next announcement, made or awaited.
+// `answer` waits for the next node's acknowledgement. `leader` triggers the next announcement on
+// the leader, and an election on any other node.
 enum class Timer : std::uint8_t { answer, leader };
 constexpr std::string_view name_of(Timer timer) {
   return timer == Timer::answer ? "answer" : "leader";
@@ -65,7 +66,7 @@ struct Alphabet {
   using Message = ring_election::Message;
   using Request = Nothing;
   using Reply = Nothing;
-  using Record = Nothing;  // nothing is durable: who is greatest and alive is found out again
+  using Record = Nothing;  // nothing is stored on disk: a restarted node starts an election
   using Timer = ring_election::Timer;
   using Notice = ring_election::Notice;
 };

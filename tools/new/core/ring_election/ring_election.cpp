@@ -16,16 +16,16 @@ void RingElection::step(Instant now, const Event<Alphabet>& event, Effects<Alpha
                  [&](const Started<Nothing>&) { stand(now, out); },
                  [&](const Received<Message>& in) { receive(now, in.from, in.message, out); },
                  [&](const TimerFired<Timer>& fired) { fire(now, fired, out); },
-                 [](const auto&) {},  // no requests, no records, no measures
+                 [](const auto&) {},  // this protocol needs no other events
              },
              event);
 }
 
 void RingElection::receive(Instant now, NodeId from, const Message& message,
                            Effects<Alphabet>& out) {
-  if (from == nobody || from > NodeId(count_) || from == self_) return;  // not one of us
+  if (from == nobody || from > NodeId(count_) || from == self_) return;  // not a peer
   if (std::holds_alternative<Arrived>(message)) {
-    if (!passing_ || passing_->to != from) return;  // late
+    if (!passing_ || passing_->to != from) return;  // outdated acknowledgement
     passing_.reset();
     out.push_back(CancelTimer<Timer>{Timer::answer});
     return;
@@ -36,9 +36,9 @@ void RingElection::receive(Instant now, NodeId from, const Message& message,
 }
 
 void RingElection::hear(Instant now, Candidate candidate, Effects<Alphabet>& out) {
-  if (candidate.id > NodeId(count_)) return;  // nobody's
+  if (candidate.id > NodeId(count_)) return;  // no such node
   if (candidate.id > self_) return pass_on(now, candidate, candidate.id, out);
-  // A smaller id ends here. Its own has been past everybody who lives.
+  // A lower ID is not forwarded. If this node's own ID returns, every running node has seen it.
   if (candidate.id == self_ && leader_ == nobody) announce(now, out);
 }
 
@@ -51,11 +51,11 @@ void RingElection::hear(Instant now, Leader leader, Effects<Alphabet>& out) {
 
 void RingElection::fire(Instant now, const TimerFired<Timer>& fired, Effects<Alphabet>& out) {
   if (fired.timer == Timer::leader) {
-    if (fired.epoch != leader_epoch_) return;  // late
+    if (fired.epoch != leader_epoch_) return;  // outdated timer
     if (leader_ == self_) return announce(now, out);
     return stand(now, out);
   }
-  if (!passing_ || fired.epoch != answer_epoch_) return;  // late
+  if (!passing_ || fired.epoch != answer_epoch_) return;  // outdated timer
   if (passing_->to == passing_->origin) return passing_.reset();
   passing_->to = after(passing_->to);
   try_next(now, out);
@@ -81,7 +81,7 @@ void RingElection::accept(NodeId leader, Effects<Alphabet>& out) {
 }
 
 void RingElection::pass_on(Instant now, Message message, NodeId origin, Effects<Alphabet>& out) {
-  // A smaller one's news would be overtaken by it. Whoever began a message repeats it.
+  // A pending message from a higher ID takes priority. The originator retries a dropped message.
   if (passing_ && passing_->origin > origin) return;
   passing_ = Passing{.message = message, .origin = origin, .to = after(self_)};
   try_next(now, out);
@@ -92,7 +92,7 @@ void RingElection::try_next(Instant now, Effects<Alphabet>& out) {
     out.push_back(Send<Message>{.to = passing_->to, .message = passing_->message});
     return set(Timer::answer, now + config_.answer_timeout, out);
   }
-  passing_.reset();  // nobody else answers
+  passing_.reset();  // no other node responds
   if (leader_ == nobody) announce(now, out);
 }
 

@@ -1,13 +1,13 @@
-// An election on a ring, after Chang and Roberts (Communications of the ACM, May 1979): a process
-// that misses its leader sends its id round the ring, a greater process lets no smaller id pass,
-// and whose id comes back leads.
+// Leader election on a ring, after Chang and Roberts (Communications of the ACM, May 1979). A node
+// that stops hearing from its leader sends its own ID around the ring. Nodes forward only IDs that
+// are higher than their own, and a node whose ID comes back becomes the leader.
 //
-// Promises: once messages arrive in less than half an answer_timeout and nobody crashes, the
-// greatest live id leads and everybody alive knows it.
-// Refuses: more than that. While the network is cut every part has a leader of its own.
+// Guarantee: once messages take less than half an answer_timeout and no node crashes, the running
+// node with the highest ID is the leader, and every running node knows that.
+// Limit: during a network partition, each side elects its own leader.
 //
-// The paper's ring is whole. Here a process that does not answer is passed over, and a message ends
-// where the one that began it would be passed over, so that none goes round for ever.
+// The paper assumes that no node fails. Here a node that does not respond is skipped. A message is
+// dropped when its originator would be skipped, so that it cannot circulate forever.
 #pragma once
 
 #include <cstdint>
@@ -20,14 +20,14 @@
 namespace lockstep::ring_election {
 
 struct Config {
-  Duration heartbeat = milliseconds(100);      // between two announcements of the leader, > 0
-  Duration answer_timeout = milliseconds(20);  // then a process is passed over, > 0
-  // Then an election begins; above heartbeat and the time that a message takes once round.
+  Duration heartbeat = milliseconds(100);      // interval of the leader's announcements, > 0
+  Duration answer_timeout = milliseconds(20);  // wait before a silent node is skipped, > 0
+  // Wait before an election starts. Must exceed heartbeat plus one trip around the ring.
   Duration leader_timeout = milliseconds(500);
   friend bool operator==(const Config&, const Config&) = default;
 };
 
-// What is wrong with a configuration, or nothing.
+// Returns an error message, or an empty string if the configuration is valid.
 [[nodiscard]] constexpr std::string_view refusal(const Config& config) {
   if (config.heartbeat <= Duration(0)) return "heartbeat must be above 0; try \"100 ms\"";
   if (config.answer_timeout <= Duration(0)) return "answer_timeout must be above 0; try \"20 ms\"";
@@ -45,7 +45,7 @@ class RingElection {
 
   void step(Instant now, const Event<Alphabet>& event, Effects<Alphabet>& out);
 
-  // Whom this process takes for the leader; nobody while an election runs.
+  // The leader that this node knows, or `nobody` during an election.
   [[nodiscard]] NodeId leader() const { return leader_; }
   [[nodiscard]] std::string_view role() const {
     return leader_ == self_ ? "leader" : leader_ == nobody ? "candidate" : "follower";
@@ -59,7 +59,7 @@ class RingElection {
   friend bool operator==(const RingElection&, const RingElection&) = default;
 
  private:
-  // A message on its way to the next process that answers.
+  // A forwarded message that has not been acknowledged yet.
   struct Passing {
     Message message;
     NodeId origin;
@@ -84,7 +84,7 @@ class RingElection {
   std::uint32_t count_;
   Config config_;
   NodeId leader_;
-  std::optional<Passing> passing_;  // the greatest process's, then the latest
+  std::optional<Passing> passing_;  // the latest message of the highest originator
   TimerEpoch answer_epoch_, leader_epoch_;
 };
 

@@ -37,14 +37,14 @@ Out step(RingElection& machine, Instant now, const Event<Alphabet>& event) {
   return out;
 }
 
-// Of 5; its candidacy is on its way to the next process. Each timer was set once.
+// One of five nodes, just started: it has sent its candidacy and set each timer once.
 RingElection candidate(std::uint32_t self) {
   RingElection machine(NodeId(self), 5, Config{});
   (void)step(machine, t0, Started<Nothing>{});
   return machine;
 }
 
-TEST_CASE("a process stands for election when it starts") {
+TEST_CASE("a node starts an election when it starts") {
   RingElection machine(NodeId(5), 5, Config{});
   CHECK(step(machine, t1, Started<Nothing>{}) ==
         Out{notify(ElectionStarted{}), set(Timer::leader, 1, t1 + milliseconds(500)),
@@ -60,7 +60,7 @@ TEST_CASE("a greater candidate is passed on, a smaller one goes no further") {
   CHECK(step(machine, t1, from(2, Candidate{NodeId(2)})) == Out{send(2, Arrived{})});
 }
 
-TEST_CASE("whose candidacy comes back leads, and says so once round") {
+TEST_CASE("a node whose candidacy returns becomes leader and announces it") {
   RingElection machine = candidate(5);
   CHECK(step(machine, t1, from(4, Candidate{NodeId(5)})) ==
         Out{send(4, Arrived{}), notify(LeaderAccepted{NodeId(5)}),
@@ -77,29 +77,29 @@ TEST_CASE("a leader is followed until it is silent") {
             set(Timer::leader, 2, t1 + milliseconds(500)), send(3, Leader{NodeId(5)}),
             set(Timer::answer, 2, t1 + milliseconds(20))});
   CHECK(machine.leader() == NodeId(5));
-  CHECK(step(machine, t1, fired(Timer::leader, 1)).empty());  // late
+  CHECK(step(machine, t1, fired(Timer::leader, 1)).empty());  // outdated timer
   CHECK(step(machine, t1 + milliseconds(500), fired(Timer::leader, 2)).front() ==
         notify(ElectionStarted{}));
   CHECK(machine.leader() == nobody);
 }
 
-TEST_CASE("a process that does not answer is passed over") {
+TEST_CASE("a node that does not respond is skipped") {
   RingElection machine = candidate(3);
   const Instant silent = t0 + milliseconds(20);
   CHECK(step(machine, silent, fired(Timer::answer, 1)) ==
         Out{send(5, Candidate{NodeId(3)}), set(Timer::answer, 2, silent + milliseconds(20))});
-  CHECK(step(machine, silent, from(4, Arrived{})).empty());  // late
+  CHECK(step(machine, silent, from(4, Arrived{})).empty());  // outdated acknowledgement
   CHECK(step(machine, silent, from(5, Arrived{})) == Out{CancelTimer<Timer>{Timer::answer}});
   CHECK(step(machine, silent, fired(Timer::answer, 2)).empty());
 }
 
-TEST_CASE("a message ends where the process that began it would be passed over") {
+TEST_CASE("a message is dropped when its originator would be skipped") {
   RingElection machine = candidate(4);
   (void)step(machine, t1, from(3, Leader{NodeId(5)}));
   CHECK(step(machine, t1 + milliseconds(20), fired(Timer::answer, 2)).empty());
 }
 
-TEST_CASE("of two messages that wait for an answer the greater process's is kept") {
+TEST_CASE("of two unacknowledged messages, the one from the higher ID is kept") {
   RingElection machine = candidate(3);
   (void)step(machine, t1, from(2, Candidate{NodeId(5)}));
   CHECK(step(machine, t1, from(2, Candidate{NodeId(4)})) == Out{send(2, Arrived{})});
@@ -107,7 +107,7 @@ TEST_CASE("of two messages that wait for an answer the greater process's is kept
         send(5, Candidate{NodeId(5)}));
 }
 
-TEST_CASE("nothing that a peer can say from outside the ring has an effect") {
+TEST_CASE("messages with IDs outside the ring are ignored") {
   RingElection machine = candidate(3);
   const RingElection before = machine;
   for (const std::uint32_t stranger : {0u, 3u, 6u, client_base})
@@ -154,7 +154,7 @@ struct Ring {
   }
 };
 
-TEST_CASE("whoever dies and whatever was lost, the greatest that lives leads") {
+TEST_CASE("after crashes and message loss, the highest running node is the leader") {
   for (std::uint64_t seed = 1; seed <= 500; ++seed) {
     CAPTURE(seed);
     Ring ring{.queue = {}, .alive = {}, .random = Random(seed), .loss = Ratio{1, 5}};

@@ -1,5 +1,5 @@
-// What the simulator knows of ring_election: what a scenario may say of it, what judges it, and how
-// the fuzzer attacks it. docs/tutorials/add_a_protocol.md explains each part.
+// Connects ring_election to the simulator: its scenario keys, its checker and its fuzzer
+// settings. docs/tutorials/add_a_protocol.md explains each part.
 #include "sim/protocols/protocol.hpp"
 
 #include <utility>
@@ -29,7 +29,7 @@ Config config_of(const sim::Scenario& scenario) {
   return read_config(reader);
 }
 
-// Stands outside the machines and judges what they do.
+// The checker: observes every node's steps, checks the invariants and collects metrics.
 class Watch : public sim::PlainWatch {
  public:
   static constexpr bool judges_quiet = true;
@@ -56,7 +56,7 @@ class Watch : public sim::PlainWatch {
   [[nodiscard]] bool settled(const sim::Cluster<RingElection>& cluster) const {
     return !broken(cluster, {});
   }
-  // Called after every change while the network has been quiet for that time.
+  // Called after every change once there has been no fault for `recovers_within`.
   void judge_quiet(Instant now, const sim::Cluster<RingElection>& cluster) {
     auto violation = broken(cluster, now);
     if (violation && !std::exchange(reported_, true)) violations_.push_back(std::move(*violation));
@@ -87,14 +87,14 @@ class Watch : public sim::PlainWatch {
     return std::nullopt;
   }
 
-  std::vector<NodeId> followed_;  // by each node
-  NodeId latest_;                 // that led
-  Instant since_;                 // then
+  std::vector<NodeId> followed_;  // each node's leader
+  NodeId latest_;                 // the most recent leader
+  Instant since_;                 // when that node became leader
   std::uint64_t changes_ = 0, messages_ = 0;
   bool reported_ = false;
 };
 
-// What the world asks of a protocol.
+// The types and functions that the simulator needs to run the protocol.
 struct Simulated : sim::PlainProtocol {
   using Machine = RingElection;
   using Config = ring_election::Config;
@@ -109,7 +109,8 @@ struct Simulated : sim::PlainProtocol {
   static std::string state_text(const Machine& machine) { return to_text(machine); }
 };
 
-// The fuzzer: how a random network is made, within which time a leader is owed, and what for.
+// Fuzzer settings: how to generate a random network, and how soon a leader must be elected.
+// `sketch.owes` is true if the generated scenario requires liveness.
 void draw_settings(sim::Sketch& sketch) {
   const Config config;
   const Duration longest = sketch.owes ? config.answer_timeout / 3 : config.leader_timeout;
@@ -134,12 +135,12 @@ sim::Attacks attacks() {
                               "clock", "heal", "restart"});
   survives.push_back(sim::crash_without_disk());
   return {.survives = std::move(survives),
-          .unreachable = {{"lied", "it survives no liar"},
-                          {"equivocated", "it survives nobody who says different things"},
-                          {"forged", "it survives no forged sender"},
-                          {"twins", "it survives no two under one name"},
-                          {"kept_silent", "it counts on those that are up to answer"},
-                          {"replayed", "its messages have no age"}},
+          .unreachable = {{"lied", "the protocol does not tolerate falsified messages"},
+                          {"equivocated", "the protocol does not tolerate equivocation"},
+                          {"forged", "the protocol does not tolerate forged senders"},
+                          {"twins", "the protocol does not tolerate two nodes with the same ID"},
+                          {"kept_silent", "the protocol assumes that every running node responds"},
+                          {"replayed", "the protocol cannot detect replayed messages"}},
           .roles = {"leader", "follower", "candidate"},
           .draw_settings = draw_settings,
           .goes_on = [](const sim::Scenario& scenario,
@@ -164,8 +165,9 @@ Protocol ring_election_protocol() {
                      .witnesses = with_those_of_the_world({"leader_changed"}, false),
                      .rules = {"greatest leads", "recovery", "internal check"},
                      .figures = {{"leader_changes", FigureKind::count,
-                                  "how often another node came to lead"},
-                                 {"election_messages", FigureKind::count, "that elections took"}}},
+                                  "Number of times that another node became leader"},
+                                 {"election_messages", FigureKind::count,
+                                  "Number of messages sent for elections"}}},
           .run = run_in_world<ring_election::Simulated>,
           .attacks = ring_election::attacks()};
 }

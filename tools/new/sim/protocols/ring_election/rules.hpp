@@ -1,5 +1,5 @@
-// What must hold of an election on a ring in quiet times: no fault, and no message lost, for as
-// long as an election may take. While an election runs it need not.
+// The protocol's invariants. They must hold once there has been no fault and no message loss for as
+// long as an election may take. They need not hold during an election.
 #pragma once
 
 #include <algorithm>
@@ -11,13 +11,13 @@
 
 namespace lockstep::ring_election {
 
-// Whom a live node takes for the leader, itself included; nobody while it knows none.
+// A running node and the leader that it knows, which may be the node itself or `nobody`.
 struct Believer {
   NodeId node;
   NodeId leader;
 };
 
-// Greatest leads: of nodes that all reach one another everybody takes the greatest for the leader.
+// "greatest leads": nodes that can all reach one another must follow the one with the highest ID.
 [[nodiscard]] inline std::optional<sim::Violation> greatest_leads(
     const std::vector<Believer>& group, Instant now) {
   NodeId greatest;
@@ -27,8 +27,8 @@ struct Believer {
     const std::string found =
         one.leader == nobody ? "nobody" : "n" + std::to_string(one.leader.value());
     return sim::Violation{"greatest leads",
-                          "n" + std::to_string(one.node.value()) + " takes " + found +
-                              " for the leader, not n" + std::to_string(greatest.value()),
+                          "n" + std::to_string(one.node.value()) + " regards " + found +
+                              " as the leader instead of n" + std::to_string(greatest.value()),
                           one.node, now};
   }
   return std::nullopt;

@@ -14,9 +14,9 @@ TEST_CASE("greatest leads") {
   CHECK(broken({}) == "");
   CHECK(broken({{NodeId(1), NodeId(3)}, {NodeId(3), NodeId(3)}}) == "");
   CHECK(broken({{NodeId(1), NodeId(3)}, {NodeId(3), nobody}}) ==
-        "n3 takes nobody for the leader, not n3");
+        "n3 regards nobody as the leader instead of n3");
   CHECK(broken({{NodeId(1), NodeId(2)}, {NodeId(2), NodeId(2)}, {NodeId(3), NodeId(3)}}) ==
-        "n1 takes n2 for the leader, not n3");
+        "n1 regards n2 as the leader instead of n3");
 }
 
 }  // namespace
