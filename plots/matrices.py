@@ -56,7 +56,7 @@ def of_campaign(path, content):
     except (KeyError, TypeError, AttributeError):
         raise BadSpec(f"{path}: is not a fuzz campaign; make one with ./lockstep fuzz raft --json") from None
     rows, columns = (list(dict.fromkeys(key[i] for key in found)) for i in (0, 1))
-    return rows, columns, found, f"{said}. Cells: how often the fault struck; blank: never", "times"
+    return rows, columns, found, f"{said}. Cells: how often the fault was injected; blank: never", "times"
 
 
 def of_run(run):

@@ -93,7 +93,7 @@ bool StateCheck::holds(const NodesClaim& part, const Tally& tally) const {
 // The nodes that break the claim, or all where they only differ.
 std::string StateCheck::found(const NodesClaim& part, const Tally& tally) const {
   if (tally.nodes.empty())
-    return part.who == NodesClaim::Who::leader ? "; nobody leads" : "; nobody is up";
+    return part.who == NodesClaim::Who::leader ? "; there is no leader" : "; no node is running";
   std::string text;
   int room = 7;
   for (const auto& [node, seen] : tally.nodes) {
@@ -118,8 +118,7 @@ std::optional<Violation> StateCheck::judge(Instant now, NodeId node) {
     all = all && holds(claim_->parts[p], tallies_[p]);
   if (all != claim_->never) return std::nullopt;
   broken_ = true;
-  std::string text =
-      claim_->text + (all ? " comes about at " : " does not hold at ") + to_text(now);
+  std::string text = claim_->text + (all ? " occurs at " : " does not hold at ") + to_text(now);
   for (std::size_t p = 0; p < tallies_.size(); ++p) {
     if (holds(claim_->parts[p], tallies_[p]) == all) text += found(claim_->parts[p], tallies_[p]);
   }

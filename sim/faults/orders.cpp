@@ -106,7 +106,7 @@ constinit const FaultSpec ChangeMembers::spec{
 constinit const FaultSpec Tell::spec{
     .key = "tell",
     .read = [](const Value& value, const ParseContext&) -> FaultAction {
-      value.fail_at_key("a protocol's verb stands here by its own name");
+      value.fail_at_key("write the protocol's action under its own name");
     },
     .lasts = Lasts::no,
     .needs_disk = false,

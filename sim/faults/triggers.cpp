@@ -68,8 +68,8 @@ std::vector<std::string> Triggers::unfired() const {
   std::vector<std::string> lines;
   for (const Waiting& one : waiting_) {
     if (one.fired == 0)
-      lines.push_back("faults[" + std::to_string(one.place) + "] never struck: it waits until " +
-                      one.fault->trigger.text);
+      lines.push_back("faults[" + std::to_string(one.place) +
+                      "] was never triggered: it waits until " + one.fault->trigger.text);
   }
   return lines;
 }

@@ -76,7 +76,7 @@ std::vector<std::string> Coverage::never_reached() const {
         never.push_back(fmt::format("{} of a {}", kind.name, role));
     }
     if (count(kind.name, "", "no leader") == 0)
-      never.push_back(fmt::format("{} while nobody leads", kind.name));
+      never.push_back(fmt::format("{} while there is no leader", kind.name));
   }
   for (const std::string& witness : format_of(protocol_).witnesses) {
     if (!witnesses_.contains(witness) && !cannot_be_reached(protocol_, witness))
@@ -87,7 +87,7 @@ std::vector<std::string> Coverage::never_reached() const {
 
 std::string Coverage::table() const {
   const auto columns = roles();
-  std::string text = fmt::format("{:<15}", "fault struck");
+  std::string text = fmt::format("{:<15}", "fault injected");
   for (const std::string& role : columns) text += fmt::format(" {:>14}", role);
   text += "  |";
   for (const auto phase : phases) text += fmt::format(" {:>10}", phase);
@@ -100,7 +100,7 @@ std::string Coverage::table() const {
     for (const auto phase : phases) text += fmt::format(" {:>10}", count(kind.name, "", phase));
     text += "\n";
   }
-  text += "\nwitnesses, in percent of the runs:";
+  text += "\ncoverage conditions, in percent of the runs:";
   std::size_t column = 100;
   for (const std::string& witness : format_of(protocol_).witnesses) {
     const auto seen = witnesses_.find(witness);
@@ -114,11 +114,11 @@ std::string Coverage::table() const {
   }
   text += "\nnever reached:";
   const auto never = never_reached();
-  if (never.empty()) text += " nothing of these";
+  if (never.empty()) text += " none";
   for (const std::string& what : never) text += "\n  " + what;
-  text += "\nnever drawn:";
+  text += "\nnever generated:";
   for (const auto& [witness, why] : attacks_on(protocol_).unreachable)
-    text += fmt::format("\n  witness {}: {}", witness, why);
+    text += fmt::format("\n  {}: {}", witness, why);
   return text + "\n";
 }
 

@@ -26,7 +26,7 @@ TEST_CASE("coverage counts by kind, role and phase, and names what was never rea
   const auto never = coverage.never_reached();
   CHECK_FALSE(names(never, "crash"));
   CHECK_FALSE(names(never, "crash of a leader"));
-  CHECK_FALSE(names(never, "crash while nobody leads"));
+  CHECK_FALSE(names(never, "crash while there is no leader"));
   CHECK(names(never, "crash of a candidate"));
   CHECK_FALSE(names(never, "heal"));
   CHECK_FALSE(names(never, "heal of a leader"));

@@ -88,7 +88,8 @@ RunEnd died_end(int signal) {
 }
 
 RunEnd hung_end() {
-  return {RunEnd::Kind::hung, "hang", "it did not end within the patience given", "hang"};
+  return {RunEnd::Kind::hung, "hang", "the run did not finish within the timeout (--patience)",
+          "hang"};
 }
 
 }  // namespace lockstep::sim

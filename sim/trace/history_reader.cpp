@@ -28,7 +28,7 @@ NodeId endpoint(const std::string& name) {
   const auto parsed = std::from_chars(name.data() + 1, end, number);
   if (name.size() < 2 || (name[0] != 'c' && name[0] != 'n') || parsed.ec != std::errc() ||
       parsed.ptr != end || number >= client_base)
-    throw HistoryRefused("'" + name + "' is no client; write c1 for the first");
+    throw HistoryRefused("'" + name + "' is not a client; write c1 for the first");
   return NodeId(name[0] == 'c' ? client_base + number : number);
 }
 
@@ -109,7 +109,7 @@ std::vector<HistoryOperation> read_history_ndjson(std::string_view text) {
     } catch (const HistoryRefused& refused) {
       throw HistoryRefused(where + refused.what());
     } catch (const json::exception& error) {
-      throw HistoryRefused(where + "no line of a history: " + error.what());
+      throw HistoryRefused(where + "not a valid history line: " + error.what());
     }
   }
   return assembler.take();

@@ -71,9 +71,9 @@ TEST_CASE("an operation without an outcome is of unknown outcome") {
 TEST_CASE("a text of another form is refused with its line") {
   const std::string begin =
       "{\"t\":5,\"client\":\"c1\",\"id\":1,\"event\":\"invoke\",\"verb\":\"get\",\"key\":\"k\"}\n";
-  CHECK(refusal("\n{\"t\":1}").starts_with("line 2: no line of a history: "));
-  CHECK(refusal("rubbish").starts_with("line 1: no line of a history: "));
-  CHECK(refusal("[1]").starts_with("line 1: no line of a history: "));
+  CHECK(refusal("\n{\"t\":1}").starts_with("line 2: not a valid history line: "));
+  CHECK(refusal("rubbish").starts_with("line 1: not a valid history line: "));
+  CHECK(refusal("[1]").starts_with("line 1: not a valid history line: "));
   CHECK(refusal(begin + begin) == "line 2: operation 1 begins twice");
   CHECK(refusal("{\"t\":1,\"client\":\"c1\",\"id\":2,\"event\":\"ok\"}") ==
         "line 1: operation 2 ends before it begins");
@@ -82,7 +82,7 @@ TEST_CASE("a text of another form is refused with its line") {
   CHECK(refusal(begin + "{\"t\":9,\"client\":\"c1\",\"id\":1,\"event\":\"lost\"}") ==
         "line 2: the event is 'lost', not invoke, ok, fail or unknown");
   CHECK(refusal("{\"t\":5,\"client\":\"bob\",\"id\":1,\"event\":\"invoke\",\"verb\":\"get\"}") ==
-        "line 1: 'bob' is no client; write c1 for the first");
+        "line 1: 'bob' is not a client; write c1 for the first");
   CHECK(refusal("{\"t\":5,\"client\":\"c1\",\"id\":1,\"event\":\"invoke\",\"verb\":\"txn\","
                 "\"parts\":[[\"x\",\"k\",null]]}") ==
         "line 1: a part is [\"r\", KEY, VALUE] or [\"w\", KEY, VALUE]");

@@ -19,7 +19,7 @@ NodeId process_of(const std::string& name) {
   const auto parsed = std::from_chars(name.data() + 1, end, number);
   if (name.size() < 2 || (name[0] != 'c' && name[0] != 'n') || parsed.ec != std::errc() ||
       parsed.ptr != end || number >= client_base)
-    throw TraceRefused("'" + name + "' is no process");
+    throw TraceRefused("'" + name + "' is not a node or a client");
   return NodeId(name[0] == 'c' ? client_base + number : number);
 }
 
@@ -76,7 +76,7 @@ TraceLine trace_line_of(const json& line) {
     return TracedViolation{time_in(line), line.value("step", std::uint64_t{0}),
                            process_in(line, "node"), line.at("rule").get<std::string>(),
                            line.value("text", "")};
-  throw TraceRefused("'" + type + "' is no type of line");
+  throw TraceRefused("'" + type + "' is not a known line type");
 }
 
 }  // namespace

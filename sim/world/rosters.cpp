@@ -20,7 +20,7 @@ RosterSettings read_roster_settings(Reader& config, std::uint32_t nodes) {
   settings.members = static_cast<std::uint32_t>(config.integer("members", 0, 1, nodes));
   settings.named = config.boolean("named", true);
   if (!settings.named && settings.members != 0 && settings.members != nodes)
-    config.fail("named", "before they are named all nodes are members; leave 'members' out");
+    config.fail("named", "all nodes are members until a name_members action; leave 'members' out");
   if (!settings.named) settings.members = nodes;
   settings.every = config.positive_duration("consent_every", settings.every);
   return settings;

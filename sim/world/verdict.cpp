@@ -16,14 +16,14 @@ void judge_recovery(const Expect& expect, const Recovery& recovery, Instant now,
   const Duration bound = *expect.recovers_within, waited = recovery.waited(now);
   if (waited > bound) {
     const Instant since = recovery.owed_since();
-    violations.push_back({"recovery",
-                          "no progress within " + to_text(bound) + " of " + to_text(since) +
-                              (since == recovery.calm_since
-                                   ? ", when the last fault struck or ended"
-                                   : ", when somebody asked for the first time after the last "
-                                     "fault struck or ended, at " +
-                                         to_text(recovery.calm_since)),
-                          nobody, now});
+    violations.push_back(
+        {"recovery",
+         "no progress within " + to_text(bound) + " of " + to_text(since) +
+             (since == recovery.calm_since ? ", when the last fault started or ended"
+                                           : ", the time of the first client request after the "
+                                             "last fault started or ended at " +
+                                                 to_text(recovery.calm_since)),
+         nobody, now});
   } else if (!recovery.recovered) {
     outcome.verdict = RunVerdict::undecided;
     outcome.reasons.push_back("the run ends " + to_text(waited) +
@@ -36,7 +36,7 @@ Violation unsteady(const Expect& expect, NodeId leader, Instant calm_since, Inst
   return {"steady leader",
           "n" + std::to_string(leader.value()) + " was elected later than " +
               to_text(*expect.recovers_within) + " after " + to_text(calm_since) +
-              ", when the last fault struck or ended, and nothing asked for it",
+              ", when the last fault started or ended, although no election was requested",
           leader, now};
 }
 
@@ -81,7 +81,7 @@ void settle_verdict(const Expect& expect, const std::vector<Violation>& violatio
   for (const std::string& witness : expect.sometimes) {
     if (witnesses.contains(witness)) continue;
     if (unknowable.contains(witness)) {
-      outcome.reasons.push_back("not to be seen in this world: " + witness);
+      outcome.reasons.push_back("not observable in this kind of run: " + witness);
       continue;
     }
     if (outcome.verdict == RunVerdict::pass) outcome.verdict = RunVerdict::violated;

@@ -33,11 +33,12 @@ void Tokens::kept(Instant now, std::uint32_t node, fencing::Token token) {
 void Tokens::answered(Instant asked, Instant now, fencing::Token token) {
   for (const Answer& before : answers_) {
     if (!quorums_ || before.at >= asked || before.token < token) continue;
-    violations_.push_back({rule,
-                           fmt::format("an action asked for at {} was taken with token {}, after "
-                                       "one with {} was",
-                                       to_text(asked), to_text(token), to_text(before.token)),
-                           nobody, now});
+    violations_.push_back(
+        {rule,
+         fmt::format(
+             "an action requested at {} was accepted with token {} after an action with token {}",
+             to_text(asked), to_text(token), to_text(before.token)),
+         nobody, now});
     break;
   }
   answers_.push_back({now, token});

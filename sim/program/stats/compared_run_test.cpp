@@ -95,7 +95,7 @@ TEST_CASE("what is missing or broken is named") {
   CHECK_THROWS_AS((void)load_compared_run(folder.path), BrokenRun);
   folder.write("history.ndjson", "rubbish\n");
   CHECK_THROWS_WITH_AS((void)load_compared_run(folder.path),
-                       doctest::Contains("history.ndjson: line 1: no line of a history"),
+                       doctest::Contains("history.ndjson: line 1: not a valid history line"),
                        BrokenRun);
   folder.write("history.ndjson", "{\"t\":1,\"event\":\"ok\"}\n");
   CHECK_THROWS_AS((void)load_compared_run(folder.path), BrokenRun);

@@ -141,9 +141,9 @@ std::optional<Duration> owes_advanced_bully(const Scenario& scenario, const Harm
 
 Attacks advanced_bully_attacks() {
   return {.survives = advanced_bully_survives(),
-          .unreachable = {{"forged", "a sender's name is the transport's to prove"},
+          .unreachable = {{"forged", "the transport authenticates senders"},
                           {"disk_full",
-                           "what cannot be written is not said, and nothing is turned away"}},
+                           "a node with a full disk stays silent instead of rejecting requests"}},
           .roles = {"coordinator", "follower"},
           .draw_settings = draw_advanced_bully_settings,
           .draw_workload = draw_crash_while_moving,

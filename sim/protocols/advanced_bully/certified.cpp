@@ -82,16 +82,17 @@ Electorate electorate(const quorum::Table& promised, const Roster& roster,
 std::string flaw_of(const quorum::Evidence& evidence, const quorum::Keyring& keyring,
                     quorum::ClusterId cluster) {
   if (evidence.votes.size() != 2)
-    return "there are " + to_text(evidence.votes.size()) + " votes and not two";
+    return "there are " + to_text(evidence.votes.size()) + " votes instead of two";
   const quorum::Ballot& one = evidence.votes[0].ballot;
   const quorum::Ballot& other = evidence.votes[1].ballot;
-  if (one.cluster != cluster || other.cluster != cluster) return "a vote is of another cluster";
+  if (one.cluster != cluster || other.cluster != cluster)
+    return "a vote belongs to another cluster";
   if (one.voter != evidence.voter || other.voter != evidence.voter)
-    return "a vote is somebody else's";
-  if (one.epoch != other.epoch) return "the votes are of two epochs";
-  if (one.claim.candidate == other.claim.candidate) return "both votes are for one candidate";
+    return "a vote was cast by another node";
+  if (one.epoch != other.epoch) return "the votes belong to different epochs";
+  if (one.claim.candidate == other.claim.candidate) return "both votes are for the same candidate";
   for (const quorum::Vote& vote : evidence.votes)
-    if (!is_signed(vote, keyring)) return "its voter did not sign a vote";
+    if (!is_signed(vote, keyring)) return "a vote lacks its voter's signature";
   return {};
 }
 
@@ -101,19 +102,20 @@ std::string flaw_of(const advanced_bully::Coordinator& ruling, const quorum::Tab
   if (promised.mode == quorum::Mode::none) return {};  // nobody votes
   for (const quorum::Evidence& evidence : ruling.struck)
     if (std::string flaw = flaw_of(evidence, keyring, cluster); !flaw.empty())
-      return "it is counted without " + to_text(evidence.voter) + ", of whose proof " + flaw;
+      return "the count excludes " + to_text(evidence.voter) + " on invalid evidence: " + flaw;
   std::set<NodeId> voters;
   for (const quorum::Vote& vote : certificate.votes) {
     const quorum::Ballot& ballot = vote.ballot;
     const std::string who = "the vote of " + to_text(ballot.voter);
-    if (ballot.cluster != cluster) return who + " is of another cluster";
-    if (ballot.epoch != certificate.epoch) return who + " is of epoch " + to_text(ballot.epoch);
-    if (ballot.claim.candidate != certificate.candidate) return who + " is for somebody else";
-    if (!is_signed(vote, keyring)) return who + " is not signed by it";
-    if (!voters.insert(ballot.voter).second) return who + " is there twice";
+    if (ballot.cluster != cluster) return who + " belongs to another cluster";
+    if (ballot.epoch != certificate.epoch)
+      return who + " belongs to epoch " + to_text(ballot.epoch);
+    if (ballot.claim.candidate != certificate.candidate) return who + " is for another candidate";
+    if (!is_signed(vote, keyring)) return who + " has an invalid signature";
+    if (!voters.insert(ballot.voter).second) return who + " appears twice";
   }
   const Electorate counted = electorate(promised, ruling.struck);
-  if (!counted.weights.contains(certificate.candidate)) return "its candidate is no member";
+  if (!counted.weights.contains(certificate.candidate)) return "the candidate is not a member";
   if (!counted.elects(voters))
     return to_text(voters.size()) + " votes weigh less than " + to_text(counted.threshold) +
            " tenths";
@@ -125,8 +127,8 @@ std::string flaw_of(const advanced_bully::Coordinator& ruling, const quorum::Tab
   }
   const Electorate weighed = electorate(named, ruling.struck);
   if (!weighed.holds || weighed.elects(voters)) return {};
-  return "by the weights that it names " + to_text(voters.size()) + " votes weigh less than " +
-         to_text(weighed.threshold) + " tenths";
+  return "with the certificate's own weights, " + to_text(voters.size()) +
+         " votes weigh less than " + to_text(weighed.threshold) + " tenths";
 }
 
 bool follows_from(const quorum::Claim& claim, Epoch epoch, const bully::Breakdown& breakdown) {

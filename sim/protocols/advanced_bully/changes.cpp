@@ -70,7 +70,8 @@ void AdvancedBullyChanges::stepped(Instant now, const advanced_bully::AdvancedBu
     if (send != nullptr && !has_vote(node, state.roster) &&
         (std::holds_alternative<advanced_bully::VoteCast>(send->message) ||
          std::holds_alternative<advanced_bully::HeartbeatAnswer>(send->message)))
-      report("configuration safety", "gives its word, and its disk is none that the roster names");
+      report("configuration safety",
+             "takes part in a quorum with a disk that is not in the committed membership");
     const auto* beat =
         send == nullptr ? nullptr : std::get_if<advanced_bully::HeartbeatAnswer>(&send->message);
     if (beat != nullptr && beat->renewal != fencing::Renewal())
@@ -89,28 +90,34 @@ void AdvancedBullyChanges::stepped(Instant now, const advanced_bully::AdvancedBu
       if (state.roster.is_joint() && exempt_.empty() && under < state.roster.number &&
           machine.resource().durable() < token)
         report("configuration safety",
-               "is elected by two lists, and lacks the value of " + to_text(token));
+               "is elected by the old and the new membership, but lacks the value written with "
+               "token " +
+                   to_text(token));
     }
   }
   if (std::exchange(state.released, machine.released()) == machine.released()) return;
   released_ = true;
   const auto* durable = std::get_if<Persisted>(&event);
   if (durable == nullptr || durable->upto < state.released || !starts_alike(node, durable->upto))
-    report("released too early", "needs some of its records before " + to_text(state.released));
+    report("released too early",
+           "still needs records that it released, before record " + to_text(state.released));
 }
 
 std::string AdvancedBullyChanges::flaw_of_election(Instant now, const Roster& roster, Epoch epoch) {
   for (const Node& other : nodes_) {
     if (true_clocks_ && now < other.lease && has_earlier_lists(other.roster, roster))
-      return "is elected " + to_text(*other.lease - now) + " before a lease of earlier lists ends";
+      return "is elected " + to_text(*other.lease - now) +
+             " before a lease from an earlier membership expires";
   }
   // Only a joint roster is never gone by again.
   for (const auto& [other, by] : elections_) {
     if (by.is_joint() && epoch < other && by.number < roster.number)
-      return "wins epoch " + to_text(epoch) + ", and earlier lists had epoch " + to_text(other);
+      return "wins epoch " + to_text(epoch) + ", but an earlier membership reached epoch " +
+             to_text(other);
     if (roster.is_joint() && epoch < other && by.number < roster.number &&
         by.voters != roster.voters)
-      return "wins epoch " + to_text(epoch) + ", and the old list had epoch " + to_text(other);
+      return "wins epoch " + to_text(epoch) + ", but the old membership reached epoch " +
+             to_text(other);
   }
   elections_[epoch] = roster;
   return "";
@@ -124,8 +131,8 @@ std::string AdvancedBullyChanges::flaw_of_vote(Instant now, NodeId voter) const 
     const RosterNumber under = grant.under.number;
     const auto is_later = [&](const auto& election) { return under < election.second.number; };
     if (std::none_of(elections_.begin(), elections_.end(), is_later))
-      return "votes by other lists " + to_text(grant.until - now) +
-             " before the lease ends that it gave " + member_name(holder);
+      return "votes under another membership " + to_text(grant.until - now) +
+             " before the expiry of the lease that it granted to " + member_name(holder);
   }
   return "";
 }

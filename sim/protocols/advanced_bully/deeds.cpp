@@ -89,7 +89,7 @@ void AdvancedBullyDeeds::stepped(Instant now, Instant told, NodeId node,
   if (view.acts && view.leader == node && !at(node).lease.holds(told))
     report(turn, "acts without lease",
            "may act in epoch " + to_text(view.epoch) +
-               ", and no quorum has answered a round that is young enough");
+               ", but no quorum has renewed its lease recently enough");
 }
 
 void AdvancedBullyDeeds::note_event(const Turn& turn) {
@@ -127,8 +127,8 @@ void AdvancedBullyDeeds::note_ruling(const Turn& turn) {
   if (!ruling || ruling->certificate.candidate != view.leader ||
       ruling->certificate.epoch != view.epoch)
     return report(turn, "leader without certificate",
-                  "takes " + called(view.leader) + " for the leader of epoch " +
-                      to_text(view.epoch) + " and has no certificate of that");
+                  "regards " + called(view.leader) + " as the leader of epoch " +
+                      to_text(view.epoch) + " without a certificate");
   const Roster roster = view.roster == nullptr ? Roster() : *view.roster;
   const Electorate electors = electorate(promised_, roster, ruling->struck);
   std::string flaw =
@@ -136,11 +136,12 @@ void AdvancedBullyDeeds::note_ruling(const Turn& turn) {
               keyring_, cluster_of(turn));
   std::set<NodeId> voters;
   for (const quorum::Vote& vote : ruling->certificate.votes) voters.insert(vote.ballot.voter);
-  if (flaw.empty() && !electors.elects(voters)) flaw = "the votes are no quorum of the old list";
+  if (flaw.empty() && !electors.elects(voters))
+    flaw = "the votes are not a quorum of the old membership";
   if (!flaw.empty())
     report(turn, "leader without certificate",
-           "takes " + called(view.leader) + " for the leader of epoch " + to_text(view.epoch) +
-               ", and of the certificate " + flaw);
+           "regards " + called(view.leader) + " as the leader of epoch " + to_text(view.epoch) +
+               ", but the certificate is invalid: " + flaw);
   if (view.leader != turn.node) return;
   state.heard_of.clear();
   state.lease = SeenLease(turn.node, config_.lease, electors);
@@ -167,10 +168,10 @@ void AdvancedBullyDeeds::wrote(const Turn& turn, const advanced_bully::Record& r
     const NodeId whom = struck->evidence.voter;
     if (const std::string flaw = flaw_of(struck->evidence, keyring_, cluster_of(turn));
         !flaw.empty())
-      report(turn, "struck without proof", "strikes " + called(whom) + ", and " + flaw);
+      report(turn, "struck without proof",
+             "bans " + called(whom) + " on invalid evidence: " + flaw);
     if (!forgiving_ && !at(whom).exempt)
-      report(turn, "honest node struck",
-             "strikes " + called(whom) + ", which nobody made vote twice");
+      report(turn, "honest node struck", "bans " + called(whom) + ", which never voted twice");
   }
   const auto* voted = std::get_if<advanced_bully::Voted>(&record);
   if (voted == nullptr || voted->vote.ballot.claim.candidate == turn.node) return;
@@ -183,7 +184,7 @@ void AdvancedBullyDeeds::wrote(const Turn& turn, const advanced_bully::Record& r
   if (!asked || !follows_from(ballot.claim, ballot.epoch, election->breakdown))
     report(turn, "vote for unsupported score",
            "votes for " + called(ballot.claim.candidate) + " in epoch " + to_text(ballot.epoch) +
-               ", which did not show what its score is made of");
+               ", although the candidate did not report the metrics behind its score");
 }
 
 void AdvancedBullyDeeds::said(Turn& turn, NodeId to, const advanced_bully::Message& message) {
@@ -195,8 +196,8 @@ void AdvancedBullyDeeds::said(Turn& turn, NodeId to, const advanced_bully::Messa
     if (vote == state.votes.end() || vote->second.first != ballot.claim.candidate ||
         vote->second.second > state.durable)
       report(turn, "said before durable",
-             "says that it votes for " + called(ballot.claim.candidate) + " in epoch " +
-                 to_text(ballot.epoch) + ", and a crash would undo that");
+             "announces its vote for " + called(ballot.claim.candidate) + " in epoch " +
+                 to_text(ballot.epoch) + " before that is durable");
   } else if (const auto* accepted = std::get_if<advanced_bully::ActAccepted>(&message)) {
     const auto& asked = state.asked[{to, accepted->id}];  // a later life counts from 1 again
     if (std::none_of(asked.begin(), asked.end(), [&](const fencing::Token& token) {
@@ -204,7 +205,7 @@ void AdvancedBullyDeeds::said(Turn& turn, NodeId to, const advanced_bully::Messa
           return taken != state.actions.end() && taken->second <= state.durable;
         }))
       report(turn, "said before durable",
-             "says that it took an action of " + called(to) + ", and a crash would undo that");
+             "acknowledges an action from " + called(to) + " before that is durable");
   } else if (const auto* act = std::get_if<advanced_bully::Act>(&message)) {
     acted(turn, act->action.token);
   } else if (std::holds_alternative<advanced_bully::HeartbeatAnswer>(message)) {
@@ -220,7 +221,7 @@ void AdvancedBullyDeeds::said(Turn& turn, NodeId to, const advanced_bully::Messa
     if (heir == state.heard_of.end() || heir->second + config_.election_timeout <= turn.told)
       report(turn, "successor unheard",
              "hands over to " + called(resigned->successor) +
-                 ", which it does not hear in this epoch");
+                 ", from which it has received nothing in this epoch");
   }
 }
 
@@ -253,7 +254,8 @@ void AdvancedBullyDeeds::failed(const Turn& turn, NodeId whom) {
   const Instant heard = leads && follower != state.heard_of.end() ? follower->second : state.heard;
   if ((!leads && whom != state.leader) || turn.told < heard + config_.election_timeout)
     report(turn, "suspects too early",
-           "gives " + called(whom) + " up after a silence of " + to_text(turn.told - heard));
+           "suspects " + called(whom) + " of having failed after a silence of only " +
+               to_text(turn.told - heard));
 }
 
 }  // namespace lockstep::sim

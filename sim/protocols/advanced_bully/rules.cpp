@@ -106,7 +106,7 @@ void AdvancedBullyRules::persisted(Instant now, NodeId node, const advanced_bull
                  [&](const fencing::Action& r) {
                    if (r.token < state.token && !state.exempt)
                      report(now, node, "older token accepted",
-                            "the resource of " + member_name(node) + " takes token " +
+                            "the resource of " + member_name(node) + " accepts token " +
                                 to_text(r.token) + " after " + to_text(state.token));
                    state.token = r.token;
                  },
@@ -143,18 +143,18 @@ void AdvancedBullyRules::judge_quiet(Instant now, const std::vector<ElectionGrou
     if (other != nullptr)
       report(now, other->node, "one coordinator",
              member_name(leader->node) + " and " + member_name(other->node) +
-                 " both lead, and they reach each other");
+                 " are both leaders, although they can reach each other");
     if (!group.elects) {
       const auto acts = std::find_if(group.members.begin(), group.members.end(),
                                      [](const ElectionMember& m) { return m.acts; });
       if (acts != group.members.end())
         report(now, acts->node, "acts without quorum",
-               member_name(acts->node) + " may act, and reaches too few to renew its lease");
+               member_name(acts->node) + " may act, but reaches too few nodes to renew its lease");
       continue;
     }
     if (leader == nullptr) {
       report(now, group.members.front().node, "everyone knows",
-             "nobody leads a group of " + std::to_string(group.members.size()) +
+             "there is no leader in a group of " + std::to_string(group.members.size()) +
                  " that could elect a leader");
       continue;
     }

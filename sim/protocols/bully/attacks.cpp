@@ -68,12 +68,12 @@ std::optional<Duration> owes_bully(const Scenario& scenario, const Harms& harms)
 
 Attacks bully_attacks() {
   return {.survives = bully_survives(),
-          .unreachable = {{"lied", "it survives no liar"},
-                          {"equivocated", "it survives nobody who says different things"},
-                          {"forged", "it survives no forged sender"},
-                          {"twins", "it survives no two under one name"},
-                          {"kept_silent", "Bully counts on those that are up to answer"},
-                          {"replayed", "Bully's messages have no age"}},
+          .unreachable = {{"lied", "the protocol does not tolerate falsified messages"},
+                          {"equivocated", "the protocol does not tolerate equivocation"},
+                          {"forged", "the protocol does not tolerate forged senders"},
+                          {"twins", "the protocol does not tolerate two nodes with the same ID"},
+                          {"kept_silent", "Bully assumes that every running node responds"},
+                          {"replayed", "Bully cannot detect replayed messages"}},
           .roles = {"coordinator", "follower"},
           .draw_settings = draw_bully_settings,
           .goes_on = anybody_goes_on,

@@ -20,7 +20,7 @@ void one_coordinator(const Group& group, Instant now, std::vector<Violation>& fo
   if (second == group.end()) return;
   found.push_back({"one coordinator",
                    member_name(first->node) + " and " + member_name(second->node) +
-                       " both coordinate, and they reach each other",
+                       " are both coordinators, although they can reach each other",
                    second->node, now});
 }
 
@@ -50,8 +50,8 @@ void everyone_knows(const Group& group, Instant now, std::vector<Violation>& fou
   for (const BullyMember& member : group) {
     if (std::binary_search(coordinators.begin(), coordinators.end(), member.coordinator)) continue;
     found.push_back({"everyone knows",
-                     member_name(member.node) + " takes " + member_name(member.coordinator) +
-                         " for the coordinator, which is no coordinator it reaches",
+                     member_name(member.node) + " regards " + member_name(member.coordinator) +
+                         " as the coordinator, but that node is unreachable or not a coordinator",
                      member.node, now});
     return;
   }

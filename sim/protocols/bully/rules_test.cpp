@@ -41,7 +41,7 @@ TEST_CASE("quiet groups that follow their highest live node break nothing") {
 TEST_CASE("one coordinator") {
   CHECK(broken({{{1, 3}, {2, 2}, {3, 3}}}) == "one coordinator");
   CHECK(found({{{1, 3}, {2, 2}, {3, 3}}})[0].text ==
-        "n2 and n3 both coordinate, and they reach each other");
+        "n2 and n3 are both coordinators, although they can reach each other");
   CHECK(found({{{1, 3}, {2, 2}, {3, 3}}})[0].at == Instant(7));
 }
 

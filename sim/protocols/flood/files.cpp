@@ -85,7 +85,7 @@ void FloodFiles::persists(Instant now, NodeId node, Disk& disk, const Record& re
         source != sources_.end() && at < source->second.size() &&
         kept->content.bytes.view() == std::string_view(source->second).substr(at, chunk_size);
     if (!same) {
-      broke(now, node, "file differs", to_text(*kept) + " is not what the source has there");
+      broke(now, node, "file differs", to_text(*kept) + " differs from the source's chunk");
     } else {
       Bits& written = disk.written[kept->file];
       if (written.size() == 0) written = Bits(chunks_of(source->second.size()));
@@ -146,7 +146,7 @@ void FloodFiles::look_at(Instant now, NodeId node, const Disk& disk, const Notic
   ++finished_;
   const auto kept = disk.kept.find(finished->file);
   if (kept == disk.kept.end() || !kept->second.all() || !sources_.contains(finished->file))
-    broke(now, node, "file differs", to_text(*finished) + " is not whole on its disk");
+    broke(now, node, "file differs", to_text(*finished) + " is incomplete on the node's disk");
 }
 
 void FloodFiles::compare(Instant now, NodeId node, const Disk& disk, const Index& index) {

@@ -120,8 +120,9 @@ void FloodQueries::came_from_rogue(Instant now, NodeId node, NodeId from, const 
   const std::uint64_t waited =
       static_cast<std::uint64_t>((now - storm.since).ns()) / 1'000 * bounds_.query_rate / 1'000'000;
   if (judges_memory_ && storm.taken > bounds_.query_burst + waited + 1)
-    broke(now, node, "stormed through",
-          std::to_string(storm.taken) + " queries of " + display_name(from));
+    broke(
+        now, node, "stormed through",
+        std::to_string(storm.taken) + " queries passed the rate limit from " + display_name(from));
 }
 
 void FloodQueries::passed_on(Instant now, NodeId node, NodeId from, const Query& query, Path& path,
@@ -137,14 +138,18 @@ void FloodQueries::passed_on(Instant now, NodeId node, NodeId from, const Query&
     const int most =
         std::min(query.ttl - 1, (walks ? bounds_.max_steps : bounds_.max_ttl) - query.hops - 1);
     if (onward->ttl > most || onward->ttl == 0 || onward->hops != query.hops + 1)
-      broke(now, node, "ttl not counted down", to_text(query) + " went on as " + to_text(*onward));
+      broke(now, node, "ttl not counted down",
+            to_text(query) + " was forwarded as " + to_text(*onward));
     if (!walks && send->to == from) broke(now, node, "echoed", to_text(query));
-    if (send->to <= last) broke(now, node, "passed on twice", to_text(query) + " to one neighbour");
+    if (send->to <= last)
+      broke(now, node, "passed on twice", to_text(query) + " was sent twice to one neighbour");
     last = send->to;
   }
   if (sent == 0) return;
   if (walks) {
-    if (sent > 1) broke(now, node, "passed on twice", "a walker goes one way: " + to_text(query));
+    if (sent > 1)
+      broke(now, node, "passed on twice",
+            "a random walk was forwarded to several neighbours: " + to_text(query));
     return;
   }
   const bool remembered = judges_memory_ && now - path.since < bounds_.seen_for;
@@ -164,13 +169,15 @@ void FloodQueries::sent_hit(Instant now, NodeId node, NodeId to, const Hit& hit,
         judges_memory_ && path != nullptr && now - path->since < bounds_.seen_for;
     if (remembered && path->from[node.value() - 1] != to.value())
       broke(now, node, "hit off the way",
-            "of " + display_name(hit.owner) + " to " + display_name(to));
+            "a hit from " + display_name(hit.owner) + " was sent off the query's path, to " +
+                display_name(to));
     return;
   }
   if (path != nullptr) ++path->hits_made;
   const NodeId way = query->asker == nobody ? in->from : query->asker;
   if (hit.owner != node || hit.query != query->id || to != way)
-    broke(now, node, "hit off the way", "its own, to " + display_name(to));
+    broke(now, node, "hit off the way",
+          "the node's own hit was sent off the query's path, to " + display_name(to));
   for (const flood::Listing& file : hit.files) {
     const flood::Listing* here = peer.index().find(file.title);
     const auto partly = peer.transfers().partly(file.title);
@@ -207,7 +214,7 @@ void FloodQueries::judge_hits(Instant now, Instant settled) {
     if (path->hits_made > bounds_.max_hits) continue;
     broke(now, path->asker, "hit lost",
           to_text(path->query) + ": " + std::to_string(path->hits_made) + " hits sent, " +
-              std::to_string(path->hits_home) + " came home");
+              std::to_string(path->hits_home) + " reached the searching peer");
   }
 }
 

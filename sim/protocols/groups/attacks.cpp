@@ -140,7 +140,7 @@ Attacks attacks() {
     all.survives.push_back(told(verb));
   for (const char* witness :
        {"throttled", "kept_silent", "start_refused", "bit_flipped", "misdirected"})
-    all.unreachable.push_back({witness, "the campaigns of raft draw it"});
+    all.unreachable.push_back({witness, "covered by fuzzing the raft protocol"});
   all.survives.push_back(faults_of_members().front());  // wipe
   return all;
 }

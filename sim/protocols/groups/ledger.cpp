@@ -60,8 +60,8 @@ void Ledger::answered(Instant now, const kv::Completed& reply) {
   findings_.witnesses.insert("lease_ended");
   for (const auto& [key, versions] : keys_) {
     if (!versions.empty() && versions.back().lease == revoke->lease)
-      findings_.broke("lease outlives", store::cited(key) + " is there when its lease is revoked",
-                      now);
+      findings_.broke("lease outlives",
+                      store::cited(key) + " still exists after its lease was revoked", now);
   }
 }
 
@@ -79,7 +79,8 @@ void Ledger::judge() {
 // before it was asked for.
 void Ledger::judge(const Visit& visit, const kv::Range& range, const kv::Page& page) {
   const auto wrong = [&](const std::string& what) {
-    findings_.broke("wrong page", fmt::format("that at {} {}", page.revision.value(), what),
+    findings_.broke("wrong page",
+                    fmt::format("the page at revision {} {}", page.revision.value(), what),
                     visit.at);
   };
   if (page.revision < visit.newest) return wrong("is older than a write before it");
@@ -102,7 +103,7 @@ void Ledger::judge(const Visit& visit, const kv::Range& range, const kv::Page& p
     else if (!was_unwritten || shown != kv::Revision{})
       wrong(fmt::format("has {} at revision {}", store::cited(key), shown.value()));
   }
-  if (item != page.items.end()) wrong("has " + store::cited(item->key) + " out of place");
+  if (item != page.items.end()) wrong("has " + store::cited(item->key) + " unexpectedly");
   if (groups.size() > 1) findings_.witnesses.insert("listed_over_groups");
 }
 
@@ -123,7 +124,8 @@ void Ledger::judge(const Visit& visit, const kv::Follow& follow, const kv::Follo
   const auto is_before = [](const auto& a, const auto& b) { return a.revision < b.revision; };
   if (owed != told || !std::is_sorted(followed.changes.begin(), followed.changes.end(), is_before))
     findings_.broke("wrong changes",
-                    fmt::format("of {} between {} and {} a watcher is told {}, and there are {}",
+                    fmt::format("a watcher of {} between revisions {} and {} received {} changes, "
+                                "which differ from the {} that occurred",
                                 store::cited(follow.span.key), follow.after.value(),
                                 followed.upto.value(), told.size(), owed.size()),
                     visit.at);

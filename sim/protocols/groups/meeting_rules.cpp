@@ -100,11 +100,11 @@ void MeetingRules::read_feed(const store::Call& call, const std::string& key,
   };
   for (const agenda::Notice& one : feed.latest) {
     if (told_.try_emplace({key, one.number}, one).first->second != one)
-      wrong(one, "has the number of another");
+      wrong(one, "has the same number as another notification");
     if (one.news != agenda::News::refreshed &&
         numbers_.try_emplace({key, one.news, one.about, one.by}, one.number).first->second !=
             one.number)
-      wrong(one, "is told twice");
+      wrong(one, "is delivered twice");
   }
   for (const Owed& owed : owed_[key]) {
     if (call.sent < owed.call->ended) continue;
@@ -116,7 +116,7 @@ void MeetingRules::read_feed(const store::Call& call, const std::string& key,
     };
     if (std::any_of(feed.latest.begin(), feed.latest.end(), is_it)) continue;
     if (feed.dropped < (known == numbers_.end() ? 1 : known->second))
-      wrong(wanted, "is neither told nor named as missed");
+      wrong(wanted, "is neither delivered nor reported as missed");
   }
 }
 

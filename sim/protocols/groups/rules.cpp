@@ -130,8 +130,8 @@ void Rules::entered(Instant now, const GroupView& group, const KeyRange& range, 
   if (is.stage != Stage::absent) return;
   const groups::Belongings left = belongings_in(group.tables.belongings, range);
   if (!data_in(group.data, range).empty() || !left.locks.empty() || !left.transactions.empty())
-    findings_.broke("stray key", who + " has given away, and keeps some of, " + text_of(range),
-                    now);
+    findings_.broke("stray key",
+                    who + " still stores some keys after handing over " + text_of(range), now);
 }
 
 // The copy that is served from here on equals the one that was frozen.
@@ -144,14 +144,14 @@ void Rules::arrived(Instant now, const GroupView& group, const KeyRange& range,
                                 text_of(range), move.value(), what),
                     now);
   };
-  if (!frozen) return lost("which nobody has frozen");
+  if (!frozen) return lost("but no group froze them for the move");
   const groups::Belongings& was = frozen.mapped().belongings;
   const groups::Belongings is = belongings_in(group.tables.belongings, range);
   if (data_in(group.data, range) != frozen.mapped().data)
-    lost("with other values than were frozen");
-  if (is.locks != was.locks) lost("with other locks than were frozen");
-  if (is.transactions != was.transactions) lost("with other transactions than were frozen");
-  if (forgets(was.sessions, is.sessions)) lost("and knows less of a session than the old owner");
+    lost("but their values changed during the move");
+  if (is.locks != was.locks) lost("but their locks changed during the move");
+  if (is.transactions != was.transactions) lost("but their transactions changed during the move");
+  if (forgets(was.sessions, is.sessions)) lost("but client session state was lost during the move");
   counts_.longest_pause = std::max(counts_.longest_pause, now - frozen.mapped().since);
   if (!was.locks.empty()) findings_.witnesses.insert("lock_moved");
   if (!was.transactions.empty()) findings_.witnesses.insert("transaction_moved");
@@ -252,20 +252,21 @@ void Rules::follow_lock(Instant now, const GroupView& group, const std::string& 
 void Rules::overdue(Instant now, Instant since) {
   for (const auto& [move, begun] : moving_) {
     if (begun < since)
-      findings_.broke("move never ends",
-                      fmt::format("move {} is under way since {}", move.value(), to_text(begun)),
-                      now);
+      findings_.broke(
+          "move never ends",
+          fmt::format("move {} has been in progress since {}", move.value(), to_text(begun)), now);
   }
   for (const auto& [group, begun] : changing_) {
     if (begun < since)
-      findings_.broke(
-          "change never ends",
-          fmt::format("group {} changes its members since {}", group.value(), to_text(begun)), now);
+      findings_.broke("change never ends",
+                      fmt::format("group {} has been changing its membership since {}",
+                                  group.value(), to_text(begun)),
+                      now);
   }
   for (const auto& [key, held] : locks_) {
     if (held.since < since)
       findings_.broke("lock never ends",
-                      fmt::format("{} is locked by {} since {}", cited(key),
+                      fmt::format("{} has been locked by {} since {}", cited(key),
                                   to_text(held.lock.holder), to_text(held.since)),
                       now);
   }

@@ -200,7 +200,7 @@ void Watch::compare(Instant now, NodeId node, GroupId group, const groups::Repli
   const Twin& twin = twins_[group.value()];
   if (are_equal(replica.state(), twin.state)) return;
   report(group, {{"state machine safety",
-                  fmt::format("n{} has another state after entry {} than the entries give",
+                  fmt::format("the state of n{} after entry {} differs from a replay of the log",
                               node.value(), twin.applied.value()),
                   node, now}});
 }

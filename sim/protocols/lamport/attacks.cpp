@@ -164,12 +164,12 @@ std::optional<Duration> owes_lamport(const Scenario& scenario, const Harms& harm
 
 Attacks lamport_attacks() {
   return {.survives = lamport_survives(),
-          .unreachable = {{"lied", "it survives no liar"},
-                          {"equivocated", "it survives nobody who says different things"},
-                          {"forged", "it survives no forged sender"},
-                          {"twins", "it survives no two under one name"},
-                          {"kept_silent", "Bully counts on those that are up to answer"},
-                          {"replayed", "Bully's messages have no age"}},
+          .unreachable = {{"lied", "the protocol does not tolerate falsified messages"},
+                          {"equivocated", "the protocol does not tolerate equivocation"},
+                          {"forged", "the protocol does not tolerate forged senders"},
+                          {"twins", "the protocol does not tolerate two nodes with the same ID"},
+                          {"kept_silent", "Bully assumes that every running node responds"},
+                          {"replayed", "Bully cannot detect replayed messages"}},
           .roles = {"coordinator", "follower"},
           .draw_settings = draw_lamport_settings,
           .draw_workload = draw_lamport_workload,

@@ -90,8 +90,8 @@ void LamportRules::persisted(Instant now, NodeId id, const lamport::Record& reco
     places_[entry->origin].emplace_back(entry->stamp.node, entry->number);
   } else if (known->second != named) {
     broke("stamp used twice",
-          to_text(entry->stamp) + " is of " + to_text(known->second.first) + " and of " +
-              to_text(entry->origin),
+          to_text(entry->stamp) + " is the timestamp of both " + to_text(known->second.first) +
+              " and " + to_text(entry->origin),
           id, now);
   }
 }
@@ -99,8 +99,10 @@ void LamportRules::persisted(Instant now, NodeId id, const lamport::Record& reco
 void LamportRules::said(Instant now, NodeId id, LamportTime time) {
   Node& node = at(id);
   if (time <= node.told) {
-    broke("clock goes back",
-          "a word at time " + to_text(time) + ", after one at " + to_text(node.told), id, now);
+    broke(
+        "clock goes back",
+        "the node sent a message at time " + to_text(time) + ", after one at " + to_text(node.told),
+        id, now);
   }
   node.this_step = std::max(node.this_step, time);
 }
@@ -110,12 +112,14 @@ void LamportRules::said(Instant now, NodeId id, LamportTime time, const lamport:
   Node& node = at(id);
   const auto held = [&](NodeId stream, Number number) {
     if (number > lamport::count_of(node.durable, stream))
-      broke("said before durable", "it says it holds " + to_text(message), id, now);
+      broke("said before durable",
+            "the node reports entries that are not yet durable: " + to_text(message), id, now);
   };
   const auto sent = [&](const std::vector<lamport::Entry>& entries) {
     for (const lamport::Entry& entry : entries) {
       if (entry.number > lamport::count_of(node.durable, entry.stamp.node))
-        broke("said before durable", "a copy of " + to_text(entry.stamp) + " leaves", id, now);
+        broke("said before durable",
+              "a copy of " + to_text(entry.stamp) + " is sent before it is durable", id, now);
     }
   };
   if (const auto* holding = std::get_if<lamport::Holding>(&message)) {
@@ -138,7 +142,8 @@ void LamportRules::step_ends(NodeId id) {
 void LamportRules::heard(Instant now, NodeId id, LamportTime told, LamportTime after) {
   if (after > told) return;
   broke("clock behind what it heard",
-        "it heard time " + to_text(told) + ", and its clock tells " + to_text(after), id, now);
+        "the node received time " + to_text(told) + ", but its clock is at " + to_text(after), id,
+        now);
 }
 
 void LamportRules::stamped(Instant now, NodeId id, Stamp stamp) {
@@ -148,7 +153,9 @@ void LamportRules::stamped(Instant now, NodeId id, Stamp stamp) {
   }
   if (const auto cause = causes_.stamped(id.value() - 1, stamp)) {
     broke("happened-before",
-          to_text(*cause) + " happened before " + to_text(stamp) + " and is not smaller", id, now);
+          to_text(*cause) + " happened before " + to_text(stamp) +
+              " but does not have a smaller timestamp",
+          id, now);
   }
 }
 
@@ -164,12 +171,12 @@ void LamportRules::shown(Instant now, NodeId id, Stamp stamp) {
     return;
   if (place == delivered_.size()) delivered_.push_back(stamp);
   const std::string what =
-      "it delivers " + to_text(stamp) + " as number " + std::to_string(place + 1);
+      "the node delivers " + to_text(stamp) + " as number " + std::to_string(place + 1);
   if (place > 0 && stamp <= delivered_[place - 1]) {
     broke("order differs", what + ", after " + to_text(delivered_[place - 1]), id, now);
   } else if (delivered_[place] != stamp) {
-    broke("order differs", what + ", where another one delivered " + to_text(delivered_[place]), id,
-          now);
+    broke("order differs", what + ", where another node delivered " + to_text(delivered_[place]),
+          id, now);
   }
   ++place;
 }
@@ -229,8 +236,8 @@ void LamportRules::judge_shown(Instant now, NodeId id, const lamport::Log& log) 
   const std::size_t is = log.order().size();
   if (is < shown && !has_dropped()) {
     broke("message lost",
-          "it showed " + std::to_string(shown) + " messages, and shows " + std::to_string(is), id,
-          now);
+          "the log had " + std::to_string(shown) + " messages and now has " + std::to_string(is),
+          id, now);
   }
   shown = is;
 }
@@ -277,17 +284,18 @@ void LamportRules::judge_group(Instant now, const Group& group, const std::set<O
     for (const auto& [stamp, number] : log->order()) {
       const Origin origin = log->at(stamp.node, number).origin;
       if (!shown.emplace(origin, stamp).second)
-        broke("message twice", to_text(origin) + " is shown twice", node, now);
+        broke("message twice", to_text(origin) + " appears twice in the log", node, now);
     }
     for (const Origin& origin : expected) {
       if (holds(dropped_, origin)) continue;
       const auto found = shown.find(origin);
       if (found == shown.end()) {
         const bool safe = acknowledged_.contains(origin);
-        broke(safe ? "message lost" : "logs differ", to_text(origin) + " is not shown", node, now);
+        broke(safe ? "message lost" : "logs differ", to_text(origin) + " is missing from the log",
+              node, now);
       } else if (first.try_emplace(origin, found->second).first->second != found->second) {
         broke("logs differ",
-              to_text(origin) + " stands at " + to_text(found->second) + " and at " +
+              to_text(origin) + " appears at " + to_text(found->second) + " and at " +
                   to_text(first.at(origin)),
               node, now);
       }

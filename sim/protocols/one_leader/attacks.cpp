@@ -85,7 +85,7 @@ Attacks attacks() {
   for (const char* witness :
        {"backed_up", "refounded", "members_changed", "read_by_lease", "throttled", "kept_silent",
         "wiped", "start_refused", "bit_flipped", "misdirected", "disk_full"})
-    all.unreachable.push_back({witness, "the campaigns of raft draw it"});
+    all.unreachable.push_back({witness, "covered by fuzzing the raft protocol"});
   return all;
 }
 

@@ -30,7 +30,7 @@ void ActionRules::read(Instant now, NodeId node, const ReadAtFollower& word,
   } else if (const raft::LogIndex owed = reads_.extract(word.ticket).mapped(); applied < owed) {
     violations_.push_back({"stale read",
                            "a read is answered at index " + to_text(applied) + ", and " +
-                               to_text(owed) + " was committed before it came",
+                               to_text(owed) + " was committed before the read arrived",
                            node, now});
   }
 }
@@ -44,7 +44,7 @@ void ActionRules::done(Instant now, NodeId node, const ActionDone& action) {
   if (was.in_store && was.action.token < was.granted)
     violations_.push_back({"older token accepted",
                            was.action.key + " was written with token " + to_text(was.action.token) +
-                               ", asked for after " + to_text(was.granted) + " was granted",
+                               ", requested after " + to_text(was.granted) + " was granted",
                            node, now});
   if (!was.action.guarded) return;
   Acknowledged& value = acknowledged_[was.action.key];

@@ -279,20 +279,20 @@ std::optional<Duration> owes_raft(const Scenario& scenario, const Harms& harms) 
 }  // namespace
 
 Attacks raft_attacks() {
-  return {
-      .survives = raft_survives(),
-      .unreachable = {{"lied", "it survives no liar"},
-                      {"equivocated", "it survives nobody who says different things"},
-                      {"forged", "it survives no forged sender"},
-                      {"twins", "it survives no two under one name"},
-                      {"replayed", "a vote said again may reach another candidate of its term"}},
-      .roles = {"leader", "follower", "candidate"},
-      .draw_settings = draw_raft_settings,
-      .draw_workload = draw_raft_workload,
-      .hand_over = "transfer_leadership",
-      .linearizable = true,
-      .keeps_leader = true,
-      .owes = owes_raft};
+  return {.survives = raft_survives(),
+          .unreachable = {{"lied", "the protocol does not tolerate falsified messages"},
+                          {"equivocated", "the protocol does not tolerate equivocation"},
+                          {"forged", "the protocol does not tolerate forged senders"},
+                          {"twins", "the protocol does not tolerate two nodes with the same ID"},
+                          {"replayed",
+                           "a replayed vote could reach another candidate of the same term"}},
+          .roles = {"leader", "follower", "candidate"},
+          .draw_settings = draw_raft_settings,
+          .draw_workload = draw_raft_workload,
+          .hand_over = "transfer_leadership",
+          .linearizable = true,
+          .keeps_leader = true,
+          .owes = owes_raft};
 }
 
 }  // namespace lockstep::sim

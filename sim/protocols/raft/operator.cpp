@@ -59,10 +59,10 @@ void RaftOperator::finish_backup(std::uint32_t node) {
   for (auto part : reading.parts) read.restore(std::move(part));
   const NodeId id(node + 1);
   if (read.data() != reading.values)
-    console_.broke(
-        {"state machine safety",
-         "the backup of " + member_name(id) + " has other values than its store had when it began",
-         id, console_.now()});
+    console_.broke({"state machine safety",
+                    "the backup of " + member_name(id) +
+                        " differs from the store's contents at the start of the backup",
+                    id, console_.now()});
   console_.narrate("backed_up", "the backup of " + member_name(id) + " is whole");
   backup_ = std::move(reading.parts);
 }

@@ -116,7 +116,8 @@ void RaftRules::append(NodeId node, std::span<const raft::Entry> entries) {
     if (registry_.record(index, entry.term, print) != print)
       report(node, Rule::log_matching,
              member_name(node) + " holds an entry of term " + number(entry.term) + " at index " +
-                 number(index) + ", as another log did, but they differ up to there");
+                 number(index) +
+                 ", as another log did, but the two logs differ at or before that index");
   }
 }
 
@@ -141,7 +142,8 @@ LogIndex RaftRules::follow_snapshot(NodeId node, const raft::Record& record) {
     if (agrees && log.last_index() < last)
       report(node, Rule::log_matching,
              member_name(node) + " drops its entries up to index " + number(last) +
-                 " for a snapshot up to " + number(whole.index) + " that they agree with");
+                 " for a snapshot up to " + number(whole.index) +
+                 ", although they match the snapshot");
     return LogIndex(1);
   }
   return {};
@@ -169,8 +171,8 @@ void RaftRules::has_state(Instant now, NodeId node, LogIndex index, std::uint64_
   now_ = now;
   if (states_.try_emplace(index, print).first->second != print)
     report(node, Rule::state_machine_safety,
-           member_name(node) + " has another state after index " + number(index) +
-               " than a snapshot was begun of");
+           member_name(node) + " has a state after index " + number(index) +
+               " that differs from the snapshot taken at that index");
 }
 
 // Who reads by lease has no successor, and knows all that is committed (dissertation,
@@ -191,7 +193,7 @@ void RaftRules::votes(Instant now, NodeId node, Instant silent_until) {
   if (now < silent_until)
     report(node, Rule::stale_lease,
            member_name(node) + " votes " + to_text(silent_until - now) +
-               " before the silence ends that a lease rests on");
+               " before its promise not to vote expires, on which a leader's lease depends");
 }
 
 // Configuration safety: a server goes by the newest configuration in its log (section 6), …
@@ -201,8 +203,8 @@ void RaftRules::goes_by(Instant now, NodeId node, LogIndex configured) {
   const LogIndex newest = logged.empty() ? LogIndex() : logged.back().first;
   if (configured != newest)
     report(node, Rule::configuration_safety,
-           member_name(node) + " goes by the members at index " + number(configured) +
-               ", and its log last names them at " + number(newest));
+           member_name(node) + " uses the membership from index " + number(configured) +
+               ", but the latest membership in its log is at index " + number(newest));
 }
 
 // … a snapshot holds the newest one among its entries, …
@@ -213,7 +215,7 @@ void RaftRules::check_own_snapshot(NodeId node, const raft::SnapshotBegin& snaps
   if (newest == logged.rend() || *newest != std::pair(snapshot.configured, snapshot.configuration))
     report(node, Rule::configuration_safety,
            member_name(node) + " begins a snapshot up to index " + number(snapshot.index) +
-               " with other members than its log has there");
+               " with a membership that differs from its log at that index");
 }
 
 // … and each one that a leader adds to the `known` ones follows a committed one, whose voters still
@@ -227,7 +229,7 @@ void RaftRules::check_change(NodeId node, const RaftView& view, std::size_t know
       report(node, Rule::configuration_safety,
              member_name(node) + " changes the members at index " + number(logged[i].first) +
                  (overlaps ? " before the last change is committed"
-                           : " without the voters before them"));
+                           : " without a joint configuration that includes the previous voters"));
   }
 }
 
@@ -292,7 +294,7 @@ void RaftRules::check_term_and_vote(NodeId node, const RaftView& before) {
     if (view.term != term || vote == nobody || view.vote == vote) return;
     report(node, Rule::vote_changed,
            member_name(node) + " voted for " + member_name(vote) + " in term " + number(term) +
-               ", and its vote is then " + member_name(view.vote));
+               ", but then changed its vote to " + member_name(view.vote));
   };
   bound_by(before.term, before.vote);
   const auto& promised = promises_.last_vote(node);
@@ -344,7 +346,7 @@ void RaftRules::check_copies(NodeId node, const RaftView& before) {
   if (server.view.role != RoleName::leader)
     return report(node, Rule::commit_without_copies,
                   member_name(node) + " commits up to index " + number(commit) +
-                      ", and no leader has gone beyond " + number(led_to_));
+                      ", but no leader has committed beyond " + number(led_to_));
   led_to_ = commit;
   const Share copies = share(node, before.last_index, [&](const auto& members) {
     return promises_.copies(members, commit, server.log.print_at(commit));
@@ -352,12 +354,12 @@ void RaftRules::check_copies(NodeId node, const RaftView& before) {
   if (!copies.is_majority())
     report(node, Rule::commit_without_copies,
            member_name(node) + " commits up to index " + number(commit) + " in term " +
-               number(server.view.term) + ", and durable that is on " +
+               number(server.view.term) + ", but that entry is durable on only " +
                std::to_string(copies.those) + " of " + std::to_string(copies.of) + " servers");
   if (server.log.term_at(commit) != server.view.term)
     report(node, Rule::commit_of_older_term,
            member_name(node) + " leads term " + number(server.view.term) +
-               " and commits up to index " + number(commit) + ", which is of term " +
+               " and commits up to index " + number(commit) + ", which is from term " +
                number(server.log.term_at(commit)));
 }
 
@@ -434,7 +436,7 @@ void RaftRules::check_votes(NodeId node) {
   });
   if (told_ && !votes.is_majority())
     report(node, Rule::leader_without_votes,
-           member_name(node) + " leads term " + number(term) + ", and durable votes for it are " +
+           member_name(node) + " leads term " + number(term) + ", but its durable votes are only " +
                std::to_string(votes.those) + " of " + std::to_string(votes.of));
 }
 

@@ -201,8 +201,8 @@ TEST_CASE("log matching: same index and term, another entry at it or before it")
     story.follow(1, 1).write(1, 1, {1}, "a").follow(2, 1).write(2, 1, {1}, "b");
     CHECK(story.broken == Broken{"log matching"});
     CHECK(story.last.text ==
-          "n2 holds an entry of term 1 at index 1, as another log did, but they differ up to "
-          "there");
+          "n2 holds an entry of term 1 at index 1, as another log did, but the two logs differ at "
+          "or before that index");
   }
   SUBCASE("before it") {
     Story story;
@@ -353,7 +353,7 @@ TEST_CASE("leader without votes: what is not durable yet does not count, nor wha
   SUBCASE("of another term") { story.vote(2, 2, 1).told_durable(2).lead(1, 2); }
   SUBCASE("for another") { story.vote(3, 1, 2).told_durable(3).lead(1, 1); }
   CHECK(story.broken == Broken{"leader without votes"});
-  CHECK(story.last.text.find("durable votes for it are 1 of 3") != std::string::npos);
+  CHECK(story.last.text.find("durable votes are only 1 of 3") != std::string::npos);
 }
 
 TEST_CASE("votes found at a start, and those of a disk that forgot, count") {
@@ -440,7 +440,7 @@ TEST_CASE("commit of older term: figure 8, at the first mistake") {
   SUBCASE("counted alone") {
     story.commit(1, 1);
     CHECK(story.broken == Broken{"commit of older term"});
-    CHECK(story.last.text == "n1 leads term 2 and commits up to index 1, which is of term 1");
+    CHECK(story.last.text == "n1 leads term 2 and commits up to index 1, which is from term 1");
   }
   SUBCASE("below an entry of the term") {
     story.write(1, 2, {2}).told_durable(1).write(2, 2, {2}).told_durable(2).commit(1, 2);

@@ -319,8 +319,8 @@ void RaftWatch::judge_stragglers(Instant now, const Cluster<kv::Replica>& cluste
       if (!is_called(cluster.machines[newest_leader_.value() - 1]->raft(), n)) continue;
       violations_.push_back({"follower left behind",
                              "n" + std::to_string(n + 1) + " has commit index " + to_text(commit) +
-                                 " in the end, and " + to_text(quiet_commit_) +
-                                 " was committed when everything had become quiet",
+                                 " at the end of the run, but index " + to_text(quiet_commit_) +
+                                 " was already committed when the faults ended",
                              NodeId(n + 1), now});
     }
   }

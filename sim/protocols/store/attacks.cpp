@@ -92,7 +92,7 @@ Attacks attacks() {
     return name == "name_members" || name == "backup" || name == "restore" || name == "recover";
   });
   for (const char* witness : {"backed_up", "refounded"})
-    all.unreachable.push_back({witness, "the campaigns of raft draw it"});
+    all.unreachable.push_back({witness, "covered by fuzzing the raft protocol"});
   all.draw_settings = draw_settings;
   all.draw_workload = draw_workload;
   all.owes = owes;

@@ -76,7 +76,7 @@ std::string Streams::serve(Stream& stream, kv::WatchId id, const kv::Replica& se
   if (std::string flaw = listener.hear_position(changes_, watches.position(id)); !flaw.empty())
     return flaw;
   if (!stream.is_due)
-    return listener.upto < server.applied() ? "is left at " + to_text(listener.upto) : "";
+    return listener.upto < server.applied() ? "is stuck at revision " + to_text(listener.upto) : "";
   if (random_.below(stream.slowness) != 0) return {};
   std::vector<const kv::Change*> changes;
   const kv::Watches::Next next = watches.next(id, server.feed(), changes);
@@ -86,7 +86,9 @@ std::string Streams::serve(Stream& stream, kv::WatchId id, const kv::Replica& se
   findings_.witnesses.insert("stream_too_old");
   close(stream, id);
   const kv::Revision upto = std::exchange(listener.upto, {});
-  return upto < server.feed().horizon() ? "" : "is too old at " + to_text(upto) + ", which is kept";
+  return upto < server.feed().horizon()
+             ? ""
+             : "is rejected as too old at revision " + to_text(upto) + ", which is still retained";
 }
 
 void Streams::close(Stream& stream, kv::WatchId id) {

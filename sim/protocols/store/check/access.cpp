@@ -68,17 +68,19 @@ void judge_admission(const Call& call, const Admission& admission, Findings& fin
       findings.witnesses.insert("revoked_token_refused");
     else
       findings.broke("revoked token accepted",
-                     who() + " is let in after " + named(*admission.ended), call.ended.at);
+                     who() + " is accepted after its revocation by " + named(*admission.ended),
+                     call.ended.at);
   } else if (is_unknown) {
     if (admission.asked_to_end == nullptr || call.ended < admission.asked_to_end->sent)
-      findings.broke("token misjudged", who() + " is unknown, and nobody had asked for that",
+      findings.broke("token misjudged",
+                     who() + " is rejected as unknown, although the token was never revoked",
                      call.ended.at);
   } else if (const auto within = is_within(admission.roles, call)) {
     if (!*within) findings.witnesses.insert("beyond_roles_refused");
     if (*within == call.is_refused_as(kv::Why::forbidden))
       findings.broke("token misjudged",
-                     who() + (*within ? " is forbidden what its roles allow"
-                                      : " is allowed what its roles forbid"),
+                     who() + (*within ? " is denied an operation that its roles allow"
+                                      : " is allowed an operation that its roles forbid"),
                      call.ended.at);
   }
 }

@@ -49,8 +49,8 @@ class ChangeCheck {
                const Changes& told);
   void broke(const char* rule, const Call& call, const std::string& what, kv::Revision revision) {
     findings_.broke(rule,
-                    named(call) + ", which follows " + cited(call.asks<kv::Follow>()->span.key) +
-                        ", is told " + what + " revision " + std::to_string(revision.value()),
+                    named(call) + ", which watches " + cited(call.asks<kv::Follow>()->span.key) +
+                        ", receives " + what + " revision " + std::to_string(revision.value()),
                     call.ended.at);
   }
 
@@ -93,19 +93,19 @@ void ChangeCheck::compare(const Call& call, kv::Revision revision, const Ledger:
     return std::find(known.begin(), known.end(), one) != known.end();
   };
   if (!std::all_of(told.begin(), told.end(), is_known))
-    return broke("change from nowhere", call, "other changes than there were at", revision);
+    return broke("change from nowhere", call, "changes that did not occur at", revision);
   if (told.size() < known.size()) {
-    return told.empty() ? broke("change missed", call, "nothing of", revision)
-                        : broke("torn transaction", call, "only a part of", revision);
+    return told.empty() ? broke("change missed", call, "none of the changes of", revision)
+                        : broke("torn transaction", call, "only some of the changes of", revision);
   }
   if (told.size() > known.size() || (entry.is_acknowledged && told != known))
-    return broke("change out of order", call, "twice, or in another order, what was at", revision);
+    return broke("change out of order", call, "duplicated or reordered changes of", revision);
   if (entry.is_acknowledged || told.empty()) return;
   if (is_end_of_lease(told)) {
     if (told.front().what == kv::Happened::expire) findings_.witnesses.insert("expiry_told");
   } else if (!is_open_transaction(span, told)) {
-    broke("change from nowhere", call, "what is all of no transaction and ends no lease at",
-          revision);
+    broke("change from nowhere", call,
+          "changes that match no complete transaction or lease expiry at", revision);
   }
 }
 
@@ -113,11 +113,11 @@ void ChangeCheck::judge(const Call& call) {
   const kv::Follow& asked = *call.asks<kv::Follow>();
   const kv::Followed& followed = *call.got<kv::Followed>();
   if (followed.upto < asked.after)
-    return broke("change out of order", call, "to go back to", followed.upto);
+    return broke("change out of order", call, "a position that goes back to", followed.upto);
   kv::Revision last = asked.after.next();
   for (const kv::Change& change : followed.changes) {
     if (change.revision < last || change.revision > followed.upto)
-      return broke("change out of order", call, "out of its turn of", change.revision);
+      return broke("change out of order", call, "an out-of-order change of", change.revision);
     last = change.revision;
   }
   auto next = followed.changes.begin();

@@ -78,10 +78,10 @@ void ListCheck::note_reads(std::size_t by) {
     Known& known = own[step.key];
     if (step.verb == kv::Verb::append) known.end += step.value;
     if (step.verb != kv::Verb::get) continue;
-    if (item == found.end()) return anomaly(by, step.key, "and is told nothing");
+    if (item == found.end()) return anomaly(by, step.key, "and gets no result");
     const std::string& list = item++->value;
     if (known.is_all ? list != known.end : !list.ends_with(known.end))
-      anomaly(by, step.key, "as " + cited(list) + ", against its own earlier steps");
+      anomaly(by, step.key, "as " + cited(list) + ", which contradicts its own earlier steps");
     known = {list, true};
     lists_[step.key].reads.push_back({by, list});
   }
@@ -91,8 +91,8 @@ bool ListCheck::has_one_order(const std::string& key, const List& list, const Re
   std::set<std::string_view> seen;
   for (const std::string_view element : elements_of(longest.list)) {
     const auto appended = list.appended.find(element);
-    const char* const flaw = appended == list.appended.end() ? "which nobody appended"
-                             : appended->second.is_aborted   ? "whose append did not take place"
+    const char* const flaw = appended == list.appended.end() ? "which no client appended"
+                             : appended->second.is_aborted   ? "whose append was aborted"
                              : !seen.insert(element).second  ? "twice"
                                                              : nullptr;
     if (flaw == nullptr) continue;
@@ -103,7 +103,7 @@ bool ListCheck::has_one_order(const std::string& key, const List& list, const Re
     if (longest.list.starts_with(read.list) && (read.list.empty() || read.list.back() == ' '))
       continue;
     anomaly(read.by, key,
-            "as " + cited(std::string(read.list)) + ", which is no beginning of what " +
+            "as " + cited(std::string(read.list)) + ", which is not a prefix of what " +
                 named(*calls_[longest.by]) + " reads");
     return false;
   }

@@ -39,12 +39,12 @@ TEST_CASE("lists: what is made up, doubled, aborted or half done is an anomaly")
       .open(0, does({appends("x", "open ")}));
   for (const char* list : {"", "a b ", "open a b ", "a b open "})
     CHECK(anomaly_in(then_read(calls, list)).empty());
-  CHECK(tells(then_read(calls, "a b z "), "list anomaly", "nobody appended"));
+  CHECK(tells(then_read(calls, "a b z "), "list anomaly", "no client appended"));
   CHECK(tells(then_read(calls, "a b open open "), "list anomaly", "twice"));
-  CHECK(tells(then_read(calls, "refused "), "list anomaly", "did not take place"));
-  CHECK(tells(then_read(calls, "else "), "list anomaly", "did not take place"));
+  CHECK(tells(then_read(calls, "refused "), "list anomaly", "was aborted"));
+  CHECK(tells(then_read(calls, "else "), "list anomaly", "was aborted"));
   CHECK(tells(then_read(calls, "a "), "list anomaly", "between two appends"));
-  CHECK(tells(then_read(then_read(calls, "a b "), "open "), "list anomaly", "no beginning"));
+  CHECK(tells(then_read(then_read(calls, "a b "), "open "), "list anomaly", "not a prefix"));
 }
 
 TEST_CASE("lists: a transaction reads its own append") {

@@ -23,7 +23,7 @@ std::vector<kv::Change> next_for(const Listener& listener, std::span<const kv::C
 }
 
 std::string skipped(const kv::Change& change, kv::Revision to) {
-  return "goes on to revision " + to_text(to) + " without " + cited(change.key) + " of revision " +
+  return "advances to revision " + to_text(to) + " without " + cited(change.key) + " of revision " +
          to_text(change.revision);
 }
 
@@ -31,15 +31,15 @@ std::string skipped(const kv::Change& change, kv::Revision to) {
 
 std::string Listener::hear(std::span<const kv::Change> all,
                            const std::vector<const kv::Change*>& changes) {
-  if (changes.empty()) return "is told an event without a change";
+  if (changes.empty()) return "receives an event without a change";
   const kv::Revision revision = changes.front()->revision;
-  if (revision <= upto) return "is told revision " + to_text(revision) + " after " + to_text(upto);
+  if (revision <= upto) return "receives revision " + to_text(revision) + " after " + to_text(upto);
   const std::vector<kv::Change> own = next_for(*this, all, revision);
   upto = revision;
   if (!own.empty() && own.front().revision < revision) return skipped(own.front(), revision);
   const auto is_same = [](const kv::Change& one, const kv::Change* told) { return one == *told; };
   if (std::equal(own.begin(), own.end(), changes.begin(), changes.end(), is_same)) return {};
-  return "is told other changes than the " + std::to_string(own.size()) + " of revision " +
+  return "receives changes that differ from the " + std::to_string(own.size()) + " of revision " +
          to_text(revision);
 }
 

@@ -21,12 +21,12 @@ std::string flaw_after(std::uint64_t upto, std::initializer_list<std::size_t> pl
 TEST_CASE("a stream has its own changes, a revision at a time: no gap, double, part or stranger") {
   CHECK(flaw_after(0, {0}).empty());
   CHECK(flaw_after(3, {2, 3}).empty());
-  CHECK(flaw_after(2, {2, 3}) == R"(goes on to revision 6 without "a/1" of revision 3)");
-  CHECK(flaw_after(3, {0}) == "is told revision 3 after 3");
-  CHECK(flaw_after(3, {2}) == "is told other changes than the 2 of revision 6");
-  CHECK(flaw_after(3, {3, 2}) == "is told other changes than the 2 of revision 6");
-  CHECK(flaw_after(3, {1}) == "is told other changes than the 0 of revision 4");
-  CHECK(flaw_after(3, {}) == "is told an event without a change");
+  CHECK(flaw_after(2, {2, 3}) == R"(advances to revision 6 without "a/1" of revision 3)");
+  CHECK(flaw_after(3, {0}) == "receives revision 3 after 3");
+  CHECK(flaw_after(3, {2}) == "receives changes that differ from the 2 of revision 6");
+  CHECK(flaw_after(3, {3, 2}) == "receives changes that differ from the 2 of revision 6");
+  CHECK(flaw_after(3, {1}) == "receives changes that differ from the 0 of revision 4");
+  CHECK(flaw_after(3, {}) == "receives an event without a change");
 }
 
 TEST_CASE("a position passes only what is others', and does not go back") {
@@ -34,7 +34,7 @@ TEST_CASE("a position passes only what is others', and does not go back") {
   CHECK(listener.hear_position(all_changes, kv::Revision(5)).empty());
   CHECK(listener.hear_position(all_changes, kv::Revision(4)) == "is sent back to 4 from 5");
   CHECK(listener.hear_position(all_changes, kv::Revision(9)) ==
-        R"(goes on to revision 9 without "a/1" of revision 6)");
+        R"(advances to revision 9 without "a/1" of revision 6)");
 }
 
 }  // namespace

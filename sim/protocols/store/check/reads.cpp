@@ -40,14 +40,14 @@ std::string flaw_of_item(const Ledger& ledger, const std::string& key, const kv:
   const auto finds = [&] {
     return "finds " + cited(key) + " as written" + at_revision(item.revision);
   };
-  if (item.revision > at) return finds() + ", which is yet to come";
+  if (item.revision > at) return finds() + ", which is in the future";
   if (last == nullptr || item.revision > last->revision)
-    return ledger.doubt(key).written ? "" : finds() + ", when nobody wrote it";
+    return ledger.doubt(key).written ? "" : finds() + ", but no client wrote it then";
   if (item.revision < last->revision || !leaves_a_value(*last))
     return finds() + ", though it changed" + at_revision(last->revision);
   const bool is_put = last->what == kv::Happened::put;
   if (with_value && !(is_put ? item.value == last->value : item.value.ends_with(last->value)))
-    return finds() + " with " + cited(item.value) + " for " + cited(last->value);
+    return finds() + " with " + cited(item.value) + " instead of " + cited(last->value);
   return is_put && item.lease != last->lease ? finds() + " with another lease" : "";
 }
 
@@ -55,7 +55,7 @@ std::string flaw_of_page(const Ledger& ledger, const kv::Range& range, const kv:
   const bool lists = range.detail != kv::Detail::count;
   if (page.items.size() != (lists ? page.count : 0) ||
       (range.limit != 0 && page.count > range.limit))
-    return "has another number of keys than it counts, or than were asked for";
+    return "returns a number of keys that does not match its count or the requested limit";
   const auto covers = [&](const std::string& key) {
     return range.span.has(key) && key > range.after &&
            (!page.more_after || key <= *page.more_after);
@@ -64,7 +64,7 @@ std::string flaw_of_page(const Ledger& ledger, const kv::Range& range, const kv:
   for (const kv::Item& item : page.items) {
     const std::string& key = range.span.is_prefix ? item.key : range.span.key;
     if (!covers(key) || (!listed.empty() && key <= *listed.rbegin()))
-      return "lists " + cited(key) + " out of its place";
+      return "lists " + cited(key) + " out of order or outside the range";
     listed.insert(listed.end(), key);
     const bool with_value = range.detail == kv::Detail::values;
     if (auto flaw = flaw_of_item(ledger, key, item, page.revision, with_value); !flaw.empty())
@@ -91,7 +91,7 @@ std::string flaw_of_gets(const Ledger& ledger, const Call& call) {
       written.insert(step.key);
       continue;
     }
-    if (item == committed.found.end()) return "is told nothing of " + cited(step.key);
+    if (item == committed.found.end()) return "gets no result for " + cited(step.key);
     const kv::Item& found = *item++;
     if (written.contains(step.key)) continue;
     auto flaw = flaw_of_item(ledger, step.key, found, committed.revision.previous(), true);

@@ -229,13 +229,14 @@ void OrderSearch::judge(Findings& findings) {
   }
   const Call& stuck =
       *entries_[static_cast<std::size_t>(std::countr_zero(answered_ & ~furthest_))].call;
-  const std::string text = "the furthest order explains " +
+  const std::string text = "the longest valid order covers " +
                            std::to_string(std::popcount(furthest_)) + " of " +
-                           std::to_string(std::popcount(answered_)) + " answers on those keys";
+                           std::to_string(std::popcount(answered_)) + " responses on those keys";
   if (steps_left_ == 0)
     findings.undecided = "the search gave up near " + named(stuck) + "; " + text;
   else
-    findings.broke("strict serializability", "no order goes on with " + named(stuck) + "; " + text,
+    findings.broke("strict serializability",
+                   "no serial order can continue with " + named(stuck) + "; " + text,
                    stuck.ended.at);
 }
 
