@@ -109,7 +109,9 @@ int serve(const node::Loaded& loaded, std::optional<quorum::Keyring> keyring, co
   }
   if (loaded.origins.at("keep_awake") == "default" && node::has_processor_quota()) {
     config.keep_awake = Duration();
-    log.info("keeps no processor awake, since there is a quota; keep_awake changes that");
+    log.info(
+        "not keeping a processor awake, because a CPU quota applies; set keep_awake to override "
+        "this");
   }
   try {
     std::optional<node::Node> node;

@@ -229,8 +229,9 @@ TEST_CASE("from a believed snapshot on, only what follows is looked at") {
 
 TEST_CASE("a flaw in a sentence") {
   CHECK(explain({Wrong::changed, Sequence(3)}) ==
-        "event 3 was changed, or what comes after it is of another trail");
-  CHECK(explain({Wrong::dropped, Sequence(3)}) == "event 3 is missing, and later ones are there");
+        "event 3 was changed, or the events after it belong to another audit trail");
+  CHECK(explain({Wrong::dropped, Sequence(3)}) ==
+        "event 3 is missing, although later events exist");
   for (std::uint8_t wrong = 0; wrong < 6; ++wrong)
     CHECK(explain({static_cast<Wrong>(wrong), Sequence(77)}).find("77") != std::string::npos);
 }

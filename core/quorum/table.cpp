@@ -22,7 +22,8 @@ std::string flaw_of_members(const Table& table) {
     const std::string who = to_text(member.node);
     if (member.node == nobody || is_client(member.node)) return who + " cannot be a member";
     if (before != nullptr && member.node <= before->node)
-      return "members must ascend, each once: " + who + " follows " + to_text(before->node);
+      return "members must be unique and in ascending order: " + who + " follows " +
+             to_text(before->node);
     if (member.weight < lightest || heaviest < member.weight)
       return "the weight of " + who + " is " + to_text(member.weight) + ", not 1..20 tenths";
     if (table.mode == Mode::majority && member.weight != plain)
@@ -97,16 +98,17 @@ TableDigest Table::digest() const {
 }
 
 std::string refusal(const Table& table) {
-  if (table.members.empty()) return "a table has at least one member";
+  if (table.members.empty()) return "a voting table needs at least one member";
   if (std::string flaw = flaw_of_members(table); !flaw.empty()) return flaw;
   if (table.mode == Mode::none) return {};
   if (table.members.size() < table.f)
     return "f = " + to_text(table.f) + " of " + to_text(table.members.size()) +
-           " members: there are not so many";
+           " members: f must be smaller than the number of members";
   if (table.mode == Mode::byzantine && table.total() <= 3 * table.faulty())
-    return "W must be above 3F, or the faulty ones can make two leaders or none" + numbers(table);
+    return "W must be above 3F, or faulty nodes can cause two leaders or block an election" +
+           numbers(table);
   if (table.total() - table.faulty() < table.threshold())
-    return "f is too large: what the others weigh stays below the threshold " +
+    return "f is too large: the weight of the correct nodes is below the threshold " +
            to_text(table.threshold()) + numbers(table);
   return {};
 }

@@ -115,14 +115,15 @@ TEST_CASE("a table nobody should vote by is refused with the reason and the numb
   };
   CHECK(why(Mode::byzantine, 1, {10, 10, 10, 10}).empty());
   CHECK(why(Mode::byzantine, 1, {10, 10, 10}) ==
-        "W must be above 3F, or the faulty ones can make two leaders or none (f = 1, W = 30, F = "
-        "10, in tenths)");
+        "W must be above 3F, or faulty nodes can cause two leaders or block an election (f = 1, W "
+        "= 30, F = 10, in tenths)");
   CHECK(why(Mode::byzantine, 1, {20, 10, 10, 20}).empty() == false);  // 60 = 3 * 20
   CHECK(why(Mode::byzantine, 1, {20, 11, 10, 20}).empty());
   CHECK(why(Mode::byzantine, 0, {1}).empty());
-  CHECK(why(Mode::byzantine, 2, {10}) == "f = 2 of 1 members: there are not so many");
+  CHECK(why(Mode::byzantine, 2, {10}) ==
+        "f = 2 of 1 members: f must be smaller than the number of members");
   CHECK(why(Mode::byzantine, 1, {10}).starts_with("W must be above 3F"));
-  CHECK(why(Mode::byzantine, 0, {}) == "a table has at least one member");
+  CHECK(why(Mode::byzantine, 0, {}) == "a voting table needs at least one member");
   CHECK(why(Mode::none, 9, {10}).empty());
   CHECK(why(Mode::byzantine, 0, {10, 0}) == "the weight of n2 is 0, not 1..20 tenths");
   CHECK(why(Mode::none, 0, {21}) == "the weight of n1 is 21, not 1..20 tenths");
@@ -130,16 +131,16 @@ TEST_CASE("a table nobody should vote by is refused with the reason and the numb
         "the weight of n3 is 9: a majority counts nodes, so all weights are 10 tenths");
   CHECK(why(Mode::majority, 2, {10, 10, 10, 10, 10}).empty());
   CHECK(why(Mode::majority, 2, {10, 10, 10, 10}) ==
-        "f is too large: what the others weigh stays below the threshold 21 (f = 2, W = 40, F = "
-        "20, in tenths)");
+        "f is too large: the weight of the correct nodes is below the threshold 21 (f = 2, W = 40, "
+        "F = 20, in tenths)");
   CHECK(why(Mode::degraded, 2, {10, 10, 10, 10}).empty());
   CHECK_FALSE(why(Mode::degraded, 2, {10, 10, 10}).empty());
 
   Table table = table_of(Mode::byzantine, 0, {10, 10});
   table.members[1].node = NodeId(1);
-  CHECK(refusal(table) == "members must ascend, each once: n1 follows n1");
+  CHECK(refusal(table) == "members must be unique and in ascending order: n1 follows n1");
   table.members[0].node = NodeId(2);
-  CHECK(refusal(table) == "members must ascend, each once: n1 follows n2");
+  CHECK(refusal(table) == "members must be unique and in ascending order: n1 follows n2");
   table.members[0].node = nobody;
   CHECK(refusal(table) == "- cannot be a member");
   table.members[0].node = NodeId(client_base);

@@ -86,8 +86,8 @@ std::uint64_t memory_for(const Record& record) {
 void refuse_too_large(const StorageOptions& options, std::uint64_t needed) {
   if (needed <= options.memory_bytes) return;
   const auto mebibytes = [](std::uint64_t bytes) { return std::to_string(bytes >> 20) + " MiB"; };
-  throw LogTooLarge(options.folder + ": to start on this log takes " + mebibytes(needed) +
-                    " of memory, and there are " + mebibytes(options.memory_bytes) +
+  throw LogTooLarge(options.folder + ": loading this log needs " + mebibytes(needed) +
+                    " of memory, but the limit is " + mebibytes(options.memory_bytes) +
                     ": give the machine or the service's limit (MemoryMax=) more, then start the " +
                     "node again");
 }
@@ -223,8 +223,9 @@ Opened open_folder(Files& files, const StorageOptions& options, Log& log) {
                      ": it is missing, and this log needs all of its segments: restore the data "
                      "directory, or leave this node stopped while the other members keep serving");
   refuse_too_large(options, needed);
-  for (const Torn& torn : found.ignored) warn(log, folder, "bytes behind the last record", torn);
-  if (found.torn) warn(log, folder, "a torn tail of the log is cut", *found.torn);
+  for (const Torn& torn : found.ignored)
+    warn(log, folder, "ignoring bytes after the last log record", torn);
+  if (found.torn) warn(log, folder, "truncating a torn write at the end of the log", *found.torn);
   adopt(files, options, found, opened);
   return opened;
 }

@@ -35,7 +35,7 @@ SortedRecords::SortedRecords(std::string folder, std::vector<std::string> record
     const std::uint64_t number = first + place;
     const auto record =
         read_tagged(format_2_from != 0 && format_2_from <= number ? 2 : 1, number, records[place]);
-    if (!record) damaged("record " + std::to_string(number) + " names no machine");
+    if (!record) damaged("record " + std::to_string(number) + " has no state machine ID");
     return *record;
   };
   // Of format 1 only the machine can tell whether its first records may be gone.
@@ -44,7 +44,7 @@ SortedRecords::SortedRecords(std::string folder, std::vector<std::string> record
     const Tagged record = read(place);
     if (record.machine != log_itself || record.bytes.empty()) continue;
     if (!wire::decode_into(record.bytes, needed_))
-      damaged("record " + std::to_string(first + place) + " is none of this version");
+      damaged("record " + std::to_string(first + place) + " cannot be decoded by this version");
     break;
   }
   if (needed_.tail < first) damaged("the first segments of the log are missing");
@@ -82,7 +82,8 @@ std::vector<std::string> SortedRecords::take(MachineId machine, std::vector<std:
     if (number != first + all.size())
       damaged("machine " + std::to_string(machine) + " has its record " + std::to_string(number) +
               " where " + std::to_string(first + all.size()) +
-              " is due, so segments here or in a folder below are missing or another node's");
+              " was expected, so segments in this directory or a subdirectory are missing or "
+              "belong to another node");
     all.push_back(std::move(bytes));
   }
   return all;

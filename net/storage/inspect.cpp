@@ -74,7 +74,7 @@ Verdict looked_at(const std::string& folder, const Sink& sink) {
       says(Kind::torn_tail, folder + "/" + torn.at.file + ": torn tail at offset " +
                                 std::to_string(torn.at.offset) + ", " + std::to_string(torn.bytes) +
                                 " bytes (" + torn.reason +
-                                "); the next start of the node cuts it: " + whose);
+                                "); the node truncates it at its next start: " + whose);
     }
   } catch (const LogDamaged& error) {
     says(Kind::damaged, error.what());
@@ -132,7 +132,7 @@ Verdict dump(const std::string& folder, const Describe& describe, const Line& li
 Verdict dump_shared(const std::string& folder, const DescribeTagged& describe, const Line& line) {
   const Verdict shown = looked_at(folder, [&](const Place& place, const Record& record) {
     const auto tagged = read_tagged(place.format, record.number, record.bytes);
-    const auto text = tagged ? describe(*tagged, place.format) : "names no machine";
+    const auto text = tagged ? describe(*tagged, place.format) : "has no state machine ID";
     if (!text) return;
     line(place.file + " offset " + std::to_string(place.offset) + " record " +
          std::to_string(record.number) + " size " + std::to_string(record.bytes.size()) + " " +

@@ -182,7 +182,7 @@ TEST_CASE(
   }
   StorageOptions options = small_log();
   options.memory_bytes = 6 * 1024 * 1024 - 1;
-  CHECK(sentence(files, options).find("takes 6 MiB of memory, and there are 5 MiB") !=
+  CHECK(sentence(files, options).find("needs 6 MiB of memory, but the limit is 5 MiB") !=
         std::string::npos);
   options.memory_bytes += 1;
   CHECK(reopened(files, warnings, options) == all);

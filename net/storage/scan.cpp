@@ -16,7 +16,8 @@ class Scanner {
     const std::uint64_t number = *segment_number(name);
     if (first_ == 0) first_ = number, seen_ = number - 1;
     if (number != seen_ + 1) {
-      damaged({segment_name(seen_ + 1), 0}, "it is missing, but later segments are there");
+      damaged({segment_name(seen_ + 1), 0},
+              "the segment is missing, although later segments exist");
     }
     seen_ = number;
     file_ = name;
@@ -24,7 +25,8 @@ class Scanner {
     scan_.total += bytes_.size();
     if (all_zero(bytes_) && number > first_) return empty_segment();
     if (scan_.spare)
-      damaged({segment_name(number - 1), 0}, "it holds no header, a later one is used");
+      damaged({segment_name(number - 1), 0},
+              "the segment has no header, although a later segment is in use");
     if (const std::size_t start = header(); start > 0) records(start);
   }
 
@@ -43,7 +45,8 @@ class Scanner {
   // Only one is made ahead, and only when the one before it is in use.
   void empty_segment() {
     if (scan_.spare)
-      damaged({segment_name(seen_ - 1), 0}, "it holds no header, a later one exists");
+      damaged({segment_name(seen_ - 1), 0},
+              "the segment has no header, although a later segment exists");
     scan_.spare = true;
   }
 
@@ -117,7 +120,8 @@ class Scanner {
     scan_.chain = end.chain;
     scan_.end = end.offset;
     if (!end.reason.empty()) return stop(end.offset, end.reason, end.damaged);
-    if (bytes_.size() < scan_.size) stop(end.offset, "the file is shorter than it was made", false);
+    if (bytes_.size() < scan_.size)
+      stop(end.offset, "the file is shorter than its allocated size", false);
   }
 
   void stop(std::size_t offset, const std::string& reason, bool is_damage) {

@@ -81,7 +81,7 @@ TEST_CASE("a machine's log of format 1 is its beginning, until it is released") 
   }
   SUBCASE("lost") {
     files.remove("guest-2/segment-00000001");
-    CHECK_THROWS_WITH_AS(Shared{files}, doctest::Contains("has its record 2 where 1 is due"),
+    CHECK_THROWS_WITH_AS(Shared{files}, doctest::Contains("has its record 2 where 1 was expected"),
                          LogDamaged);
   }
 }

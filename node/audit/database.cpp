@@ -60,12 +60,12 @@ void AuditDatabase::prepare(const AuditOwner& owner, const Options& options) {
     throw AuditRefused(file_, "it is damaged: " + words);
   const AuditOwner found = owner_of(database_);
   if (found != owner)
-    throw AuditRefused(file_, "it is of node " + std::to_string(found.node.value()) +
+    throw AuditRefused(file_, "it belongs to node " + std::to_string(found.node.value()) +
                                   " of cluster \"" + found.cluster + "\"");
   // A reader never waits for the writer so, nor the writer for a reader. Each append is synced,
   // since the node releases the records of what the file has.
   if (database_.text("PRAGMA journal_mode = WAL") != "wal")
-    throw AuditRefused(file_, "its file system has no write-ahead log for SQLite");
+    throw AuditRefused(file_, "its file system does not support SQLite's write-ahead log");
   database_.run("PRAGMA synchronous = FULL; PRAGMA journal_size_limit = 4194304");
   if (options.most_bytes > 0) {
     const auto pages =
@@ -86,7 +86,7 @@ void AuditDatabase::load() {
     const auto sequence = static_cast<std::int64_t>(snapshot->sequence.value());
     if (!anchor.with(sequence).next() || anchor.bytes(0) != view(snapshot->head))
       throw AuditRefused(file_, "it is damaged: event " + std::to_string(sequence) +
-                                    " is not the one of its snapshot");
+                                    " does not match its snapshot");
     from = audit::Trail(*std::move(snapshot));
   }
   const auto first = static_cast<std::int64_t>(from.last().value());

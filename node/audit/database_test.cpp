@@ -122,17 +122,17 @@ TEST_CASE("a file that is no audit trail of this node is refused, and stays as i
 
   const std::string foreign = (folder.path() / "foreign.db").string();
   Sqlite(foreign, Sqlite::Access::write, seconds(1)).run("CREATE TABLE events(a)");
-  check_refused(foreign, "no audit trail");
+  check_refused(foreign, "not an audit trail");
   CHECK(Sqlite(foreign, Sqlite::Access::read, seconds(1)).text("PRAGMA journal_mode") == "delete");
 
   const std::string marked = (folder.path() / "marked.db").string();
   Sqlite(marked, Sqlite::Access::write, seconds(1)).run("PRAGMA user_version = 9");
-  check_refused(marked, "no audit trail");
+  check_refused(marked, "not an audit trail");
 
   const std::string own = (folder.path() / "own.db").string();
   { AuditDatabase database(own, test_owner); }
-  check_refused(own, "it is of node 3 of cluster \"rooms\"", {"rooms", NodeId(4)});
-  check_refused(own, "it is of node 3 of cluster \"rooms\"", {"other", NodeId(3)});
+  check_refused(own, "it belongs to node 3 of cluster \"rooms\"", {"rooms", NodeId(4)});
+  check_refused(own, "it belongs to node 3 of cluster \"rooms\"", {"other", NodeId(3)});
   CHECK(reason_of_refusal(own) == "");
   Sqlite(own, Sqlite::Access::write, seconds(1)).run("PRAGMA user_version = 3");
   check_refused(own, "its format is 3, and this version knows 2");
@@ -166,11 +166,11 @@ TEST_CASE("a damaged file is refused with what is wrong") {
   refused_after(
       "UPDATE events SET body = (SELECT body FROM events WHERE sequence = 1004) "
       "WHERE sequence = 1005",
-      "event 1004 is not in its place");
+      "event 1004 is out of order");
   refused_after("UPDATE snapshots SET body = x'00'", "its last snapshot cannot be read");
-  refused_after("DELETE FROM events WHERE sequence >= 1000", "event 1000 is not the one");
+  refused_after("DELETE FROM events WHERE sequence >= 1000", "event 1000 does not match");
   refused_after("UPDATE events SET hash = zeroblob(32) WHERE sequence = 1000",
-                "event 1000 is not the one");
+                "event 1000 does not match");
   refused_after("DROP TABLE snapshots", "no such table");
   refused_after("DELETE FROM state WHERE key = 'node'", "no row");
 

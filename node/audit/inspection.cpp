@@ -29,7 +29,7 @@ AuditVerdict Inspection::verdict(bool shortened) {
     verdict_.dropped = verifier_.trail().last();
     if (verdict_.dropped != audit::Sequence() && !shortened)
       found("dropped", audit::Sequence(1),
-            "all up to " + event_text(verdict_.dropped) +
+            "all events up to " + event_text(verdict_.dropped) +
                 " are gone; if the node's retention limit dropped them, pass --shortened");
     look_at_events();
     if (verdict_.wrong.empty())
@@ -66,7 +66,7 @@ void Inspection::look_at_events() {
   while (verdict_.wrong.empty() && rows.next()) look_at_event(rows);
   if (!verifier_.flaw() && more_snapshots_) {
     const audit::Sequence at = sequence_in(*snapshots_, 0);
-    found("other_snapshot", at, "there is a snapshot, and no " + event_text(at));
+    found("other_snapshot", at, "a snapshot exists for the missing " + event_text(at));
   }
 }
 
@@ -102,7 +102,8 @@ void Inspection::look_at_snapshots(audit::Sequence upto) {
     const auto snapshot = wire::decode<audit::Snapshot>(snapshots_->bytes(1));
     if (!snapshot || snapshot->sequence != place)
       return found("other_snapshot", place,
-                   "the snapshot after " + event_text(place) + " cannot be read, or is of another");
+                   "the snapshot after " + event_text(place) +
+                       " cannot be read, or belongs to another event");
     verifier_.add(*snapshot);
     due = due && place != upto;
     more_snapshots_ = snapshots_->next();

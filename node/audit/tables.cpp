@@ -53,7 +53,7 @@ bool is_blank(Sqlite& database) {
 
 std::string foreign_because(Sqlite& database) {
   if (database.number("PRAGMA application_id") != audit_application_id)
-    return "it is an SQLite database, but no audit trail";
+    return "it is an SQLite database, but not an audit trail";
   const std::int64_t format = database.number("PRAGMA user_version");
   if (format != audit_format && format != shortened_audit_format)
     return "its format is " + std::to_string(format) + ", and this version knows " +

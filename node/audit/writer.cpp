@@ -111,7 +111,7 @@ bool AuditWriter::Work::write(const std::vector<audit::Event>& batch,
   may_drop = may_drop || dropped_some;
   lock.unlock();
   if (other)
-    say(reason.empty() ? "the audit database is written again"
+    say(reason.empty() ? "writing to the audit database has resumed"
                        : "the audit database cannot be written: " + reason);
   return appended;
 }
@@ -170,7 +170,7 @@ std::string AuditWriter::catch_up(const std::vector<audit::Event>& events,
     if (from == events.begin() || std::prev(from)->sequence != end.last())
       return "the file ends with event " + last + ", which the node's records do not have";
     if (hash_of(*std::prev(from)) != end.head())
-      return "event " + last + " of the file is not that of the node's records";
+      return "event " + last + " in the file differs from the node's records";
   }
   audit::Trail trial = end;
   for (auto event = from; event != events.end(); ++event) {

@@ -111,7 +111,7 @@ TEST_CASE("while another process holds a lock events wait, and nobody else does"
     CHECK(status.waiting == 500);
     CHECK(status.problem == "database is locked");
   }
-  CHECK(told.hears("is written again"));
+  CHECK(told.hears("has resumed"));
   CHECK(written_upto(writer, 500));
   CHECK(writer.status().problem == "");
   CHECK(whole_upto(folder.file()) == 500);
@@ -183,7 +183,7 @@ TEST_CASE("records that do not continue the file leave it as it is") {
         "the file ends with event 10, which the node's records do not have");
   auto other = events;
   other[9].at = Instant(-77);
-  CHECK(writer.catch_up(other) == "event 10 of the file is not that of the node's records");
+  CHECK(writer.catch_up(other) == "event 10 in the file differs from the node's records");
   other = events;
   other.erase(other.begin() + 15);
   CHECK(writer.catch_up(other) == "event 17 of the node's records does not follow event 15");

@@ -77,7 +77,8 @@ std::vector<Answer> ask(const std::vector<Question>& questions, Duration timeout
                         const Patience& patience) {
   net::asio::io_context io;
   net::asio::steady_timer late(io);
-  std::vector<Answer> answers(questions.size(), {0, "", "it answers later than the others", ""});
+  std::vector<Answer> answers(questions.size(),
+                              {0, "", "it responded later than the other servers", ""});
   std::list<Asking> askings;
   std::size_t open = questions.size();
   std::optional<Instant> heard;

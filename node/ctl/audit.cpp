@@ -85,7 +85,7 @@ void print_text(const AuditReader& reader, const AuditWords& words, const AuditV
   if (verdict.dropped != audit::Sequence())
     fmt::print("the first {} were dropped\n", verdict.dropped.value());
   if (verdict.noted)
-    fmt::print("noted head: that of event {}; {} follow it\n", verdict.noted->value(),
+    fmt::print("the given head is the hash of event {}; later events: {}\n", verdict.noted->value(),
                verdict.last.value() - verdict.noted->value());
 }
 

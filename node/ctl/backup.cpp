@@ -64,7 +64,7 @@ void print_summary(const Common& common, const std::string& file, const BackupSu
                               {"bytes", is.bytes}};
     fmt::print("{}\n", json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
   } else {
-    fmt::print("{} is whole: {} keys of cluster {} after entry {}, {} bytes\n", file, is.keys,
+    fmt::print("{} is intact: {} keys of cluster {} after entry {}, {} bytes\n", file, is.keys,
                json_text(is.origin.cluster), is.origin.index.value(), is.bytes);
   }
 }

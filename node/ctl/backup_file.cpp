@@ -46,13 +46,13 @@ class BackupFrames {
       const auto read = wire::read_frame(buffer_);
       if (const auto* frame = std::get_if<wire::Frame>(&read)) return frame->payload;
       if (const auto* corrupt = std::get_if<wire::Corrupt>(&read)) damaged(corrupt->reason);
-      if (!fill(std::get<wire::Incomplete>(read).needed)) damaged("it ends too soon");
+      if (!fill(std::get<wire::Incomplete>(read).needed)) damaged("the file is truncated");
     }
   }
   template <class T>
   [[nodiscard]] T decode(std::string_view payload) const {
     auto value = wire::decode<T>(payload);
-    if (!value) damaged("a frame that does not belong there");
+    if (!value) damaged("unexpected frame");
     return *std::move(value);
   }
   [[nodiscard]] bool at_end() { return file_.peek() == std::ifstream::traits_type::eof(); }
@@ -92,8 +92,8 @@ BackupSummary read_backup(const std::string& path,
     if (take) take(std::move(part));
   }
   if (frames.decode<std::uint64_t>(frames.next()) != digest.value())
-    frames.damaged("parts are missing, or of another backup");
-  if (!frames.at_end()) frames.damaged("something follows its end");
+    frames.damaged("parts are missing or belong to another backup");
+  if (!frames.at_end()) frames.damaged("unexpected data after the end of the backup");
   summary.bytes = frames.bytes();
   return summary;
 }

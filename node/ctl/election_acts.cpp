@@ -75,7 +75,7 @@ int election_hand_over(const Common& common) {
 
 int election_guard(const Common& common, const std::string& key,
                    const std::optional<std::string>& value) {
-  if (key.empty()) throw Stop(exit_usage, "a key has at least one byte");
+  if (key.empty()) throw Stop(exit_usage, "the key must not be empty");
   Order order{.place = anybody(common),
               .target = "/v1/guarded/" + percent_encoded(key),
               .body = value.value_or(""),

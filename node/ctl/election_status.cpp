@@ -107,7 +107,7 @@ std::vector<std::string> quarrels(const std::vector<Voice>& voices) {
         fmt::format("{} members say that they lead: {}; resources refuse all tokens but the newest",
                     leading.size(), fmt::join(leading, ", ")));
   }
-  if (leading.empty()) lines.emplace_back("no member that answers leads");
+  if (leading.empty()) lines.emplace_back("none of the reachable members is the leader");
   if (views.size() > 1) {
     lines.push_back(fmt::format("members disagree about the leader or the epoch: {}",
                                 fmt::join(opinions, ", ")));

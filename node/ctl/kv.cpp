@@ -135,7 +135,8 @@ int print_refused(const Common& common, const kv::Operation& operation, bool unk
 
 void check_key(const std::string& key) {
   if (key.empty() || key.size() > 1024)
-    throw Stop(exit_usage, fmt::format("a key has 1 to 1024 bytes; this one has {}", key.size()));
+    throw Stop(exit_usage,
+               fmt::format("a key must have 1 to 1024 bytes; this one has {}", key.size()));
 }
 
 // Through the client machine of core/kv: at most once, retried at other servers until `timeout`.

@@ -91,9 +91,9 @@ std::vector<std::string> log_quarrels(const std::vector<LogVoice>& voices) {
   if (leaders.size() > 1)
     lines.push_back(fmt::format("members disagree about the leader: {}", fmt::join(views, ", ")));
   if (modes.contains("replicated") && leaders == std::set<std::uint32_t>{0})
-    lines.emplace_back("no member that answers knows a leader");
+    lines.emplace_back("none of the reachable members knows a leader");
   if (lengths.size() > 1)
-    lines.push_back(fmt::format("not all show the same: {}", fmt::join(logs, ", ")));
+    lines.push_back(fmt::format("the members' logs differ: {}", fmt::join(logs, ", ")));
   return lines;
 }
 

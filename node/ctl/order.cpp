@@ -54,7 +54,7 @@ Answer give(const Common& common, Order& order) {
     Answer answer = ask(question, common.timeout);
     if (answer.status != 307) return answer;
     if (redirects == most_redirects)
-      throw Stop(exit_failed, "each server says that another one leads; nothing was done");
+      throw Stop(exit_failed, "every server redirects to another leader; nothing was done");
     if (!order.target.ends_with("forward=1") && is_asked_from_outside(common, order.place)) {
       order.target += order.target.find('?') == std::string::npos ? "?forward=1" : "&forward=1";
     } else {

@@ -95,8 +95,9 @@ void found_anew(const Survivor& from) {
   if (stat(from.folder.c_str(), &folder) != 0) throw Stop(exit_no_input, from.folder + " is gone");
   auto read = kv::store_of(from.state);
   if (const auto* what = std::get_if<std::string>(&read))
-    throw Stop(exit_no_input, fmt::format("{}: {} is of another version; recover with that one",
-                                          from.folder, *what));
+    throw Stop(exit_no_input,
+               fmt::format("{}: {} was written by another version; recover with that version",
+                           from.folder, *what));
   auto& store = std::get<kv::Store>(read);
   NewCluster cluster(
       from.folder, NodeId(from.log.node),

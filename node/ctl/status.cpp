@@ -63,7 +63,7 @@ std::vector<std::string> disagreements(const std::vector<Row>& rows) {
                     "term can commit",
                     leading, leaders));
   }
-  if (leading == 0) lines.emplace_back("no member that answers leads");
+  if (leading == 0) lines.emplace_back("none of the reachable members is the leader");
   if (terms.size() > 1 || followed.size() > 1)
     lines.push_back("members disagree about the leader or the term: " + opinions);
   return lines;

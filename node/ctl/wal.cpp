@@ -38,7 +38,8 @@ std::string entry_text(const raft::Entry& entry) {
     return text + (members ? to_text(*members) : "a configuration of another version");
   }
   const auto command = wire::decode<kv::Command>(entry.command.view());
-  if (!command) return text + fmt::format("{} bytes that are no command", entry.command.size());
+  if (!command)
+    return text + fmt::format("{} bytes that are not a valid command", entry.command.size());
   const auto* request = std::get_if<kv::ClientRequest>(&*command);
   if (request == nullptr) return text + to_text(*command);
   return text + fmt::format("{} of session {} serial {}",
@@ -62,7 +63,7 @@ std::string snapshot_text(const raft::Record& record) {
 // "term 3 vote n2 entries 7..9 [3:put{key=… value=…} of session 4 serial 1, …]"
 std::string describe(std::string_view bytes) {
   const auto record = wire::decode<raft::Record>(bytes);
-  if (!record) return "is no record of Raft, of this version";
+  if (!record) return "is not a Raft record that this version can decode";
   std::string text =
       fmt::format("term {} vote {}", record->term.value(), display_name(record->vote));
   const std::uint64_t first = record->first.value();
@@ -79,7 +80,7 @@ std::string describe(std::string_view bytes) {
 
 std::string describe_election(std::string_view bytes) {
   const auto record = wire::decode<advanced_bully::Record>(bytes);
-  if (!record) return "is no record of an election, of this version";
+  if (!record) return "is not an election record that this version can decode";
   std::string text = to_text(*record);
   if (text.size() > longest_text) text = text.substr(0, longest_text) + "...";
   return text;
@@ -88,7 +89,7 @@ std::string describe_election(std::string_view bytes) {
 // "entry{stamp=… …}", and of a message its text, in quotes.
 std::string describe_messages(std::string_view bytes) {
   const auto record = wire::decode<lamport::Record>(bytes);
-  if (!record) return "is no record of messages, of this version";
+  if (!record) return "is not a message log record that this version can decode";
   const auto* entry = std::get_if<lamport::Entry>(&*record);
   if (entry == nullptr) return to_text(*record);
   const auto& [stamp, number, origin, text] = *entry;
@@ -100,7 +101,7 @@ std::string describe_messages(std::string_view bytes) {
 // Of a manifest its size; its hashes are many.
 std::string describe_files(std::string_view bytes) {
   const auto record = wire::decode<flood::Record>(bytes);
-  if (!record) return "is no record of files, of this version";
+  if (!record) return "is not a file sharing record that this version can decode";
   const auto whole = [](std::string_view name, const auto& e) {
     return fmt::format("{} {} file {} of {} bytes", name, node::in_quotes(e.title),
                        flood::id_of(e.manifest).hash.hex(), e.manifest.size);
@@ -121,7 +122,7 @@ std::string describe_files(std::string_view bytes) {
 // "group 2 term 3 vote n2 entries 7..9"
 std::string describe_groups(std::string_view bytes) {
   const auto one = wire::decode<groups::Record>(bytes);
-  if (!one) return "is no record of groups, of this version";
+  if (!one) return "is not a Raft group record that this version can decode";
   if (one->folder == FolderId()) return fmt::format("group {} is dropped", one->group.value());
   const raft::Record& record = one->record;
   const std::uint64_t first = record.first.value();
@@ -150,9 +151,10 @@ std::string describe_any(const net::storage::Tagged& record, std::uint32_t forma
     const auto needed = wire::decode<net::storage::Needed>(record.bytes);
     return needed                 ? to_text(*needed)
            : record.bytes.empty() ? "format 2 begins"
-                                  : "is of another version";
+                                  : "was written by another version";
   }
-  if (record.machine > logged_machines.size()) return "is of a machine of another version";
+  if (record.machine > logged_machines.size())
+    return "belongs to a state machine that this version does not know";
   const LoggedMachine& machine = logged_machines[record.machine - 1];
   const std::string text = machine.describe(record.bytes);
   return format == 1 ? text : fmt::format("{} ({} {})", text, machine.name, record.number);

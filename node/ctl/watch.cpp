@@ -152,7 +152,7 @@ class Follower {
 void check_together(const WatchWords& words) {
   if (words.key && words.prefix) throw Stop(exit_usage, "watch a KEY or a --prefix, not both");
   if (words.key && (words.key->empty() || words.key->size() > 1024))
-    throw Stop(exit_usage, "a key has 1 to 1024 bytes; --prefix '' watches all");
+    throw Stop(exit_usage, "a key must have 1 to 1024 bytes; use --prefix '' to watch all keys");
   const bool of_keys = words.key || words.prefix;
   if (of_keys && words.recent)
     throw Stop(exit_usage, "--recent is for the events of members; keys have --after POSITION");

@@ -76,7 +76,8 @@ void ElectionApi::start(const Respond& answer) {
   using advanced_bully::RoleName;
   const auto& machine = election_.machine();
   if (machine.role() == RoleName::coordinator)
-    return answer(refused(409, "this member leads; POST /v1/admin/hand_over lets another one"));
+    return answer(refused(
+        409, "this member is the leader; use POST /v1/admin/hand_over to transfer leadership"));
   if (machine.role() != RoleName::follower) return answer(refused(409, "an election is under way"));
   ask(advanced_bully::StartElection{}, answer, [&machine, answer](auto&&) {
     answer(machine.role() == RoleName::follower

@@ -58,9 +58,9 @@ void Election::open_audit(const std::vector<Record>& records) {
   const auto refuse = [&](const std::string& why) {
     audit_.reset();
     audit_problem_ = why;
-    log_.error(
-        "the election runs without its audit database",
-        {{"reason", why}, {"advice", "its log grows until the file is mended or moved away"}});
+    log_.error("the election runs without its audit database",
+               {{"reason", why},
+                {"advice", "the election's log grows until the file is repaired or moved away"}});
   };
   std::vector<audit::Event> events;
   for (const Record& record : records) {
@@ -159,7 +159,7 @@ Opinion Election::opinion(RosterNumber roster, const Seats& next) {
 void Election::follow_clock() {
   const Duration off = wall_clock() - machine().wall_clock(now());
   if (std::max(off, Duration() - off) < seconds(1) || !has_room()) return;
-  log_.info("the clock was set: votes are dated by it from here on", {{"by", off}});
+  log_.info("the system clock was changed; votes use the new time from now on", {{"by", off}});
   ask(advanced_bully::SetClock{wall_clock() - now()}, seconds(1), [](auto&&) {});
 }
 

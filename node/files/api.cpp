@@ -34,7 +34,7 @@ net::HttpResponse no_room(const FilesHost& host) {
 }
 
 net::HttpResponse logged_out() {
-  return refused(409, "this member is logged out; lockstepctl files login brings it back");
+  return refused(409, "this member is logged out; run lockstepctl files login");
 }
 
 }  // namespace
@@ -64,9 +64,9 @@ void FilesApi::allow_subfolders() {
 
 void FilesApi::offer_folder() {
   indexer_.run(true, [this](const Indexer::Outcome& outcome) {
-    log_.info("offers what is in the shared folder", {{"folder", host_.shelf().folder()},
-                                                      {"files", host_.machine().index().size()},
-                                                      {"skipped", outcome.skipped.size()}});
+    log_.info("indexed the shared directory", {{"folder", host_.shelf().folder()},
+                                               {"files", host_.machine().index().size()},
+                                               {"skipped", outcome.skipped.size()}});
   });
 }
 
@@ -76,7 +76,7 @@ void FilesApi::log_in(const net::HttpRequest& request, const Respond& answer) {
     const auto number = whole(*text);
     const auto is_it = [&](const Member& member) { return number == member.id.value(); };
     if (std::none_of(members_.begin(), members_.end(), is_it) || *number == config_.id.value())
-      return answer(refused(400, "peer is the id of another member"));
+      return answer(refused(400, "peer must be the ID of another member"));
     peer = NodeId(static_cast<std::uint32_t>(*number));
   }
   if (!host_.has_room()) return answer(no_room(host_));
@@ -137,7 +137,7 @@ void FilesApi::search(const net::HttpRequest& request, const Respond& answer) {
   const auto hops = ttl == nullptr ? std::optional<std::uint64_t>(0) : whole(*ttl);
   const std::uint64_t most = config_.files.machine.search.max_ttl;
   if (!hops || *hops > most || (ttl != nullptr && *hops == 0))
-    return answer(refused(400, "ttl is 1 to " + std::to_string(most)));
+    return answer(refused(400, "ttl must be from 1 to " + std::to_string(most)));
   if (!host_.has_room()) return answer(no_room(host_));
   flood::Search search;
   search.text = name != nullptr ? *name : *words;
@@ -170,7 +170,9 @@ void FilesApi::fetch(const std::string& name, const Respond& answer) {
     if (flood::is_in_subfolder(name) && !host_.has_subfolders())
       return answer(refused(409, FilesHost::no_subfolders));
     if (host_.shelf().open(name))
-      return answer(refused(409, "it lies in the shared folder and is not offered; index it"));
+      return answer(refused(409,
+                            "the file is already in the shared directory but is not indexed; run "
+                            "lockstepctl files index"));
     if (const std::string other = host_.shelf().in_the_way_of(name); !other.empty())
       return answer(refused(409, other + " in the shared directory is in the way; move it"));
   }
@@ -209,15 +211,15 @@ void FilesApi::ended(const std::string& name, const std::optional<flood::Reply>&
     end.reason = no->why;
   } else if (here.empty() || !host_.shelf().open(here.front().title)) {
     end.reason =
-        "it cannot have that name; its folder must be this user's, and on the disk of the shared "
-        "folder";
+        "the file cannot be saved under that name; its directory must belong to this user and be "
+        "on the same file system as the shared directory";
   } else {
     end.size = here.front().size;
   }
   if (!end.reason.empty()) {
     end.outcome = "failed";
     ++failed_fetches_;
-    log_.info("gives a fetch up", {{"name", name}, {"reason", end.reason}});
+    log_.info("download failed", {{"name", name}, {"reason", end.reason}});
   }
   if (ended_.size() >= most_ended) ended_.pop_front();
   ended_.push_back(std::move(end));

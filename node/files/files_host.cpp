@@ -68,14 +68,13 @@ FilesHost::FilesHost(net::asio::io_context& io, const Config& config, net::Machi
       wave_timer_(io),
       worker_(io) {
   if (recovered_.lost > 0)
-    log_.warning("chunks are not on the disk as the log says, and are fetched again",
+    log_.warning("chunks on disk do not match the log; downloading them again",
                  {{"chunks", recovered_.lost}});
 }
 
 void FilesHost::start() {
   if (!on_their_way_.empty())
-    log_.info("goes on with files on their way",
-              {{"files", on_their_way_.size()}, {"chunks", recovered_.kept}});
+    log_.info("resuming downloads", {{"files", on_their_way_.size()}, {"chunks", recovered_.kept}});
   begin(std::move(recovered_.records));
 }
 
@@ -110,8 +109,7 @@ bool FilesHost::is_as_hashed(const flood::Listing& listing, const OpenFile& file
   net::asio::post(io_, [this, listing] {
     const flood::Listing* const now = machine().index().find(listing.title);
     if (now == nullptr || now->file != listing.file || !has_room()) return;  // it was heard before
-    log_.info("a shared file is not as it was indexed, and is indexed again",
-              {{"name", listing.title}});
+    log_.info("a shared file has changed; indexing it again", {{"name", listing.title}});
     reopen();
     ask(flood::Unshare{listing.title}, seconds(60), [](auto&&) {});
     if (changed_) changed_(listing.title);
@@ -154,7 +152,7 @@ bool FilesHost::keep(const flood::Fetching& fetching, std::uint32_t number,
   if (file != on_their_way_.end() && write_at(*file->second, place_of(number), content))
     return true;
   if (++counts_.lost % 1000 == 1)
-    log_.warning("the shared folder takes no more; free its disk",
+    log_.warning("cannot write to the shared directory; free some disk space",
                  {{"folder", shelf_.folder()}, {"chunks_lost", counts_.lost}});
   return false;
 }
@@ -317,7 +315,7 @@ void FilesHost::do_wave(Wave& wave) const {
 void FilesHost::written(const Record& record) {
   const auto* offered = std::get_if<flood::Offered>(&record);
   if (offered == nullptr || std::erase(gone_, offered->title) == 0) return;
-  log_.warning("a file could not be given its name in the shared folder",
+  log_.warning("cannot move a downloaded file into the shared directory",
                {{"name", offered->title}});
   // The machine hears first that it is offered.
   net::asio::post(io_, [this, title = offered->title] {
@@ -337,14 +335,14 @@ void FilesHost::notify(flood::Notice&& notice) {
   std::visit(Overloaded{[&](const flood::QueryStarted&) { ++counts_.queries; },
                         [&](const flood::QueryDropped&) { ++counts_.dropped_queries; },
                         [&](const flood::NeighbourJoined& e) {
-                          log_.info("has a neighbour for files", {{"peer", e.peer}});
+                          log_.info("file sharing neighbour added", {{"peer", e.peer}});
                         },
                         [&](const flood::NeighbourLost& e) {
-                          log_.info("lost a neighbour for files", {{"peer", e.peer}});
+                          log_.info("file sharing neighbour lost", {{"peer", e.peer}});
                         },
                         [&](const flood::SourceDropped& e) {
                           ++counts_.dropped_sources;
-                          log_.warning("takes no more of a file from a peer",
+                          log_.warning("stopped downloading a file from a peer",
                                        {{"file", e.file.hash.hex()},
                                         {"peer", e.peer},
                                         {"reason", name_of(e.flaw)}});
@@ -352,7 +350,7 @@ void FilesHost::notify(flood::Notice&& notice) {
                         [&](const flood::FileFinished& e) {
                           ++counts_.finished;
                           note_finished(e.file);
-                          log_.info("has a file whole", {{"file", e.file.hash.hex()}});
+                          log_.info("download complete", {{"file", e.file.hash.hex()}});
                         },
                         [](const auto&) {}},
              notice);

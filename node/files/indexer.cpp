@@ -172,8 +172,9 @@ void Indexer::look_at_changed() {
   Scan scan{{name}, false, false, host_.hashed(), {}, {}, {}};
   begin(std::move(scan), [this, name](const Outcome& outcome) {
     if (outcome.skipped.empty()) return;
-    log_.warning("a shared file that was changed is offered no more; index again when it is whole",
-                 {{"name", name}, {"reason", outcome.skipped.front().second}});
+    log_.warning(
+        "a shared file has changed and is no longer offered; index it again when it is complete",
+        {{"name", name}, {"reason", outcome.skipped.front().second}});
   });
 }
 

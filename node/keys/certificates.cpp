@@ -58,7 +58,7 @@ std::string explain(X509_STORE_CTX* judge) {
   const int error = X509_STORE_CTX_get_error(judge);
   const bool own = X509_STORE_CTX_get_error_depth(judge) == 0;
   const X509* const at = X509_STORE_CTX_get_current_cert(judge);
-  const std::string whose = own ? "" : "an authority above it ";
+  const std::string whose = own ? "" : "an issuing CA certificate ";
   if (error == X509_V_ERR_CERT_HAS_EXPIRED && at != nullptr) {
     return fmt::format("{}expired on {}, so peers refuse it; make another one", whose,
                        day_of(X509_get0_notAfter(at)));
@@ -134,7 +134,7 @@ std::vector<CertificateFlaw> flaws_in(const net::TlsFiles& files, NodeId node, s
   if (X509_check_host(certificate.get(), name.data(), name.size(), rules, nullptr) != 1)
     flaws.push_back({"tls.certificate", "is not issued for " + name + ", so peers refuse it"});
   if (X509_check_private_key(certificate.get(), key.get()) != 1)
-    flaws.push_back({"tls.key", "is the key of another certificate than tls.certificate"});
+    flaws.push_back({"tls.key", "does not match tls.certificate"});
   if (auto why = judged(certificate.get(), chain.get(), trusted.get(), now); !why.empty())
     flaws.push_back({"tls.certificate", std::move(why)});
   return flaws;

@@ -40,8 +40,8 @@ TEST_CASE("a good certificate has no flaw, and none has none") {
 TEST_CASE("a certificate is judged by its dates") {
   const Shown shown;
   // The authority is as old, and judged first.
-  CHECK(tells(shown.flaws(2 * hour), "tls.certificate: an authority above it expired on 2"));
-  CHECK(tells(shown.flaws(-2 * hour), "an authority above it is not valid before 2"));
+  CHECK(tells(shown.flaws(2 * hour), "tls.certificate: an issuing CA certificate expired on 2"));
+  CHECK(tells(shown.flaws(-2 * hour), "an issuing CA certificate is not valid before 2"));
 }
 
 TEST_CASE("its end is known ahead, and said when it is near") {
@@ -77,7 +77,7 @@ TEST_CASE("a certificate is for this member, signed by the authority, and of the
   shown.files.certificate =
       shown.node("third", "node-3", shown.authority_of_all, shown.authority_of_all).certificate;
   CHECK(tells(shown.flaws(), "tls.certificate: is not issued for node-2"));
-  CHECK(tells(shown.flaws(), "tls.key: is the key of another certificate"));
+  CHECK(tells(shown.flaws(), "tls.key: does not match tls.certificate"));
   shown.files = shown.node("foreign", "node-2", other, shown.authority_of_all);
   CHECK(tells(shown.flaws(), "tls.certificate: peers refuse it (unable to get"));
   shown.files = good;

@@ -179,7 +179,7 @@ TEST_CASE("keys that everybody can sign for are verified, so they are refused wh
 
 TEST_CASE("keys that are no point, or are not written as they must be, are refused") {
   const auto says = [](std::string_view y) { return refusal(from_hex<PublicKey>(y)); };
-  const std::string_view not_canonical = "is not written as RFC 8032 wants it";
+  const std::string_view not_canonical = "is not encoded as RFC 8032 requires";
   const std::string_view no_point = "is not a point on the curve; is a digit wrong?";
   CHECK(says("edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f") == not_canonical);
   CHECK(says("eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f") == not_canonical);

@@ -46,7 +46,7 @@ std::vector<Line> lines_of(std::string_view text) {
 std::string_view other_word(std::string_view word, std::string_view expected) {
   if (word == secret_word)
     return "this is a secret key, which belongs on its own node alone; give others the public one";
-  if (word == public_word) return "this is a public key; the secret one is wanted";
+  if (word == public_word) return "this is a public key, but the secret key is needed";
   if (word.starts_with("-----BEGIN"))
     return "this is PEM; make a pair with lockstepctl keygen, which writes one line";
   return expected == secret_word ? "a secret key is a line: lockstep-ed25519-secret NODE HEX"
@@ -75,7 +75,7 @@ std::optional<Found> find_line(const std::string& file, std::string_view text,
     errors.add(place, "", why);
     return std::nullopt;
   };
-  if (lines.empty()) return refuse(file, "holds no key; was it written to its end?");
+  if (lines.empty()) return refuse(file, "holds no key; the file may be truncated");
   const Line& line = lines.front();
   const std::string place = fmt::format("{}:{}", file, line.number);
   if (line.words.front() != expected)
@@ -83,9 +83,10 @@ std::optional<Found> find_line(const std::string& file, std::string_view text,
   if (line.words.size() != 3)
     return refuse(place, "expected three words: the kind of key, the node, 64 digits");
   const auto node = node_of(line.words[1]);
-  if (!node) return refuse(place, "the second word is the node, a whole number from 1 to 1000");
+  if (!node)
+    return refuse(place, "the second field must be the node ID, a whole number from 1 to 1000");
   const auto bytes = Hash::from_hex(line.words[2]);  // 32 bytes of a key, as of a hash
-  if (!bytes) return refuse(place, "the third word is the key, 64 hexadecimal digits");
+  if (!bytes) return refuse(place, "the third field must be the key, 64 hexadecimal digits");
   if (lines.size() > 1)
     return refuse(fmt::format("{}:{}", file, lines[1].number), "a file holds one key; remove this");
   return Found{place, *node, bytes->bytes};

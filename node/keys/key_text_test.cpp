@@ -59,8 +59,8 @@ TEST_CASE("comments, empty lines, space and capital digits change nothing") {
 }
 
 TEST_CASE("what is no public key is refused with file and line") {
-  CHECK(key_text_refused("") == "F: holds no key; was it written to its end?");
-  CHECK(key_text_refused("\n# none\n") == "F: holds no key; was it written to its end?");
+  CHECK(key_text_refused("") == "F: holds no key; the file may be truncated");
+  CHECK(key_text_refused("\n# none\n") == "F: holds no key; the file may be truncated");
   CHECK(key_text_refused("# one\n\nssh-ed25519 AAAA me\n") ==
         "F:3: a public key is a line: lockstep-ed25519 NODE HEX");
   CHECK(key_text_refused("-----BEGIN PUBLIC KEY-----\n") ==
@@ -71,12 +71,12 @@ TEST_CASE("what is no public key is refused with file and line") {
   CHECK(key_text_refused("lockstep-ed25519 2 " + digits + " north\n") == words);
   for (const std::string node : {"0", "1001", "-1", "+1", "1x", "0x1", "4294967298", "n2"})
     CHECK_MESSAGE(key_text_refused("lockstep-ed25519 " + node + " " + digits) ==
-                      "F:1: the second word is the node, a whole number from 1 to 1000",
+                      "F:1: the second field must be the node ID, a whole number from 1 to 1000",
                   node);
   for (const std::string& wrong :
        {digits.substr(1), digits + "0", digits.substr(2), "g" + digits.substr(1), std::string("-")})
     CHECK_MESSAGE(key_text_refused("lockstep-ed25519 2 " + wrong) ==
-                      "F:1: the third word is the key, 64 hexadecimal digits",
+                      "F:1: the third field must be the key, 64 hexadecimal digits",
                   wrong);
   CHECK(key_text_refused(line + "#\n" + line) == "F:3: a file holds one key; remove this");
   CHECK(key_text_refused(line + "x\n") == "F:2: a file holds one key; remove this");
@@ -94,16 +94,16 @@ TEST_CASE("a key that nobody should be known by is refused") {
 }
 
 TEST_CASE("what is no secret key is refused and never shown") {
-  CHECK(secret_text_refused("") == "F: holds no key; was it written to its end?");
-  CHECK(secret_text_refused(line) == "F:1: this is a public key; the secret one is wanted");
+  CHECK(secret_text_refused("") == "F: holds no key; the file may be truncated");
+  CHECK(secret_text_refused(line) == "F:1: this is a public key, but the secret key is needed");
   CHECK(secret_text_refused(secret_digits) ==
         "F:1: a secret key is a line: lockstep-ed25519-secret NODE HEX");
   CHECK(secret_text_refused("lockstep-ed25519-secret " + secret_digits) ==
         "F:1: expected three words: the kind of key, the node, 64 digits");
   CHECK(secret_text_refused("lockstep-ed25519-secret " + secret_digits + " 2") ==
-        "F:1: the second word is the node, a whole number from 1 to 1000");
+        "F:1: the second field must be the node ID, a whole number from 1 to 1000");
   CHECK(secret_text_refused("lockstep-ed25519-secret 2 " + secret_digits.substr(1)) ==
-        "F:1: the third word is the key, 64 hexadecimal digits");
+        "F:1: the third field must be the key, 64 hexadecimal digits");
   CHECK(secret_text_refused(secret_line + secret_line) == "F:2: a file holds one key; remove this");
 }
 

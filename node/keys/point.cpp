@@ -66,7 +66,7 @@ std::string_view refusal(const quorum::PublicKey& key) {
   const Number y(BN_lebin2bn(y_bytes.bytes.data(), static_cast<int>(y_bytes.bytes.size()), nullptr),
                  BN_free);
   check(y != nullptr, "there is memory for a number");
-  if (BN_cmp(y.get(), p.get()) >= 0) return "is not written as RFC 8032 wants it";
+  if (BN_cmp(y.get(), p.get()) >= 0) return "is not encoded as RFC 8032 requires";
   if (!has_x(y.get(), p.get())) return "is not a point on the curve; is a digit wrong?";
   return {};
 }

@@ -70,7 +70,7 @@ std::optional<Content> read_file(const std::string& file, Errors& errors) {
   struct stat status {};
   if (::fstat(opened.number(), &status) != 0) return refuse_call();
   if (S_ISDIR(status.st_mode)) return refuse("this is a folder; name a file in it");
-  if (!S_ISREG(status.st_mode)) return refuse("this is no regular file");
+  if (!S_ISREG(status.st_mode)) return refuse("this is not a regular file");
   auto text = read_some(opened.number());
   if (!text) return refuse_call();
   if (text->size() > largest_key_file) return refuse("larger than 4 KiB; is this a key?");
@@ -81,7 +81,7 @@ std::optional<Content> read_file(const std::string& file, Errors& errors) {
 
 std::optional<NodeKey> key_in(const std::string& file, const Content& content, Errors& errors) {
   if ((content.mode & S_IWOTH) != 0) {
-    errors.add(file, "", fmt::format("anybody may change this key; chmod o-w {}", file));
+    errors.add(file, "", fmt::format("this key is world-writable; run chmod o-w {}", file));
     return std::nullopt;
   }
   return parse_key(file, content.text, errors);
@@ -91,8 +91,8 @@ std::optional<NodeSecret> secret_in(const std::string& file, const Content& cont
                                     Errors& errors) {
   if ((content.mode & (S_IRWXG | S_IRWXO)) != 0) {
     errors.add(file, "",
-               fmt::format("others than its owner may use this secret key (mode {:04o}); "
-                           "chmod 600 {}, and make another one if somebody may have read it",
+               fmt::format("other users can access this secret key (mode {:04o}); run chmod 600 "
+                           "{}, and replace the key if somebody may have read it",
                            content.mode & 07777, file));
     return std::nullopt;
   }
@@ -118,7 +118,8 @@ std::vector<std::string> key_files(const std::string& folder, Errors& errors) {
   }
   if ((status.permissions() & std::filesystem::perms::others_write) !=
       std::filesystem::perms::none) {
-    errors.add(folder, "", fmt::format("anybody may put a key here; chmod o-w {}", folder));
+    errors.add(folder, "",
+               fmt::format("this directory is world-writable; run chmod o-w {}", folder));
     return {};
   }
   if (files.empty()) errors.add(folder, "", "holds no public key, a file named *.pub");
@@ -139,9 +140,9 @@ class Gathered {
     }
     const auto [of_key, new_key] = files_by_key_.try_emplace(key.key.bytes, file);
     if (!new_key) {
-      errors.add(file, "",
-                 fmt::format("the same key as in {}; two nodes with one key are one voter",
-                             of_key->second));
+      errors.add(
+          file, "",
+          fmt::format("the same key as in {}; every node needs its own key", of_key->second));
       return;
     }
     keys_.insert(key.node, key.key);
@@ -151,9 +152,11 @@ class Gathered {
   void expect(const NodeSecret& secret, const std::string& folder, Errors& errors) const {
     const quorum::PublicKey* const known = keys_.find(secret.node);
     if (known == nullptr) {
-      errors.add(folder, "",
-                 fmt::format("holds no key of this node, {}; the folder is the same on every node",
-                             secret.node.value()));
+      errors.add(
+          folder, "",
+          fmt::format(
+              "holds no public key for this node, {}; copy the public keys of all nodes into it",
+              secret.node.value()));
     } else if (*known != ed25519_public(secret.secret)) {
       errors.add(files_by_node_.at(secret.node), "",
                  fmt::format("not the public key of this node's secret, which lockstepctl keygen "

@@ -37,8 +37,8 @@ TEST_CASE("a secret that others may use is refused, whatever they may do") {
   for (const mode_t mode : {0640u, 0604u, 0620u, 0602u, 0610u, 0601u, 0644u, 0777u}) {
     REQUIRE(::chmod(file.c_str(), mode) == 0);
     const std::string said = refused_secret(file);
-    CHECK_MESSAGE(holds(said, file + ": others than its owner may use this secret key (mode 0"),
-                  mode, said);
+    CHECK_MESSAGE(holds(said, file + ": other users can access this secret key (mode 0"), mode,
+                  said);
     CHECK(holds(said, "chmod 600 " + file));
     CHECK(refusal_of([&](Errors& errors) { return read_either(file, errors); }) == said);
   }
@@ -54,17 +54,17 @@ TEST_CASE("what is no file of a key is refused by name") {
   CHECK(refused_key(folder / "none") == folder / "none: there is no such file");
   CHECK(refused_key(folder.path()) == folder.path() + ": this is a folder; name a file in it");
   REQUIRE(::mkfifo((folder / "pipe").c_str(), 0600) == 0);
-  CHECK(refused_key(folder / "pipe") == folder / "pipe: this is no regular file");
-  CHECK(refused_secret("/dev/null") == "/dev/null: this is no regular file");
+  CHECK(refused_key(folder / "pipe") == folder / "pipe: this is not a regular file");
+  CHECK(refused_secret("/dev/null") == "/dev/null: this is not a regular file");
   const std::string comment(largest_key_file - text_of(key_of(1)).size() - 1, '#');
   Errors errors;
   CHECK(read_key(folder.write("4096", comment + "\n" + text_of(key_of(1))), errors) == key_of(1));
   const std::string larger = folder.write("4097", "#" + comment + "\n" + text_of(key_of(1)));
   CHECK(refused_key(larger) == larger + ": larger than 4 KiB; is this a key?");
   const std::string lines = folder.write("lines", "# of node 1\nlockstep-ed25519 1 12\n");
-  CHECK(refused_key(lines) == lines + ":2: the third word is the key, 64 hexadecimal digits");
+  CHECK(refused_key(lines) == lines + ":2: the third field must be the key, 64 hexadecimal digits");
   CHECK(holds(refused_key(folder.write("open", text_of(key_of(1)), 0646)),
-              "open: anybody may change this key; chmod o-w"));
+              "open: this key is world-writable; run chmod o-w"));
   if (::geteuid() != 0)
     CHECK(holds(refused_key(folder.write("shut", text_of(key_of(1)), 0)), "check its permissions"));
 }
@@ -117,7 +117,7 @@ TEST_CASE("every file of a folder that is refused is named, each on a line") {
   ring.folder.write("node-3.pub", text_of(secret_of(3)));
   CHECK(refused_ring(ring.folder.path(), ring.folder / "none") ==
         ring.folder / "none: there is no such file\n" + (ring.folder / "node-1.pub") +
-            ":2: the third word is the key, 64 hexadecimal digits\n" +
+            ":2: the third field must be the key, 64 hexadecimal digits\n" +
             (ring.folder / "node-3.pub") +
             ":1: this is a secret key, which belongs on its own node alone; give others the public "
             "one");
@@ -129,9 +129,9 @@ TEST_CASE("two keys of a node, and one key of two nodes, are refused") {
   CHECK(refused_ring(ring.folder.path(), ring.secret) ==
         copy + ": a second key of node 1; the first is in " + (ring.folder / "node-1.pub"));
   ring.folder.write("other.pub", text_of(NodeKey{NodeId(5), key_of(1).key}));
-  CHECK(refused_ring(ring.folder.path(), ring.secret) ==
-        copy + ": the same key as in " + (ring.folder / "node-1.pub") +
-            "; two nodes with one key are one voter");
+  CHECK(refused_ring(ring.folder.path(), ring.secret) == copy + ": the same key as in " +
+                                                             (ring.folder / "node-1.pub") +
+                                                             "; every node needs its own key");
 }
 
 TEST_CASE("a secret whose public key the peers do not have is refused") {
@@ -140,7 +140,7 @@ TEST_CASE("a secret whose public key the peers do not have is refused") {
   fs::remove(own);
   CHECK(refused_ring(ring.folder.path(), ring.secret) ==
         ring.folder.path() +
-            ": holds no key of this node, 2; the folder is the same on every node");
+            ": holds no public key for this node, 2; copy the public keys of all nodes into it");
   ring.folder.write("node-2.pub", text_of(NodeKey{NodeId(2), key_of(5).key}));
   CHECK(holds(refused_ring(ring.folder.path(), ring.secret),
               own + ": not the public key of this node's secret"));
@@ -156,7 +156,8 @@ TEST_CASE("a folder that is none, has no key or is open to all is refused") {
         empty.path() + ": holds no public key, a file named *.pub");
   REQUIRE(::chmod(ring.folder.path().c_str(), 0707) == 0);
   CHECK(refused_ring(ring.folder.path(), ring.secret) ==
-        ring.folder.path() + ": anybody may put a key here; chmod o-w " + ring.folder.path());
+        ring.folder.path() + ": this directory is world-writable; run chmod o-w " +
+            ring.folder.path());
 }
 
 }  // namespace

@@ -51,7 +51,8 @@ Identity::Identity(net::Files& files, const std::string& folder, std::uint32_t l
     throw failure(error);
   }
   if (state_.silence > silence) {
-    to.info("waits until what it promised for leases is over", {{"for", to_text(state_.silence)}});
+    to.info("waiting for leader leases granted before the restart to expire",
+            {{"for", to_text(state_.silence)}});
     std::this_thread::sleep_for(std::chrono::nanoseconds(state_.silence.ns()));
   }
   try {
@@ -65,8 +66,9 @@ Identity::Identity(net::Files& files, const std::string& folder, std::uint32_t l
     state_ = std::move(counted);
   } catch (const net::FileError& error) {
     if (!net::storage::may_pass(error)) throw failure(error);
-    to.warning("this start is not counted, so that a copy of the folder may pass for it",
-               {{"reason", error.what()}});
+    to.warning(
+        "cannot record this start, so an outdated copy of the data directory may go undetected",
+        {{"reason", error.what()}});
   }
 }
 

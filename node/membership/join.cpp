@@ -132,7 +132,7 @@ std::string key_of_newcomer(const Config& config) {
     return told && told->has_self;
   });
   if (!is_listed)
-    throw NobodyToJoin(fmt::format("join_as: {} took the login and has lost it; try again",
+    throw NobodyToJoin(fmt::format("join_as: {} accepted the login but no longer has it; try again",
                                    to_text(*config.join)));
   net::storage::replace_file(files, config.data, "join_key", key);
   return key;

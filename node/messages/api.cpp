@@ -68,7 +68,7 @@ std::optional<net::HttpResponse> MessagesApi::refusal(const net::HttpRequest& re
       return no(400, "Lamport-Time must be the highest time that a member has returned");
   }
   if (request.body.size() > config_.messages.machine.max_text_bytes) {
-    return no(413, fmt::format("a message has at most {} bytes",
+    return no(413, fmt::format("a message must have at most {} bytes",
                                config_.messages.machine.max_text_bytes));
   }
   if (!is_utf8(request.body)) return no(400, "a message must be valid UTF-8");
@@ -143,7 +143,7 @@ net::HttpResponse MessagesApi::response_of(const lamport::Reply& reply, const Or
                  [&](const lamport::TooLong& e) {
                    return counted(
                        Outcome::refused,
-                       refused(413, fmt::format("a message has at most {} bytes", e.limit)));
+                       refused(413, fmt::format("a message must have at most {} bytes", e.limit)));
                  },
                  [&](const auto&) { return counted(Outcome::unknown, unknown("timed_out")); }},
       reply);
@@ -159,9 +159,9 @@ net::HttpResponse MessagesApi::read(const net::HttpRequest& request) const {
   const auto* after = request.parameter("after");
   const auto from = after == nullptr ? std::optional(Pair{0, 0}) : pair_of(*after);
   if (!limit || !last || *limit == 0)
-    return refused(400, "limit and last are whole numbers above 0");
+    return refused(400, "limit and last must be whole numbers above 0");
   if (!from || from->second > UINT32_MAX)
-    return refused(400, "after is the stamp of a message, TIME.NODE");
+    return refused(400, "after must be a message timestamp, TIME.NODE");
   const bool tail = *last > 0;
   const std::uint64_t most = std::min(tail ? *last : *limit, largest_limit);
   auto begin = order.lower_bound(Stamp{LamportTime(from->first), nobody});

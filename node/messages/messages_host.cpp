@@ -114,23 +114,25 @@ void MessagesHost::hear(const bully::Notice& notice) {
     report("messages_leader",
            fmt::format("leader=n{} appointed={}", leader.value(), machine().is_appointed()));
   };
-  std::visit(Overloaded{[&](const bully::ElectionStarted&) {
-                          ++counts_.elections;
-                          report("messages_election", "");
-                        },
-                        [&](const bully::BecameCoordinator&) {
-                          log_.info("leads the messages");
-                          report_leader(machine().self());
-                        },
-                        [&](const bully::AcceptedCoordinator& e) {
-                          log_.info("follows in the messages", {{"leader", e.id}});
-                          report_leader(e.id);
-                        },
-                        [&](const bully::SuspectedCoordinator& e) {
-                          log_.warning("hears no leader of the messages", {{"leader", e.id}});
-                          report("messages_leader_silent", fmt::format("leader=n{}", e.id.value()));
-                        }},
-             notice);
+  std::visit(
+      Overloaded{
+          [&](const bully::ElectionStarted&) {
+            ++counts_.elections;
+            report("messages_election", "");
+          },
+          [&](const bully::BecameCoordinator&) {
+            log_.info("became leader of the message log");
+            report_leader(machine().self());
+          },
+          [&](const bully::AcceptedCoordinator& e) {
+            log_.info("following a leader of the message log", {{"leader", e.id}});
+            report_leader(e.id);
+          },
+          [&](const bully::SuspectedCoordinator& e) {
+            log_.warning("lost contact with the leader of the message log", {{"leader", e.id}});
+            report("messages_leader_silent", fmt::format("leader=n{}", e.id.value()));
+          }},
+      notice);
 }
 
 }  // namespace lockstep::node

@@ -81,7 +81,7 @@ void Api::transfer(Exchange& exchange) {
         std::find_if(host_.members().begin(), host_.members().end(),
                      [&](const Member& m) { return std::to_string(m.id.value()) == *to; });
     if (member == host_.members().end())
-      return answer(refused(400, "to is the id of a member, and " + *to + " is none"));
+      return answer(refused(400, "to must be the ID of a member, and " + *to + " is not"));
     wish.to = member->id;
   }
   const NodeId leader = host_.raft().leader();
@@ -102,7 +102,7 @@ net::HttpResponse Api::set_faults(const Request& request) {
   if (json.contains("clear")) {
     faults.clear();
     host_.delay_disk({});
-    events_.add(host_.raft().term(), "faults", "every fault is gone");
+    events_.add(host_.raft().term(), "faults", "all injected faults were cleared");
     return well_done();
   }
   if (json.contains("crash")) {
@@ -116,7 +116,7 @@ net::HttpResponse Api::set_faults(const Request& request) {
     const auto& time = json["pause_ms"];
     if (!time.is_number_integer() || time.get<std::int64_t>() < 0 ||
         time.get<std::int64_t>() > longest_ms)
-      return refused(400, "pause_ms is a whole number up to 60000");
+      return refused(400, "pause_ms must be a whole number up to 60000");
     pause_(milliseconds(time.get<std::int64_t>()));
     return well_done();
   }
@@ -134,7 +134,7 @@ net::HttpResponse Api::set_faults(const Request& request) {
         return peer.is_number_unsigned() && m.id.value() == peer.get<std::uint64_t>();
       });
   if (known == host_.members().end() || known->id == config_.id)
-    return refused(400, "peer is the id of another member");
+    return refused(400, "peer must be the ID of another member");
   const auto direction = json.value("direction", Json("both"));
   if (direction != "in" && direction != "out" && direction != "both")
     return refused(400, "direction must be in, out or both");

@@ -67,7 +67,7 @@ void Api::read_backup(Exchange& exchange) {
   if (!read_parameter(exchange.request, "name", name) ||
       !read_parameter(exchange.request, "part", part) ||
       !read_parameter(exchange.request, "after", after))
-    return answer(refused(400, "name, part and after are whole numbers"));
+    return answer(refused(400, "name, part and after must be whole numbers"));
   // What it has applied then is its last snapshot, or nothing: far less than its log has.
   const raft::Raft& raft = host_.raft();
   if (part == 0 && (raft.commit().value() < host_.timings().committed_at_start ||

@@ -86,7 +86,7 @@ void Api::show_guarded(const Exchange& exchange, std::function<net::HttpResponse
   const auto* consistency = exchange.request.parameter("consistency");
   if (consistency != nullptr && *consistency != "stale") {
     if (*consistency != "linearizable")
-      return exchange.answer(refused(400, "consistency is linearizable or stale"));
+      return exchange.answer(refused(400, "consistency must be linearizable or stale"));
     if (!lacks_level(exchange)) read_here(exchange.answer, std::move(show));
     return;
   }
@@ -116,7 +116,7 @@ void Api::list_guarded(Exchange& exchange) {
     const auto read = std::from_chars(text->data(), end, limit);
     if (read.ec != std::errc() || read.ptr != end || limit == 0 || limit > most_listed)
       return exchange.answer(
-          refused(400, fmt::format("limit is a number from 1 to {}", most_listed)));
+          refused(400, fmt::format("limit must be a number from 1 to {}", most_listed)));
   }
   const auto* prefix = exchange.request.parameter("prefix");
   if (!may_guard(exchange, prefix != nullptr ? *prefix : "", false)) return;
@@ -135,7 +135,9 @@ void Api::write_guarded(Exchange& exchange) {
   const std::size_t most = part->election().machine_config().resource.bytes;
   if (exchange.name.empty() || exchange.name.size() + request.body.size() > most)
     return answer(answers::refused(
-        400, fmt::format("a key is not empty, and has with its value at most {} bytes", most)));
+        400, fmt::format(
+                 "the key must not be empty, and key and value together must have at most {} bytes",
+                 most)));
   std::optional<kv::Fence> brought;
   const bool deletes = request.method == "DELETE";
   if (!takes_fence(exchange, brought) || (deletes && lacks_level(exchange))) return;

@@ -200,7 +200,7 @@ void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
   }
   const auto* consistency = request.parameter("consistency");
   if (consistency != nullptr && *consistency != "linearizable" && *consistency != "stale")
-    return answer(refused(400, "consistency is linearizable or stale"));
+    return answer(refused(400, "consistency must be linearizable or stale"));
   const bool is_stale = consistency != nullptr && *consistency == "stale";
   if (kv::is_read(operation) && coordinator_.takes(operation)) {
     auto seen = is_stale && !Doorkeeper::is_revocable(exchange.by) ? coordinator_.look(operation)

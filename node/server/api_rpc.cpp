@@ -46,7 +46,7 @@ void Api::run_encoded(Exchange& exchange) {
   auto request = wire::decode<kv::Request>(exchange.request.body);
   auto* const wish = request ? std::get_if<kv::ClientRequest>(&*request) : nullptr;
   if (wish == nullptr && !(request && std::holds_alternative<kv::OpenSession>(*request)))
-    throw BadWish("the body is no encoded kv::Request of this version");
+    throw BadWish("the body is not a kv::Request that this version can decode");
   if (coordinator_.has_groups() && lacks_actions(exchange)) return;
   if (wish == nullptr) return ask_encoded(at, *std::move(request), kv::Plain::none, answer);
   refuse_what_has_a_call(wish->operation);

@@ -204,8 +204,8 @@ net::HttpResponse Api::ready(const Request& request) const {
   if (request.parameter("verbose") != nullptr || !good) {
     text = line(leader, "leader", "known",
                 ("none known" + (waits.empty() ? "" : ": " + waits)).c_str()) +
-           line(room, "disk", "has room", "full: no writes are taken") +
-           line(!behind, "log", "keeps up", "behind the leader, and comes no nearer") +
+           line(room, "disk", "has room", "full: writes are rejected") +
+           line(!behind, "log", "keeps up", "behind the leader and not catching up") +
            line(!retired_, "running", "yes", "shutting down");
     if (replicated) text += line(takes_posts, "messages", "leader known", "no leader known");
     if (coordinator_.has_groups()) text += line(routes, "groups", "known", "not known yet");

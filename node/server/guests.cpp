@@ -117,7 +117,7 @@ void Guests::poll(Instant now) {
       opinions_.erase(peer.id);
   }
   if (!obstacle_.empty() && obstacle_ != logged_ && now >= asked_first_ + worth_a_warning)
-    node_.log.warning("a change of members waits", {{"reason", logged_ = obstacle_}});
+    node_.log.warning("a membership change is waiting", {{"reason", logged_ = obstacle_}});
   hear(node_.config.id, {*step_, opinions(*step_)});
 }
 

@@ -171,12 +171,12 @@ void Host::go_by_list() {
 void Host::look_for_cluster() {
   if (raft().configured_at() != raft::LogIndex() || identity_.goes_by_list()) return;
   if (membership_.begins(raft(), net::now())) {
-    log_.info("a cluster is founded with the members of the configuration");
+    log_.info("bootstrapping a cluster with the configured members");
     return go_by_list();
   }
   const std::string reason = membership_.waits_for(raft());
   if (!reason.empty() && reason != told_ && membership_.is_patient(net::now()))
-    log_.warning("waits for a cluster", {{"reason", told_ = reason}});
+    log_.warning("waiting to bootstrap or join a cluster", {{"reason", told_ = reason}});
   look_again_.expires_after(between_looks);
   look_again_.async_wait([this](const net::ErrorCode& error) {
     if (!error) look_for_cluster();
@@ -290,9 +290,9 @@ void Host::look_at_disk() {
                                            disk.snapshot + 3 * config_.segment_bytes);
   if (const Room was = std::exchange(room_, is); was != is) {
     if (is == Room::ample) {
-      log_.info("the disk has room again", {{"folder", config_.data}});
+      log_.info("the disk has free space again", {{"folder", config_.data}});
     } else if (was == Room::ample) {
-      log_.warning("the disk is full and takes no write; free some space",
+      log_.warning("the disk is full and writes are rejected; free some space",
                    {{"folder", config_.data}, {"bytes_kept_for_a_snapshot", disk.snapshot}});
     }
     disk_.set_short_of_room(is != Room::ample);

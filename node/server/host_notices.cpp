@@ -42,22 +42,22 @@ void Host::watch_election(const raft::Notice& notice) {
                  [&](const raft::BecameCandidate& e) {
                    stands();
                    ++timings_.elections;
-                   log_.info("stands for election", {{"term", e.term}});
+                   log_.info("starting an election", {{"term", e.term}});
                  },
                  [&](const raft::BecameLeader& e) {
                    over();
-                   log_.info("leads", {{"term", e.term}});
+                   log_.info("became leader", {{"term", e.term}});
                  },
                  [&](const raft::BecameFollower& e) {
                    if (e.leader != nobody) over();
-                   log_.info("follows", {{"term", e.term}, {"leader", e.leader}});
+                   log_.info("following a leader", {{"term", e.term}, {"leader", e.leader}});
                  },
                  [&](const raft::SteppedDown& e) {
                    proposed_.clear();
                    log_.warning("stepped down", {{"term", e.term}, {"reason", name_of(e.reason)}});
                  },
                  [&](const raft::TransferBegan& e) {
-                   log_.info("hands its leadership over", {{"term", e.term}, {"to", e.to}});
+                   log_.info("transferring leadership", {{"term", e.term}, {"to", e.to}});
                  },
                  [&](const raft::LogTruncated& e) {
                    const std::uint64_t kept = e.from.value() - 1;
@@ -67,14 +67,14 @@ void Host::watch_election(const raft::Notice& notice) {
                  },
                  [&](const raft::ReceiverDropped& e) {
                    log_.warning(
-                       "a member takes no more of its snapshot, and gets another when it can; look "
-                       "at its disk and its link",
+                       "a snapshot transfer stalled and will be retried; check the member's disk "
+                       "and network",
                        {{"peer", e.member}});
                  },
                  [&](const raft::ConfigurationChanged& e) {
                    use_members();
                    if (e.index != raft::LogIndex())
-                     log_.info("the members are", {{"members", list_of(members())}});
+                     log_.info("membership changed", {{"members", list_of(members())}});
                  },
                  [](const auto&) {}},
       notice);

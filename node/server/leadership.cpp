@@ -71,13 +71,14 @@ Leadership::Who Leadership::who() const {
 
 std::string Leadership::why_apart(const Who& leads) const {
   if (leads.is_one()) return "";
-  if (!config_.election.leads_all) return "election.leads is election: each elects its own";
+  if (!config_.election.leads_all)
+    return "election.leads is election: each service elects its own leader";
   if (leads.store == nobody) return "the store has no leader; it needs a majority of its voters";
   if (!leadership::store_guards(host_.raft()))
     return "each protocol elects its own leader below level 3; with all members running, run "
            "lockstepctl upgrade --finish";
   if (leads.elected == nobody)
-    return "nobody is elected; meanwhile the store has a leader of its own";
+    return "the election has no leader; until it does, the store elects its own";
   const Epoch granted =
       host_.replica().store().fences().granted(leadership::election_issuer).first.epoch;
   if (election_.machine().epoch() < granted)
@@ -87,11 +88,11 @@ std::string Leadership::why_apart(const Who& leads) const {
         granted.value(), election_.machine().epoch().value());
   if (leads.store != leads.elected)
     return fmt::format(
-        "member {} is elected and member {} leads the store; the elected one asks for it if it is "
-        "up and keeps up",
+        "member {} is elected but member {} leads the store; leadership moves to the elected "
+        "member once it is up and has caught up",
         leads.elected.value(), leads.store.value());
   if (!host_.replica().store().guarded().taken_over().ended)
-    return "the message log elects its own until every voter has run an election";
+    return "the message log elects its own leader until every voter has run an election";
   return fmt::format(
       "member {} does not say that it leads the message log; see that it has the same "
       "messages.mode and "

@@ -159,7 +159,7 @@ void Node::start() {
                         {"peer_port", host_.transport().port()},
                         {"entries", host_.raft().log().last_index()}});
   if (host_.idle_guard().refused())
-    log_.info("keeps no processor awake, since the kernel refuses SCHED_IDLE");
+    log_.info("not keeping a processor awake, because the kernel refuses SCHED_IDLE");
   starting_.reset();
   tell_systemd("READY=1");
 }
@@ -269,12 +269,11 @@ void Node::reload() {
     log_.set_least(config_.log_level);
     look_at_certificate();
     if (const auto later = differences(next, read); !later.empty())
-      log_.warning("some keys change with the next start only",
+      log_.warning("some configuration changes take effect only after a restart",
                    {{"keys", fmt::format("{}", fmt::join(later, ", "))}});
-    log_.info("read its configuration again",
-              {{"changed", fmt::format("{}", fmt::join(changed, ", "))}});
+    log_.info("configuration reloaded", {{"changed", fmt::format("{}", fmt::join(changed, ", "))}});
   } catch (const std::runtime_error& error) {
-    log_.error("keeps the configuration that it has; mend the new one and send SIGHUP again",
+    log_.error("keeping the current configuration; correct the new one and send SIGHUP again",
                {{"reason", error.what()}});
   }
 }
@@ -288,9 +287,9 @@ void Node::look_at_certificate() {
 // Of those that this process has loaded, whatever the files hold by now.
 void Node::watch_certificates(const CertificateEnds& ends) {
   if (const std::string soon = ending_soon(ends.for_peers, std::time(nullptr)); !soon.empty())
-    log_.warning("the certificate for peers ends", {{"reason", soon}});
+    log_.warning("the certificate for peers is expiring", {{"reason", soon}});
   if (const std::string soon = ending_soon(ends.for_clients, std::time(nullptr)); !soon.empty())
-    log_.warning("the certificate for clients ends", {{"reason", soon}});
+    log_.warning("the certificate for clients is expiring", {{"reason", soon}});
   certificate_watch_.expires_after(std::chrono::hours(24));
   certificate_watch_.async_wait([this, ends](const net::ErrorCode& error) {
     if (!error) watch_certificates(ends);
@@ -332,7 +331,7 @@ void Node::shut_down() {
   last_call_.expires_after(std::chrono::nanoseconds(drain_time.ns()));
   last_call_.async_wait([this](const net::ErrorCode& error) {
     if (error) return;
-    log_.warning("stops although connections are still open");
+    log_.warning("stopping although connections are still open");
     loop_.stop();
   });
 }

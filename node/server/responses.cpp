@@ -142,8 +142,8 @@ net::HttpResponse response_of(const kv::Reply& reply) {
           },
           [](const kv::NobodyToLead&) {
             return refused(409,
-                           "no other member to lead: none was heard lately, or the one named "
-                           "leads or is no member");
+                           "cannot transfer leadership: no other member has responded recently, or "
+                           "the target is already the leader or is not a member");
           },
           [](const kv::TooLarge&) { return too_large(); },
           [](const kv::ReadReady& e) {

@@ -43,7 +43,7 @@ void LongStart::watch() {
     const bool gets_on = used < now;
     used = now;
     if (gets_on) tell_systemd(more);
-    log_.info(gets_on ? "still starting: reads its log" : "still starting: waits for its disk",
+    log_.info(gets_on ? "still starting: reading the log" : "still starting: waiting for the disk",
               {{"for", step_ * steps}});
   }
 }

@@ -118,7 +118,7 @@ def upkeep(admin: Caller, shop: Caller, cluster: Cluster, folder: pathlib.Path) 
         cluster.kill(node)
     dump = admin("wal", "dump", cluster.data(1))
     check(dump.code == 0 and "begin_revisions" in dump.out and "add_token" in dump.out
-          and "no command" not in dump.out and str(shop.token) not in dump.out, "the log can be read", dump)
+          and "not a valid command" not in dump.out and str(shop.token) not in dump.out, "the log can be read", dump)
     expect(admin("recover", "--from", cluster.data(1), "--yes"), 0, "recover")
     cluster.joins[1] = ["--members", f"1={cluster.peer[1]}/{cluster.api[1]}"]
     survives(shop, cluster, "a recovery")

@@ -49,9 +49,9 @@ def whole(ctl, folder):
     ok = f'ok: 13 events of node 3 of cluster "rooms"\nhead {head}\n'
     expect(ctl("audit", "verify", path), 0, "a whole trail", ok)
     expect(ctl("audit", "verify", path, "--head", head.upper()), 0, "with its head",
-           ok + "noted head: that of event 13; 0 follow it\n")
+           ok + "the given head is the hash of event 13; later events: 0\n")
     expect(ctl("audit", "verify", path, "--head", events[6].hash.hex()), 0, "with an earlier one",
-           ok + "noted head: that of event 7; 6 follow it\n")
+           ok + "the given head is the hash of event 7; later events: 6\n")
     expect(ctl("audit", "verify", path, "--head", "0" * 63 + "1"), 1, "with another", "",
            "other_head: no event up to the last, 13, has that hash")
     check(ctl("--json", "audit", "verify", path, "--head", events[6].hash.hex()).json() ==
@@ -139,7 +139,7 @@ def refused(ctl, folder):
     with sqlite3.connect(foreign) as database:
         database.execute("CREATE TABLE events(sequence)")
     database.close()
-    expect(ctl("audit", "verify", foreign), 66, "another database", "", "no audit trail")
+    expect(ctl("audit", "verify", foreign), 66, "another database", "", "not an audit trail")
     expect(ctl("audit", "verify", folder / "whole.db", "--head", "12"), 64, "no hash", "", "64")
     expect(ctl("audit", "verify"), 64, "no file", "")
     expect(ctl("audit"), 64, "no word", "")

@@ -115,7 +115,7 @@ def admin(ctl, cluster):
     expect(ctl("transfer", target, "--token", TOKEN), 0, "a transfer")
     check(until(lambda: leader_of(ctl) == target), "the successor leads")
     settled(ctl)
-    expect(ctl("transfer", "9", "--token", TOKEN), 64, "a transfer to nobody", "", "9 is none")
+    expect(ctl("transfer", "9", "--token", TOKEN), 64, "a transfer to nobody", "", "9 is not")
     expect(ctl("transfer", "x", "--token", TOKEN), 64, "no id", "", '"x" is not a member ID')
 
     faults = lambda *more: ctl("faults", *more, "--token", TOKEN)
@@ -204,11 +204,11 @@ def no_majority(ctl, cluster):
     expect(ctl("--timeout", "700ms", "get", "k"), 3, "a read without a majority", "", "failed")
     answer = ctl("--timeout", "700ms", "put", "k", "v")
     check(answer.code in (2, 3), "a write without a majority", answer)
-    check(until(lambda: "no member that answers leads" in ctl("status").out, 5),
+    check(until(lambda: "none of the reachable members is the leader" in ctl("status").out, 5),
           "status without a majority", ctl("status"))
     for words in (["status"], ["status", "--json"]):
         answer = ctl(*words)
-        check(answer.code == 3 and "no member that answers leads" in answer.out, "its exit code says so", answer)
+        check(answer.code == 3 and "none of the reachable members is the leader" in answer.out, "its exit code says so", answer)
 
 
 def logs(ctl, cluster, folder):

@@ -132,7 +132,7 @@ def status(ctl, members, gone):
     del one.says["GET", "/v1/election/status"]
     answer = ctl("election", "status")
     check(f"{one.place}  no election (404): this node runs no election\n" in answer.out and
-          answer.out.endswith("no member that answers leads\n"), "a node without election", answer)
+          answer.out.endswith("none of the reachable members is the leader\n"), "a node without election", answer)
 
 
 def event(sequence, second, text):
@@ -196,7 +196,7 @@ def orders(ctl, members, gone):
     expect(hand_over(), 77, "a wrong token", "", "(401): send the token")
     post(two, "/v1/admin/hand_over", 307, {}, {"Location": f"http://{one.place}/v1/admin/hand_over"})
     asked(one), asked(two)
-    expect(hand_over(), 3, "in a circle", "", "each server says that another one leads")
+    expect(hand_over(), 3, "in a circle", "", "every server redirects to another leader")
     check(len(asked(one)) == len(asked(two)) == 3, "that ends")
     post(one, "/v1/admin/hand_over", 307, {})
     expect(hand_over(), 3, "to nowhere", "", f"{one.place} redirected the request without a usable address")
@@ -245,7 +245,7 @@ def guard(ctl, members, _):
     expect(write(), 2, "a leader that goes", "", "unknown: ")
     post(one, path, 307, {}, {"Location": f"http://127.0.0.1:{free_ports(1)[0]}{path}"})
     expect(write(), 69, "a leader that is gone", "", "cannot connect")
-    expect(ctl("election", "guard", "", "v"), 64, "no key", "", "at least one byte")
+    expect(ctl("election", "guard", "", "v"), 64, "no key", "", "must not be empty")
 
 
 def first_is_down(program, members, gone):

@@ -92,7 +92,7 @@ def check_failover(cluster, ctl, out):
     check((figures["old_leader"], figures["new_leader"], figures["logs_compared"]) == (3, 2, 2), "n2 leads", figures)
     check(0 < figures["noticed_ms"] <= figures["elected_ms"] <= figures["recovered_ms"], "one after another", figures)
     check({"n3 is killed", "n2 leads", "n1 follows n2"} <= set(events) and "n3" in picture, "a time line", events)
-    expect(ctl("experiment", "failover", "--token", TOKEN, "--out", out), 3, "not a second one", err="no majority")
+    expect(ctl("experiment", "failover", "--token", TOKEN, "--out", out), 3, "not a second one", err="not a majority")
 
 
 def check_flaws(cluster, ctl, out):

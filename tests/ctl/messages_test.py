@@ -54,8 +54,8 @@ def posting(ctl, members):
     check(answer.code == 2 and answer.json()["outcome"] == "unknown", "as JSON", answer)
     post(two, "/v1/messages", 200, hang_up)
     expect(ctl("messages", "post", "x", "--timeout", "1s"), 2, "one hangs up", "", "unknown: ")
-    everybody(members, 413, {"outcome": "refused", "reason": "a message has at most 65536 bytes"})
-    expect(ctl("messages", "post", "x"), 77, "it is refused", "", f"refused by {one.place}: (413) a message has at most 65536 bytes")
+    everybody(members, 413, {"outcome": "refused", "reason": "a message must have at most 65536 bytes"})
+    expect(ctl("messages", "post", "x"), 77, "it is refused", "", f"refused by {one.place}: (413) a message must have at most 65536 bytes")
     post(one, "/v1/messages", 504, TIMED_OUT)
     expect(ctl("messages", "post", "x"), 2, "it is refused after one may have taken it", "", "(413)")
     everybody(members, 200, {"outcome": "done"})
@@ -69,8 +69,8 @@ def reading(ctl, members):
     expect(ctl("messages", "read"), 0, "page by page", "1.3          a\n4.3          b\\x0a\\x1b  (arrived late)\n9.3          c\n")
     answer = ctl("messages", "read", "--after", "4.3", "--json")
     check(answer.code == 0 and json.loads(answer.out) == message(9, "c"), "behind a stamp, as JSON", answer)
-    get(one, "/v1/messages?limit=1000&after=x", {"outcome": "refused", "reason": "after is the stamp of a message, TIME.NODE"}, 400)
-    expect(ctl("messages", "read", "--after", "x"), 64, "no stamp", "", "after is the stamp of a message")
+    get(one, "/v1/messages?limit=1000&after=x", {"outcome": "refused", "reason": "after must be a message timestamp, TIME.NODE"}, 400)
+    expect(ctl("messages", "read", "--after", "x"), 64, "no stamp", "", "after must be a message timestamp")
     expect(ctl("messages", "read", "--after", "7.7"), 77, "a node without messages", "", "refuses (404)")
     for rubbish in (b"<html>", {"messages": [{}], "more": False}, {"messages": []}):
         get(one, "/v1/messages?limit=1000&after=0.0", rubbish)
@@ -101,7 +101,7 @@ def status(ctl, members, gone):
     get(members[0], "/v1/lamport", {**status_of(1, leader=None, messages=7), "mode": "multicast"})
     said = ["members run different modes; give all the same one",
             "members disagree about the leader: node 1 says none, node 2 says 3, node 3 says 3",
-            "not all show the same: node 1 shows 7, node 2 shows 120, node 3 shows 120"]
+            "the members' logs differ: node 1 shows 7, node 2 shows 120, node 3 shows 120"]
     check(ctl("messages", "status").out.splitlines()[5:] == said, "disagreements", ctl("messages", "status"))
     check(ctl("messages", "status", "--json").json()["disagreements"] == said, "and as JSON")
     get(members[1], "/v1/lamport", status_of(7))

@@ -130,7 +130,7 @@ def check_memory(program, folder):
     allowed = 100 << 20  # the log needs 120
     said = subprocess.run([program, *map(str, words)], env=environment(), capture_output=True, text=True, timeout=60,
                           preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (allowed, allowed)))
-    check(written == 60 and said.returncode == 78 and "of memory, and there are" in said.stderr, "too little memory is 78", said)
+    check(written == 60 and said.returncode == 78 and "of memory, but the limit is" in said.stderr, "too little memory is 78", said)
     node = start(program, manager, *words)
     check(said_ready(manager), "and the log is as it was")
     node.kill()

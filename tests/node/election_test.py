@@ -83,7 +83,7 @@ def check_status(cluster):
     check(answer.status == 409 and b"in contact with a leader" in answer.body,
           "no election while a leader is heard", answer)
     answer = ask(cluster.api[leader], "POST", "/v1/election/start")
-    check(answer.status == 409 and b"leads" in answer.body, "a leader starts none", answer)
+    check(answer.status == 409 and b"is the leader" in answer.body, "a leader starts none", answer)
     check(until(lambda: sum(one.get("datagrams", 0) > 0 for one in ask(cluster.api[leader], "GET", "/v1/status").json()["members"]) == 3),
           "with nothing but a key heartbeats take UDP")
     check(ask(cluster.api[leader], "GET", "/v1/election/x").status == 404, "an unknown call")

@@ -180,7 +180,7 @@ def check_certificate(program, folder):
                "--https.key", folder / "key", "--listen.monitor", monitor[1]) as cluster:
         with fires(monitor, "CertificateEnds"):
             until(lambda: ask(monitor[1], "GET", "/readyz").status == 200)
-        check(until(lambda: "the certificate for clients ends" in cluster.log(1)), "the log says so", cluster.log(1))
+        check(until(lambda: "certificate for clients is expiring" in cluster.log(1)), "the log says so", cluster.log(1))
         return [one for one in series_of({}, scrape(monitor)) if "certificate" in one["series"]]
 
 

@@ -109,7 +109,7 @@ def check_paused_leader(program, _, folder):
         cluster.kill(other)
         cluster.words = lambda node: []
         cluster.start(other)
-        check(until(lambda: "promised for leases" in cluster.log(other)), "a start without leases waits out the last")
+        check(until(lambda: "leader leases granted" in cluster.log(other)), "a start without leases waits out the last")
 
 
 def check_idle_sessions(program, _, folder):
@@ -153,12 +153,12 @@ def check_reload(program, _, folder):
     with cluster:
         check(until(lambda: takes("one")), "the first token is taken")
         configure("two", "second", "first")
-        reload("keeps the configuration that it has")
+        reload("keeping the current configuration")
         (folder / "node.json").write_text("{")
         reload("node.json:1:")
         check(takes("one") and not takes("two") and shows("first"), "a wrong key or file changes nothing")
         configure("two", "second", "second", request_timeout="9 s")
-        reload("read its configuration again")
+        reload("configuration reloaded")
         check(takes("two") and not takes("one") and shows("second"), "token and certificate are the second ones")
         check('"keys":"request_timeout"' in cluster.log(1), "what needs a restart is named", cluster.log(1)[-500:])
 

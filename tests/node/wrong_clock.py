@@ -122,7 +122,7 @@ def check_clock_set(members):
     members.kill(3)
     check(until(lambda: members.elected(2) is None or members.elected(1) is None, 60), "the office is vacant for a while")
     members.off_by.write_text("0")
-    said = until(lambda: "the clock was set" in members.log(1))
+    said = until(lambda: "the system clock was changed" in members.log(1))
     check(said, "a clock that is set while the node runs is noticed", members.log(1)[-300:])
     check(until(lambda: members.elected(1) and members.elected(1) == members.elected(2), 60), "and votes count that were dated wrongly before",
           (members.elected(1), members.elected(2), members.log(2)[-600:]))

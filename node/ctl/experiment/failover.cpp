@@ -36,9 +36,10 @@ std::vector<LogMember> survivors_of(const Common& common, std::vector<LogMember>
                         [&](const auto& one) { return member.at("id") == one.server.id; });
   }
   if (2 * left > voters) return members;
-  throw Stop(exit_failed, fmt::format("without the leader {} of {} voters would be left, which is "
-                                      "no majority; nothing was done: start more members",
-                                      left, voters));
+  throw Stop(exit_failed,
+             fmt::format("without the leader, only {} of {} voters would be left, which is not a "
+                         "majority; nothing was done: start more members",
+                         left, voters));
 }
 
 class Failover {
@@ -203,12 +204,12 @@ Result Failover::result() const {
                     {"recovered_ms", ms(again_)}};
   result.timeline = timeline();
   if (!elected_) {
-    result.flaws.push_back(again_
-                               ? fmt::format("n{} came back before a new leader was elected; pause "
-                                             "it for longer, for example with --pause 20s",
-                                             old_)
-                               : fmt::format("nobody took over within {}; allow more with --within",
-                                             to_text(words_.within)));
+    result.flaws.push_back(
+        again_ ? fmt::format("n{} came back before a new leader was elected; pause "
+                             "it for longer, for example with --pause 20s",
+                             old_)
+               : fmt::format("no member became leader within {}; allow more time with --within",
+                             to_text(words_.within)));
   }
   TimeChart chart = load_.conclude(common_, *struck_, result);
   chart.since = "the leader's failure";

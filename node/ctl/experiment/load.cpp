@@ -162,11 +162,13 @@ void Load::check_order(const Common& common, Result& result) const {
     result.figures[name] = messages;
     if (messages > 0) result.flaws.push_back(fmt::format("{} messages {}", messages, what));
   };
-  count("lost", flaws.lost, "are shown by no member; does messages.keep_bytes drop them?");
+  count("lost", flaws.lost,
+        "are missing on every member; check whether messages.keep_bytes drops them");
   count("differ", flaws.differ,
-        "are not yet alike at all members; is one cut off, or slower than --timeout?");
-  count("twice", flaws.twice, "are shown twice");
-  count("out_of_order", flaws.out_of_order, "are shown out of order");
+        "still differ between members; check for a member that is partitioned or slower than "
+        "--timeout");
+  count("twice", flaws.twice, "appear twice");
+  count("out_of_order", flaws.out_of_order, "appear out of order");
   std::uint64_t violations = 0;
   for (const LogMember& was : members_) {
     const Answer answer = ask({.place = was.server.place, .target = "/v1/lamport"}, common.timeout);

@@ -62,7 +62,8 @@ struct Route {
     http->call({.target = order.target}, timeout, [this, count, timeout](net::HttpResult heard) {
       const Answer answer{heard.status, std::move(heard.body), std::move(heard.error), {}};
       if (answer.status == 404)
-        throw Stop(exit_refused, order.place.text() + " is of a version without pings; upgrade it");
+        throw Stop(exit_refused,
+                   order.place.text() + " runs a version that does not support pings; upgrade it");
       if (answer.status == 429) return ping_later(count, timeout);
       if (answer.status / 100 == 4) expect_taken(order, answer);
       if (answer.status == 200) {
@@ -125,7 +126,8 @@ std::optional<double> add_route(const Route& route, const std::vector<std::strin
 
 Result regions(const Common& common, const RegionsWords& words) {
   const std::vector<node::Server> servers = members(common);
-  if (servers.size() < 2) throw Stop(exit_failed, "one member has nobody to ping; add another");
+  if (servers.size() < 2)
+    throw Stop(exit_failed, "measuring round trips needs at least two members; add another");
   const std::vector<std::string> names = names_of(servers, words.names);
   net::asio::io_context io(1);
   std::list<Route> routes;
