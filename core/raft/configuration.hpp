@@ -31,7 +31,8 @@ using ClusterId = Strong<struct ClusterIdTag>;
 inline constexpr std::uint32_t naming_level = 2, fencing_level = 3, revisions_level = 4;
 // Level 5 adds bound leases, which end with their last key (core/kv/leases.hpp).
 inline constexpr std::uint32_t bound_leases_level = 5;
-inline constexpr std::uint32_t newest_level = bound_leases_level;
+inline constexpr std::uint32_t occurrences_level = 5;  // extended commands of the agenda
+inline constexpr std::uint32_t newest_level = occurrences_level;
 
 // Where a member is reached, in words of those who send the messages; Raft reads none of them.
 struct Contact {

@@ -156,6 +156,8 @@ std::string brought_between(std::uint32_t level, std::uint32_t newest) {
     gains.emplace_back("has versions, lists, watches, leases, transactions and tokens");
   if (level < raft::bound_leases_level && newest >= raft::bound_leases_level)
     gains.emplace_back("ends the lease of a key with a TTL when the key is replaced or deleted");
+  if (level < raft::occurrences_level && newest >= raft::occurrences_level)
+    gains.emplace_back("supports the calendar's per-occurrence changes, mail addresses and quotas");
   if (newest > raft::newest_level)
     gains.emplace_back("gains features that this lockstepctl does not know");
   return fmt::format("the store {}", fmt::join(gains, " and "));
