@@ -23,4 +23,10 @@ void give_room_back(Desk& desk, const std::string& id, const Event& event);
 [[nodiscard]] std::optional<Refusal> book_room(Desk& desk, const std::string& id, Event& event,
                                                bool reports);
 
+// As above, but a collision is only reported if `before` has the same occurrence in the same room.
+[[nodiscard]] std::optional<Refusal> rebook_room(Desk& desk, const std::string& id, Event& event,
+                                                 const Event& before);
+// The keys of the weeks in which it would be booked, in all of its rooms.
+[[nodiscard]] std::vector<std::string> week_keys_for(const Event& event, Moment now);
+
 }  // namespace lockstep::agenda

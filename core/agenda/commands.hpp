@@ -176,12 +176,91 @@ struct Forget {
   friend bool operator==(const Forget&, const Forget&) = default;
 };
 
+// The following wishes require an extended command.
+
+// A guest's answers to parts of a series. The parts are applied in the order of the fields.
+struct Respond {
+  std::string id;
+  std::optional<Answer> series = {};     // for occurrences without an answer of their own
+  std::optional<Response> onwards = {};  // for that occurrence and all later ones
+  std::vector<Response> responses = {};
+  std::optional<std::string> alarms = {};
+  std::optional<std::uint64_t> sequence = {};  // as in Reply
+  Expected expected = {};
+  static constexpr std::string_view name = "respond";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("series", self.series);
+    visit("onwards", self.onwards);
+    visit("responses", self.responses);
+    visit("alarms", self.alarms);
+    visit("sequence", self.sequence);
+    visit("expected", self.expected);
+  }
+  friend bool operator==(const Respond&, const Respond&) = default;
+};
+// Ends a series before an occurrence and saves the rest as a new event, which inherits the answers.
+struct Split {
+  std::string id;
+  Day day = 0;
+  Save rest;  // its expectation refers to the original series
+  static constexpr std::string_view name = "split";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("day", self.day);
+    visit("rest", self.rest);
+  }
+  friend bool operator==(const Split&, const Split&) = default;
+};
+struct SetAddresses {
+  std::vector<std::string> addresses;
+  static constexpr std::string_view name = "set_addresses";
+  static constexpr void fields(auto& self, auto&& visit) { visit("addresses", self.addresses); }
+  friend bool operator==(const SetAddresses&, const SetAddresses&) = default;
+};
+// Deletes a team that the asker leads.
+struct Dissolve {
+  std::string team;
+  static constexpr std::string_view name = "dissolve";
+  static constexpr void fields(auto& self, auto&& visit) { visit("team", self.team); }
+  friend bool operator==(const Dissolve&, const Dissolve&) = default;
+};
+// The first and the last step in removing the asker (removal.hpp).
+struct Close {
+  bool is_room = false;
+  bool is_last = false;
+  static constexpr std::string_view name = "close";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("is_room", self.is_room);
+    visit("is_last", self.is_last);
+  }
+  friend bool operator==(const Close&, const Close&) = default;
+};
+// Takes a closed person or room out of an event. An event that the person organizes is deleted.
+struct Withdraw {
+  std::string id;
+  static constexpr std::string_view name = "withdraw";
+  static constexpr void fields(auto& self, auto&& visit) { visit("id", self.id); }
+  friend bool operator==(const Withdraw&, const Withdraw&) = default;
+};
+// Takes a closed person out of a team. If no leader remains, the earliest member leads.
+struct Resign {
+  std::string team;
+  static constexpr std::string_view name = "resign";
+  static constexpr void fields(auto& self, auto&& visit) { visit("team", self.team); }
+  friend bool operator==(const Resign&, const Resign&) = default;
+};
+
 using Wish = std::variant<Enrol, AddRoom, ChangePerson, SignIn, SignOut, FoundTeam, SetRole, Nest,
-                          Save, Cancel, Reply, Renew, Forget>;
+                          Save, Cancel, Reply, Renew, Forget, Respond, Split, SetAddresses,
+                          Dissolve, Close, Withdraw, Resign>;
 struct Command {
   Moment now = 0;  // by the clock of who asks
   std::string by;  // who has shown to be that person
   Wish wish;
+  // Extension field (encoding.hpp). A command with a quota is called extended, and needs cluster
+  // feature level 5. A command without one must always do exactly what it did at level 4.
+  std::optional<Usage> quota = {};
   static constexpr std::string_view name = "command";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("now", self.now);
@@ -214,15 +293,18 @@ enum class Why : std::uint8_t {
   too_many,
   room_taken,
   outdated,
-  damaged
+  damaged,
+  over_quota,
+  uid_taken,
+  address_taken
 };
 constexpr std::string_view name_of(Why one) {
-  constexpr std::array names{"malformed", "no_person",  "no_room",   "no_team",
-                             "no_event",  "name_taken", "forbidden", "cycle",
-                             "too_many",  "room_taken", "outdated",  "damaged"};
+  constexpr std::array names{"malformed",  "no_person", "no_room",    "no_team",   "no_event",
+                             "name_taken", "forbidden", "cycle",      "too_many",  "room_taken",
+                             "outdated",   "damaged",   "over_quota", "uid_taken", "address_taken"};
   return names.at(static_cast<std::size_t>(one));
 }
-constexpr std::size_t enumerator_count(Why /*any*/) { return 12; }
+constexpr std::size_t enumerator_count(Why /*any*/) { return 15; }
 // Nothing was changed.
 struct Refusal {
   Why why = Why::malformed;

@@ -37,7 +37,8 @@ std::uint64_t Desk::tell(const std::string& person, News news, const std::string
                          Answer answer) {
   const std::string key = feed_key(person);
   std::optional<Feed> feed = get<Feed>(key);
-  if (!feed || feed->is_room) return 0;
+  if (!feed || feed->is_room || feed->is_removed) return 0;
+  if (feed->is_closed && (news == News::invited || news == News::asked_to_join)) return 0;
   feed->latest.push_back({++feed->number, news, about, asker(), answer});
   shorten(*feed);
   put(key, *feed);
@@ -49,6 +50,10 @@ std::pair<Outcome, Writes> Desk::finish(Outcome outcome) && {
   if (!missing_.empty()) return {Needs{{missing_.begin(), missing_.end()}}, Writes()};
   if (!std::holds_alternative<Done>(outcome)) writes_.clear();
   return {std::move(outcome), std::move(writes_)};
+}
+
+bool Desk::is_closed(const std::string& name) {
+  return get<Feed>(feed_key(name)).value_or(Feed{}).is_closed;
 }
 
 }  // namespace lockstep::agenda

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "core/agenda/commands.hpp"
+#include "core/agenda/encoding.hpp"
 #include "core/wire/codec.hpp"
 
 namespace lockstep::agenda {
@@ -25,20 +26,24 @@ class Desk {
 
   [[nodiscard]] Moment now() const { return command_.now; }
   [[nodiscard]] const std::string& asker() const { return command_.by; }
+  [[nodiscard]] bool is_extended() const { return command_.quota.has_value(); }
+  [[nodiscard]] Usage quota() const { return command_.quota.value_or(Usage{}); }
+  // Whether the person or room is being removed, or has been removed.
+  [[nodiscard]] bool is_closed(const std::string& name);
 
   // A key that was not given seems absent, and so does a damaged one; finish() tells of both.
   template <class Record>
   [[nodiscard]] std::optional<Record> get(const std::string& key) {
     const std::optional<std::string_view> value = value_of(key);
     if (!value) return std::nullopt;
-    std::optional<Record> record = wire::decode<Record>(*value);
+    std::optional<Record> record = decoded<Record>(*value);
     if (record && is_usable(*record)) return record;
     damaged_ = key;
     return std::nullopt;
   }
   void put(const std::string& key, const auto& record) {
     want(key);
-    wire::encode(record, writes_[key].emplace());
+    writes_[key] = encoded(record);
   }
   void erase(const std::string& key) {
     want(key);

@@ -4,19 +4,24 @@
 #include <functional>
 #include <utility>
 
+#include "core/agenda/occurrences.hpp"
+
 namespace lockstep::agenda {
 namespace {
 
 bool is_day(Day day) { return first_day <= day && day <= last_day; }
 
-std::string_view flaw_in_time(const Plan& plan, Wall start, Seconds length) {
+std::string_view flaw_in_time(const Plan& plan, const Changed* own) {
+  const Details details(plan, own);
+  const Wall start = own != nullptr ? own->start : plan.start;
+  const Seconds length = own != nullptr ? own->length : plan.length;
   if (!is_in_calendar(start.seconds)) return "an event starts in the years 1900 to 2199";
   if (length < 0) return "an event does not end before it starts";
   if (length > longest_event) return "an event lasts ten years at most";
   if (plan.rule && length > longest_recurring) return "an event that recurs lasts a year at most";
-  if (plan.is_all_day && (start.time() != 0 || length == 0 || length % one_day != 0))
+  if (details.is_all_day && (start.time() != 0 || length == 0 || length % one_day != 0))
     return "an event of all day has whole days";
-  if (!plan.room.empty() && (length == 0 || length > longest_booking))
+  if (!details.room.empty() && (length == 0 || length > longest_booking))
     return "a room is booked for more than no time, and for 31 days at most";
   return {};
 }
@@ -25,12 +30,8 @@ bool is_excluded(const Plan& plan, Day day) {
   return std::binary_search(plan.excluded.begin(), plan.excluded.end(), day);
 }
 
-// Of the instance of that day.
-std::pair<Wall, Seconds> time_on(const Plan& plan, Day day) {
-  const auto found = std::partition_point(plan.changed.begin(), plan.changed.end(),
-                                          [day](const Changed& one) { return one.day < day; });
-  if (found != plan.changed.end() && found->day == day) return {found->start, found->length};
-  return {plan.start.on(day), plan.length};
+bool ascends(const auto& items) {
+  return std::adjacent_find(items.begin(), items.end(), std::greater_equal()) == items.end();
 }
 
 }  // namespace
@@ -43,19 +44,28 @@ const Guest* Event::guest(std::string_view person) const {
 
 std::string_view flaw_in(const Plan& plan) {
   if (!is_sound(plan.zone)) return "the rules of its time zone are not sound";
-  if (const auto flaw = flaw_in_time(plan, plan.start, plan.length); !flaw.empty()) return flaw;
+  if (const auto flaw = flaw_in_time(plan, nullptr); !flaw.empty()) return flaw;
   if (const auto flaw = plan.rule ? flaw_in(*plan.rule) : ""; !flaw.empty()) return flaw;
-  if (!plan.rule && !(plan.excluded.empty() && plan.changed.empty()))
+  if (!recurs(plan) && !(plan.excluded.empty() && plan.changed.empty()))
     return "only an event that recurs has excluded or changed instances";
-  const auto& days = plan.excluded;
-  if (std::adjacent_find(days.begin(), days.end(), std::greater_equal()) != days.end() ||
-      !std::all_of(days.begin(), days.end(), is_day))
+  const auto is_id = [&](Day id) {
+    const std::optional<Wall> time = time_in_id(id);
+    return time ? id_of(plan, *time) == id && (plan.lacks_series || !plan.added.empty())
+                : is_day(id);
+  };
+  if (plan.lacks_series && (plan.rule || !plan.added.empty() || plan.changed.empty()))
+    return "an event without its series needs a changed occurrence, and cannot have a rule";
+  if (!ascends(plan.added) || !std::all_of(plan.added.begin(), plan.added.end(), is_id))
+    return "added dates ascend, in the years 1900 to 2199";
+  if (!ascends(plan.excluded) || !std::all_of(plan.excluded.begin(), plan.excluded.end(), is_id))
     return "excluded days ascend, in the years 1900 to 2199";
   Day before = first_day - 1;
   for (const Changed& one : plan.changed) {
-    if (one.day <= std::exchange(before, one.day) || !is_day(one.day) || is_excluded(plan, one.day))
+    if (one.day <= std::exchange(before, one.day) || !is_id(one.day) || is_excluded(plan, one.day))
       return "an instance is changed once, and is not excluded then";
-    if (const auto flaw = flaw_in_time(plan, one.start, one.length); !flaw.empty()) return flaw;
+    if (!ascends(one.invited) || !ascends(one.uninvited))
+      return "the guests of an occurrence are listed once each, in ascending order";
+    if (const auto flaw = flaw_in_time(plan, &one); !flaw.empty()) return flaw;
   }
   return {};
 }
@@ -82,6 +92,7 @@ bool moves(const Plan& before, const Plan& after) {
 void put_in(Plan& plan, const Zone& zone) {
   Wall earliest = plan.start;
   for (const Changed& one : plan.changed) earliest = std::min(earliest, one.start);
+  for (const Day id : plan.added) earliest = std::min(earliest, original_start(plan, id));
   plan.zone = since(zone, earliest.seconds - 2 * one_day);
 }
 

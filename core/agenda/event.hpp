@@ -8,12 +8,27 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/agenda/rule.hpp"
 #include "core/agenda/zone.hpp"
 
 namespace lockstep::agenda {
+
+// How a client wrote an iCalendar property that the agenda interprets, so that it can be returned.
+struct Spelling {
+  std::string property;         // "SUMMARY", or the name of a person or room for its ATTENDEE line
+  std::string parameters = {};  // ";LANGUAGE=de"
+  std::string value = {};       // empty: the usual form
+  static constexpr std::string_view name = "spelling";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("property", self.property);
+    visit("parameters", self.parameters);
+    visit("value", self.value);
+  }
+  friend bool operator==(const Spelling&, const Spelling&) = default;
+};
 
 // What people write of an event, or of one instance.
 struct Wording {
@@ -22,6 +37,9 @@ struct Wording {
   std::string location = {};
   std::string kept =
       {};  // lines of iCalendar that mean nothing here, as alarms: they are handed back
+  // Extension fields (encoding.hpp).
+  std::vector<Spelling> spellings = {};        // ascending by property
+  std::optional<std::uint64_t> sequence = {};  // the SEQUENCE, if a client has given one
   static constexpr std::string_view name = "wording";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("title", self.title);
@@ -33,12 +51,16 @@ struct Wording {
 };
 
 // An instance that differs from the others. A rule falls on a day once at most, so that day names
-// it.
+// it. See id_of() in occurrences.hpp for added dates.
 struct Changed {
   Day day = 0;
   Wall start;
   Seconds length = 0;
   Wording wording = {};
+  // Extension fields (encoding.hpp). An absent value is inherited from the series.
+  std::optional<std::string> room = {};
+  std::optional<bool> is_all_day = {}, leaves_free = {}, is_cancelled = {};
+  std::vector<std::string> invited = {}, uninvited = {};  // relative to the series; ascending
   static constexpr std::string_view name = "changed";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("day", self.day);
@@ -62,6 +84,11 @@ struct Plan {
   std::vector<Day> excluded = {};     // ascending
   std::vector<Changed> changed = {};  // by their days, ascending; none is excluded
   std::string room = {};
+  // Extension fields (encoding.hpp).
+  std::vector<Day> added = {};  // occurrences beside those of the rule (RDATE); ascending
+  bool lacks_series = false;    // only the changed occurrences exist
+  bool is_cancelled = false;
+  bool is_floating = false;  // iCalendar times are written without a zone
   static constexpr std::string_view name = "plan";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("uid", self.uid);
@@ -86,12 +113,32 @@ constexpr std::string_view name_of(Answer one) {
 }
 constexpr std::size_t enumerator_count(Answer /*any*/) { return 4; }
 
+// A guest's answer to one occurrence.
+struct Response {
+  Day day = 0;
+  Answer answer = Answer::open;
+  bool has_left = false;  // the guest has deleted the occurrence from their calendar
+  static constexpr std::string_view name = "response";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("day", self.day);
+    visit("answer", self.answer);
+    visit("has_left", self.has_left);
+  }
+  friend bool operator==(const Response&, const Response&) = default;
+};
+
 struct Guest {
   std::string person;
   Answer answer = Answer::open;
   std::string team = {};    // through which it was invited
   bool is_ordered = false;  // by a superior: it has accepted whenever answers begin anew
   bool has_left = false;    // it has taken the event off its calendar
+  // Extension fields (encoding.hpp).
+  bool is_occasional = false;            // invited to single occurrences, and not to the series
+  std::vector<Response> responses = {};  // exceptions to `answer`, ascending by day
+  std::optional<Wall> left_from = {};    // the guest has deleted the occurrences from here on
+  std::string alarms = {};               // the guest's own, as iCalendar lines
+  bool has_other_uid = false;            // the UID was in use in the guest's calendar
   static constexpr std::string_view name = "guest";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("person", self.person);
@@ -108,6 +155,8 @@ struct Hold {
   Span span = {};
   std::vector<std::int64_t> weeks = {};  // of the room, with a booking; ascending
   std::vector<Day> lacking = {};         // collisions that were reported; ascending
+  // Extension fields (encoding.hpp).
+  std::vector<std::pair<std::string, std::int64_t>> other_weeks = {};  // in other rooms
   static constexpr std::string_view name = "hold";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("span", self.span);
@@ -126,6 +175,8 @@ struct Event {
   std::uint64_t sequence = 0;  // rises when it moves (RFC 5545, 3.8.7.4)
   std::uint64_t edition = 0;   // rises whenever its organizer changes it
   Moment stamp = 0;            // of the latest change that all who have it were told of
+  // Extension fields (encoding.hpp).
+  std::uint64_t charged = 0;  // bytes counted towards the organizer's quota
   static constexpr std::string_view name = "event";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("plan", self.plan);
@@ -143,6 +194,7 @@ struct Event {
 };
 
 inline constexpr std::size_t most_guests = 500, largest_plan = std::size_t{256} * 1024;
+inline constexpr std::size_t longest_uid = 1024;
 // With more guests their answers are the organizer's news alone, and a guest's calendar lists
 // no others: telling all of each answer would take the square of their number.
 inline constexpr std::size_t most_guests_told = 32;

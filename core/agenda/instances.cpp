@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/agenda/occurrences.hpp"
+
 namespace lockstep::agenda {
 namespace {
 
@@ -10,10 +12,7 @@ bool shows_in(Span span, Span window) {
 }
 
 bool is_exception(const Plan& plan, Day day) {
-  const auto changed = std::partition_point(plan.changed.begin(), plan.changed.end(),
-                                            [day](const Changed& one) { return one.day < day; });
-  return (changed != plan.changed.end() && changed->day == day) ||
-         std::binary_search(plan.excluded.begin(), plan.excluded.end(), day);
+  return find_day(plan.changed, day) != nullptr || is_in(plan.excluded, day);
 }
 
 Day last_of(const Event& event) {
@@ -23,11 +22,19 @@ Day last_of(const Event& event) {
   return std::max(plan.start.day(), std::min(event.last, floor_of(until, one_day) + 1));
 }
 
+Span span_in(const Zone& zone, Wall start, Seconds length, bool is_all_day) {
+  const Moment begin = moment_of(zone, start);
+  return {begin, is_all_day ? moment_of(zone, {start.seconds + length}) : begin + length};
+}
+
 }  // namespace
 
 Span span_of(const Plan& plan, Wall start, Seconds length) {
-  const Moment begin = moment_of(plan.zone, start);
-  return {begin, plan.is_all_day ? moment_of(plan.zone, {start.seconds + length}) : begin + length};
+  return span_in(plan.zone, start, length, plan.is_all_day);
+}
+
+Span span_of(const Plan& plan, const Changed& changed) {
+  return span_in(plan.zone, changed.start, changed.length, Details(plan, &changed).is_all_day);
 }
 
 std::int64_t add_instances(const Event& event, Span window, std::vector<Instance>& found,
@@ -37,22 +44,26 @@ std::int64_t add_instances(const Event& event, Span window, std::vector<Instance
     if (found.size() < most && shows_in(one.span, window)) found.push_back(one);
   };
   const Day first = plan.start.day();
-  if (!plan.rule) {
-    add({span_of(plan, plan.start, plan.length), first});
-    return 1;
+  for (const Changed& one : plan.changed) add({span_of(plan, one), one.day, &one});
+  for (const Day id : plan.added) {
+    if (!is_exception(plan, id)) add({span_of(plan, original_start(plan, id), plan.length), id});
   }
-  for (const Changed& one : plan.changed)
-    add({span_of(plan, one.start, one.length), one.day, &one});
+  const auto is_done = [&](Day day) { return is_exception(plan, day) || is_in(plan.added, day); };
+  const std::int64_t listed = std::ssize(plan.changed) + std::ssize(plan.added);
+  if (!plan.rule) {
+    if (!plan.lacks_series && !is_done(first)) add({span_of(plan, plan.start, plan.length), first});
+    return 1 + listed;
+  }
   const Pattern pattern(*plan.rule, first);
   const Day from = std::max(first, floor_of(window.start - plan.length, one_day) - 1);
   const Day to = std::min(last_of(event), floor_of(window.end, one_day) + 1);
   Day day = from;
   for (; day <= to && found.size() < most; ++day) {
-    if (!pattern.falls_on(day) || is_exception(plan, day)) continue;
+    if (!pattern.falls_on(day) || is_done(day)) continue;
     const Span span = span_of(plan, plan.start.on(day), plan.length);
     if (day == first || span.start <= plan.rule->until.value_or(span.start)) add({span, day});
   }
-  return day - from + std::ssize(plan.changed);
+  return day - from + listed;
 }
 
 Span reach_of(const Event& event) {
@@ -61,13 +72,21 @@ Span reach_of(const Event& event) {
   for (const Changed& one : plan.changed)
     reach = {std::min(reach.start, one.start.seconds),
              std::max(reach.end, one.start.seconds + one.length)};
+  for (const Day id : plan.added) {
+    const Seconds start = original_start(plan, id).seconds;
+    reach = {std::min(reach.start, start), std::max(reach.end, start + plan.length)};
+  }
   return {reach.start - one_day, reach.end + one_day};
 }
 
 bool holds_room(const Event& event, const Instance& instance) {
   const Hold& hold = event.hold;
-  return !event.plan.room.empty() && hold.span.overlaps(instance.span) &&
-         !std::binary_search(hold.lacking.begin(), hold.lacking.end(), instance.day);
+  const Details details(event.plan, instance.changed);
+  // An occurrence with a room of its own is booked at once, however far ahead it is.
+  const bool is_ahead = instance.changed != nullptr && instance.changed->room &&
+                        hold.span != Span{} && instance.span.start >= hold.span.end;
+  return !details.room.empty() && !details.is_cancelled &&
+         (hold.span.overlaps(instance.span) || is_ahead) && !is_in(hold.lacking, instance.day);
 }
 
 std::vector<Span> merged(std::vector<Span> spans) {

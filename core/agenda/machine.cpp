@@ -4,13 +4,17 @@
 
 #include "core/agenda/booking.hpp"
 #include "core/agenda/meetings.hpp"
+#include "core/agenda/occurrences.hpp"
 #include "core/agenda/people.hpp"
+#include "core/agenda/removal.hpp"
 #include "core/base/overloaded.hpp"
 
 namespace lockstep::agenda {
 namespace {
 
 std::optional<Refusal> refusal_of(const Command& command) {
+  if (!command.quota && needs_extension(command.wish))
+    return Refusal{Why::malformed, "that is no command of this version"};
   if (!is_name(command.by))
     return Refusal{Why::malformed,
                    "a name is a small letter, then up to 39 of those, digits and ._-"};
@@ -25,16 +29,19 @@ std::optional<Refusal> refusal_of(const Command& command) {
 }
 
 void add_keys(const Command& command, const Save& wish, std::set<std::string>& keys) {
+  const std::string& uid = wish.plan.uid;
+  const bool claims_uid = command.quota && !uid.empty() && uid.size() <= longest_uid;
   for (const std::string& person : wish.people) {
-    if (is_name(person) && wish.people.size() <= most_guests)
-      keys.insert({feed_key(person), entry_key(person, wish.id)});
+    if (!is_name(person) || wish.people.size() > most_guests) continue;
+    keys.insert({feed_key(person), entry_key(person, wish.id)});
+    if (claims_uid && uid != wish.id) keys.insert(uid_key(person, uid));
   }
-  if (wish.plan.room.empty()) return;
+  if (claims_uid) keys.insert(uid_key(command.by, uid));
+  if (rooms_in(wish.plan).empty()) return;
   const auto made = event_of(wish.plan);
   if (!std::holds_alternative<Event>(made)) return;
-  const std::vector<std::int64_t> weeks = weeks_for(std::get<Event>(made), command.now);
-  if (weeks.size() > most_weeks) return;
-  for (const std::int64_t week : weeks) keys.insert(week_key(wish.plan.room, week));
+  const std::vector<std::string> weeks = week_keys_for(std::get<Event>(made), command.now);
+  if (weeks.size() <= most_weeks) keys.insert(weeks.begin(), weeks.end());
 }
 
 }  // namespace
@@ -67,6 +74,7 @@ std::vector<std::string> first_keys(const Command& command) {
                             const std::string organizer = organizer_of(wish.id);
                             keys = {feed_key(by), entry_key(by, wish.id), feed_key(organizer),
                                     entry_key(organizer, wish.id)};
+                            if (command.quota && organizer == by) keys.insert(usage_key(by));
                           } else {
                             keys = {person_key(by)};
                           }

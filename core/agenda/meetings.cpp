@@ -5,45 +5,18 @@
 #include <utility>
 
 #include "core/agenda/booking.hpp"
+#include "core/agenda/difference.hpp"
+#include "core/agenda/entries.hpp"
 #include "core/agenda/people.hpp"
+#include "core/agenda/series.hpp"
 
 namespace lockstep::agenda {
 namespace {
 
-// An event as it is stored, with the number of its entry in the asker's calendar.
-struct Found {
-  std::optional<Event> event = {};
-  std::uint64_t number = 0;  // 0: it is not there
-};
-
-Found find(Desk& desk, const std::string& id) {
-  std::optional<Entry> own = desk.get<Entry>(entry_key(desk.asker(), id));
-  std::optional<Entry> first =
-      organizer_of(id) == desk.asker() ? own : desk.get<Entry>(entry_key(organizer_of(id), id));
-  auto* const event = first ? std::get_if<Event>(&first->is) : nullptr;
-  if (event == nullptr || !own || std::holds_alternative<Gone>(own->is)) return {};
-  return {std::move(*event), own->number};
-}
-
-bool is_as(const Expected& expected, const Found& found) {
-  const std::uint64_t edition = found.event ? found.event->edition : 0;
-  return expected.number.value_or(found.number) == found.number &&
-         expected.edition.value_or(edition) == edition;
-}
+constexpr std::size_t most_exceptions = 5000, most_guest_exceptions = 100'000;
 
 bool has(const std::vector<std::string>& names, const std::string& name) {
   return std::find(names.begin(), names.end(), name) != names.end();
-}
-
-bool comes(const Guest* guest) { return guest != nullptr && !guest->has_left; }
-
-// Numbers the change in that person's calendar, and writes what is there from then on. 0: there is
-// no such person.
-std::uint64_t enter(Desk& desk, const std::string& person, const std::string& id, News news,
-                    decltype(Entry::is) is, Answer answer = Answer::open) {
-  const std::uint64_t number = desk.tell(person, news, id, answer);
-  desk.put(entry_key(person, id), Entry{number, std::move(is)});
-  return number;
 }
 
 std::optional<Refusal> invite(Desk& desk, const Save& wish, const Event& before, Event& event) {
@@ -57,6 +30,8 @@ std::optional<Refusal> invite(Desk& desk, const Save& wish, const Event& before,
   for (const std::string& team : event.teams) {
     auto no = has(before.teams, team) ? std::nullopt : add_members(desk, team, named);
     if (no) refusal = std::move(no);
+    if (desk.is_extended() && named.size() > 10'000)
+      return Refusal{Why::too_many, "the groups of an event have at most 10000 memberships"};
   }
   for (const Guest& guest : before.guests) {
     if (wish.teams && has(event.teams, guest.team)) named.push_back(guest);
@@ -70,12 +45,20 @@ std::optional<Refusal> invite(Desk& desk, const Save& wish, const Event& before,
     Guest& guest = guests.try_emplace(one.person, one).first->second;
     guest.is_ordered = guest.is_ordered || one.is_ordered;
   }
+  for (const Changed& one : wish.plan.changed) {
+    for (const std::string& person : one.invited) {
+      if (!is_name(person)) return Refusal{Why::no_person, person};
+      guests.try_emplace(person, Guest{.person = person, .is_occasional = true});
+    }
+  }
   guests.erase(desk.asker());
   if (guests.size() > most_guests) return Refusal{Why::too_many, "an event has 500 guests at most"};
   for (auto& [person, guest] : guests) {
     if (const Guest* const known = before.guest(person)) {
+      const bool is_occasional = guest.is_occasional;
       guest = *known;
-      if (!has(event.teams, guest.team)) guest.team.clear();
+      guest.is_occasional = is_occasional;
+      if (is_occasional || !has(event.teams, guest.team)) guest.team.clear();
     } else if (guest.is_ordered) {
       guest.answer = Answer::accepted;
     }
@@ -84,55 +67,77 @@ std::optional<Refusal> invite(Desk& desk, const Save& wish, const Event& before,
   return refusal;
 }
 
-// Each is told what has changed for it: to a newcomer nothing has moved.
-std::optional<Refusal> tell_guests(Desk& desk, const std::string& id, const Event& before,
-                                   const Event& event, News news) {
-  std::optional<Refusal> refusal;
-  for (const Guest& guest : event.guests) {
-    if (guest.has_left) continue;
-    const News own = comes(before.guest(guest.person)) ? news : News::invited;
-    if (enter(desk, guest.person, id, own, Invited{}) == 0)
-      refusal = {Why::no_person, guest.person};
-  }
-  for (const Guest& guest : before.guests) {
-    if (comes(&guest) && event.guest(guest.person) == nullptr)
-      enter(desk, guest.person, id, News::cancelled, Gone{before.plan.wording.title, desk.now()});
-  }
-  return refusal;
-}
-
-Outcome keep(Desk& desk, const std::string& id, const Event& before, Event event, News to_guests) {
-  const std::vector<Day>& known = before.hold.lacking;
-  const std::vector<Day> lacking = event.hold.lacking;
-  const bool collides = !std::includes(known.begin(), known.end(), lacking.begin(), lacking.end());
-  event.stamp = desk.now();
-  const auto refusal = tell_guests(desk, id, before, event, to_guests);
-  const std::uint64_t number =
-      enter(desk, desk.asker(), id, collides ? News::collided : News::refreshed, std::move(event));
-  if (number == 0) return Refusal{Why::no_person, desk.asker()};
-  return refusal ? Outcome(*refusal) : Done{number, lacking};
-}
-
-// REQUIRES: the asker is a guest.
-Outcome answer(Desk& desk, const std::string& id, Event event, Answer said, bool leaves) {
-  const bool tells_all = event.guests.size() <= most_guests_told;
-  bool is_news = false;
-  std::uint64_t number = 0;
+// The rules of feature level 4, which old logs rely on: any move resets all answers.
+Outcome save_whole(Desk& desk, const std::string& id, const Event& before, Event event,
+                   bool exists) {
+  if (before.charged != 0) return Refusal{Why::outdated, id};  // it would lose extension fields
+  const bool has_moved = exists && moves(before.plan, event.plan);
+  const News usual = has_moved                   ? News::moved
+                     : event.plan != before.plan ? News::changed
+                                                 : News::refreshed;
+  event.sequence = before.sequence + (has_moved ? 1 : 0);
+  std::vector<News> news;
   for (Guest& guest : event.guests) {
-    if (guest.person == desk.asker()) {
-      is_news = std::exchange(guest.answer, said) != said;
-      guest.has_left = leaves;
-      const Gone gone{event.plan.wording.title, desk.now()};
-      number = enter(desk, guest.person, id, News::refreshed,
-                     leaves ? decltype(Entry::is)(gone) : Invited{});
-    } else if (tells_all && !guest.has_left) {
-      enter(desk, guest.person, id, News::refreshed, Invited{});
+    news.push_back(before.guest(guest.person) == nullptr || guest.has_left ? News::invited : usual);
+    if (has_moved) guest.answer = guest.is_ordered ? Answer::accepted : Answer::open;
+    guest.has_left = guest.has_left && !has_moved;
+  }
+  give_room_back(desk, id, before);
+  // A collision that nobody has asked for is no reason to refuse another title.
+  const bool stays = exists && !has_moved && before.plan.room == event.plan.room;
+  if (auto no = book_room(desk, id, event, stays)) return *no;
+  return write_event(desk, id, before, std::move(event), news);
+}
+
+bool has_deleted_all(const Plan& plan, const Guest& guest) {
+  const Wall end = guest.left_from.value_or(end_wall);
+  if (!guest.is_occasional && !plan.lacks_series) return end <= plan.start;
+  return std::none_of(plan.changed.begin(), plan.changed.end(), [&](const Changed& one) {
+    const Response* const own = find_day(guest.responses, one.day);
+    return Details(plan, &one).invites(guest) && original_start(plan, one.day) < end &&
+           (own == nullptr || !own->has_left);
+  });
+}
+
+// `stored` is replaced. The guests have answered `origin`, which differs from it only in a split.
+Outcome save_by_occurrence(Desk& desk, const std::string& id, const Event& stored,
+                           const Event& origin, Event event) {
+  const std::size_t exceptions = event.plan.changed.size() + event.plan.added.size();
+  if (exceptions > most_exceptions)
+    return Refusal{Why::too_many, "a series has at most 5000 changed or added occurrences"};
+  if ((exceptions + event.plan.excluded.size()) * event.guests.size() > most_guest_exceptions)
+    return Refusal{Why::too_many,
+                   "guests times exceptions is at most 100000 in a series; start a new series"};
+  if (event.plan.uid.size() > longest_uid)
+    return Refusal{Why::too_many, "a UID has at most 1024 bytes"};
+  if (desk.is_closed(desk.asker())) return Refusal{Why::no_person, desk.asker()};
+  const Difference difference(origin, event);
+  std::vector<News> news;
+  for (Guest& guest : event.guests) {
+    news.push_back(difference.apply_to(guest));
+    const bool is_new_here = stored.guest(guest.person) == nullptr;
+    // In a split, the first part has just told this guest of a cancellation.
+    if (is_new_here && guest.is_occasional && news.back() == News::refreshed &&
+        origin.edition != stored.edition)
+      news.back() = News::invited;
+    if (has_deleted_all(event.plan, guest)) {
+      // A calendar cannot hold an event without occurrences, so they show as declined.
+      guest.has_left = guest.has_left || is_new_here;
+      guest.left_from.reset();
+      for (Response& one : guest.responses) one.has_left = false;
     }
   }
-  if (tells_all) event.stamp = desk.now();
-  enter(desk, organizer_of(id), id, is_news ? News::answered : News::refreshed, std::move(event),
-        said);
-  return Done{number};
+  if (origin.edition != 0) {
+    event.sequence = origin.sequence + (difference.moves() ? 1 : 0);
+    difference.raise_sequences(event.plan);
+  }
+  give_room_back(desk, id, stored);
+  // All three run, so that one round names all missing keys.
+  for (const auto& no : {claim_uids(desk, id, stored, event), rebook_room(desk, id, event, origin),
+                         charge(desk, id, stored, event)}) {
+    if (no) return *no;
+  }
+  return write_event(desk, id, stored, std::move(event), news);
 }
 
 }  // namespace
@@ -140,10 +145,11 @@ Outcome answer(Desk& desk, const std::string& id, Event event, Answer said, bool
 std::variant<Event, Refusal> event_of(const Plan& plan) {
   if (const auto flaw = flaw_in(plan); !flaw.empty())
     return Refusal{Why::malformed, std::string(flaw)};
-  if (!plan.room.empty() && !is_name(plan.room)) return Refusal{Why::no_room, plan.room};
-  std::string encoded;
-  wire::encode(plan, encoded);
-  if (encoded.size() > largest_plan) return Refusal{Why::too_many, "an event has 256 KiB at most"};
+  for (const std::string& room : rooms_in(plan)) {
+    if (!is_name(room)) return Refusal{Why::no_room, room};
+  }
+  if (encoded(plan).size() > largest_plan)
+    return Refusal{Why::too_many, "an event has 256 KiB at most"};
   const auto last = plan.rule ? last_counted(*plan.rule, plan.start.day()) : last_day;
   if (last) return Event{plan, *last};
   return Refusal{Why::too_many, "COUNT is not reached within 100 years; say UNTIL, or no end"};
@@ -154,60 +160,52 @@ Outcome perform(Desk& desk, const Save& wish) {
   auto made = event_of(wish.plan);
   if (const auto* refusal = std::get_if<Refusal>(&made)) return *refusal;
   auto& event = std::get<Event>(made);
-  const Found found = find(desk, wish.id);
+  const FoundEvent found = find_event(desk, wish.id);
   const Event before = found.event.value_or(Event{});
   if (auto no = invite(desk, wish, before, event)) return *no;
   // Before the expectation is looked at: this may be the repetition of what was saved.
   if (found.event && !wish.expected.number && event.plan == before.plan &&
       event.guests == before.guests && event.teams == before.teams)
     return Done{found.number, before.hold.lacking};
-  if (!is_as(wish.expected, found)) return Refusal{Why::outdated, wish.id};
-
-  const bool has_moved = found.event && moves(before.plan, event.plan);
+  if (!found.is_as(wish.expected)) return Refusal{Why::outdated, wish.id};
   event.edition = before.edition + 1;
-  event.sequence = before.sequence + (has_moved ? 1 : 0);
-  for (Guest& guest : event.guests) {
-    if (has_moved) guest.answer = guest.is_ordered ? Answer::accepted : Answer::open;
-    guest.has_left = guest.has_left && !has_moved;
+  return desk.is_extended()
+             ? save_by_occurrence(desk, wish.id, before, before, std::move(event))
+             : save_whole(desk, wish.id, before, std::move(event), found.event.has_value());
+}
+
+Outcome perform(Desk& desk, const Split& wish) {
+  const Save& rest = wish.rest;
+  if (organizer_of(wish.id) != desk.asker() || !is_event_id(rest.id) ||
+      organizer_of(rest.id) != desk.asker())
+    return Refusal{Why::forbidden, wish.id};
+  const FoundEvent found = find_event(desk, wish.id);
+  if (find_event(desk, rest.id).event) return Refusal{Why::name_taken, rest.id};
+  if (!found.event) return Refusal{Why::no_event, wish.id};
+  if (!found.is_as(rest.expected)) return Refusal{Why::outdated, wish.id};
+  Event origin = *found.event;
+  const Wall cut = original_start(origin.plan, wish.day);
+  if (const Occurrences all(origin); !all.has(wish.day) || all.between(first_wall, cut, 1).empty())
+    return Refusal{Why::malformed, "a series is split at an occurrence after its first"};
+
+  Save head{wish.id, part_before(origin, cut)};
+  for (const Guest& guest : origin.guests) {
+    if (!guest.is_occasional) head.people.push_back(guest.person);
   }
-  give_room_back(desk, wish.id, before);
-  // A collision that nobody has asked for is no reason to refuse another title.
-  const bool stays = found.event && !has_moved && before.plan.room == event.plan.room;
-  if (auto no = book_room(desk, wish.id, event, stays)) return *no;
-  const News news = has_moved                   ? News::moved
-                    : event.plan != before.plan ? News::changed
-                                                : News::refreshed;
-  return keep(desk, wish.id, before, std::move(event), news);
-}
-
-Outcome perform(Desk& desk, const Cancel& wish) {
-  const Found found = find(desk, wish.id);
-  if (!found.event) return Refusal{Why::no_event, wish.id};
-  if (!is_as(wish.expected, found)) return Refusal{Why::outdated, wish.id};
-  if (organizer_of(wish.id) != desk.asker())
-    return answer(desk, wish.id, *found.event, Answer::declined, true);
-  give_room_back(desk, wish.id, *found.event);
-  tell_guests(desk, wish.id, *found.event, Event{}, News::cancelled);
-  return Done{enter(desk, desk.asker(), wish.id, News::refreshed,
-                    Gone{found.event->plan.wording.title, desk.now()})};
-}
-
-Outcome perform(Desk& desk, const Reply& wish) {
-  const Found found = find(desk, wish.id);
-  if (!found.event) return Refusal{Why::no_event, wish.id};
-  const Guest* const guest = found.event->guest(desk.asker());
-  if (guest == nullptr) return Refusal{Why::forbidden, wish.id};
-  const std::uint64_t sequence = found.event->sequence;
-  if (!is_as(wish.expected, found) || wish.sequence.value_or(sequence) != sequence)
-    return Refusal{Why::outdated, wish.id};
-  if (guest->answer == wish.answer) return Done{found.number};
-  return answer(desk, wish.id, *found.event, wish.answer, false);
+  if (Outcome outcome = perform(desk, head); !std::holds_alternative<Done>(outcome)) return outcome;
+  origin.plan = part_from(origin, cut);
+  auto made = event_of(rest.plan);
+  if (const auto* refusal = std::get_if<Refusal>(&made)) return *refusal;
+  auto& event = std::get<Event>(made);
+  if (auto no = invite(desk, rest, origin, event)) return *no;
+  event.edition = 1;
+  return save_by_occurrence(desk, rest.id, Event{}, origin, std::move(event));
 }
 
 Outcome perform(Desk& desk, const Renew& wish) {
   if (organizer_of(wish.id) != desk.asker()) return Refusal{Why::forbidden, wish.id};
   if (!is_sound(wish.zone)) return Refusal{Why::malformed, "the zone's rules are not sound"};
-  const Found found = find(desk, wish.id);
+  const FoundEvent found = find_event(desk, wish.id);
   if (!found.event) return Refusal{Why::no_event, wish.id};
   const Event& before = *found.event;
   Event event = before;
@@ -216,8 +214,13 @@ Outcome perform(Desk& desk, const Renew& wish) {
     put_in(event.plan, wish.zone);
   give_room_back(desk, wish.id, before);
   if (auto no = book_room(desk, wish.id, event, true)) return *no;
+  if (desk.is_extended() && before.charged == 0) {
+    if (auto no = claim_uids(desk, wish.id, before, event)) return *no;
+    charge(desk, wish.id, before, event);  // an existing event stays, even above the quota
+  }
   if (event == before) return Done{found.number, before.hold.lacking};
-  return keep(desk, wish.id, before, std::move(event), News::refreshed);
+  return write_event(desk, wish.id, before, std::move(event),
+                     std::vector(before.guests.size(), News::refreshed));
 }
 
 Outcome perform(Desk& desk, const Forget& wish) {

@@ -11,6 +11,8 @@ Outcome perform(Desk& desk, const Cancel& wish);
 Outcome perform(Desk& desk, const Reply& wish);
 Outcome perform(Desk& desk, const Renew& wish);
 Outcome perform(Desk& desk, const Forget& wish);
+Outcome perform(Desk& desk, const Respond& wish);
+Outcome perform(Desk& desk, const Split& wish);
 
 // As it would be saved, without guests; or why not.
 [[nodiscard]] std::variant<Event, Refusal> event_of(const Plan& plan);

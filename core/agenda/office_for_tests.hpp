@@ -20,7 +20,8 @@ namespace lockstep::agenda {
 struct Office {
   std::map<std::string, std::string> store;
   Moment now = at({2027, 1, 1}).seconds;
-  int rounds = 0;  // of the latest command
+  int rounds = 0;              // of the latest command
+  std::optional<Usage> quota;  // set it to send extended commands
 
   Office() {
     for (const char* name : {"ana", "bob", "eva", "zoe"}) ask(name, Enrol{});
@@ -28,7 +29,8 @@ struct Office {
   }
 
   Outcome ask(const std::string& by, Wish wish) {
-    const Command command{now, by, std::move(wish)};
+    const Command command =
+        decoded<Command>(encoded(Command{now, by, std::move(wish), quota})).value();
     std::vector<std::string> keys = first_keys(command);
     for (rounds = 1;; ++rounds) {
       Values values;
@@ -55,7 +57,7 @@ struct Office {
 
   template <class Record>
   [[nodiscard]] Record record(const std::string& key) const {
-    return wire::decode<Record>(store.at(key)).value();
+    return decoded<Record>(store.at(key)).value();
   }
   [[nodiscard]] Event event(const std::string& id) const {
     return std::get<Event>(record<Entry>(entry_key(organizer_of(id), id)).is);

@@ -9,7 +9,7 @@
 namespace lockstep::agenda {
 namespace {
 
-constexpr std::size_t longest_text = 256;
+constexpr std::size_t longest_text = 256, most_addresses = 16;
 
 std::optional<Refusal> refusal_of(std::initializer_list<std::string_view> texts) {
   const auto is_long = [](std::string_view text) { return text.size() > longest_text; };
@@ -19,10 +19,36 @@ std::optional<Refusal> refusal_of(std::initializer_list<std::string_view> texts)
 
 // People and rooms have their names from one stock.
 Outcome take_name(Desk& desk, const std::string& key, const auto& record, bool is_room) {
-  if (desk.get<Feed>(feed_key(desk.asker()))) return Refusal{Why::name_taken, desk.asker()};
-  desk.put(feed_key(desk.asker()), Feed{is_room});
+  const std::optional<Feed> known = desk.get<Feed>(feed_key(desk.asker()));
+  if (known && !known->is_removed) return Refusal{Why::name_taken, desk.asker()};
+  const std::uint64_t number = known ? known->number : 0;
+  desk.put(feed_key(desk.asker()), Feed{is_room, number, number});
   desk.put(key, record);
   return Done{};
+}
+
+bool is_mail_address(const std::string& text) {
+  const auto is_allowed = [](char c) {
+    return static_cast<unsigned char>(c) > ' ' && (c < 'A' || c > 'Z') &&
+           std::string_view("\"(),:;<>").find(c) == std::string_view::npos;
+  };
+  return text.size() <= longest_text && std::count(text.begin(), text.end(), '@') == 1 &&
+         text.front() != '@' && text.back() != '@' &&
+         std::all_of(text.begin(), text.end(), is_allowed);
+}
+
+std::optional<Refusal> claim_addresses(Desk& desk, const std::vector<std::string>& addresses) {
+  if (addresses.size() > most_addresses)
+    return Refusal{Why::too_many, "an account has at most 16 mail addresses"};
+  for (const std::string& address : addresses) {
+    if (!is_mail_address(address))
+      return Refusal{Why::malformed, "write each mail address like ana@example.org"};
+    const Claim own{desk.asker()};
+    if (desk.get<Claim>(address_key(address)).value_or(own) != own)
+      return Refusal{Why::address_taken, address};
+    desk.put(address_key(address), own);
+  }
+  return std::nullopt;
 }
 
 Outcome change_person(Desk& desk, const auto& change) {
@@ -109,6 +135,7 @@ Outcome perform(Desk& desk, const Enrol& wish) {
   Person person = wish.person;
   person.sessions.clear();
   if (auto no = refusal_of({person.title, person.zone, person.password, person.secret})) return *no;
+  if (auto no = claim_addresses(desk, person.addresses)) return *no;
   return take_name(desk, person_key(desk.asker()), person, false);
 }
 
@@ -147,6 +174,8 @@ Outcome perform(Desk& desk, const SignOut& wish) {
 Outcome perform(Desk& desk, const FoundTeam& wish) {
   if (auto no = refusal_of({wish.title})) return *no;
   if (!is_name(wish.team)) return Refusal{Why::malformed, "that is no name for a group"};
+  if (desk.is_extended() && desk.is_closed(desk.asker()))
+    return Refusal{Why::no_person, desk.asker()};
   if (desk.get<Team>(team_key(wish.team))) return Refusal{Why::name_taken, wish.team};
   desk.put(team_key(wish.team), Team{wish.title, wish.has_hierarchy, {{desk.asker(), true, true}}});
   return Done{};
@@ -184,6 +213,24 @@ Outcome perform(Desk& desk, const Nest& wish) {
     outer->inner.push_back(wish.inner);
   }
   desk.put(team_key(wish.outer), *outer);
+  return Done{};
+}
+
+Outcome perform(Desk& desk, const SetAddresses& wish) {
+  std::optional<Person> person = desk.get<Person>(person_key(desk.asker()));
+  if (!person) return Refusal{Why::no_person, desk.asker()};
+  for (const std::string& address : person->addresses) desk.erase(address_key(address));
+  if (auto no = claim_addresses(desk, wish.addresses)) return *no;
+  person->addresses = wish.addresses;
+  desk.put(person_key(desk.asker()), *person);
+  return Done{};
+}
+
+Outcome perform(Desk& desk, const Dissolve& wish) {
+  const std::optional<Team> team = team_named(desk, wish.team);
+  if (!team) return Refusal{Why::no_team, wish.team};
+  if (!is_led_by(*team, desk.asker())) return Refusal{Why::forbidden, wish.team};
+  desk.put(team_key(wish.team), Team{});
   return Done{};
 }
 

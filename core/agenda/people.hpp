@@ -20,6 +20,8 @@ Outcome perform(Desk& desk, const SignOut& wish);
 Outcome perform(Desk& desk, const FoundTeam& wish);
 Outcome perform(Desk& desk, const SetRole& wish);
 Outcome perform(Desk& desk, const Nest& wish);
+Outcome perform(Desk& desk, const SetAddresses& wish);
+Outcome perform(Desk& desk, const Dissolve& wish);
 
 // Adds who has joined that team, or one inside it, as the asker's guests; some perhaps twice. The
 // asker is one of them. It is the superior of all below it, where it leads a team with a hierarchy.

@@ -7,9 +7,7 @@
 namespace lockstep::agenda {
 
 kv::Procedure procedure_of(const Command& command) {
-  kv::Procedure procedure{first_keys(command), {}};
-  wire::encode(command, procedure.command);
-  return procedure;
+  return {first_keys(command), encoded(command)};
 }
 
 bool widen(kv::Procedure& procedure, const Needs& needs) {
@@ -29,7 +27,7 @@ std::optional<Outcome> outcome_in(const kv::Committed& committed) {
 std::pair<std::string, Writes> run(const std::string& command, const Values& values) {
   std::pair<Outcome, Writes> done{Refusal{Why::malformed, "that is no command of this version"},
                                   {}};
-  if (const auto decoded = wire::decode<Command>(command)) done = perform(*decoded, values);
+  if (const auto asked = decoded<Command>(command)) done = perform(*asked, values);
   std::string outcome;
   wire::encode(done.first, outcome);
   return {std::move(outcome), std::move(done.second)};

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/sha256.hpp"
+
 namespace lockstep::agenda {
 namespace {
 
@@ -42,5 +44,13 @@ std::string entry_key(std::string_view person, std::string_view id) {
 std::string week_key(std::string_view room, std::int64_t week) {
   return calendar_key(room, "/week/", std::to_string(week));
 }
+
+std::string address_key(std::string_view address) {
+  return std::string(addresses_prefix).append(address);
+}
+std::string uid_key(std::string_view person, std::string_view uid) {
+  return calendar_key(person, "/uid/", sha256(uid).hex().substr(0, 32));
+}
+std::string usage_key(std::string_view person) { return calendar_key(person, "/usage", ""); }
 
 }  // namespace lockstep::agenda

@@ -1,6 +1,6 @@
 // What the agenda keeps, and under which keys (docs/explanation/agenda.md). The encodings of these
-// records are part of what people store: a later version adds other keys, and changes none of
-// these.
+// records are part of what people store: a later version adds other keys or extension fields
+// (encoding.hpp), and changes none of these.
 #pragma once
 
 #include <array>
@@ -42,6 +42,8 @@ struct Person {
   std::string password;                // a slow hash, which is made outside
   std::string secret = {};             // of its subscription's address
   std::vector<Session> sessions = {};  // oldest first
+  // Extension fields (encoding.hpp).
+  std::vector<std::string> addresses = {};  // mail addresses, in lower case
   static constexpr std::string_view name = "person";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("title", self.title);
@@ -54,6 +56,30 @@ struct Person {
 };
 inline constexpr std::string_view people_prefix = "users/";
 [[nodiscard]] std::string person_key(std::string_view person);
+
+// An index entry: the person who has a mail address, or the event that has a UID in a calendar.
+struct Claim {
+  std::string holder;
+  static constexpr std::string_view name = "claim";
+  static constexpr void fields(auto& self, auto&& visit) { visit("holder", self.holder); }
+  friend bool operator==(const Claim&, const Claim&) = default;
+};
+inline constexpr std::string_view addresses_prefix = "addresses/";
+[[nodiscard]] std::string address_key(std::string_view address);
+[[nodiscard]] std::string uid_key(std::string_view person, std::string_view uid);
+
+// The events that a person organizes, or the limit on them.
+struct Usage {
+  std::uint64_t events = 0;
+  std::uint64_t bytes = 0;
+  static constexpr std::string_view name = "usage";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("events", self.events);
+    visit("bytes", self.bytes);
+  }
+  friend bool operator==(const Usage&, const Usage&) = default;
+};
+[[nodiscard]] std::string usage_key(std::string_view person);
 
 struct Room {
   std::string title;
@@ -136,6 +162,9 @@ struct Feed {
   std::uint64_t forgotten = 0;      // the highest number of an entry that is not kept
   std::uint64_t dropped = 0;        // and of a notice that is not, `refreshed` aside
   std::vector<Notice> latest = {};  // ascending
+  // Extension fields (encoding.hpp).
+  bool is_closed = false;   // the removal of its owner has begun
+  bool is_removed = false;  // the removal is complete, and the name is free
   static constexpr std::string_view name = "feed";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("is_room", self.is_room);

@@ -42,6 +42,10 @@ struct Rule {
   std::vector<std::int64_t> month_days = {};  // below 0 from the end
   std::vector<std::int64_t> months = {};
   Weekday week_start = 0;
+  // Extension fields (encoding.hpp).
+  std::vector<std::int64_t> positions = {};  // BYSETPOS
+  std::vector<std::int64_t> weeks = {};      // BYWEEKNO
+  std::vector<std::int64_t> year_days = {};  // BYYEARDAY
   static constexpr std::string_view name = "rule";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("frequency", self.frequency);
@@ -68,6 +72,11 @@ class Pattern {
   [[nodiscard]] bool falls_on(Day day) const;
 
  private:
+  [[nodiscard]] bool matches(Day day) const;  // ignores BYSETPOS
+  [[nodiscard]] bool has_position(Day day) const;
+  [[nodiscard]] bool has_place_in_year(Day day, Date date) const;
+  // The fourth day of a week decides which year the week belongs to.
+  [[nodiscard]] Day middle_of_week(Day day) const;
   [[nodiscard]] std::int64_t period_of(Day day, Date date) const;
   [[nodiscard]] bool has_weekday(Day day, Date date) const;
 
@@ -78,6 +87,7 @@ class Pattern {
     [[nodiscard]] bool has(std::int64_t from_front, std::int64_t from_back) const;
   };
 
+  std::vector<std::int64_t> positions_, weeks_, year_days_;  // ascending
   Frequency frequency_;
   std::int64_t interval_;
   Weekday week_start_;
@@ -86,6 +96,7 @@ class Pattern {
   bool counts_in_year_;
   Positions months_, month_days_;
   std::array<Positions, 7> weekdays_;
+  mutable std::vector<Day> period_;  // cache: the matching days of the latest period
 };
 
 // A count is reached within so many days, or the rule is refused.
