@@ -1,20 +1,45 @@
 #include "node/agenda/calendar.hpp"
 
 #include <algorithm>
+#include <mutex>
 
+#include "core/agenda/encoding.hpp"
+#include "core/agenda/occurrences.hpp"
+#include "core/agenda/view.hpp"
 #include "core/base/check.hpp"
-#include "core/wire/codec.hpp"
 #include "node/agenda/trouble.hpp"
 
 namespace lockstep::agenda {
 
+struct StoredEvent::Cell {
+  std::string entry, id, guest;
+  std::mutex mutex;
+  std::unique_ptr<const Event> event;
+};
+
+StoredEvent::StoredEvent(std::string entry, std::string id, std::string guest)
+    : cell_(std::make_shared<Cell>()) {
+  cell_->entry = std::move(entry);
+  cell_->id = std::move(id);
+  cell_->guest = std::move(guest);
+}
+
 const Event& StoredEvent::operator*() const {
-  if (event_ == nullptr) {
+  const std::lock_guard lock(cell_->mutex);
+  if (cell_->event == nullptr) {
     Entry entry;
-    check(wire::decode_into(std::exchange(entry_, {}), entry), "a stored event was read before");
-    event_ = std::make_shared<const Event>(std::get<Event>(std::move(entry.is)));
+    check(decode_record(cell_->entry, entry), "a stored event was read before");
+    auto& event = std::get<Event>(entry.is);
+    if (!cell_->guest.empty()) event = view_of(cell_->id, event, *event.guest(cell_->guest));
+    cell_->event = std::make_unique<const Event>(std::move(event));
+    std::string().swap(cell_->entry);
   }
-  return *event_;
+  return *cell_->event;
+}
+
+void limit_answer(std::size_t bytes) {
+  if (bytes > largest_answer)
+    throw trouble_of({Why::too_many, "the answer would be above 64 MiB; ask for less"});
 }
 
 const Listed* Calendar::find(const std::string& id) const {
@@ -35,9 +60,14 @@ std::vector<Shown> Calendar::shown_in(Span window) const {
       throw trouble_of(
           {Why::too_many, "too many recurring events in that time range; request a shorter range"});
     const Guest* const own = event.guest(owner);
-    const bool is_busy =
-        !event.plan.leaves_free && (own == nullptr || own->answer != Answer::declined);
-    for (const Instance& one : instances) shown.push_back({one, &id, &event, is_busy});
+    for (const Instance& one : instances) {
+      const Details details(event.plan, one.changed);
+      // A cancelled event stays visible to its organizer, who can confirm or delete it.
+      if (details.is_cancelled && (own != nullptr || !event.plan.is_cancelled)) continue;
+      const bool is_declined = own != nullptr && answer_on(*own, one.day) == Answer::declined;
+      shown.push_back(
+          {one, &id, &event, !details.leaves_free && !details.is_cancelled && !is_declined});
+    }
   }
   std::stable_sort(shown.begin(), shown.end(),
                    [](const Shown& a, const Shown& b) { return a.span < b.span; });

@@ -18,33 +18,35 @@ class StoredEvent {
  public:
   StoredEvent() = default;
   // REQUIRES: the encoding of an Entry that holds a sound event.
-  explicit StoredEvent(std::string entry) : entry_(std::move(entry)) {}
+  // With a guest of that event, this is the guest's view of it.
+  StoredEvent(std::string entry, std::string id, std::string guest);
 
-  explicit operator bool() const { return event_ != nullptr || !entry_.empty(); }
-  // REQUIRES: there is one.
+  explicit operator bool() const { return cell_ != nullptr; }
+  // Thread-safe. REQUIRES: there is one.
   const Event& operator*() const;
   const Event* operator->() const { return &**this; }
 
  private:
-  mutable std::string entry_;
-  mutable std::shared_ptr<const Event> event_;
+  struct Cell;
+  std::shared_ptr<Cell> cell_;
 };
 
 struct Listed {
   std::uint64_t number = 0;
   Span reach = {};         // of the event
   StoredEvent event = {};  // none: it is gone
-  std::string title = {};  // that it had then
+  std::string title = {};  // for notifications
   std::size_t bytes = 0;   // about what it takes in memory, once it is decoded
 };
 
 struct Shown : Instance {
   const std::string* id = nullptr;
   const Event* event = nullptr;
-  bool is_busy = false;  // it is not declined, and does not leave people free
+  bool is_busy = false;  // it is not declined or cancelled, and does not leave people free
 };
 
-struct Calendar {
+// It does not change while anyone holds a shared pointer to it.
+struct Calendar : std::enable_shared_from_this<Calendar> {
   std::string owner;
   Feed feed = {};
   std::map<std::string, Listed> entries =
@@ -58,5 +60,9 @@ struct Calendar {
 
 inline constexpr std::size_t most_shown = 50'000;
 inline constexpr std::int64_t most_days_looked_at = 2'000'000;
+
+inline constexpr std::size_t largest_answer = std::size_t{64} * 1024 * 1024;
+// Throws Trouble above that size.
+void limit_answer(std::size_t bytes);
 
 }  // namespace lockstep::agenda

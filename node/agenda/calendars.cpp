@@ -3,21 +3,29 @@
 #include <algorithm>
 #include <set>
 
+#include "core/agenda/view.hpp"
+
 namespace lockstep::agenda {
 namespace {
 
 constexpr std::uint64_t cached_bytes = std::uint64_t{256} * 1024 * 1024;
+constexpr std::size_t invitations_at_a_time = 64;
 
 // An Invited is without its event so far. `entry` is what the value holds; its memory serves many.
-Listed listed_of(const std::string& key, std::string value, Entry& entry) {
-  if (!wire::decode_over(value, entry)) throw trouble_of({Why::damaged, key});
+Listed listed_of(const std::string& key, std::string value, Entry& entry,
+                 const std::string& id = {}, const std::string& guest = {}) {
+  if (!decode_record(value, entry)) throw trouble_of({Why::damaged, key});
   Listed listed{.number = entry.number,
                 .bytes = sizeof(Listed) + sizeof(Event) + 2 * (key.size() + value.size())};
-  if (const auto* gone = std::get_if<Gone>(&entry.is)) listed.title = gone->title;
+  if (const auto* gone = std::get_if<Gone>(&entry.is)) listed.title = short_title(gone->title);
   if (const auto* event = std::get_if<Event>(&entry.is)) {
     if (!is_sound(*event)) throw trouble_of({Why::damaged, key});
+    const Guest* const own = guest.empty() ? nullptr : event->guest(guest);
+    if (!guest.empty() && own == nullptr) return listed;
+    listed.title =
+        short_title(own != nullptr ? title_for(*event, *own) : event->plan.wording.title);
     listed.reach = reach_of(*event);
-    listed.event = StoredEvent(std::move(value));
+    listed.event = StoredEvent(std::move(value), id, guest);
   }
   return listed;
 }
@@ -51,8 +59,8 @@ struct Calendars::Turn {
   void take(std::string id, const std::string& key, std::string value) {
     Listed listed = listed_of(key, std::move(value), latest);
     const bool is_invited = std::holds_alternative<Invited>(latest.is);
-    const auto known = is_invited ? held.calendar.entries.find(id) : held.calendar.entries.end();
-    if (known != held.calendar.entries.end() && known->second.number == listed.number)
+    const auto known = is_invited ? held.calendar->entries.find(id) : held.calendar->entries.end();
+    if (known != held.calendar->entries.end() && known->second.number == listed.number)
       listed = known->second;
     else if (is_invited)
       invited.push_back(id);
@@ -63,7 +71,7 @@ struct Calendars::Turn {
 void Calendars::get(const std::string& owner, Fail fail, Then then) {
   if (!is_name(owner)) return fail(trouble_of({Why::no_person, owner.substr(0, 80)}));
   Held& held = held_[owner];
-  held.calendar.owner = owner;
+  if (held.used == 0) held.calendar->owner = owner;
   held.used = ++uses_;
   held.next.emplace_back(std::move(fail), std::move(then));
   if (!held.is_read) begin(held);
@@ -74,16 +82,17 @@ void Calendars::begin(Held& held) {
   const auto turn = std::make_shared<Turn>(Turn{held, std::exchange(held.next, {})});
   // Whoever can call it holds the turn.
   turn->fail = [this, own = turn.get()](const Trouble& trouble) { end(*own, &trouble); };
-  const std::string key = feed_key(held.calendar.owner);
+  const std::string key = feed_key(held.calendar->owner);
   cluster_.read(key, turn->fail, [this, turn, key](Cluster::Value&& value) {
-    if (!value) throw trouble_of({Why::no_person, turn->held.calendar.owner});
+    if (!value) throw trouble_of({Why::no_person, turn->held.calendar->owner});
     turn->feed = record_in<Feed>(key, *value);
+    if (turn->feed.is_closed) throw trouble_of({Why::no_person, turn->held.calendar->owner});
     read_entries(turn);
   });
 }
 
 void Calendars::read_entries(const std::shared_ptr<Turn>& turn) {
-  const Calendar& calendar = turn->held.calendar;
+  const Calendar& calendar = *turn->held.calendar;
   const std::string prefix = entry_key(calendar.owner, "");
   const auto ids = turn->held.is_whole ? changed_since(turn->feed, calendar.feed) : std::nullopt;
   if (ids && ids->empty()) return end(*turn, nullptr);
@@ -109,28 +118,34 @@ void Calendars::read_entries(const std::shared_ptr<Turn>& turn) {
 
 // An event that has lost this guest since is gone, as a later number of the feed will say.
 void Calendars::read_events(const std::shared_ptr<Turn>& turn) {
-  std::vector<std::string> keys;
-  keys.reserve(turn->invited.size());
-  for (const std::string& id : turn->invited) keys.push_back(entry_key(organizer_of(id), id));
-  cluster_.read_all(keys, turn->fail, [this, turn, keys](std::vector<Cluster::Value>&& values) {
-    for (std::size_t place = 0; place < keys.size(); ++place) {
-      Cluster::Value& value = values[place];
-      if (!value) continue;
-      Listed found = listed_of(keys[place], *std::move(value), turn->latest);
-      const auto* const event = std::get_if<Event>(&turn->latest.is);
-      if (event != nullptr && event->guest(turn->held.calendar.owner) == nullptr) continue;
-      Listed& listed = turn->changes.at(turn->invited[place]);
-      found.number = listed.number;
-      listed = std::move(found);
-    }
-    end(*turn, nullptr);
-  });
+  const auto read = [this, turn](std::size_t place, const Fail& stop,
+                                 const std::function<void()>& next) {
+    const std::string& id = turn->invited[place];
+    const std::string key = entry_key(organizer_of(id), id);
+    cluster_.read(
+        key, stop,
+        [turn, &id, key, next, owner = turn->held.calendar->owner](Cluster::Value&& value) {
+          if (value) {
+            Listed found = listed_of(key, *std::move(value), turn->latest, id, owner);
+            Listed& listed = turn->changes.at(id);
+            found.number = listed.number;
+            if (found.event) listed = std::move(found);
+          }
+          next();
+        });
+  };
+  run_jobs(turn->invited.size(), invitations_at_a_time, turn->fail, read,
+           [this, turn] { end(*turn, nullptr); });
 }
 
 void Calendars::end(Turn& turn, const Trouble* trouble) {
   Held& held = turn.held;
-  Calendar& calendar = held.calendar;
-  if (trouble == nullptr) {
+  const bool changes = trouble == nullptr && (turn.is_all || turn.feed != held.calendar->feed);
+  // Work in the background keeps the version that it began with.
+  if (changes && held.calendar.use_count() > 1)
+    held.calendar = std::make_shared<Calendar>(*held.calendar);
+  Calendar& calendar = *held.calendar;
+  if (changes) {
     bytes_ -= held.bytes;
     if (turn.is_all) held.bytes = 0;
     for (auto& [id, listed] : turn.changes) {

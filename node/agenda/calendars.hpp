@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,7 +28,7 @@ class Calendars {
   using Waiting = std::vector<std::pair<Fail, Then>>;
   using Changes = std::map<std::string, Listed>;
   struct Held {
-    Calendar calendar;
+    std::shared_ptr<Calendar> calendar = std::make_shared<Calendar>();
     bool is_whole = false, is_read = false;  // it has been, and is being
     Waiting next = {};                       // came during that, and need a read that begins later
     std::uint64_t used = 0, bytes = 0;

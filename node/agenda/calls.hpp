@@ -23,6 +23,12 @@ void found_team(const Visiting& visit);
 void list_teams(const Visiting& visit);
 void set_role(const Visiting& visit);
 void nest_team(const Visiting& visit);
+void set_addresses(const Visiting& visit);
+void dissolve_team(const Visiting& visit);
+
+// removal_calls.cpp
+void remove_person(const Visiting& visit);
+void remove_room(const Visiting& visit);
 
 // event_calls.cpp
 void list_events(const Visiting& visit);
@@ -38,9 +44,9 @@ void renew(const Visiting& visit);
 // file_calls.cpp
 void export_calendar(const Visiting& visit);
 void import_calendar(const Visiting& visit);
-[[nodiscard]] std::vector<Upload> uploads_of(const Visit& visit);
-// Throws its trouble, if it has one.
-[[nodiscard]] Save save_of(const Upload& upload, const std::string& id, const std::string& person);
+// Reads the request's file and runs `work`, both in the background.
+using UploadWork = std::function<Background::Step(const Calendar&, std::vector<Upload>)>;
+void work_on_uploads(const Visiting& visit, const UploadWork& work);
 inline constexpr const char* ical_type = "text/calendar; charset=utf-8";
 
 // dav_calls.cpp

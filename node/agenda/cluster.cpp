@@ -1,5 +1,6 @@
 #include "node/agenda/cluster.hpp"
 
+#include "core/agenda/occurrences.hpp"
 #include "core/agenda/procedure.hpp"
 #include "node/agenda/times.hpp"
 
@@ -9,6 +10,32 @@ namespace {
 // So that the node's thread soon turns to others.
 constexpr std::size_t reads_at_a_time = 256;
 constexpr std::uint32_t keys_a_page = 512;
+
+// How long a command waits for a starting node to learn the committed feature level.
+constexpr std::chrono::milliseconds level_poll(20);
+constexpr int level_polls = 250;
+
+// Uses the forms of feature level 4 wherever that changes no time, booking or invitation.
+void simplify(Save& save) {
+  Plan& plan = save.plan;
+  const auto drop_spellings = [](Wording& wording) {
+    wording.spellings.clear();
+    wording.sequence.reset();
+  };
+  drop_spellings(plan.wording);
+  plan.is_floating = false;
+  for (Changed& one : plan.changed) {
+    drop_spellings(one.wording);
+    if (one.is_cancelled.value_or(false)) plan.excluded.push_back(one.day);
+  }
+  std::erase_if(plan.changed, [](const Changed& one) { return one.is_cancelled.value_or(false); });
+  sort_unique(plan.excluded);
+  if (plan.is_cancelled && plan.room.empty() && save.people.empty() && !save.teams) {
+    plan.is_cancelled = false;
+    plan.leaves_free = true;
+    plan.wording.kept.insert(0, "STATUS:CANCELLED\n");
+  }
+}
 
 struct Jobs : std::enable_shared_from_this<Jobs> {
   std::size_t count = 0, at_a_time = 0, begun = 0, ended = 0;
@@ -63,7 +90,29 @@ void Cluster::ask(kv::Action action, Fail fail, std::function<void(kv::Result&&)
 
 void Cluster::command(const std::string& by, Wish wish, Fail fail,
                       std::function<void(const Done&)> then) {
-  run(procedure_of({now(), by, std::move(wish)}), std::move(fail), std::move(then));
+  submit({now(), by, std::move(wish)}, level_polls, std::move(fail), std::move(then));
+}
+
+void Cluster::submit(Command command, int tries_left, Fail fail,
+                     std::function<void(const Done&)> then) {
+  const std::optional<bool> is_extended = is_extended_();
+  if (!is_extended) {
+    if (tries_left == 0) return fail(unavailable());
+    const auto timer = std::make_shared<net::asio::steady_timer>(io_, level_poll);
+    return timer->async_wait(
+        [this, timer, command, tries_left, fail, then](const net::ErrorCode& error) {
+          if (!error) submit(command, tries_left - 1, fail, then);
+        });
+  }
+  if (*is_extended)
+    command.quota = quota_;
+  else if (auto* const save = std::get_if<Save>(&command.wish))
+    simplify(*save);
+  if (!command.quota && needs_extension(command.wish))
+    return fail({409, "upgrade_needed",
+                 "this needs a cluster at feature level 5; upgrade all members, then run "
+                 "lockstepctl upgrade --finish"});
+  run(procedure_of(command), std::move(fail), std::move(then));
 }
 
 void Cluster::run(kv::Procedure procedure, Fail fail, std::function<void(const Done&)> then) {

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/agenda/encoding.hpp"
 #include "core/kv/operation.hpp"
-#include "core/wire/codec.hpp"
 #include "net/asio.hpp"
 #include "node/agenda/trouble.hpp"
 
@@ -19,7 +19,7 @@ namespace lockstep::agenda {
 
 template <class Record>
 [[nodiscard]] Record record_in(const std::string& key, std::string_view value) {
-  std::optional<Record> record = wire::decode<Record>(value);
+  std::optional<Record> record = decoded<Record>(value);
   if (!record) throw trouble_of({Why::damaged, key});
   return *std::move(record);
 }
@@ -35,13 +35,21 @@ class Cluster {
  public:
   // Nothing: there was no answer.
   using Act = std::function<void(kv::Action, std::function<void(std::optional<kv::Result>&&)>)>;
+  using IsExtended = std::function<std::optional<bool>()>;  // as Reach::is_extended
   using Value = std::optional<std::string>;
   using Items = std::vector<kv::Item>;
 
-  Cluster(net::asio::io_context& io, Act act, std::function<void()> flush)
-      : io_(io), act_(std::move(act)), flush_(std::move(flush)) {}
+  Cluster(net::asio::io_context& io, Act act, std::function<void()> flush, IsExtended is_extended,
+          Usage quota)
+      : io_(io),
+        act_(std::move(act)),
+        flush_(std::move(flush)),
+        is_extended_(std::move(is_extended)),
+        quota_(quota) {}
 
-  // A refusal is a Trouble.
+  [[nodiscard]] bool is_extended() const { return is_extended_().value_or(true); }
+
+  // A refusal is a Trouble. So is a wish that needs a higher feature level than the cluster has.
   void command(const std::string& by, Wish wish, Fail fail, std::function<void(const Done&)> then);
   void read(const std::string& key, Fail fail, std::function<void(Value&&)> then);
   void read_all(std::vector<std::string> keys, Fail fail,
@@ -53,6 +61,7 @@ class Cluster {
  private:
   struct Listing;
 
+  void submit(Command command, int tries_left, Fail fail, std::function<void(const Done&)> then);
   void ask_for_page(const std::shared_ptr<Listing>& listing, std::string after);
   void take_page(const std::shared_ptr<Listing>& listing, kv::Page page);
   void ask(kv::Action action, Fail fail, std::function<void(kv::Result&&)> then);
@@ -61,6 +70,8 @@ class Cluster {
   net::asio::io_context& io_;
   Act act_;
   std::function<void()> flush_;
+  IsExtended is_extended_;
+  Usage quota_;
 };
 
 }  // namespace lockstep::agenda

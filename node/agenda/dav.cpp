@@ -15,7 +15,18 @@ namespace {
 constexpr const char* xml_type = "application/xml; charset=utf-8";
 constexpr std::string_view xml_begin = "<?xml version=\"1.0\" encoding=\"utf-8\"?>\n";
 constexpr std::string_view prefixes = R"(xmlns:d="DAV:" xmlns:c="urn:ietf:params:xml:ns:caldav")";
-constexpr std::size_t most_properties = 64, largest_answer = std::size_t{64} * 1024 * 1024;
+constexpr std::size_t most_properties = 64;
+
+// An id cannot contain these two characters, so it has private-use characters in their place.
+constexpr std::string_view stored_slash = "\uF02F", stored_tilde = "\uF07E";
+
+std::string replaced(std::string_view text, std::string_view from, std::string_view to) {
+  std::string made;
+  for (std::size_t at = 0; (at = text.find(from)) != std::string_view::npos;
+       text.remove_prefix(at + from.size()))
+    made.append(text.substr(0, at)).append(to);
+  return made.append(text);
+}
 
 std::string xml_text(std::string_view text) {
   std::string made;
@@ -43,8 +54,11 @@ std::string each_in(const char* form, std::initializer_list<const char*> names) 
 
 }  // namespace
 
-std::optional<Resource> resource_at(std::string_view path, const std::string& person) {
-  const auto parts = split(path, '/');
+std::optional<Resource> resource_at(std::string_view target, const std::string& person) {
+  const auto plain =
+      net::decode_target(replaced(replaced(target, "%2F", stored_slash), "%2f", stored_slash));
+  if (!plain) return std::nullopt;
+  const auto parts = split(plain->path, '/');
   if (parts.size() <= 1) return Resource{};
   if (parts[1] != "dav" || (parts.size() > 2 && lower(parts[2]) != person) ||
       (parts.size() > 3 && parts[3] != "agenda") || parts.size() > 5)
@@ -53,7 +67,7 @@ std::optional<Resource> resource_at(std::string_view path, const std::string& pe
   if (!parts[4].ends_with(".ics")) return std::nullopt;
   const std::string name(parts[4].substr(0, parts[4].size() - 4));
   return Resource{Resource::Kind::event,
-                  name.find('~') == std::string::npos ? event_id(person, name) : name};
+                  is_event_id(name) ? name : event_id(person, replaced(name, "~", stored_tilde))};
 }
 
 std::string path_of(const Resource& resource, const std::string& person) {
@@ -62,7 +76,10 @@ std::string path_of(const Resource& resource, const std::string& person) {
       "/dav/" + person + (resource.kind == Resource::Kind::principal ? "/" : "/agenda/");
   if (resource.kind != Resource::Kind::event) return path;
   const bool is_own = organizer_of(resource.id) == person;
-  return path + net::percent_encoded(resource.id.substr(is_own ? person.size() + 1 : 0)) + ".ics";
+  std::string name = resource.id.substr(is_own ? person.size() + 1 : 0);
+  if (const std::string plain = replaced(name, stored_tilde, "~"); is_own && !is_event_id(plain))
+    name = plain;
+  return path + net::percent_encoded(replaced(name, stored_slash, "/")) + ".ics";
 }
 
 std::string caldav(std::string_view name) {
@@ -131,11 +148,14 @@ std::optional<std::string> Multistatus::of_event(const std::string& id,
   if (expand == nullptr)
     writer.add(id, event);
   else
-    add_instances(event, range_in(*expand), instances);
-  if (instances.size() * listed.bytes > largest_answer)
+    days_ += add_instances(event, range_in(*expand), instances);
+  if (days_ > most_days_looked_at || instances.size() * listed.bytes > largest_answer)
     throw trouble_of(
         {Why::too_many, "too many recurring events in that time range; request a shorter range"});
-  for (const Instance& one : instances) writer.add(id, event, one);
+  for (const Instance& one : instances) {
+    if (event.plan.is_cancelled || !Details(event.plan, one.changed).is_cancelled)
+      writer.add(id, event, one);
+  }
   return xml_text(writer.finish());
 }
 
@@ -158,9 +178,11 @@ std::optional<std::string> Multistatus::property(const Resource& resource,
     return resource.kind == root ? "<d:collection/>" : "<d:collection/><d:principal/>";
   if (name == "DAV: displayname") return xml_text(visit_.who->person.title);
   if (name == "DAV: principal-URL" || name == caldav("calendar-home-set")) return href(home);
-  if (name == caldav("calendar-user-address-set"))
-    return href("mailto:" + calendar_.owner + "@" + visit_.house.config.domain);
-  return std::nullopt;
+  if (name != caldav("calendar-user-address-set")) return std::nullopt;
+  std::string addresses = href("mailto:" + calendar_.owner + "@" + visit_.house.config.domain);
+  for (const std::string& address : visit_.who->person.addresses)
+    addresses += href("mailto:" + address);
+  return addresses;
 }
 
 void Multistatus::add(const Resource& resource) {
@@ -169,8 +191,7 @@ void Multistatus::add(const Resource& resource) {
     const std::optional<std::string> value = property(resource, wanted);
     if (value || tells_missing_)
       add_property(value ? found : missing, wanted.name, value.value_or(""));
-    if (out_.size() + found.size() > largest_answer)
-      throw trouble_of({Why::too_many, "the answer would be above 64 MiB; ask for less"});
+    limit_answer(out_.size() + found.size());
   }
   const auto add_stat = [this](const std::string& properties, const char* status) {
     out_.append("<d:propstat><d:prop>")

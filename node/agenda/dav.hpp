@@ -21,8 +21,9 @@ struct Resource {
   Kind kind = Kind::root;
   std::string id = {};  // of an event
 };
-// Nothing: that person has none there.
-[[nodiscard]] std::optional<Resource> resource_at(std::string_view path, const std::string& person);
+// `target` is still percent-encoded. Nothing: that person has no resource there.
+[[nodiscard]] std::optional<Resource> resource_at(std::string_view target,
+                                                  const std::string& person);
 [[nodiscard]] std::string path_of(const Resource& resource, const std::string& person);
 
 [[nodiscard]] std::string caldav(std::string_view name);  // as an Element has it
@@ -55,6 +56,7 @@ class Multistatus {
   const Calendar& calendar_;
   std::vector<Element> wanted_;
   bool tells_missing_ = true;
+  mutable std::int64_t days_ = 0;  // looked at to expand series
   std::string out_;
 };
 

@@ -6,6 +6,7 @@
 #include "node/agenda/calls.hpp"
 #include "node/agenda/dav.hpp"
 #include "node/agenda/ical_write.hpp"
+#include "node/agenda/upload_wishes.hpp"
 #include "node/agenda/words.hpp"
 
 namespace lockstep::agenda {
@@ -40,73 +41,84 @@ net::HttpResponse find_properties(const Visit& visit, const Calendar& calendar,
   return std::move(answer).finish();
 }
 
-// Of an invitation only the guest's own answer is taken. No ETag is told: what is stored is not
-// byte for byte what was sent (RFC 4791, 5.3.4).
-void put_event(const Visiting& visit, const Calendar& calendar, const std::string& id) {
+// No ETag is returned, because what is stored is not byte for byte what was sent (RFC 4791, 5.3.4).
+Background::Step put_event(const Visiting& visit, const Calendar& calendar, const std::string& id,
+                           std::vector<Upload> uploads, bool is_extended) {
   const Listed* const listed = calendar.find(id);
+  const Event* const before = listed != nullptr ? &*listed->event : nullptr;
   const Expected expected = expected_by(visit->request, listed);
-  const std::vector<Upload> uploads = uploads_of(*visit);
   if (uploads.size() != 1 || !text::is_utf8(id))
-    return visit->answer(
-        dav_error("c:valid-calendar-object-resource",
-                  "a resource has a name in UTF-8 and one UID; POST /import takes many"));
-  const Upload& upload = uploads.front();
-  const auto done = [visit, status = listed == nullptr ? 201U : 204U](const Done& /*done*/) {
-    visit->answer({status});
-  };
+    return answering(
+        visit,
+        dav_error(
+            "c:valid-calendar-object-resource",
+            "a resource has a name in UTF-8 and one event with one UID; POST /import takes many"));
   if (organizer_of(id) != calendar.owner) {
-    const auto said = upload.people.find(calendar.owner);
-    if (said == upload.people.end()) throw trouble_of({Why::forbidden, id});
-    return visit->command(Reply{id, said->second, {}, expected}, done);
+    if (before == nullptr) throw trouble_of({Why::no_event, id});
+    const Guest& guest = *before->guest(calendar.owner);
+    Respond wish = response_of(uploads.front(), id, *before, guest);
+    wish.expected = expected;
+    const Answer answer = wish.series.value_or(guest.answer);
+    const auto agrees = [answer](const Response& one) { return one == Response{one.day, answer}; };
+    if (!is_extended && !wish.onwards &&
+        std::all_of(wish.responses.begin(), wish.responses.end(), agrees))
+      return commanding(visit, Reply{id, answer, {}, expected}, 204);
+    return commanding(visit, std::move(wish), 204);
   }
-  Save save = save_of(upload, id, calendar.owner);
+  Save save = save_of(std::move(uploads.front()), id, before);
+  // The state machine checks this too, but its index lacks the events of feature level 4.
   const auto has_uid = [&](const auto& one) {
-    return one.second.event && one.second.event->plan.uid == upload.uid;
+    return one.second.event && one.second.event->plan.uid == save.plan.uid;
   };
-  if (listed == nullptr && std::any_of(calendar.entries.begin(), calendar.entries.end(), has_uid))
-    return visit->answer(
-        dav_error("c:no-uid-conflict", "another resource has that UID; change that one", 409));
+  if ((before == nullptr || before->plan.uid != save.plan.uid) &&
+      std::any_of(calendar.entries.begin(), calendar.entries.end(), has_uid))
+    return answering(visit, dav_error("c:no-uid-conflict",
+                                      "another resource has that UID; change that one", 409));
   save.expected = expected;
-  visit->command(std::move(save), done);
+  return commanding(visit, std::move(save), before == nullptr ? 201 : 204);
 }
 
-void get_event(const Visit& visit, const Calendar& calendar, const std::string& id,
-               const Listed& listed) {
+net::HttpResponse get_event(const Visit& visit, const Calendar& calendar, const std::string& id,
+                            const Listed& listed) {
   IcalWriter writer(calendar.owner, visit.house.config.domain);
   writer.add(id, *listed.event);
-  visit.answer({200, ical_type, writer.finish(), {{"ETag", etag_of(listed.number)}}});
+  return {200, ical_type, writer.finish(), {{"ETag", etag_of(listed.number)}}};
 }
 
-void serve_resource(const Visiting& visit, const Calendar& calendar, const Resource& at) {
+Background::Step serve_resource(const Visiting& visit, const Calendar& calendar,
+                                const Resource& at) {
   const std::string& method = visit->request.method;
   const bool is_event = at.kind == Resource::Kind::event,
              gets = method == "GET" || method == "HEAD";
   const Listed* const listed = calendar.find(at.id);
-  if (is_event && method == "PUT") return put_event(visit, calendar, at.id);
   if (is_event && listed == nullptr) throw trouble_of({Why::no_event, at.id.substr(0, 250)});
-  if (method == "PROPFIND") return visit->answer(find_properties(*visit, calendar, at));
+  if (method == "PROPFIND") return answering(visit, find_properties(*visit, calendar, at));
   if (method == "REPORT")
-    return visit->answer(report(*visit, calendar, at, xml_in(visit->request.body)));
-  if (is_event && gets) return get_event(*visit, calendar, at.id, *listed);
-  if (at.kind == Resource::Kind::calendar && gets) return export_calendar(visit);
+    return answering(visit, report(*visit, calendar, at, xml_in(visit->request.body)));
+  if (is_event && gets) return answering(visit, get_event(*visit, calendar, at.id, *listed));
+  if (at.kind == Resource::Kind::calendar && gets) return [visit] { export_calendar(visit); };
   if (is_event && method == "DELETE")
-    return visit->command(Cancel{at.id, expected_by(visit->request, listed)},
-                          [visit](const Done& /*done*/) { visit->answer({204}); });
-  visit->answer(dav_error("d:need-privileges",
-                          "a person has one calendar, whose events are read, put and deleted; "
-                          "nothing else is changed here"));
+    return commanding(visit, Cancel{at.id, expected_by(visit->request, listed)}, 204);
+  return answering(visit, dav_error("d:need-privileges",
+                                    "a person has one calendar, whose events are read, put and "
+                                    "deleted; nothing else is changed here"));
 }
 
 }  // namespace
 
 void serve_dav(const Visiting& visit) {
-  const std::optional<Resource> at = resource_at(visit->request.path, visit->who->name);
+  const std::optional<Resource> at = resource_at(visit->request.target, visit->who->name);
   if (!at)
     throw Trouble(404, "no_such_path",
                   "your calendar is " + path_of({Resource::Kind::calendar}, visit->who->name) +
                       ", and the names of its events end with .ics");
-  visit->with_calendar([visit, resource = *at](const Calendar& calendar) {
-    serve_resource(visit, calendar, resource);
+  if (at->kind != Resource::Kind::event || visit->request.method != "PUT")
+    return work_on_calendar(visit, [visit, resource = *at](const Calendar& calendar) {
+      return serve_resource(visit, calendar, resource);
+    });
+  work_on_uploads(visit, [visit, id = at->id, is_extended = visit->house.cluster.is_extended()](
+                             const Calendar& calendar, std::vector<Upload> uploads) {
+    return put_event(visit, calendar, id, std::move(uploads), is_extended);
   });
 }
 

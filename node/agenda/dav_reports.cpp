@@ -1,7 +1,6 @@
 // The reports of CalDAV, and sync-collection (RFC 6578).
 #include <algorithm>
 
-#include "net/http/target.hpp"
 #include "node/agenda/calls.hpp"
 #include "node/agenda/dav.hpp"
 #include "node/agenda/ical_write.hpp"
@@ -102,8 +101,7 @@ net::HttpResponse multiget(Multistatus answer, const Calendar& calendar, const E
     if (one.name != "DAV: href") continue;
     std::string said = one.text;
     std::erase_if(said, [](char c) { return static_cast<unsigned char>(c) <= ' '; });
-    const auto target = net::decode_target(said);
-    const auto resource = target ? resource_at(target->path, calendar.owner) : std::nullopt;
+    const auto resource = resource_at(said, calendar.owner);
     resource&& calendar.find(resource->id) != nullptr ? answer.add(*resource)
                                                       : answer.add_missing(said);
   }

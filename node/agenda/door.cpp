@@ -28,7 +28,10 @@ void Door::find(const std::string& name, const std::function<bool(const Person&)
     return attempt(fail, [&, found = known->second] { then(found); });
   cluster_.read(person_key(name), fail,
                 [this, name, asked = net::now(), next = std::move(then)](Cluster::Value&& value) {
-                  if (!value) return next(nullptr);
+                  if (!value) {
+                    forget(name);
+                    return next(nullptr);
+                  }
                   const Somebody found = std::make_shared<const Known>(
                       Known{name, record_in<Person>(person_key(name), *value), asked});
                   known_[name] = found;
@@ -72,6 +75,7 @@ void Door::count_try(const std::string& who) {
 
 void Door::by_password(const std::string& name, const std::string& password,
                        const std::string& address, const Fail& fail, Then then) {
+  if (password.size() > 1024) return fail(unknown_caller());
   const auto quick = [this, password](const Person& person) {
     return digest_of(pepper_ + person.password + password);
   };

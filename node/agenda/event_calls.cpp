@@ -5,7 +5,10 @@
 #include <map>
 
 #include "core/agenda/meetings.hpp"
+#include "core/agenda/occurrences.hpp"
+#include "core/agenda/series.hpp"
 #include "node/agenda/calls.hpp"
+#include "node/agenda/event_edits.hpp"
 #include "node/agenda/event_json.hpp"
 #include "node/agenda/renewal.hpp"
 #include "node/agenda/times.hpp"
@@ -19,7 +22,7 @@ constexpr Seconds longest_busy = 366 * one_day;
 
 // Days and times without an offset are of the asker's zone.
 Span window_of(const Visit& visit) {
-  const Zone* const own = visit.house.zones.find(visit.who->person.zone);
+  const auto own = visit.house.zones.find(visit.who->person.zone);
   const auto edge = [&](const char* name) {
     const std::string* const said = visit.request.parameter(name);
     if (said == nullptr)
@@ -37,14 +40,54 @@ const Event& event_in(const Calendar& calendar, const std::string& id) {
   return *listed->event;
 }
 
+// The part of a series that a request is about.
+struct Selection {
+  enum class Scope : std::uint8_t { one, following, all };
+  Scope scope = Scope::all;
+  std::optional<Day> day = {};
+  Wall cut = {};  // the original start of that occurrence
+
+  [[nodiscard]] bool has(const Plan& plan, Day id) const {
+    return scope == Scope::all || id == day ||
+           (scope == Scope::following && original_start(plan, id) > cut);
+  }
+};
+using Scope = Selection::Scope;
+
+Selection selection_of(const Visit& visit, const Event& event) {
+  const std::string* const day = visit.request.parameter("day");
+  const std::string* const said = visit.request.parameter("scope");
+  const std::string scope = said != nullptr ? *said : day != nullptr ? "this" : "all";
+  if (scope != "all" && (day == nullptr || (scope != "this" && scope != "following")))
+    throw malformed("scope is this, following or all, as in ?day=2027-01-04&scope=following");
+  if (day == nullptr) return {};
+  const Day id = occurrence_in(*day, event.plan, "day");
+  const Occurrences all(event);
+  if (!all.has(id))
+    throw Trouble(
+        404, "no_event",
+        "the event has no occurrence " + cited(*day) + "; use a day that GET /events lists");
+  if (!recurs(event.plan)) return {};
+  const Wall cut = original_start(event.plan, id);
+  if (scope == "this") return {Scope::one, id, cut};
+  return {scope == "all" || all.between(first_wall, cut, 1).empty() ? Scope::all : Scope::following,
+          id, cut};
+}
+
 // When the person is busy already. Whoever has too much for an answer is not warned, and not
 // refused.
-Json warnings_of(const Calendar& calendar, const std::string& id, const Event& event) {
+Json warnings_of(const Calendar& calendar, const std::string& id, const Event& event,
+                 const Selection& part) {
   std::vector<Instance> own;
-  const Moment from =
-      event.plan.rule ? std::max(now(), reach_of(event).start) : reach_of(event).start;
-  if (!event.plan.leaves_free)
-    add_instances(event, {from, std::min(from + longest_busy, last_day * one_day)}, own);
+  const Moment from = part.scope != Scope::all
+                          ? time_on(event.plan, *part.day).first.seconds - one_day
+                      : recurs(event.plan) ? std::max(now(), reach_of(event).start)
+                                           : reach_of(event).start;
+  add_instances(event, {from, std::min(from + longest_busy, last_day * one_day)}, own);
+  std::erase_if(own, [&](const Instance& one) {
+    const Details details(event.plan, one.changed);
+    return details.leaves_free || details.is_cancelled || !part.has(event.plan, one.day);
+  });
   Span all{INT64_MAX, INT64_MIN};
   for (const Instance& one : own)
     all = {std::min(all.start, one.span.start), std::max(all.end, one.span.end)};
@@ -61,33 +104,105 @@ Json warnings_of(const Calendar& calendar, const std::string& id, const Event& e
   return is_known ? spans_json(busy) : Json();
 }
 
-void save_event(const Visiting& visit, const Calendar& calendar, Save save, unsigned status) {
-  const auto event = event_of(save.plan);
-  if (const auto* refusal = std::get_if<Refusal>(&event)) throw trouble_of(*refusal);
-  Json answer{{"id", save.id}, {"busy", warnings_of(calendar, save.id, std::get<Event>(event))}};
-  visit->command(std::move(save),
-                 [visit, status, told = std::move(answer)](const Done& done) mutable {
-                   told["number"] = done.number;
-                   visit->reply(status, told);
-                 });
+// Sends the command, and answers with `body` and the number of the change.
+Background::Step reporting(const Visiting& visit, Wish wish, unsigned status, Json body) {
+  return [visit, status, own = std::move(wish), json = std::move(body)]() mutable {
+    visit->command(std::move(own),
+                   [visit, status, told = std::move(json)](const Done& done) mutable {
+                     told["number"] = done.number;
+                     visit->reply(status, told);
+                   });
+  };
 }
 
-void busy_of_room(const Visiting& visit, const std::string& room, Span window, const Fail& fail,
-                  std::function<void(std::vector<Span>)> then) {
+Json saved_json(const Calendar& calendar, const std::string& replaced_id, const Save& save,
+                const Selection& part = {}) {
+  const auto event = event_of(save.plan);
+  if (const auto* refusal = std::get_if<Refusal>(&event)) throw trouble_of(*refusal);
+  return {{"id", save.id},
+          {"busy", warnings_of(calendar, replaced_id, std::get<Event>(event), part)}};
+}
+
+Background::Step change_in(const Visiting& visit, const Calendar& calendar) {
+  const Fields fields = event_fields(visit->request.body);
+  if (fields.has("name")) throw malformed("an event keeps its name; leave that out");
+  const std::string& id = visit->names.at(0);
+  Event event = event_in(calendar, id);
+  if (organizer_of(id) != calendar.owner) throw trouble_of({Why::forbidden, id});
+  // The id of a split's second part depends on the request, so that a repetition is recognized.
+  const std::string request =
+      fmt::format("{} {} {}", fields.number("edition").value_or(event.edition),
+                  visit->request.target, visit->request.body);
+  const std::string rest_id = event_id(calendar.owner, digest_of(request).substr(0, 20));
+  if (const Listed* const made = calendar.find(rest_id))
+    return answering(visit,
+                     json_response(200, {{"id", rest_id},
+                                         {"busy", warnings_of(calendar, rest_id, *made->event, {})},
+                                         {"number", made->number}}));
+  const Selection part = selection_of(*visit, event);
+  Zones& zones = visit->house.zones;
+  if (part.scope == Scope::one) {
+    const Save save = edit_occurrence(fields, id, event, *part.day, zones);
+    return reporting(visit, save, 200, saved_json(calendar, id, save, part));
+  }
+  if (part.scope == Scope::all) {
+    const Save save = edit_series(fields, id, event, zones, part.day);
+    return reporting(visit, save, 200, saved_json(calendar, id, save));
+  }
+  event.plan = part_from(event, part.cut);
+  event.plan.uid = rest_id;
+  const Save rest = edit_series(fields, rest_id, event, zones, part.day);
+  return reporting(visit, Split{id, *part.day, rest}, 200, saved_json(calendar, id, rest));
+}
+
+Respond response_for(const std::string& id, const Selection& part, Answer answer, bool leaves) {
+  const Response response{*part.day, answer, leaves};
+  return part.scope == Scope::one ? Respond{.id = id, .responses = {response}}
+                                  : Respond{.id = id, .onwards = response};
+}
+
+Wish deletion_of(const Visit& visit, const Calendar& calendar) {
+  const std::string& id = visit.names.at(0);
+  const Event& event = event_in(calendar, id);
+  const Selection part = selection_of(visit, event);
+  if (part.scope == Scope::all || Occurrences(event).between(first_wall, end_wall, 2).size() < 2)
+    return Cancel{id, {.edition = event.edition}};
+  if (organizer_of(id) != calendar.owner) return response_for(id, part, Answer::declined, true);
+  Save save = unchanged(id, event);
+  if (part.scope == Scope::following) {
+    save.plan = part_before(event, part.cut);
+    return save;
+  }
+  save.plan.excluded.push_back(*part.day);
+  sort_unique(save.plan.excluded);
+  std::erase_if(save.plan.changed, [&](const Changed& one) { return one.day == *part.day; });
+  return save;
+}
+
+std::vector<Span> booked_in(Span window, const std::vector<std::string>& keys,
+                            const std::vector<Cluster::Value>& weeks) {
+  std::vector<Span> busy;
+  for (std::size_t place = 0; place < keys.size(); ++place) {
+    if (!weeks[place]) continue;
+    for (const Booking& one : record_in<Week>(keys[place], *weeks[place]).bookings)
+      busy.push_back({std::max(one.span.start, window.start), std::min(one.span.end, window.end)});
+  }
+  return merged(std::move(busy));
+}
+
+void find_busy(const Visiting& visit, const Calendar& calendar, Span window, const Fail& fail,
+               const std::function<void(std::vector<Span>)>& then) {
   std::vector<std::string> keys;
-  for (std::int64_t week = week_of(window.start); week <= week_of(window.end - 1); ++week)
-    keys.push_back(week_key(room, week));
+  for (std::int64_t week = week_of(window.start);
+       calendar.feed.is_room && week <= week_of(window.end - 1); ++week)
+    keys.push_back(week_key(calendar.owner, week));
   visit->house.cluster.read_all(
-      keys, fail, [keys, window, next = std::move(then)](std::vector<Cluster::Value>&& values) {
-        std::vector<Span> busy;
-        for (std::size_t place = 0; place < keys.size(); ++place) {
-          const Cluster::Value& value = values[place];
-          for (const Booking& one :
-               (value ? record_in<Week>(keys[place], *value) : Week{}).bookings)
-            busy.push_back(
-                {std::max(one.span.start, window.start), std::min(one.span.end, window.end)});
-        }
-        next(merged(std::move(busy)));
+      keys, fail,
+      [=, snapshot = calendar.shared_from_this()](std::vector<Cluster::Value>&& values) {
+        visit->house.background.run(visit->who->name, fail, [=, weeks = std::move(values)] {
+          return [then, busy = keys.empty() ? snapshot->busy_in(window)
+                                            : booked_in(window, keys, weeks)] { then(busy); };
+        });
       });
 }
 
@@ -95,6 +210,8 @@ Json busy_json(const std::map<std::string, std::vector<Span>>& busy, Span window
   Json each = Json::object();
   std::vector<Span> all, free;
   for (const auto& [name, spans] : busy) {
+    if (all.size() + spans.size() > 10 * most_shown)
+      throw trouble_of({Why::too_many, "an answer has at most 500000 busy times; ask for less"});
     each[name] = spans_json(spans);
     all.insert(all.end(), spans.begin(), spans.end());
   }
@@ -108,46 +225,47 @@ Json busy_json(const std::map<std::string, std::vector<Span>>& busy, Span window
 }  // namespace
 
 void list_events(const Visiting& visit) {
-  visit->with_calendar([visit, window = window_of(*visit)](const Calendar& calendar) {
-    visit->answer({200, "application/json",
-                   fmt::format("{{\"number\":{},\"events\":{}}}\n", calendar.feed.number,
-                               instances_text(calendar.owner, calendar.shown_in(window)))});
+  work_on_calendar(visit, [visit, window = window_of(*visit)](const Calendar& calendar) {
+    return answering(visit,
+                     {200, "application/json",
+                      fmt::format("{{\"number\":{},\"events\":{}}}\n", calendar.feed.number,
+                                  instances_text(calendar.owner, calendar.shown_in(window)))});
   });
 }
 
 void make_event(const Visiting& visit) {
-  const Fields fields = event_fields(visit->request.body);
-  if (!fields.has("start")) throw malformed("an event needs a start, as 2027-01-04T09:30");
-  const std::string id = event_id(
-      visit->who->name, fields.has("name") ? fields.text("name") : new_secret().substr(0, 20));
-  const Event blank{{.uid = id,
-                     .zone = visit->house.zones.need(fields.text("zone", visit->who->person.zone)),
-                     .length = 3600}};
-  visit->with_calendar(
-      [visit, save = save_of(fields, id, blank, visit->house.zones)](
-          const Calendar& calendar) mutable { save_event(visit, calendar, std::move(save), 201); });
+  work_on_calendar(visit, [visit, random = new_secret().substr(0, 20)](const Calendar& calendar) {
+    const Fields fields = event_fields(visit->request.body);
+    if (!fields.has("start")) throw malformed("an event needs a start, as 2027-01-04T09:30");
+    const std::string id =
+        event_id(calendar.owner, fields.has("name") ? fields.text("name") : random);
+    Zones& zones = visit->house.zones;
+    const Event blank{{.uid = id,
+                       .zone = zones.need(fields.text("zone", visit->who->person.zone)),
+                       .length = 3600}};
+    const Save save = edit_series(fields, id, blank, zones);
+    return reporting(visit, save, 201, saved_json(calendar, id, save));
+  });
 }
 
 void show_event(const Visiting& visit) {
-  visit->with_calendar([visit](const Calendar& calendar) {
+  work_on_calendar(visit, [visit](const Calendar& calendar) {
     const std::string& id = visit->names.at(0);
-    visit->reply(200, event_json(calendar.owner, id, event_in(calendar, id)));
+    const Event& event = event_in(calendar, id);
+    return answering(visit,
+                     json_response(200, event_json(id, event, selection_of(*visit, event).day)));
   });
 }
 
 void change_event(const Visiting& visit) {
-  visit->with_calendar(
-      [visit, fields = event_fields(visit->request.body)](const Calendar& calendar) {
-        const std::string& id = visit->names.at(0);
-        if (fields.has("name")) throw malformed("an event keeps its name; leave that out");
-        save_event(visit, calendar, save_of(fields, id, event_in(calendar, id), visit->house.zones),
-                   200);
-      });
+  work_on_calendar(visit, [visit](const Calendar& calendar) { return change_in(visit, calendar); });
 }
 
 void cancel_event(const Visiting& visit) {
-  visit->command(Cancel{visit->names.at(0)},
-                 [visit](const Done& /*done*/) { visit->answer({204}); });
+  if (visit->request.query.empty()) return commanding(visit, Cancel{visit->names.at(0)}, 204)();
+  work_on_calendar(visit, [visit](const Calendar& calendar) {
+    return commanding(visit, deletion_of(*visit, calendar), 204);
+  });
 }
 
 void answer_event(const Visiting& visit) {
@@ -158,13 +276,16 @@ void answer_event(const Visiting& visit) {
   }
   if (reply.answer == Answer::open)
     throw malformed("the answer is accepted, declined or tentative");
-  visit->with_calendar([visit, reply](const Calendar& calendar) {
+  work_on_calendar(visit, [visit, reply](const Calendar& calendar) {
     const Event& event = event_in(calendar, reply.id);
-    const Json busy =
-        reply.answer == Answer::declined ? Json::array() : warnings_of(calendar, reply.id, event);
-    visit->command(reply, [visit, busy](const Done& done) {
-      visit->reply(200, {{"busy", busy}, {"number", done.number}});
-    });
+    const Selection part = selection_of(*visit, event);
+    const Json body{{"busy", reply.answer == Answer::declined
+                                 ? Json::array()
+                                 : warnings_of(calendar, reply.id, event, part)}};
+    if (part.scope == Scope::all) return reporting(visit, reply, 200, body);
+    Respond wish = response_for(reply.id, part, reply.answer, false);
+    wish.sequence = reply.sequence;
+    return reporting(visit, std::move(wish), 200, body);
   });
 }
 
@@ -183,14 +304,16 @@ void show_busy(const Visiting& visit) {
       (*busy)[name] = std::move(spans);
       next();
     };
-    visit->house.calendars.get(
-        names[place], stop, [visit, window, stop, take](const Calendar& calendar) {
-          calendar.feed.is_room ? busy_of_room(visit, calendar.owner, window, stop, take)
-                                : take(calendar.busy_in(window));
-        });
+    visit->house.calendars.get(names[place], stop,
+                               [visit, window, stop, take](const Calendar& calendar) {
+                                 find_busy(visit, calendar, window, stop, take);
+                               });
   };
-  run_jobs(names.size(), 8, visit->fail, one,
-           [visit, busy, window] { visit->reply(200, busy_json(*busy, window)); });
+  run_jobs(names.size(), 8, visit->fail, one, [visit, busy, window] {
+    visit->house.background.run(visit->who->name, visit->fail, [=] {
+      return answering(visit, json_response(200, busy_json(*busy, window)));
+    });
+  });
 }
 
 void show_notices(const Visiting& visit) {

@@ -1,4 +1,4 @@
-// Events as the JSON API takes and shows them (docs/reference/agenda_api.md).
+// Events as the JSON API shows them (docs/reference/agenda_api.md).
 #pragma once
 
 #include <string>
@@ -7,16 +7,11 @@
 #include "node/agenda/calendar.hpp"
 #include "node/agenda/fields.hpp"
 #include "node/agenda/trouble.hpp"
-#include "node/agenda/zones.hpp"
 
 namespace lockstep::agenda {
 
-[[nodiscard]] Fields event_fields(std::string_view body);
-// What the fields do not say stays as it is in `before`. Throws Trouble.
-[[nodiscard]] Save save_of(const Fields& fields, const std::string& id, const Event& before,
-                           Zones& zones);
-
-[[nodiscard]] Json event_json(const std::string& viewer, const std::string& id, const Event& event);
+// With `day`, the texts, times, room and guests are those of that occurrence.
+[[nodiscard]] Json event_json(const std::string& id, const Event& event, std::optional<Day> day);
 // A list, as text: a month may have thousands.
 [[nodiscard]] std::string instances_text(const std::string& viewer,
                                          const std::vector<Shown>& shown);

@@ -19,6 +19,7 @@ Trouble bad_line(std::size_t number, const std::string& what) {
       fmt::format("line {} {}; send an iCalendar file (RFC 5545) in UTF-8", number, what));
 }
 
+// The name is empty if the line is not NAME:VALUE.
 Line line_of(std::string whole, std::size_t number) {
   if (!text::is_utf8(whole)) throw bad_line(number, "is no UTF-8");
   std::erase_if(whole, [](char c) { return static_cast<unsigned char>(c) < ' ' && c != '\t'; });
@@ -39,7 +40,14 @@ Line line_of(std::string whole, std::size_t number) {
   }
   if (at >= whole.size() || line.name.empty() ||
       line.name.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") != std::string::npos)
-    throw bad_line(number, cited(whole) + " is not NAME:VALUE");
+    return {std::move(whole), {}};
+  // An unquoted zone name with a colon: DTSTART;TZID=(UTC+01:00) Paris:20270405T090000.
+  if (const std::size_t last = whole.rfind(':'); last > at && !line.parameters.empty() &&
+                                                 line.parameters.back().first == "TZID" &&
+                                                 whole.size() - last > 8) {
+    line.parameters.back().second += whole.substr(at, last - at);
+    at = last;
+  }
   line.value = whole.substr(at + 1);
   line.whole = std::move(whole);
   return line;
@@ -47,7 +55,14 @@ Line line_of(std::string whole, std::size_t number) {
 
 // `open`: the file, and the components that have not ended.
 void take_line(Line line, std::size_t number, std::vector<Component>& open) {
-  const std::string kind = line.name == "BEGIN" || line.name == "END" ? upper(line.value) : "";
+  if (line.name.empty()) {
+    const auto flaw = [&] { return bad_line(number, cited(line.whole) + " is not NAME:VALUE"); };
+    if (open.size() < 3) throw flaw();
+    if (open[2].flaw.empty()) open[2].flaw = flaw().what();
+    return;
+  }
+  std::string kind = line.name == "BEGIN" || line.name == "END" ? upper(line.value) : "";
+  std::erase(kind, ' ');
   if (open.size() == 1 && (line.name != "BEGIN" || kind != "VCALENDAR"))
     throw bad_line(number, "is not BEGIN:VCALENDAR");
   if (line.name == "BEGIN") {
@@ -70,6 +85,19 @@ std::string Line::parameter(std::string_view wanted) const {
     if (key == wanted) return said;
   }
   return {};
+}
+
+std::string Line::parameters_but(std::initializer_list<std::string_view> omitted) const {
+  std::string text;
+  std::size_t count = 0;
+  bool is_quoted = false, is_kept = false;
+  for (const char c : std::string_view(whole).substr(0, whole.size() - value.size() - 1)) {
+    if (c == '"') is_quoted = !is_quoted;
+    if (c == ';' && !is_quoted && count < parameters.size())
+      is_kept = std::count(omitted.begin(), omitted.end(), parameters[count++].first) == 0;
+    if (is_kept) text += c;
+  }
+  return text;
 }
 
 const Line* Component::find(std::string_view wanted) const {
@@ -116,7 +144,9 @@ std::vector<Component> components_in(std::string_view file) {
 std::string unescaped(std::string_view value) {
   std::string plain;
   for (std::size_t at = 0; at < value.size(); ++at) {
-    const bool is_escape = value[at] == '\\' && at + 1 < value.size();
+    const bool is_escape =
+        value[at] == '\\' && at + 1 < value.size() &&
+        std::string_view("\\;,nN\"").find(value[at + 1]) != std::string_view::npos;
     const char c = value[is_escape ? ++at : at];
     plain += is_escape && (c == 'n' || c == 'N') ? '\n' : c;
   }

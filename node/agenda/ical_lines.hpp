@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,6 +17,8 @@ struct Line {
   std::string value = {};  // still escaped
 
   [[nodiscard]] std::string parameter(std::string_view wanted) const;  // empty: it has none
+  // The parameters as they were written, each with its semicolon, except for the named ones.
+  [[nodiscard]] std::string parameters_but(std::initializer_list<std::string_view> omitted) const;
 };
 
 struct Component {
@@ -23,6 +26,7 @@ struct Component {
   std::size_t begins = 0;  // on that line of the file
   std::vector<Line> lines = {};
   std::vector<Component> inner = {};
+  std::string flaw = {};  // the first unreadable line in it, at any depth
 
   [[nodiscard]] const Line* find(std::string_view wanted) const;
   // As lines that end with \n.
@@ -32,6 +36,7 @@ struct Component {
 // What is in the VCALENDARs of a file, in UTF-8 or UTF-16 and with any line ends. Throws Trouble.
 [[nodiscard]] std::vector<Component> components_in(std::string_view file);
 
+// A backslash that begins no escape sequence stands for itself.
 [[nodiscard]] std::string unescaped(std::string_view value);
 [[nodiscard]] std::string escaped(std::string_view text);
 // The parts as one line: folded at 75 bytes and never within a character, and ended with CRLF.

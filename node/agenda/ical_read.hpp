@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -19,18 +20,28 @@ struct Upload {
   std::string uid;
   std::size_t line = 0;
   std::variant<Plan, Trouble> plan = {};
-  std::map<std::string, Answer> people = {};  // of this agenda
-  bool is_others = false;  // somebody else organizes it: its attendees are kept as lines, too
+  std::vector<std::string> people = {};  // the guests of the series who have accounts
+  std::optional<Answer> answer = {};     // the sender's own, to the series
+  std::map<Day, Answer> answers = {};    // and to changed occurrences
+  // The ORGANIZER, if that is not the sender. All attendees are then kept as mere lines.
+  std::string other_organizer = {};
+  std::string unserved = {};  // a person or room that for this reason would be silently left out
 };
 
 struct Reading {
   Zones& zones;
-  const std::string& domain;  // of the addresses of this agenda's people
-  const std::string& person;  // who sends it
-  const std::string& zone;    // of times that name none
+  const std::string& domain;                         // of the addresses of this agenda's people
+  const std::string& person;                         // who sends it
+  const std::string& zone;                           // of times that name none
+  std::map<std::string, std::string> accounts = {};  // by their other mail addresses
+  bool is_extended = true;                           // as Cluster::is_extended
 };
 
-// Throws Trouble where it is no such file.
-[[nodiscard]] std::vector<Upload> uploads_in(std::string_view file, const Reading& reading);
+// The mail addresses of other domains that the file names, ascending.
+[[nodiscard]] std::vector<std::string> addresses_in(const std::vector<Component>& file,
+                                                    const std::string& domain);
+// Throws Trouble if the events together are too large.
+[[nodiscard]] std::vector<Upload> uploads_in(const std::vector<Component>& file,
+                                             const Reading& reading);
 
 }  // namespace lockstep::agenda

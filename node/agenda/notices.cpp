@@ -31,10 +31,8 @@ Json notices_json(const Calendar& calendar, std::optional<std::uint64_t> after) 
              {"news", name_of(one.news)},
              {"by", one.by},
              {one.news == News::asked_to_join ? "group" : "event", one.about}});
-    if (const auto listed = calendar.entries.find(one.about); listed != calendar.entries.end()) {
-      const StoredEvent& event = listed->second.event;
-      told["title"] = event ? event->plan.wording.title : listed->second.title;
-    }
+    if (const auto listed = calendar.entries.find(one.about); listed != calendar.entries.end())
+      told["title"] = listed->second.title;
     if (one.news == News::answered) told["answer"] = name_of(one.answer);
   }
   return {{"number", feed.number},

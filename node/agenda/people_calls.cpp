@@ -1,5 +1,6 @@
 // The calls about people, sessions, rooms and groups.
 #include <algorithm>
+#include <map>
 
 #include "node/agenda/calls.hpp"
 #include "node/agenda/times.hpp"
@@ -23,43 +24,74 @@ void change(const Visiting& visit, const std::string& name, Wish wish, std::func
                                });
 }
 
-// `show` adds to the object of a record, or says that it is left out.
 template <class Record>
-void list_records(const Visiting& visit, std::string_view prefix, const char* field,
-                  bool (*show)(const Visit&, const Record&, Json&)) {
+void list_records(const Visiting& visit, std::string_view prefix, const char* field) {
   const auto all = std::make_shared<Json>(Json::array());
-  const auto each = [visit, all, prefix, show](Cluster::Items&& items) {
-    for (const kv::Item& item : items) {
-      const auto record = record_in<Record>(item.key, item.value);
-      Json one{{"name", item.key.substr(prefix.size())}, {"title", record.title}};
-      if (show == nullptr || show(*visit, record, one)) all->push_back(std::move(one));
-    }
+  const auto each = [all, prefix](Cluster::Items&& items) {
+    for (const kv::Item& item : items)
+      all->push_back({{"name", item.key.substr(prefix.size())},
+                      {"title", record_in<Record>(item.key, item.value).title}});
   };
   visit->house.cluster.list(std::string(prefix), visit->fail, each, [visit, all, field] {
-    visit->reply(200, {{field, std::move(*all)}});
+    visit->house.background.run(visit->who->name, visit->fail, [=] {
+      return answering(visit, json_response(200, {{field, std::move(*all)}}));
+    });
   });
 }
 
-bool show_team(const Visit& visit, const Team& team, Json& json) {
-  const auto is_own = [&](const Member& one) { return one.person == visit.who->name; };
-  if (std::none_of(team.members.begin(), team.members.end(), is_own)) return false;
-  json.update({{"hierarchy", team.has_hierarchy}, {"groups", team.inner}});
-  for (const Member& one : team.members)
-    json["members"].push_back({{"person", one.person},
-                               {"role", one.leads ? "leader" : "member"},
-                               {"joined", one.has_joined}});
-  return true;
+// The person's groups, each with the titles of the groups inside it.
+Json teams_json(const std::string& person, const Cluster::Items& items) {
+  std::map<std::string, Team> teams;
+  for (const kv::Item& item : items) {
+    Team team = record_in<Team>(item.key, item.value);
+    if (!team.members.empty()) teams.emplace(item.key.substr(teams_prefix.size()), std::move(team));
+  }
+  Json all = Json::array();
+  const auto is_own = [&](const Member& one) { return one.person == person; };
+  for (const auto& [name, team] : teams) {
+    if (std::none_of(team.members.begin(), team.members.end(), is_own)) continue;
+    Json& json = all.emplace_back(Json{{"name", name},
+                                       {"title", team.title},
+                                       {"hierarchy", team.has_hierarchy},
+                                       {"groups", Json::array()},
+                                       {"titles", Json::object()}});
+    for (const std::string& inner : team.inner) {
+      if (!teams.contains(inner)) continue;
+      json["groups"].push_back(inner);
+      json["titles"][inner] = teams.at(inner).title;
+    }
+    for (const Member& one : team.members)
+      json["members"].push_back({{"person", one.person},
+                                 {"role", one.leads ? "leader" : "member"},
+                                 {"joined", one.has_joined}});
+  }
+  return {{"groups", std::move(all)}};
+}
+
+std::vector<std::string> addresses_of(const Visit& visit, const Fields& fields) {
+  std::vector<std::string> addresses;
+  for (const std::string& address : fields.texts("addresses")) {
+    if (addresses.size() > 16) break;  // enough for the state machine to refuse the list
+    if (addresses.emplace_back(lower(address)).ends_with("@" + lower(visit.house.config.domain)))
+      throw malformed(cited(address) +
+                      " is in agenda.domain, where each account already has the address of its "
+                      "name; leave it out");
+  }
+  return addresses;
 }
 
 }  // namespace
 
 void enrol(const Visiting& visit) {
-  const Fields fields = Fields::of(visit->request.body, {"name", "password", "title", "zone"});
+  const Fields fields =
+      Fields::of(visit->request.body, {"name", "password", "title", "zone", "addresses"});
   const std::string name = lower(fields.text("name"));
   const Person person{fields.text("title", name),
                       visit->house.zones.need(fields.text("zone", "UTC")).label,
                       {},
-                      name + "~" + new_secret()};
+                      name + "~" + new_secret(),
+                      {},
+                      addresses_of(*visit, fields)};
   visit->house.passwords.hash(fields.text("password"), visit->fail,
                               [visit, name, person](std::string hash) {
                                 Enrol wish{person};
@@ -70,14 +102,35 @@ void enrol(const Visiting& visit) {
                               });
 }
 
-void list_people(const Visiting& visit) {
-  list_records<Person>(visit, people_prefix, "users", nullptr);
-}
-void list_rooms(const Visiting& visit) {
-  list_records<Room>(visit, rooms_prefix, "rooms", nullptr);
-}
+void list_people(const Visiting& visit) { list_records<Person>(visit, people_prefix, "users"); }
+void list_rooms(const Visiting& visit) { list_records<Room>(visit, rooms_prefix, "rooms"); }
 void list_teams(const Visiting& visit) {
-  list_records<Team>(visit, teams_prefix, "groups", show_team);
+  const auto all = std::make_shared<Cluster::Items>();
+  const auto each = [all](Cluster::Items&& items) {
+    for (kv::Item& item : items) all->push_back(std::move(item));
+  };
+  visit->house.cluster.list(std::string(teams_prefix), visit->fail, each, [visit, all] {
+    visit->house.background.run(visit->who->name, visit->fail, [=] {
+      return answering(visit, json_response(200, teams_json(visit->who->name, *all)));
+    });
+  });
+}
+
+// Nothing verifies an address, and its holder gets the invitations to it. People therefore set
+// their own only where anyone may choose any name.
+void set_addresses(const Visiting& visit) {
+  const std::string name = lower(visit->names.at(0));
+  if (visit->who && visit->who->name != name)
+    throw trouble_of({Why::forbidden, name.substr(0, 80)});
+  const Fields fields = Fields::of(visit->request.body, {"addresses"});
+  if (!fields.has("addresses"))
+    throw malformed(R"(send a list, as in {"addresses":["ana@example.org"]})");
+  change(visit, name, SetAddresses{addresses_of(*visit, fields)},
+         [visit] { visit->answer({204}); });
+}
+
+void dissolve_team(const Visiting& visit) {
+  visit->command(Dissolve{visit->names.at(0)}, no_content(visit));
 }
 
 void set_password(const Visiting& visit) {
@@ -109,13 +162,21 @@ void sign_out(const Visiting& visit) {
 }
 
 void show_self(const Visiting& visit) {
-  const Known& who = *visit->who;
-  visit->reply(200, {{"name", who.name},
-                     {"title", who.person.title},
-                     {"zone", who.person.zone},
-                     {"address", who.name + "@" + visit->house.config.domain},
-                     {"subscription", "/calendar/" + who.person.secret + ".ics"},
-                     {"caldav", "/dav/" + who.name + "/agenda/"}});
+  const std::string key = usage_key(visit->who->name);
+  visit->house.cluster.read(key, visit->fail, [visit, key](Cluster::Value&& value) {
+    const Usage used = value ? record_in<Usage>(key, *value) : Usage{};
+    const node::AgendaConfig& config = visit->house.config;
+    const Known& who = *visit->who;
+    visit->reply(200, {{"name", who.name},
+                       {"title", who.person.title},
+                       {"zone", who.person.zone},
+                       {"address", who.name + "@" + config.domain},
+                       {"addresses", who.person.addresses},
+                       {"used", {{"events", used.events}, {"bytes", used.bytes}}},
+                       {"quota", {{"events", config.quota_events}, {"bytes", config.quota_bytes}}},
+                       {"subscription", "/calendar/" + who.person.secret + ".ics"},
+                       {"caldav", "/dav/" + who.name + "/agenda/"}});
+  });
 }
 
 void change_self(const Visiting& visit) {

@@ -81,14 +81,18 @@ constexpr std::array routes{Route{"GET", "/", Asker::anybody, show_page},
                             Route{"POST", "/users", Asker::newcomer, enrol},
                             Route{"GET", "/users", Asker::person, list_people},
                             Route{"PUT", "/users/*/password", Asker::admin, set_password},
+                            Route{"PUT", "/users/*/addresses", Asker::housekeeper, set_addresses},
+                            Route{"DELETE", "/users/*", Asker::admin, remove_person},
                             Route{"POST", "/sessions", Asker::anybody, sign_in},
                             Route{"DELETE", "/sessions", Asker::person, sign_out},
                             Route{"GET", "/me", Asker::person, show_self},
                             Route{"PATCH", "/me", Asker::person, change_self},
                             Route{"POST", "/rooms", Asker::housekeeper, add_room},
                             Route{"GET", "/rooms", Asker::person, list_rooms},
+                            Route{"DELETE", "/rooms/*", Asker::admin, remove_room},
                             Route{"POST", "/groups", Asker::person, found_team},
                             Route{"GET", "/groups", Asker::person, list_teams},
+                            Route{"DELETE", "/groups/*", Asker::person, dissolve_team},
                             Route{"PUT", "/groups/*/members/*", Asker::person, set_role},
                             Route{"DELETE", "/groups/*/members/*", Asker::person, set_role},
                             Route{"PUT", "/groups/*/groups/*", Asker::person, nest_team},
@@ -129,18 +133,22 @@ const Route& route_of(Visit& visit) {
     if (!fits(route.path, request.path, visit.names)) continue;
     if (route.method == (request.method == "HEAD" ? "GET" : request.method)) return route;
     others.append(others.empty() ? "" : ", ").append(route.method);
+    if (route.method == "GET") others += ", HEAD";
   }
   if (others.empty())
     throw Trouble(
         404, "no_such_path",
         "there is no " + cited(request.path) + "; docs/reference/agenda_api.md has the calls");
-  throw Trouble(405, "no_such_method", cited(request.path) + " takes " + others);
+  Trouble trouble(405, "no_such_method", cited(request.path) + " takes " + others);
+  trouble.allow = others + ", OPTIONS";
+  throw trouble;
 }
 
 net::HttpResponse response_to(const Trouble& trouble, bool is_dav) {
   net::HttpResponse response{
       trouble.status, "application/json",
       node::dumped({{"why", trouble.why}, {"reason", trouble.what()}}) + "\n"};
+  if (trouble.status == 405) response.headers.emplace_back("Allow", trouble.allow);
   if (trouble.status == 401)
     response.headers.emplace_back("WWW-Authenticate",
                                   is_dav ? R"(Basic realm="Agenda", charset="UTF-8")" : "Bearer");
@@ -199,7 +207,7 @@ Service::Service(net::asio::io_context& io, const node::AgendaConfig& config, Re
                  net::Log& log)
     : reach_(std::move(reach)),
       log_(log),
-      house_(std::make_unique<House>(io, config, reach_.act, reach_.flush)),
+      house_(std::make_unique<House>(io, config, reach_.act, reach_.flush, reach_.is_extended)),
       renewal_(io) {
   house_->show = reach_.show;
   if (house_->zones.find("Europe/London") == nullptr)

@@ -24,6 +24,8 @@ struct Reach {
   std::function<void(const std::string&, net::HttpAnswer)> show;
   // What was asked leaves for the members, and does not wait for the end of the burst.
   std::function<void()> flush;
+  // Whether all members understand extended commands. Nothing while that level is not committed.
+  std::function<std::optional<bool>()> is_extended;
 };
 
 class Service {

@@ -9,6 +9,7 @@
 #include <ctime>
 #include <set>
 
+#include "core/agenda/occurrences.hpp"
 #include "node/agenda/trouble.hpp"
 #include "node/agenda/words.hpp"
 
@@ -82,8 +83,27 @@ std::optional<Moment> until_in(std::string_view text, const Plan& plan) {
   return moment_of(plan.zone, *until);
 }
 
+constexpr std::array<std::pair<std::string_view, std::vector<std::int64_t> Rule::*>, 5>
+    number_lists{{{"BYMONTHDAY", &Rule::month_days},
+                  {"BYMONTH", &Rule::months},
+                  {"BYWEEKNO", &Rule::weeks},
+                  {"BYYEARDAY", &Rule::year_days},
+                  {"BYSETPOS", &Rule::positions}}};
+
+// Some programs repeat the time of the start in the rule, or write COUNT=-1 for "no count".
+bool has_no_effect(std::string_view name, std::string_view value, const Plan& plan) {
+  const Seconds time = plan.start.time();
+  const std::optional<std::int64_t> number = number_in(value);
+  return name.empty() || name.starts_with("X-") || (name == "COUNT" && number == -1) ||
+         (name == "BYHOUR" && number == time / 3600) ||
+         (name == "BYMINUTE" && number == time / 60 % 60) ||
+         (name == "BYSECOND" && number == time % 60);
+}
+
 void read_part(std::string_view name, std::string_view value, const Plan& plan, Rule& rule) {
   constexpr std::int64_t any = -1000;
+  const auto* const list = std::find_if(number_lists.begin(), number_lists.end(),
+                                        [&](const auto& one) { return one.first == name; });
   if (name == "FREQ") {
     rule.frequency = frequency_in(value);
   } else if (name == "INTERVAL") {
@@ -100,13 +120,13 @@ void read_part(std::string_view name, std::string_view value, const Plan& plan, 
       rule.days.push_back({digits == 0 ? 0 : whole_in(day.substr(0, digits), name, any),
                            weekday_in(day.substr(digits))});
     }
-  } else if (name == "BYMONTHDAY" || name == "BYMONTH") {
+  } else if (list != number_lists.end()) {
     for (const std::string_view one : split(value, ','))
-      (name == "BYMONTH" ? rule.months : rule.month_days).push_back(whole_in(one, name, any));
+      (rule.*list->second).push_back(whole_in(one, name, any));
   } else {
     throw malformed(cited(name) +
                     " is not supported in a rule; there are FREQ, INTERVAL, COUNT, UNTIL, BYDAY, "
-                    "BYMONTHDAY, BYMONTH and WKST");
+                    "BYMONTHDAY, BYMONTH, BYWEEKNO, BYYEARDAY, BYSETPOS and WKST");
   }
 }
 
@@ -140,6 +160,17 @@ std::string wall_text(Wall wall) {
 
 std::string moment_text(Moment moment) { return wall_text({moment}) + 'Z'; }
 
+std::string occurrence_text(Day id) {
+  const std::optional<Wall> time = time_in_id(id);
+  return time ? wall_text(*time) : day_text(id);
+}
+
+Day occurrence_in(std::string_view text, const Plan& plan, std::string_view what) {
+  const Stated stated = stated_in(text, what);
+  const Day id = id_of(plan, stated.wall);
+  return !stated.is_date && (plan.lacks_series || is_in(plan.added, id)) ? id : stated.wall.day();
+}
+
 std::string compact(std::string text) {
   std::erase_if(text, [](char c) { return c == '-' || c == ':'; });
   return text;
@@ -166,16 +197,21 @@ Seconds duration_in(std::string_view text) {
 }
 
 Rule rule_in(std::string_view text, const Plan& plan) {
-  const std::string whole = upper(text);
+  if (text.size() > 8192) throw trouble_of({Why::too_many, "a rule has at most 8192 bytes"});
+  std::string whole = upper(text);
+  std::erase_if(whole, [](char c) { return c == ' ' || c == '\t'; });
   Rule rule;
   std::set<std::string_view> said;
   for (const std::string_view part : split(whole, ';')) {
     const std::string_view name = part.substr(0, part.find('='));
+    const std::string_view value = part.substr(std::min(part.size(), name.size() + 1));
+    if (has_no_effect(name, value, plan)) continue;
     if (!said.insert(name).second)
       throw malformed(cited(name) + " stands twice in a rule; say it once");
-    read_part(name, part.substr(std::min(part.size(), name.size() + 1)), plan, rule);
+    read_part(name, value, plan, rule);
   }
   if (!said.contains("FREQ")) throw malformed("a rule needs FREQ, as in FREQ=WEEKLY;BYDAY=MO");
+  if (const auto flaw = flaw_in(rule); !flaw.empty()) throw malformed(std::string(flaw));
   return rule;
 }
 
@@ -184,14 +220,15 @@ std::string rule_text(const Rule& rule, const Plan& plan) {
   if (rule.interval != 1) text += fmt::format(";INTERVAL={}", rule.interval);
   if (rule.count != 0) text += fmt::format(";COUNT={}", rule.count);
   if (rule.until)
-    text += ";UNTIL=" + compact(plan.is_all_day ? day_text(wall_at(plan.zone, *rule.until).day())
-                                                : moment_text(*rule.until));
+    text += ";UNTIL=" + compact(plan.is_all_day    ? day_text(wall_at(plan.zone, *rule.until).day())
+                                : plan.is_floating ? wall_text(wall_at(plan.zone, *rule.until))
+                                                   : moment_text(*rule.until));
   for (const ByDay& day : rule.days)
     text += fmt::format("{}{}{}", &day == rule.days.data() ? ";BYDAY=" : ",",
                         day.nth == 0 ? "" : std::to_string(day.nth), weekday_text(day.weekday));
-  if (!rule.month_days.empty())
-    text += fmt::format(";BYMONTHDAY={}", fmt::join(rule.month_days, ","));
-  if (!rule.months.empty()) text += fmt::format(";BYMONTH={}", fmt::join(rule.months, ","));
+  for (const auto& [name, list] : number_lists) {
+    if (!(rule.*list).empty()) text += fmt::format(";{}={}", name, fmt::join(rule.*list, ","));
+  }
   if (rule.week_start != 0) text += fmt::format(";WKST={}", weekday_text(rule.week_start));
   return text;
 }

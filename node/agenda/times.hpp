@@ -22,13 +22,16 @@ struct Stated {
 [[nodiscard]] std::string day_text(Day day);
 [[nodiscard]] std::string wall_text(Wall wall);
 [[nodiscard]] std::string moment_text(Moment moment);
-// One of those three, as iCalendar writes it.
+// The id of an occurrence: its original day, with the time if that differs from the series.
+[[nodiscard]] std::string occurrence_text(Day id);
+[[nodiscard]] Day occurrence_in(std::string_view text, const Plan& plan, std::string_view what);
+// A day or a time, as iCalendar writes it.
 [[nodiscard]] std::string compact(std::string text);
 
 // "PT1H30M", "P2D"
 [[nodiscard]] Seconds duration_in(std::string_view text);
-// Of an RRULE. Parts that Rule lacks are refused by name. `plan`: its zone, and whether it is all
-// day.
+// Of an RRULE. Parts that Rule lacks are refused by name. `plan`: its zone and start, and whether
+// it is all day.
 [[nodiscard]] Rule rule_in(std::string_view text, const Plan& plan);
 [[nodiscard]] std::string rule_text(const Rule& rule, const Plan& plan);
 [[nodiscard]] std::string_view weekday_text(Weekday weekday);

@@ -28,6 +28,13 @@ Trouble trouble_of(const Refusal& refusal) {
               fmt::format("the room '{}' is taken from {} to {}; choose another time or room",
                           refusal.about, moment_text(refusal.span.start),
                           moment_text(refusal.span.end))};
+    case Why::over_quota:
+      return said(507,
+                  "your calendar would exceed its quota of {}; delete events, or ask an admin to "
+                  "raise the quota");
+    case Why::uid_taken: return said(409, "the event '{}' already has that UID; change that event");
+    case Why::address_taken:
+      return said(409, "the address '{}' belongs to another account; remove it there first");
     case Why::damaged: break;
   }
   return said(500, "the key '{}' holds no record of the agenda; an admin can restore or delete it");

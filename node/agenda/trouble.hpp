@@ -16,6 +16,7 @@ struct Trouble : std::runtime_error {
       : std::runtime_error(reason), status(http_status), why(kind) {}
   unsigned status;
   std::string_view why;  // for programs; of static storage
+  std::string allow;     // the methods to name in a 405 response
 };
 
 [[nodiscard]] inline Trouble malformed(const std::string& reason) {

@@ -105,30 +105,47 @@ std::optional<Zone> zone_in(std::string_view tzif) {
 Zones::Zones(std::string folder) : folder_(std::move(folder)) { read_again(); }
 
 void Zones::read_again() {
-  known_ = {{"UTC", Zone{}}};
-  std::string hash, word;
+  const std::lock_guard lock(mutex_);
+  known_ = {{"UTC", std::make_shared<const Zone>()}};
   edition_.clear();
-  std::ifstream(folder_ + "/tzdata.zi") >> hash >> word >> edition_;  // "# version 2026b"
+  names_.clear();
+  // Lines such as "# version 2026b", "Z Asia/Kolkata …" and "L Asia/Kolkata Asia/Calcutta".
+  std::ifstream index(folder_ + "/tzdata.zi");
+  for (std::string line; std::getline(index, line);) {
+    const auto words = split(line, ' ');
+    if (words.size() < 3) continue;
+    if (words[0] == "#" && words[1] == "version") edition_ = words[2];
+    if (words[0] != "Z" && words[0] != "L") continue;
+    const std::string label(words[words[0] == "Z" ? 1 : 2]);
+    names_[lower(label)] = {label, std::string(words[1])};
+  }
 }
 
-const Zone* Zones::find(const std::string& label) {
-  if (const auto known = known_.find(label); known != known_.end()) return &known->second;
+std::shared_ptr<const Zone> Zones::find(const std::string& label) {
   const bool is_plain =
       label.size() <= 64 && label.find("//") == std::string::npos && !label.starts_with('/') &&
       lower(label).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_+-/") ==
           std::string::npos;
-  std::error_code absent;
-  if (!is_plain || !std::filesystem::is_regular_file(folder_ + "/" + label, absent)) return nullptr;
-  std::ifstream file(folder_ + "/" + label, std::ios::binary);
-  std::optional<Zone> zone = zone_in(std::string(std::istreambuf_iterator<char>(file), {}));
-  if (!zone) return nullptr;
-  zone->label = label;
-  zone->edition = edition_;
-  return &known_.emplace(label, *std::move(zone)).first->second;
+  if (!is_plain) return nullptr;
+  const std::lock_guard lock(mutex_);
+  const auto listed = names_.find(lower(label));
+  const Name name = listed != names_.end() ? listed->second : Name{label, label};
+  if (const auto known = known_.find(name.label); known != known_.end()) return known->second;
+  for (const std::string& path : {folder_ + "/" + name.label, folder_ + "/" + name.file}) {
+    std::error_code absent;
+    if (!std::filesystem::is_regular_file(path, absent)) continue;
+    std::ifstream file(path, std::ios::binary);
+    std::optional<Zone> zone = zone_in(std::string(std::istreambuf_iterator<char>(file), {}));
+    if (!zone) continue;
+    zone->label = name.label;
+    zone->edition = edition_;
+    return known_[name.label] = std::make_shared<const Zone>(*std::move(zone));
+  }
+  return nullptr;
 }
 
-const Zone& Zones::need(const std::string& label) {
-  if (const Zone* const zone = find(label)) return *zone;
+Zone Zones::need(const std::string& label) {
+  if (const auto zone = find(label)) return *zone;
   throw malformed("there is no time zone " + cited(label) +
                   "; name one as Europe/Madrid, which the server has from its package tzdata");
 }

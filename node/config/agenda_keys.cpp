@@ -21,7 +21,11 @@ std::vector<Key> agenda_keys() {
       text_key("agenda.zones", of_agenda(&AgendaConfig::zones),
                "Directory of the time zone database"),
       whole_key("agenda.hash_cost", 10, 20, of_agenda(&AgendaConfig::hash_cost),
-                "Cost of hashing a new password: N uses 2^N KiB of memory and proportional time")};
+                "Cost of hashing a new password: N uses 2^N KiB of memory and proportional time"),
+      whole_key("agenda.quota_events", 1, 1'000'000, of_agenda(&AgendaConfig::quota_events),
+                "Maximum number of events that one account organizes; a series counts once"),
+      whole_key("agenda.quota_bytes", 1024, 1'073'741'824, of_agenda(&AgendaConfig::quota_bytes),
+                "Maximum total size of the events that one account organizes")};
 }
 
 }  // namespace lockstep::node

@@ -30,7 +30,12 @@ agenda::Reach Api::agenda_reach() {
     request.path = path;
     serve(*find_call(request.method, path), request, answer, {}, false);
   };
-  return {act, is_admin, show, [this] { host_.transport().flush(); }};
+  const auto is_extended = [this]() -> std::optional<bool> {
+    if (host_.raft().level() >= raft::occurrences_level) return true;
+    if (has_actions() && host_.raft().configuration().level < raft::occurrences_level) return false;
+    return std::nullopt;
+  };
+  return {act, is_admin, show, [this] { host_.transport().flush(); }, is_extended};
 }
 
 }  // namespace lockstep::node

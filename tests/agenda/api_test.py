@@ -94,7 +94,7 @@ def check_events(site):
     late = bob.must("GET", "/notices?after=0")
     check(late["missed"] and len(late["notices"]) == 64 and len(shown(bob)) == 70, "or is told what it has missed")
     check(not bob.must("GET", "/notices?after=6")["missed"], "and only then")
-    for part, word in (("FREQ=HOURLY", "HOURLY"), ("FREQ=DAILY;BYSETPOS=1", "BYSETPOS"),
+    for part, word in (("FREQ=HOURLY", "HOURLY"), ("FREQ=DAILY;BYSETPOS=0", "BYSETPOS"),
                        ("FREQ=DAILY;BYHOUR=1", "BYHOUR"),
                        ("FREQ=DAILY;COUNT=1000000000", "COUNT"), ("FREQ=WEEKLY;BYDAY=2MO", "BYDAY")):
         answer = ana.ask("POST", "/events", {"start": "2030-01-01", "rule": part})
@@ -137,7 +137,7 @@ SAMPLE = ics('UID:a\nDTSTART;TZID="Romance Standard Time":20300325T090000\nDURAT
              "BEGIN:VALARM\nACTION:DISPLAY\nTRIGGER:-PT5M\nEND:VALARM",
              "UID:b\nDTSTART;VALUE=DATE:20300601\nSUMMARY:" + "ñ" * 100,
              "UID:a\nRECURRENCE-ID;TZID=America/New_York:20300401T030000\nDTSTART:20300402T070000Z\nSUMMARY:Moved",
-             "UID:c\nDTSTART:20300101T090000\nRDATE:20300102T090000", head=OUTLOOK)
+             "UID:c\nDTSTART:20300101T090000\nEXRULE:FREQ=DAILY", head=OUTLOOK)
 
 
 def check_files(site):
@@ -146,7 +146,7 @@ def check_files(site):
     for saved in (whole, b"\xef\xbb\xbf" + whole, whole.replace(b"\r", b""), SAMPLE.encode("utf-16"), whole.strip(),
                   whole.replace(b"A\xc3\xb1o", b"A\xc3\r\n \xb1o")):
         told = ana.must("POST", "/import", saved)
-        check(told["imported"] == 2 and "RDATE" in told["refused"][0]["reason"], "a file of several UIDs", told)
+        check(told["imported"] == 2 and "EXRULE" in told["refused"][0]["reason"], "a file of several UIDs", told)
     seen = [(one["title"][:8], one["start"][5:13]) for one in shown(ana)]
     check(seen == [("Año, uno", "03-25T08"), ("Moved", "04-02T07"), ("Año, uno", "04-15T07"), ("ñ" * 8, "06-01")],
           "an instance is named by its instant, in any zone", seen)
@@ -173,7 +173,7 @@ def check_habits_of_exporters(site):
     for stamp in (2020, 2021):
         nameless = [f"DTSTAMP:{stamp}0101T000000Z\nDTSTART:20300301T090000Z\nSUMMARY:{title}" for title in "ab"]
         told = ana.must("POST", "/import", ics(left_behind, *instances, *nameless))
-        check(told == {"imported": 5, "refused": []}, "none is refused", told)
+        check(told == {"imported": 4, "refused": []}, "none is refused", told)
         seen = [one["start"][5:13] for one in shown(ana)]
         check(seen == ["02-01T10", "02-08T10", "03-01T09", "03-01T09"],
               "a series that ends before it starts has no instance; those without a series or a UID come once", seen)

@@ -135,6 +135,23 @@ def check_rules(site):
         print(f"{count:6} {reason}")
 
 
+def check_positions_and_weeks(site):
+    """BYSETPOS, BYWEEKNO and BYYEARDAY, against dateutil."""
+    person, dice = site.enrol("ana"), random.Random(2)
+    for _ in range(200):
+        def some(most):
+            return ",".join(str(dice.choice((1, -1)) * dice.randint(1, most)) for _ in range(2))
+        days = {"BYDAY": ",".join(dice.sample(DAYS, 3))}
+        parts = dice.choice([{"FREQ": dice.choice(["MONTHLY", "YEARLY"]), "INTERVAL": 2, "BYSETPOS": some(9), **days},
+                             {"FREQ": "YEARLY", "BYWEEKNO": f"1,-1,{some(50)}", "WKST": dice.choice(DAYS), **days},
+                             {"FREQ": "YEARLY", "BYYEARDAY": some(365)}])
+        right = by_dateutil(parts, datetime.datetime(dice.randint(2020, 2040), 6, 1, tzinfo=datetime.timezone.utc))
+        made = person.must("POST", "/events", {"start": f"{right[0]:%F}", "rule": text_of(parts | {"COUNT": COMPARED})})
+        own = [one["start"] for one in person.must("GET", "/events?from=2020-01-01&to=2100-01-01")["events"]]
+        check(own == [f"{one:%F}" for one in right], f"{text_of(parts)} is as dateutil has it", own)
+        person.must("DELETE", f"/events/{made['id']}")
+
+
 def check_zones(site):
     """Every zone of this machine, at noon of every third week, against Python's reading of the same files."""
     person = site.enrol("ana")
@@ -149,4 +166,4 @@ def check_zones(site):
 
 
 if __name__ == "__main__":
-    sys.exit(run(check_rules, check_zones))
+    sys.exit(run(check_rules, check_positions_and_weeks, check_zones))
