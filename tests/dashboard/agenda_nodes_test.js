@@ -36,15 +36,19 @@ async function editsSeries(page, on, month) {
   await fill(page, {until: `${month}22`});
   await press(page, 'Guardar');
   await page.locator(on(15)).press('Shift+ArrowRight');
+  await press(page, 'Solo este');
   await page.locator(on(16)).click();
   await fill(page, {location: 'Gym'});
-  await page.locator('[name=only]').uncheck();
+  await press(page, 'Guardar');
+  await press(page, 'Todos');
+  await page.locator(on('01')).click();
   expect(await value('start') === `${month}01T18:00` && await value('location') === 'Gym', 'a series takes what was typed, and not the day of a moved instance');
   expect(await value('repeats') === 'weekly' && await value('until') === `${month}22`, 'its rule is shown as it was chosen');
   for (const [wrong, text] of [[{end: `${month}01T17:00`}, 'anterior al inicio'], [{end: '2150-01-01T17:00'}, 'diez años'], [{end: '2250-01-01T17:00'}, 'entre los años'],
     [{zone: 'Madrid'}, 'zona horaria Madrid']]) {
     await fill(page, wrong);
     await press(page, 'Guardar');
+    await press(page, 'Todos');
     await shows(page, `a mistake is told in Spanish: ${text}`, '#editor .error', text);
   }
   await page.keyboard.press('Escape');
@@ -55,6 +59,52 @@ async function editsSeries(page, on, month) {
     await shows(page, 'a group is named in another script', '#panel h3', heading);
   }
   await page.keyboard.press('Escape');
+}
+
+async function choosesOccurrences(ana, zoe, on, month) {
+  const at = (page, day) => page.locator(on(day));
+  await ana.locator('#new').click();
+  await fill(ana, {heading: 'Choir', start: `${month}06T19:00`, people: 'zoe'});
+  await ana.locator('#editor [name=repeats]').selectOption('weekly');
+  await ana.locator('#editor [name=room]').selectOption('hall');
+  await press(ana, 'Save');
+  await at(zoe, 13).tap();
+  await shows(zoe, 'a room is shown by its title', '#panel p', /Sala: Hall/);
+  await press(zoe, 'Rechazar');
+  await picture(zoe, 'scope-answer');
+  await press(zoe, 'Solo este');
+  await shows(zoe, 'a guest declines one occurrence', `${on(13)}.declined`, 'Choir');
+  await at(zoe, 20).tap();
+  await press(zoe, 'Aceptar');
+  await press(zoe, 'Este y los siguientes');
+  await shows(zoe, 'and accepts the following ones', `${on(27)}.accepted`, 'Choir');
+  await shows(zoe, 'while an earlier one stays open', `${on('06')}.open`, 'Choir');
+  await at(ana, 20).click();
+  await fill(ana, {heading: 'Concert'});
+  await press(ana, 'Save');
+  await picture(ana, 'scope-edit');
+  await ana.keyboard.press('Escape');
+  await shows(ana, 'closing the question leaves the editor open', '#editor[open]', 'Change the event');
+  await press(ana, 'Save');
+  await press(ana, 'This and following');
+  await shows(zoe, 'an edit of the following ones keeps their answers', `${on(27)}.accepted`, 'Concert');
+  await shows(ana, 'the organizer sees it too', on(27), 'Concert');
+  await at(ana, 27).click();
+  await press(ana, 'Delete');
+  await press(ana, 'This and following');
+  await at(zoe, 27).waitFor({state: 'detached'});
+  await shows(zoe, 'deleting the following ones leaves the earlier ones', on(20), 'Concert');
+  await ana.locator('#open-settings').click();
+  await fill(ana, {addresses: 'Ana@Example.org'});
+  await ana.keyboard.press('Enter');
+  await ana.waitForFunction(() => document.querySelector('[name=addresses]').value === 'ana@example.org');
+  await shows(ana, 'the settings show the quota', '#panel small', 'of 50000 events');
+  await picture(ana, 'settings');
+  await ana.keyboard.press('Escape');
+  await press(ana, 'Groups');
+  await press(ana, 'Delete the group');
+  await ana.locator('[data-group]').waitFor({state: 'detached'});
+  expect(ana.errors.length === 0, `the script met no error in a series ${ana.errors}`);
 }
 
 async function importsFiles(page, month) {
@@ -120,6 +170,7 @@ run(async (browser) => {
   await ana.locator(on(19)).click();
   await fill(ana, {heading: 'Only this'});
   await press(ana, 'Save');
+  await press(ana, 'This one');
   await shows(ana, 'one instance is changed', on(19), 'Only this');
   await shows(ana, 'and no other', on(26), 'Weekly');
 
@@ -128,7 +179,7 @@ run(async (browser) => {
   await press(ana, 'Create');
   await fill(ana, {who: 'zoe'});
   await press(ana, 'Invite');
-  await shows(zoe, 'she is asked into a group', '#toast', 'the-lab');
+  await shows(zoe, 'she is asked into a group', '#toast', 'The lab');
   await press(zoe, 'Grupos');
   await press(zoe, 'Unirme');
   await shows(zoe, 'and joins', '#panel li', 'zoe (miembro)');
@@ -185,6 +236,7 @@ run(async (browser) => {
   const paper = (page) => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   expect(await paper(ana) !== await paper(zoe), 'light and dark');
   await zoe.keyboard.press('Escape');
+  await choosesOccurrences(ana, zoe, on, month);
   await editsSeries(zoe, on, month);
   await importsFiles(zoe, month);
   expect(zoe.errors.length === 0, `the script met no error in those ${zoe.errors}`);

@@ -4,7 +4,8 @@ const state = {token: localStorage.getItem('token'), me: null, signUp: false, vi
 // What this browser keeps for the person who is signed in.
 const kept = (key) => JSON.parse(localStorage.getItem(`${key}:${state.me.name}`));
 const keep = (key, value) => localStorage.setItem(`${key}:${state.me.name}`, JSON.stringify(value));
-const titleOf = (name) => state.people.find((one) => one.name === name)?.title ?? name;
+const titleOf = (name) => (state.people.find((one) => one.name === name) ?? state.rooms.find((one) => one.name === name))?.title ?? name;
+const groupTitle = (name) => state.groups.find((one) => one.name === name)?.title ?? name;
 
 // The server calls them all malformed, and tells them apart in English.
 const mistakes = {bad_file: /send an iCalendar file/, bad_name: /^a name is/, bad_password: /^a password has/, bad_end: /end before it starts/, bad_zone: /^there is no time zone/,
@@ -52,6 +53,7 @@ async function call(method, path, body, signal) {
   return answer;
 }
 const eventPath = (id) => `/events/${encodeURIComponent(id)}`;
+const getEvent = (id, day) => call('GET', eventPath(id) + (day ? `?day=${day}` : ''));
 
 // A handler whose refusal is shown in the dialog that is open, or else as a toast.
 const guarded = (work) => async (...given) => {

@@ -22,6 +22,7 @@ async function load() {
   const [own, days] = [++loads, shownDays()];
   // A day more on both sides: whole days are of their event's zone.
   const {events, number} = await call('GET', `/events?from=${shifted(days[0], -2 * oneDay)}&to=${shifted(days.at(-1), 3 * oneDay)}`, undefined, loading.signal);
+  if (events.some((one) => one.room && !state.rooms.some((room) => room.name === one.room))) await readNames();
   if (own !== loads) return;
   Object.assign(state, {number, events: events.map((one) => ({...one, from: dateOf(one.start), to: dateOf(one.end)}))});
   draw();
@@ -41,12 +42,12 @@ function turn(by) {
 
 let dragged = null;
 function eventButton(one, day, withDetails) {
-  const notes = [one.room, one.answer && t(one.answer), one.conflict && t('conflict'), one.lacks_room && t('lacksRoom')].filter(Boolean).join(', ');
+  const notes = [one.cancelled && t('isCancelled'), one.room && titleOf(one.room), one.answer && t(one.answer), one.conflict && t('conflict'), one.lacks_room && t('lacksRoom')].filter(Boolean).join(', ');
   const title = one.title || t('untitled');
   const when = isAllDay(one) ? t('allDay') : `${clock(one.from)} – ${clock(one.to)}`;
   const isOwn = !one.answer;
   return make('button', {
-    className: `event ${one.answer ?? ''} ${one.conflict || one.lacks_room ? 'trouble' : ''}`,
+    className: `event ${one.cancelled ? 'cancelled' : one.answer ?? ''} ${one.conflict || one.lacks_room ? 'trouble' : ''}`,
     title: [title, when, notes].filter(Boolean).join(', '),
     draggable: isOwn,
     dataset: {key: `${one.id} ${one.day ?? ''}`},

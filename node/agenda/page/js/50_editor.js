@@ -3,7 +3,8 @@ const editor = $('#editor');
 const form = $('form', editor);
 const presets = {never: '', daily: 'FREQ=DAILY', weekdays: 'FREQ=WEEKLY;BYDAY=MO,TU,WE,TH,FR', weekly: 'FREQ=WEEKLY',
   fortnightly: 'FREQ=WEEKLY;INTERVAL=2', monthly: 'FREQ=MONTHLY', yearly: 'FREQ=YEARLY'};
-// `name` of a new event, or `event` as the server had it, with the `day` of the instance that was opened.
+// `name` of a new event, or `event` as the server had it, with the `day` of the instance that was opened
+// and the `original` values of the form.
 let draft = null;
 let saving = null;
 
@@ -19,22 +20,27 @@ function repetitionOf({rule, zone}) {
   return repeats && (until || !part) ? {repeats, until} : {repeats: 'custom', until: ''};
 }
 
-function instanceOf(event, day) {
-  const by = wallMs(day) - wallMs(event.start.slice(0, 10));
-  const {title, description, location} = event;
-  return {title, description, location, day, start: shifted(event.start, by), end: shifted(event.end, by), ...event.changed.find((one) => one.day === day)};
+// Asks which part of a series is meant, and returns the query that selects it. Cancelling aborts the caller.
+async function askScope(question, day, allowsOne = true) {
+  if (!day) return '';
+  const dialog = $('#scope');
+  $('#scope-title').textContent = t(question);
+  $('[value=this]', dialog).hidden = !allowsOne;
+  dialog.returnValue = '';
+  dialog.showModal();
+  await new Promise((resolve) => { dialog.onclose = resolve; });
+  if (!dialog.returnValue) throw new DOMException('cancelled', 'AbortError');
+  return `?day=${day}&scope=${dialog.returnValue}`;
 }
-const withInstance = (event, instance) => ({changed: [...event.changed.filter((one) => one.day !== instance.day), instance]});
 
 function tellSaved({busy}) {
   toast(busy?.length ? t('busyThen', busy.map((span) => dayAndTime(new Date(span.start))).join('; ')) : t('saved'));
 }
 async function moveEvent(one, by) {
   if (by === 0) return;
-  const event = await call('GET', eventPath(one.id));
-  const from = one.day ? instanceOf(event, one.day) : event;
-  const time = {start: shifted(from.start, by), end: shifted(from.end, by)};
-  tellSaved(await call('PATCH', eventPath(one.id), {edition: event.edition, ...(one.day ? withInstance(event, {...from, ...time}) : time)}));
+  const event = await getEvent(one.id, one.day);
+  const scope = await askScope('changeWhich', one.day);
+  tellSaved(await call('PATCH', eventPath(one.id) + scope, {edition: event.edition, start: shifted(event.start, by), end: shifted(event.end, by)}));
   await load();
 }
 
@@ -54,10 +60,9 @@ function type(values) {
   for (const [name, value] of Object.entries(values)) if (form[name]) form[name][form[name].type === 'checkbox' ? 'checked' : 'value'] = value;
 }
 function arrange() {
-  for (const part of form.querySelectorAll('.series')) part.hidden = form.only.checked;
-  $('#rule').hidden ||= form.repeats.value !== 'custom';
+  $('#rule').hidden = form.repeats.value !== 'custom';
   $('#until').hidden = ['never', 'custom'].includes(form.repeats.value);
-  form.until.min = form.only.checked || $('#until').hidden ? '' : form.start.value.slice(0, 10);
+  form.until.min = draft.day || $('#until').hidden ? '' : form.start.value.slice(0, 10);
   draft.typed = typed();
   // A date is none at times while it is typed.
   const length = wallMs(form.end.value) - wallMs(form.start.value);
@@ -69,17 +74,18 @@ function showEditor(given) {
   const {event, typed: values} = draft;
   $('#panel').close();
   $('#editor-title').textContent = t(event ? 'editEvent' : 'newEvent');
-  $('#scope').hidden = !draft.day;
+  $('#cancelled').hidden = !event?.cancelled;
   $('#delete').hidden = !event;
   $('.error', editor).textContent = event?.lacks_room.length ? t('lacksRoomOn', event.lacks_room.join(', ')) : '';
   form.room.replaceChildren(new Option(t('none'), ''), ...state.rooms.map((one) => new Option(one.title, one.name)));
   form.repeats.replaceChildren(...[...Object.keys(presets), 'custom'].map((key) => new Option(t(key), key)));
   const groups = [...new Set([...state.groups.filter((group) => ownSeat(group).joined).map((one) => one.name), ...values.groups])];
   $('#invited-groups').replaceChildren(...(groups.length > 0 ? [make('legend', {}, t('inviteGroups'))] : []), ...groups.map((name) =>
-    make('label', {className: 'check'}, make('input', {type: 'checkbox', value: name, checked: values.groups.includes(name)}), state.groups.find((one) => one.name === name)?.title ?? name)));
+    make('label', {className: 'check'}, make('input', {type: 'checkbox', value: name, checked: values.groups.includes(name)}), groupTitle(name))));
   $('#answers').replaceChildren(...answerLines(event?.guests ?? []));
   type(values);
   arrange();
+  draft.original ??= draft.isTouched ? {} : wishOf(draft.typed);
   editor.showModal();
   form.heading.focus();
 }
@@ -88,10 +94,10 @@ const answerLines = (guests) => guests.map((guest) => make('li', {}, `${titleOf(
 function newEvent({start = `${state.day}T09:00`, minutes = 60, people = '', room = ''} = {}) {
   const name = [...crypto.getRandomValues(new Uint8Array(10))].map((byte) => byte.toString(16).padStart(2, '0')).join('');
   showEditor({name, typed: {...typedOf({title: '', location: '', description: '', start, end: shifted(start, minutes * oneMinute)}),
-    only: false, free: false, zone: ownZone, room, repeats: 'never', until: '', rule: '', people, groups: []}});
+    cancelled: false, free: false, zone: ownZone, room, repeats: 'never', until: '', rule: '', people, groups: []}});
 }
 function editEvent(event, day) {
-  showEditor({event, day, typed: {...typedOf(day ? instanceOf(event, day) : event), only: Boolean(day), free: event.free, zone: event.zone, room: event.room,
+  showEditor({event, day, typed: {...typedOf(event), cancelled: event.cancelled, free: event.free, zone: event.zone, room: event.room,
     ...repetitionOf(event), rule: event.rule,
     people: event.guests.filter((guest) => !guest.group).map((guest) => guest.person).join(', '), groups: event.groups}});
 }
@@ -99,9 +105,8 @@ function editEvent(event, day) {
 function wishOf(values) {
   const own = {title: values.heading, location: values.location, description: values.description, start: values.start,
     end: values.allDay ? shifted(values.end, oneDay) : values.end};
-  if (values.only) return withInstance(draft.event, {day: draft.day, ...own});
   const until = values.until && values.repeats !== 'never' ? `;UNTIL=${values.until.replaceAll('-', '')}` : '';
-  return {...own, free: values.free, zone: values.zone, room: values.room, people: namesIn(values.people), groups: values.groups,
+  return {...own, cancelled: values.cancelled, free: values.free, zone: values.zone, room: values.room, people: namesIn(values.people), groups: values.groups,
     rule: values.repeats === 'custom' ? values.rule : presets[values.repeats] + until};
 }
 function closeEditor() {
@@ -129,40 +134,34 @@ async function whileSaving(work) {
   }
 }
 
-// Between an instance and its series goes what was typed, and not what they differ in.
-function changeScope() {
-  const sides = [typedOf(draft.event), typedOf(instanceOf(draft.event, draft.day))];
-  const [from, to] = form.only.checked ? sides : sides.reverse();
-  const now = typed();
-  for (const name of ['heading', 'location', 'description']) if (now[name] !== from[name]) to[name] = now[name];
-  if (now.allDay === from.allDay) for (const name of ['start', 'end']) to[name] = shifted(to[name], wallMs(now[name]) - wallMs(from[name]) || 0);
-  type(to);
-}
-
 form.oninput = ({target}) => {
   const before = draft.typed;
-  if (target === form.only) changeScope();
   if (target === form.allDay) {
     const edge = (wall, time) => wall && wall.slice(0, 10) + (form.allDay.checked ? '' : time);
     type({allDay: form.allDay.checked, start: edge(before.start, 'T09:00'), end: edge(before.end, 'T10:00')});
   }
   if (target === form.start && Number.isFinite(wallMs(form.start.value) + draft.length)) form.end.value = shifted(form.start.value, draft.length);
   if (target === form.repeats && form.repeats.value === 'custom') form.rule.value ||= presets[before.repeats];
-  draft.isTouched ||= target !== form.only;
+  draft.isTouched = true;
   arrange();
   keep('draft', draft);
 };
-form.onsubmit = guarded(() => {
-  const [wish, {event, name}] = [wishOf(typed()), draft];
+form.onsubmit = guarded(async () => {
+  const [wish, {event, name, day, original}] = [wishOf(typed()), draft];
   keep('draft', draft);
-  return whileSaving(async (signal) => tellSaved(await (event ? call('PATCH', eventPath(event.id), {...wish, edition: event.edition}, signal)
-    : call('POST', '/events', {...wish, name}, signal))));
+  if (!event) return whileSaving(async (signal) => tellSaved(await call('POST', '/events', {...wish, name}, signal)));
+  // Only edited fields are sent, so that a series does not take over what is special about this occurrence.
+  const edits = Object.fromEntries(Object.entries(wish).filter(([key, value]) => name || String(value) !== String(original[key])));
+  if (Object.keys(edits).length === 0) return closeEditor();
+  if ('start' in edits) edits.end = wish.end;
+  const scope = await askScope('changeWhich', day, !['zone', 'rule', 'groups'].some((key) => key in edits));
+  return whileSaving(async (signal) => tellSaved(await call('PATCH', eventPath(event.id) + scope, {...edits, edition: event.edition}, signal)));
 });
-$('#delete').onclick = guarded(() => {
+$('#delete').onclick = guarded(async () => {
   const {event, day} = draft;
-  return confirm(t('sureDelete')) && whileSaving((signal) => (form.only.checked
-    ? call('PATCH', eventPath(event.id), {excluded: [...event.excluded, day], edition: event.edition}, signal)
-    : call('DELETE', eventPath(event.id), undefined, signal).catch((error) => { if (error.why !== 'no_event') throw error; })));
+  const scope = await askScope('deleteWhich', day);
+  return (scope || confirm(t('sureDelete'))) && whileSaving((signal) =>
+    call('DELETE', eventPath(event.id) + scope, undefined, signal).catch((error) => { if (error.why !== 'no_event') throw error; }));
 });
 $('#discard').onclick = editor.oncancel = (wish) => {
   wish.preventDefault();

@@ -15,41 +15,48 @@ async function readNames() {
 }
 
 async function openEvent(id, instance) {
-  const event = await call('GET', eventPath(id));
-  if (event.organizer === state.me.name) return editEvent(event, event.rule ? instance?.day : undefined);
+  const event = await getEvent(id, instance?.day);
+  if (event.room && !state.rooms.some((room) => room.name === event.room)) await readNames();
+  if (event.organizer === state.me.name) return editEvent(event, event.day);
   const own = event.guests.find((guest) => guest.person === state.me.name);
-  const shown = instance?.day ? instanceOf(event, instance.day) : event;
   // An instance has instants, which are shown in the browser's zone; the event has its own wall times.
-  const [times, zone] = instance ? [instance, ownZone] : [shown, event.zone];
+  const [times, zone] = instance?.start ? [instance, ownZone] : [event, event.zone];
   const when = new Intl.DateTimeFormat(locale(), {dateStyle: 'full', timeStyle: isAllDay(times) ? undefined : 'short'})
     .formatRange(dateOf(times.start), dateOf(isAllDay(times) ? shifted(times.end, -oneDay) : times.end));
   const act = (method, path, body) => guarded(async () => {
+    // A notification opens the whole series, and a guest of one occurrence has nothing to choose.
+    const isSeries = event.rule || event.added.length > 0 || event.changed.length > 1;
+    const scope = await askScope(body ? 'answerWhich' : 'deleteWhich', isSeries && event.day);
     try {
-      tellSaved(await call(method, path, body));
+      tellSaved(await call(method, path + scope, body));
     } catch (error) {
-      if (error.why === 'outdated') await openEvent(id);
+      if (error.why === 'outdated') await openEvent(id, instance?.day && {day: instance.day});
       throw error;
     }
     $('#panel').close();
     refresh();
   });
-  return showPanel(shown.title || t('untitled'),
+  return showPanel(event.title || t('untitled'),
     [when + (zone === ownZone || isAllDay(times) ? '' : ` (${zone})`), event.rule && `${t('repeats')}: ${t(repetitionOf(event).repeats)}`,
-      t('organizer', titleOf(event.organizer)), event.room && `${t('room')}: ${event.room}`, shown.location, shown.description]
+      t('organizer', titleOf(event.organizer)), event.room && `${t('room')}: ${titleOf(event.room)}`, event.location, event.description]
       .filter(Boolean).map((text) => make('p', {className: 'text'}, text)),
     make('ul', {className: 'plain'}, answerLines(event.guests)),
-    row(['accepted', 'tentative', 'declined'].map((answer) => button(t(`say_${answer}`), act('POST', `${eventPath(id)}/answer`, {answer, sequence: event.sequence}), {ariaPressed: own.answer === answer})),
+    row(event.cancelled ? t('isCancelled') : ['accepted', 'tentative', 'declined'].map((answer) => button(t(`say_${answer}`), act('POST', `${eventPath(id)}/answer`, {answer, sequence: event.sequence}), {ariaPressed: own.answer === answer})),
       button(t('takeOff'), act('DELETE', eventPath(id)))));
 }
 
-const noticeText = (one) => t(`news_${one.news}`, titleOf(one.by), one.group ?? (one.title || t('untitled')), one.answer && t(one.answer));
+const noticeText = (one) => t(`news_${one.news}`, titleOf(one.by), one.group ? groupTitle(one.group) : (one.title || t('untitled')), one.answer && t(one.answer));
 function showUnread() { $('#unread').textContent = kept('notices')?.unread || ''; }
+async function announce(notices) {
+  if (notices.some((one) => one.group || !state.people.some((person) => person.name === one.by))) await readNames();
+  toast(noticeText(notices.at(-1)));
+}
 // Tabs of one browser share what is kept, so each notice is added by the first that hears it.
 function heard({number, missed, notices}) {
   const known = kept('notices') ?? {number: 0, unread: 0, all: []};
   const fresh = [...(missed && known.number !== number && known.number > 0 ? [{news: 'missed'}] : []), ...notices.filter((one) => one.number > known.number)];
   if (missed || number > known.number) keep('notices', {number, unread: known.unread + fresh.length, all: [...known.all, ...fresh].slice(-100)});
-  if (fresh.length > 0) toast(noticeText(fresh.at(-1)));
+  if (fresh.length > 0) announce(fresh).catch((error) => toast(error.message));
   showUnread();
   if (number !== state.number) refresh();
 }
@@ -66,15 +73,17 @@ const ownSeat = (group) => group.members.find((one) => one.person === state.me.n
 function groupPart(group) {
   const change = async (method, path, body) => { await call(method, `/groups/${group.name}/${path}`, body); await openGroups(); };
   const act = (key, ...wish) => button(t(key), guarded(() => change(...wish)));
+  const dissolve = async () => { await call('DELETE', `/groups/${group.name}`); await openGroups(); };
   const leads = ownSeat(group).role === 'leader' && ownSeat(group).joined;
   const memberLine = ({person, role, joined}) => make('li', {className: 'row'}, `${titleOf(person)} (${t(joined ? role : 'asked')})`,
     person === state.me.name ? [!joined && act('join', 'PUT', `members/${person}`), act('leave', 'DELETE', `members/${person}`)]
       : leads && [role !== 'leader' && act('promote', 'PUT', `members/${person}`, {role: 'leader'}), act('takeOut', 'DELETE', `members/${person}`)]);
   return make('section', {className: 'plain', dataset: {group: group.name}}, make('h3', {}, group.title), group.hierarchy && make('small', {}, t('hierarchy')),
-    make('ul', {className: 'plain'}, group.members.map(memberLine), group.groups.map((name) => make('li', {className: 'row'}, `↳ ${name}`, leads && act('takeOut', 'DELETE', `groups/${name}`)))),
+    make('ul', {className: 'plain'}, group.members.map(memberLine), group.groups.map((name) => make('li', {className: 'row'}, `↳ ${group.titles[name]}`, leads && act('takeOut', 'DELETE', `groups/${name}`)))),
     leads && make('div', {className: 'pair'},
       smallForm((said) => change('PUT', `members/${encodeURIComponent(said.who.value.trim())}`), withNames(field('person', {name: 'who', required: true})), submitter('invite')),
-      smallForm((said) => change('PUT', `groups/${encodeURIComponent(groupNamed(said.inner.value.trim().toLowerCase()))}`), field('innerGroup', {name: 'inner', required: true}), submitter('include'))));
+      smallForm((said) => change('PUT', `groups/${encodeURIComponent(groupNamed(said.inner.value.trim().toLowerCase()))}`), field('innerGroup', {name: 'inner', required: true}), submitter('include'))),
+    leads && row(button(t('deleteGroup'), guarded(() => confirm(t('sureDelete')) && dissolve()))));
 }
 function withNames(label) {
   $('input', label).setAttribute('list', 'names');

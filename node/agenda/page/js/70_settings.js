@@ -49,8 +49,8 @@ function switchLanguage() {
 }
 
 function openSettings() {
-  const change = async (wish) => {
-    await call('PATCH', '/me', wish);
+  const change = async (wish, method = 'PATCH', path = '/me') => {
+    await call(method, path, wish);
     state.me = await call('GET', '/me');
     $('#open-settings').textContent = state.me.title;
     openSettings();
@@ -63,14 +63,19 @@ function openSettings() {
   };
   const signOut = async () => { await call('DELETE', '/sessions'); keep('notices', {...kept('notices'), all: [], unread: 0}); showDoor(); };
   const address = (key, path) => field(key, {readOnly: true, value: location.origin + path, onfocus: ({target}) => target.select()});
+  const {name, addresses, used, quota} = state.me;
+  const share = (used.bytes / quota.bytes).toLocaleString(locale(), {style: 'percent'});
   const result = make('p', {className: 'text', role: 'status'});
   showPanel(t('settings'), row(button(t('otherLanguage'), switchLanguage), button(t('exportAll'), guarded(exportFile)), button(t('signOut'), guarded(signOut))),
     field('importFile', {type: 'file', accept: '.ics,text/calendar', onchange: guarded(({target}) => target.files[0] && importFile(target.files[0], result))}), result,
     address('caldav', state.me.caldav), address('subscription', state.me.subscription), row(button(t('newSubscription'), guarded(() => change({new_subscription: true})))),
     smallForm((said) => change({title: said.heading.value, zone: said.zone.value}), make('div', {className: 'pair'},
       field('shownName', {name: 'heading', value: state.me.title}), field('zone', {name: 'zone', value: state.me.zone})), submitter('save')),
+    smallForm((said) => change({addresses: namesIn(said.addresses.value)}, 'PUT', `/users/${name}/addresses`),
+      field('addresses', {name: 'addresses', value: addresses.join(', '), disabled: !state.signUp}), state.signUp && submitter('save')),
     smallForm((said) => change({old_password: said.old.value, password: said.next.value}), make('div', {className: 'pair'},
       field('oldPassword', {name: 'old', type: 'password', autocomplete: 'current-password', required: true}),
       field('newPassword', {name: 'next', type: 'password', autocomplete: 'new-password', minLength: 8, required: true})), submitter('save')),
-    state.signUp && smallForm(addRoom, field('newRoom', {name: 'room', required: true}), submitter('create')), make('small', {}, t('keys')));
+    state.signUp && smallForm(addRoom, field('newRoom', {name: 'room', required: true}), submitter('create')),
+    make('small', {}, t('usage', used.events, quota.events, share)), make('small', {}, t('keys')));
 }

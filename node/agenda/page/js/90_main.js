@@ -32,7 +32,8 @@ $('#door').onsubmit = guarded(async ({target, submitter: pressed}) => {
 
 const actions = {
   '#new': () => newEvent(), '#today': () => go(state.view, dayOf(new Date())), '#before': () => turn(-1), '#after': () => turn(1),
-  '#open-finder': openFinder, '#open-groups': openGroups, '#open-notices': openNotices, '#open-settings': openSettings,
+  '#open-finder': openFinder, '#open-groups': openGroups, '#open-notices': openNotices,
+  '#open-settings': async () => { state.me = await call('GET', '/me'); openSettings(); },
   '#close-panel': () => $('#panel').close(), '.language': switchLanguage,
 };
 for (const [selector, action] of Object.entries(actions)) $(selector).onclick = guarded(action);
