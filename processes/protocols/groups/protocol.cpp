@@ -120,8 +120,9 @@ std::vector<std::string> GroupsProtocol::differences() const {
 }
 
 const Names& GroupsProtocol::rules() const {
-  static const Names names{"linearizability", "list anomaly", "dependency cycle",
-                           "room sold twice", "answer lost",  "wrong notice"};
+  static const Names names{"linearizability",   "list anomaly", "dependency cycle",
+                           "room sold twice",   "answer lost",  "wrong notice",
+                           "free room refused", "wrong view"};
   return names;
 }
 

@@ -25,7 +25,7 @@ std::vector<std::string> rules() {
                           "torn transaction", "list anomaly", "dependency cycle", "move never ends",
                           "lock never ends", "change never ends", "revision falls", "wrong page",
                           "wrong changes", "lease outlives", "room sold twice", "answer lost",
-                          "wrong notice"});
+                          "wrong notice", "free room refused", "wrong view"});
 }
 
 }  // namespace

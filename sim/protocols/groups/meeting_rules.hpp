@@ -1,5 +1,6 @@
 // What the agenda owes to the clients that meet (meetings.hpp), judged by what they were told
-// alone, and so in both worlds. Rules: room sold twice, answer lost, wrong notice.
+// alone, and so in both worlds. Rules: room sold twice, answer lost, wrong notice,
+// free room refused, wrong view.
 #pragma once
 
 #include <vector>

@@ -22,6 +22,35 @@ bool is_drawn(const std::string& key) {
   return key.size() > 1 && key.find_first_not_of("k0123456789") == std::string::npos;
 }
 
+// Three days: the second differs in its title, room and guests, and the third may be cancelled.
+void make_series(agenda::Save& save, Random& random, std::string room, const std::string& visitor) {
+  agenda::Plan& plan = save.plan;
+  plan.rule = agenda::Rule{.frequency = agenda::Frequency::daily, .count = 3};
+  plan.wording.title = "title of the series";
+  if (random.below(2) == 0) plan.room.clear();
+  const agenda::Day day = plan.start.day() + 1;
+  agenda::Changed second{
+      day, plan.start.on(day), plan.length, {"title of one day"}, std::move(room)};
+  if (std::count(save.people.begin(), save.people.end(), visitor) != 0)
+    second.uninvited = {visitor};
+  else if (visitor != agenda::organizer_of(save.id))
+    second.invited = {visitor};
+  plan.changed.push_back(std::move(second));
+  if (random.below(2) == 0)
+    plan.changed.push_back({.day = day + 1,
+                            .start = plan.start.on(day + 1),
+                            .length = plan.length,
+                            .wording = plan.wording,
+                            .is_cancelled = true});
+}
+
+// Single meetings use the commands of feature level 4, so that both kinds compete for rooms.
+agenda::Command command_for(const std::string& person, agenda::Wish wish) {
+  agenda::Command command{first_hour, person, std::move(wish)};
+  if (agenda::needs_extension(command.wish)) command.quota = agenda::Usage{UINT32_MAX, UINT32_MAX};
+  return command;
+}
+
 }  // namespace
 
 Meetings::Call Meetings::begin(const store::Wish& wish) {
@@ -43,8 +72,12 @@ Meetings::Call Meetings::begin(const store::Wish& wish) {
   }
   save.id = agenda::event_id(organizer, std::to_string(wish.id));
   save.plan.start = {first_hour + hour * save.plan.length};
+  if (is_drawn(wish.key) && random.below(2) == 0) {
+    std::string room = name_for("-room", random.below(rooms_));
+    make_series(save, random, std::move(room), name_for("", random.below(people_)));
+  }
 
-  Story& story = stories_[wish.id] = {{agenda::Command{first_hour, organizer, std::move(save)}}};
+  Story& story = stories_[wish.id] = {{command_for(organizer, std::move(save))}};
   if (held_.empty()) return ask(story);
   const agenda::Save& earlier = held_[random.below(held_.size())];
   const std::string host = agenda::organizer_of(earlier.id);
@@ -77,7 +110,10 @@ void Meetings::go_on(Story& story, const agenda::Outcome& outcome) {
   held_.push_back(*save);
   for (const std::string& guest : save->people) {
     const auto answer = static_cast<agenda::Answer>(1 + (held_.size() + guest.size()) % 3);
-    story.steps.emplace_front(agenda::Command{first_hour, guest, agenda::Reply{save->id, answer}});
+    const agenda::Respond to_first_day{.id = save->id,
+                                       .responses = {{save->plan.start.day(), answer}}};
+    story.steps.emplace_front(command_for(
+        guest, save->plan.rule ? agenda::Wish(to_first_day) : agenda::Reply{save->id, answer}));
   }
 }
 

@@ -1,6 +1,7 @@
 // Meetings: what one client does for each `meet` of a workload, in both worlds. Somebody books a
 // room for the hour that everybody wants just then, its guests answer, and an earlier meeting is
 // looked at again. People and rooms are enrolled when the agenda turns out not to know them.
+// Some meetings are short series, in which one occurrence has its own room and guests.
 #pragma once
 
 #include <cstdint>
