@@ -1,5 +1,7 @@
 #include "sim/protocols/store/check/leases.hpp"
 
+#include <algorithm>
+
 #include "sim/protocols/store/check/ledger.hpp"
 
 namespace lockstep::sim::store {
@@ -33,6 +35,8 @@ class LeaseCheck {
 
   void note_grant(const Call& call);
   void note_release(const Call& call);
+  void note_writes(const Call& call);
+  [[nodiscard]] bool may_have_lost_its_keys(const Life& life);
   void note_lease_call(const Call& call);
   void note_transaction(const Call& call, const kv::Transaction& wish);
   void note_fence(const Call& call, const kv::Fence& fence);
@@ -46,7 +50,7 @@ class LeaseCheck {
   Findings& findings_;
   std::map<kv::LeaseId, Life> lives_;
   std::map<std::string, Holdings> locks_;
-  std::map<kv::LeaseId, Moment> unlocked_;  // when the release of its lock was first requested
+  std::map<std::string, std::vector<const Call*>> writers_;  // that may have replaced each key
 };
 
 void LeaseCheck::is_alive(kv::LeaseId id, Evidence evidence) {
@@ -87,10 +91,37 @@ void LeaseCheck::note_release(const Call& call) {
   Holding* const holding = wish != nullptr && wish->fence ? holding_of(*wish->fence) : nullptr;
   if (holding == nullptr) return;
   for (const kv::Step& step : wish->then) {
-    if (step.verb != kv::Verb::erase || step.key != wish->fence->issuer) continue;
-    holding->is_released = true;
-    unlocked_.emplace(holding->lease, call.sent);
+    if (step.verb == kv::Verb::erase && step.key == wish->fence->issuer)
+      holding->is_released = true;
   }
+}
+
+void LeaseCheck::note_writes(const Call& call) {
+  const auto* const wish = call.asks<kv::Transaction>();
+  if (wish == nullptr) return;
+  for (const auto* branch : {&wish->then, &wish->otherwise}) {
+    if (!call.is_open() && branch != call.steps_taken()) continue;
+    for (const kv::Step& step : *branch) {
+      if (step.verb == kv::Verb::put || step.verb == kv::Verb::erase)
+        writers_[step.key].push_back(&call);
+    }
+  }
+}
+
+// A lease that a write created, and that was never renewed, ends with its last key.
+bool LeaseCheck::may_have_lost_its_keys(const Life& life) {
+  const auto* const steps = life.granted->steps_taken();
+  if (steps == nullptr || life.promised != life.granted) return false;
+  const auto came_between = [&](const Call* write) {
+    const auto* const done = write->got<kv::Committed>();
+    return write->sent < life.ended->when &&
+           (done == nullptr || done->revision > life.granted->got<kv::Committed>()->revision);
+  };
+  return std::all_of(steps->begin(), steps->end(), [&](const kv::Step& step) {
+    const std::vector<const Call*>& writes = writers_[step.key];
+    return step.verb != kv::Verb::put || step.lease != kv::LeaseId() ||
+           std::any_of(writes.begin(), writes.end(), came_between);
+  });
 }
 
 void LeaseCheck::note_lease_call(const Call& call) {
@@ -175,18 +206,15 @@ void LeaseCheck::judge(kv::LeaseId id, const Life& life) {
                         ", and it or a key of it is there for " + source(*life.alive),
                     life.alive->when.at);
   }
-  // A lease that came with its lock and was never renewed may end once the lock is released.
-  const bool is_bound =
-      life.promised == life.granted && life.granted->asks<kv::Transaction>() != nullptr;
-  const auto unlocked = is_bound ? unlocked_.find(id) : unlocked_.end();
-  const bool expired = life.ended && !(life.revoked && *life.revoked < life.ended->when) &&
-                       !(unlocked != unlocked_.end() && unlocked->second < life.ended->when);
+  const bool expired = life.ended && !(life.revoked && *life.revoked < life.ended->when);
+  const bool is_early = expired && life.ended->when.at < life.promised->sent.at + life.ttl;
+  if (is_early && may_have_lost_its_keys(life)) return;
   if (expired) findings_.witnesses.insert("lease_expired");
   if (life.alive && life.promised != life.granted &&
       life.alive->when.at > life.granted->ended.at + life.ttl)
     findings_.witnesses.insert("lease_prolonged");
   if (!terms_.true_clocks) return;
-  if (expired && life.ended->when.at < life.promised->sent.at + life.ttl) {
+  if (is_early) {
     findings_.broke("lease ends early",
                     lease() + " was promised to " + named(*life.promised) + ", and has ended by " +
                         source(*life.ended),
@@ -206,6 +234,7 @@ void LeaseCheck::judge(const Journal& journal) {
     if (call.got<kv::Committed>() != nullptr) note_grant(call);
   }
   for (const Call& call : journal.calls()) note_release(call);
+  for (const Call& call : journal.calls()) note_writes(call);
   for (const Call& call : journal.calls()) {
     note_lease_call(call);
     if (const auto* wish = call.asks<kv::Transaction>()) note_transaction(call, *wish);
