@@ -105,7 +105,7 @@ def check_each_leader_falls(site):
         site.start(fallen)
         site.wait_for(fallen)
         keys = [one["key"] for one in Caller(site.api[4]).must("GET", "/v1/kv")["keys"]]
-        check(len(keys) == 2 + 5 * (turn + 1), "there are no other keys", keys)
+        check(len(keys) == 2 + 6 * (turn + 1), "there are no other keys", keys)
         true = [(200, value) for _, value in values_at(site, 4, keys, "")]
         check(until(lambda keys=keys, true=true: all(values_at(site, node, keys) == true for node in (1, 2, 3))),
               "all replicas become equal")

@@ -22,7 +22,7 @@ bool is_drawn(const std::string& key) {
   return key.size() > 1 && key.find_first_not_of("k0123456789") == std::string::npos;
 }
 
-// Three days: the second differs in its title, room and guests, and the third may be cancelled.
+// Three days: the second differs in its title, room and guests, and the first may be cancelled.
 void make_series(agenda::Save& save, Random& random, std::string room, const std::string& visitor) {
   agenda::Plan& plan = save.plan;
   plan.rule = agenda::Rule{.frequency = agenda::Frequency::daily, .count = 3};
@@ -35,13 +35,13 @@ void make_series(agenda::Save& save, Random& random, std::string room, const std
     second.uninvited = {visitor};
   else if (visitor != agenda::organizer_of(save.id))
     second.invited = {visitor};
-  plan.changed.push_back(std::move(second));
   if (random.below(2) == 0)
-    plan.changed.push_back({.day = day + 1,
-                            .start = plan.start.on(day + 1),
+    plan.changed.push_back({.day = day - 1,
+                            .start = plan.start,
                             .length = plan.length,
                             .wording = plan.wording,
                             .is_cancelled = true});
+  plan.changed.push_back(std::move(second));
 }
 
 // Single meetings use the commands of feature level 4, so that both kinds compete for rooms.
