@@ -16,7 +16,7 @@ import sys
 import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
-from cluster import LIMIT_SECONDS, TOKEN, Cluster, free_ports, until  # noqa: E402
+from cluster import LIMIT_SECONDS, SHARDED, TOKEN, Cluster, free_ports, until  # noqa: E402
 from node_test import Reply, ask, check, report, settle  # noqa: E402
 from streams import Events, WebSocket  # noqa: E402
 
@@ -76,7 +76,10 @@ def check_roles(place, follower):
     once = {"Idempotency-Key": f"{session}.1"}
     check(ask(place, "POST", "/v1/kv:transaction", read, {**shop, **once}).status == 200, "a token has a session")
     thief = add_token(place, "thief", write=["thief/"])
-    check(ask(place, "POST", "/v1/kv:transaction", "{}", {**thief, **once}).status == 410, "whose answers are its own")
+    stolen = ask(place, "POST", "/v1/kv:transaction", '{"then":[{"get":"thief/a"}]}', {**thief, **once})
+    # Groups keep a separate session for each token.
+    check(stolen.json().get("results") == [{"outcome": "missing"}] if SHARDED else stolen.status == 410,
+          "whose answers are its own", stolen)
     return shop
 
 
@@ -107,9 +110,10 @@ def check_limits(place, monitor):
     slow = add_token(place, "slow", rate=2)
     told = [ask(place, "GET", "/v1/status", None, slow) for _ in range(20)]
     check(told[0].status == 200 and any(one.status == 429 and one.headers["Retry-After"] for one in told), "a rate")
-    small = add_token(place, "small", write=[""], bytes=1000)
-    puts = [ask(place, "PUT", f"/v1/kv/q{i}", b"x" * 200, small).status for i in range(3)]
-    check(puts == [200, 200, 507], "a token's bytes", puts)
+    if not SHARDED:  # a sharded cluster refuses such a token, as ctl.access checks
+        small = add_token(place, "small", write=[""], bytes=1000)
+        puts = [ask(place, "PUT", f"/v1/kv/q{i}", b"x" * 200, small).status for i in range(3)]
+        check(puts == [200, 200, 507], "a token's bytes", puts)
     puts = [ask(place, "PUT", f"/v1/kv/big{i}", b"x" * 40_000, bearer(TOKEN)).status for i in range(3)]
     check(puts == [200, 200, 507], "the store's", puts)
     after = [ask(place, method, f"/v1/kv/big{i}", b"x" * size, bearer(TOKEN)).status

@@ -15,7 +15,7 @@ import tempfile
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
-from cluster import TOKEN, Cluster, Ctl, until  # noqa: E402
+from cluster import SHARDED, TOKEN, Cluster, Ctl, until  # noqa: E402
 from node_test import ask, check, report, settle  # noqa: E402
 from streams import Events, WebSocket  # noqa: E402
 
@@ -99,23 +99,30 @@ def check_watches(place, follower):
         check(all_of.next() == {"event": "watching", "position": before}, "a watch says where it begins")
         check(all_of.next() == {"event": "changes", "position": first, "changes": [{"put": "w/a", "value": "1"}]}
               and all_of.last_id == first, "and what happened since")
+        told = []
         for wish in ({"watch": "b", "key": "w/b"}, {"watch": "gone", "prefix": "w/"}, {"cancel": "gone"},
                      {"watch": "wrong", "key": ""}, b"{", {"watch": "old", "key": "k", "after": "1-0-1"}):
             ws.say(wish)
-        told = [(event.get("watch"), event.get("event")) for event in (ws.next() for _ in range(5))]
+            if wish != {"cancel": "gone"}:
+                event = ws.next()
+                told.append((event.get("watch"), event.get("event")))
         check(told == [("b", "watching"), ("gone", "watching"), ("wrong", "ended"), ("", "ended"), ("old", "too_old")],
               "each wish of a WebSocket is answered", told)
         transact(place, {"then": [{"delete": "w/a"}, {"put": "x", "value": ""}, {"append": "w/b", "value": "2"}]})
-        check(all_of.next().get("changes") == [{"delete": "w/a"}, {"append": "w/b", "value": "2"}], "an event an entry")
+        appended = {"put" if SHARDED else "append": "w/b", "value": "2"}  # across groups, the whole value is reported
+        check(all_of.next().get("changes") == [{"delete": "w/a"}, appended], "an event an entry")
         event = ws.next()
-        check(event.get("watch") == "b" and event.get("changes") == [{"append": "w/b", "value": "2"}], "a key", event)
-        later = etag_of(ask(place, "PUT", "/v1/kv/x", b""))
+        check(event.get("watch") == "b" and event.get("changes") == [appended], "a key", event)
+        later = etag_of(ask(place, "PUT", "/v1/kv/w/c", b""))
         check(until(lambda: (ws.read() or {}).get("position") == later), "progress goes on over other keys")
     with Events(place, "/v1/kv/w/a?watch&after=1-0-1", {"Last-Event-ID": first}) as again:
         check([again.next(), again.next()][1].get("changes") == [{"delete": "w/a"}], "a browser goes on by its header")
     check(ask(place, "GET", "/v1/kv/w/a?watch&after=7").status == 400, "a number is no position")
     for _ in range(3):
-        ask(place, "PUT", "/v1/kv/x", b"x" * 400_000)
+        ask(place, "PUT", "/v1/kv/u", b"x" * 400_000)
+    if SHARDED:  # the member finds out only when it asks the group
+        with Events(place, f"/v1/kv/w/a?watch&after={before}") as late:
+            return check([late.next().get("event") for _ in range(2)] == ["watching", "too_old"], "what is forgotten")
     forgotten = ask(place, "GET", f"/v1/kv/w/a?watch&after={before}")
     check(forgotten.status == 410 and forgotten.json().get("outcome") == "too_old", "what is forgotten", forgotten)
 

@@ -20,7 +20,7 @@ import time
 import urllib.parse
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
-from cluster import TOKEN, Cluster, environment, until  # noqa: E402
+from cluster import SHARDED, TOKEN, Cluster, environment, until  # noqa: E402
 
 failed, held = [], 0
 
@@ -92,7 +92,8 @@ def check_keys(cluster):
     check(ask(place, "GET", key).body == value, "any bytes come back")
     check(ask(place, "HEAD", key).body == b"", "HEAD has no body")
     elsewhere = ask(follower, "GET", key)
-    check(elsewhere.status == 307 and elsewhere.headers["Location"] == f"http://{place}{key}",
+    check(elsewhere.body == value if SHARDED else  # every member of a sharded cluster routes requests
+          elsewhere.status == 307 and elsewhere.headers["Location"] == f"http://{place}{key}",
           "a follower says where the leader is", f"{elsewhere} {elsewhere.headers.get('Location')}")
     check(ask(follower, "GET", key + "?forward=1").body == value, "a follower asks the leader")
     check(ask(follower, "PUT", "/v1/kv/f?forward=1", b"1").status == 200, "and writes there")
@@ -126,6 +127,8 @@ def check_bytes(place):
     check(got.json() == {"results": expected}, "bytes in a batch", got)
     no = ask(place, "PUT", "/v1/kv/bytes?prev=x", b"y")
     check(no.json() == {"outcome": "not_swapped", "found_base64": "/w=="}, "bytes that were found", no)
+    if SHARDED:  # /v1/log shows the store's own group, which holds no keys there
+        return
     last = ask(place, "GET", "/v1/log").json()["last"]
     log = ask(place, "GET", f"/v1/log?from={last - 5}").json()["entries"]
     check(any(r"\xff\xfe" in entry["text"] for entry in log), "and in the log", log)
@@ -290,6 +293,8 @@ def check_kill(cluster):
 
 def check_terminate(cluster):
     leader = settle(cluster)
+    for _ in range(20):  # entries of the store's own group, in either kind of cluster
+        ask(cluster.api[leader], "POST", "/v1/sessions")
     process = cluster.processes.pop(leader)
     began = time.monotonic()
     process.send_signal(signal.SIGTERM)
@@ -333,6 +338,8 @@ def check_elections(cluster):
     check(status(cluster, leader)["disk"]["delay_ms"] == 3000, "and the status says so")
     other = next(n for n in cluster.api if n != leader)
     check(ask(cluster.api[other], "PUT", "/v1/kv/stall?forward=1", b"1").status == 200, "a write goes through all the same")
+    if SHARDED:  # that write did not reach the store's own group
+        check(ask(cluster.api[other], "POST", "/v1/leases?ttl=1").status == 200, "and so does a lease")
     check(until(lambda: leader_of(cluster) not in (None, leader)), "another member leads",
           cluster.log(leader)[-600:])
     reasons = [e["text"] for e in ask(cluster.api[leader], "GET", "/v1/events").json()["events"]
