@@ -82,7 +82,8 @@ def tokens(admin: Caller) -> Caller:
     expect(shop("put", "shop/brief", "1", "--ttl", "1h"), 0, "also with a time to live")
     expect(shop("get", "k"), 0, "and reads what it may", "v")
     expect(shop("lock", "shop/job", "--", "echo", "ran"), 0, "and takes its locks", "ran\n")
-    for words in (["put", "k", "w"], ["get", "other"], ["list"], ["watch", "other"], ["watch"], ["tokens"], ["bench"],
+    for words in (["put", "k", "w"], ["get", "other"], ["list"], ["watch", "other"], ["watch"], ["tokens"],
+                  ["bench", "--clients", "4"],
                   ["lock", "job", "echo"], ["messages", "post", "x"], ["messages", "bench"], ["transfer"]):
         expect(shop(*words), 77, f"{words} without the role", "")
     if SHARDED:

@@ -120,7 +120,7 @@ def refused(ctl, folder):
     for mode in (0o640, 0o604, 0o620, 0o601):
         secret.chmod(mode)
         answer = ctl("keygen", "--show", secret)
-        expect(answer, 66, f"mode {mode:o}", "", f"(mode 0{mode:o}); chmod 600 {secret}")
+        expect(answer, 66, f"mode {mode:o}", "", f"(mode 0{mode:o}); run chmod 600 {secret}")
         check(secret.read_text().split()[2] not in answer.err, "it is not shown", answer)
 
 

@@ -7,6 +7,7 @@ The checks of keys_test.py run against it unchanged, with their keys on both sid
 import contextlib
 import json
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -64,6 +65,16 @@ def groups_of(place):
 
 def voters_of(place):
     return {name: group.get("voters") for name, group in groups_of(place).items()}
+
+
+def has_rejoined(cluster, node, place):
+    """No group is still promoting the node, and the node knows everything that the groups had committed by then."""
+    groups = groups_of(place)
+    metrics = ask(cluster.api[node], "GET", "/metrics").body.decode()
+    commits = sorted(map(int, re.findall(r"^lockstep_group_commit_index{.*} (\d+)$", metrics, re.M)))
+    return (len(commits) == len(groups) > 0 and all(one.get("learners") == [] for one in groups.values())
+            and all(own >= led for own, led in zip(commits, sorted(one["commit"] for one in groups.values())))
+            and ask(cluster.api[node], "GET", "/readyz").status == 200)
 
 
 class Appends:
@@ -179,6 +190,7 @@ def check_machines(build, folder):
         shutil.rmtree(cluster.data(2))
         cluster.start(2)
         check(until(lambda: status(cluster, 2).get("replicas", {}).get("led")), "emptied, it comes to lead again")
+        check(until(lambda: has_rejoined(cluster, 2, place)), "and votes in every group", groups_of(place))
         cluster.kill(3)
         cluster.join(ctl("members", "replace", 3, cluster.place(4)))
         del cluster.api[3]

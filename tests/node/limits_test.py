@@ -174,7 +174,8 @@ def agenda_routes(site):
     rows = re.findall(r'Route{"(\w+)",\s+"(\S+)",\s+Asker::(\w+)', source)
     check(len(rows) == source.count('Route{"') > 30, "the agenda's route table is read", rows)
     subscription = "/calendar/" + site.enrol("ann").must("GET", "/me")["subscription"].rsplit("/", 1)[-1]
-    return [(method, subscription if asker == "subscriber" else path.replace("*", "ann"),
+    names = {"DELETE": "nobody"}  # the walk must not remove its own account
+    return [(method, subscription if asker == "subscriber" else path.replace("*", names.get(method, "ann")),
              session if asker == "person" else lambda: site.admin.authorization) for method, path, asker in rows]
 
 
