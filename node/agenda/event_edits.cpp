@@ -137,6 +137,22 @@ void follow_texts(const Wording& before, Plan& plan) {
   }
 }
 
+// Occurrences without their series have only details of their own, which would hide the edit.
+void apply_to_each(const Fields& fields, bool replaces_people, Plan& plan) {
+  std::size_t bytes = 0;
+  for (Changed& one : plan.changed) {
+    read_texts(fields, one.wording);
+    if (fields.has("room")) one.room.reset();
+    if (fields.has("free")) one.leaves_free.reset();
+    if (fields.has("cancelled")) one.is_cancelled.reset();
+    if (replaces_people) {
+      one.invited.clear();
+      one.uninvited.clear();
+    }
+    count_size(one, bytes);
+  }
+}
+
 void read_changed(const Fields& fields, Save& save) {
   Plan& plan = save.plan;
   std::map<Day, Changed> changed;
@@ -246,6 +262,7 @@ Save edit_series(const Fields& fields, const std::string& id, const Event& befor
   plan.leaves_free = fields.flag("free", plan.leaves_free);
   plan.is_cancelled = fields.flag("cancelled", plan.is_cancelled);
   plan.room = lower(fields.text("room", plan.room));
+  if (plan.lacks_series) apply_to_each(fields, fields.has("people") && !day, plan);
   if (Changed* const own = day ? find_day(plan.changed, *day) : nullptr)
     read_details(fields, save, *own);
 

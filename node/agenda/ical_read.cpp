@@ -114,8 +114,9 @@ void UploadReader::check_component(const Component& event) {
     if ((line.name == "RDATE" || line.name == "EXDATE") &&
         line.whole.size() - line.value.size() > 512)
       throw trouble_of({Why::too_many, "the parameters of a date have at most 512 bytes"});
-    if (line.name != "ORGANIZER" || line.value.empty()) continue;
     const std::string account = account_in(line, reading_);
+    if (line.name == "ATTENDEE" && !account.empty()) upload_.attendees[account] = address_in(line);
+    if (line.name != "ORGANIZER" || line.value.empty()) continue;
     if (account == reading_.person) continue;
     upload_.other_organizer = line.value;
     has_local_organizer_ = !account.empty();

@@ -26,6 +26,8 @@ struct Upload {
   // The ORGANIZER, if that is not the sender. All attendees are then kept as mere lines.
   std::string other_organizer = {};
   std::string unserved = {};  // a person or room that for this reason would be silently left out
+  // The address of each person or room of this agenda that any component names, by account.
+  std::map<std::string, std::string> attendees = {};
 };
 
 struct Reading {

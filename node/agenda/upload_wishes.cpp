@@ -49,6 +49,17 @@ Trouble not_for_guests() {
       "a guest can answer, set alarms and delete occurrences; ask the organizer for other changes"};
 }
 
+// An address that had no account when the event was saved is among the kept lines.
+bool adds_attendee(const Upload& upload, const std::string& organizer, const Event& view) {
+  const std::vector<std::string> rooms = rooms_in(view.plan);
+  std::string kept = lower(view.plan.wording.kept);
+  for (const Changed& one : view.plan.changed) kept += lower(one.wording.kept);
+  return std::any_of(upload.attendees.begin(), upload.attendees.end(), [&](const auto& one) {
+    return one.first != organizer && view.guest(one.first) == nullptr && !is_in(rooms, one.first) &&
+           kept.find(one.second) == std::string::npos;
+  });
+}
+
 // A client deletes "this and following" by ending the rule earlier.
 std::optional<Response> cut_in(const Plan& sent, const Event& view) {
   const Plan& plan = view.plan;
@@ -166,7 +177,7 @@ Respond response_of(const Upload& upload, const std::string& id, const Event& vi
   const Plan &sent = std::get<Plan>(upload.plan), &plan = view.plan;
   const bool is_moved =
       sent.length != plan.length || translated(sent.start.day(), sent, plan) != plan.start.day();
-  if (sent.uid != plan.uid ||
+  if (sent.uid != plan.uid || adds_attendee(upload, organizer_of(id), view) ||
       (!sent.lacks_series && (plan.lacks_series || is_moved || !upload.answer)))
     throw not_for_guests();
   Respond wish{.id = id,
@@ -188,8 +199,12 @@ Respond response_of(const Upload& upload, const std::string& id, const Event& vi
   for (const Changed& one : sent.changed)
     compare(one.wording,
             Details(plan, find_day(plan.changed, translated(one.day, sent, plan))).wording);
-  // Clients reformat texts when they answer, which is no reason to lose the answer.
-  if (has_other_text && !wish.series && !wish.onwards && wish.responses.empty())
+  const bool has_other_status =
+      !sent.lacks_series && !wish.alarms &&
+      (sent.is_cancelled != plan.is_cancelled || sent.leaves_free != plan.leaves_free);
+  // Clients reformat texts and set TRANSP when they answer, which is no reason to lose the answer.
+  if ((has_other_text || has_other_status) && !wish.series && !wish.onwards &&
+      wish.responses.empty())
     throw not_for_guests();
   return wish;
 }

@@ -95,6 +95,9 @@ def check_rooms_and_status(site):
     same((office.busy("lab"), days(office.zoe), news(office.zoe)), ([], [], ["invited", "cancelled"]), "cancelled")
     office.dav("PUT", "/dav/ana/agenda/s.ics", office.get().replace("CANCELLED", "CONFIRMED"))
     same([office.busy(name) for name in ("lab", "ana", "zoe")], [[1]] * 3, "confirmed again")
+    office.put(on(8, HOST, ZOE, HALL), on(22, HOST, ZOE, HALL))
+    office.ana.must("PATCH", "/events/ana~s", {"room": "lab", "people": []})
+    same((office.busy("lab"), days(office.zoe)), ([8, 22], []), "an edit reaches occurrences without their series")
 
 
 def check_answers(site):
@@ -108,6 +111,8 @@ def check_answers(site):
     office.dav("PUT", "/dav/ana/agenda/s.ics", office.get())
     same(ana.must("GET", "/events/ana~s")["changed"], [], "an answer does not become an edit")
     same(office.dav("PUT", INVITATION, office.get(INVITATION).replace("T09", "T08")).status, 403, "she cannot move it")
+    same([office.dav("PUT", INVITATION, office.get(INVITATION).replace("END:VEVENT", f"{line}\r\nEND:VEVENT", 1)).status
+          for line in (HALL, BOB, "STATUS:CANCELLED", "TRANSP:TRANSPARENT")], [403] * 4, "or book, invite or cancel")
     alarm = "BEGIN:VALARM\nACTION:DISPLAY\nTRIGGER:-PT9M\nEND:VALARM"
     office.dav("PUT", INVITATION, ics(series(HOST, yes, "EXDATE:20300408T070000Z", alarm)))
     same((days(zoe), days(ana)), ([1, 15], [1, 8, 15]), "she deletes a day from her own calendar")
