@@ -59,7 +59,10 @@ Background::Step put_event(const Visiting& visit, const Calendar& calendar, cons
     Respond wish = response_of(uploads.front(), id, *before, guest);
     wish.expected = expected;
     const Answer answer = wish.series.value_or(guest.answer);
-    const auto agrees = [answer](const Response& one) { return one == Response{one.day, answer}; };
+    // Until the cluster is upgraded, occurrences that the client left alone follow the series.
+    const auto agrees = [&](const Response& one) {
+      return !one.has_left && (one.answer == answer || one.answer == guest.answer);
+    };
     if (!is_extended && !wish.onwards &&
         std::all_of(wish.responses.begin(), wish.responses.end(), agrees))
       return commanding(visit, Reply{id, answer, {}, expected}, 204);

@@ -161,9 +161,8 @@ void read_changed(const Fields& fields, Save& save) {
     const Fields said(item, {"day", "start", "end", "title", "description", "location", "room",
                              "people", "free", "cancelled"});
     const Day day = occurrence_in(said.text("day"), plan, "the day of a changed instance");
-    const Changed known = occurrence_of(plan, day);
-    Changed& one = changed[day] = {day, {}, 0, known.wording};
-    one.uninvited = without(known.uninvited, save.people);  // members of groups
+    // A client that does not know the room, guests or status of an occurrence must not reset them.
+    Changed& one = changed[day] = occurrence_of(plan, day);
     for (const TextField& field : text_fields) {
       if (!said.has(field.name)) set_text(one.wording, field, plan.wording.*field.member);
     }

@@ -135,6 +135,16 @@ void find_accounts(const Visiting& visit, const std::shared_ptr<SentFile>& file,
   });
 }
 
+// Many clients name a room like a person, without a CUTYPE.
+void find_rooms(const Visiting& visit, const std::shared_ptr<SentFile>& file,
+                const std::function<void()>& then) {
+  const auto each = [file](Cluster::Items&& items) {
+    for (const kv::Item& item : items)
+      file->reading.rooms.insert(item.key.substr(rooms_prefix.size()));
+  };
+  visit->house.cluster.list(std::string(rooms_prefix), visit->fail, each, then);
+}
+
 }  // namespace
 
 void work_on_uploads(const Visiting& visit, const UploadWork& work) {
@@ -154,7 +164,9 @@ void work_on_uploads(const Visiting& visit, const UploadWork& work) {
   if (visit->request.body.find('@') == std::string::npos) return read();
   house.background.run(visit->who->name, visit->fail, [visit, file, read] {
     file->addresses = addresses_in(components_in(visit->request.body), file->reading.domain);
-    return [visit, file, read] { find_accounts(visit, file, read); };
+    return [visit, file, read] {
+      find_accounts(visit, file, [visit, file, read] { find_rooms(visit, file, read); });
+    };
   });
 }
 

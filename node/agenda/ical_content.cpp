@@ -34,7 +34,7 @@ std::string read_text(const Line& line, Wording& wording) {
 void read_attendee(const Line& line, const std::string& name, const Reading& reading,
                    Content& content) {
   const std::string kind = upper(line.parameter("CUTYPE"));
-  if (kind == "ROOM" || kind == "RESOURCE") {
+  if (kind == "ROOM" || kind == "RESOURCE" || reading.rooms.contains(name)) {
     if (!content.room.empty() && content.room != name)
       throw malformed("it has two rooms; name one");
     content.room = name;

@@ -52,6 +52,14 @@ const Line& start_line(const Component& event) {
   throw malformed("it has no DTSTART; add one");
 }
 
+std::vector<Attendee> attendees_in(const Component& event, const Reading& reading) {
+  std::vector<Attendee> attendees;
+  for (const Line& line : event.lines) {
+    if (line.name == "ATTENDEE") attendees.push_back({account_in(line, reading), address_in(line)});
+  }
+  return attendees;
+}
+
 Moment UploadReader::moment_in(const Line& line, std::string_view value) {
   const Stated stated = stated_in(value, line.name);
   const std::string label = stated.is_utc ? "" : line.parameter("TZID");
@@ -114,9 +122,8 @@ void UploadReader::check_component(const Component& event) {
     if ((line.name == "RDATE" || line.name == "EXDATE") &&
         line.whole.size() - line.value.size() > 512)
       throw trouble_of({Why::too_many, "the parameters of a date have at most 512 bytes"});
-    const std::string account = account_in(line, reading_);
-    if (line.name == "ATTENDEE" && !account.empty()) upload_.attendees[account] = address_in(line);
     if (line.name != "ORGANIZER" || line.value.empty()) continue;
+    const std::string account = account_in(line, reading_);
     if (account == reading_.person) continue;
     upload_.other_organizer = line.value;
     has_local_organizer_ = !account.empty();
@@ -201,6 +208,7 @@ void UploadReader::read_occurrence(const Component& event) {
   std::set_difference(usual.begin(), usual.end(), own.people.begin(), own.people.end(),
                       std::back_inserter(one.uninvited));
   if (own.answer) upload_.answers[one.day] = *own.answer;
+  upload_.attendees[one.day] = attendees_in(event, reading_);
   keep(std::move(one));
 }
 
@@ -228,6 +236,7 @@ Plan UploadReader::read(const SeriesParts& parts) && {
     plan_.is_cancelled = content.is_cancelled.value_or(false);
     upload_.people = std::move(content.people);
     upload_.answer = content.answer;
+    upload_.attendees[std::nullopt] = attendees_in(*parts.series, reading_);
     read_rule(*parts.series);
   }
   for (const Component* const event : parts.occurrences) read_occurrence(*event);

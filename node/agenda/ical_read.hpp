@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -14,6 +15,10 @@
 #include "node/agenda/zones.hpp"
 
 namespace lockstep::agenda {
+
+struct Attendee {
+  std::string account, address;  // either may be empty
+};
 
 // All components of one UID.
 struct Upload {
@@ -26,8 +31,8 @@ struct Upload {
   // The ORGANIZER, if that is not the sender. All attendees are then kept as mere lines.
   std::string other_organizer = {};
   std::string unserved = {};  // a person or room that for this reason would be silently left out
-  // The address of each person or room of this agenda that any component names, by account.
-  std::map<std::string, std::string> attendees = {};
+  // By occurrence; those of the series have no day.
+  std::map<std::optional<Day>, std::vector<Attendee>> attendees = {};
 };
 
 struct Reading {
@@ -37,6 +42,7 @@ struct Reading {
   const std::string& zone;                           // of times that name none
   std::map<std::string, std::string> accounts = {};  // by their other mail addresses
   bool is_extended = true;                           // as Cluster::is_extended
+  std::set<std::string> rooms = {};
 };
 
 // The mail addresses of other domains that the file names, ascending.

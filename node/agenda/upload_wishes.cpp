@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <cctype>
 #include <map>
 #include <set>
 
@@ -9,6 +10,7 @@
 #include "core/agenda/meetings.hpp"
 #include "core/agenda/occurrences.hpp"
 #include "core/agenda/view.hpp"
+#include "node/agenda/ical_content.hpp"
 #include "node/agenda/words.hpp"
 
 namespace lockstep::agenda {
@@ -50,14 +52,90 @@ Trouble not_for_guests() {
 }
 
 // An address that had no account when the event was saved is among the kept lines.
-bool adds_attendee(const Upload& upload, const std::string& organizer, const Event& view) {
-  const std::vector<std::string> rooms = rooms_in(view.plan);
-  std::string kept = lower(view.plan.wording.kept);
-  for (const Changed& one : view.plan.changed) kept += lower(one.wording.kept);
-  return std::any_of(upload.attendees.begin(), upload.attendees.end(), [&](const auto& one) {
-    return one.first != organizer && view.guest(one.first) == nullptr && !is_in(rooms, one.first) &&
-           kept.find(one.second) == std::string::npos;
+std::vector<Attendee> attendees_at(const Event& view, const Details& details) {
+  std::map<std::string, std::string> spelled;
+  for (const Spelling& one : details.wording.spellings)
+    spelled[one.property] = address_in({"", "ATTENDEE", {}, one.value});
+  std::vector<Attendee> all{{details.room, spelled[details.room]}};
+  for (const Guest& guest : view.guests) {
+    if (details.invites(guest)) all.push_back({guest.person, spelled[guest.person]});
+  }
+  for (const Component& event :
+       components_in("BEGIN:VCALENDAR\nBEGIN:VEVENT\n" + details.wording.kept +
+                     "END:VEVENT\nEND:VCALENDAR\n")) {
+    for (const Line& line : event.lines) {
+      if (line.name == "ATTENDEE") all.push_back({"", address_in(line)});
+    }
+  }
+  return all;
+}
+
+// Clients differ in whether they list the organizer as an attendee.
+bool lists_all(const std::vector<Attendee>& list, const std::vector<Attendee>& wanted,
+               const std::string& organizer) {
+  std::set<std::string> names{organizer};
+  for (const Attendee& one : list) names.insert({one.account, one.address});
+  names.erase("");
+  return std::all_of(wanted.begin(), wanted.end(), [&](const Attendee& one) {
+    return names.contains(one.account) || names.contains(one.address) ||
+           (one.account.empty() && one.address.empty());
   });
+}
+
+// The text without white space, no-break spaces and ASCII punctuation.
+std::string unformatted(const std::string& text) {
+  std::string rest;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte >= 0x80 || std::isalnum(byte) != 0) rest += c;
+    if (rest.ends_with("\xC2\xA0")) rest.resize(rest.size() - 2);
+  }
+  return rest;
+}
+
+// Clients derive the plain description from its HTML version, each in its own way.
+bool has_html_description(const Wording& wording) {
+  return wording.kept.find("X-ALT-DESC") != std::string::npos ||
+         std::any_of(wording.spellings.begin(), wording.spellings.end(), [](const Spelling& one) {
+           return one.property == "DESCRIPTION" &&
+                  one.parameters.find("ALTREP") != std::string::npos;
+         });
+}
+
+bool is_only_reformatted(const Wording& is, const Wording& was) {
+  const auto fits = [](const std::string& sent, const std::string& stored) {
+    return sent.empty() || unformatted(sent) == unformatted(stored);
+  };
+  return fits(is.title, was.title) && fits(is.location, was.location) &&
+         (fits(is.description, was.description) || has_html_description(was));
+}
+
+// Clients reformat texts and set TRANSP when they answer, which is no reason to lose the answer.
+void refuse_guest_edits(const Upload& upload, const Event& view, const Respond& wish) {
+  const Plan &sent = std::get<Plan>(upload.plan), &plan = view.plan;
+  const std::string organizer = organizer_of(wish.id);
+  const bool has_effect = wish.series || wish.onwards || !wish.responses.empty() || wish.alarms;
+  for (const auto& [day, attendees] : upload.attendees) {
+    const Details is(sent, day ? find_day(sent.changed, *day) : nullptr);
+    const Details was(plan, day ? find_day(plan.changed, translated(*day, sent, plan)) : nullptr);
+    if (day && (is.changed == nullptr || !upload.answers.contains(*day) ||
+                (is.is_cancelled && !was.is_cancelled)))
+      continue;  // the guest deletes this occurrence
+    const std::vector<Attendee> known = attendees_at(view, was);
+    const bool is_tolerated =
+        has_effect ? is_only_reformatted(is.wording, was.wording)
+                   : has_same_text(is.wording, was.wording) && is.leaves_free == was.leaves_free;
+    if (!is_tolerated || is.is_cancelled != was.is_cancelled ||
+        !lists_all(known, attendees, organizer) || !lists_all(attendees, known, organizer))
+      throw not_for_guests();
+  }
+}
+
+// Whether the occurrence is written as a component only because somebody has answered it.
+bool is_answer_carrier(const Event& view, Day day) {
+  return find_day(view.plan.changed, day) == nullptr &&
+         std::any_of(view.guests.begin(), view.guests.end(),
+                     [day](const Guest& one) { return find_day(one.responses, day) != nullptr; });
 }
 
 // A client deletes "this and following" by ending the rule earlier.
@@ -81,6 +159,7 @@ std::optional<Response> cut_in(const Plan& sent, const Event& view) {
 std::vector<Response> responses_in(const Upload& upload, const Event& view, const Guest& guest) {
   const Plan &sent = std::get<Plan>(upload.plan), &plan = view.plan;
   const Occurrences known(view);
+  const bool answers_series = upload.answer && *upload.answer != guest.answer;
   std::map<Day, Response> said;
   const auto remove = [&](Day day) { said[day] = {day, Answer::declined, true}; };
   for (const Response& one : guest.responses) {
@@ -100,7 +179,8 @@ std::vector<Response> responses_in(const Upload& upload, const Event& view, cons
     const auto answer = upload.answers.find(one.day);
     if (answer == upload.answers.end() || (is.is_cancelled && !Details(plan, &was).is_cancelled))
       remove(day);
-    else if (answer->second != answer_on(guest, day))
+    else if (answer->second != answer_on(guest, day) ||
+             (answers_series && !is_answer_carrier(view, day)))
       said[day] = {day, answer->second};
   }
   for (const Day id : sent.excluded) {
@@ -177,7 +257,7 @@ Respond response_of(const Upload& upload, const std::string& id, const Event& vi
   const Plan &sent = std::get<Plan>(upload.plan), &plan = view.plan;
   const bool is_moved =
       sent.length != plan.length || translated(sent.start.day(), sent, plan) != plan.start.day();
-  if (sent.uid != plan.uid || adds_attendee(upload, organizer_of(id), view) ||
+  if (sent.uid != plan.uid ||
       (!sent.lacks_series && (plan.lacks_series || is_moved || !upload.answer)))
     throw not_for_guests();
   Respond wish{.id = id,
@@ -189,23 +269,13 @@ Respond response_of(const Upload& upload, const std::string& id, const Event& vi
     std::erase_if(wish.responses, [&](const Response& one) {
       return original_start(plan, one.day) >= original_start(plan, wish.onwards->day);
     });
-  bool has_other_text = false;
-  const auto compare = [&](const Wording& is, const Wording& was) {
-    has_other_text = has_other_text || !has_same_text(is, was);
+  const auto read_alarms = [&](const Wording& is) {
     if (std::string alarms = divide_kept(is.kept).alarms; !wish.alarms && alarms != guest.alarms)
       wish.alarms = std::move(alarms);
   };
-  if (!sent.lacks_series) compare(sent.wording, plan.wording);
-  for (const Changed& one : sent.changed)
-    compare(one.wording,
-            Details(plan, find_day(plan.changed, translated(one.day, sent, plan))).wording);
-  const bool has_other_status =
-      !sent.lacks_series && !wish.alarms &&
-      (sent.is_cancelled != plan.is_cancelled || sent.leaves_free != plan.leaves_free);
-  // Clients reformat texts and set TRANSP when they answer, which is no reason to lose the answer.
-  if ((has_other_text || has_other_status) && !wish.series && !wish.onwards &&
-      wish.responses.empty())
-    throw not_for_guests();
+  if (!sent.lacks_series) read_alarms(sent.wording);
+  for (const Changed& one : sent.changed) read_alarms(one.wording);
+  refuse_guest_edits(upload, view, wish);
   return wish;
 }
 

@@ -66,11 +66,12 @@ def check_requests(site):
           and "404" in texts(tree[1], "status")[0], "multiget")
 
     (invitation, tag), = synchronize(zoe, "", "/dav/zoe/agenda/")[0].items()
-    accepted = zoe.ask("GET", invitation).body.replace(b"NEEDS-ACTION", b"ACCEPTED").replace(b"Weekly", b"Hers")
+    accepted = zoe.ask("GET", invitation).body.replace(b"NEEDS-ACTION", b"ACCEPTED").replace(b"Weekly", b"Weekly!")
     check(zoe.ask("PUT", invitation, accepted, If_Match=tag).status == 204, "a guest answers with a PUT")
     changed, token = synchronize(ana, token)
     text = ana.ask("GET", path).body.replace(b"\r\n ", b"")
-    check(list(changed) == [path] and b"ACCEPTED:mailto:zoe" in text and b"Hers" not in text, "which alone is taken")
+    check(list(changed) == [path] and b"ACCEPTED:mailto:zoe" in text and b"Weekly!" not in text,
+          "which alone is taken")
     check(ana.ask("PUT", path, text, If_Match=tags[path]).status == ana.ask("DELETE", path, If_Match=tags[path]).status
           == 412, "an old ETag changes nothing")
     check(synchronize(ana, token)[0] == {} and ana.ask("DELETE", path, If_Match=changed[path]).status == 204

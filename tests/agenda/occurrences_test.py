@@ -126,6 +126,42 @@ def check_answers(site):
     same(days(zoe), [1], "a guest's shorter rule deletes the following days")
 
 
+def check_guest_edits(site):
+    office = Office(site)
+    yes, far, title = ZOE.replace(":", ";PARTSTAT=ACCEPTED:", 1), "ATTENDEE:mailto:far@example.com", "SUMMARY:A b"
+    usual, own = [BOB, HALL, far, title], [LAB, "SUMMARY:Own"]
+    office.put(series(HOST, ZOE, *usual), on(8, HOST, ZOE, *own))
+
+    def send(answer, first, second):
+        return office.dav("PUT", INVITATION, ics(series(HOST, answer, *first), on(8, HOST, ZOE, *second))).status
+
+    for edit in (([HALL, far, title], own), ([BOB, far, title], own), ([BOB, HALL, title], own), (usual, own + [BOB]),
+                 (usual, own + [far]), ([BOB, LAB, far, title], [HALL, "SUMMARY:Own"]), (usual, [LAB, "SUMMARY:Hers"]),
+                 (usual + ["DESCRIPTION:Hers"], own), (usual + ["STATUS:CANCELLED"], own)):
+        same([send(answer, *edit) for answer in (ZOE, yes)], [403, 403], f"a guest cannot save {edit}")
+    same(send(ZOE, usual, own + ["TRANSP:TRANSPARENT"]), 403, "or make one day free")
+    same(office.dav("PUT", INVITATION, office.get(INVITATION)).status, 204, "an unchanged copy is accepted")
+    rewritten = [far, HALL, BOB, HOST.replace("ORGANIZER", "ATTENDEE"), "SUMMARY:A\u00a0b\\n", "TRANSP:TRANSPARENT"]
+    same(send(yes, rewritten, own), 204, "a client may reformat the event when it answers")
+    same(each(office.zoe, "answer"), ["accepted", "open", "accepted"], "an edited day keeps its answer")
+
+
+def check_omitted_details(site):
+    office = Office(site)
+    office.put(series(HOST, ZOE, HALL.replace(";CUTYPE=ROOM", "")), on(8, HOST, BOB, LAB, "TRANSP:TRANSPARENT"))
+    same(office.busy("hall"), [1, 15], "a room needs no CUTYPE")
+    office.ana.must("PATCH", "/events/ana~s", {"changed": [{"day": "2030-04-08", "title": "New"}]})
+    same((days(office.zoe), each(office.bob, "title"), office.busy("lab"), office.busy("ana")),
+         ([1, 15], ["New"], [8], [1, 15]), "an occurrence keeps omitted details")
+    office.ana.must("PATCH", "/events/ana~s", {"changed": [{"day": "2030-04-08", "room": "hall", "people": ["zoe"]}]})
+    same((days(office.zoe), days(office.bob), office.busy("lab")), ([1, 8, 15], [], []), "and takes given ones")
+    office.put(series(HOST, HALL, "RDATE:20900403T070000Z", "SEQUENCE:5"))
+    same(each(office.ana, "room")[:3], ["hall"] * 3, "a series with a distant date has its room")
+    office.bob.must("POST", "/events", {"start": "2090-04-03T09:00", "room": "hall"})  # but not yet on that date
+    office.ana.must("POST", "/import", ics(series("SUMMARY:Old", "SEQUENCE:1")))
+    same(each(office.ana, "title"), ["Old"] * 3, "an import replaces a series whatever its SEQUENCE")
+
+
 def check_scopes(site):
     office = Office(site)
     ana, zoe = office.ana, office.zoe
@@ -211,4 +247,4 @@ def check_addresses(site):
 
 if __name__ == "__main__":
     sys.exit(run(check_privacy, check_rooms_and_status, check_answers, check_scopes, check_ordinary_files,
-                 check_round_trip, check_addresses))
+                 check_round_trip, check_addresses, check_guest_edits, check_omitted_details))
