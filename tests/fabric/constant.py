@@ -30,7 +30,9 @@ WORKLOADS = {
 
 
 def scenario(latency, bandwidth, election_timeout, workload):
-    return {"format": 1, "title": "Large values", "protocol": "raft", "nodes": 2, "duration": "20 s",
+    # With some seeds, retries of the open-loop load congest the links, and each further second costs SimGrid more.
+    duration = "12 s" if "rate" in workload else "20 s"
+    return {"format": 1, "title": "Large values", "protocol": "raft", "nodes": 2, "duration": duration,
             "network": {"latency": latency, "bandwidth": bandwidth},
             "config": {"election_timeout": election_timeout, "heartbeat": "1 s"},
             "workload": {"value_bytes": 100_000, "timeout": "9 s", "attempt_timeout": "3 s",
