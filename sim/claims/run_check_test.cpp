@@ -45,8 +45,8 @@ TEST_CASE("a window is judged after each step, and the first that breaks it is t
   CHECK(judged("states", R"([{"until": "9 ms", "all": {"term": 0}}])") == "pass");
   CHECK(says(judged("states", R"([{"until": "10 ms", "all": {"term": 0}}])"),
              "does not hold at 10 ms; n2 is candidate, term 1"));
-  CHECK(says(judged("never", R"([{"n1": {"term": 1}, "n3": {"term": 0}}])"), "about at 11 ms"));
-  CHECK(says(judged("never", R"([{"any": {"role": "down"}}])"), "about at 2 s; n3 is down"));
+  CHECK(says(judged("never", R"([{"n1": {"term": 1}, "n3": {"term": 0}}])"), "occurs at 11 ms"));
+  CHECK(says(judged("never", R"([{"any": {"role": "down"}}])"), "occurs at 2 s; n3 is down"));
   CHECK(says(judged("states", R"([{"at": "2 s", "n1": {"term": 1}}])",
                     {{"until.leader_stable_for", "1 s"}}),
              "undecided: the run ends at"));

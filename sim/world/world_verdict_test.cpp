@@ -311,7 +311,7 @@ TEST_CASE("a client that asks long after the last fault waits from then on") {
   scenario.faults = {at(250, Crash{{n1}})};
   const auto down = run(scenario, {});
   REQUIRE_FALSE(recovers(scenario));
-  CHECK(down.violations.back().text.find("of 800 ms, when somebody asked") != std::string::npos);
+  CHECK(down.violations.back().text.find("of 800 ms, the time of") != std::string::npos);
 }
 
 TEST_CASE("once the network has been quiet for the bound, every further change is judged") {
