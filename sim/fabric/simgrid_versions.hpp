@@ -1,6 +1,7 @@
 // The calls that differ between SimGrid 3 and SimGrid 4.
 #pragma once
 
+#include <simgrid/forward.h>  // defines macros that version.h uses without including them
 #include <simgrid/version.h>
 
 #include <functional>
