@@ -11,7 +11,7 @@ import tempfile
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import SHARDED, Cluster, until  # noqa: E402
 from keys_test import ADMIN, lease_for, transact  # noqa: E402
-from node_test import ask, check, report, settle  # noqa: E402
+from node_test import ask, check, report, settle, status  # noqa: E402
 
 
 def metric(place, name):
@@ -82,7 +82,7 @@ def check_cut_link(cluster):
     """The store's leader cannot reach the only replica of the locks' group, but the third member reaches both."""
     def leads():
         ask(cluster.api[1], "POST", "/v1/admin/transfer?to=1", None, ADMIN)
-        return settle(cluster) == 1
+        return all(status(cluster, node).get("leader") == 1 for node in cluster.api)
     check(until(leads), "member 1 leads the store")
     place = cluster.api[2]
     ask(cluster.api[1], "POST", "/v1/admin/faults", json.dumps({"peer": 3, "direction": "both", "cut": True}), ADMIN)
