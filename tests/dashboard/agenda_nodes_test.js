@@ -42,6 +42,7 @@ async function editsSeries(page, on, month) {
   await press(page, 'Guardar');
   await press(page, 'Todos');
   await page.locator(on('01')).click();
+  await page.locator('#editor[open]').waitFor();
   expect(await value('start') === `${month}01T18:00` && await value('location') === 'Gym', 'a series takes what was typed, and not the day of a moved instance');
   expect(await value('repeats') === 'weekly' && await value('until') === `${month}22`, 'its rule is shown as it was chosen');
   for (const [wrong, text] of [[{end: `${month}01T17:00`}, 'anterior al inicio'], [{end: '2150-01-01T17:00'}, 'diez años'], [{end: '2250-01-01T17:00'}, 'entre los años'],
