@@ -1,0 +1,144 @@
+// A hosted protocol: one whose machines are type-erased (machine.hpp). Its Definition lives as long
+// as the program. A Session lasts for one run, creates the machines and checks their steps.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/check/history.hpp"
+#include "sim/hosted/machine.hpp"
+
+namespace lockstep::sim {
+class Reader;
+struct Outcome;
+struct Protocol;
+struct Scenario;
+}  // namespace lockstep::sim
+
+namespace lockstep::hosted {
+
+// A setting, or a field of a message, request or state. In JSON a duration is a number of
+// nanoseconds and a node is its number; scenarios write "100 ms" and "n3".
+struct Field {
+  enum class Kind : std::uint8_t { integer, boolean, text, duration, node, any };
+  std::string name;  // in a message, a nested field is named by its path: "entries.term"
+  Kind kind = Kind::any;
+  std::string otherwise = {};  // the default value as JSON; empty if a value is required
+};
+
+struct PayloadType {
+  std::string name;
+  std::vector<Field> fields = {};
+};
+
+// What the fuzzer may do to the protocol. It also sends each type of request, with generated
+// arguments.
+struct Fuzzing {
+  // Fault actions by their scenario key. "lose", "duplicate" and "reorder" also allow the network
+  // settings that do the same. No list: all network faults, crashes, pauses and clock faults.
+  std::optional<std::vector<std::string>> faults = {};
+  Duration timescale = milliseconds(500);  // the typical duration of a fault
+  Duration latency = milliseconds(5);      // the longest latency under which liveness is required
+  std::optional<Duration> recovers_within = {};  // after the last fault; none: safety only
+  bool needs_majority = true;                    // for liveness; otherwise one node is enough
+};
+
+struct Description {
+  std::string name;
+  std::vector<Field> settings = {};  // the keys of `config`
+  std::vector<PayloadType> messages = {};
+  std::vector<PayloadType> requests = {};  // each is an action in a scenario's `faults`
+  std::vector<Field> state = {};           // for assertions; see Machine::field
+  std::vector<std::string> roles = {};     // the leading role first
+  std::vector<std::string> invariants = {};
+  std::vector<std::string> coverage = {};                         // for `expect.sometimes`
+  std::vector<std::pair<std::string, std::string>> metrics = {};  // name and meaning
+  bool durable = false;                                           // machines persist records
+  Fuzzing fuzzing = {};
+};
+
+struct SessionOptions {
+  std::uint32_t nodes = 1;
+  std::string config = "{}";                // from Definition::read_config
+  bool checks = true;                       // false on a real node: only make() is called
+  bool traced = false;                      // state_text() will be called after every step
+  const sim::Scenario* scenario = nullptr;  // null outside the simulator
+};
+
+struct MachineOptions {
+  NodeId node;
+  std::uint64_t seed = 0;     // differs for each node and each start
+  std::string config = "{}";  // the session's, unless the node has settings of its own
+};
+
+struct ClusterView {
+  std::vector<const Machine*> machines;            // by node, from 0; null if down or paused
+  std::vector<std::vector<std::uint32_t>> groups;  // of running nodes that reach one another
+};
+
+// A session outlives its machines. `now` is the time of the run, whatever a node's clock shows.
+// The second copy that the fault `twins` adds is made, but not reported to the other functions.
+class Session {
+ public:
+  virtual ~Session() = default;
+
+  [[nodiscard]] virtual std::unique_ptr<Machine> make(const MachineOptions& options) = 0;
+
+  // Called between make() and the machine's first step.
+  virtual void started(Instant /*now*/, NodeId, const std::vector<Payload>& /*records*/) {}
+  virtual void stepped(Instant /*now*/, NodeId, const Machine&, const Event&, const Effects&) {}
+  virtual void crashed(Instant /*now*/, NodeId, const Machine&) {}
+  // Liveness: returns a condition that must hold eventually but does not hold now. The simulator
+  // measures `recovers_within` with it, and reports it if it comes back after that time.
+  [[nodiscard]] virtual std::optional<sim::Violation> unsettled(Instant /*now*/,
+                                                                const ClusterView&) {
+    return std::nullopt;
+  }
+  // Called once at the end, unless a machine has failed.
+  virtual void finished(Instant /*now*/, const ClusterView&) {}
+  // Called last in a simulation, to add a history or reasons, or to make a pass undecided.
+  virtual void amend(sim::Outcome&) {}
+
+  // The session's results. The driver removes the violations that it has reported.
+  std::vector<sim::Violation> violations;
+  std::vector<std::string> covered;                     // of Description::coverage
+  std::vector<std::pair<std::string, double>> metrics;  // of Description::metrics; default 0
+};
+
+class Definition {
+ public:
+  explicit Definition(Description description) : description_(std::move(description)) {}
+  virtual ~Definition() = default;
+
+  [[nodiscard]] const Description& description() const { return description_; }
+  [[nodiscard]] virtual std::unique_ptr<Session> open(const SessionOptions& options) const = 0;
+
+  // Validates a scenario's `config` and returns it as a JSON object. By default the object has a
+  // value for each of Description::settings, in that order.
+  [[nodiscard]] virtual std::string read_config(sim::Reader& config, std::uint32_t nodes) const;
+  // The default read_config reports this message, unless it is empty.
+  [[nodiscard]] virtual std::string config_error(const std::string& /*config*/,
+                                                 std::uint32_t /*nodes*/) const {
+    return {};
+  }
+
+ private:
+  Description description_;
+};
+
+// Returns the record for sim::add_protocol, which the caller may adjust, and keeps the definition.
+// Throws std::invalid_argument if the description is not valid.
+[[nodiscard]] sim::Protocol protocol_of(std::shared_ptr<const Definition> definition);
+
+// Null if the scenario's protocol is not hosted.
+[[nodiscard]] const Definition* definition_of(const sim::Scenario& scenario);
+// The result of read_config for one node, or with `nobody` for the scenario as a whole.
+[[nodiscard]] std::string config_of(const sim::Scenario& scenario, NodeId node = nobody);
+// The request that a `Tell` fault of a hosted protocol holds in its verb: `broadcast {"value":42}`.
+[[nodiscard]] Payload request_of(std::string_view verb);
+
+}  // namespace lockstep::hosted
