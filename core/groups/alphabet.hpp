@@ -109,10 +109,19 @@ struct Unanswered {
   friend bool operator==(const Unanswered&, const Unanswered&) = default;
 };
 
+// The cluster has committed this level, so every member reads its calls. Not answered.
+struct ClusterLevel {
+  std::uint32_t level = 0;
+  static constexpr std::string_view name = "cluster_level";
+  static constexpr void fields(auto& self, auto&& visit) { visit("level", self.level); }
+  friend bool operator==(const ClusterLevel&, const ClusterLevel&) = default;
+};
+
 // The first two as a kv::Client sends them. TakeSnapshot is for all groups here, and a Roster says
 // which nodes there are; neither is answered. KeysOf has a kv::Reply.
-using Request = std::variant<kv::ClientRequest, kv::OpenSession, ChangeMap, ReadMap, HandOver,
-                             raft::TakeSnapshot, Roster, Survey, KeysOf, EndLease, Abort>;
+using Request =
+    std::variant<kv::ClientRequest, kv::OpenSession, ChangeMap, ReadMap, HandOver,
+                 raft::TakeSnapshot, Roster, Survey, KeysOf, EndLease, Abort, ClusterLevel>;
 using Reply = std::variant<kv::Reply, MapChanged, ShardMap, Done, HandedOver, Unanswered, Report>;
 
 struct Alphabet {

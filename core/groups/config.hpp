@@ -14,6 +14,9 @@ namespace lockstep::groups {
 // costs more than a part of a snapshot: it is also sent, applied and kept.
 inline constexpr std::int64_t move_slower_beside_clients = 16, snapshot_slower_beside_clients = 8;
 
+// The cluster level from which nodes may send the calls that older versions cannot read.
+inline constexpr std::uint32_t one_store_level = 5;
+
 struct Config {
   raft::Config raft;                // of every group
   std::vector<NodeId> map_members;  // whom it asks for the first map; not empty
@@ -26,6 +29,7 @@ struct Config {
   // Of each move while it copies and while it drops, at most; 0: any.
   std::uint64_t move_bytes_per_s = 0;
   bool spreads_leaders = true;  // a leader hands over to its group's first member
+  std::uint32_t level = one_store_level;  // of the cluster, until a ClusterLevel raises it
   friend bool operator==(const Config&, const Config&) = default;
 
   // `bytes` count where a large value has made it more than piece_bytes.

@@ -45,6 +45,7 @@ class Node {
   [[nodiscard]] std::vector<GroupId> groups() const;
   [[nodiscard]] const Replica* replica(GroupId group) const;  // null: it is no member
   [[nodiscard]] std::uint32_t groups_led() const;
+  [[nodiscard]] std::uint32_t level() const { return config_.level; }
   [[nodiscard]] const Router& router() const { return router_; }
   [[nodiscard]] RecordSeq released() const { return log_.released(); }
 

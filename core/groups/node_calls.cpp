@@ -56,6 +56,9 @@ void Node::serve(Turn& turn, RequestId id, const Request& request) {
                         [&](const KeysOf& asked) {
                           walk(turn, {id, kv::Serial{}, Walk(asked)});
                         },
+                        [&](const ClusterLevel& reached) {
+                          config_.level = std::max(config_.level, reached.level);
+                        },
                         [&](const Roster& roster) { router_.know(roster.nodes()); },
                         [&](const HandOver& /*asked*/) {
                           leaving_.push_back(id);
