@@ -28,6 +28,7 @@ struct Field {
   std::string name;  // in a message, a nested field is named by its path: "entries.term"
   Kind kind = Kind::any;
   std::string otherwise = {};  // the default value as JSON; empty if a value is required
+  std::vector<std::string> examples = {};  // for the fuzzer, each as JSON in a scenario's notation
 };
 
 struct PayloadType {
@@ -39,12 +40,14 @@ struct PayloadType {
 // arguments.
 struct Fuzzing {
   // Fault actions by their scenario key. "lose", "duplicate" and "reorder" also allow the network
-  // settings that do the same. No list: all network faults, crashes, pauses and clock faults.
+  // settings that do the same. Without "reorder" links are FIFO, and without "restart" a crash is
+  // permanent. No list: all network faults, crashes, restarts, pauses and clock faults.
   std::optional<std::vector<std::string>> faults = {};
   Duration timescale = milliseconds(500);  // the typical duration of a fault
   Duration latency = milliseconds(5);      // the longest latency under which liveness is required
   std::optional<Duration> recovers_within = {};  // after the last fault; none: safety only
   bool needs_majority = true;                    // for liveness; otherwise one node is enough
+  std::uint32_t min_nodes = 1, max_nodes = 7;
 };
 
 struct Description {
@@ -55,7 +58,8 @@ struct Description {
   std::vector<Field> state = {};           // for assertions; see Machine::field
   std::vector<std::string> roles = {};     // the leading role first
   std::vector<std::string> invariants = {};
-  std::vector<std::string> coverage = {};                         // for `expect.sometimes`
+  std::vector<std::string> liveness = {};  // the rules that Session::unsettled reports
+  std::vector<std::string> coverage = {};  // for `expect.sometimes`
   std::vector<std::pair<std::string, std::string>> metrics = {};  // name and meaning
   bool durable = false;                                           // machines persist records
   Fuzzing fuzzing = {};
@@ -67,6 +71,7 @@ struct SessionOptions {
   bool checks = true;                       // false on a real node: only make() is called
   bool traced = false;                      // state_text() will be called after every step
   const sim::Scenario* scenario = nullptr;  // null outside the simulator
+  bool real_time = false;                   // steps follow the wall clock instead of one another
 };
 
 struct MachineOptions {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <deque>
+#include <string>
 #include <string_view>
 
 #include "sim/protocols/protocol.hpp"
@@ -17,5 +18,15 @@ namespace lockstep::sim {
 // Before any scenario is read. Throws std::invalid_argument where the record is not whole or
 // another protocol has its name.
 void add_protocol(Protocol protocol);
+
+// Whether a scenario's `protocol` is the path of a program, such as "ring.py", rather than a name.
+[[nodiscard]] inline bool names_program(std::string_view protocol) {
+  return protocol.find_first_of("./") != std::string_view::npos;
+}
+// The protocol that a program implements (sim/child/program.hpp). The first call for a file runs
+// the program and registers the protocol under the file's name. Throws std::runtime_error.
+[[nodiscard]] const Protocol& protocol_in(const std::string& path);
+// From now on protocol_in() runs nothing, and throws this message.
+void forbid_programs(std::string reason);
 
 }  // namespace lockstep::sim

@@ -3,11 +3,17 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "sim/scenario/figures.hpp"
 #include "sim/scenario/reader.hpp"
+
+namespace lockstep::hosted {
+class Definition;
+}
 
 namespace lockstep::sim {
 
@@ -53,6 +59,17 @@ struct ProtocolFormat {
   std::vector<std::string> server_keys = {};  // of config, in which nodes may differ
   std::vector<StateField> state = {};         // besides the role
   FigureSpecs figures = {};                   // what its watch adds, in that order
+  std::vector<std::string> liveness_rules = {};  // of `rules`: checked after `recovers_within`
+  // If set, a verb takes arguments: {"who": "n1", "value": 42}. Takes them from the reader and
+  // returns them as text, which the protocol receives after the verb and a space.
+  std::function<std::string(const std::string& verb, Reader& arguments, std::uint32_t nodes)>
+      read_arguments = {};
+  // Set for a hosted protocol (sim/hosted/definition.hpp), which then reads the config.
+  std::shared_ptr<const hosted::Definition> definition = {};
+  // If the machines run in a child process: the program's absolute path, and the files that it
+  // imports, relative to its folder.
+  std::string program = {};
+  std::vector<std::string> imports = {};
 };
 
 // By that word or by one of its own (`plays`).

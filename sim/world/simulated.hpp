@@ -17,6 +17,8 @@
 // - P::needs_room(message), busy(request), hears_full_disk: what a node with a full disk drops, how
 //   it answers, and that its machine is told;
 // - P::for_client(reply): where a reply is not what a client hears;
+// - P::well_formed(message): whether a damaged message that can be decoded is delivered;
+// - watch.ends_run(pending), after each step, with the number of scheduled events;
 // - P::has_registers: clients' operations are no reads and writes of registers;
 // - watch.elected(), note_quiet(now), judge_stragglers(now, cluster), for `expect.steady`: who was
 //   elected last and when; the quiet begins; the run ends, and who was left behind?

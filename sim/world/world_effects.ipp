@@ -17,7 +17,9 @@ bool World<P>::damage(Message& message, std::uint64_t by) {
   if (wire_.empty()) return false;
   char& byte = wire_[by % wire_.size()];
   byte = static_cast<char>(byte ^ static_cast<char>(1 + (by >> 32) % 255));
-  return wire::decode_into(std::string_view(wire_), message);
+  if (!wire::decode_into(std::string_view(wire_), message)) return false;
+  if constexpr (requires { P::well_formed(message); }) return P::well_formed(message);
+  return true;
 }
 
 template <class P>

@@ -37,6 +37,8 @@ void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t 
   if (observed_ && !nodes_.is_copy(n)) observe(n, &event);
   perform_node_effects(n);
   if (options_.listener) options_.listener(std::move(traced_));
+  if constexpr (requires { watch_.ends_run(agenda_.size()); })
+    stop_ = watch_.ends_run(agenda_.size()) || stop_;
   if (observed_ || !watch_.violations().empty()) collect_violations();
   if (!watch_.take_change()) return;
   look_ = true;
