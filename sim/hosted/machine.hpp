@@ -63,6 +63,9 @@ struct MachineFailed : std::runtime_error {
   std::string details;  // further lines, such as a traceback
 };
 
+// The usual rule for MachineFailed.
+inline constexpr const char* machine_failure = "machine failure";
+
 struct Status {
   std::string_view role = "node";  // must stay valid as long as the protocol's Definition
   std::uint64_t term = 0;

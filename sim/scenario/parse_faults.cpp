@@ -17,7 +17,25 @@ std::vector<std::string> action_names(const ProtocolFormat& format) {
   return names;
 }
 
+// {"who": "n1", "value": 42}, or just the targets if no argument is required.
+Tell read_request(const std::string& verb, const Value& value, const ParseContext& context) {
+  const bool has_arguments = value.json().is_object();
+  const Document empty = Document::from_text(value.file(), "{}");
+  Reader reader = has_arguments ? value.object() : Reader(empty);
+  Tell tell{read_nodes(has_arguments ? reader.need("who") : value, context), verb};
+  try {
+    const std::string arguments = context.format.read_arguments(verb, reader, context.nodes);
+    if (!arguments.empty()) tell.verb += " " + arguments;
+  } catch (const ScenarioError&) {
+    if (has_arguments) throw;
+    value.fail("this request needs arguments; write { \"who\": " + value.json().dump() + ", … }");
+  }
+  reader.finish();
+  return tell;
+}
+
 Tell read_tell(const std::string& verb, const Value& value, const ParseContext& context) {
+  if (context.format.read_arguments) return read_request(verb, value, context);
   if (verb != context.format.verb_with_to || !value.json().is_object())
     return {read_nodes(value, context), verb};
   Reader reader = value.object();

@@ -21,6 +21,7 @@ struct ParseContext {
 };
 
 [[nodiscard]] Network read_network(Reader network, const ParseContext& context);
+void check_config(const ProtocolFormat& format, Reader& config, std::uint32_t nodes);
 [[nodiscard]] Disk read_disk(Reader disk);
 [[nodiscard]] std::map<NodeId, ServerSettings> read_servers(Reader& top,
                                                             const ParseContext& context);

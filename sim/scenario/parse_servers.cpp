@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "sim/hosted/definition.hpp"
 #include "sim/scenario/extends.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/suggest.hpp"
@@ -17,11 +18,16 @@ std::string read_own_config(const Value& common, const Value& own, const ParseCo
   }
   const Document whole = merged(common, own);
   Reader config(whole);
-  context.format.read_config(config, context.nodes);
+  check_config(context.format, config, context.nodes);
   return whole.json().dump();
 }
 
 }  // namespace
+
+void check_config(const ProtocolFormat& format, Reader& config, std::uint32_t nodes) {
+  if (format.definition == nullptr) return format.read_config(config, nodes);
+  (void)format.definition->read_config(config, nodes);
+}
 
 std::shared_ptr<const Scenario> with_config(const Scenario& scenario, std::string config) {
   auto own = std::make_shared<Scenario>(scenario);

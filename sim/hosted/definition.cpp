@@ -1,0 +1,153 @@
+#include "sim/hosted/definition.hpp"
+
+#include <algorithm>
+#include <set>
+#include <stdexcept>
+
+#include "sim/faults/spec.hpp"
+#include "sim/hosted/fuzzing.hpp"
+#include "sim/hosted/json_tree.hpp"
+#include "sim/hosted/payload.hpp"
+#include "sim/hosted/simulation.hpp"
+#include "sim/hosted/storm.hpp"
+#include "sim/protocols/protocol.hpp"
+#include "sim/scenario/parse_parts.hpp"
+
+namespace lockstep::hosted {
+namespace {
+
+std::string read_field(const sim::Value& value, Field::Kind kind, std::uint32_t nodes) {
+  switch (kind) {
+    case Field::Kind::integer:
+      if (value.json().is_number_integer()) break;
+      return std::to_string(value.integer(0, INT64_MAX));
+    case Field::Kind::boolean: return value.boolean() ? "true" : "false";
+    case Field::Kind::text: return json_string(value.string());
+    case Field::Kind::duration: return std::to_string(value.duration().ns());
+    case Field::Kind::node: return std::to_string(sim::read_node(value, nodes).value());
+    case Field::Kind::any: break;
+  }
+  return value.json().dump();
+}
+
+std::string read_fields(sim::Reader& reader, const std::vector<Field>& fields,
+                        std::uint32_t nodes) {
+  std::string json;
+  for (const Field& field : fields) {
+    const auto value = field.otherwise.empty() ? reader.need(field.name) : reader.take(field.name);
+    json += (json.empty() ? "" : ",") + json_string(field.name) + ":" +
+            (value ? read_field(*value, field.kind, nodes) : field.otherwise);
+  }
+  return "{" + json + "}";
+}
+
+void check_request(const PayloadType& request) {
+  static const std::set<std::string> timing{"at",   "every", "random", "when", "after",
+                                            "from", "until", "times",  "for"};
+  const std::string named = "the request " + sim::in_quotes(request.name);
+  if (timing.contains(request.name) || sim::find_fault_spec(request.name) != nullptr)
+    throw std::invalid_argument(named + " has a name that scenarios use for faults; rename it");
+  if (request.name.empty() || request.name.find(' ') != std::string::npos)
+    throw std::invalid_argument(named + " needs a name of one word");
+  for (const Field& field : request.fields) {
+    if (field.name == "who")
+      throw std::invalid_argument(named + " has a field 'who', which is reserved; rename it");
+  }
+}
+
+void check_metrics(const Description& description) {
+  for (const auto* builtin : {&sim::world_figures(), &sim::leader_figures()}) {
+    for (const sim::FigureSpec& figure : *builtin) {
+      for (const auto& [name, meaning] : description.metrics) {
+        if (name == figure.name)
+          throw std::invalid_argument("the simulator has a metric '" + name + "'; rename yours");
+      }
+    }
+  }
+}
+
+sim::StateField state_field(const Field& field) {
+  using Kind = sim::StateField::Kind;
+  const bool number = field.kind == Field::Kind::integer || field.kind == Field::Kind::duration;
+  if (number) return {field.name, Kind::number};
+  return {field.name, field.kind == Field::Kind::node ? Kind::nodes : Kind::text};
+}
+
+sim::FigureKind figure_kind(const std::string& name) {
+  if (name.ends_with("_at_ms")) return sim::FigureKind::instant;
+  return name.ends_with("_ms") ? sim::FigureKind::duration : sim::FigureKind::number;
+}
+
+// The result refers to the description.
+sim::ProtocolFormat format_of(const Description& description) {
+  sim::ProtocolFormat format;
+  format.name = description.name;
+  format.read_setup = [](sim::Reader& setup, std::uint32_t) { setup.finish(); };
+  format.has_records = description.durable;
+  for (const std::string& role : description.roles)
+    (is_target(role) ? format.roles : format.other_roles).push_back(role);
+  for (const PayloadType& request : description.requests) format.verbs.push_back(request.name);
+  format.read_arguments = [&description](const std::string& verb, sim::Reader& arguments,
+                                         std::uint32_t nodes) {
+    const auto& fields = find_type(description.requests, verb)->fields;
+    return fields.empty() ? "" : read_fields(arguments, fields, nodes);
+  };
+  for (const PayloadType& message : description.messages) {
+    std::set<std::string> paths;
+    for (const Field& field : message.fields) paths.insert(field.name);
+    format.messages.push_back({message.name, {paths.begin(), paths.end()}});
+  }
+  format.witnesses = sim::with_those_of_the_world(description.coverage, description.durable);
+  format.rules = description.invariants;
+  format.rules.insert(format.rules.end(), description.liveness.begin(), description.liveness.end());
+  format.rules.insert(format.rules.end(),
+                      {"recovery", "internal check", machine_failure, StormDetector::rule});
+  format.liveness_rules = description.liveness;
+  for (const Field& setting : description.settings) format.server_keys.push_back(setting.name);
+  for (const Field& field : description.state) format.state.push_back(state_field(field));
+  for (const auto& [name, meaning] : description.metrics)
+    format.figures.push_back({name, figure_kind(name), meaning});
+  return format;
+}
+
+}  // namespace
+
+std::string Definition::read_config(sim::Reader& config, std::uint32_t nodes) const {
+  std::string json = read_fields(config, description_.settings, nodes);
+  config.finish();
+  if (const std::string error = config_error(json, nodes); !error.empty()) config.fail(error);
+  return json;
+}
+
+sim::Protocol protocol_of(std::shared_ptr<const Definition> definition) {
+  const Description& description = definition->description();
+  for (const PayloadType& request : description.requests) check_request(request);
+  check_metrics(description);
+  sim::Protocol protocol;
+  protocol.format = format_of(description);
+  protocol.format.definition = std::move(definition);
+  protocol.run = simulate;
+  protocol.attacks = attacks_of(description);
+  return protocol;
+}
+
+const Definition* definition_of(const sim::Scenario& scenario) {
+  return scenario.format == nullptr ? nullptr : scenario.format->definition.get();
+}
+
+std::string config_of(const sim::Scenario& scenario, NodeId node) {
+  const auto own = scenario.servers.find(node);
+  const bool differs = own != scenario.servers.end() && !own->second.config.empty();
+  const auto document =
+      sim::Document::from_text(scenario.file, differs ? own->second.config : scenario.config);
+  sim::Reader reader(document);
+  return definition_of(scenario)->read_config(reader, scenario.nodes);
+}
+
+Payload request_of(std::string_view verb) {
+  const std::size_t space = verb.find(' ');
+  if (space == std::string_view::npos) return {std::string(verb)};
+  return {std::string(verb.substr(0, space)), std::string(verb.substr(space + 1))};
+}
+
+}  // namespace lockstep::hosted

@@ -1,0 +1,217 @@
+#include "sim/hosted/fuzzing.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "sim/faults/spec.hpp"
+#include "sim/protocols/registry.hpp"
+#include "sim/scenario/suggest.hpp"
+
+namespace lockstep::hosted {
+namespace {
+
+using sim::Json;
+
+const std::vector<std::string>& faults_of(const Fuzzing& fuzzing) {
+  static const std::vector<std::string> usual{
+      "partition", "cut",   "isolate",   "swizzle",  "clog",  "lose",  "duplicate", "corrupt",
+      "reorder",   "delay", "slow_link", "throttle", "pause", "clock", "restart",   "crash"};
+  return fuzzing.faults ? *fuzzing.faults : usual;
+}
+
+bool allows(const Fuzzing& fuzzing, std::string_view fault) {
+  const auto& faults = faults_of(fuzzing);
+  return std::find(faults.begin(), faults.end(), fault) != faults.end();
+}
+
+const Description& description_in(const sim::Sketch& sketch) {
+  const auto name = sketch.scenario.at("protocol").get<std::string>();
+  const auto& protocol =
+      sim::names_program(name) ? sim::protocol_in(name) : sim::protocol_named(name);
+  return protocol.format.definition->description();
+}
+
+void draw_settings(sim::Sketch& sketch) {
+  const Description& description = description_in(sketch);
+  const Fuzzing& fuzzing = description.fuzzing;
+  std::uint32_t& nodes = sketch.stage.nodes;
+  if (nodes < fuzzing.min_nodes || nodes > fuzzing.max_nodes ||
+      fuzzing.max_nodes > Fuzzing().max_nodes)
+    nodes = sketch.dice.between(fuzzing.min_nodes, fuzzing.max_nodes);
+  sketch.scenario["nodes"] = nodes;
+  sketch.stage.beat = fuzzing.timescale;
+  for (const Field& setting : description.settings) {
+    if (!setting.examples.empty())
+      sketch.scenario["config"][setting.name] = Json::parse(sketch.dice.pick(setting.examples));
+  }
+
+  // Reordering may add as much again.
+  const Duration longest = sketch.owes ? fuzzing.latency / 2 : fuzzing.timescale;
+  sketch.scenario["network"]["latency"] = sim::draw_latency_up_to(sketch.dice, longest);
+  sim::draw_noise(sketch, std::max(longest, milliseconds(1)));
+  Json& network = sketch.scenario["network"];
+  if (!allows(fuzzing, "lose")) network.erase("loss");
+  if (!allows(fuzzing, "duplicate")) network.erase("duplicate");
+  if (allows(fuzzing, "reorder")) return;
+  network.erase("reorder");
+  network.erase("reorder_by");
+  network["ordering"] = "fifo";
+}
+
+// The fuzzer ends the fault phase of any protocol with these actions.
+void remove_forbidden_faults(Json& scenario, const Fuzzing& fuzzing) {
+  if (!allows(fuzzing, "restart")) scenario.erase("down");
+  auto& faults = scenario["faults"].get_ref<Json::array_t&>();
+  for (const char* action : {"crash", "restart", "pause", "isolate", "cut"}) {
+    if (!allows(fuzzing, action))
+      std::erase_if(faults, [&](const Json& fault) { return fault.contains(action); });
+  }
+}
+
+// Numbers and texts differ between requests, so that a checker can tell the requests apart.
+Json draw_argument(sim::Sketch& sketch, const Field& field, std::uint32_t serial) {
+  sim::Dice& dice = sketch.dice;
+  if (!field.examples.empty()) return Json::parse(dice.pick(field.examples));
+  switch (field.kind) {
+    case Field::Kind::integer: return serial;
+    case Field::Kind::boolean: return dice.one_in(2);
+    case Field::Kind::text: return "v" + std::to_string(serial);
+    case Field::Kind::duration: return dice.span(milliseconds(1), sketch.stage.beat);
+    case Field::Kind::node: return sim::node_name(dice.between(1, sketch.stage.nodes));
+    case Field::Kind::any: break;
+  }
+  return Json::parse(field.otherwise);
+}
+
+// Half of the requests come just before a fault or another request, where they are most at risk.
+Duration draw_request_time(sim::Sketch& sketch, const Fuzzing& fuzzing) {
+  sim::Dice& dice = sketch.dice;
+  const auto& faults = sketch.scenario["faults"].get_ref<const Json::array_t&>();
+  if (!faults.empty() && dice.one_in(2)) {
+    const auto at = parse_duration(dice.pick(faults).value("at", ""));
+    const Duration before = dice.duration(fuzzing.latency / 100, fuzzing.latency * 2);
+    if (at && *at > before) return *at - before;
+  }
+  const Duration at = sketch.calm / 1000 * dice.below(1000);
+  return Duration(at.ns() / 1000 * 1000);
+}
+
+void draw_workload(sim::Sketch& sketch) {
+  const Description& description = description_in(sketch);
+  remove_forbidden_faults(sketch.scenario, description.fuzzing);
+  std::vector<PayloadType> types = description.requests;
+  std::erase_if(types, argument_without_values);
+  if (types.empty()) return;
+  sim::Dice& dice = sketch.dice;
+  const std::uint32_t count = dice.between(1, dice.pick({3U, 20U}));
+  for (std::uint32_t serial = 1; serial <= count; ++serial) {
+    const PayloadType& type = dice.pick(types);
+    Json request = Json::object();
+    request["at"] = to_text(draw_request_time(sketch, description.fuzzing));
+    request[type.name]["who"] = dice.one_in(2)
+                                    ? sim::draw_node(dice, sketch.stage)
+                                    : Json(sim::node_name(dice.between(1, sketch.stage.nodes)));
+    for (const Field& field : type.fields)
+      request[type.name][field.name] = draw_argument(sketch, field, serial);
+    sketch.scenario["faults"].push_back(std::move(request));
+  }
+}
+
+bool goes_on(const sim::Scenario& scenario, std::size_t lost) {
+  return definition_of(scenario)->description().fuzzing.needs_majority
+             ? sim::majority_goes_on(scenario, lost)
+             : lost < scenario.nodes;
+}
+
+std::optional<Duration> owes(const sim::Scenario& scenario, const sim::Harms& harms) {
+  const Fuzzing& fuzzing = definition_of(scenario)->description().fuzzing;
+  if (!fuzzing.recovers_within || sim::longest_message(scenario, false) > fuzzing.latency ||
+      harms.one_way || scenario.network.duplicate_by > Duration(0))
+    return std::nullopt;
+  return *fuzzing.recovers_within + harms.late;
+}
+
+sim::FaultKind fault_kind(const std::string& name, const Description& description) {
+  std::vector<std::string> known;
+  for (const sim::FaultSpec* spec : sim::fault_specs()) {
+    if (spec->draw != nullptr && (description.durable || !spec->needs_disk))
+      known.emplace_back(spec->key);
+  }
+  if (std::find(known.begin(), known.end(), name) == known.end()) {
+    throw std::invalid_argument("the fuzzer cannot generate the fault " + sim::in_quotes(name) +
+                                " for this protocol; " + sim::suggestion(name, known));
+  }
+  if (name == "crash" && !allows(description.fuzzing, "restart")) return sim::told("crash");
+  if (name == "crash" && !description.durable) return sim::crash_without_disk();
+  return sim::usual({name}).front();
+}
+
+// Each of the simulator's coverage conditions, with the fault that leads to it.
+constexpr std::pair<std::string_view, std::string_view> causes[] = {
+    {"message_lost", "lose"},
+    {"message_duplicated", "duplicate"},
+    {"message_corrupted", "corrupt"},
+    {"message_clogged", "clog"},
+    {"message_late", "delay"},
+    {"throttled", "throttle"},
+    {"partitioned", "partition"},
+    {"paused", "pause"},
+    {"crashed", "crash"},
+    {"restarted", "restart"},
+    {"crashed_in_recovery", "restart"},
+    {"clock_jumped", "clock"},
+    {"clock_drifted", "clock"},
+    {"kept_silent", "traitor"},
+    {"lied", "traitor"},
+    {"equivocated", "traitor"},
+    {"replayed", "traitor"},
+    {"forged", "traitor"},
+    {"twins", "twins"},
+    {"records_lost", "crash"},
+    {"wiped", "wipe"},
+    {"torn_tail", "restart"},
+    {"start_refused", "flip"},
+    {"bit_flipped", "flip"},
+    {"misdirected", "misdirect"},
+    {"sync_failed", "fail_sync"},
+    {"disk_stalled", "stall_disk"},
+    {"disk_full", "full_disk"}};
+
+void check_ranges(const Fuzzing& fuzzing) {
+  if (fuzzing.min_nodes < 1 || fuzzing.min_nodes > fuzzing.max_nodes || fuzzing.max_nodes > 1000)
+    throw std::invalid_argument("the fuzzer needs 1 <= min_nodes <= max_nodes <= 1000");
+  for (const Duration duration :
+       {fuzzing.timescale, fuzzing.latency, fuzzing.recovers_within.value_or(seconds(1))}) {
+    if (duration < milliseconds(1) || duration > seconds(3600)) {
+      throw std::invalid_argument(
+          "the fuzzer's timescale, latency and recovers_within must be from 1 ms to 1 h, not " +
+          to_text(duration));
+    }
+  }
+}
+
+}  // namespace
+
+sim::Attacks attacks_of(const Description& description) {
+  const Fuzzing& fuzzing = description.fuzzing;
+  check_ranges(fuzzing);
+  sim::Attacks attacks;
+  for (const std::string& name : faults_of(fuzzing))
+    attacks.survives.push_back(fault_kind(name, description));
+  if (!allows(fuzzing, "heal")) attacks.survives.push_back(fault_kind("heal", description));
+  for (const auto& [witness, fault] : causes) {
+    if (!allows(fuzzing, fault))
+      attacks.unreachable.push_back({witness, "the protocol does not list the fault"});
+  }
+  for (const std::string& role : description.roles) {
+    if (is_target(role)) attacks.roles.emplace_back(role);
+  }
+  if (attacks.roles.empty()) attacks.roles = {"random"};
+  attacks.draw_settings = draw_settings;
+  attacks.draw_workload = draw_workload;
+  attacks.goes_on = goes_on;
+  attacks.owes = owes;
+  return attacks;
+}
+
+}  // namespace lockstep::hosted

@@ -1,0 +1,281 @@
+#include "sim/hosted/simulation.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+
+#include "core/text/one_line.hpp"
+#include "core/text/to_text.hpp"
+#include "sim/hosted/alarms.hpp"
+#include "sim/hosted/definition.hpp"
+#include "sim/hosted/payload.hpp"
+#include "sim/hosted/storm.hpp"
+#include "sim/world/world.hpp"
+
+namespace lockstep::hosted {
+
+// What the machines and the checker of one run share. The simulator calls a protocol through
+// static functions, which find the run with current().
+struct Run {
+  static inline thread_local std::weak_ptr<Run> latest;
+  static std::shared_ptr<Run> current() { return std::shared_ptr<Run>(latest); }
+
+  Run(const sim::Scenario& scenario, const sim::RunOptions& run_options)
+      : definition(*definition_of(scenario)),
+        options{.nodes = scenario.nodes,
+                .config = config_of(scenario),
+                .checks = false,
+                .traced = run_options.listener != nullptr,
+                .scenario = &scenario} {}
+
+  Session& session() {
+    if (!opened) opened = definition.open(options);
+    return *opened;
+  }
+
+  // Calls the protocol's code, unless that has failed before.
+  void guarded(const auto& call) {
+    try {
+      if (!failure) call();
+    } catch (const MachineFailed& failed) {
+      failure = failed;
+    }
+  }
+
+  const Definition& definition;
+  SessionOptions options;
+  std::unique_ptr<Session> opened;
+  std::optional<MachineFailed> failure;  // ends the run
+  std::uint64_t steps = 0;
+};
+
+// Keeps the run alive, also for a real node or a replay, whose objects outlive simulate().
+struct RunConfig {
+  std::shared_ptr<Run> run;
+  std::string json;
+};
+
+// For sim::Adversary.
+static bool turn_into(Payload& payload, std::string_view name) {
+  const PayloadType* type = find_type(Run::current()->definition.description().messages, name);
+  if (type == nullptr || payload.type == name) return false;
+  convert(payload, *type);
+  return true;
+}
+
+// A type-erased machine as the regular value that the simulator expects.
+class MachineValue {
+ public:
+  using Alphabet = hosted::Alphabet;
+
+  MachineValue(std::shared_ptr<Run> run, const MachineOptions& options)
+      : run_(std::move(run)), node_(options.node), machine_(run_->session().make(options)) {}
+  MachineValue(const MachineValue& other)
+      : run_(other.run_), node_(other.node_), machine_(other.machine_->clone()) {
+    check(machine_ != nullptr, "only a machine that supports it is copied");
+  }
+  MachineValue(MachineValue&&) = default;
+  MachineValue& operator=(const MachineValue& other) { return *this = MachineValue(other); }
+  MachineValue& operator=(MachineValue&&) = default;
+  bool operator==(const MachineValue& other) const { return machine_->equals(*other.machine_); }
+
+  [[nodiscard]] const Machine& get() const { return *machine_; }
+  [[nodiscard]] RecordSeq released() const { return machine_->released(); }
+
+  // A step that fails has no effects, but appears in the trace.
+  void step(Instant now, const Event& event, Effects& effects) {
+    if (run_->failure) return;
+    ++run_->steps;
+    try {
+      machine_->step(now, event, effects);
+      check_receivers(effects);
+    } catch (const MachineFailed& failed) {
+      effects.clear();
+      const std::string node = display_name(node_), what = failed.what();
+      const std::string message =
+          fmt::format("{}{} (step {}: {})", what.starts_with(node) ? "" : node + " ", what,
+                      run_->steps, to_text(event));
+      if (!run_->options.checks) throw std::runtime_error(message + "\n" + failed.details);
+      run_->failure.emplace(failed.rule, message, failed.details);
+    }
+  }
+
+ private:
+  void check_receivers(const Effects& effects) const {
+    for (const Effect& effect : effects) {
+      const auto* send = std::get_if<Send<Payload>>(&effect);
+      if (send == nullptr || (send->to != nobody && send->to.value() <= run_->options.nodes))
+        continue;
+      throw MachineFailed(machine_failure,
+                          fmt::format("sent {} to node {}, but the nodes are numbered 1 to {}",
+                                      send->message.type, send->to.value(), run_->options.nodes));
+    }
+  }
+
+  std::shared_ptr<Run> run_;
+  NodeId node_;
+  std::unique_ptr<Machine> machine_;
+};
+
+// Passes the simulator's observations to the session, and reports each violated rule once.
+class SessionWatch : public sim::PlainWatch {
+ public:
+  using Cluster = sim::Cluster<MachineValue>;
+  static constexpr bool judges_quiet = true;
+
+  SessionWatch(const sim::Scenario& scenario, const RunConfig& config)
+      : run_(*config.run),
+        description_(run_.definition.description()),
+        storm_(scenario.nodes),
+        roles_(scenario.nodes) {
+    run_.options.checks = true;
+  }
+
+  void started(Instant now, NodeId node, const std::vector<Payload>& records) {
+    notify(now, node, [&] { run_.session().started(now, node, records); });
+  }
+  void stepped(Instant now, NodeId node, const MachineValue& machine, const Event& event,
+               const Effects& effects) {
+    notify(now, node, [&] {
+      run_.session().stepped(now, node, machine.get(), event, effects);
+      end_storm(storm_.stepped(now, node, std::holds_alternative<TimerFired<Timer>>(event)));
+    });
+    note_role(node, machine.get().status().role);
+  }
+  void crashed(Instant now, NodeId node, const MachineValue& machine) {
+    notify(now, node, [&] { run_.session().crashed(now, node, machine.get()); });
+    note_role(node, {});
+  }
+  bool ends_run(std::size_t pending) {
+    notify(now_, node_, [&] { end_storm(storm_.scheduled(pending)); });
+    return run_.failure.has_value();
+  }
+
+  bool settled(const Cluster& cluster) { return !unsettled(now_, cluster); }
+  void judge_quiet(Instant now, const Cluster& cluster) {
+    if (auto violation = unsettled(now, cluster)) report(*std::move(violation));
+  }
+  void finished(Instant now, const Cluster& cluster) {
+    notify(now, nobody, [&] { run_.session().finished(now, view_of(cluster)); });
+  }
+
+  [[nodiscard]] std::optional<Instant> leader_since() const {
+    return leader_ == nobody ? std::nullopt : std::optional(leader_since_);
+  }
+  void add_witnesses(std::set<std::string>& witnesses) const {
+    witnesses.insert(run_.session().covered.begin(), run_.session().covered.end());
+  }
+  void add_figures(std::vector<std::pair<std::string, double>>& figures) const {
+    for (const auto& declared : description_.metrics) {
+      figures.emplace_back(declared.first, 0);
+      for (const auto& [name, value] : run_.session().metrics) {
+        if (name == declared.first) figures.back().second = value;
+      }
+    }
+  }
+
+ private:
+  static ClusterView view_of(const Cluster& cluster) {
+    ClusterView view{{}, cluster.groups};
+    for (const MachineValue* machine : cluster.machines)
+      view.machines.push_back(machine == nullptr ? nullptr : &machine->get());
+    return view;
+  }
+
+  template <class Call>
+  void notify(Instant now, NodeId node, const Call& call) {
+    now_ = now;
+    node_ = node;
+    run_.guarded(call);
+    for (auto& violation : std::exchange(run_.session().violations, {}))
+      report(std::move(violation));
+    if (run_.failure) report({run_.failure->rule, run_.failure->what(), node, now});
+  }
+  void report(sim::Violation violation) {
+    if (!reported_.insert(violation.rule).second) return;
+    violation.text = text::one_line(violation.text);
+    violations_.push_back(std::move(violation));
+  }
+  void end_storm(const std::string& error) const {
+    if (!error.empty()) throw MachineFailed(StormDetector::rule, display_name(node_) + " " + error);
+  }
+
+  std::optional<sim::Violation> unsettled(Instant now, const Cluster& cluster) {
+    std::optional<sim::Violation> found;
+    if (!description_.liveness.empty())
+      notify(now, nobody, [&] { found = run_.session().unsettled(now, view_of(cluster)); });
+    return found;
+  }
+
+  void note_role(NodeId node, std::string_view role) {
+    const bool differs = std::exchange(roles_[node.value() - 1], role) != role;
+    // A liveness condition may depend on any part of the state.
+    changed_ = changed_ || differs || !description_.liveness.empty();
+    if (!differs) return;
+    if (sim::plays(role, "leader")) {
+      leader_ = node;
+      leader_since_ = now_;
+    } else if (leader_ == node) {
+      leader_ = nobody;
+    }
+  }
+
+  Run& run_;
+  const Description& description_;
+  StormDetector storm_;
+  std::set<std::string> reported_;
+  std::vector<std::string_view> roles_;  // by node
+  Instant now_, leader_since_;
+  NodeId node_, leader_;
+};
+
+struct Simulated : sim::WithoutClients {
+  using Machine = MachineValue;
+  using Config = RunConfig;
+  using Watch = SessionWatch;
+
+  static Config config(const sim::Scenario& scenario) {
+    return {Run::current(), config_of(scenario)};
+  }
+  static Machine make(NodeId node, const sim::Scenario&, const Config& config, std::uint64_t seed) {
+    return Machine(config.run, {node, seed, config.json});
+  }
+  static std::vector<std::vector<Payload>> initial_records(const sim::Scenario&) { return {}; }
+  static std::optional<Payload> tell(std::string_view verb) { return request_of(verb); }
+  static bool well_formed(const Payload& message) {
+    const auto* type = find_type(Run::current()->definition.description().messages, message.type);
+    return type != nullptr && conforms(message, *type);
+  }
+
+  static sim::RoleView role(const Machine& machine) {
+    const Status status = machine.get().status();
+    return {status.role, status.term, status.commit};
+  }
+  static std::string state_text(const Machine& machine) { return machine.get().state_text(); }
+  static std::string field(const Machine& machine, const std::string& name) {
+    std::string value = "0";  // readable as any kind of field, should the machine have failed
+    Run::current()->guarded([&] { value = machine.get().field(name); });
+    return value;
+  }
+};
+
+sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
+                      const sim::RunOptions& options) {
+  const auto run = std::make_shared<Run>(scenario, options);
+  Run::latest = run;
+  sim::Outcome outcome = sim::run_in_world<Simulated>(scenario, fabric, options);
+  if (run->options.checks) run->session().amend(outcome);
+  if (run->failure) {
+    // What the scenario expects of the rest of the run is beside the point.
+    std::erase_if(outcome.reasons,
+                  [](const std::string& reason) { return reason.starts_with("never seen: "); });
+    std::istringstream details(run->failure->details);
+    for (std::string line; std::getline(details, line);)
+      outcome.reasons.push_back(text::one_line(line));
+  }
+  return outcome;
+}
+
+}  // namespace lockstep::hosted

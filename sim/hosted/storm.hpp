@@ -1,0 +1,38 @@
+// Detects a run that would practically never end, because its machines keep one another busy while
+// simulated time hardly advances. The limits count steps, so the verdict is deterministic.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/strong.hpp"
+#include "core/base/time.hpp"
+
+namespace lockstep::hosted {
+
+class StormDetector {
+ public:
+  static constexpr const char* rule = "message storm";
+
+  explicit StormDetector(std::uint32_t nodes);
+
+  // Both return an error message, or an empty string.
+  [[nodiscard]] std::string stepped(Instant now, NodeId node, bool timer_fired);
+  [[nodiscard]] std::string scheduled(std::uint64_t pending);
+
+ private:
+  struct Window {
+    Instant start;
+    std::uint64_t count = 0;
+    std::uint64_t add(Instant now, Duration length);
+  };
+
+  std::uint64_t limit_;
+  Window steps_;
+  std::vector<Window> timers_;             // by node
+  std::optional<std::uint64_t> scripted_;  // the events that the scenario itself has scheduled
+};
+
+}  // namespace lockstep::hosted
