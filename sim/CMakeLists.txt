@@ -43,6 +43,21 @@ sim_part(sim_world TAKES "(claims|fabric|process|workload|world)/|protocols/side
          USES core_base sim_check sim_faults sim_scenario sim_trace sim_report)
 target_link_libraries(lockstep_sim_scenario PRIVATE ZLIB::ZLIB)
 
+# The simulator for type-erased machines, and such machines in child processes.
+sim_part(sim_hosted TAKES "hosted/" USES sim_world)
+sim_part(sim_child COLD TAKES "child/" USES sim_hosted)
+set(python_library ${CMAKE_CURRENT_SOURCE_DIR}/child/lockstep_machine.py)
+set(python_example ${PROJECT_SOURCE_DIR}/tools/new/python/ring_election.py)
+set(python_sources ${CMAKE_CURRENT_BINARY_DIR}/python_sources.cpp)
+add_custom_command(
+  OUTPUT ${python_sources}
+  COMMAND ${CMAKE_COMMAND} -DLIBRARY=${python_library} -DEXAMPLE=${python_example} -DOUTPUT=${python_sources}
+          -P ${CMAKE_CURRENT_SOURCE_DIR}/child/embed.cmake
+  DEPENDS ${python_library} ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/child/embed.cmake
+  VERBATIM)
+target_sources(lockstep_sim_child PRIVATE ${python_sources})
+set_source_files_properties(${python_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+
 # One part for each protocol. It uses the folder of its name in core, and the parts named here.
 set(raft_uses core_kv)
 set(store_uses protocol_raft)

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "sim/protocols/registry.hpp"
 #include "sim/scenario/read_files.hpp"
 
 namespace lockstep::sim {
@@ -11,12 +12,14 @@ namespace fs = std::filesystem;
 namespace {
 
 // Where scenarios that run on the loop name files.
-const Json::json_pointer places_of_files[] = {Json::json_pointer("/network/regions"),
+const Json::json_pointer places_of_files[] = {Json::json_pointer("/protocol"),
+                                              Json::json_pointer("/network/regions"),
                                               Json::json_pointer("/config/topology/path"),
                                               Json::json_pointer("/config/flood/topology/path")};
 
 bool names_a_file_at(const Json& scenario, const Json::json_pointer& place) {
-  return scenario.contains(place) && scenario[place].is_string();
+  return scenario.contains(place) && scenario[place].is_string() &&
+         (place.back() != "protocol" || names_program(scenario[place].get<std::string>()));
 }
 
 }  // namespace

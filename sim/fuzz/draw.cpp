@@ -127,6 +127,7 @@ Json draw_scenario(std::string_view protocol, std::uint64_t seed, Budget budget)
   sketch.owes = budget == Budget::majority && !sketch.dice.one_in(5);
   draw_cluster(sketch);
   const Protocol& drawn_of = protocol_named(protocol);
+  if (!drawn_of.format.program.empty()) sketch.scenario["protocol"] = drawn_of.format.program;
   check(drawn_of.attacks.has_value(), "the fuzzer knows how to attack it");
   draw_parts(sketch, drawn_of);
   claim(sketch, *drawn_of.attacks);

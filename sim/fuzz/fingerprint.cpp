@@ -1,6 +1,10 @@
 #include "sim/fuzz/fingerprint.hpp"
 
+#include <algorithm>
 #include <cctype>
+
+#include "sim/hosted/definition.hpp"
+#include "sim/protocols/registry.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -8,13 +12,29 @@ namespace {
 bool is_digit(char c) { return std::isdigit(static_cast<unsigned char>(c)) != 0; }
 bool is_letter(char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0; }
 
+// An author's message may print whole states, which change while a scenario shrinks.
+bool is_hosted_check(std::string_view rule) {
+  return std::any_of(protocols().begin(), protocols().end(), [&](const Protocol& protocol) {
+    if (protocol.format.definition == nullptr) return false;
+    const hosted::Description& description = protocol.format.definition->description();
+    return std::count(description.invariants.begin(), description.invariants.end(), rule) > 0 ||
+           std::count(description.liveness.begin(), description.liveness.end(), rule) > 0;
+  });
+}
+
 // Which operation fits nowhere, and how long nothing happened, is chance.
 bool has_one_shape(std::string_view rule) {
-  return rule == "linearizability" || rule == "recovery";
+  return rule == "linearizability" || rule == "recovery" || is_hosted_check(rule);
 }
 
 RunEnd violated_end(std::string rule, std::string text) {
   std::string fingerprint = has_one_shape(rule) ? rule : rule + ": " + shape_of(text);
+  if (rule == hosted::machine_failure) {  // "n3 raised KeyError at ring.py:45: 7 (step 9: …)"
+    const std::string cause = text.substr(0, std::min(text.find(": "), text.find(" (step ")));
+    const std::size_t raised = cause.find("raised ");
+    fingerprint =
+        rule + ": " + (raised == std::string::npos ? shape_of(cause) : cause.substr(raised));
+  }
   return {RunEnd::Kind::violated, std::move(rule), std::move(text), std::move(fingerprint)};
 }
 

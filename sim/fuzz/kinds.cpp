@@ -46,7 +46,7 @@ FaultKind told(const char* verb, std::vector<std::string_view> undone_by) {
 
 Lasts ending_of(const FaultKind& kind, const Json& value) {
   const FaultSpec* spec = find_fault_spec(kind.name);
-  const bool depends = spec != nullptr && spec->drawn_lasts != nullptr;
+  const bool depends = spec != nullptr && spec->drawn_lasts != nullptr && kind.ending != Lasts::no;
   return depends ? spec->drawn_lasts(value) : kind.ending;
 }
 

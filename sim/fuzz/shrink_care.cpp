@@ -1,7 +1,10 @@
 #include "sim/fuzz/shrink_care.hpp"
 
+#include <algorithm>
+
 #include "sim/fuzz/owed.hpp"
 #include "sim/fuzz/shrink.hpp"
+#include "sim/protocols/registry.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::sim {
@@ -54,6 +57,10 @@ bool claims_what_is_owed(const Json& scenario) {
 }
 
 bool rests_on_recovery(std::string_view rule) {
+  for (const Protocol& protocol : protocols()) {
+    const auto& rules = protocol.format.liveness_rules;
+    if (std::find(rules.begin(), rules.end(), rule) != rules.end()) return true;
+  }
   return rule == "recovery" || rule == "one coordinator" || rule == "highest coordinator" ||
          rule == "lease never ends" ||
          rule == "everyone knows" || rule == "message lost" || rule == "message twice" ||

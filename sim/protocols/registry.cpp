@@ -1,9 +1,11 @@
 #include "sim/protocols/registry.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <stdexcept>
 
 #include "core/base/check.hpp"
+#include "sim/child/program.hpp"
 
 // Our own protocols, a line each, in the order in which people are shown them. NAME_protocol() is
 // defined in sim/protocols/NAME/protocol.cpp.
@@ -28,11 +30,14 @@ std::deque<Protocol>& registered() {
   return all;
 }
 
+std::string programs_forbidden;  // the reason
+
+// Programs in different folders may have the same name, which then means the latest one.
 const Protocol* find_protocol(std::string_view name) {
   const auto& all = registered();
-  const auto found = std::find_if(all.begin(), all.end(),
+  const auto found = std::find_if(all.rbegin(), all.rend(),
                                   [&](const Protocol& one) { return one.format.name == name; });
-  return found == all.end() ? nullptr : &*found;
+  return found == all.rend() ? nullptr : &*found;
 }
 
 }  // namespace
@@ -49,8 +54,8 @@ RunFunction runner_of(std::string_view protocol) { return protocol_named(protoco
 
 void add_protocol(Protocol protocol) {
   const ProtocolFormat& format = protocol.format;
-  if (format.name.empty() || protocol.run == nullptr || format.read_config == nullptr ||
-      format.read_setup == nullptr)
+  if (format.name.empty() || protocol.run == nullptr || format.read_setup == nullptr ||
+      (format.read_config == nullptr && format.definition == nullptr))
     throw std::invalid_argument("protocol '" + format.name +
                                 "': its name, run, read_config or read_setup is missing");
   if (find_protocol(format.name) != nullptr)
@@ -58,5 +63,22 @@ void add_protocol(Protocol protocol) {
                                 "': there is one of this name; choose another");
   registered().push_back(std::move(protocol));
 }
+
+const Protocol& protocol_in(const std::string& path) {
+  if (!programs_forbidden.empty()) throw std::runtime_error(programs_forbidden);
+  const auto absolute = std::filesystem::absolute(path).lexically_normal();
+  for (const Protocol& known : registered()) {
+    if (known.format.program == absolute) return known;
+    if (known.format.program.empty() && known.format.name == absolute.filename())
+      throw std::runtime_error(path + " has the name of a built-in protocol; rename the file");
+  }
+#ifdef LOCKSTEP_ONLY_PROTOCOL
+  throw std::runtime_error("this program has only one protocol; run " + path + " with lockstep");
+#else
+  return registered().emplace_back(child::load_program(absolute));
+#endif
+}
+
+void forbid_programs(std::string reason) { programs_forbidden = std::move(reason); }
 
 }  // namespace lockstep::sim

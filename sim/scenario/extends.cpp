@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "sim/protocols/registry.hpp"
 #include "sim/scenario/read_files.hpp"
 
 namespace lockstep::sim {
@@ -28,9 +29,9 @@ void mark_file(Marks& marks, const std::shared_ptr<const std::string>& file) {
 }
 
 // A name of a file goes on to mean the one that it meant in `base`.
-void move_name(Json& name, const std::string& base, const std::string& heir) {
+void move_name(std::string_view key, Json& name, const std::string& base, const std::string& heir) {
   namespace fs = std::filesystem;
-  if (!name.is_string()) return;
+  if (!name.is_string() || (key == "protocol" && !names_program(name.get<std::string>()))) return;
   const auto meant = found_from(name.get<std::string>(), base);
   if (meant && meant != found_from(name.get<std::string>(), heir))
     name = fs::proximate(*meant, fs::absolute(heir).parent_path()).generic_string();
@@ -39,9 +40,9 @@ void move_name(Json& name, const std::string& base, const std::string& heir) {
 Document inherited(const Document& base, const std::string& heir) {
   Json json = base.json();
   for (const char* key : keys_of_files) {
-    if (json.contains(pointer_to(key))) move_name(json[pointer_to(key)], base.name(), heir);
+    if (json.contains(pointer_to(key))) move_name(key, json[pointer_to(key)], base.name(), heir);
     if (!json.contains(pointer_to("sweep") / key)) continue;
-    for (Json& name : json["sweep"][key]) move_name(name, base.name(), heir);
+    for (Json& name : json["sweep"][key]) move_name(key, name, base.name(), heir);
   }
   Marks marks = base.marks();
   mark_file(marks, std::make_shared<const std::string>(base.name()));

@@ -9,6 +9,7 @@
 #include "sim/protocols/registry.hpp"
 #include "sim/scenario/extends.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/read_files.hpp"
 #include "sim/scenario/shared_values.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -20,10 +21,23 @@ constexpr std::uint32_t most_clients = 100'000;
 constexpr std::size_t most_points = 4096;
 constexpr std::size_t most_sweep_values = 20'000'000;  // points times values of the document
 
+const ProtocolFormat& read_program(const Value& value) {
+  const std::string path = find_file(value);
+  try {
+    return protocol_in(path).format;
+  } catch (const std::runtime_error& error) {
+    value.fail(error.what());
+  }
+}
+
 const ProtocolFormat& read_protocol(Reader& top) {
+  const Value value = top.need("protocol");
+  if (value.json().is_string() && names_program(value.string())) return read_program(value);
   std::vector<std::string> names;
-  for (const Protocol& protocol : protocols()) names.push_back(protocol.format.name);
-  return protocols()[top.need("protocol").choice(names)].format;
+  for (const Protocol& protocol : protocols()) {
+    if (protocol.format.program.empty()) names.push_back(protocol.format.name);
+  }
+  return protocol_named(names[value.choice(names)]).format;
 }
 
 std::vector<NodeId> read_down(const std::optional<Value>& value, std::uint32_t nodes) {
@@ -61,7 +75,7 @@ std::uint32_t peek_clients(Reader& top) {
 
 void read_protocol_parts(Reader& top, const ProtocolFormat& format, Scenario& scenario) {
   Reader config = top.object("config");
-  format.read_config(config, scenario.nodes);
+  check_config(format, config, scenario.nodes);
   scenario.config = config.value().json().dump();
   Reader setup = top.object("setup");
   format.read_setup(setup, scenario.nodes);

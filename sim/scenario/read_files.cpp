@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "core/base/digest.hpp"
+#include "sim/protocols/registry.hpp"
 #include "sim/scenario/markup.hpp"
 #include "sim/scenario/packed_text.hpp"
 #include "sim/scenario/parse.hpp"
@@ -68,6 +69,7 @@ std::optional<std::string> name_at(const Json& scenario, const std::string& key)
   if (!scenario.contains(at)) return std::nullopt;
   if (key.ends_with("topology.path") && scenario[at.parent_pointer()].value("shape", "") != "file")
     return std::nullopt;
+  if (key == "protocol" && !names_program(scenario[at].get<std::string>())) return std::nullopt;
   return scenario[at].get<std::string>();
 }
 
@@ -96,6 +98,18 @@ void keep_platform(std::vector<ReadFile>& files, std::string name, const std::st
   kept.append(text, done);
   keep(files, {std::move(name), std::move(kept)});
   for (ReadFile& file : companions) keep(files, std::move(file));
+}
+
+// With the files that it imports, at the same relative paths.
+void keep_program(std::vector<ReadFile>& files, const std::string& name, std::string content,
+                  const fs::path& path) {
+  keep(files, {name, std::move(content), !name.ends_with(".py")});
+  for (const std::string& import : protocol_in(path).format.imports) {
+    auto imported = content_of(path.parent_path() / import);
+    if (!imported)
+      throw ScenarioError(path, {}, "imports", import + " cannot be read; check its permissions");
+    keep(files, {(fs::path(name).parent_path() / import).generic_string(), std::move(*imported)});
+  }
 }
 
 }  // namespace
@@ -165,6 +179,8 @@ std::vector<ReadFile> files_read_by(const Scenario& scenario) {
       } catch (const std::runtime_error&) {   // it is a program
       }
       keep_platform(files, std::move(name), *content, named.path);
+    } else if (named.key == "protocol") {
+      keep_program(files, name, std::move(*content), named.path);
     } else {
       keep(files, {std::move(name), std::move(*content)});
     }

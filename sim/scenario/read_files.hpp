@@ -15,7 +15,8 @@
 namespace lockstep::sim {
 
 inline constexpr const char* keys_of_files[] = {
-    "network.regions", "network.platform", "config.topology.path", "config.flood.topology.path"};
+    "network.regions", "network.platform", "config.topology.path", "config.flood.topology.path",
+    "protocol"};  // only if it names a program
 [[nodiscard]] Json::json_pointer pointer_to(std::string dotted);
 
 // Refused where it is in none of these places.
@@ -38,6 +39,7 @@ struct NamedFile {
 struct ReadFile {
   std::string name;     // below the folder of copies: relative, without ".."
   std::string content;  // its bytes
+  bool executable = false;
 };
 // All that runs of the scenario read: of a platform also what it includes and its profiles. A
 // scenario that stands beside copies of these names finds them first. Throws ScenarioError where

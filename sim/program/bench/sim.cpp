@@ -12,6 +12,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/program/bench/bare_loop.hpp"
+#include "sim/program/bench/python_steps.hpp"
 #include "sim/program/bench/words.hpp"
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/interrupts.hpp"
@@ -160,6 +161,7 @@ struct SimBench {
   double messages = 0, messages_wire = 0, commits = 0, sim_seconds = 0, ratio_bare = 0, bare_ns = 0;
   double simgrid_messages = 0, simgrid_extra_us = 0;
   double digest_percent = 0, trace_percent = 0;
+  std::optional<double> python_steps;
 };
 
 SimBench bench_sim(int runs) {
@@ -218,6 +220,8 @@ SimBench bench_sim(int runs) {
     b.simgrid_messages = median(speed);
     b.simgrid_extra_us = median(extra);
   }
+  if (const auto speeds = python_steps_per_second(runs); !speeds.empty())
+    b.python_steps = median(speeds);
   return b;
 }
 
@@ -249,6 +253,8 @@ void print_sim(const SimBench& b, int runs) {
   row("digest: cost in percent", fmt::format("{:.1f}", b.digest_percent), "at most 10");
   row("full trace (every step as text): cost in percent", fmt::format("{:.0f}", b.trace_percent),
       "");
+  row("Python: steps per second of the ring election, with its checks",
+      b.python_steps ? fmt::format("{:.0f}", *b.python_steps) : "no python3", "at least 20000");
 }
 
 nlohmann::ordered_json sim_json(const SimBench& b) {
@@ -268,6 +274,8 @@ nlohmann::ordered_json sim_json(const SimBench& b) {
   }
   out["digest"] = {{"cost_percent", b.digest_percent}};
   out["trace"] = {{"cost_percent", b.trace_percent}};
+  out["python"] = nullptr;
+  if (b.python_steps) out["python"] = {{"steps_per_s", *b.python_steps}};
   return out;
 }
 

@@ -14,6 +14,7 @@
 #include "sim/program/run/kept_scenario.hpp"
 #include "sim/program/stats/compared_run.hpp"
 #include "sim/program/version.hpp"
+#include "sim/protocols/registry.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/trace/json_text.hpp"
 
@@ -111,6 +112,9 @@ int repeat_bundle(const fs::path& bundle, const std::optional<std::string>& out,
     if (!json) fmt::print("{}\n", line);
     std::fflush(stdout);
   };
+  forbid_programs(
+      "the protocol is a program that a replay would execute; if you trust the sender, replay "
+      "this folder directly");
   const fs::path root = unpacked(bundle, out);
   const BundleContents contents = checked_contents(root);
   say(fmt::format("{}: all {} files match their checksums", root.string(), contents.files));

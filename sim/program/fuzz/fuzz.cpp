@@ -12,6 +12,7 @@
 #include "core/base/random.hpp"
 #include "sim/fuzz/anchor.hpp"
 #include "sim/fuzz/pretty.hpp"
+#include "sim/hosted/fuzzing.hpp"
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/fuzz/campaign.hpp"
 #include "sim/program/progress_log.hpp"
@@ -60,15 +61,41 @@ std::uint64_t fresh_seed() {
          1'000'000'000'000 / 1'000'000 * 1'000'000;
 }
 
+const ProtocolFormat& format_to_fuzz(const std::string& protocol) {
+  if (!names_program(protocol)) return protocol_named(protocol).format;
+  if (!fs::is_regular_file(protocol))
+    throw BadUsage("PROTOCOL: there is no file '" + protocol + "'; check the path");
+  try {
+    return protocol_in(protocol).format;
+  } catch (const std::runtime_error& error) {
+    throw ScenarioError(protocol, {}, "protocol", error.what());
+  }
+}
+
+void warn_of_skipped_requests(const ProtocolFormat& format) {
+  if (format.definition == nullptr) return;
+  for (const hosted::PayloadType& request : format.definition->description().requests) {
+    const std::string* argument = hosted::argument_without_values(request);
+    if (argument == nullptr) continue;
+    fmt::print(stderr,
+               "warning: the request '{}' is not fuzzed; give its field '{}' a default or example "
+               "values\n",
+               request.name, *argument);
+  }
+}
+
 CampaignPlan plan_of(const FuzzFlags& flags) {
   CampaignPlan plan;
-  plan.protocol = flags.protocol;
+  const ProtocolFormat& format = format_to_fuzz(flags.protocol);
+  if (flags.from.empty()) warn_of_skipped_requests(format);
+  plan.protocol = format.name;
+  plan.written = {{"protocol", flags.protocol}};
   plan.budget = flags.budget == "none" ? Budget::none : Budget::majority;
   if (!flags.from.empty()) {
     const Scenario base = load_scenario(flags.from);
-    if (base.protocol != flags.protocol) {
-      throw ScenarioError(flags.from, {}, "protocol",
-                          "is " + base.protocol + "; call lockstep fuzz " + base.protocol);
+    if (base.format != &format) {
+      const std::string& own = base.format->program.empty() ? base.protocol : base.format->program;
+      throw ScenarioError(flags.from, {}, "protocol", "is " + own + "; call lockstep fuzz " + own);
     }
     require_loop(base);
     plan.written = Json::parse(base.resolved);
@@ -165,7 +192,7 @@ class Findings {
     fmt::print("seed {}: {}: {}: {}\n", finding.seed, name_of(finding.end.kind), finding.end.rule,
                finding.end.text);
     if (file.empty()) {
-      fmt::print("  again: ./lockstep fuzz {} --seeds {}{}{}\n", plan_.protocol, finding.seed,
+      fmt::print("  again: ./lockstep fuzz {} --seeds {}{}{}\n", flags_.protocol, finding.seed,
                  plan_.budget == Budget::none ? " --budget none" : "",
                  flags_.from.empty() ? "" : " --from " + flags_.from);
     } else {
@@ -193,7 +220,7 @@ class Findings {
     require_writable(folder);
     scenario["why"] = finding.end.rule + ": " + finding.end.text;
     const fs::path path = folder / fmt::format("seed-{}.json", finding.seed);
-    if (plan_.base) scenario = put_down(scenario, plan_.written, path.string());
+    scenario = put_down(scenario, plan_.written, path.string());
     std::ofstream file(path, std::ios::binary);
     file << pretty(scenario);
     file.close();
@@ -304,8 +331,13 @@ Word fuzz_word() {
             "Fuzz a protocol with randomly generated scenarios. Exit 1 if an invariant is "
             "violated, or a run crashes or hangs.");
   auto& flags = word.keep<FuzzFlags>();
-  word.argument("PROTOCOL", one_of(flags.protocol, attacked),
-                fmt::format("{}", fmt::join(attacked, ", ")));
+  command_line::Value protocol = one_of(flags.protocol, attacked);
+  protocol.take = [&flags, take_name = protocol.take](const std::string& text) {
+    if (!names_program(text)) return take_name(text);
+    flags.protocol = text;
+  };
+  word.argument("PROTOCOL", protocol,
+                fmt::format("{}, or a program such as ring.py", fmt::join(attacked, ", ")));
   word.flag(
       "--seeds A..B", flags.seeds,
       "inclusive range of seeds; A.. continues until the time limit (default: new random seeds)");

@@ -14,6 +14,7 @@ void keep_inputs(const fs::path& folder, const Scenario& scenario) {
     if (fs::exists(copy)) continue;
     require_writable(copy.parent_path());
     write_whole(copy, file.content);
+    if (file.executable) fs::permissions(copy, fs::perms::owner_exec, fs::perm_options::add);
   }
 }
 

@@ -1,0 +1,9 @@
+// Python sources that are compiled into the program (embed.cmake).
+#pragma once
+
+namespace lockstep::child {
+
+extern const char python_library[];  // lockstep_machine.py
+extern const char python_example[];  // the ring election, for `bench sim`
+
+}  // namespace lockstep::child

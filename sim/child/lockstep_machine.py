@@ -1,0 +1,696 @@
+"""Write a distributed protocol in Python, and run it in Lockstep's simulator or on real nodes.
+
+    @dataclass
+    class Ping:
+        count: int
+
+    class Pinger(Machine):
+        def start(self) -> None:
+            self.send_to_peers(Ping(1))
+
+        @on_message
+        def ping(self, sender: NodeId, message: Ping) -> None:
+            self.send(sender, Ping(message.count + 1))
+
+A protocol is a file with one subclass of Machine and any number of checks. The lockstep program contains this module
+and starts the interpreter itself. See docs/reference/python_machines.md.
+"""
+
+from __future__ import annotations
+
+import copy
+import dataclasses
+import enum
+import functools
+import json
+import os
+import random
+import re
+import signal
+import sys
+import traceback
+import types
+import typing
+from typing import Any, Callable, Generic, Iterator, NamedTuple, NewType, Sequence, TypeVar
+
+__all__ = ["Cluster", "Duration", "Fuzzing", "Machine", "NodeId", "Notice", "at_end", "eventually", "invariant",
+           "metric", "ms", "on_message", "on_record", "on_request", "on_timer", "seconds", "sometimes"]
+
+NodeId = NewType("NodeId", int)  # from 1; a scenario writes "n3"
+Duration = NewType("Duration", int)  # in nanoseconds; a scenario writes "100 ms"
+
+_F = TypeVar("_F", bound=Callable[..., Any])
+_M = TypeVar("_M", bound="Machine")
+_T = TypeVar("_T")
+_Json = dict[str, Any]
+_Convert = Callable[[Any], Any]
+_MAX_EFFECTS = 100_000  # of one step
+
+
+def ms(count: float) -> Duration:
+    return Duration(round(count * 1_000_000))
+
+
+def seconds(count: float) -> Duration:
+    return Duration(round(count * 1_000_000_000))
+
+
+class Fuzzing(NamedTuple):
+    """The faults that the protocol tolerates, and the conditions under which it must make progress."""
+
+    faults: Sequence[str] | None = None  # None: network faults, crashes, restarts, pauses and clock faults
+    timescale: int = ms(500)  # the typical duration of a fault
+    latency: int = ms(5)  # the longest latency under which liveness is required
+    recovers_within: int | None = None  # the deadline of the @eventually checks; None: 20 times the timescale
+    needs_majority: bool = True  # for liveness; otherwise one running node is enough
+    min_nodes: int = 1
+    max_nodes: int = 7
+
+
+class Machine:
+    """One node. A crash discards the object, and a restart creates a new one.
+
+    A subclass may define __init__ without parameters; the attributes below are set before it runs. Handlers must be
+    deterministic: they use `now` and `random` in place of the modules `time` and `random`, and perform no I/O.
+    """
+
+    id: NodeId
+    nodes: tuple[NodeId, ...]  # including this one
+    now: int  # the node's clock, in nanoseconds
+    random: random.Random  # seeded from the run's seed, differently for each node and each start
+    config: Any  # annotate it with a dataclass to give the protocol settings
+    request_id: str  # of the request being handled, for a later reply()
+
+    roles: Sequence[str] = ()  # the values of an attribute or property `role`
+    fuzzing = Fuzzing()
+    _lockstep: _Runtime
+
+    def start(self) -> None:
+        """Called at every start, after the @on_record handlers have received the durable records."""
+
+    def persisted(self, upto: int) -> None:
+        """Called when every record up to this number is durable."""
+
+    @property
+    def peers(self) -> list[NodeId]:
+        return [node for node in self.nodes if node != self.id]
+
+    def send(self, to: int, message: object) -> None:
+        """Tries once to send a copy of the message."""
+        self._lockstep.emit(self._lockstep.sending(to, message))
+
+    def send_to_peers(self, message: object) -> None:
+        for peer in self.peers:
+            self.send(peer, message)
+
+    def send_when_durable(self, to: int, message: object) -> None:
+        """Sends the message once all records so far are durable."""
+        runtime = self._lockstep
+        if runtime.durable == runtime.written:
+            self.send(to, message)
+        else:
+            runtime.held.append((runtime.written, runtime.sending(to, message)))
+
+    def set_timer(self, name: str, delay: float, *arguments: object) -> None:
+        """Calls the @on_timer method `name` after `delay` nanoseconds. Replaces a timer with the same arguments."""
+        label = self._lockstep.timer_label(name, arguments)
+        self._lockstep.timers[label] = (name, arguments)
+        self._lockstep.emit(f'{{"effect":"set_timer","timer":{_dumps(label)},"at":{self.now + round(delay)}}}')
+
+    def cancel_timer(self, name: str, *arguments: object) -> None:
+        label = self._lockstep.timer_label(name, arguments)
+        self._lockstep.timers.pop(label, None)
+        self._lockstep.emit(f'{{"effect":"cancel_timer","timer":{_dumps(label)}}}')
+
+    def persist(self, record: object) -> int:
+        """Appends a record to the node's log and returns its number. The record is not durable yet."""
+        runtime = self._lockstep
+        runtime.emit(f'{{"effect":"persist",{runtime.session.protocol.encode("on_record", record)}}}')
+        runtime.written += 1
+        return runtime.written
+
+    def discard_records(self, before: int) -> None:
+        """Allows the node to delete all records that are older than the durable record with this number."""
+        if not 0 < before <= self._lockstep.durable:
+            raise ValueError(f"record {before} is not durable; call discard_records from persisted()")
+        self._lockstep.released = before
+
+    def reply(self, request_id: str, reply: object) -> None:
+        self._lockstep.emit(f'{{"effect":"answer","id":{_dumps(request_id)},{_payload(reply)}}}')
+
+    def notify(self, notice: object) -> None:
+        """Reports something to the trace and the checks. Unlike the node's state, notices survive a crash."""
+        runtime = self._lockstep
+        runtime.emit(f'{{"effect":"notify",{_payload(notice)}}}')
+        if runtime.session.running.get(self.id) is self:
+            runtime.session.notices.setdefault(type(notice), []).append(
+                Notice(self.id, self.now, copy.deepcopy(notice)))
+
+
+@dataclasses.dataclass(frozen=True)
+class Notice(Generic[_T]):
+    node: NodeId
+    at: int  # on that node's clock
+    value: _T
+
+
+class Cluster(Generic[_M]):
+    """The running machines, in the order of their IDs. A check must not change them."""
+
+    def __init__(self, session: _Session, machines: list[_M]) -> None:
+        self._session = session
+        self._machines = machines
+        self.size = len(session.nodes)  # including the nodes that are down
+
+    def __iter__(self) -> Iterator[_M]:
+        return iter(self._machines)
+
+    def __len__(self) -> int:
+        return len(self._machines)
+
+    @property
+    def is_majority(self) -> bool:
+        return 2 * len(self) > self.size
+
+    def notices(self, kind: type[_T]) -> Sequence[Notice[_T]]:
+        """The notices of this type from all nodes since the run began, oldest first."""
+        return self._session.notices.get(kind, ())
+
+
+def _mark(function: _F, purpose: str) -> _F:
+    if not hasattr(function, "__code__"):
+        raise TypeError(f"write @{purpose} without arguments, directly above a def")
+    setattr(function, "lockstep_purpose", purpose)
+    return function
+
+
+def on_message(method: _F) -> _F:
+    """Marks `method(self, sender, message: SomeDataclass)` as the handler of that type of message."""
+    return _mark(method, "on_message")
+
+
+def on_request(method: _F) -> _F:
+    """Marks `method(self, request: SomeDataclass)` as the handler of that request. It may return a reply."""
+    return _mark(method, "on_request")
+
+
+def on_record(method: _F) -> _F:
+    """Marks `method(self, record: SomeDataclass)` as the handler that restores such a record after a restart."""
+    return _mark(method, "on_record")
+
+
+def on_timer(method: _F) -> _F:
+    """Marks `method(self, *arguments)` as the handler of the timer with the method's name."""
+    return _mark(method, "on_timer")
+
+
+def invariant(check: _F) -> _F:
+    """`check(cluster)` must hold after every step. A check fails by a failed assert or by returning False."""
+    return _mark(check, "invariant")
+
+
+def eventually(check: _F) -> _F:
+    """`check(group)` must hold for every group of connected nodes, from `recovers_within` after the last fault."""
+    return _mark(check, "eventually")
+
+
+def at_end(check: _F) -> _F:
+    """`check(cluster)` must hold at the end of the run."""
+    return _mark(check, "at_end")
+
+
+def sometimes(condition: _F) -> _F:
+    """A coverage condition for `expect.sometimes`: `condition(cluster)` is true after some step."""
+    return _mark(condition, "sometimes")
+
+
+def metric(measure: _F) -> _F:
+    """`measure(cluster)` returns a number, or None, at the end of the run. Its docstring describes the metric."""
+    return _mark(measure, "metric")
+
+
+# Values and JSON. Type annotations decide how a field is encoded, so a tuple arrives as a tuple.
+
+_dumps = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False).encode
+_KINDS: dict[Any, str] = {int: "integer", bool: "boolean", str: "text", Duration: "duration", NodeId: "node"}
+
+
+def _same(value: Any) -> Any:
+    return value
+
+
+def _optional_of(hint: Any) -> Any:
+    """Returns X for `X | None`, and otherwise the annotation itself."""
+    if typing.get_origin(hint) not in (typing.Union, types.UnionType):
+        return hint
+    return typing.Union[tuple(option for option in typing.get_args(hint) if option is not types.NoneType)]
+
+
+def _converter(hint: Any, encode: bool) -> _Convert:
+    """Returns the function that converts a value of this type to JSON data, or back."""
+    origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
+    if hasattr(hint, "__supertype__"):
+        return _converter(hint.__supertype__, encode)
+    if origin in (int, bool, str, float, type(None), Any, object, typing.Literal):
+        return _same
+    if origin is bytes:
+        return lambda value: value.hex() if encode else bytes.fromhex(value)
+    if dataclasses.is_dataclass(origin):  # looked up late, because a type may contain itself
+        return lambda value: _codec(origin).encode(value) if encode else _codec(origin).decode(value)
+    if isinstance(origin, enum.EnumMeta):
+        return lambda value: value.name if encode else hint[value]
+    if origin in (typing.Union, types.UnionType):
+        return _union_converter(hint, encode)
+    if origin in (list, tuple, set, frozenset, dict):
+        return _collection_converter(origin, arguments, encode)
+    raise TypeError(f"cannot encode a field of type {hint}; use numbers, str, bytes, enums, dataclasses, "
+                    "or a list, tuple, set or dict of those")
+
+
+def _union_converter(hint: Any, encode: bool) -> _Convert:
+    options = typing.get_args(hint)
+    if all(_converter(option, encode) is _same for option in options):
+        return _same
+    if type(None) in options:
+        present = _converter(_optional_of(hint), encode)
+        return lambda value: None if value is None else present(value)
+    if not all(map(dataclasses.is_dataclass, options)):
+        raise TypeError(f"cannot tell the alternatives of {hint} apart; make each a dataclass")
+    if encode:
+        return lambda value: [type(value).__name__, _codec(value.__class__).encode(value)]
+    by_name = {option.__name__: option for option in options}
+    return lambda data: _codec(by_name[data[0]]).decode(data[1])
+
+
+def _collection_converter(origin: Any, arguments: tuple[Any, ...], encode: bool) -> _Convert:
+    parts = [_converter(argument, encode) for argument in arguments if argument is not ...] or [_same]
+    first, last = parts[0], parts[-1]
+    if origin is dict and arguments[:1] == (str,):
+        return lambda value: {key: last(item) for key, item in value.items()}
+    if origin is dict and encode:  # as pairs, because the keys of a JSON object are strings
+        return lambda value: [[first(key), last(item)] for key, item in value.items()]
+    if origin is dict:
+        return lambda pairs: {first(key): last(item) for key, item in (pairs.items() if type(pairs) is dict else pairs)}
+    if len(parts) > 1:
+        return lambda value: tuple(part(item) for part, item in zip(parts, value, strict=True))
+    if encode and origin in (set, frozenset):
+        return lambda value: sorted(map(first, value), key=_dumps)
+    return lambda value: origin(map(first, value))
+
+
+class _Codec:
+    """Converts the instances of one dataclass."""
+
+    def __init__(self, kind: Any) -> None:
+        if not dataclasses.is_dataclass(kind):
+            raise TypeError(f"{getattr(kind, '__name__', kind)} is not a dataclass; messages, requests, replies, "
+                            "records, notices and the config must be")
+        self.kind = kind
+        self.name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", kind.__name__).lower()
+        hints = typing.get_type_hints(kind)
+        self.fields = [(field, hints[field.name]) for field in dataclasses.fields(kind) if field.init]
+        self.encoders = {field.name: _converter(hint, True) for field, hint in self.fields}
+        self.decoders = {field.name: _converter(hint, False) for field, hint in self.fields}
+
+    def encode(self, value: object) -> _Json:
+        return {name: convert(getattr(value, name)) for name, convert in self.encoders.items()}
+
+    def decode(self, body: _Json) -> Any:
+        return self.kind(**{name: self.decoders[name](data) for name, data in body.items()})
+
+    def describe(self) -> list[_Json]:
+        """The fields as settings or arguments."""
+        described = []
+        for field, hint in self.fields:
+            kind, encode = _KINDS.get(hint, "any"), self.encoders[field.name]
+            notation = {"duration": "{} ns".format, "node": "n{}".format}.get(kind, encode)
+            entry = {"name": field.name, "kind": kind, "examples": list(map(notation, field.metadata.get("fuzz", ())))}
+            if field.default is not dataclasses.MISSING:
+                entry["default"] = encode(field.default)
+            elif field.default_factory is not dataclasses.MISSING:
+                entry["default"] = encode(field.default_factory())
+            described.append(entry)
+        return described
+
+    def paths(self, prefix: str = "", outer: tuple[Any, ...] = ()) -> Iterator[_Json]:
+        """The fields that a traitor can change, such as "entries.term"."""
+        for field, hint in self.fields:
+            inner = _optional_of(hint)
+            if typing.get_origin(inner) in (list, tuple, set, frozenset) and typing.get_args(inner):
+                inner = typing.get_args(inner)[0]
+                yield {"name": prefix + field.name, "kind": "any", "default": []}
+            else:
+                yield {"name": prefix + field.name, "kind": _KINDS.get(hint, "any")}
+            if dataclasses.is_dataclass(inner) and inner not in outer:
+                yield from _codec(inner).paths(f"{prefix}{field.name}.", (*outer, inner))
+
+
+@functools.cache
+def _codec(kind: Any) -> _Codec:
+    return _Codec(kind)
+
+
+def _payload(value: Any) -> str:
+    codec = _codec(value.__class__)
+    return f'"type":"{codec.name}","body":{_dumps(codec.encode(value)) if codec.fields else "{}"}'
+
+
+# The program's side of the step protocol (docs/reference/step_protocol.md).
+
+def _marked(namespace: _Json, purpose: str) -> _Json:
+    return {name: value for name, value in namespace.items()
+            if isinstance(value, types.FunctionType) and getattr(value, "lockstep_purpose", "") == purpose}
+
+
+class _Protocol:
+    """The definitions in a protocol's file."""
+
+    def __init__(self, module: types.ModuleType) -> None:
+        classes = {value for value in vars(module).values() if isinstance(value, type) and issubclass(value, Machine)}
+        leaves = classes - {Machine} - {base for one in classes for base in one.__mro__[1:]}
+        if len(leaves) != 1:
+            raise TypeError(f"the file must define one subclass of lockstep_machine.Machine, but has {len(leaves)}")
+        self.machine = leaves.pop()
+        self.hints = typing.get_type_hints(self.machine)
+        self.config = None if self.hints["config"] is Any else _codec(self.hints["config"])
+        self.checks = {purpose: _marked(vars(module), purpose)
+                       for purpose in ("invariant", "eventually", "at_end", "sometimes", "metric")}
+        self.timers: set[str] = set()
+        # By decorator and type name: the type's codec and the method's name.
+        self.handlers: dict[str, dict[str, tuple[_Codec, str]]] = {"on_message": {}, "on_request": {}, "on_record": {}}
+        for base in reversed(self.machine.__mro__):
+            for name, value in vars(base).items():
+                if not name.startswith("__"):
+                    self.add_member(name, value)
+
+    def add_member(self, name: str, value: Any) -> None:
+        if issubclass(value.__class__, (list, dict, set)) and not value:
+            raise TypeError(f"all nodes would share the class attribute '{name}'; set it in __init__")
+        purpose = getattr(value, "lockstep_purpose", None)
+        if purpose in self.checks:
+            raise TypeError(f"the @{purpose} '{name}' receives the whole cluster; move it out of the class")
+        if purpose and (hasattr(Machine, name) or name in Machine.__annotations__):
+            raise TypeError(f"the handler '{name}' hides Machine.{name}; rename it")
+        if purpose == "on_timer":
+            self.timers.add(name)
+        elif purpose:
+            expected = ["self", "sender", "message"] if purpose == "on_message" else ["self", purpose[3:]]
+            parameters = value.__code__.co_varnames[:value.__code__.co_argcount]
+            hints = typing.get_type_hints(value)
+            if len(parameters) != len(expected) or parameters[-1] not in hints:
+                raise TypeError(f"declare the handler as {name}({', '.join(expected)}: SomeDataclass)")
+            for codec in map(_codec, typing.get_args(hints[parameters[-1]]) or [hints[parameters[-1]]]):
+                _, other = self.handlers[purpose].setdefault(codec.name, (codec, name))
+                if other != name:
+                    raise TypeError(f"both '{other}' and '{name}' handle {codec.kind.__name__}; keep one")
+
+    def encode(self, purpose: str, value: Any) -> str:
+        if _codec(value.__class__).name not in self.handlers[purpose]:
+            raise TypeError(f"no method handles {type(value).__name__}; add one with @{purpose}")
+        return _payload(value)
+
+    def dispatch(self, machine: Machine, purpose: str, payload: _Json, *sender: int) -> Any:
+        codec, method = self.handlers[purpose][payload["type"]]
+        return getattr(self.machine, method)(machine, *sender, codec.decode(payload["body"]))
+
+    def describe(self) -> _Json:
+        fuzzing = self.machine.fuzzing
+        if self.checks["eventually"] and fuzzing.recovers_within is None:
+            fuzzing = fuzzing._replace(recovers_within=20 * fuzzing.timescale)
+        settings = self.config.describe() if self.config else []
+        for setting in settings:
+            if "default" not in setting:
+                raise TypeError(f"the setting '{setting['name']}' needs a default value")
+        return {
+            "version": 1,
+            "settings": settings,
+            "messages": [{"name": name, "fields": list(codec.paths())}
+                         for name, (codec, _) in self.handlers["on_message"].items()],
+            "requests": [{"name": name, "fields": codec.describe()}
+                         for name, (codec, _) in self.handlers["on_request"].items()],
+            "state": [{"name": name, "kind": "node" if _optional_of(hint) is NodeId else _KINDS.get(hint, "any")}
+                      for name, hint in self.hints.items() if name not in (*Machine.__annotations__, "role")],
+            "roles": self.machine.roles,
+            "invariants": [_rule(name) for name in (*self.checks["invariant"], *self.checks["at_end"])],
+            "liveness": [_rule(name) for name in self.checks["eventually"]],
+            "coverage": list(self.checks["sometimes"]),
+            "metrics": [{"name": name, "meaning": " ".join((measure.__doc__ or name).split())}
+                        for name, measure in self.checks["metric"].items()],
+            "durable": bool(self.handlers["on_record"]),
+            "fuzzing": fuzzing._asdict(),
+        }
+
+
+@dataclasses.dataclass
+class _Runtime:
+    """The library's part of a machine's state."""
+
+    session: _Session
+    effects: list[str]  # of the current step, as JSON
+    timers: dict[str, tuple[str, tuple[object, ...]]]  # by label: the handler's name and arguments
+    held: list[tuple[int, str]]  # messages, each with the record for which it waits
+    written: int = 0
+    durable: int = 0
+    released: int = 0
+
+    def emit(self, effect: str) -> None:
+        if len(self.effects) >= _MAX_EFFECTS:
+            raise RuntimeError(f"more than {_MAX_EFFECTS} effects in one step; look for an endless loop")
+        self.effects.append(effect)
+
+    def sending(self, to: int, message: object) -> str:
+        if type(to) is not int or not 1 <= to <= len(self.session.nodes):
+            raise ValueError(f"cannot send to {to!r}; the nodes are numbered 1 to {len(self.session.nodes)}")
+        return f'{{"effect":"send","to":{to},{self.session.protocol.encode("on_message", message)}}}'
+
+    def timer_label(self, name: str, arguments: tuple[object, ...]) -> str:
+        if name not in self.session.protocol.timers:
+            raise ValueError(f"no timer is named {name!r}; pass the name of a method that has @on_timer")
+        return f"{name}({', '.join(map(repr, arguments))})" if arguments else name
+
+
+def _rule(name: str) -> str:
+    return name.replace("_", " ")
+
+
+def _violation(name: str, check: _Convert, cluster: Cluster[Any]) -> _Json | None:
+    try:
+        if check(cluster) is not False:
+            return None
+        text = "the check returned False"
+    except AssertionError as error:
+        text = str(error) or f"{traceback.extract_tb(error.__traceback__)[-1].line} failed"
+    return {"rule": _rule(name), "text": text}
+
+
+def _brief(value: Any, depth: int = 3) -> str:
+    """Shows a value in a trace, in time that does not grow with the size of its collections."""
+    if isinstance(value, (list, tuple, set, frozenset, dict)):
+        if len(value) > 8 or depth == 0:
+            return f"[{len(value)} items]"
+        if isinstance(value, dict):
+            return "{" + " ".join(f"{_brief(key)}:{_brief(item, depth - 1)}" for key, item in value.items()) + "}"
+        return "[" + " ".join(_brief(item, depth - 1) for item in value) + "]"
+    text = repr(value)
+    if " at 0x" in text:  # an address differs between runs
+        return type(value).__name__
+    return text if len(text) <= 80 else text[:77] + "..."
+
+
+class _Session:
+    """The machines and checks of one run. Each method `op_NAME` answers the command NAME."""
+
+    def __init__(self, protocol: _Protocol, command: _Json) -> None:
+        self.protocol = protocol
+        self.nodes = tuple(map(NodeId, range(1, command["nodes"] + 1)))
+        self.traced = command["traced"]
+        self.machines: dict[int, Machine] = {}
+        self.running: dict[int, Machine] = {}  # by node: the machines that the checks see
+        self.cluster: Cluster[Machine] = Cluster(self, [])
+        self.notices: dict[type, list[Notice[Any]]] = {}
+        self.unviolated = dict(protocol.checks["invariant"]) if command["checks"] else {}
+        self.uncovered = dict(protocol.checks["sometimes"]) if command["checks"] else {}
+
+    def op_create(self, command: _Json) -> None:
+        machine = object.__new__(self.protocol.machine)
+        machine.id, machine.nodes, machine.now, machine.request_id = command["node"], self.nodes, 0, ""
+        machine.random = random.Random(command["seed"])
+        machine.config = self.protocol.config and self.protocol.config.decode(command["config"])
+        machine._lockstep = _Runtime(self, [], {}, [])
+        self.machines[command["machine"]] = machine
+
+    def op_observe(self, command: _Json) -> None:
+        machine = self.machines[command["machine"]]
+        self.running[machine.id] = machine
+        self.cluster = self.group(sorted(self.running))
+
+    def op_destroy(self, command: _Json) -> None:
+        machine = self.machines.pop(command["machine"])
+        if self.running.get(machine.id) is machine:
+            del self.running[machine.id]
+            self.cluster = self.group(sorted(self.running))
+
+    def group(self, nodes: list[int]) -> Cluster[Machine]:
+        return Cluster(self, [self.running[node] for node in nodes if node in self.running])
+
+    def deliver(self, machine: Machine, command: _Json) -> None:
+        event, runtime = command["event"], machine._lockstep
+        machine.now = command["now"]
+        if event == "received":
+            self.protocol.dispatch(machine, "on_message", command, command["from"])
+        elif event == "timer_fired":
+            name, arguments = runtime.timers.pop(command["timer"])
+            getattr(type(machine), name)(machine, *arguments)
+        elif event == "requested":
+            machine.request_id = command["id"]
+            reply = self.protocol.dispatch(machine, "on_request", command)
+            if reply is not None:
+                machine.reply(command["id"], reply)
+        elif event == "persisted":
+            runtime.durable = command["upto"]
+            runtime.effects += [effect for record, effect in runtime.held if record <= runtime.durable]
+            runtime.held = [(record, effect) for record, effect in runtime.held if record > runtime.durable]
+            machine.persisted(runtime.durable)
+        elif event == "started":
+            type(machine).__init__(machine)
+            for record in command["records"]:
+                self.protocol.dispatch(machine, "on_record", record)
+            machine.start()
+
+    def op_step(self, command: _Json) -> str:
+        """Builds the answer as text, because this is the hot path."""
+        machine = self.machines[command["machine"]]
+        self.deliver(machine, command)
+        runtime = machine._lockstep
+        answer = f'{{"effects":[{",".join(runtime.effects)}]'
+        runtime.effects.clear()
+        if machine.roles:
+            answer += f',"role":{_dumps(getattr(machine, "role"))}'
+        for name in ("term", "commit"):
+            number = getattr(machine, name, None)
+            if type(number) is int and number > 0:
+                answer += f',"{name}":{number}'
+        if runtime.released:
+            answer += f',"released":{runtime.released}'
+        if self.traced:
+            answer += ',"state":' + _dumps(" ".join(f"{name}={_brief(value)}" for name, value in vars(machine).items()
+                                                    if name[0] != "_" and name not in Machine.__annotations__))
+        if self.unviolated and (violations := self.violations(self.unviolated)):
+            answer += f',"violations":{_dumps(violations)}'
+        if self.uncovered:
+            self.uncovered = {name: holds for name, holds in self.uncovered.items() if not holds(self.cluster)}
+        if "groups" in command:
+            unsettled = self.op_check(command)["unsettled"]
+            answer += f',"unsettled":{_dumps(unsettled) if unsettled else "null"}'
+        return answer + "}"
+
+    def violations(self, checks: _Json) -> list[_Json]:
+        """Runs the checks, and removes those that fail."""
+        found = []
+        for name, check in list(checks.items()):
+            if violation := _violation(name, check, self.cluster):
+                found.append(violation)
+                del checks[name]
+        return found
+
+    def op_check(self, command: _Json) -> _Json:
+        for group in map(self.group, command["groups"]):
+            for name, check in self.protocol.checks["eventually"].items():
+                if group and (violation := _violation(name, check, group)):
+                    return {"unsettled": violation}
+        return {"unsettled": None}
+
+    def op_finish(self, command: _Json) -> _Json:
+        checks = self.protocol.checks
+        values = {name: measure(self.cluster) for name, measure in checks["metric"].items()}
+        return {"violations": self.violations(dict(checks["at_end"])),
+                "covered": [name for name in checks["sometimes"] if name not in self.uncovered],
+                "metrics": {name: None if value is None else float(value) for name, value in values.items()}}
+
+    def op_inspect(self, command: _Json) -> _Json:
+        value = getattr(self.machines[command["machine"]], command["field"])
+        return {"value": _converter(self.protocol.hints[command["field"]], True)(value)}
+
+    def op_copy(self, command: _Json) -> _Json:
+        self.machines[command["to"]] = copy.deepcopy(self.machines[command["machine"]], {id(self): self})
+        return {"copied": True}
+
+    def op_compare(self, command: _Json) -> _Json:
+        first, second = (vars(machine) | {"random": machine.random.getstate(), "now": 0}
+                         for machine in (self.machines[command["machine"]], self.machines[command["with"]]))
+        return {"equal": first == second}
+
+
+class _Program:
+    """Loads a protocol's file and answers commands."""
+
+    def __init__(self, path: str) -> None:
+        self.path = path
+        self.folder = os.path.join(os.path.dirname(path), "")
+        self.session: _Session | None = None
+
+    @functools.cached_property
+    def code(self) -> types.CodeType:
+        with open(self.path, "rb") as file:
+            compiled: types.CodeType = compile(file.read(), self.path, "exec", dont_inherit=True, optimize=0)
+        return compiled
+
+    def imports(self) -> dict[str, str]:
+        """The modules that were imported from the protocol's folder, with their relative paths."""
+        files = {name: getattr(module, "__file__", None) or "" for name, module in list(sys.modules.items())}
+        return {name: file[len(self.folder):] for name, file in files.items()
+                if file.startswith((f"{self.folder}{name.split('.')[0]}/", f"{self.folder}{name}.py"))}
+
+    def load(self) -> _Protocol:
+        """Executes the file again for each run, so that no global variable carries over."""
+        for name in self.imports():
+            del sys.modules[name]
+        _codec.cache_clear()
+        module = sys.modules["__protocol__"] = types.ModuleType("__protocol__")
+        module.__file__ = self.path
+        exec(self.code, vars(module))
+        return _Protocol(module)
+
+    def answer(self, command: _Json) -> _Json | str | None:
+        op = command["op"]
+        if op == "describe":
+            return self.load().describe() | {"imports": sorted(self.imports().values())}
+        if op == "configure":
+            if config := self.load().config:
+                config.decode(command["config"])
+            return None
+        if op == "open":
+            self.session = _Session(self.load(), command)
+            return None
+        method = getattr(self.session, "op_" + op, None)
+        return method(command) if method else None
+
+    def report(self, error: BaseException) -> _Json:
+        """Describes an exception, without the frames of this library."""
+        described = traceback.TracebackException.from_exception(error)
+        described.stack[:] = [frame for frame in described.stack if frame.filename != serve.__code__.co_filename]
+        own = [frame for frame in described.stack if frame.filename.startswith(self.folder)]
+        place = f" at {own[-1].filename[len(self.folder):]}:{own[-1].lineno}" if own else ""
+        message = f"raised {type(error).__name__}{place}" + (f": {error}" if str(error) else "")
+        details = "".join(described.format()).rstrip() if described.stack or isinstance(error, SyntaxError) else ""
+        return {"error": message, "details": details}
+
+
+def serve(path: str) -> None:
+    """Speaks the step protocol on stdin and stdout for the protocol in this file. print() goes to stderr."""
+    commands, answers = open(os.dup(0), "rb"), open(os.dup(1), "wb")
+    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    os.dup2(2, 1)
+    sys.stdout = sys.stderr
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # Lockstep interrupts an endless loop
+    program = _Program(os.path.abspath(path))
+    sys.path.insert(0, os.path.dirname(program.path))
+    decode = json.JSONDecoder().raw_decode
+    for line in commands:
+        try:
+            answer = program.answer(decode(line.decode())[0])
+            text = answer if isinstance(answer, str) else _dumps(answer or {})
+        except BaseException as error:
+            text = _dumps(program.report(error))
+        answers.write(text.encode() + b"\n")
+        answers.flush()

@@ -1,0 +1,322 @@
+#include "sim/child/session.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "core/base/overloaded.hpp"
+#include "core/text/one_line.hpp"
+#include "sim/child/answer.hpp"
+#include "sim/child/client.hpp"
+#include "sim/scenario/document.hpp"
+#include "sim/scenario/suggest.hpp"
+
+namespace lockstep::child {
+
+using hosted::json_string;
+using hosted::Payload;
+using hosted::Timer;
+
+namespace {
+
+using Groups = std::vector<std::vector<std::uint32_t>>;
+
+std::string payload_members(const Payload& payload) {
+  return R"("type":)" + json_string(payload.type) + R"(,"body":)" + payload.body;
+}
+
+// Empty for an event that programs do not receive.
+std::string event_members(const hosted::Event& event) {
+  return std::visit(
+      Overloaded{[](const Started<Payload>& e) {
+                   std::string records;
+                   for (const Payload& record : e.records)
+                     records += (records.empty() ? "{" : ",{") + payload_members(record) + "}";
+                   return R"("event":"started","records":[)" + records + "]";
+                 },
+                 [](const Received<Payload>& e) {
+                   return fmt::format(R"("event":"received","from":{},{})", e.from.value(),
+                                      payload_members(e.message));
+                 },
+                 [](const TimerFired<Timer>& e) {
+                   return R"("event":"timer_fired","timer":)" + json_string(e.timer.label);
+                 },
+                 [](const Requested<Payload>& e) {
+                   // A string, because JavaScript's numbers have only 53 bits.
+                   return fmt::format(R"("event":"requested","id":"{}",{})", e.id.value(),
+                                      payload_members(e.request));
+                 },
+                 [](const Persisted& e) {
+                   return fmt::format(R"("event":"persisted","upto":{})", e.upto.value());
+                 },
+                 [](const Sampled&) { return std::string(); }},
+      event);
+}
+
+std::string groups_member(Groups groups) {
+  for (auto& group : groups) {
+    for (std::uint32_t& node : group) ++node;
+  }
+  return fmt::format(R"("groups":{})", groups);
+}
+
+Payload read_payload(const JsonTree& effect) {
+  const JsonTree* body = member(effect, "body", JsonTree::Kind::object);
+  return {need_text(effect, "type"), body == nullptr ? "{}" : body->dump()};
+}
+
+RequestId read_request_id(const JsonTree& effect) {
+  const std::string& digits = need_text(effect, "id");
+  const std::uint64_t id = std::strtoull(digits.c_str(), nullptr, 10);
+  if (std::to_string(id) != digits) bad_answer(sim::in_quotes(digits) + " is not a request's id");
+  return RequestId(id);
+}
+
+const std::string& declared(const std::string& name, const std::vector<std::string>& names,
+                            const char* list) {
+  const auto found = std::find(names.begin(), names.end(), name);
+  if (found != names.end()) return *found;
+  bad_answer(fmt::format("{} is not among the protocol's '{}'; {}", sim::in_quotes(name), list,
+                         names.empty() ? "declare it" : sim::suggestion(name, names)));
+}
+
+}  // namespace
+
+class ChildSession final : public hosted::Session {
+ public:
+  ChildSession(const std::string& program, const hosted::Description& description,
+               const hosted::SessionOptions& options)
+      : description_(description),
+        nodes_(options.nodes),
+        client_(program, options.checks && !options.real_time) {
+    defer(fmt::format(R"({{"op":"open","nodes":{},"checks":{},"traced":{}}})", options.nodes,
+                      options.checks, options.traced));
+  }
+
+  std::unique_ptr<hosted::Machine> make(const hosted::MachineOptions& options) override;
+
+  void started(Instant, NodeId, const std::vector<Payload>&) override {
+    defer(fmt::format(R"({{"op":"observe","machine":{}}})", machines_));
+  }
+  void stepped(Instant now, NodeId, const hosted::Machine&, const hosted::Event&,
+               const hosted::Effects&) override {
+    for (sim::Violation& violation : violations) violation.at = now;
+  }
+
+  std::optional<sim::Violation> unsettled(Instant now,
+                                          const hosted::ClusterView& cluster) override {
+    if (liveness_.member.empty() || cluster.groups != liveness_.groups)
+      liveness_ = {.groups = cluster.groups, .member = groups_member(cluster.groups)};
+    if (!liveness_.known) note_liveness(ask(R"({"op":"check",)" + liveness_.member + "}"));
+    liveness_.wanted = true;
+    if (liveness_.result) liveness_.result->at = now;
+    return liveness_.result;
+  }
+
+  void finished(Instant now, const hosted::ClusterView& cluster) override {
+    const JsonTree answer = ask(R"({"op":"finish",)" + groups_member(cluster.groups) + "}");
+    allow_keys(answer, {"violations", "covered", "metrics"});
+    note_violations(answer, nobody, now);
+    for (const std::string& name : texts_at(answer, "covered"))
+      covered.push_back(declared(name, description_.coverage, "coverage"));
+    const JsonTree* values = member(answer, "metrics", JsonTree::Kind::object);
+    for (const auto& [name, meaning] : description_.metrics) {
+      const JsonTree* value = values ? member(*values, name, JsonTree::Kind::number) : nullptr;
+      metrics.emplace_back(name, value ? std::strtod(value->scalar.c_str(), nullptr) : NAN);
+    }
+  }
+
+ private:
+  friend class ChildMachine;
+
+  // While the simulator asks about liveness after every step, the question is sent along with the
+  // step. That saves half of the round trips.
+  struct Liveness {
+    Groups groups;
+    std::string member;  // the groups as JSON
+    bool wanted = false, known = false;
+    std::optional<sim::Violation> result = {};
+  };
+
+  // Sends the command before the next one, whose caller is able to report a failure.
+  void defer(std::string command) {
+    deferred_.push_back(std::move(command));
+    liveness_.known = false;
+  }
+  JsonTree ask(std::string command) {
+    for (std::string& earlier : std::exchange(deferred_, {})) client_.ask(std::move(earlier));
+    return client_.ask(std::move(command));
+  }
+
+  JsonTree step(std::uint64_t machine, NodeId node, Instant now, const std::string& event) {
+    const bool with_liveness = std::exchange(liveness_.wanted, false);
+    liveness_.known = false;
+    JsonTree answer =
+        ask(fmt::format(R"({{"op":"step","machine":{},"now":{},{}{}}})", machine, now.ns(), event,
+                        with_liveness ? "," + liveness_.member : ""));
+    allow_keys(answer, {"effects", "role", "term", "commit", "state", "released", "violations",
+                        "unsettled"});
+    note_violations(answer, node, now);
+    if (with_liveness && answer.find("unsettled") != nullptr) note_liveness(answer);
+    return answer;
+  }
+
+  void note_violations(const JsonTree& answer, NodeId node, Instant now) {
+    for (const JsonTree& item : list_at(answer, "violations")) {
+      violations.push_back(
+          {declared(need_text(item, "rule"), description_.invariants, "invariants"),
+           need_text(item, "text"), node, now});
+    }
+  }
+  void note_liveness(const JsonTree& answer) {
+    liveness_.known = true;
+    liveness_.result.reset();
+    if (const JsonTree* item = member(answer, "unsettled", JsonTree::Kind::object)) {
+      liveness_.result = {declared(need_text(*item, "rule"), description_.liveness, "liveness"),
+                          need_text(*item, "text"), nobody, Instant()};
+    }
+  }
+
+  const hosted::Description& description_;
+  std::uint32_t nodes_;
+  Client client_;
+  std::vector<std::string> deferred_;
+  std::uint64_t machines_ = 0;  // the number of the latest one
+  Liveness liveness_;
+};
+
+class ChildMachine final : public hosted::Machine {
+ public:
+  ChildMachine(ChildSession& session, NodeId node)
+      : session_(session), number_(++session.machines_), node_(node) {}
+  ~ChildMachine() override {
+    session_.defer(fmt::format(R"({{"op":"destroy","machine":{}}})", number_));
+  }
+  ChildMachine(const ChildMachine&) = delete;
+  ChildMachine& operator=(const ChildMachine&) = delete;
+
+  void step(Instant now, const hosted::Event& event, hosted::Effects& effects) override {
+    const std::string members = event_members(event);
+    if (members.empty() || is_outdated(event)) return;
+    const JsonTree answer = session_.step(number_, node_, now, members);
+    for (const JsonTree& effect : list_at(answer, "effects"))
+      effects.push_back(read_effect(effect));
+    state_.status = {.term = static_cast<std::uint64_t>(integer_at(answer, "term", 0)),
+                     .commit = static_cast<std::uint64_t>(integer_at(answer, "commit", 0))};
+    if (const std::string role = text_at(answer, "role"); !role.empty())
+      state_.status.role = declared(role, session_.description_.roles, "roles");
+    state_.line = text::one_line(text_at(answer, "state"));
+    state_.released = integer_at(answer, "released", state_.released, state_.records);
+  }
+
+  [[nodiscard]] hosted::Status status() const override { return state_.status; }
+  [[nodiscard]] std::string state_text() const override { return state_.line; }
+  [[nodiscard]] RecordSeq released() const override {
+    return RecordSeq(static_cast<std::uint64_t>(state_.released));
+  }
+
+  [[nodiscard]] std::string field(const std::string& name) const override {
+    using Kind = hosted::Field::Kind;
+    const JsonTree answer = session_.ask(
+        fmt::format(R"({{"op":"inspect","machine":{},"field":{}}})", number_, json_string(name)));
+    for (const hosted::Field& field : session_.description_.state) {
+      if (field.name != name) continue;
+      if (field.kind == Kind::integer || field.kind == Kind::duration)
+        return std::to_string(need_integer(answer, "value", INT64_MIN));
+      if (field.kind != Kind::node) break;
+      const std::int64_t node = integer_at(answer, "value", 0);
+      return node == 0 ? "none" : fmt::format("n{}", node);
+    }
+    const JsonTree* value = answer.find("value");
+    if (value == nullptr || value->kind == JsonTree::Kind::null) return "none";
+    return value->kind == JsonTree::Kind::text ? value->scalar : value->dump();
+  }
+
+  [[nodiscard]] std::unique_ptr<Machine> clone() const override {
+    const JsonTree answer = session_.ask(
+        fmt::format(R"({{"op":"copy","machine":{},"to":{}}})", number_, session_.machines_ + 1));
+    if (!boolean_at(answer, "copied", false)) return nullptr;
+    auto copy = std::make_unique<ChildMachine>(session_, node_);
+    copy->state_ = state_;
+    return copy;
+  }
+  [[nodiscard]] bool equals(const Machine& other) const override {
+    const auto& second = static_cast<const ChildMachine&>(other);
+    if (state_.timers != second.state_.timers) return false;
+    const JsonTree answer = session_.ask(
+        fmt::format(R"({{"op":"compare","machine":{},"with":{}}})", number_, second.number_));
+    return boolean_at(answer, "equal", this == &other);
+  }
+
+ private:
+  // Epochs are counted here, so a program never sees a timer that it has replaced or cancelled.
+  struct TimerState {
+    TimerEpoch epoch;
+    bool pending = false;
+    friend bool operator==(const TimerState&, const TimerState&) = default;
+  };
+  struct State {
+    std::map<std::string, TimerState> timers;
+    hosted::Status status;
+    std::string line;
+    std::int64_t records = 0, released = 0;
+  };
+
+  bool is_outdated(const hosted::Event& event) {
+    const auto* fired = std::get_if<TimerFired<Timer>>(&event);
+    if (fired == nullptr) return false;
+    TimerState& timer = state_.timers[fired->timer.label];
+    return timer.epoch != fired->epoch || !std::exchange(timer.pending, false);
+  }
+
+  hosted::Effect read_effect(const JsonTree& effect) {
+    allow_keys(effect, {"effect", "to", "type", "body", "timer", "at", "id"});
+    const std::string& kind = need_text(effect, "effect");
+    if (kind == "send") {
+      const auto to = static_cast<std::uint32_t>(need_integer(effect, "to", 1, session_.nodes_));
+      return Send<Payload>{NodeId(to), read_payload(effect)};
+    }
+    if (kind == "set_timer" || kind == "cancel_timer") {
+      const std::string& label = need_text(effect, "timer");
+      TimerState& timer = state_.timers[label];
+      timer.pending = kind == "set_timer";
+      if (!timer.pending) return CancelTimer<Timer>{{label}};
+      constexpr std::int64_t latest = INT64_MAX / 2;  // leaves room for clock faults
+      const Instant at(need_integer(effect, "at", -latest, latest));
+      return SetTimer<Timer>{{label}, ++timer.epoch, at};
+    }
+    if (kind == "persist") {
+      ++state_.records;
+      return Persist<Payload>{{read_payload(effect)}};
+    }
+    if (kind == "answer") return Answer<Payload>{read_request_id(effect), read_payload(effect)};
+    if (kind == "notify") return Notify<Payload>{read_payload(effect)};
+    bad_answer("unknown effect " + sim::in_quotes(kind) + "; " +
+               sim::suggestion(
+                   kind, {"send", "set_timer", "cancel_timer", "persist", "answer", "notify"}));
+  }
+
+  ChildSession& session_;
+  std::uint64_t number_;
+  NodeId node_;
+  State state_;
+};
+
+std::unique_ptr<hosted::Machine> ChildSession::make(const hosted::MachineOptions& options) {
+  auto machine = std::make_unique<ChildMachine>(*this, options.node);
+  const std::uint64_t seed = options.seed >> 11;  // 53 bits are exact in every language
+  defer(fmt::format(R"({{"op":"create","machine":{},"node":{},"seed":{},"config":{}}})", machines_,
+                    options.node.value(), seed, options.config));
+  return machine;
+}
+
+std::unique_ptr<hosted::Session> open_session(const std::string& program,
+                                              const hosted::Description& description,
+                                              const hosted::SessionOptions& options) {
+  return std::make_unique<ChildSession>(program, description, options);
+}
+
+}  // namespace lockstep::child
