@@ -37,7 +37,6 @@ class Bursts {
   // Whether anything was ever added.
   [[nodiscard]] bool delayed() const { return delayed_; }
 
- private:
   struct Rule {
     RuleId id;
     Burst::Kind kind;
@@ -46,6 +45,9 @@ class Bursts {
     std::vector<bool> from, to;  // by endpoint
     std::vector<std::string> messages;
   };
+  [[nodiscard]] const std::vector<Rule>& rules() const { return rules_; }
+
+ private:
   [[nodiscard]] bool fits(const Rule& rule, std::uint32_t from, std::uint32_t to) const;
   [[nodiscard]] std::vector<bool> members(const EndpointSet& set) const;
 

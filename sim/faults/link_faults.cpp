@@ -101,6 +101,7 @@ Hold swizzle(const Fault& fault, FaultInjector& faults, const Sets& who) {
       faults.world().disturbed();
       const EndpointSet alone{endpoint};
       const Hold hold{.rule = faults.links().isolate(alone, Isolate::Way::both)};
+      faults.world().links_changed(false);
       faults.at(until, [&faults, hold] { mend_links(faults, hold); });
       cuts(faults, hold.rule, "isolate", "isolated " + faults.names({alone}), alone);
     });

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -14,7 +15,10 @@
 
 namespace lockstep::sim {
 
+class EncodedMachine;
 class Fabric;
+class RealNodes;
+class ReplayedCluster;
 
 enum class RunVerdict : std::uint8_t { pass, violated, undecided };
 constexpr std::string_view name_of(RunVerdict verdict) {
@@ -61,6 +65,10 @@ struct RunOptions {
   bool digest = true;                       // bench only: what the digest costs
   bool keep_history = true;                 // the outcome carries the history
   std::uint64_t search_steps = 50'000'000;  // of the search for a linearization; beyond: undecided
+  RealNodes* real = nullptr;                // the nodes are real processes (real_nodes.hpp)
+  // With one of these, nothing is simulated: the call only creates the object for the protocol.
+  std::unique_ptr<EncodedMachine>* encoded = nullptr;
+  std::unique_ptr<ReplayedCluster>* replay = nullptr;
 };
 
 using RunFunction = Outcome (*)(const Scenario&, Fabric&, const RunOptions&);

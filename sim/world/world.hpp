@@ -26,6 +26,7 @@
 #include "sim/faults/conditions.hpp"
 #include "sim/faults/injector.hpp"
 #include "sim/faults/targets.hpp"
+#include "sim/journal/replayed.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/trace/step.hpp"
@@ -37,6 +38,7 @@
 #include "sim/world/outcome.hpp"
 #include "sim/world/pool.hpp"
 #include "sim/world/purpose.hpp"
+#include "sim/world/real_nodes.hpp"
 #include "sim/world/recovery.hpp"
 #include "sim/world/simulated.hpp"
 #include "sim/world/ties.hpp"
@@ -72,6 +74,7 @@ struct DiskContentsOf<P> {
 template <class P>
 class World final : public Stepper,
                     private FaultableSimulation,
+                    private StepChecker,
                     private Console<typename P::Machine> {
  public:
   using Machine = typename P::Machine;
@@ -206,7 +209,7 @@ class World final : public Stepper,
   void broke(Violation violation) override;
   void deliver(const ForNode& item);
   void deliver(const ForClient& item);
-  void drop(std::uint32_t endpoint, std::uint64_t message);
+  void drop(std::uint32_t endpoint, std::uint64_t message) override;
 
   // world_faults.ipp: what faults do (sim/faults/faultable.hpp says what each means)
   Instant now() const override { return now_; }
@@ -218,14 +221,24 @@ class World final : public Stepper,
   void restart(std::uint32_t n) override { plan(now_, Launches{n}); }
   void start(std::uint32_t n) override { launch(n); }
   void skip_start(std::uint32_t n) override { ++nodes_[n].incarnation; }
-  void pause(std::uint32_t n) override { nodes_[n].pause.begin(); }
-  void resume(std::uint32_t n) override { nodes_[n].pause.end(now_, agenda_); }
+  void pause(std::uint32_t n) override {
+    nodes_[n].pause.begin();
+    if (real_) real_->set_paused(n, true);
+  }
+  void resume(std::uint32_t n) override {
+    nodes_[n].pause.end(now_, agenda_);
+    if (real_) real_->set_paused(n, false);
+  }
   void order(std::uint32_t n, const std::string& verb) override;
   void measure(std::uint32_t n, const Measure& found) override;
   void slow_disk(std::uint32_t n, std::optional<Duration> latency) override {
     nodes_[n].disk.faults.latency = latency;
+    if (real_) real_->slow_disk(n, latency);
   }
-  void wipe(std::uint32_t n) override { nodes_[n].disk.wipe(); }
+  void wipe(std::uint32_t n) override {
+    nodes_[n].disk.wipe();
+    if (real_) real_->wipe(n);
+  }
   bool flip(std::uint32_t n) override { return nodes_[n].disk.flip(disk_fault_random_); }
   void stall_disk(std::uint32_t n, bool stalls) override;
   void fill_disk(std::uint32_t n, bool full) override;
@@ -262,6 +275,18 @@ class World final : public Stepper,
   void refound(std::uint32_t n, Records records) override;
   void narrate(const char* witness, std::string text) override;
 
+  // world_real.ipp: a run on real nodes
+  Channels& channels() override { return channels_; }
+  bool stopped() const override { return stop_; }
+  [[gnu::cold]] void repeat(std::uint32_t n, std::string_view bytes,
+                            std::uint64_t message) override;
+  [[gnu::cold]] void abort(std::uint32_t n, std::string reason) override;
+  [[gnu::cold]] bool decode_event(std::uint32_t n, std::string_view bytes, NodeEvent& event);
+  [[gnu::cold]] bool start_real(std::uint32_t n, std::uint64_t seed, Records& records);
+  [[gnu::cold]] void deliver_real(const ForNode& item);
+  [[gnu::cold]] bool confirm_real_effects();
+  [[gnu::cold]] void note_real_effects(std::uint32_t n);
+
   // world_clients.ipp
   void start_load();
   void think(std::uint32_t c, Instant until);
@@ -289,6 +314,7 @@ class World final : public Stepper,
 
   const Scenario& scenario_;
   const RunOptions& options_;
+  RealNodes* const real_ = options_.real;  // null in a simulation
   Fabric& fabric_;
   const Endpoints endpoints_;
   const Instant end_;
@@ -348,6 +374,7 @@ class World final : public Stepper,
 #include "sim/world/world_effects.ipp"
 #include "sim/world/world_faults.ipp"
 #include "sim/world/world_outcome.ipp"
+#include "sim/world/world_real.ipp"
 #include "sim/world/world_run.ipp"
 #include "sim/world/world_steps.ipp"
 
@@ -356,6 +383,15 @@ namespace lockstep::sim {
 template <class P>
 Outcome run_in_world(const Scenario& scenario, Fabric& fabric, const RunOptions& options) {
   if constexpr (is_simulated<P>()) {
+    if (options.encoded != nullptr) {
+      if constexpr (runs_on_real_nodes<P>)
+        options.encoded->reset(new EncodedMachineOf<P>(scenario));
+      return {};
+    }
+    if (options.replay != nullptr) {
+      if constexpr (runs_on_real_nodes<P>) options.replay->reset(new Replayed<P>(scenario));
+      return {};
+    }
     return World<P>(scenario, fabric, options).run();
   } else {
     return {};  // the compiler has said what is missing

@@ -14,6 +14,7 @@ void World<P>::request(std::uint32_t n, typename Alphabet::Request asked) {
 
 template <class P>
 auto World<P>::read_disk(std::uint32_t n) const -> std::optional<Records> {
+  if (real_) real_->refuse("reading a node's disk");
   auto copy = nodes_[n].disk;
   (void)copy.crash();
   auto found = copy.recover();
@@ -23,6 +24,7 @@ auto World<P>::read_disk(std::uint32_t n) const -> std::optional<Records> {
 
 template <class P>
 void World<P>::refound(std::uint32_t n, Records records) {
+  if (real_) real_->refuse("restoring a cluster");
   EndpointSet all;
   for (std::uint32_t each = 0; each < endpoints_.nodes; ++each) all.push_back(each);
   EndpointSet starting = sim::crash(faults_, all);

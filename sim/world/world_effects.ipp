@@ -83,6 +83,7 @@ void World<P>::transmit(std::uint32_t from, std::uint32_t to, Message&& message,
 template <class P>
 void World<P>::perform_node_effects(std::uint32_t n) {
   using Message = typename Alphabet::Message;
+  if (real_) return note_real_effects(n);
   Node& node = nodes_[n];
   for (auto& effect : effects_) {
     std::visit(

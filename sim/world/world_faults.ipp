@@ -31,8 +31,9 @@ void World<P>::disturbed() {
 template <class P>
 bool World<P>::crash(std::uint32_t n, bool torn) {
   Node& node = nodes_[n];
+  const bool really_lost = real_ && real_->crash(n);
   watch_.crashed(now_, id(n), *node.machine);
-  const bool lost = node.crash(torn, disk_fault_random_);
+  const bool lost = node.crash(torn && !real_, disk_fault_random_) || really_lost;
   for (const Slot slot : node.pause.end_with_crash()) {
     const auto* message = std::get_if<ForNode>(&items_[slot]);
     if (message != nullptr && message->message != 0) drop(n, message->message);
@@ -64,6 +65,7 @@ template <class P>
 void World<P>::stall_disk(std::uint32_t n, bool stalls) {
   DiskFaults& faults = nodes_[n].disk.faults;
   faults.stalls = stalls;
+  if (real_) real_->stall_disk(n, stalls);
   if (stalls || !faults.waits) return;
   plan(now_, SyncEnds{n, nodes_[n].incarnation, *std::exchange(faults.waits, std::nullopt)});
 }
@@ -125,6 +127,7 @@ void World<P>::change_clock(std::uint32_t n, Duration jump, std::optional<std::i
   Node& node = nodes_[n];
   if (jump != Duration(0)) node.clock.jump(now_, jump);
   if (ppm) node.clock.drift(now_, *ppm);
+  if (real_) real_->change_clock(n, jump, ppm);
   node.alarms.move([&](Instant at) { return node.clock.when(at, now_); },
                    [&](typename Alphabet::Timer timer, Instant due) {
                      plan(due, NodeAlarm{n, timer, node.incarnation, due});
@@ -141,6 +144,7 @@ template <class P>
 void World<P>::links_changed(bool calm) {
   if (calm) channels_.calm();
   channels_.release(now_);
+  if (real_) real_->network_changed(calm);
 }
 
 }  // namespace lockstep::sim

@@ -28,6 +28,7 @@ World<P>::World(const Scenario& scenario, Fabric& fabric, const RunOptions& opti
 
 template <class P>
 Outcome World<P>::run() {
+  if (real_) real_->attach(*this);
   auto found_on_disk = P::initial_records(scenario_);
   for (std::uint32_t n = 0; n < endpoints_.nodes; ++n) {
     if (!found_on_disk.empty()) nodes_[n].disk.preload(std::move(found_on_disk[n]));
@@ -138,6 +139,7 @@ void World<P>::deliver(const ForNode& item) {
   }
   if (waits(item.node)) return;
   if (node.disk.faults.full && finds_no_room(item)) return;
+  if (real_) return deliver_real(item);
   if (item.message != 0) ++channels_.counts.delivered;
   step_node(item.node, item.event, item.message);
 }
@@ -187,6 +189,7 @@ void World<P>::launch(std::uint32_t n) {
   faults_.started(n);
   const std::uint64_t seed = mix_seed(scenario_.seed, static_cast<std::uint64_t>(Purpose::machine),
                                       n + 1, node.incarnation.value());
+  if (real_ && !start_real(n, seed, found.records)) return;
   const NodeId self = id(nodes_.endpoint_of(n));
   if constexpr (requires { P::make(self, scenario_, config_, seed, node.disk.wiped()); }) {
     node.machine.emplace(P::make(self, scenario_, config_of(self), seed, node.disk.wiped()));

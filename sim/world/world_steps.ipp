@@ -10,7 +10,8 @@ template <class P>
 void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t message) {
   ++steps_;
   Node& node = nodes_[n];
-  const Instant told = node.clock.plain() ? now_ : node.clock.tell(now_);
+  const Instant told =
+      real_ ? real_->step_clock() : node.clock.plain() ? now_ : node.clock.tell(now_);
   effects_.clear();
   try {
     node.machine->step(told, event, effects_);
@@ -20,6 +21,7 @@ void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t 
     stop_ = true;
     return;
   }
+  if (real_ && !confirm_real_effects()) return;
   if (options_.digest) {
     digest_.word(static_cast<std::uint64_t>(now_.ns()));
     digest_.word(n);
