@@ -3,7 +3,7 @@ room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR})
 list(FILTER sources EXCLUDE REGEX "/main\\.cpp$|/bench/")
 add_library(lockstep_processes_parts STATIC ${sources})
 target_link_libraries(lockstep_processes_parts PUBLIC lockstep_results lockstep_node_client lockstep_node_config lockstep_node_audit
-                      lockstep_node_keys lockstep_net_storage)
+                      lockstep_node_crypto lockstep_net_storage)
 target_precompile_headers(lockstep_processes_parts REUSE_FROM node_cold_headers)
 add_executable(lockstep-processes main.cpp)
 target_link_libraries(lockstep-processes PRIVATE lockstep_processes_parts lockstep_command_line)

@@ -7,7 +7,7 @@
 #include <memory>
 #include <vector>
 
-#include "node/client/remote_client.hpp"
+#include "clients/cpp/remote_client.hpp"
 #include "processes/client_network.hpp"
 #include "processes/clock.hpp"
 #include "processes/protocols/protocol.hpp"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "node/client/remote_client.hpp"
+#include "clients/cpp/remote_client.hpp"
 #include "processes/fault_injection.hpp"
 #include "processes/loop.hpp"
 #include "processes/node_process.hpp"

@@ -83,14 +83,17 @@ if(LOCKSTEP_NODE)
   foreach(room driver http transport storage)
     node_tests(net_${room} net/${room} lockstep_net_${room})
   endforeach()
-  foreach(room audit config keys metrics start vitals election messages files membership client gate kv traces agenda server)
+  foreach(room config crypto system telemetry membership)
     node_tests(node_${room} node/${room} lockstep_node_${room})
   endforeach()
+  foreach(room api auth store services)
+    node_tests(node_${room} node/${room} lockstep_node_server)
+  endforeach()
+  node_tests(node_client clients/cpp lockstep_node_client)
   # A disk that fails and loses its power.
   target_sources(node_membership_tests PRIVATE ${PROJECT_SOURCE_DIR}/net/storage/faulty_files_for_tests_test.cpp)
-  node_tests(node_guest node/guest lockstep_net_driver lockstep_net_storage lockstep_net_transport)
-  node_tests(node_ctl node/ctl lockstep_net_storage lockstep_node_client)
-  target_sources(node_ctl_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/ctl/backup_file.cpp)
+  node_tests(node_ctl node/cmd/lockstepctl lockstep_net_storage lockstep_node_client)
+  target_sources(node_ctl_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/cmd/lockstepctl/backup_file.cpp)
   compile_together(node_ctl_tests)
   node_tests(processes processes lockstep_processes_parts)
   # What of the bench needs no cluster.
@@ -98,8 +101,8 @@ if(LOCKSTEP_NODE)
   target_sources(processes_tests PRIVATE ${PROJECT_SOURCE_DIR}/processes/bench/table.cpp ${zookeeper})
   compile_together(processes_tests)
   add_dependencies(sanitized lockstepd lockstepctl)
-  add_dependencies(sanitized_threads net_driver_tests net_http_tests net_storage_tests net_transport_tests node_audit_tests
-                   node_config_tests node_client_tests node_guest_tests node_keys_tests lockstepd lockstepctl)
+  add_dependencies(sanitized_threads net_driver_tests net_http_tests net_storage_tests net_transport_tests
+                   node_config_tests node_client_tests node_telemetry_tests lockstepd lockstepctl)
 endif()
 
 # The tree.

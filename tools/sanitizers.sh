@@ -23,7 +23,7 @@ readonly texts=${LOCKSTEP_FUZZ_TEXTS:-20000}
 readonly from_outside='ctl|node|node[.](addresses|abuse|limits|http|groups|leases.*)|agenda[.](api|caldav|failover|occurrences)'
 readonly fuzzed='net_http|net_transport'
 readonly alone='core[.].*|sim|net_driver|net_storage|node_.*|processes'
-readonly threaded='net_driver|net_http|net_storage|net_transport|node_config|node_client'
+readonly threaded='net_driver|net_http|net_storage|net_transport|node_config|node_telemetry|node_client'
 
 # sanitized FOLDER TARGET SANITIZERS
 sanitized() {

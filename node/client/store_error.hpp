@@ -1,28 +1,4 @@
-// StoreError: why a call of RemoteStore has no result, and what is known of its effect.
+// Forwards the released path of this header to clients/cpp.
 #pragma once
 
-#include <cstdint>
-#include <optional>
-#include <stdexcept>
-#include <string>
-
-#include "core/kv/outcomes.hpp"
-
-namespace lockstep::node {
-
-struct StoreError : std::runtime_error {
-  enum class Kind : std::uint8_t {
-    unreachable,  // no member answers
-    refused,      // nothing was changed, and asking again will not help
-    fenced_out,   // nothing was changed: the lock of its fence is held no more
-    failed,       // nothing was changed: no leader answered in time
-    unknown,      // it may have taken effect, once, or may yet
-  };
-  StoreError(Kind of, const std::string& sentence, std::optional<kv::Why> said = {})
-      : std::runtime_error(sentence), kind(of), why(said) {}
-
-  Kind kind;
-  std::optional<kv::Why> why;  // where the store itself refused
-};
-
-}  // namespace lockstep::node
+#include "clients/cpp/store_error.hpp"

@@ -203,7 +203,7 @@ TEST_CASE("what is printed can be given again, and says nothing secret") {
 TEST_CASE("the example that is delivered loads") {
   const File pem("in place of those below /etc");
   const Loaded loaded = load_config(
-      "node/deploy/lockstepd.example.json", {},
+      "deploy/lockstepd.example.json", {},
       {{"tls.certificate", pem.path()}, {"tls.key", pem.path()}, {"tls.authority", pem.path()}});
   CHECK(loaded.config.https.certificate == pem.path());
   CHECK(loaded.config.members.size() == 3);

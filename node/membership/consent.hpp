@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/base/roster.hpp"
-#include "node/guest/opinion.hpp"
+#include "node/services/reconfiguration_vote.hpp"
 
 namespace lockstep::node {
 

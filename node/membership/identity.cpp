@@ -10,7 +10,7 @@
 #include "net/storage/folder.hpp"
 #include "net/storage/log_store.hpp"
 #include "node/config/json.hpp"
-#include "node/guest/true_random.hpp"
+#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {

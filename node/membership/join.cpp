@@ -12,8 +12,8 @@
 #include "net/storage/folder.hpp"
 #include "node/config/json.hpp"
 #include "node/config/parse.hpp"
-#include "node/groups/founding.hpp"
-#include "node/guest/true_random.hpp"
+#include "node/store/groups_bootstrap.hpp"
+#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {

@@ -11,7 +11,7 @@
 #include "node/config/exposure.hpp"
 #include "node/config/keys.hpp"
 #include "node/config/parse.hpp"
-#include "node/guest/true_random.hpp"
+#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {

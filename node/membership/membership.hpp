@@ -19,7 +19,7 @@
 #include "core/raft/raft.hpp"
 #include "net/log/log.hpp"
 #include "node/config/config.hpp"
-#include "node/membership/card.hpp"
+#include "node/membership/peer_info.hpp"
 #include "node/membership/identity.hpp"
 
 namespace lockstep::node {
@@ -81,7 +81,7 @@ class Membership {
   // The newest that all members who introduced themselves know.
   [[nodiscard]] std::uint32_t common_level() const;
   [[nodiscard]] std::vector<raft::Contact> contacts() const;
-  // Drawn; it says whether the cluster has groups (node/groups/founding.hpp).
+  // Drawn; it says whether the cluster has groups (node/store/groups_bootstrap.hpp).
   [[nodiscard]] raft::ClusterId new_id(const raft::Raft& raft) const;
 
  private:

@@ -17,9 +17,9 @@
 #include "node/config/exposure.hpp"
 #include "node/config/keys.hpp"
 #include "node/config/notify.hpp"
-#include "node/keys/certificates.hpp"
-#include "node/server/version.hpp"
-#include "node/start/free_memory.hpp"
+#include "node/crypto/certificates.hpp"
+#include "node/system/version.hpp"
+#include "node/system/free_memory.hpp"
 
 namespace lockstep::node {
 namespace {

@@ -13,15 +13,15 @@
 #include "net/driver/event_loop.hpp"
 #include "net/http/server.hpp"
 #include "net/storage/shared_log.hpp"
-#include "node/config/async_log.hpp"
+#include "node/telemetry/async_log.hpp"
 #include "node/config/config.hpp"
-#include "node/election/keyring.hpp"
-#include "node/server/api.hpp"
-#include "node/server/events.hpp"
-#include "node/server/gateway.hpp"
-#include "node/server/guests.hpp"
-#include "node/server/host.hpp"
-#include "node/start/long_start.hpp"
+#include "node/services/election/keyring.hpp"
+#include "node/api/api.hpp"
+#include "node/telemetry/events.hpp"
+#include "node/store/gateway.hpp"
+#include "node/services/registry.hpp"
+#include "node/store/driver.hpp"
+#include "node/system/long_start.hpp"
 
 namespace lockstep::node {
 

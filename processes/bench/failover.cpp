@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "net/driver/alarm.hpp"
-#include "node/client/remote_client.hpp"
+#include "clients/cpp/remote_client.hpp"
 #include "sim/stats/quantiles.hpp"
 
 namespace lockstep::processes {

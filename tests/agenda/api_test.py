@@ -14,7 +14,7 @@ import sys
 from common import (PASSWORD, ROOT, Caller, Cluster, Ctl, Site, WebSocket, by_password, check, free_ports, ics, run,
                     shown, until)
 
-MAKE_CERTIFICATES = ROOT / "node/deploy/make-certificates.sh"
+MAKE_CERTIFICATES = ROOT / "deploy/make-certificates.sh"
 
 
 def refused(answer, status, word=""):
@@ -23,7 +23,7 @@ def refused(answer, status, word=""):
 
 def check_people(site):
     ana, nobody = site.enrol("ana", title="Ána"), Caller(site.place)
-    routes = set(re.findall(r'Route\{"(\w+)", "(\S+)",', (ROOT / "node/agenda/service.cpp").read_text()))
+    routes = set(re.findall(r'Route\{"(\w+)", "(\S+)",', (ROOT / "node/services/agenda/service.cpp").read_text()))
     page = re.findall(r"`(GET|POST|PUT|PATCH|DELETE) (/[^`? ]*)", (ROOT / "docs/reference/agenda_api.md").read_text())
     check(routes == {(method, re.sub(r"[A-Z]+(\.ics)?", "*", path)) for method, path in page}, "the page has each call")
     opened = {(method, path) for method, path in routes
@@ -200,7 +200,7 @@ def check_backup(site):
           and ctl("restore", site.folder / "backup", "--data", restored.data(1), "--id", 1).code == 0, "a backup")
     (site.folder / "other").mkdir()
     with restored, Site(site.build, site.folder / "other", 1, 0) as other:
-        command = [sys.executable, "-B", ROOT / "node/deploy/groups/copy_keys.py", restored.api[1], other.api[1]]
+        command = [sys.executable, "-B", ROOT / "deploy/groups/copy_keys.py", restored.api[1], other.api[1]]
         check([subprocess.run(command, check=False).returncode for _ in range(2)] == [0, 0], "is copied, also twice")
         again = Caller(other.place, ana.authorization)
         check(shown(again) == shown(ana), "and has the calendars")

@@ -268,7 +268,7 @@ def check_retries():
 
 def check_closed(build, folder):
     tls = folder / "tls"
-    subprocess.run([ROOT / "node/deploy/make-certificates.sh", tls, *(f"{n}=127.0.0.1" for n in (1, 2, 3)), "9"],
+    subprocess.run([ROOT / "deploy/make-certificates.sh", tls, *(f"{n}=127.0.0.1" for n in (1, 2, 3)), "9"],
                    check=True, capture_output=True, timeout=60)
     authority, shown = str(tls / "authority.pem"), {"certificate": tls / "node-9.pem", "key": tls / "node-9.key"}
 

@@ -143,7 +143,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         tls, other = folder / "tls", folder / "other"
-        make = ROOT / "node/deploy/make-certificates.sh"
+        make = ROOT / "deploy/make-certificates.sh"
         subprocess.run([make, tls, "1=127.0.0.1", "2=127.0.0.1", "3=127.0.0.1", "9"], check=True, capture_output=True)
         subprocess.run([make, other, "1"], check=True, capture_output=True)
 

@@ -75,7 +75,7 @@ async function asShop(page) {
 
 run(async (browser) => {
   const [program, folder] = process.argv.slice(2);
-  execFileSync(path.join(__dirname, '../../node/deploy/make-certificates.sh'), [folder, '1=127.0.0.1', '2=127.0.0.1', '3=127.0.0.1']);
+  execFileSync(path.join(__dirname, '../../deploy/make-certificates.sh'), [folder, '1=127.0.0.1', '2=127.0.0.1', '3=127.0.0.1']);
   const flags = (id) => ['--https.certificate', path.join(folder, `node-${id}.pem`), '--https.key', path.join(folder, `node-${id}.key`), '--auth.first_token', firstToken];
   const nodes = new Nodes(program, folder, {messages: true, flags});
   process.on('exit', () => nodes.stop());

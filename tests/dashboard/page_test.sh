@@ -12,7 +12,7 @@ trap 'rm -rf "$folder"' EXIT
 if [ $# -gt 0 ]; then
   timeout 120 node "$here/$2" "$(realpath "$1")" "$folder"
 else
-  cmake -DFOLDER="$here/../../node/dashboard" -DPAGE="$folder/page.html" -P "$here/../../node/dashboard/embed.cmake"
+  cmake -DFOLDER="$here/../../node/api/dashboard" -DPAGE="$folder/page.html" -P "$here/../../node/api/dashboard/embed.cmake"
   timeout 120 node "$here/mock_test.js" "$folder/page.html"
   timeout 120 node "$here/mock_roster_test.js" "$folder/page.html"
   timeout 120 node "$here/mock_election_test.js" "$folder/page.html"

@@ -1,4 +1,4 @@
-"""Three machines of one's own: node/deploy/README.md by hand, an upgrade from the released version, and Ansible."""
+"""Three machines of one's own: deploy/README.md by hand, an upgrade from the released version, and Ansible."""
 
 import lzma
 import re
@@ -7,7 +7,7 @@ import shutil
 from machines import Machine
 from support import ROOT, LeftOut, Reader, attempt, blocks, check, must, need, package, script, wait_for
 
-PAGE = "node/deploy/README.md"
+PAGE = "deploy/README.md"
 RELEASED = ROOT.parent / "shared/released/f885ff7"
 CONFIG = "/etc/lockstep/lockstepd.json"
 
@@ -62,8 +62,8 @@ def check_purge(machines):
 def check_three_machines(folder):
     reader, machines = Reader(folder), three_machines(folder)
     make, install, found = blocks(PAGE, "Set up three machines")
-    reader.follow(f"cd node/deploy\n{make}")
-    made = reader.checkout / "node/deploy/tls"
+    reader.follow(f"cd deploy\n{make}")
+    made = reader.checkout / "deploy/tls"
     for n, machine in machines.items():
         give(machine, package("lockstep-node"), made / "authority.pem", made / "secrets.env", *made.glob(f"node-{n}.*"))
         installs, configures = install.replace("node-N", f"node-{n}").split("\n", 1)
@@ -86,7 +86,7 @@ def check_three_machines(folder):
 def install_released(machine, member):
     """As that version's own page has it."""
     def released(name):
-        return must("git", "-C", ROOT, "show", f"{RELEASED.name}:node/deploy/{name}")
+        return must("git", "-C", ROOT, "show", f"{RELEASED.name}:deploy/{name}")
     for program in ("lockstepd", "lockstepctl"):
         (machine.root / "srv" / program).write_bytes(lzma.decompress((RELEASED / f"{program}.xz").read_bytes()))
     for name in ("lockstepd.example.json", "lockstepd.service"):
@@ -136,7 +136,7 @@ def check_ansible(folder):
     script(reader.tools / "ssh", '#!/bin/bash\ncase ${@: -2:1} in\n' + "".join(
         f'{one.name}) exec {" ".join(map(str, one.words("")))} "${{@: -1}}" ;;\n'
         for one in machines.values()) + "esac\n")
-    install, change = blocks("node/deploy/ansible/README.md")
+    install, change = blocks("deploy/ansible/README.md")
     reader.follow(install)
     await_all(machines)
     said = reader.follow(change)

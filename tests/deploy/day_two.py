@@ -37,9 +37,9 @@ class Operator:
     def __init__(self, folder):
         make, install, found = blocks(PAGE, "Set up three machines")
         reader = Reader(folder)
-        reader.follow("cd node/deploy\n" + make.replace("3=10.0.0.3",
+        reader.follow("cd deploy\n" + make.replace("3=10.0.0.3",
                                                         f"3=10.0.0.3,10.0.0.{MOVED} 4=10.0.0.4 5=10.0.0.5"))
-        made = reader.checkout / "node/deploy/tls"
+        made = reader.checkout / "deploy/tls"
         self.login = "".join(line for line in found.splitlines(True) if line.startswith("export"))
         self.machines, self.said, self.keys = {}, "", []
         for n in range(1, 6):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What a machine in a cloud asks of its cluster, and does to its disk (node/deploy/member), case by case."""
+"""What a machine in a cloud asks of its cluster, and does to its disk (deploy/member), case by case."""
 
 import pathlib
 import sys
@@ -7,7 +7,7 @@ import tempfile
 import unittest
 import unittest.mock
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "node/deploy/member"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "deploy/member"))
 import disk  # noqa: E402
 from enrolment import entry, has_to_log_in, newest, next_change  # noqa: E402
 from system import NotYet, Wrong, run  # noqa: E402

@@ -1,4 +1,4 @@
-"""The pages of node/deploy/terraform, followed in a cloud of containers (cloud.py), and accidents on the way."""
+"""The pages of deploy/terraform, followed in a cloud of containers (cloud.py), and accidents on the way."""
 
 import contextlib
 import functools
@@ -14,7 +14,7 @@ from machines import Disk, machines_in
 from replacements import check_disks_and_zones, check_script_replaces_nothing
 from support import ROOT, Reader, blocks, check, must, need, script, wait_for
 
-PAGES = "node/deploy/terraform"
+PAGES = "deploy/terraform"
 REGIONS = {"gcp": ("us-central1", "europe-west1", "asia-northeast1"), "aws": ("us-east-2", "eu-west-1", "ap-south-1")}
 
 

@@ -12,7 +12,7 @@ import tarfile
 from support import PACKAGES, PATH, Reader, attempt, blocks, check, must, need, script, wait_for
 
 IMAGE = "localhost/lockstep-node:latest"
-KUBERNETES = "node/deploy/kubernetes/README.md"
+KUBERNETES = "deploy/kubernetes/README.md"
 
 
 def own_podman(folder):
@@ -54,7 +54,7 @@ def check_compose(folder):
     script(reader.checkout / "lockstep", "#!/bin/sh\n# It was said before the trials.\n")
     script(reader.tools / "docker",
            '#!/bin/sh\n[ "$1" != compose ] || { shift; exec podman-compose "$@"; }\nexec podman "$@"\n')
-    load, start, again = blocks("node/deploy/container/README.md")
+    load, start, again = blocks("deploy/container/README.md")
     reader.follow(load + start)
     check(reader.follow(again).endswith("hello"), "a key outlives the containers")
     names = must("podman", "ps", "--format", "{{.Names}}").split()

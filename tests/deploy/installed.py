@@ -43,7 +43,7 @@ def check_bare_root(folder):
 def check_alerts(_):
     need("promtool")
     print(must(sys.executable, "-B", ROOT / "tests/node/monitoring_test.py", ROOT / "build"), end="")
-    check(attempt("promtool", "check", "rules", ROOT / "node/deploy/monitoring/rules.yml").returncode == 0, "the rules")
+    check(attempt("promtool", "check", "rules", ROOT / "deploy/monitoring/rules.yml").returncode == 0, "the rules")
 
 
 def check_sources(folder):

@@ -70,7 +70,7 @@ def replaced_by_the_change():
 
 
 def check_script_replaces_nothing(cloud, modules):
-    """`modules` is a copy of node/deploy/terraform, and is changed."""
+    """`modules` is a copy of deploy/terraform, and is changed."""
     module, (name, login) = modules / f"modules/{cloud}_member/main.tf", PROVIDERS[cloud]
     make_offline(module)
     with contextlib.chdir(modules / f"examples/{cloud}_three_regions"):

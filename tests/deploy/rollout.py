@@ -5,7 +5,7 @@ import json
 from in_containers import control_plane, got
 from support import ROOT, attempt, check, must, need, wait_for
 
-CHART = ROOT / "node/deploy/kubernetes/chart"
+CHART = ROOT / "deploy/kubernetes/chart"
 
 
 def images():

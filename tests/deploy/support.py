@@ -74,7 +74,7 @@ class Reader:
 
     def __init__(self, folder, **variables):
         self.checkout, self.tools, self.kept = folder / "checkout", folder / "tools", folder / "shell"
-        shutil.copytree(ROOT / "node/deploy", self.checkout / "node/deploy")
+        shutil.copytree(ROOT / "deploy", self.checkout / "deploy")
         (self.checkout / "build").mkdir()
         (self.checkout / "build/packages").symlink_to(PACKAGES)
         self.variables = {"PATH": f"{self.tools}:{PATH}", "HOME": str(folder), "LC_ALL": "C.UTF-8", **variables}

@@ -20,7 +20,7 @@ from cluster import LIMIT_SECONDS, SHARDED, TOKEN, Cluster, free_ports, until  #
 from node_test import Reply, ask, check, report, settle  # noqa: E402
 from streams import Events, WebSocket  # noqa: E402
 
-MAKE_CERTIFICATES = pathlib.Path(__file__).resolve().parents[2] / "node" / "deploy" / "make-certificates.sh"
+MAKE_CERTIFICATES = pathlib.Path(__file__).resolve().parents[2] / "deploy" / "make-certificates.sh"
 FIRST = "the-first-token-of-a-test"
 
 

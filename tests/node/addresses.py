@@ -12,7 +12,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import TOKEN, Cluster, Ctl, environment, until  # noqa: E402
 from node_test import ask, check, leader_of, report, settle, status  # noqa: E402
 
-CERTIFICATES = pathlib.Path(__file__).resolve().parents[2] / "node/deploy/make-certificates.sh"
+CERTIFICATES = pathlib.Path(__file__).resolve().parents[2] / "deploy/make-certificates.sh"
 
 
 def has_ipv6():

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""node/deploy/README.md, followed to the letter: deploy_page.py BUILD_FOLDER.
+"""deploy/README.md, followed to the letter: deploy_page.py BUILD_FOLDER.
 
 Its commands run as root in a mount namespace, where /etc, /usr/local and /var/lib are layers that are thrown away, and in a network of its own with the
 page's three addresses. The nodes run as the service does: as its user, with the certificates, secrets and keys of the page. Skipped where that cannot be had.
@@ -21,7 +21,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import environment, until  # noqa: E402
 from node_test import check, report  # noqa: E402
 
-DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "node/deploy"
+DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "deploy"
 CONFIG = pathlib.Path("/etc/lockstep/lockstepd.json")
 SKIPPED = 77
 ROOTS = environment({"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"})

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What node/deploy holds, and how a service manager sees a node: deployment.py BUILD_FOLDER."""
+"""What deploy holds, and how a service manager sees a node: deployment.py BUILD_FOLDER."""
 
 import os
 import pathlib
@@ -16,7 +16,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import environment, free_ports, until  # noqa: E402
 from node_test import ask, check, report  # noqa: E402
 
-DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "node/deploy"
+DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "deploy"
 MOST_EXPOSED = 20  # tenths of the 0 (safe) to 10 (unsafe) of systemd-analyze security
 
 

@@ -255,7 +255,7 @@ def check_example(build, folder):
     with contextlib.ExitStack() as stack:
         for number, url in enumerate(urls):
             given = lists | {"NODE_URL": url, "DATA": str(folder / str(number))} | (late if number == 3 else {})
-            command = [sys.executable, ROOT / "node/deploy/groups/from_urls.py", build / "lockstepd", *PATIENCE]
+            command = [sys.executable, ROOT / "deploy/groups/from_urls.py", build / "lockstepd", *PATIENCE]
             stack.enter_context(running(command, folder / "log", given))
         check(until(lambda: len(voters_of(place).get("users") or ()) == 2), "the example's cluster grows",
               (folder / "log").read_text()[-800:])

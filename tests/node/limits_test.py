@@ -170,7 +170,7 @@ def agenda_routes(site):
     def session():  # a new one each time, because one of the routes signs out
         return "Bearer " + site.admin.must("POST", "/sessions", {"name": "ann", "password": PASSWORD})["token"]
 
-    source = (ROOT / "node/agenda/service.cpp").read_text()
+    source = (ROOT / "node/services/agenda/service.cpp").read_text()
     rows = re.findall(r'Route{"(\w+)",\s+"(\S+)",\s+Asker::(\w+)', source)
     check(len(rows) == source.count('Route{"') > 30, "the agenda's route table is read", rows)
     subscription = "/calendar/" + site.enrol("ann").must("GET", "/me")["subscription"].rsplit("/", 1)[-1]

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Every alert of node/deploy/monitoring is fired by real members in trouble: monitoring_test.py BUILD_FOLDER.
+"""Every alert of deploy/monitoring is fired by real members in trouble: monitoring_test.py BUILD_FOLDER.
 
 Their /metrics are read before and after the trouble. promtool then plays half an hour in which every minute is like
 that one.
@@ -21,7 +21,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import TOKEN, Cluster, Ctl, free_ports, until  # noqa: E402
 from node_test import ask, check, report, settle, status  # noqa: E402
 
-DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "node/deploy"
+DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "deploy"
 RULES = DEPLOY / "monitoring/rules.yml"
 MINUTES = 30
 SKIPPED = 77

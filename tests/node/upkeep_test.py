@@ -16,7 +16,7 @@ from cluster import TOKEN, Cluster, Ctl, environment, until  # noqa: E402
 from members_test import BEARER, founded, get, lead, members, put, run_all, stop  # noqa: E402
 from node_test import ask, check, leader_of, status  # noqa: E402
 
-MAKE_CERTIFICATES = pathlib.Path(__file__).resolve().parents[2] / "node/deploy/make-certificates.sh"
+MAKE_CERTIFICATES = pathlib.Path(__file__).resolve().parents[2] / "deploy/make-certificates.sh"
 
 
 def cut(cluster, node, **words):

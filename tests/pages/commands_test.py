@@ -49,7 +49,7 @@ def own_space():
 def checkout(folder, programs, blocks):
     """What a reader has who has built everything, but for the sources; and the blocks as files."""
     made = shutil.ignore_patterns("__pycache__", "runs", "sweeps", "fuzz")
-    for name in ("docs", "node/deploy", "plots", "results", "scenarios", "tools"):
+    for name in ("docs", "deploy", "plots", "results", "scenarios", "tools"):
         shutil.copytree(ROOT / name, folder / name, ignore=made)
     for name in ("lockstep", "LICENSE"):
         shutil.copy(ROOT / name, folder)

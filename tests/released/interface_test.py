@@ -117,7 +117,7 @@ class Interface:
 
     def http_parameter(self, name):
         method, path, parameter = name.split()
-        table = source("node/server/calls.cpp")
+        table = source("node/api/routes.cpp")
         row = re.search(rf'{{"{method}",\s+"{re.escape(path)}",(.*?)(?={{"[A-Z]+",|\Z)', table, re.S)
         return row and any(parameter in names.split() for names in re.findall(r'"([a-z_ ]+)"', row[1]))
 

@@ -280,7 +280,7 @@ def function_length(source):
 def dead_header(sources):
     included = {path for source in sources for _, path, own in source.includes if own}
     for source in sources:
-        if source.is_header and source.place not in included:
+        if source.is_header and source.place not in included and not source.lines[0].startswith("// Forwards "):
             yield source, 1, "nobody includes this: delete it, or include it where it is needed"
 
 
@@ -324,7 +324,7 @@ _PARSES_A_BODY = re.compile(r"\b\w*[Jj]son::parse\((\w+(\.|->))*(?<!answer\.)bod
 
 @rule
 def unbounded_json(source):
-    is_server = source.path.startswith("node/") and not source.path.startswith(("node/ctl/", "node/client/"))
+    is_server = source.path.startswith("node/") and not source.path.startswith("node/cmd/lockstepctl/")
     if source.is_cpp and is_server and not source.is_test:
         yield from _search(source.code, _PARSES_A_BODY, "`{}`: use json_of_client (node/config/json_body.hpp)")
 

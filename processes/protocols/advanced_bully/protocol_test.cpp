@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "node/keys/folder_for_tests.hpp"
-#include "node/keys/key_files.hpp"
+#include "node/crypto/folder_for_tests.hpp"
+#include "node/crypto/key_files.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::processes {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "node/keys/ed25519.hpp"
-#include "node/keys/key_files.hpp"
+#include "node/crypto/ed25519.hpp"
+#include "node/crypto/key_files.hpp"
 #include "processes/protocols/advanced_bully/protocol.hpp"
 
 namespace lockstep::processes {

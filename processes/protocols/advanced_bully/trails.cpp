@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/text/to_text.hpp"
-#include "node/audit/reader.hpp"
+#include "node/services/election/audit/reader.hpp"
 #include "node/config/described_json.hpp"
 
 namespace lockstep::processes {

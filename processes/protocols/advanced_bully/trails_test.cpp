@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/text/to_text.hpp"
-#include "node/audit/trails_for_tests.hpp"
+#include "node/services/election/audit/trails_for_tests.hpp"
 #include "processes/json_parts.hpp"
 
 namespace lockstep::processes {

@@ -9,7 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "net/http/server.hpp"
-#include "node/keys/folder_for_tests.hpp"
+#include "node/crypto/folder_for_tests.hpp"
 #include "processes/capabilities.hpp"
 #include "processes/clock.hpp"
 #include "processes/node_process.hpp"

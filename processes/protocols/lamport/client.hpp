@@ -2,7 +2,7 @@
 // the nodes.
 #pragma once
 
-#include "node/client/posting_client.hpp"
+#include "clients/cpp/posting_client.hpp"
 #include "processes/clients.hpp"
 
 namespace lockstep::processes {

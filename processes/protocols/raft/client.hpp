@@ -2,7 +2,7 @@
 // the nodes.
 #pragma once
 
-#include "node/client/remote_client.hpp"
+#include "clients/cpp/remote_client.hpp"
 #include "processes/clients.hpp"
 
 namespace lockstep::processes {

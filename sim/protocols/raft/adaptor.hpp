@@ -58,7 +58,7 @@ struct RaftProtocol {
     return raft::flaw_in(records);
   }
   // A node whose disk is full tells its machine, which answers clients itself, and turns away what
-  // else needs room (node/server/host.cpp): it goes on to vote.
+  // else needs room (node/store/driver.cpp): it goes on to vote.
   static constexpr bool hears_full_disk = true;
   static bool needs_room(const raft::Message& message) {
     const auto* append = std::get_if<raft::AppendEntries>(&message);

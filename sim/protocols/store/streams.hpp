@@ -1,5 +1,5 @@
 // Streams: the watches that servers push, driven beside each server as a node drives them
-// (node/kv/watchers.hpp), with listeners that are slow, lose their server and go on at another.
+// (node/api/watchers.hpp), with listeners that are slow, lose their server and go on at another.
 //
 // What a listener is told is held against a store of its own that applies the whole log, and has
 // neither snapshots nor a limit on its changes. Nothing here acts on a server.

@@ -1,6 +1,1 @@
-terraform {
-  required_version = ">= 1.7"
-  required_providers {
-    google = { source = "hashicorp/google", version = "~> 7.0" }
-  }
-}
+../../../../../deploy/terraform/examples/gcp_three_regions/versions.tf

@@ -1,0 +1,82 @@
+# Three members in Ohio, Ireland and Tokyo; README.md has the steps.
+
+provider "aws" {
+  region = var.home
+}
+
+locals {
+  regions  = { for place, region in var.regions : place + 1 => region if region != "" }
+  checkout = fileexists("${path.module}/../../../../lockstep") ? "../../../.." : "../../../../.." # or below node/deploy
+  built    = "${path.module}/${local.checkout}/build/packages"
+  package  = var.package != null ? var.package : "${local.built}/${coalesce(one(fileset(local.built, "lockstep-node_*_amd64.deb")), "NONE: say ./lockstep package")}"
+  settings = merge(var.settings, { raft = merge({ profile = "wan" }, try(var.settings.raft, {})) })
+
+  addresses = { for id, address in aws_eip.member : id => address.public_ip }
+}
+
+resource "aws_s3_bucket" "package" {
+  bucket_prefix = "${var.name}-"
+}
+
+resource "aws_s3_object" "package" {
+  bucket      = aws_s3_bucket.package.id
+  key         = "lockstep-node.deb"
+  source      = local.package
+  source_hash = filesha256(local.package)
+}
+
+# Empty, for all that Terraform knows: deploy.sh fills it.
+resource "aws_secretsmanager_secret" "cluster" {
+  name_prefix = "${var.name}-"
+}
+
+resource "aws_iam_role" "member" {
+  name = var.name
+  assume_role_policy = jsonencode({
+    Version   = "2012-10-17"
+    Statement = [{ Effect = "Allow", Action = "sts:AssumeRole", Principal = { Service = "ec2.amazonaws.com" } }]
+  })
+}
+
+resource "aws_iam_role_policy" "member" {
+  role = aws_iam_role.member.id
+  policy = jsonencode({
+    Version = "2012-10-17"
+    Statement = [
+      { Effect = "Allow", Action = "s3:GetObject", Resource = "${aws_s3_bucket.package.arn}/${aws_s3_object.package.key}" },
+      { Effect = "Allow", Action = "secretsmanager:GetSecretValue", Resource = aws_secretsmanager_secret.cluster.arn },
+    ]
+  })
+}
+
+resource "aws_iam_instance_profile" "member" {
+  name = var.name
+  role = aws_iam_role.member.name
+}
+
+resource "aws_eip" "member" {
+  for_each = local.regions
+  region   = each.value
+  domain   = "vpc"
+  tags     = { Name = "${var.name}-${each.key}" }
+}
+
+module "member" {
+  for_each         = local.regions
+  source           = "../../modules/aws_member"
+  name             = var.name
+  id               = each.key
+  region           = each.value
+  members          = local.addresses
+  clients          = var.clients
+  hosts            = var.hosts
+  running          = var.running
+  machine_type     = var.machine_type
+  disk_gb          = var.disk_gb
+  settings         = local.settings
+  allocation       = aws_eip.member[each.key].allocation_id
+  instance_profile = aws_iam_instance_profile.member.name
+  home             = var.home
+  package          = "s3://${aws_s3_object.package.bucket}/${aws_s3_object.package.key}"
+  secret           = aws_secretsmanager_secret.cluster.arn
+}

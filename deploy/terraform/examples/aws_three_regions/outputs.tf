@@ -1,0 +1,40 @@
+locals {
+  servers     = join(",", [for address in local.addresses : "https://${address}:7000"])
+  secret      = "--region ${var.home} --secret-id ${aws_secretsmanager_secret.cluster.arn}"
+  read_secret = "aws secretsmanager get-secret-value ${local.secret} --query SecretString --output text"
+}
+
+output "addresses" {
+  description = "Of the members by id, for clients."
+  value       = local.addresses
+}
+
+output "ids" {
+  description = "Of those that are to vote, for deploy.sh."
+  value       = join(",", keys(local.regions))
+}
+
+output "servers" {
+  description = "For LOCKSTEP_SERVERS."
+  value       = local.servers
+}
+
+output "lockstepctl" {
+  description = "Shows the cluster, in this folder."
+  value       = "LOCKSTEP_TOKEN=$(${local.read_secret} | sed -n 's/^LOCKSTEP_AUTH_FIRST_TOKEN=//p') lockstepctl --authority authority.pem --servers ${local.servers} status"
+}
+
+output "read_secret" {
+  description = "A command that prints the secret."
+  value       = local.read_secret
+}
+
+output "list_secret" {
+  description = "A command that prints the versions of the secret, for deploy.sh."
+  value       = "aws secretsmanager list-secret-version-ids ${local.secret} --query 'Versions[].VersionId' --output text"
+}
+
+output "write_secret" {
+  description = "A command that fills the secret from stdin, for deploy.sh."
+  value       = "aws secretsmanager put-secret-value ${local.secret} --secret-string file:///dev/stdin"
+}

@@ -1,0 +1,75 @@
+# Three members in Iowa, Belgium and Taiwan behind Google's global load balancer; README.md has the steps.
+
+provider "google" {
+  project = var.project
+}
+
+locals {
+  regions  = { for place, region in var.regions : place + 1 => region if region != "" }
+  checkout = fileexists("${path.module}/../../../../lockstep") ? "../../../.." : "../../../../.." # or below node/deploy
+  built    = "${path.module}/${local.checkout}/build/packages"
+  package  = var.package != null ? var.package : "${local.built}/${coalesce(one(fileset(local.built, "lockstep-node_*_amd64.deb")), "NONE: say ./lockstep package")}"
+  settings = merge(var.settings, { raft = merge({ profile = "wan" }, try(var.settings.raft, {})) })
+}
+
+resource "google_compute_network" "cluster" {
+  name                    = var.name
+  auto_create_subnetworks = false
+}
+
+resource "google_service_account" "member" {
+  account_id = var.name
+}
+
+resource "google_storage_bucket" "package" {
+  name                        = "${var.project}-${var.name}"
+  location                    = "US"
+  uniform_bucket_level_access = true
+  public_access_prevention    = "enforced"
+}
+
+resource "google_storage_bucket_object" "package" {
+  bucket = google_storage_bucket.package.name
+  name   = "lockstep-node.deb"
+  source = local.package
+}
+
+resource "google_storage_bucket_iam_member" "package" {
+  bucket = google_storage_bucket.package.name
+  role   = "roles/storage.objectViewer"
+  member = google_service_account.member.member
+}
+
+# Empty, for all that Terraform knows: deploy.sh fills it.
+resource "google_secret_manager_secret" "cluster" {
+  secret_id = var.name
+
+  replication {
+    auto {}
+  }
+}
+
+resource "google_secret_manager_secret_iam_member" "cluster" {
+  secret_id = google_secret_manager_secret.cluster.id
+  role      = "roles/secretmanager.secretAccessor"
+  member    = google_service_account.member.member
+}
+
+module "member" {
+  for_each        = local.regions
+  source          = "../../modules/gcp_member"
+  name            = var.name
+  id              = each.key
+  region          = each.value
+  members         = { for id in keys(local.regions) : id => "10.77.${id}.10" }
+  clients         = var.clients
+  hosts           = concat([google_compute_global_address.balancer.address], var.hosts)
+  running         = var.running
+  machine_type    = var.machine_type
+  disk_gb         = var.disk_gb
+  settings        = local.settings
+  network         = google_compute_network.cluster.id
+  service_account = google_service_account.member.email
+  package         = "gs://${google_storage_bucket_object.package.bucket}/${google_storage_bucket_object.package.name}"
+  secret          = google_secret_manager_secret.cluster.secret_id
+}

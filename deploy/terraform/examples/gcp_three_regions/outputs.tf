@@ -1,0 +1,45 @@
+locals {
+  servers     = join(",", [for member in module.member : "https://${member.address}:7000"])
+  secret      = google_secret_manager_secret.cluster.secret_id
+  read_secret = "gcloud secrets versions access latest --secret ${local.secret} --project ${var.project}"
+}
+
+output "balancer" {
+  description = "One address for all clients; null where they are from some networks only."
+  value       = one([for rule in google_compute_global_forwarding_rule.balancer : "https://${rule.ip_address}:443"])
+}
+
+output "addresses" {
+  description = "Of the members by id, for clients."
+  value       = { for id, member in module.member : id => member.address }
+}
+
+output "ids" {
+  description = "Of those that are to vote, for deploy.sh."
+  value       = join(",", keys(local.regions))
+}
+
+output "servers" {
+  description = "For LOCKSTEP_SERVERS."
+  value       = local.servers
+}
+
+output "lockstepctl" {
+  description = "Shows the cluster, in this folder."
+  value       = "LOCKSTEP_TOKEN=$(${local.read_secret} | sed -n 's/^LOCKSTEP_AUTH_FIRST_TOKEN=//p') lockstepctl --authority authority.pem --servers ${local.servers} status"
+}
+
+output "read_secret" {
+  description = "A command that prints the secret."
+  value       = local.read_secret
+}
+
+output "list_secret" {
+  description = "A command that prints the versions of the secret, for deploy.sh."
+  value       = "gcloud secrets versions list ${local.secret} --format 'value(name)' --project ${var.project}"
+}
+
+output "write_secret" {
+  description = "A command that fills the secret from stdin, for deploy.sh."
+  value       = "gcloud secrets versions add ${local.secret} --data-file - --project ${var.project}"
+}

@@ -1,0 +1,288 @@
+#include "node/api/api.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <utility>
+
+#include "node/config/json.hpp"
+#include "node/services/election/service.hpp"
+#include "node/services/files/service.hpp"
+#include "node/services/answers.hpp"
+#include "node/api/event_source.hpp"
+#include "node/services/messages/service.hpp"
+#include "node/system/free_memory.hpp"
+
+namespace lockstep::node {
+namespace {
+
+// Tells a browser that the page which asks may read the answer.
+class OpenAnswer final : public net::HttpAnswer::Sink {
+ public:
+  OpenAnswer(net::HttpAnswer answer, std::string origin)
+      : answer_(std::move(answer)), origin_(std::move(origin)) {}
+  void send(net::HttpResponse&& response) override {
+    constexpr const char* allow = "Access-Control-Allow-Origin";
+    std::erase_if(response.headers, [&](const auto& header) { return header.first == allow; });
+    response.headers.emplace_back(allow, origin_);
+    response.headers.emplace_back("Access-Control-Expose-Headers", "*");
+    response.headers.emplace_back("Vary", "Origin");
+    answer_(std::move(response));
+  }
+  [[nodiscard]] bool is_abandoned() const override { return answer_.is_abandoned(); }
+
+ private:
+  net::HttpAnswer answer_;
+  std::string origin_;
+};
+
+// What can be done there; a browser asks so before a page may PUT, DELETE or set a header. A
+// dashboard of another member sends orders here, too, so browsers may pass them on: the token,
+// which no browser adds by itself, is what protects them.
+net::HttpResponse options(const Call& call, bool front_end) {
+  const std::string all = methods_beside(call);
+  net::HttpResponse response{
+      204,
+      "text/plain",
+      "",
+      {{"Allow", all},
+       {"Access-Control-Allow-Methods", front_end ? all : all.substr(0, all.find(", OPTIONS"))},
+       {"Access-Control-Allow-Headers",
+        front_end ? "*, authorization" : "authorization, content-type"},
+       {"Access-Control-Max-Age", "600"}}};
+  return response;
+}
+
+// A snapshot that comes in stands beside the store in memory, with a log behind it; on the disk
+// there are two snapshots and the log between them.
+std::uint64_t capacity_of(const Config& config) {
+  if (config.store_bytes != 0) return config.store_bytes;
+  std::error_code untold;
+  const auto disk = std::filesystem::space(config.data, untold).capacity;
+  return std::min(whole_memory() / 3, untold || disk == 0 ? UINT64_MAX : disk / 4);
+}
+
+net::HttpResponse wrong_method(const Call& call, const std::string& path) {
+  const std::string methods = methods_beside(call);
+  net::HttpResponse response = refused(405, path + " takes " + methods);
+  response.headers.emplace_back("Allow", methods);
+  return response;
+}
+
+}  // namespace
+
+Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway,
+         Events& events, const net::LogStore& store, const Guests& guests,
+         const Leadership* leadership, Pause pause, net::Log& log)
+    : config_(config),
+      host_(host),
+      gateway_(gateway),
+      events_(events),
+      store_(store),
+      guests_(guests),
+      leadership_(leadership),
+      coordinator_(io, config, host, gateway, reads_, *guests.find<GroupsPart>(), log),
+      capacity_(capacity_of(config)),
+      watchers_(io, host.replica(), config.watches),
+      critical_(leadership == nullptr ? nullptr : &guests.find<ElectionPart>()->election()),
+      access_(config, look_up_with(io)),
+      pause_(std::move(pause)),
+      started_(net::now()),
+      started_at_(std::chrono::system_clock::now()),
+      ticker_(io),
+      paused_batches_(std::make_shared<net::Turns>(io)) {
+  events_.watch([this](const EventLine& line) {
+    if (watched()) send(R"({"event":)" + event_json(line) + "}");
+  });
+  for (const auto& part : parts_) part->tell(*this);
+  ping_everybody();
+  host_.on_members([this] { access_.know(host_.members()); });
+}
+
+void Api::end_of_burst() {
+  coordinator_.end_of_burst();
+  if (!polls_changes_ && has_groups(host_.raft().configuration().cluster)) {
+    polls_changes_ = true;
+    watchers_.use(coordinator_.changes());
+  }
+  while (!ungranted_.empty() && ungranted_.front()()) ungranted_.pop_front();
+  while (!unnamed_.empty() && unnamed_.front()()) unnamed_.pop_front();
+  critical_.end_of_burst();
+  door_.end_of_burst();
+  reads_.end_of_burst();
+  reads_.end_of_burst();  // what was confirmed may wait for a read in its turn
+  watchers_.end_of_burst();
+  // By way of the sockets, so that peers have their turn in between.
+  const Instant now = net::now();
+  for (Throttle* const throttle : {&pages_, &large_reads_}) {
+    if (throttle->end_of_burst(now)) net::asio::post(ticker_.get_executor(), [] {});
+  }
+}
+
+void Api::send(const std::string& text) {
+  for (const auto& [by, weak] : streams_) {
+    const auto stream = weak.lock();
+    if (!stream) continue;
+    const bool is_let_in = host_.replica().store().tokens().roles_of(by) != nullptr;
+    is_let_in ? stream->send(text) : stream->end();
+  }
+}
+
+void Api::hand_to(void (*handler)(Api&, Exchange&), Exchange& exchange) {
+  handler(*this, exchange);
+}
+
+template <class Part>
+void Api::hand_to(void (*handler)(Part&, Exchange&), Exchange& exchange) {
+  Part* const part = guests_.find<Part>();
+  if (part == nullptr)
+    return exchange.answer(refused(404, std::string(kind_of(Part::kind).missing)));
+  handler(*part, exchange);
+}
+
+void Api::handle(Request&& request, net::HttpAnswer answer) {
+  const Call* const call = find_call(request.method, request.path);
+  const Caller caller = call == nullptr ? Caller::client : call->caller;
+  const Access::Verdict verdict = access_.judge(request, caller);
+  if (!verdict.refusal.empty()) return answer(refused(403, verdict.refusal));
+  if (verdict.page_may_read) {
+    answer =
+        net::HttpAnswer(std::make_shared<OpenAnswer>(std::move(answer), *request.header("origin")));
+  }
+  if (call == nullptr)
+    return answer(refused(404, "there is no " + request.path + "; GET /v1 lists what there is"));
+  if (request.method == "OPTIONS") return answer(options(*call, verdict.front_end));
+  if (!has_method(*call, request.method)) return answer(wrong_method(*call, request.path));
+  if (is_event_source(request)) answer = reconnecting(request, std::move(answer));
+  if (tracing_ != nullptr) tracing_->begin(*call, request, answer);
+  // Sent on to the leader, a browser would call its origin "null" there, and be refused.
+  if (verdict.front_end) request.query.emplace_back("forward", "1");
+  if (awaits_naming(*call, request)) return hold(*call, std::move(request), answer);
+  let_in(*call, std::move(request), answer);
+}
+
+// A new cluster elects first, and names its members and its level a moment later, when all have
+// been heard. A write in between would have no ETag.
+bool Api::awaits_naming(const Call& call, const Request& request) const {
+  if (has_actions() || call.caller != Caller::keys || request.path == "/v1/rpc" ||
+      request.parameter("consistency") != nullptr ||
+      !host_.membership().names_by_itself(host_.raft()))
+    return false;
+  const auto peers = host_.transport().status();
+  return host_.raft().leader() == nobody ||
+         std::all_of(peers.begin(), peers.end(), [](const auto& peer) { return peer.connected; });
+}
+
+void Api::hold(const Call& call, Request&& request, const net::HttpAnswer& answer) {
+  request.seat = nullptr;
+  const Instant until = net::now() + config_.request_timeout;
+  unnamed_.emplace_back([this, &call, answer, until, asked = std::move(request)]() mutable {
+    const bool is_over = retired_ || net::now() >= until;
+    if (!is_over && awaits_naming(call, asked)) return false;
+    if (is_over && host_.raft().leader() == nobody) {
+      answer(answers::failed(std::string(name_of(kv::Reason::never_sent))));
+    } else {
+      let_in(call, std::move(asked), answer);
+    }
+    return true;
+  });
+}
+
+void Api::let_in(const Call& call, Request&& request, const net::HttpAnswer& answer) {
+  const Admission admission = door_.admit(request, call.caller);
+  if (admission.verdict != Admission::Verdict::confirm)
+    return serve(call, request, answer, admission, false);
+  request.seat = nullptr;
+  reads_.confirm([this, &call, answer, first = admission.by,
+                  asked = std::move(request)](bool is_current) mutable {
+    if (!is_current)
+      return answer(answers::failed(
+          "no leader is available to confirm whether a token is required or still valid"));
+    serve(call, asked, answer, door_.admit_current(asked, call.caller, first), true);
+  });
+}
+
+void Api::serve(const Call& call, Request& request, const net::HttpAnswer& answer,
+                const Admission& admission, bool is_current) {
+  if (admission.verdict != Admission::Verdict::pass) return answer(admission.refusal);
+  // A client that is sent on leaves its token behind.
+  if (call.caller != Caller::admin && door_.is_closed()) request.query.emplace_back("forward", "1");
+  Exchange exchange{request,
+                    std::string(call.path.name_in(request.path)),
+                    answer,
+                    admission.by,
+                    admission.is_admin,
+                    is_current};
+  try {
+    std::visit([&](auto* handler) { hand_to(handler, exchange); }, call.handler);
+  } catch (const BadWish& bad) {
+    answer(refused(400, bad.what()));
+  }
+}
+
+void Api::handle_monitor(Request&& request, const net::HttpAnswer& answer) {
+  const Call* const call = find_call(request.method, request.path);
+  if (call == nullptr || name_of(call->caller) != name_of(Caller::monitor))
+    return answer(
+        refused(404, "this port serves only /livez, /readyz and /metrics; use the API port"));
+  if (!has_method(*call, request.method)) return answer(wrong_method(*call, request.path));
+  serve(*call, request, answer, {}, false);
+}
+
+void Api::retire() {
+  retired_ = true;
+  watchers_.wake_all();
+}
+
+// Messages are kept whole by default: one token must not take the memory that all others need.
+void Api::post_message(Exchange& exchange) {
+  const auto* const part = guests_.find<MessagesPart>();
+  if (part != nullptr && door_.is_closed() && config_.messages.machine.keep_bytes == 0 &&
+      part->kept_bytes() + exchange.request.body.size() > capacity_ / 4)
+    return exchange.answer(refused(
+        507,
+        "the message log has reached a quarter of limits.store_bytes; set messages.keep_bytes"));
+  const auto post = [](MessagesPart& to, Exchange& e) { to.api().post(e.request, e.answer); };
+  hand_to(+post, exchange);
+}
+
+void Api::stream_events(Exchange& exchange) {
+  if (!exchange.request.websocket)
+    return exchange.answer(refused(426, "this is a WebSocket; connect with one"));
+  net::HttpResponse response{101};
+  response.stream = [this, by = exchange.by](std::shared_ptr<net::HttpStream> stream) {
+    std::erase_if(streams_, [](const auto& one) { return one.second.expired(); });
+    streams_.emplace_back(by, stream);
+    if (!ticking_) tick();
+  };
+  exchange.answer(std::move(response));
+}
+
+// Twice a second, while somebody watches.
+void Api::tick() {
+  std::erase_if(streams_, [](const auto& one) {
+    const auto stream = one.second.lock();
+    return !stream || !stream->open();
+  });
+  ticking_ = !streams_.empty();
+  if (!ticking_) return;
+  std::string status = status_json();
+  status.insert(status.size() - 1, R"(,"rates":)" + rates_json());
+  send(R"({"status":)" + status + "}");
+  for (const auto& part : parts_) {
+    if (const std::string text = part->stream_text(); !text.empty()) send(text);
+  }
+  ticker_.expires_after(std::chrono::milliseconds(500));
+  ticker_.async_wait([this](const net::ErrorCode& error) {
+    if (!error) tick();
+  });
+}
+
+net::HttpResponse refused(unsigned status, const std::string& reason) {
+  return {
+      status, "application/json", dumped({{"outcome", "refused"}, {"reason", reason}}) + "\n", {}};
+}
+
+}  // namespace lockstep::node

@@ -1,0 +1,83 @@
+// Api, this member's state at one moment: as a snapshot in its log, or as a backup, a part a call.
+#include <charconv>
+#include <optional>
+
+#include "node/api/api.hpp"
+
+namespace lockstep::node {
+namespace {
+
+// Absent is 0.
+bool read_parameter(const net::HttpRequest& request, const char* name, std::uint64_t& number) {
+  const std::string* const text = request.parameter(name);
+  if (text == nullptr) return true;
+  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
+  return error == std::errc() && end == text->data() + text->size();
+}
+
+net::HttpResponse backup_response(const std::optional<kv::Reply>& reply) {
+  if (!reply || std::holds_alternative<kv::Busy>(*reply))
+    return refused(
+        503, "this member is lagging, or is serving another backup; retry, or use another member");
+  if (std::holds_alternative<kv::Stale>(*reply))
+    return refused(410,
+                   "this backup was aborted: it was not read for ten seconds, or the member "
+                   "restarted or installed a leader's snapshot; start a new backup");
+  return response_of(*reply);
+}
+
+}  // namespace
+
+void Api::take_snapshot(Exchange& exchange) {
+  const net::HttpAnswer& answer = exchange.answer;
+  if (host_.is_full())
+    return answer(refused(507, "the disk of this member is full; free some space"));
+  if (coordinator_.part().runs()) coordinator_.part().ask(raft::TakeSnapshot{});
+  gateway_.ask_once(config_.id, kv::TakeSnapshot{}, [answer](std::optional<kv::Reply>&& reply) {
+    answer(reply ? response_of(*reply)
+                 : refused(504,
+                           "the result is not known yet; check the current state before retrying"));
+  });
+}
+
+void Api::read_index(Exchange& exchange) {
+  if (is_removed(exchange)) return;
+  const net::HttpAnswer& answer = exchange.answer;
+  constexpr const char* unconfirmed =
+      "no leader confirmed the commit index; use backup --local to back up this member's local "
+      "state";
+  const NodeId leader = host_.raft().leader();
+  if (leader == nobody) return answer(refused(503, unconfirmed));
+  if (host_.transport().protocol_of(leader) == net::protocol_without_cards)
+    return answer(refused(
+        409, "the leader runs an older version; transfer leadership, or use backup --local"));
+  gateway_.ask_once(leader, kv::AskReadIndex{}, [answer](std::optional<kv::Reply>&& reply) {
+    answer(reply && std::holds_alternative<kv::ReadReady>(*reply) ? response_of(*reply)
+                                                                  : refused(503, unconfirmed));
+  });
+}
+
+void Api::read_backup(Exchange& exchange) {
+  if (coordinator_.has_groups() && exchange.request.parameter("without_keys") == nullptr)
+    return exchange.answer(refused(409,
+                                   "this cluster is sharded, so this endpoint does not return its "
+                                   "keys; use lockstepctl backup of this version"));
+  const net::HttpAnswer& answer = exchange.answer;
+  std::uint64_t name = 0, part = 0, after = 0;
+  if (!read_parameter(exchange.request, "name", name) ||
+      !read_parameter(exchange.request, "part", part) ||
+      !read_parameter(exchange.request, "after", after))
+    return answer(refused(400, "name, part and after must be whole numbers"));
+  // What it has applied then is its last snapshot, or nothing: far less than its log has.
+  const raft::Raft& raft = host_.raft();
+  if (part == 0 && (raft.commit().value() < host_.timings().committed_at_start ||
+                    raft.commit() == raft::LogIndex()))
+    return answer(refused(
+        503,
+        "this member has not learned the commit index from a leader since it started; use another "
+        "member, or stop this one and copy its data directory for lockstepctl recover"));
+  gateway_.ask_once(config_.id, kv::ReadBackup{name, part, raft::LogIndex(after)},
+                    [answer](std::optional<kv::Reply>&& reply) { answer(backup_response(reply)); });
+}
+
+}  // namespace lockstep::node

@@ -1,0 +1,140 @@
+// Api, many groups: who leads them, what they hold, and an operator's changes of the map.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "node/api/groups_responses.hpp"
+#include "node/api/groups_requests.hpp"
+#include "node/services/answers.hpp"
+#include "node/api/api.hpp"
+
+namespace lockstep::node {
+namespace {
+
+net::HttpResponse no_map() {
+  return answers::failed("no member of the group map answers; start a majority of them");
+}
+
+// The reports that come in time, and who waits for them.
+struct Surveying {
+  Overview overview;
+  std::function<void(const Overview&)> then;
+  net::asio::steady_timer deadline;
+  std::size_t open;
+
+  void end() {
+    if (then) std::exchange(then, nullptr)(overview);
+    deadline.cancel();
+  }
+};
+
+}  // namespace
+
+bool Api::lacks_groups(const Exchange& exchange) const {
+  if (coordinator_.has_groups()) return false;
+  exchange.answer(refused(404, std::string(kind_of(Guest::groups).missing)));
+  return true;
+}
+
+void Api::survey(const net::HttpAnswer& answer, const std::function<Json(const Overview&)>& show,
+                 bool is_fresh) {
+  if (!coordinator_.has_groups()) return answer(answers::json(200, show({})));
+  coordinator_.read_map(
+      is_fresh, [this, answer, show, is_fresh](std::optional<groups::ShardMap>&& map) {
+        if (!map) return is_fresh ? survey(answer, show, false) : answer(no_map());
+        const auto tell = [answer, show](const Overview& all) {
+          answer(answers::json(200, show(all)));
+        };
+        const auto all = std::make_shared<Surveying>(Surveying{
+            {*map, {}}, tell, net::asio::steady_timer(ticker_.get_executor()), map->groups.size()});
+        all->deadline.expires_after(
+            std::chrono::nanoseconds(config_.kv.raft.election_timeout_high.ns() * 3 / 2));
+        all->deadline.async_wait([all](const net::ErrorCode& /*or_cancelled*/) { all->end(); });
+        for (const auto& one : map->groups) {
+          coordinator_.part().ask(groups::Survey{one.first},
+                                  [all, group = one.first](groups::Reply&& reply) {
+                                    if (auto* const report = std::get_if<groups::Report>(&reply))
+                                      all->overview.reports[group] = std::move(*report);
+                                    if (--all->open == 0) all->end();
+                                  });
+        }
+      });
+}
+
+void Api::show_groups(Exchange& exchange) {
+  if (lacks_groups(exchange)) return;
+  if (exchange.request.parameter("map") == nullptr) return survey(exchange.answer, groups_json);
+  coordinator_.read_map(false, [answer = exchange.answer](std::optional<groups::ShardMap>&& map) {
+    answer(map ? answers::json(200, groups_json({*std::move(map), {}})) : no_map());
+  });
+}
+
+void Api::show_leaders(Exchange& exchange) {
+  survey(exchange.answer, [this](const Overview& all) {
+    return Json{{"leaders", leaders_json(all, host_.raft().leader())}};
+  });
+}
+
+void Api::show_cluster(Exchange& exchange) {
+  survey(exchange.answer, [this](const Overview& all) {
+    std::vector<NodeId> reached{config_.id};
+    for (const net::PeerStatus& peer : host_.transport().status()) {
+      if (peer.connected) reached.push_back(peer.id);
+    }
+    return cluster_json(all, host_.raft().leader(), host_.members(), reached);
+  });
+}
+
+void Api::change_groups(Exchange& exchange) {
+  if (lacks_groups(exchange)) return;
+  const Json asked = json_of_client(exchange.request.body);
+  coordinator_.read_map(false, [this, asked,
+                                answer = exchange.answer](std::optional<groups::ShardMap>&& map) {
+    if (!map) return answer(no_map());
+    auto wish = wish_in(asked, *map, host_.raft().roster().nodes());
+    if (const auto* wrong = std::get_if<std::string>(&wish)) return answer(refused(400, *wrong));
+    coordinator_.part().ask(
+        groups::ChangeMap{std::get<groups::Wish>(std::move(wish))},
+        [answer](groups::Reply&& reply) {
+          const auto* const changed = std::get_if<groups::MapChanged>(&reply);
+          if (changed == nullptr)
+            return answer(answers::unknown("the group map has no leader; it is safe to retry"));
+          if (changed->refusal) return answer(refused(409, advice_on(*changed->refusal)));
+          answer(answers::json(202, {{"outcome", "begun"}, {"number", changed->number.value()}}));
+        });
+  });
+}
+
+void Api::hand_groups_over(const Exchange& exchange) {
+  if (lacks_groups(exchange)) return;
+  if (!coordinator_.part().runs()) return exchange.answer(no_map());
+  coordinator_.part().ask(groups::HandOver{}, [answer = exchange.answer](groups::Reply&& reply) {
+    answer(answers::json(
+        200, {{"outcome", "done"}, {"still_leads", std::get<groups::HandedOver>(reply).left}}));
+  });
+}
+
+// Nobody is asked before a learner goes, as the guests are before a voter does.
+void Api::unless_replicas_stay(std::vector<NodeId> leaving, const net::HttpAnswer& answer,
+                               std::function<void()> then) {
+  const auto& learners = host_.raft().configuration().learners;
+  std::erase_if(leaving, [&](NodeId id) {
+    return std::none_of(learners.begin(), learners.end(),
+                        [id](const raft::Member& one) { return one.node == id; });
+  });
+  if (leaving.empty() || !coordinator_.has_groups()) return then();
+  coordinator_.read_map(true, [leaving, answer,
+                               next = std::move(then)](std::optional<groups::ShardMap>&& map) {
+    if (!map) return answer(no_map());
+    for (const NodeId id : leaving) {
+      if (map->needs(id))
+        return answer(refused(
+            409, fmt::format("member {0} holds replicas; run lockstepctl groups vacate {0} first",
+                             id.value())));
+    }
+    next();
+  });
+}
+
+}  // namespace lockstep::node

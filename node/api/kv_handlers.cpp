@@ -1,0 +1,344 @@
+// Api, keys and values: where an operation of the store goes, and the calls on one key.
+#include <fmt/format.h>
+
+#include <charconv>
+#include <utility>
+
+#include "core/kv/sought.hpp"
+#include "net/http/target.hpp"
+#include "node/services/answers.hpp"
+#include "node/api/responses.hpp"
+#include "node/api/api.hpp"
+#include "node/api/fencing_header.hpp"
+
+namespace lockstep::node {
+namespace {
+
+std::optional<std::uint64_t> number_of(std::string_view text) {
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+// "SESSION.SERIAL"; serials count from 1.
+std::optional<std::pair<kv::SessionId, kv::Serial>> parse_idempotency_key(std::string_view text) {
+  const auto dot = text.find('.');
+  if (dot == std::string_view::npos) return std::nullopt;
+  const auto session = number_of(text.substr(0, dot));
+  const auto serial = number_of(text.substr(dot + 1));
+  if (!session || !serial || *session == 0 || *serial == 0) return std::nullopt;
+  return std::pair(kv::SessionId(*session), kv::Serial(*serial));
+}
+
+// Of a put, an append or a delete.
+net::HttpResponse write_response(kv::Plain plain, kv::Result&& result, bool leaves_value,
+                                 bool grants, const Marks& marks) {
+  const auto* const committed = std::get_if<kv::Committed>(&result);
+  if (committed == nullptr) return response_of(result);
+  if (!committed->succeeded && plain == kv::Plain::write)
+    return {412, "application/json", R"({"outcome":"not_swapped"})"};
+  if (!committed->succeeded) return response_of(kv::plain_result(plain, std::move(result)));
+  net::HttpResponse response =
+      response_of(plain == kv::Plain::write ? kv::Done{} : kv::plain_result(plain, result));
+  if (!leaves_value) return response;
+  response.headers.emplace_back("ETag", marks.etag(committed->revision.value()));
+  if (grants)
+    response.headers.emplace_back("Lockstep-Lease", marks.text(lease_granted(*committed, 0)));
+  return response;
+}
+
+}  // namespace
+
+bool Api::go_elsewhere(const Exchange& exchange) const {
+  const net::HttpRequest& request = exchange.request;
+  const NodeId leader = host_.raft().leader();
+  // One address before all members may lead back here, so the leader is asked for the client.
+  const bool one_for_all = !config_.advertise.all.empty();
+  if (host_.leads() || leader == nobody || one_for_all || request.parameter("forward") != nullptr)
+    return false;
+  // Clients of groups may reach nobody but coordinators.
+  if (coordinator_.has_groups() && !request.path.starts_with("/v1/admin/")) return false;
+  for (const Member& member : host_.members()) {
+    if (member.id != leader) continue;
+    net::HttpResponse response{
+        307,
+        "application/json",
+        fmt::format(R"({{"outcome":"elsewhere","leader":{}}})", leader.value()),
+        {}};
+    response.headers.emplace_back("Location",
+                                  api_url(config_, member) + net::origin_form(request.target));
+    exchange.answer(std::move(response));
+    return true;
+  }
+  return false;
+}
+
+// The others do not hear it, and its clients would wait for nothing.
+bool Api::is_removed(const Exchange& exchange) const {
+  if (!host_.is_shut_out()) return false;
+  exchange.answer(
+      refused(503, "this member is leaving or has left its cluster; use another member"));
+  return true;
+}
+
+// A full member passes writes on; the leader hands its office to one with room, if there is any.
+bool Api::lacks_room() const { return host_.leads() && host_.is_full(); }
+
+bool Api::has_actions() const {
+  return host_.raft().configuration().level >= raft::revisions_level;
+}
+
+bool Api::lacks_actions(const Exchange& exchange) const {
+  if (has_actions()) return false;
+  const bool is_coming = host_.membership().names_by_itself(host_.raft()) || door_.is_new();
+  exchange.answer(is_coming ? answers::failed("this member does not know its cluster yet")
+                            : refused(409,
+                                      "this needs a cluster at level 4; with all members running, "
+                                      "run lockstepctl upgrade --finish"));
+  return true;
+}
+
+kv::Authorized Api::authorized(kv::TokenId by, kv::Action action) const {
+  return {by, false, capacity_, std::move(action)};
+}
+
+void Api::read(Exchange& exchange) {
+  if (exchange.request.parameter("watch") != nullptr)
+    return watch(kv::Span{std::move(exchange.name)}, exchange);
+  operate(kv::Get{std::move(exchange.name)}, exchange);
+}
+
+void Api::write(Exchange& exchange) {
+  std::string key = std::move(exchange.name);
+  net::HttpRequest& request = exchange.request;
+  if (request.parameter("append") != nullptr)
+    return operate(kv::Append{std::move(key), std::move(request.body)}, exchange);
+  const auto* previous = request.parameter("prev");
+  const bool absent = request.parameter("absent") != nullptr;
+  if (!absent && previous == nullptr)
+    return operate(kv::Put{std::move(key), std::move(request.body)}, exchange);
+  const auto expected = absent ? std::nullopt : std::optional(*previous);
+  operate(kv::CompareAndSet{std::move(key), expected, std::move(request.body)}, exchange);
+}
+
+void Api::operate(kv::Operation operation, Exchange& exchange) {
+  const net::HttpRequest& request = exchange.request;
+  if (const std::string& key = key_in(operation); key.empty() || key.size() > kv::longest_key)
+    throw BadWish(fmt::format("a key has 1 to {} bytes", kv::longest_key));
+  const bool reads = kv::is_read(operation);
+  const bool is_bound = !reads && has_terms(request);
+  if (is_bound && lacks_actions(exchange)) return;
+  if (!has_actions())
+    return perform(std::move(operation), exchange,
+                   [](kv::Result result) { return response_of(std::move(result)); });
+  const bool deletes = std::holds_alternative<kv::Delete>(operation);
+  const kv::Plain plain = make_action(operation, authorized(exchange.by, {}));
+  if (reads) {
+    const auto* known = request.header("if-none-match");
+    return perform(std::move(operation), exchange,
+                   [this, etag = known == nullptr ? std::string() : *known](kv::Result result) {
+                     auto* const page = std::get_if<kv::Page>(&result);
+                     if (page == nullptr || page->items.empty())
+                       return response_of(kv::plain_result(kv::Plain::get, std::move(result)));
+                     return value_response(std::move(page->items.front()), etag, marks());
+                   });
+  }
+  auto& wish = std::get<kv::Transaction>(std::get<kv::Authorized>(operation).action);
+  if (is_bound) add_terms(request, marks(), wish);
+  const bool grants = wish.ttl > Duration{};
+  perform(std::move(operation), exchange, [this, plain, deletes, grants](kv::Result&& result) {
+    return write_response(plain, std::move(result), !deletes, grants, marks());
+  });
+}
+
+std::size_t Api::large_bytes_read(const kv::Operation& operation) const {
+  // Smaller ones are 64 MiB when each of 4096 connections reads one.
+  constexpr std::size_t large = std::size_t{16} * 1024;
+  const auto* const asked = std::get_if<kv::Authorized>(&operation);
+  if (asked == nullptr) return 0;
+  std::size_t bytes = 0;
+  const auto add = [this, &bytes](const std::string& key) {
+    const groups::Shards* const shards = coordinator_.shards_with(key);
+    const kv::Data& data = (shards != nullptr ? shards->store() : host_.replica().store()).data();
+    if (const auto found = data.find(kv::Sought{key}); found != data.end())
+      bytes += found->second.size();
+  };
+  if (const auto* range = std::get_if<kv::Range>(&asked->action)) {
+    if (!range->span.is_prefix) add(range->span.key);
+  } else if (const auto* wish = std::get_if<kv::Transaction>(&asked->action)) {
+    for (const auto* steps : {&wish->then, &wish->otherwise}) {
+      for (const kv::Step& step : *steps) {
+        if (step.verb == kv::Verb::get) add(step.key);
+      }
+    }
+  }
+  return bytes < large ? 0 : bytes;
+}
+
+void Api::perform(kv::Operation&& operation, Exchange& exchange, Show show) {
+  const std::size_t bytes = large_bytes_read(operation);
+  if (bytes == 0) return route(std::move(operation), exchange, std::move(show));
+  auto in_turn = [this, asked = std::move(operation), shown = std::move(show),
+                  request = exchange.request, by = exchange.by, is_admin = exchange.is_admin,
+                  is_current = exchange.is_current](const net::HttpAnswer& answer) mutable {
+    Exchange later{request, {}, answer, by, is_admin, is_current};
+    route(std::move(asked), later, std::move(shown));
+  };
+  large_reads_.add(net::now(), exchange.answer, std::move(in_turn), bytes);
+}
+
+void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
+  if (is_removed(exchange)) return;
+  const net::HttpRequest& request = exchange.request;
+  const net::HttpAnswer& answer = exchange.answer;
+  auto* const asked = std::get_if<kv::Authorized>(&operation);
+  // What the leader would refuse as well need not go into its log.
+  if (asked != nullptr) {
+    if (const auto no = host_.replica().store().tokens().refusal(asked->by, asked->action))
+      return answer(response_of(*no));
+  }
+  const auto* consistency = request.parameter("consistency");
+  if (consistency != nullptr && *consistency != "linearizable" && *consistency != "stale")
+    return answer(refused(400, "consistency must be linearizable or stale"));
+  const bool is_stale = consistency != nullptr && *consistency == "stale";
+  if (kv::is_read(operation) && coordinator_.takes(operation)) {
+    auto seen = is_stale && !Doorkeeper::is_revocable(exchange.by) ? coordinator_.look(operation)
+                                                                   : std::nullopt;
+    return seen ? answer(show(*std::move(seen)))
+                : run(std::move(operation), answer, std::move(show));
+  }
+  if (kv::is_read(operation)) {
+    const bool here = config_.follower_reads || request.parameter("follower") != nullptr;
+    if (is_stale || (here && !host_.leads() && host_.raft().level() >= raft::naming_level))
+      return read_locally(std::move(operation), exchange, is_stale, std::move(show));
+    if (!go_elsewhere(exchange)) run(std::move(operation), answer, std::move(show));
+    return;
+  }
+  if (lacks_room()) return answer(no_room());
+  std::optional<kv::Fence> fence;
+  if (go_elsewhere(exchange) || !takes_fence(exchange, fence)) return;
+  if (fence) operation = fenced(std::move(operation), *fence);
+  if (tracing_ != nullptr) tracing_->follow_write(request, show);
+  const auto* once = request.header("idempotency-key");
+  if (once == nullptr) return run(std::move(operation), answer, std::move(show));
+  const auto parsed = parse_idempotency_key(*once);
+  if (!parsed)
+    return answer(
+        refused(400, "Idempotency-Key must be SESSION.SERIAL; POST /v1/sessions opens a session"));
+  if (auto* own = std::get_if<kv::Authorized>(&operation)) own->own_session = true;
+  run_once({parsed->first, parsed->second, kv::Serial(0), std::move(operation)}, answer,
+           std::move(show));
+}
+
+// A value may be stale where the client says so; that its token is good may not.
+void Api::read_locally(kv::Operation read, const Exchange& exchange, bool may_be_stale, Show show) {
+  auto look = [this, may_be_stale, asked = std::move(read), shown = std::move(show)] {
+    net::HttpResponse response = shown(host_.replica().look(asked));
+    if (may_be_stale)
+      response.headers.emplace_back("Lockstep-Applied",
+                                    std::to_string(host_.replica().applied().value()));
+    return response;
+  };
+  if (exchange.is_current || (may_be_stale && !Doorkeeper::is_revocable(exchange.by)))
+    return exchange.answer(look());
+  read_here(exchange.answer, std::move(look));
+}
+
+bool Api::takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence) const {
+  const auto* header = exchange.request.header("fencing-token");
+  if (header == nullptr) return true;
+  fence = fence_in(*header);
+  if (!fence)
+    exchange.answer(
+        refused(400, "Fencing-Token must be EPOCH.NUMBER or ISSUER:EPOCH.NUMBER, such as 9.2"));
+  if (fence && coordinator_.has_groups() && !fence->issuer.starts_with(kv::lock_prefix)) {
+    exchange.answer(refused(409,
+                            "a sharded cluster accepts only the Fencing-Token of a lock; use a "
+                            "lock, or a guarded value"));
+    return false;
+  }
+  return fence && !lacks_level(exchange);
+}
+
+void Api::submit(kv::Operation&& operation, Gateway::Done done) {
+  if (coordinator_.takes(operation)) return coordinator_.run(std::move(operation), std::move(done));
+  if (!is_critical(operation)) return gateway_.run(std::move(operation), std::move(done));
+  const auto attempt = [this, done](kv::Operation write, const CriticalActions::Ended& ended) {
+    gateway_.run(std::move(write), [done, ended](kv::ClientReply&& reply) {
+      ended(reply);
+      done(std::move(reply));
+    });
+  };
+  if (!critical_.begin(std::move(operation), attempt)) done(kv::Failed{kv::Reason::never_sent});
+}
+
+void Api::read_here(const net::HttpAnswer& answer, std::function<net::HttpResponse()> show) {
+  reads_.wait([this, answer, shown = std::move(show), begun = net::now()](bool is_current) {
+    if (is_current) record(true, begun);
+    answer(is_current ? shown() : answers::failed("timed_out"));
+  });
+}
+
+void Api::record(bool read, Instant begun) {
+  (read ? host_.timings().get : host_.timings().put).add(net::now() - begun);
+}
+
+void Api::run(kv::Operation&& operation, const net::HttpAnswer& answer, Show show) {
+  const Instant begun = net::now();
+  const bool read = kv::is_read(operation);
+  submit(std::move(operation),
+         [this, answer, begun, read, shown = std::move(show)](kv::ClientReply&& reply) {
+           auto* const finished = std::get_if<kv::Finished>(&reply);
+           if (finished == nullptr) {
+             if (!read) ++host_.timings().failed_writes;
+             return answer(response_of(reply));
+           }
+           record(read, begun);
+           answer(shown(std::move(finished->result)));
+         });
+}
+
+void Api::ask_once(NodeId at, kv::Request request, Gateway::DoneOnce done) {
+  auto* const asked = std::get_if<kv::ClientRequest>(&request);
+  if (asked != nullptr && coordinator_.takes(asked->operation))
+    return coordinator_.ask_once(std::move(*asked), std::move(done));
+  // Any member of a cluster of groups is one that leads, to a client.
+  const NodeId leader = host_.raft().leader();
+  gateway_.ask_once(coordinator_.has_groups() && leader != nobody ? leader : at, std::move(request),
+                    std::move(done));
+}
+
+void Api::run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Show show) {
+  const NodeId leader = host_.raft().leader();
+  if (leader == nobody && !coordinator_.takes(request.operation))
+    return answer(answers::failed("no_leader"));
+  kv::Operation operation = std::exchange(request.operation, {});
+  auto attempt = [this, leader, request, answer, shown = std::move(show)](
+                     kv::Operation write, const CriticalActions::Ended& ended) mutable {
+    request.operation = std::move(write);
+    ask_once(leader, std::move(request), [answer, ended, shown](std::optional<kv::Reply>&& reply) {
+      auto* const completed = reply ? std::get_if<kv::Completed>(&*reply) : nullptr;
+      if (ended)
+        ended(completed != nullptr ? kv::ClientReply(kv::Finished{completed->result})
+                                   : kv::Unknown{});
+      if (completed != nullptr) return answer(shown(std::move(completed->result)));
+      answer(reply ? response_of(*reply) : answers::unknown("timed_out"));
+    });
+  };
+  if (!is_critical(operation)) return attempt(std::move(operation), nullptr);
+  if (!critical_.begin(std::move(operation), attempt)) answer(answers::failed("never_sent"));
+}
+
+void Api::open_session(Exchange& exchange) {
+  if (is_removed(exchange) || (coordinator_.has_groups() && lacks_actions(exchange))) return;
+  const net::HttpAnswer& answer = exchange.answer;
+  if (go_elsewhere(exchange)) return;
+  const NodeId leader = host_.raft().leader();
+  if (leader == nobody) return answer(answers::failed("no_leader"));
+  gateway_.ask_once(leader, kv::OpenSession{}, [answer](std::optional<kv::Reply>&& reply) {
+    answer(reply ? response_of(*reply) : answers::unknown("timed_out"));
+  });
+}
+
+}  // namespace lockstep::node

@@ -1,0 +1,58 @@
+// Api, pings: to every other member twice a second, and to one when a client asks.
+#include <algorithm>
+
+#include "node/config/json.hpp"
+#include "node/api/api.hpp"
+
+namespace lockstep::node {
+namespace {
+
+constexpr std::uint32_t level_of_pings = 3;  // an older member closes the connection at one
+constexpr std::size_t most_open_pings = 1024;
+
+net::HttpResponse no_echo(unsigned status, const char* reason) {
+  return {status, "application/json", dumped({{"outcome", "failed"}, {"reason", reason}}), {}};
+}
+
+}  // namespace
+
+void Api::ping_everybody() {
+  host_.pings().give_up(net::now());
+  for (const net::PeerStatus& peer : host_.transport().status()) {
+    if (peer.connected && host_.raft().level() >= level_of_pings)
+      host_.pings().ping(net::now(), peer.id);
+  }
+  ping_again_.expires_after(std::chrono::milliseconds(500));
+  ping_again_.async_wait([this](const net::ErrorCode& error) {
+    if (!error) ping_everybody();
+  });
+}
+
+void Api::ping(Exchange& exchange) {
+  const net::HttpAnswer& answer = exchange.answer;
+  const auto* to = exchange.request.parameter("to");
+  const auto peers = host_.transport().status();
+  const auto peer = std::find_if(peers.begin(), peers.end(), [&](const net::PeerStatus& one) {
+    return to != nullptr && std::to_string(one.id.value()) == *to;
+  });
+  if (peer == peers.end()) return answer(refused(400, "to must be the ID of another member"));
+  if (host_.raft().level() < level_of_pings) {
+    return answer(refused(409,
+                          "not every member is known to answer pings; start all of them, and "
+                          "after an upgrade run lockstepctl upgrade --finish"));
+  }
+  if (!peer->connected) return answer(no_echo(503, "not_connected"));
+  if (host_.pings().open() >= most_open_pings) return answer(no_echo(503, "busy"));
+  host_.pings().ping(net::now(), peer->id, [answer](std::optional<Duration> took) {
+    if (!took) return answer(no_echo(504, "timed_out"));
+    const Json said{{"outcome", "done"}, {"round_trip_ms", took->milliseconds()}};
+    answer({200, "application/json", dumped(said), {}});
+  });
+}
+
+double Api::round_trip_ms(NodeId peer) const {
+  const auto usual = host_.pings().usual(peer);
+  return usual ? usual->milliseconds() : host_.round_trip(peer).quantile_ms(0.5);
+}
+
+}  // namespace lockstep::node

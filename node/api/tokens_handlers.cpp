@@ -1,0 +1,64 @@
+// Api, access tokens (docs/how-to/secure.md).
+#include <utility>
+
+#include "core/base/sha256.hpp"
+#include "node/services/answers.hpp"
+#include "node/api/api.hpp"
+
+namespace lockstep::node {
+namespace {
+
+Json tokens_json(const kv::Store& store) {
+  Json list = Json::array();
+  for (const auto& [id, token] : store.tokens().all()) {
+    const kv::Roles& roles = token.roles;
+    list.push_back({{"name", token.label},
+                    {"admin", roles.admin},
+                    {"read", roles.read},
+                    {"write", roles.write},
+                    {"messages", roles.messages},
+                    {"files", roles.files},
+                    {"metrics", roles.metrics},
+                    {"rate", token.rate},
+                    {"connections", token.connections},
+                    {"bytes", token.bytes},
+                    {"bytes_used", store.stamps().weight(id)}});
+  }
+  return {{"closed", store.tokens().is_closed()}, {"tokens", std::move(list)}};
+}
+
+}  // namespace
+
+void Api::list_tokens(Exchange& exchange) {
+  if (lacks_actions(exchange)) return;
+  const auto show = [this] { return answers::json(200, tokens_json(host_.replica().store())); };
+  exchange.is_current ? exchange.answer(show()) : read_here(exchange.answer, show);
+}
+
+// These two go through the member's own session, whatever the request says: a repeat would be told
+// another secret than the one that was kept. Nor are they sent on, without their token.
+void Api::add_token(Exchange& exchange) {
+  if (is_removed(exchange) || lacks_actions(exchange)) return;
+  kv::Token token = token_in(exchange.request.body);
+  if (token.bytes != 0 && coordinator_.has_groups())
+    return exchange.answer(
+        refused(409, "a sharded cluster does not support a token's bytes limit; omit it"));
+  const std::string secret = make_secret();
+  token.hash = sha256(secret);
+  const Json told{{"outcome", "done"}, {"name", token.label}, {"token", secret}};
+  run(authorized(exchange.by, kv::AddToken{std::move(token)}), exchange.answer,
+      [told](const kv::Result& result) {
+        if (!std::holds_alternative<kv::Committed>(result)) return response_of(result);
+        net::HttpResponse response = answers::json(200, told);
+        response.headers.emplace_back("Cache-Control", "no-store");
+        return response;
+      });
+}
+
+void Api::revoke_token(Exchange& exchange) {
+  if (is_removed(exchange) || lacks_actions(exchange)) return;
+  run(authorized(exchange.by, kv::RevokeToken{std::move(exchange.name)}), exchange.answer,
+      [](const kv::Result& result) { return response_of(result); });
+}
+
+}  // namespace lockstep::node

@@ -1,0 +1,207 @@
+// `lockstepctl backup` and `restore`: the store at one moment as a file, and a new cluster of that.
+#include <fmt/format.h>
+
+#include <chrono>
+#include <ctime>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <thread>
+#include <utility>
+
+#include "core/kv/protocol.hpp"
+#include "core/wire/codec.hpp"
+#include "node/cmd/lockstepctl/all_keys.hpp"
+#include "node/cmd/lockstepctl/cluster.hpp"
+#include "node/cmd/lockstepctl/exit_codes.hpp"
+#include "node/cmd/lockstepctl/new_cluster.hpp"
+#include "node/cmd/lockstepctl/order.hpp"
+#include "node/cmd/lockstepctl/servers.hpp"
+#include "node/cmd/lockstepctl/words.hpp"
+#include "node/system/true_random.hpp"
+
+namespace lockstep::ctl {
+namespace {
+
+struct BackupWords {
+  std::string file, at, data;
+  std::uint32_t id = 1;
+  bool local = false;
+};
+
+// Asks again while the member says that it cannot yet.
+std::string insist(const Common& common, const Place& place, const std::string& target) {
+  require_token(common);
+  Order order{.place = place, .target = target};
+  const auto end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(common.timeout.ns());
+  Answer answer = give(common, order);
+  while (answer.status == 503 && std::chrono::steady_clock::now() < end) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    answer = give(common, order);
+  }
+  expect_taken(order, answer);
+  return std::move(answer.body);
+}
+
+Stop no_member_at(const Place& place) {
+  return {exit_no_server,
+          place.text() + " did not respond like a cluster member; choose another server with --at"};
+}
+
+std::uint64_t read_index(const Common& common, const Place& place) {
+  const auto json =
+      nlohmann::json::parse(insist(common, place, "/v1/admin/read_index"), nullptr, false);
+  if (!json.contains("index") || !json["index"].is_number_unsigned()) throw no_member_at(place);
+  return json["index"].get<std::uint64_t>();
+}
+
+void print_summary(const Common& common, const std::string& file, const BackupSummary& is) {
+  if (common.json) {
+    const nlohmann::json json{{"cluster", is.origin.cluster},
+                              {"index", is.origin.index.value()},
+                              {"time", is.origin.time},
+                              {"keys", is.keys},
+                              {"bytes", is.bytes}};
+    fmt::print("{}\n", json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+  } else {
+    fmt::print("{} is intact: {} keys of cluster {} after entry {}, {} bytes\n", file, is.keys,
+               json_text(is.origin.cluster), is.origin.index.value(), is.bytes);
+  }
+}
+
+AllKeys keys_of_groups(const Common& common, const BackupWords& words) {
+  require_token(common);
+  if (words.local)
+    throw Stop(exit_usage,
+               "cannot use --local on a sharded cluster, because one node may not hold every key; "
+               "omit --local");
+  try {
+    node::RemoteStore store(members(common), common.timeout);
+    return read_all_keys(store);
+  } catch (const node::StoreError& error) {
+    throw Stop(exit_failed,
+               fmt::format("{}; a backup needs every group to be available, and raft.watch_bytes "
+                           "must be large enough for the writes made while one page is read",
+                           error.what()));
+  }
+}
+
+// Leases end with a restore, and their keys with them.
+void write_keys(BackupWriter& writer, AllKeys&& keys) {
+  constexpr std::size_t part_bytes = 1 << 20;
+  while (!keys.items.empty()) {
+    std::vector<kv::Saved> part;
+    for (std::size_t bytes = 0; !keys.items.empty() && bytes < part_bytes;) {
+      auto one = keys.items.extract(keys.items.begin());
+      if (one.mapped().lease != kv::LeaseId()) continue;
+      bytes += one.key().size() + one.mapped().value.size();
+      part.emplace_back(kv::SavedValue{std::move(one.key()), std::move(one.mapped().value)});
+    }
+    std::string encoded;
+    wire::encode(part, encoded);
+    if (!part.empty()) writer.add(encoded);
+  }
+}
+
+// The store's own key is how the groups were founded.
+void write_without_keys(BackupWriter& writer, std::string_view state, const Place& place) {
+  auto part = wire::decode<std::vector<kv::Saved>>(state);
+  if (!part) throw no_member_at(place);
+  std::erase_if(*part, [](const kv::Saved& one) {
+    return std::holds_alternative<kv::SavedValue>(one) ||
+           std::holds_alternative<kv::SavedStamp>(one);
+  });
+  std::string encoded;
+  wire::encode(*part, encoded);
+  if (!part->empty()) writer.add(encoded);
+}
+
+int backup(const Common& common, const BackupWords& words) {
+  BackupWriter writer(words.file);
+  const Place place = words.at.empty() ? anybody(common) : place_of(common, words.at);
+  const auto status =
+      parse_status(ask({.place = place, .target = "/v1/status"}, common.timeout).body);
+  if (!status) throw no_member_at(place);
+  const bool has_groups = nlohmann::json::parse(status->json).value("groups", false);
+  AllKeys keys = has_groups ? keys_of_groups(common, words) : AllKeys();
+  const std::string target =
+      fmt::format("/v1/admin/backup?name={}&after={}{}", node::true_random(),
+                  words.local ? 0 : read_index(common, place), has_groups ? "&without_keys" : "");
+  for (std::uint64_t number = 0;; ++number) {
+    const auto part = wire::decode<kv::BackupPart>(
+        insist(common, place, fmt::format("{}&part={}", target, number)));
+    if (!part) throw no_member_at(place);
+    if (number == 0) {
+      writer.begin(
+          {status->cluster, std::max(part->index, keys.position), part->term, std::time(nullptr)});
+      write_keys(writer, std::exchange(keys, {}));
+    }
+    if (part->state.empty()) break;
+    has_groups ? write_without_keys(writer, part->state.view(), place)
+               : writer.add(part->state.view());
+  }
+  print_summary(common, words.file, writer.finish());
+  return exit_ok;
+}
+
+void refuse_used_folder(const std::string& folder) {
+  std::error_code missing;  // it is made, or making it says what is wrong
+  for (const auto& entry : std::filesystem::directory_iterator(folder, missing)) {
+    if (entry.path().filename() != "lost+found")
+      throw Stop(exit_no,
+                 folder + " is not empty; move its contents away, or choose another directory");
+  }
+}
+
+int restore(const Common& common, const BackupWords& words) {
+  refuse_used_folder(words.data);
+  const BackupSummary summary = read_backup(words.file);
+  if (!words.data.empty()) {
+    try {
+      NewCluster cluster(words.data, NodeId(words.id), summary.origin);
+      read_backup(words.file, [&](std::vector<kv::Saved>&& part) { cluster.add(std::move(part)); });
+      cluster.finish();
+    } catch (const net::StorageFailed& error) {
+      throw Stop(exit_cannot_write,
+                 fmt::format("{}; but first empty {} and restore again", error.what(), words.data));
+    }
+  }
+  print_summary(common, words.file, summary);
+  if (common.json) return exit_ok;
+  if (words.data.empty()) {
+    fmt::print("Nothing was restored; pass --data FOLDER to restore into a data directory\n");
+  } else {
+    fmt::print(
+        "{} is member {} of a new cluster of that name. Start it, then add the other members, each "
+        "with an empty data directory: lockstepctl members add ID=PEER/API ID=PEER/API\n",
+        words.data, words.id);
+  }
+  return exit_ok;
+}
+
+}  // namespace
+
+Word backup_word(const Common& common) {
+  Word word("backup", "Write a point-in-time backup of the store to a file");
+  auto& words = word.keep<BackupWords>();
+  word.argument("FILE", words.file, "Backup file to create");
+  word.flag("--at SERVER", words.at, "Server to read from: a member ID or HOST:PORT");
+  word.flag("--local", words.local,
+            "Back up that member's local state without consulting the leader");
+  asks_servers(word, common, [&] { return backup(common, words); });
+  return word;
+}
+
+Word restore_word(const Common& common) {
+  Word word("restore", "Verify a backup and restore it as a new cluster");
+  auto& words = word.keep<BackupWords>();
+  word.argument("FILE", words.file, "File written by lockstepctl backup");
+  word.flag("--data FOLDER", words.data,
+            "Data directory of the first member, which must be empty or absent; without this flag, "
+            "the backup is only verified");
+  word.flag("--id N", command_line::within(words.id, 1, 1000), "ID of the first member");
+  word.runs([&] { return restore(common, words); });
+  return word;
+}
+
+}  // namespace lockstep::ctl

@@ -1,0 +1,185 @@
+// `lockstepctl groups`, `split`, `merge`, `move` and `balance`: the map of a cluster of many groups
+// (docs/how-to/shard.md).
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "node/config/json_bytes.hpp"
+#include "node/config/value.hpp"
+#include "node/cmd/lockstepctl/everybody.hpp"
+#include "node/cmd/lockstepctl/exit_codes.hpp"
+#include "node/cmd/lockstepctl/order.hpp"
+#include "node/cmd/lockstepctl/words.hpp"
+
+namespace lockstep::ctl {
+namespace {
+
+using MapJson = node::Json;
+
+struct MapWords {
+  std::string key, group;
+  std::uint32_t member = 0;
+  bool detach = false;
+};
+
+MapJson ask_of_map(const Common& common, const std::vector<Known>& all, Order order) {
+  order.place = anybody(all);
+  const Answer answer = give_patiently(common, all, order);
+  if (answer.status == 504) throw Stop(exit_unknown, order.place.text() + ": " + reason_in(answer));
+  expect_done(order, answer);
+  MapJson said = MapJson::parse(answer.body, nullptr, false);
+  if (!said.contains("number"))
+    throw Stop(exit_unknown, order.place.text() + " did not respond like a cluster member");
+  return said;
+}
+
+std::string keys_text(const MapJson& range) {
+  const auto to = node::bytes_in(range, "to");
+  return fmt::format("{} .. {}", node::in_quotes(node::bytes_in(range, "from").value_or("")),
+                     to ? node::in_quotes(*to) : "end");
+}
+
+std::string ids_text(const MapJson& ids) {
+  return fmt::format("{}", fmt::join(ids.get<std::vector<std::uint32_t>>(), ","));
+}
+
+void print_groups(const MapJson& map) {
+  std::vector<std::vector<std::string>> rows{
+      {"GROUP", "LEADER", "MEMBERS", "KEYS", "BYTES", "STATE"}};
+  for (const MapJson& group : map.at("groups")) {
+    const auto field = [&](const char* name) {
+      return group.value(name, MapJson()).is_null() ? "-" : group[name].dump();
+    };
+    std::string state = group.at("joined") == true || group.at("name") == "map" ? "" : "spare";
+    if (group.at("changing") == true)
+      state = "changes its members" +
+              (group.contains("voters") ? "; voters " + ids_text(group["voters"]) : "");
+    if (group.at("leader").is_null()) state = "no leader answers";
+    rows.push_back({group.at("name"), field("leader"), ids_text(group.at("members")), field("keys"),
+                    field("bytes"), state});
+  }
+  print_columns(rows);
+  rows = {{"KEYS", "GROUP"}};
+  for (const MapJson& shard : map.at("shards")) {
+    std::string where = shard.at("group");
+    for (const MapJson& move : map.at("moves")) {
+      if (node::bytes_in(move, "from") == node::bytes_in(shard, "from"))
+        where = fmt::format("{} -> {}, {}", move.value("source", ""), move.value("target", ""),
+                            move.value("step", ""));
+    }
+    rows.push_back({keys_text(shard), where});
+  }
+  fmt::print("\n");
+  print_columns(rows);
+}
+
+int show_groups(const Common& common) {
+  const MapJson map =
+      ask_of_map(common, discover(common), {.place = {}, .target = "/v1/groups", .method = "GET"});
+  common.json ? fmt::print("{}\n", node::dumped(map)) : print_groups(map);
+  const auto is_led = [](const MapJson& group) { return !group.at("leader").is_null(); };
+  return std::all_of(map.at("groups").begin(), map.at("groups").end(), is_led) ? exit_ok
+                                                                               : exit_failed;
+}
+
+// Of what was begun up to that number, and of what balancing begins after it.
+std::string still_to_do(const MapJson& map, const MapJson& wish, std::uint64_t number) {
+  if (map.at("number") < number) return "the map is behind";
+  const bool balances = wish.contains("balance") || wish.contains("join") || wish.contains("leave");
+  for (const MapJson& move : map.at("moves")) {
+    if (balances ||
+        (wish.contains("to") && move.at("target") == wish["to"] && move.at("number") <= number))
+      return fmt::format("{} move to {}", keys_text(move), move.value("target", ""));
+  }
+  for (const MapJson& group : map.at("groups")) {
+    if (group.at("changing") == true &&
+        (wish.contains("vacate") || wish.value("of", "") == group.value("name", "")))
+      return group.value("name", "") + " changes its members";
+  }
+  return "";
+}
+
+int change_map(const Common& common, const MapWords& words, const MapJson& wish) {
+  constexpr auto before_a_word = std::chrono::seconds(2);
+  require_token(common);
+  const std::vector<Known> all = discover(common);
+  const std::uint64_t number =
+      ask_of_map(common, all,
+                 {.place = {}, .target = "/v1/admin/groups", .body = node::dumped(wish)})
+          .at("number");
+  const auto begun = std::chrono::steady_clock::now();
+  for (std::string told; !words.detach;
+       std::this_thread::sleep_for(std::chrono::milliseconds(50))) {
+    const MapJson map =
+        ask_of_map(common, all, {.place = {}, .target = "/v1/groups?map", .method = "GET"});
+    const std::string rest = still_to_do(map, wish, number);
+    if (rest.empty()) break;
+    if (rest != told && std::chrono::steady_clock::now() > begun + before_a_word)
+      fmt::print(stderr, "lockstepctl: {}; the change continues in the background\n", told = rest);
+  }
+  const char* const outcome = words.detach ? "begun" : "done";
+  fmt::print("{}\n",
+             common.json ? node::dumped({{"outcome", outcome}, {"number", number}}) : outcome);
+  return exit_ok;
+}
+
+// The wish has what is given under these fields, of which each may be null.
+struct MapChange {
+  const char *word, *help;
+  const char *key = nullptr, *group = nullptr, *member = nullptr;
+};
+
+Word change_word(const Common& common, const MapChange& change) {
+  Word word(change.word, change.help);
+  auto& words = word.keep<MapWords>();
+  if (change.key != nullptr) word.argument("KEY", words.key, "Key, written as for put");
+  if (change.group != nullptr) word.argument("GROUP", words.group, "Group name");
+  if (change.member != nullptr)
+    word.argument("ID", command_line::within(words.member, 1, 1000), "Member ID");
+  word.flag("--detach", words.detach, "Return without waiting for the change to finish");
+  asks_servers(word, common, [&common, &words, change] {
+    MapJson wish = MapJson::object();
+    if (change.key != nullptr) node::put_bytes(wish, change.key, words.key);
+    if (change.group != nullptr) wish[change.group] = words.group;
+    if (change.member != nullptr) wish[change.member] = words.member;
+    if (wish.empty()) wish[change.word] = true;
+    return change_map(common, words, wish);
+  });
+  return word;
+}
+
+}  // namespace
+
+std::vector<Word> group_words(const Common& common) {
+  Word groups(
+      "groups",
+      "Show or change the Raft groups of a sharded cluster, their members and their shards");
+  groups.stands_alone = true;
+  asks_servers(groups, common, [&] { return show_groups(common); });
+  groups.words = {
+      change_word(common,
+                  {"add", "Add a replica of a group on a member", nullptr, "of", "add_replica"}),
+      change_word(common, {"remove", "Remove a group's replica from a member", nullptr, "of",
+                           "remove_replica"}),
+      change_word(common, {"vacate", "Move all replicas off a member", nullptr, nullptr, "vacate"}),
+      change_word(common, {"join", "Give a group its share of the shards", nullptr, "join"}),
+      change_word(common,
+                  {"leave", "Move all of a group's shards to other groups", nullptr, "leave"})};
+  return {std::move(groups),
+          change_word(common,
+                      {"split", "Split a shard so that a new shard begins at this key", "split"}),
+          change_word(common,
+                      {"merge", "Merge the shard that begins at this key into the previous shard",
+                       "merge"}),
+          change_word(common,
+                      {"move", "Move the shard that contains this key to a group", "move", "to"}),
+          change_word(common, {"balance",
+                               "Even out the number of shards per group with the fewest moves"})};
+}
+
+}  // namespace lockstep::ctl

@@ -1,0 +1,28 @@
+#include "node/services/election/service.hpp"
+
+#include <utility>
+
+#include "node/services/store_options.hpp"
+
+namespace lockstep::node {
+namespace {
+
+constexpr std::uint64_t largest_segment = 4 * 1024 * 1024;
+
+}  // namespace
+
+ElectionPart::ElectionPart(const Setting& node, quorum::Keyring keyring, Carry carry)
+    : election_(node.io, node.config, std::move(keyring), node.folder(),
+                open_guest_log(node.disk, node.config, kind, largest_segment), node.log,
+                std::move(carry)),
+      api_(node.config, node.members, election_) {}
+
+std::string ElectionPart::stream_text() { return R"({"election":)" + api_.status_json() + "}"; }
+
+void ElectionPart::tell(Streams& streams) {
+  election_.watch([&streams](const audit::Event& event) {
+    if (streams.watched()) streams.send(R"({"election_event":)" + event_json(event) + "}");
+  });
+}
+
+}  // namespace lockstep::node

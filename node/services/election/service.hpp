@@ -1,0 +1,44 @@
+// ElectionPart: the election beside the store (docs/explanation/election.md).
+#pragma once
+
+#include "core/raft/configuration.hpp"
+#include "node/services/election/api.hpp"
+#include "node/services/election/election.hpp"
+#include "node/services/service.hpp"
+
+namespace lockstep::node {
+
+class ElectionPart final : public GuestPart {
+ public:
+  // Throws net::StorageFailed.
+  ElectionPart(const Setting& node, quorum::Keyring keyring, Carry carry);
+
+  static constexpr Guest kind = Guest::election;
+  [[nodiscard]] Guest guest() const override { return kind; }
+  [[nodiscard]] ElectionApi& api() { return api_; }
+  [[nodiscard]] Election& election() { return election_; }
+
+  void start() override { election_.start(); }
+  bool deliver(NodeId from, std::string_view message) override {
+    return election_.deliver(from, message);
+  }
+  void end_of_burst(Duration sync) override { election_.end_of_burst(sync); }
+  void follow(const Roster& roster) override { election_.follow(roster); }
+  void reach(std::uint32_t level) override {
+    if (level >= raft::fencing_level) election_.order(advanced_bully::Upgraded{});
+  }
+  [[nodiscard]] std::optional<Opinion> opinion(RosterNumber roster, const Seats& next) override {
+    return election_.opinion(roster, next);
+  }
+  void lay_down() override { election_.lay_down(); }
+
+  void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
+  [[nodiscard]] std::string stream_text() override;
+  void tell(Streams& streams) override;
+
+ private:
+  Election election_;
+  ElectionApi api_;
+};
+
+}  // namespace lockstep::node

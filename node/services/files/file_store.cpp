@@ -1,0 +1,199 @@
+#include "node/services/files/file_store.hpp"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <filesystem>
+#include <system_error>
+
+#include "core/base/sha256.hpp"
+#include "core/flood/names.hpp"
+#include "net/storage/log_store.hpp"
+
+namespace lockstep::node {
+namespace {
+
+std::string on_its_way(const std::string& name) {
+  return flood::is_in_subfolder(name) ? ".part-." + sha256(name).hex() : ".part-" + name;
+}
+
+std::string last_part(const std::string& name) { return std::string(flood::without_folders(name)); }
+
+OpenFile open_in(const OpenFile& folder, const std::string& part, int flags) {
+  if (!folder) return nullptr;
+  // Without waiting for the writer of a pipe.
+  const int fd =
+      ::openat(folder->fd(), part.c_str(), flags | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK, 0644);
+  if (fd < 0) return nullptr;
+  auto file = std::make_shared<const Descriptor>(fd);
+  struct stat about {};
+  return ::fstat(fd, &about) == 0 && S_ISREG(about.st_mode) ? file : nullptr;
+}
+
+}  // namespace
+
+bool read_at(const Descriptor& file, std::uint64_t offset, char* into, std::size_t size) {
+  while (size > 0) {
+    const ssize_t got = ::pread(file.fd(), into, size, static_cast<off_t>(offset));
+    if (got < 0 && errno == EINTR) continue;
+    if (got <= 0) return false;
+    into += got;
+    offset += static_cast<std::uint64_t>(got);
+    size -= static_cast<std::size_t>(got);
+  }
+  return true;
+}
+
+bool write_at(const Descriptor& file, std::uint64_t offset, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t put = ::pwrite(file.fd(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
+    if (put < 0 && errno == EINTR) continue;
+    if (put <= 0) return false;
+    offset += static_cast<std::uint64_t>(put);
+    bytes.remove_prefix(static_cast<std::size_t>(put));
+  }
+  return true;
+}
+
+Shelf::Shelf(std::string folder, const std::string& closed) : folder_(std::move(folder)) {
+  std::error_code error;
+  std::filesystem::create_directories(folder_, error);
+  const int fd = ::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (fd < 0) fail("open", "");
+  directory_ = std::make_shared<const Descriptor>(fd);
+  struct stat about {};
+  if (::stat(closed.c_str(), &about) == 0) closed_ = {about.st_dev, about.st_ino};
+}
+
+void Shelf::fail(const std::string& what, const std::string& name) const {
+  throw net::StorageFailed("cannot " + what + " " + folder_ + (name.empty() ? "" : "/" + name) +
+                           ": " + std::generic_category().message(errno) +
+                           "; look at the disk and at files.shared");
+}
+
+OpenFile Shelf::enter(const Descriptor& folder, const std::string& part) const {
+  const int fd =
+      ::openat(folder.fd(), part.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+  if (fd < 0) return nullptr;
+  auto below = std::make_shared<const Descriptor>(fd);
+  struct stat about {};
+  if (::fstat(fd, &about) != 0) return nullptr;
+  return about.st_dev == closed_.first && about.st_ino == closed_.second ? nullptr : below;
+}
+
+OpenFile Shelf::folder_of(const std::string& name, bool making) const {
+  if (!flood::refusal_of_name(name).empty()) return nullptr;
+  OpenFile folder = directory_;
+  for (const auto& part : std::filesystem::path(name).parent_path()) {
+    const bool is_made = making && ::mkdirat(folder->fd(), part.c_str(), 0755) == 0;
+    if (is_made && ::fsync(folder->fd()) != 0) fail("sync a folder of", name);
+    folder = enter(*folder, part);
+    if (!folder) break;
+  }
+  return folder;
+}
+
+// No deeper than a name is long. False: it cannot be read.
+bool Shelf::list(const Descriptor& folder, const std::string& prefix,
+                 std::vector<std::string>& names) const {
+  const int fd = ::openat(folder.fd(), ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  DIR* const dir = fd < 0 ? nullptr : ::fdopendir(fd);
+  if (dir == nullptr) return false;
+  while (const dirent* entry = ::readdir(dir)) {
+    if (entry->d_name[0] == '.') continue;
+    const std::string name = prefix + entry->d_name;
+    const OpenFile below =
+        flood::refusal_of_name(name).empty() ? enter(folder, entry->d_name) : nullptr;
+    if (!below || !list(*below, name + "/", names)) names.push_back(name);
+  }
+  ::closedir(dir);
+  return true;
+}
+
+std::vector<std::string> Shelf::names() const {
+  std::vector<std::string> names;
+  if (list(*directory_, "", names)) std::sort(names.begin(), names.end());
+  return names;
+}
+
+std::string Shelf::in_the_way_of(const std::string& name) const {
+  if (!flood::refusal_of_name(name).empty()) return name;
+  OpenFile folder = directory_;
+  std::filesystem::path way;
+  for (const auto& part : std::filesystem::path(name)) {
+    struct stat about {};
+    if (::fstatat(folder->fd(), part.c_str(), &about, AT_SYMLINK_NOFOLLOW) != 0) return {};
+    way /= part;
+    folder = enter(*folder, part);
+    if (!folder) break;
+  }
+  return way;
+}
+
+OpenFile Shelf::open(const std::string& name) const {
+  return open_in(folder_of(name), last_part(name), O_RDONLY);
+}
+
+FileStamp Shelf::stamp_of(const Descriptor& file) {
+  struct stat about {};
+  if (::fstat(file.fd(), &about) != 0) return {};
+  return {static_cast<std::uint64_t>(about.st_size),
+          about.st_mtim.tv_sec * std::int64_t{1'000'000'000} + about.st_mtim.tv_nsec, about.st_ino};
+}
+
+OpenFile Shelf::offered(const std::string& name) {
+  const auto found = std::find_if(open_.begin(), open_.end(),
+                                  [&](const auto& each) { return each.first == name; });
+  if (found != open_.end()) {
+    std::rotate(found, found + 1, open_.end());
+    return open_.back().second;
+  }
+  OpenFile file = open(name);
+  if (!file) return nullptr;
+  if (open_.size() >= most_open) open_.erase(open_.begin());
+  open_.emplace_back(name, file);
+  return file;
+}
+
+OpenFile Shelf::make(const std::string& name, std::uint64_t size) const {
+  OpenFile file = open_in(directory_, on_its_way(name), O_RDWR | O_CREAT | O_TRUNC);
+  if (!file || ::ftruncate(file->fd(), static_cast<off_t>(size)) != 0) return nullptr;
+  return file;
+}
+
+OpenFile Shelf::take_up(const std::string& name, std::uint64_t size) const {
+  OpenFile file = open_in(directory_, on_its_way(name), O_RDWR);
+  if (!file) {
+    // It was whole, and the node ended before it could say so.
+    const OpenFile folder = folder_of(name);
+    file = open_in(folder, last_part(name), O_RDWR);
+    if (!file || stamp_of(*file).size != size) return nullptr;
+    if (::renameat(folder->fd(), last_part(name).c_str(), directory_->fd(),
+                   on_its_way(name).c_str()) != 0)
+      return nullptr;
+  }
+  return stamp_of(*file).size == size ? file : nullptr;
+}
+
+void Shelf::discard(const std::string& name) const {
+  ::unlinkat(directory_->fd(), on_its_way(name).c_str(), 0);
+}
+
+void Shelf::sync(const Descriptor& file) const {
+  if (::fdatasync(file.fd()) != 0) fail("sync a file in", "");
+}
+
+bool Shelf::finish(const std::string& name) const {
+  const OpenFile folder = folder_of(name, true);
+  if (!folder || ::renameat(directory_->fd(), on_its_way(name).c_str(), folder->fd(),
+                            last_part(name).c_str()) != 0)
+    return false;
+  if (::fsync(folder->fd()) != 0) fail("sync the folder of", name);
+  return true;
+}
+
+}  // namespace lockstep::node

@@ -1,0 +1,46 @@
+// FilesPart: the flooding search and the exchange of files beside the store
+// (docs/explanation/files.md).
+#pragma once
+
+#include "node/services/files/api.hpp"
+#include "node/services/files/driver.hpp"
+#include "node/services/service.hpp"
+
+namespace lockstep::node {
+
+class FilesPart final : public GuestPart {
+ public:
+  // Throws net::StorageFailed.
+  FilesPart(const Setting& node, Carry carry, FilesHost::Hurry hurry);
+
+  static constexpr Guest kind = Guest::files;
+  [[nodiscard]] Guest guest() const override { return kind; }
+  [[nodiscard]] FilesApi& api() { return api_; }
+
+  void start() override {
+    host_.start();
+    api_.start();
+  }
+  bool deliver(NodeId from, std::string_view message) override {
+    return host_.deliver(from, message);
+  }
+  void end_of_burst(Duration sync) override { host_.end_of_burst(sync); }
+  void follow(const Roster& roster) override { host_.follow(roster); }
+  void reach(std::uint32_t level) override {
+    if (level >= 3) api_.allow_subfolders();
+  }
+
+  void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
+  [[nodiscard]] std::string stream_text() override;
+  void tell(Streams& streams) override;
+
+ private:
+  // Queries and hits between two statuses; a browser that draws more than that does nothing else.
+  static constexpr int most_streamed = 200;
+
+  FilesHost host_;
+  FilesApi api_;
+  int streamed_ = 0;
+};
+
+}  // namespace lockstep::node

@@ -1,0 +1,50 @@
+// MessagesPart: the message log beside the store (docs/explanation/messages.md).
+#pragma once
+
+#include "node/services/service.hpp"
+#include "node/services/messages/api.hpp"
+#include "node/services/messages/driver.hpp"
+
+namespace lockstep::node {
+
+class MessagesPart final : public GuestPart {
+ public:
+  // Throws net::StorageFailed.
+  MessagesPart(const Setting& node, Carry carry);
+
+  static constexpr Guest kind = Guest::messages;
+  [[nodiscard]] Guest guest() const override { return kind; }
+  [[nodiscard]] MessagesApi& api() { return api_; }
+  // Of the messages that it keeps, as messages.keep_bytes counts them.
+  [[nodiscard]] std::uint64_t kept_bytes() const { return host_.machine().log().bytes(); }
+  // See lamport::Appoint. REQUIRES: start() was called.
+  void appoint(std::optional<NodeId> member) { host_.order(lamport::Appoint{member}); }
+  // Appointed or elected. Nothing: none is known, or multicast.
+  [[nodiscard]] std::optional<NodeId> leader() const;
+
+  void start() override { host_.start(); }
+  bool deliver(NodeId from, std::string_view message) override {
+    return host_.deliver(from, message);
+  }
+  void end_of_burst(Duration sync) override {
+    host_.end_of_burst(sync);
+    api_.go_on();
+  }
+  void follow(const Roster& roster) override { host_.order(roster); }
+  [[nodiscard]] std::optional<Opinion> opinion(RosterNumber roster, const Seats& next) override;
+
+  void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
+  [[nodiscard]] std::string stream_text() override;
+  void tell(Streams& streams) override;
+
+ private:
+  // Between two statuses; a browser that draws more than that does nothing else.
+  static constexpr int most_streamed = 100;
+
+  const lamport::Mode mode_;
+  MessagesHost host_;
+  MessagesApi api_;
+  int streamed_ = 0;
+};
+
+}  // namespace lockstep::node

@@ -1,0 +1,27 @@
+// Opinion: what a machine beside the store says to the next step of a change of members.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "node/services/kinds.hpp"
+
+namespace lockstep::node {
+
+struct Opinion {
+  Guest guest{};
+  bool consents = false;       // for all members (core/base/roster.hpp)
+  std::uint64_t settings = 0;  // a digest of what the next voters must have alike
+  std::string lacks;           // here, to go by them, and what to do; empty: nothing
+  static constexpr std::string_view name = "opinion";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("guest", self.guest);
+    visit("consents", self.consents);
+    visit("settings", self.settings);
+    visit("lacks", self.lacks);
+  }
+  friend bool operator==(const Opinion&, const Opinion&) = default;
+};
+
+}  // namespace lockstep::node

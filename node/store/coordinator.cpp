@@ -1,0 +1,201 @@
+// Coordinator: clients' operations.
+#include "node/store/coordinator.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/kv/plain.hpp"
+#include "node/system/true_random.hpp"
+#include "node/store/polled_changes.hpp"
+#include "node/auth/authenticator.hpp"
+
+namespace lockstep::node {
+
+Coordinator::Coordinator(net::asio::io_context& io, const Config& config, Host& host,
+                         Gateway& gateway, FollowerReads& reads, GroupsPart& part, net::Log& log)
+    : io_(io),
+      config_(config),
+      host_(host),
+      gateway_(gateway),
+      reads_(reads),
+      part_(part),
+      log_(log),
+      unheld_(config.groups.hold.begin(), config.groups.hold.end()),
+      leases_(host, gateway, part) {}
+
+bool Coordinator::has_groups() const {
+  const raft::ClusterId id = host_.raft().configuration().cluster;
+  return id != raft::ClusterId() ? node::has_groups(id)
+                                 : config_.groups.is_on() || config_.groups.is_coordinator;
+}
+
+bool Coordinator::is_about_keys(const kv::Operation& operation) {
+  const auto* const asked = std::get_if<kv::Authorized>(&operation);
+  if (asked == nullptr) return kv::plain_kind(operation) != kv::Plain::none;
+  if (const auto* wish = std::get_if<kv::Transaction>(&asked->action))
+    return !wish->conditions.empty() || !wish->then.empty() || !wish->otherwise.empty();
+  return kv::only_reads(asked->action) || std::holds_alternative<kv::RevokeLease>(asked->action) ||
+         std::holds_alternative<kv::Procedure>(asked->action);
+}
+
+void Coordinator::run(kv::Operation&& operation, Gateway::Done done) {
+  const auto perform = [this](At at, kv::Operation&& one, Gateway::Done then) {
+    (at == At::store ? gateway_ : lane_for(one)).run(std::move(one), std::move(then));
+  };
+  carry_out(std::move(operation), perform, std::move(done));
+}
+
+Gateway& Coordinator::lane_for(const kv::Operation& operation) {
+  Gateway& common = lane_of(groups::map_group);
+  if (!part_.runs() || common.window() < kv::widest_window / 2) return common;
+  return lane_of(part_.machine().router().owner_of(kv::key_in(operation)).group);
+}
+
+Gateway& Coordinator::lane_of(groups::GroupId group) {
+  std::unique_ptr<Gateway>& lane = lanes_[group];
+  if (lane) return *lane;
+  const auto ask = [this, &lane](NodeId at, std::uint64_t number, kv::Request&& request) {
+    const bool opens = std::holds_alternative<kv::OpenSession>(request);
+    send(opens ? At::store : At::groups, std::move(request),
+         [&lane, at, number](std::optional<kv::Reply>&& reply) {
+           if (reply) lane->heard(at, number, *std::move(reply));
+         });
+  };
+  lane = std::make_unique<Gateway>(io_, config_, true_random(), ask);
+  return *lane;
+}
+
+void Coordinator::send(At at, kv::Request&& request, Gateway::DoneOnce done) {
+  auto* const asked = std::get_if<kv::ClientRequest>(&request);
+  const NodeId leader = host_.raft().leader();
+  if (at == At::store ? leader == nobody : !part_.runs())
+    return done(kv::Busy{asked != nullptr ? asked->serial : kv::Serial{}});
+  if (at == At::store) return gateway_.ask_once(leader, std::move(request), std::move(done));
+  part_.ask(std::get<kv::ClientRequest>(std::move(request)),
+            [then = std::move(done)](groups::Reply&& reply) {
+              then(std::get<kv::Reply>(std::move(reply)));
+            });
+}
+
+// Groups take any id for a session, and end those with lower ones first: a made-up high one would
+// end all that are yet to come.
+void Coordinator::ask_once(kv::ClientRequest request, Gateway::DoneOnce done) {
+  const auto was_opened = [this, id = request.session] {
+    return id.value() <= host_.replica().applied().value();
+  };
+  if (kv::is_read(request.operation) || was_opened())
+    return ask_in_session(std::move(request), std::move(done));
+  reads_.confirm(
+      [this, was_opened, asked = std::move(request), then = std::move(done)](bool is_current) {
+        if (was_opened()) return ask_in_session(asked, then);
+        then(is_current ? kv::Reply(kv::SessionExpired{asked.serial, asked.session})
+                        : kv::Busy{asked.serial});
+      });
+}
+
+// The store and the groups each keep the answer to their part under the client's serial.
+void Coordinator::ask_in_session(kv::ClientRequest request, Gateway::DoneOnce done) {
+  kv::Operation operation = std::exchange(request.operation, {});
+  const auto other = std::make_shared<std::optional<kv::Reply>>(kv::Busy{request.serial});
+  const auto perform = [this, request, other](At at, kv::Operation&& one, Gateway::Done then) {
+    kv::ClientRequest part = request;
+    part.operation = std::move(one);
+    send(at, std::move(part), [other, next = std::move(then)](std::optional<kv::Reply>&& reply) {
+      if (auto* const completed = reply ? std::get_if<kv::Completed>(&*reply) : nullptr)
+        return next(kv::Finished{std::move(completed->result)});
+      *other = std::move(reply);
+      next(kv::Unknown{});
+    });
+  };
+  carry_out(std::move(operation), perform,
+            [other, serial = request.serial, then = std::move(done)](kv::ClientReply&& reply) {
+              auto* const finished = std::get_if<kv::Finished>(&reply);
+              then(finished != nullptr ? kv::Completed{serial, std::move(finished->result)}
+                                       : std::move(*other));
+            });
+}
+
+void Coordinator::carry_out(kv::Operation&& operation, const Perform& perform, Gateway::Done done) {
+  auto* const asked = std::get_if<kv::Authorized>(&operation);
+  if (asked == nullptr) return done(kv::Failed{kv::Reason::never_sent});  // it is not founded yet
+  if (!Doorkeeper::is_revocable(asked->by) && leases_named(asked->action).empty())
+    return carry_out_now(std::move(*asked), perform, std::move(done));
+  reads_.confirm(
+      [this, perform, later = std::move(*asked), then = std::move(done)](bool is_current) mutable {
+        if (!is_current) return then(kv::Failed{kv::Reason::never_sent});
+        carry_out_now(std::move(later), perform, std::move(then));
+      });
+}
+
+std::optional<kv::Refused> Coordinator::refusal(const kv::Authorized& asked) const {
+  const kv::Store& store = host_.replica().store();
+  std::optional<kv::Refused> refused = store.tokens().refusal(asked.by, asked.action);
+  if (refused) return refused;
+  for (const kv::LeaseId id : leases_named(asked.action)) {
+    const kv::Lease* const lease = store.leases().find(id);
+    if (lease == nullptr) return kv::Refused{kv::Why::no_lease};
+    if (lease->owner != asked.by && lease->owner != kv::anybody &&
+        !store.tokens().roles_of(asked.by)->admin)
+      return kv::Refused{kv::Why::forbidden};
+  }
+  return std::nullopt;
+}
+
+void Coordinator::carry_out_now(kv::Authorized asked, const Perform& perform, Gateway::Done done) {
+  if (const auto refused = refusal(asked)) return done(kv::Finished{*refused});
+  if (std::holds_alternative<kv::RevokeLease>(asked.action))
+    return revoke(asked, perform, std::move(done));
+  for (const kv::LeaseId lease : leases_named(asked.action)) {
+    if (host_.replica().store().leases().is_bound(lease))
+      return unbind(lease, std::move(asked), perform, std::move(done));
+  }
+  const auto* const wish = std::get_if<kv::Transaction>(&asked.action);
+  if (wish != nullptr && wish->fence)
+    return check_fence(std::move(asked), perform, std::move(done));
+  if (wish != nullptr && wish->ttl > Duration())
+    return write_with_ttl(std::move(asked), perform, std::move(done));
+  perform(At::groups, std::move(asked), std::move(done));
+}
+
+const groups::Shards* Coordinator::shards_with(const std::string& key) const {
+  if (!part_.runs()) return nullptr;
+  const groups::Node& machine = part_.machine();
+  const groups::Replica* const replica = machine.replica(machine.router().owner_of(key).group);
+  return replica != nullptr && replica->state().shards().serves(key) ? &replica->state().shards()
+                                                                     : nullptr;
+}
+
+std::optional<kv::Result> Coordinator::look(const kv::Operation& read) const {
+  const auto* const asked = std::get_if<kv::Authorized>(&read);
+  const auto* const range = asked != nullptr ? std::get_if<kv::Range>(&asked->action) : nullptr;
+  const auto* const shards =
+      range != nullptr && !range->span.is_prefix ? shards_with(range->span.key) : nullptr;
+  if (shards == nullptr) return std::nullopt;
+  return shards->store().page(*range, shards->tables().revision);
+}
+
+void Coordinator::read(groups::Request&& request, Read then) {
+  if (!part_.runs()) return then(std::nullopt);
+  part_.ask(std::move(request), [next = std::move(then)](groups::Reply&& reply) {
+    auto* const completed = std::get_if<kv::Completed>(&std::get<kv::Reply>(reply));
+    next(completed != nullptr ? std::optional(std::move(completed->result)) : std::nullopt);
+  });
+}
+
+std::unique_ptr<Changes> Coordinator::changes() {
+  return std::make_unique<PolledChanges>(io_, [this](kv::Action action, Read then) {
+    read(kv::ClientRequest{{}, {}, {}, kv::Authorized{.action = std::move(action)}},
+         std::move(then));
+  });
+}
+
+void Coordinator::read_map(bool is_fresh,
+                           std::function<void(std::optional<groups::ShardMap>&&)> then) {
+  if (!part_.runs()) return then(std::nullopt);
+  part_.ask(groups::ReadMap{{}, is_fresh}, [next = std::move(then)](groups::Reply&& reply) {
+    auto* const map = std::get_if<groups::ShardMap>(&reply);
+    next(map != nullptr ? std::optional(std::move(*map)) : std::nullopt);
+  });
+}
+
+}  // namespace lockstep::node

@@ -1,0 +1,94 @@
+// Coordinator: how this member's clients reach keys that are in groups (docs/how-to/shard.md).
+//
+// The store keeps tokens, leases and the ids of sessions, and the groups know nothing of them: this
+// judges an operation by the one, and hands it to the machine that routes it to the others. It also
+// brings the founding from the one to the others, and the word that a lease has ended.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "node/store/groups_service.hpp"
+#include "node/store/changes.hpp"
+#include "node/store/follower_reads.hpp"
+#include "node/store/gateway.hpp"
+#include "node/store/driver.hpp"
+#include "node/store/lease_collector.hpp"
+
+namespace lockstep::node {
+
+class Coordinator {
+ public:
+  Coordinator(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway,
+              FollowerReads& reads, GroupsPart& part, net::Log& log);
+
+  // As the log says, and until it does, the configuration.
+  [[nodiscard]] bool has_groups() const;
+  [[nodiscard]] bool takes(const kv::Operation& operation) const {
+    return has_groups() && is_about_keys(operation);
+  }
+  [[nodiscard]] GroupsPart& part() const { return part_; }
+
+  // As the gateway's. REQUIRES: takes(). A transaction that is granted a lease finds one item more
+  // than it gets, which names that lease.
+  void run(kv::Operation&& operation, Gateway::Done done);
+  void ask_once(kv::ClientRequest request, Gateway::DoneOnce done);
+  // Of one key, where a replica here serves it: whatever that has.
+  [[nodiscard]] std::optional<kv::Result> look(const kv::Operation& read) const;
+  // Of the replica here that serves that key, as far as is known; null: there is none.
+  [[nodiscard]] const groups::Shards* shards_with(const std::string& key) const;
+  // In nobody's name and no session. Nothing: there was no answer.
+  using Read = std::function<void(std::optional<kv::Result>&&)>;
+  void read(groups::Request&& request, Read then);
+  [[nodiscard]] std::unique_ptr<Changes> changes();  // for watches
+  // From its leader, or from any member.
+  void read_map(bool is_fresh, std::function<void(std::optional<groups::ShardMap>&&)> then);
+
+  void end_of_burst();
+
+ private:
+  enum class At : std::uint8_t { store, groups };
+  using Perform = std::function<void(At at, kv::Operation&& operation, Gateway::Done done)>;
+
+  // coordinator.cpp
+  [[nodiscard]] static bool is_about_keys(const kv::Operation& operation);
+  void carry_out(kv::Operation&& operation, const Perform& perform, Gateway::Done done);
+  void carry_out_now(kv::Authorized asked, const Perform& perform, Gateway::Done done);
+  [[nodiscard]] std::optional<kv::Refused> refusal(const kv::Authorized& asked) const;
+  void ask_in_session(kv::ClientRequest request, Gateway::DoneOnce done);
+  void send(At at, kv::Request&& request, Gateway::DoneOnce done);
+  Gateway& lane_for(const kv::Operation& operation);
+  Gateway& lane_of(groups::GroupId group);
+
+  // coordinator_leases.cpp
+  [[nodiscard]] static std::vector<kv::LeaseId> leases_named(const kv::Action& action);
+  void check_fence(kv::Authorized write, const Perform& perform, Gateway::Done done);
+  void unbind(kv::LeaseId lease, kv::Authorized write, const Perform& perform, Gateway::Done done);
+  void write_with_ttl(kv::Authorized write, const Perform& perform, Gateway::Done done);
+  static void revoke(const kv::Authorized& asked, const Perform& perform, Gateway::Done done);
+
+  // coordinator_upkeep.cpp
+  void found();
+  void ask_for_replicas();
+
+  net::asio::io_context& io_;
+  const Config& config_;
+  const Host& host_;
+  Gateway& gateway_;
+  FollowerReads& reads_;
+  GroupsPart& part_;
+  net::Log& log_;
+  // One session for all groups, under the map's id. While something holds its window up, each group
+  // has its own, so that one without a leader stops no other.
+  std::map<groups::GroupId, std::unique_ptr<Gateway>> lanes_;
+  bool founds_ = false, asks_ = false;  // under way
+  std::set<std::string> unheld_;        // of groups.hold
+  LeaseCollector leases_;
+  Instant looks_next_;
+};
+
+}  // namespace lockstep::node

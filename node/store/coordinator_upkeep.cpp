@@ -1,0 +1,59 @@
+// Coordinator: what it carries from the store to the groups, whether or not a client asks.
+#include <algorithm>
+#include <utility>
+
+#include "core/wire/codec.hpp"
+#include "node/store/coordinator.hpp"
+
+namespace lockstep::node {
+
+void Coordinator::end_of_burst() {
+  if (!node::has_groups(host_.raft().configuration().cluster)) return;
+  if (!part_.is_founded()) return found();
+  const Instant now = net::now();
+  if (!part_.runs() || now < looks_next_) return;
+  leases_.collect(now);
+  if (!unheld_.empty() && !asks_) ask_for_replicas();
+  // It looks at every lease, and takes no more than a twentieth of the time for that.
+  looks_next_ = now + std::max(config_.kv.raft.heartbeat, (net::now() - now) * 20);
+}
+
+void Coordinator::found() {
+  const kv::Store& store = host_.replica().store();
+  if (const auto kept = store.data().find(founding_key); kept != store.data().end()) {
+    part_.found(kept->second);
+    return net::asio::post(io_, [] {});
+  }
+  if (founds_ || !config_.groups.is_on() || !store.has_revisions()) return;
+  founds_ = true;
+  kv::Step put{kv::Verb::put, founding_key};
+  wire::encode(founding_of(config_.groups, host_.raft().roster().voters), put.value);
+  const kv::Transaction if_first{{{founding_key}}, {std::move(put)}};
+  gateway_.run(kv::Authorized{.by = kv::the_operator, .action = if_first},
+               [this](const kv::ClientReply& reply) {
+                 founds_ = std::holds_alternative<kv::Finished>(reply);
+               });
+}
+
+void Coordinator::ask_for_replicas() {
+  asks_ = true;
+  read_map(true, [this](std::optional<groups::ShardMap>&& map) {
+    if (!map) return void(asks_ = false);
+    const std::string label = *unheld_.begin();
+    const auto found = std::find_if(map->groups.begin(), map->groups.end(),
+                                    [&](const auto& one) { return one.second.label == label; });
+    if (found == map->groups.end()) {
+      log_.warning("groups.hold names a group that does not exist; see lockstepctl groups",
+                   {{"group", label}});
+      unheld_.erase(label);
+      return void(asks_ = false);
+    }
+    part_.ask(groups::ChangeMap{groups::AddReplica{found->first, config_.id}},
+              [this, label](groups::Reply&& reply) {
+                if (std::holds_alternative<groups::MapChanged>(reply)) unheld_.erase(label);
+                asks_ = false;
+              });
+  });
+}
+
+}  // namespace lockstep::node

@@ -1,0 +1,232 @@
+#include "node/store/groups_service.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "core/groups/founding.hpp"
+#include "net/storage/folder.hpp"
+#include "node/services/records.hpp"
+#include "node/services/store_options.hpp"
+#include "node/system/true_random.hpp"
+
+namespace lockstep::node {
+namespace {
+
+constexpr const char* first_map = "first_map";
+
+// What is configured for one log and one feed is shared by the groups.
+groups::Config machine_config(const Config& config, const Founding& founding) {
+  const auto share_of = [&](std::uint64_t bytes) {
+    constexpr std::uint64_t least = std::uint64_t{1024} * 1024;
+    return std::min(bytes, std::max(least, bytes / (founding.map.groups.size() - 1)));
+  };
+  groups::Config own;
+  own.raft = config.kv.raft;
+  own.raft.snapshot_bytes = share_of(own.raft.snapshot_bytes);
+  own.map_members = founding.map.groups.find(groups::map_group)->members;
+  own.watch_bytes = share_of(config.kv.watch_bytes);
+  own.holds_groups = !config.groups.is_coordinator;
+  own.piece_bytes = config.groups.piece_bytes;
+  own.move_bytes_per_s = config.groups.move_bytes_per_s;
+  return own;
+}
+
+}  // namespace
+
+GroupsPart::GroupsPart(const Setting& node, Carry carry, std::function<void()> works)
+    : node_(node),
+      carry_(std::move(carry)),
+      works_(std::move(works)),
+      store_(open_guest_log(node.disk, node.config, kind, node.config.segment_bytes)),
+      recovered_(decode_records<groups::Record>(store_.take_recovered())),
+      bulk_alarm_(node.io, [this](TimerEpoch /*any*/) { persist({}); }) {
+  if (const std::string flaw = groups::flaw_in(recovered_); !flaw.empty())
+    throw net::LogDamaged("the log was not written by a node of a sharded cluster: " + flaw +
+                          "; start this node with an empty data directory so that it copies the "
+                          "data from the other members");
+}
+
+void GroupsPart::read(const std::string& encoded) {
+  founding_ = wire::decode<Founding>(encoded);
+  if (!founding_ || founding_->map.groups.size() < 2 ||
+      !founding_->map.groups.contains(groups::map_group))
+    throw net::LogDamaged(
+        fmt::format("{}/{} is not a group bootstrap file that this version can read; restore the "
+                    "data directory, or start with an empty one",
+                    node_.config.data, first_map));
+}
+
+void GroupsPart::start() {
+  const std::string path = node_.config.data + "/" + first_map;
+  if (!net::real_files().exists(path)) return;
+  const auto file = net::real_files().open(path);
+  read(file->read(0, file->size()));
+  begin();
+}
+
+// A start that found no `first_map` may have made some of them, and has done nothing else.
+void GroupsPart::found(const std::string& encoded) {
+  read(encoded);
+  const Founding& founding = founding_.value();
+  const auto own = std::find(founding.nodes.begin(), founding.nodes.end(),
+                             Seat{node_.config.id, node_.folder()});
+  if (own == founding.nodes.end()) return;
+  const auto kept = groups::by_group(recovered_);
+  auto all = groups::founding_records(founding.map, founding.nodes);
+  for (groups::Record& record : all[static_cast<std::size_t>(own - founding.nodes.begin())]) {
+    if (kept.contains(record.group)) continue;
+    buffer_.clear();
+    wire::encode(record, buffer_);
+    before_ = store_.append(buffer_);
+    recovered_.push_back(std::move(record));
+  }
+}
+
+void GroupsPart::begin() {
+  const groups::Node node(node_.config.id, machine_config(node_.config, founding_.value()),
+                          true_random());
+  Outside& outside = *this;
+  driver_.emplace(node_.io, node, outside).start(std::exchange(recovered_, {}));
+  follow(roster_);
+}
+
+void GroupsPart::end_of_burst(Duration /*sync*/) {
+  if (!founding_ || store_.durable() < before_) return;
+  if (!driver_) {
+    buffer_.clear();
+    wire::encode(*founding_, buffer_);
+    try {
+      net::storage::replace_file(net::real_files(), node_.config.data, first_map, buffer_);
+    } catch (const net::FileError& error) {
+      throw net::StorageFailed(
+          fmt::format("{}; the data directory must have free space", error.what()));
+    }
+    return begin();
+  }
+  if (const bool is_full = store_.is_full(); std::exchange(is_full_, is_full) != is_full) {
+    Vitals vitals;
+    vitals.disk_full = is_full;
+    driver_->sampled(vitals);
+  }
+  const std::uint64_t durable = store_.durable() - before_;
+  if (std::exchange(durable_, durable) == durable) return;
+  driver_->persisted(RecordSeq(durable));
+  if (const RecordSeq below = machine().released(); below != RecordSeq())
+    store_.release(below.value() + before_);
+}
+
+void GroupsPart::ask(groups::Request&& request, Then then) {
+  if (then) open_.emplace(asked_ + 1, std::move(then));
+  driver_.value().request(RequestId(++asked_), std::move(request));
+}
+
+bool GroupsPart::deliver(NodeId from, std::string_view message) {
+  auto decoded = wire::decode<groups::Message>(message);
+  if (decoded && driver_) driver_->receive(from, std::move(*decoded));
+  return decoded.has_value();
+}
+
+void GroupsPart::follow(const Roster& roster) {
+  roster_ = roster;
+  if (runs()) ask(roster);
+}
+
+std::optional<Opinion> GroupsPart::opinion(RosterNumber roster, const Seats& next) {
+  if (!runs()) return std::nullopt;
+  Opinion said{kind, roster == roster_.number, 0, ""};
+  const std::vector<NodeId> staying = Roster{{}, next, {}, {}}.nodes();
+  const groups::Replica* const own = machine().replica(groups::map_group);
+  for (const Seat& seat : roster_.is_joint() ? roster_.outgoing : roster_.voters) {
+    if (groups::is_among(staying, seat.node)) continue;
+    if (own == nullptr || !own->knows_all_committed()) return Opinion{kind, false, 0, ""};
+    const groups::ShardMap& map = own->state().map();
+    if (!map.needs(seat.node)) continue;
+    said = {kind, false, 0,
+            fmt::format("replicas are moved off member {}, which needs a majority of each of their "
+                        "groups; see lockstepctl groups",
+                        seat.node.value())};
+    const auto stays_there = [&](const auto& one) {
+      return groups::is_among(one.second.members, seat.node);
+    };
+    if (std::any_of(map.groups.begin(), map.groups.end(), stays_there))
+      ask(groups::ChangeMap{groups::Vacate{seat.node, staying}});
+  }
+  return said;
+}
+
+void GroupsPart::lay_down() {
+  hands_over_ = runs();
+  if (runs()) ask(groups::HandOver{}, [this](groups::Reply&& /*left*/) { hands_over_ = false; });
+}
+
+GroupsPart::Sums GroupsPart::sums() const {
+  if (!runs()) return {};
+  Sums sums{.led = machine().groups_led()};
+  for (const groups::GroupId group : machine().groups()) {
+    const groups::Shards& shards = machine().replica(group)->state().shards();
+    ++sums.replicas;
+    sums.keys += shards.store().data().size();
+    sums.bytes += shards.store().stamps().weight();
+    sums.locks += shards.tables().belongings.locks.size();
+  }
+  return sums;
+}
+
+const std::string& GroupsPart::label_of(groups::GroupId group) const {
+  static const std::string unknown = "?";
+  const groups::Group* const found = founding_.value().map.groups.find(group);
+  return found != nullptr ? found->label : unknown;
+}
+
+void GroupsPart::add_metrics(Exposition& out) const {
+  if (!runs()) return;
+  const auto each = [&](const char* name, const char* help, const auto& value_of) {
+    out.metric(name, "gauge", help);
+    for (const groups::GroupId group : machine().groups())
+      out.value(static_cast<double>(value_of(*machine().replica(group))),
+                fmt::format(R"(group="{}")", label_of(group)));
+  };
+  each("lockstep_group_has_leader", "1 if this member knows the group's leader.",
+       [](const groups::Replica& one) { return one.raft().leader() != nobody; });
+  each("lockstep_group_is_leader", "1 if this member is the group's leader.",
+       [](const groups::Replica& one) { return one.leads(); });
+  each("lockstep_group_commit_index",
+       "Entries that this member knows to be committed in the group.",
+       [](const groups::Replica& one) { return one.raft().commit().value(); });
+  each("lockstep_group_bytes", "Size of the group's data on this member.",
+       [](const groups::Replica& one) { return one.state().shards().store().stamps().weight(); });
+}
+
+void GroupsPart::send(NodeId to, groups::Message&& message) {
+  buffer_.clear();
+  wire::encode(message, buffer_);
+  carry_(to, net::Channel::reliable, buffer_);
+}
+
+void GroupsPart::persist(std::vector<groups::Record>&& records) {
+  works_();
+  for (const groups::Record& record : bulk_.pass(net::now(), std::move(records))) {
+    buffer_.clear();
+    wire::encode(record, buffer_);
+    store_.append(buffer_);
+  }
+  if (const auto due = bulk_.due())
+    bulk_alarm_.set({}, *due);
+  else
+    bulk_alarm_.cancel();
+}
+
+void GroupsPart::answer(RequestId id, groups::Reply&& reply) {
+  if (auto open = open_.extract(id.value())) open.mapped()(std::move(reply));
+}
+
+void GroupsPart::notify(groups::Notice&& notice) {
+  if (streams_ == nullptr || !std::holds_alternative<raft::BecameLeader>(notice.notice)) return;
+  streams_->add_event("leads_group",
+                      fmt::format("leads group {} in term {}", label_of(notice.group),
+                                  std::get<raft::BecameLeader>(notice.notice).term.value()));
+}
+
+}  // namespace lockstep::node

@@ -1,0 +1,87 @@
+// GroupsPart: the groups of this node and its coordinator (core/groups), beside the store.
+//
+// Every node has one. It does nothing until it is told the cluster's founding, of which its folder
+// then keeps a copy as `first_map`: a folder makes the first records of its groups once.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "core/groups/bulk.hpp"
+#include "core/groups/node.hpp"
+#include "net/driver/driver.hpp"
+#include "node/store/groups_bootstrap.hpp"
+#include "node/services/service.hpp"
+
+namespace lockstep::node {
+
+class GroupsPart final : public GuestPart, private net::Outside<groups::Alphabet> {
+ public:
+  using Then = std::function<void(groups::Reply&&)>;
+  // Of all replicas here.
+  struct Sums {
+    std::uint64_t replicas = 0, led = 0, keys = 0, bytes = 0, locks = 0;
+  };
+
+  // `works` is told of each write. Throws net::StorageFailed.
+  GroupsPart(const Setting& node, Carry carry, std::function<void()> works);
+
+  static constexpr Guest kind = Guest::groups;
+  [[nodiscard]] Guest guest() const override { return kind; }
+
+  [[nodiscard]] bool is_founded() const { return founding_.has_value(); }
+  // It runs when the records that this makes are durable. Throws net::LogDamaged.
+  void found(const std::string& encoded);
+  [[nodiscard]] bool runs() const { return driver_.has_value(); }
+  // REQUIRES, of these two: runs(). `then` is called once, perhaps at once.
+  [[nodiscard]] const groups::Node& machine() const { return driver_.value().machine(); }
+  void ask(groups::Request&& request, Then then = nullptr);
+  [[nodiscard]] Sums sums() const;
+  [[nodiscard]] bool hands_over() const { return hands_over_; }
+
+  void start() override;
+  bool deliver(NodeId from, std::string_view message) override;
+  void end_of_burst(Duration sync) override;
+  void follow(const Roster& roster) override;
+  // The map's leader moves the replicas off a voter that leaves, and consents when that is done.
+  [[nodiscard]] std::optional<Opinion> opinion(RosterNumber roster, const Seats& next) override;
+  void lay_down() override;
+  void add_metrics(Exposition& out) const override;
+  [[nodiscard]] std::string stream_text() override { return {}; }
+  void tell(Streams& streams) override { streams_ = &streams; }
+
+ private:
+  void read(const std::string& encoded);
+  void begin();
+  [[nodiscard]] const std::string& label_of(groups::GroupId group) const;
+
+  // Outside.
+  void send(NodeId to, groups::Message&& message) override;
+  void persist(std::vector<groups::Record>&& records) override;
+  void answer(RequestId id, groups::Reply&& reply) override;
+  void notify(groups::Notice&& notice) override;
+
+  const Setting node_;
+  Carry carry_;
+  std::function<void()> works_;
+  net::MachineLog& store_;
+  std::vector<groups::Record> recovered_;
+  groups::BulkQueue bulk_;
+  net::Alarm bulk_alarm_;
+  std::optional<Founding> founding_;
+  std::uint64_t before_ = 0;   // records of the founding, which the machine does not count
+  std::uint64_t durable_ = 0;  // as it was told
+  bool is_full_ = false, hands_over_ = false;
+  std::optional<net::Driver<groups::Node>> driver_;
+  std::unordered_map<std::uint64_t, Then> open_;
+  std::uint64_t asked_ = 0;
+  Roster roster_;
+  Streams* streams_ = nullptr;
+  std::string buffer_;
+};
+
+}  // namespace lockstep::node
