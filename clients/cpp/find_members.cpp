@@ -5,10 +5,10 @@
 #include <chrono>
 #include <thread>
 
-#include "net/driver/alarm.hpp"
 #include "clients/cpp/member_list.hpp"
 #include "clients/cpp/reason.hpp"
 #include "clients/cpp/store_error.hpp"
+#include "net/driver/alarm.hpp"
 
 namespace lockstep::node {
 namespace {

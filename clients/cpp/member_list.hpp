@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "core/base/strong.hpp"
 #include "clients/cpp/place.hpp"
+#include "core/base/strong.hpp"
 
 namespace lockstep::node {
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "net/driver/alarm.hpp"
 #include "clients/cpp/member_list.hpp"
+#include "net/driver/alarm.hpp"
 
 namespace lockstep::node {
 namespace {

@@ -11,11 +11,11 @@
 #include <string>
 #include <vector>
 
+#include "clients/cpp/remote_client.hpp"
+#include "clients/cpp/shown_logs.hpp"
 #include "core/lamport/client.hpp"
 #include "net/driver/driver.hpp"
 #include "net/http/client.hpp"
-#include "clients/cpp/remote_client.hpp"
-#include "clients/cpp/shown_logs.hpp"
 
 namespace lockstep::node {
 

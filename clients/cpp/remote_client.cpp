@@ -6,12 +6,12 @@
 #include <set>
 #include <utility>
 
+#include "clients/cpp/member_routes.hpp"
+#include "clients/cpp/reason.hpp"
 #include "core/base/check.hpp"
 #include "core/wire/codec.hpp"
 #include "net/driver/driver.hpp"
 #include "net/http/client.hpp"
-#include "clients/cpp/member_routes.hpp"
-#include "clients/cpp/reason.hpp"
 
 namespace lockstep::node {
 namespace {

@@ -15,9 +15,9 @@
 #include <string>
 #include <vector>
 
+#include "clients/cpp/place.hpp"
 #include "core/kv/client.hpp"
 #include "net/asio.hpp"
-#include "clients/cpp/place.hpp"
 
 namespace lockstep::node {
 

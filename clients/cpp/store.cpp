@@ -8,8 +8,8 @@
 #include <thread>
 #include <utility>
 
-#include "net/driver/alarm.hpp"
 #include "clients/cpp/find_members.hpp"
+#include "net/driver/alarm.hpp"
 #include "node/system/true_random.hpp"
 
 namespace lockstep::node {

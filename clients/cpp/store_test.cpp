@@ -6,11 +6,11 @@
 #include <cstdlib>
 #include <thread>
 
+#include "clients/cpp/lock.hpp"
 #include "core/kv/feed.hpp"
 #include "core/kv/store.hpp"
 #include "core/wire/codec.hpp"
 #include "net/http/server.hpp"
-#include "clients/cpp/lock.hpp"
 
 namespace lockstep::node {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string_view>
 
-#include "node/config/json_body.hpp"
 #include "node/api/api.hpp"
+#include "node/config/json_body.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -78,13 +78,13 @@ void Api::transfer(Exchange& exchange) {
   kv::TransferLeadership wish;
   if (const auto* to = exchange.request.parameter("to")) {
     const auto member =
-        std::find_if(host_.members().begin(), host_.members().end(),
+        std::find_if(driver_.members().begin(), driver_.members().end(),
                      [&](const Member& m) { return std::to_string(m.id.value()) == *to; });
-    if (member == host_.members().end())
+    if (member == driver_.members().end())
       return answer(refused(400, "to must be the ID of a member, and " + *to + " is not"));
     wish.to = member->id;
   }
-  const NodeId leader = host_.raft().leader();
+  const NodeId leader = driver_.raft().leader();
   if (leader == nobody)
     return answer(refused(409, "no leader is known, so there is nothing to hand over"));
   gateway_.ask_once(leader, wish, [answer](std::optional<kv::Reply>&& reply) {
@@ -98,11 +98,11 @@ net::HttpResponse Api::set_faults(const Request& request) {
   const Json json = json_of_client(request.body);
   if (!json.is_object())
     return refused(400, "the body is one JSON object; see docs/reference/http_api.md");
-  net::LinkFaults& faults = host_.transport().faults();
+  net::LinkFaults& faults = driver_.transport().faults();
   if (json.contains("clear")) {
     faults.clear();
-    host_.delay_disk({});
-    events_.add(host_.raft().term(), "faults", "all injected faults were cleared");
+    driver_.delay_disk({});
+    events_.add(driver_.raft().term(), "faults", "all injected faults were cleared");
     return well_done();
   }
   if (json.contains("crash")) {
@@ -123,17 +123,17 @@ net::HttpResponse Api::set_faults(const Request& request) {
   if (json.contains("disk_delay_ms")) {
     const auto& time = json["disk_delay_ms"];
     if (!is_time(time)) return refused(400, "disk_delay_ms must be a number up to 60000");
-    host_.delay_disk(microseconds(static_cast<std::int64_t>(time.get<double>() * 1000)));
-    events_.add(host_.raft().term(), "faults",
+    driver_.delay_disk(microseconds(static_cast<std::int64_t>(time.get<double>() * 1000)));
+    events_.add(driver_.raft().term(), "faults",
                 "the disk is slower: " + dumped({{"disk_delay_ms", time}}));
     return well_done();
   }
   const auto peer = json.value("peer", Json());
   const auto known =
-      std::find_if(host_.members().begin(), host_.members().end(), [&](const auto& m) {
+      std::find_if(driver_.members().begin(), driver_.members().end(), [&](const auto& m) {
         return peer.is_number_unsigned() && m.id.value() == peer.get<std::uint64_t>();
       });
-  if (known == host_.members().end() || known->id == config_.id)
+  if (known == driver_.members().end() || known->id == config_.id)
     return refused(400, "peer must be the ID of another member");
   const auto direction = json.value("direction", Json("both"));
   if (direction != "in" && direction != "out" && direction != "both")
@@ -145,7 +145,7 @@ net::HttpResponse Api::set_faults(const Request& request) {
         400, wrong + ": not a key of a fault, or a wrong value; see docs/reference/http_api.md");
   if (direction != "out") faults.set(known->id, net::Direction::in, *fault);
   if (direction != "in") faults.set(known->id, net::Direction::out, *fault);
-  events_.add(host_.raft().term(), "faults", "links changed: " + dumped(json));
+  events_.add(driver_.raft().term(), "faults", "links changed: " + dumped(json));
   return well_done();
 }
 

@@ -16,26 +16,27 @@ agenda::Reach Api::agenda_reach() {
         });
   };
   const auto is_admin = [this](const Request& request, const std::function<void(bool)>& then) {
-    const Admission first = door_.admit(request, Caller::admin);
+    const Admission first = authenticator_.admit(request, Caller::admin);
     if (first.verdict != Admission::Verdict::confirm)
       return then(first.verdict == Admission::Verdict::pass);
     reads_.confirm([this, request, then, by = first.by](bool is_current) {
-      then(is_current &&
-           door_.admit_current(request, Caller::admin, by).verdict == Admission::Verdict::pass);
+      then(is_current && authenticator_.admit_current(request, Caller::admin, by).verdict ==
+                             Admission::Verdict::pass);
     });
   };
   const auto show = [this](const std::string& path, const net::HttpAnswer& answer) {
     Request request;
     request.method = "GET";
     request.path = path;
-    serve(*find_call(request.method, path), request, answer, {}, false);
+    serve(*find_route(request.method, path), request, answer, {}, false);
   };
   const auto is_extended = [this]() -> std::optional<bool> {
-    if (host_.raft().level() >= raft::occurrences_level) return true;
-    if (has_actions() && host_.raft().configuration().level < raft::occurrences_level) return false;
+    if (driver_.raft().level() >= raft::occurrences_level) return true;
+    if (has_actions() && driver_.raft().configuration().level < raft::occurrences_level)
+      return false;
     return std::nullopt;
   };
-  return {act, is_admin, show, [this] { host_.transport().flush(); }, is_extended};
+  return {act, is_admin, show, [this] { driver_.transport().flush(); }, is_extended};
 }
 
 }  // namespace lockstep::node

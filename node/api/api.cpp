@@ -7,11 +7,11 @@
 #include <filesystem>
 #include <utility>
 
+#include "node/api/event_source.hpp"
 #include "node/config/json.hpp"
+#include "node/services/answers.hpp"
 #include "node/services/election/service.hpp"
 #include "node/services/files/service.hpp"
-#include "node/services/answers.hpp"
-#include "node/api/event_source.hpp"
 #include "node/services/messages/service.hpp"
 #include "node/system/free_memory.hpp"
 
@@ -41,8 +41,8 @@ class OpenAnswer final : public net::HttpAnswer::Sink {
 // What can be done there; a browser asks so before a page may PUT, DELETE or set a header. A
 // dashboard of another member sends orders here, too, so browsers may pass them on: the token,
 // which no browser adds by itself, is what protects them.
-net::HttpResponse options(const Call& call, bool front_end) {
-  const std::string all = methods_beside(call);
+net::HttpResponse options(const Route& route, bool front_end) {
+  const std::string all = methods_beside(route);
   net::HttpResponse response{
       204,
       "text/plain",
@@ -64,8 +64,8 @@ std::uint64_t capacity_of(const Config& config) {
   return std::min(whole_memory() / 3, untold || disk == 0 ? UINT64_MAX : disk / 4);
 }
 
-net::HttpResponse wrong_method(const Call& call, const std::string& path) {
-  const std::string methods = methods_beside(call);
+net::HttpResponse wrong_method(const Route& route, const std::string& path) {
+  const std::string methods = methods_beside(route);
   net::HttpResponse response = refused(405, path + " takes " + methods);
   response.headers.emplace_back("Allow", methods);
   return response;
@@ -73,21 +73,21 @@ net::HttpResponse wrong_method(const Call& call, const std::string& path) {
 
 }  // namespace
 
-Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway,
-         Events& events, const net::LogStore& store, const Guests& guests,
+Api::Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gateway& gateway,
+         Events& events, const net::LogStore& store, const ServiceRegistry& services,
          const Leadership* leadership, Pause pause, net::Log& log)
     : config_(config),
-      host_(host),
+      driver_(host),
       gateway_(gateway),
       events_(events),
       store_(store),
-      guests_(guests),
+      services_(services),
       leadership_(leadership),
-      coordinator_(io, config, host, gateway, reads_, *guests.find<GroupsPart>(), log),
+      coordinator_(io, config, host, gateway, reads_, *services.find<GroupsService>(), log),
       capacity_(capacity_of(config)),
       watchers_(io, host.replica(), config.watches),
-      critical_(leadership == nullptr ? nullptr : &guests.find<ElectionPart>()->election()),
-      access_(config, look_up_with(io)),
+      critical_(leadership == nullptr ? nullptr : &services.find<ElectionService>()->election()),
+      origin_policy_(config, look_up_with(io)),
       pause_(std::move(pause)),
       started_(net::now()),
       started_at_(std::chrono::system_clock::now()),
@@ -96,21 +96,21 @@ Api::Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& g
   events_.watch([this](const EventLine& line) {
     if (watched()) send(R"({"event":)" + event_json(line) + "}");
   });
-  for (const auto& part : parts_) part->tell(*this);
+  for (const auto& hosted : parts_) hosted->tell(*this);
   ping_everybody();
-  host_.on_members([this] { access_.know(host_.members()); });
+  driver_.on_members([this] { origin_policy_.know(driver_.members()); });
 }
 
 void Api::end_of_burst() {
   coordinator_.end_of_burst();
-  if (!polls_changes_ && has_groups(host_.raft().configuration().cluster)) {
+  if (!polls_changes_ && has_groups(driver_.raft().configuration().cluster)) {
     polls_changes_ = true;
     watchers_.use(coordinator_.changes());
   }
   while (!ungranted_.empty() && ungranted_.front()()) ungranted_.pop_front();
   while (!unnamed_.empty() && unnamed_.front()()) unnamed_.pop_front();
   critical_.end_of_burst();
-  door_.end_of_burst();
+  authenticator_.end_of_burst();
   reads_.end_of_burst();
   reads_.end_of_burst();  // what was confirmed may wait for a read in its turn
   watchers_.end_of_burst();
@@ -125,7 +125,7 @@ void Api::send(const std::string& text) {
   for (const auto& [by, weak] : streams_) {
     const auto stream = weak.lock();
     if (!stream) continue;
-    const bool is_let_in = host_.replica().store().tokens().roles_of(by) != nullptr;
+    const bool is_let_in = driver_.replica().store().tokens().roles_of(by) != nullptr;
     is_let_in ? stream->send(text) : stream->end();
   }
 }
@@ -134,101 +134,102 @@ void Api::hand_to(void (*handler)(Api&, Exchange&), Exchange& exchange) {
   handler(*this, exchange);
 }
 
-template <class Part>
-void Api::hand_to(void (*handler)(Part&, Exchange&), Exchange& exchange) {
-  Part* const part = guests_.find<Part>();
-  if (part == nullptr)
-    return exchange.answer(refused(404, std::string(kind_of(Part::kind).missing)));
-  handler(*part, exchange);
+template <class Hosted>
+void Api::hand_to(void (*handler)(Hosted&, Exchange&), Exchange& exchange) {
+  Hosted* const hosted = services_.find<Hosted>();
+  if (hosted == nullptr)
+    return exchange.answer(refused(404, std::string(kind_of(Hosted::kind).missing)));
+  handler(*hosted, exchange);
 }
 
 void Api::handle(Request&& request, net::HttpAnswer answer) {
-  const Call* const call = find_call(request.method, request.path);
-  const Caller caller = call == nullptr ? Caller::client : call->caller;
-  const Access::Verdict verdict = access_.judge(request, caller);
+  const Route* const route = find_route(request.method, request.path);
+  const Caller caller = route == nullptr ? Caller::client : route->caller;
+  const OriginPolicy::Verdict verdict = origin_policy_.judge(request, caller);
   if (!verdict.refusal.empty()) return answer(refused(403, verdict.refusal));
   if (verdict.page_may_read) {
     answer =
         net::HttpAnswer(std::make_shared<OpenAnswer>(std::move(answer), *request.header("origin")));
   }
-  if (call == nullptr)
+  if (route == nullptr)
     return answer(refused(404, "there is no " + request.path + "; GET /v1 lists what there is"));
-  if (request.method == "OPTIONS") return answer(options(*call, verdict.front_end));
-  if (!has_method(*call, request.method)) return answer(wrong_method(*call, request.path));
+  if (request.method == "OPTIONS") return answer(options(*route, verdict.front_end));
+  if (!has_method(*route, request.method)) return answer(wrong_method(*route, request.path));
   if (is_event_source(request)) answer = reconnecting(request, std::move(answer));
-  if (tracing_ != nullptr) tracing_->begin(*call, request, answer);
+  if (tracing_ != nullptr) tracing_->begin(*route, request, answer);
   // Sent on to the leader, a browser would call its origin "null" there, and be refused.
   if (verdict.front_end) request.query.emplace_back("forward", "1");
-  if (awaits_naming(*call, request)) return hold(*call, std::move(request), answer);
-  let_in(*call, std::move(request), answer);
+  if (awaits_naming(*route, request)) return hold(*route, std::move(request), answer);
+  let_in(*route, std::move(request), answer);
 }
 
 // A new cluster elects first, and names its members and its level a moment later, when all have
 // been heard. A write in between would have no ETag.
-bool Api::awaits_naming(const Call& call, const Request& request) const {
-  if (has_actions() || call.caller != Caller::keys || request.path == "/v1/rpc" ||
+bool Api::awaits_naming(const Route& route, const Request& request) const {
+  if (has_actions() || route.caller != Caller::keys || request.path == "/v1/rpc" ||
       request.parameter("consistency") != nullptr ||
-      !host_.membership().names_by_itself(host_.raft()))
+      !driver_.membership().names_by_itself(driver_.raft()))
     return false;
-  const auto peers = host_.transport().status();
-  return host_.raft().leader() == nobody ||
+  const auto peers = driver_.transport().status();
+  return driver_.raft().leader() == nobody ||
          std::all_of(peers.begin(), peers.end(), [](const auto& peer) { return peer.connected; });
 }
 
-void Api::hold(const Call& call, Request&& request, const net::HttpAnswer& answer) {
+void Api::hold(const Route& route, Request&& request, const net::HttpAnswer& answer) {
   request.seat = nullptr;
   const Instant until = net::now() + config_.request_timeout;
-  unnamed_.emplace_back([this, &call, answer, until, asked = std::move(request)]() mutable {
+  unnamed_.emplace_back([this, &route, answer, until, asked = std::move(request)]() mutable {
     const bool is_over = retired_ || net::now() >= until;
-    if (!is_over && awaits_naming(call, asked)) return false;
-    if (is_over && host_.raft().leader() == nobody) {
+    if (!is_over && awaits_naming(route, asked)) return false;
+    if (is_over && driver_.raft().leader() == nobody) {
       answer(answers::failed(std::string(name_of(kv::Reason::never_sent))));
     } else {
-      let_in(call, std::move(asked), answer);
+      let_in(route, std::move(asked), answer);
     }
     return true;
   });
 }
 
-void Api::let_in(const Call& call, Request&& request, const net::HttpAnswer& answer) {
-  const Admission admission = door_.admit(request, call.caller);
+void Api::let_in(const Route& route, Request&& request, const net::HttpAnswer& answer) {
+  const Admission admission = authenticator_.admit(request, route.caller);
   if (admission.verdict != Admission::Verdict::confirm)
-    return serve(call, request, answer, admission, false);
+    return serve(route, request, answer, admission, false);
   request.seat = nullptr;
-  reads_.confirm([this, &call, answer, first = admission.by,
+  reads_.confirm([this, &route, answer, first = admission.by,
                   asked = std::move(request)](bool is_current) mutable {
     if (!is_current)
       return answer(answers::failed(
           "no leader is available to confirm whether a token is required or still valid"));
-    serve(call, asked, answer, door_.admit_current(asked, call.caller, first), true);
+    serve(route, asked, answer, authenticator_.admit_current(asked, route.caller, first), true);
   });
 }
 
-void Api::serve(const Call& call, Request& request, const net::HttpAnswer& answer,
+void Api::serve(const Route& route, Request& request, const net::HttpAnswer& answer,
                 const Admission& admission, bool is_current) {
   if (admission.verdict != Admission::Verdict::pass) return answer(admission.refusal);
   // A client that is sent on leaves its token behind.
-  if (call.caller != Caller::admin && door_.is_closed()) request.query.emplace_back("forward", "1");
+  if (route.caller != Caller::admin && authenticator_.is_closed())
+    request.query.emplace_back("forward", "1");
   Exchange exchange{request,
-                    std::string(call.path.name_in(request.path)),
+                    std::string(route.path.name_in(request.path)),
                     answer,
                     admission.by,
                     admission.is_admin,
                     is_current};
   try {
-    std::visit([&](auto* handler) { hand_to(handler, exchange); }, call.handler);
-  } catch (const BadWish& bad) {
+    std::visit([&](auto* handler) { hand_to(handler, exchange); }, route.handler);
+  } catch (const BadRequest& bad) {
     answer(refused(400, bad.what()));
   }
 }
 
 void Api::handle_monitor(Request&& request, const net::HttpAnswer& answer) {
-  const Call* const call = find_call(request.method, request.path);
-  if (call == nullptr || name_of(call->caller) != name_of(Caller::monitor))
+  const Route* const route = find_route(request.method, request.path);
+  if (route == nullptr || name_of(route->caller) != name_of(Caller::monitor))
     return answer(
         refused(404, "this port serves only /livez, /readyz and /metrics; use the API port"));
-  if (!has_method(*call, request.method)) return answer(wrong_method(*call, request.path));
-  serve(*call, request, answer, {}, false);
+  if (!has_method(*route, request.method)) return answer(wrong_method(*route, request.path));
+  serve(*route, request, answer, {}, false);
 }
 
 void Api::retire() {
@@ -238,13 +239,13 @@ void Api::retire() {
 
 // Messages are kept whole by default: one token must not take the memory that all others need.
 void Api::post_message(Exchange& exchange) {
-  const auto* const part = guests_.find<MessagesPart>();
-  if (part != nullptr && door_.is_closed() && config_.messages.machine.keep_bytes == 0 &&
-      part->kept_bytes() + exchange.request.body.size() > capacity_ / 4)
+  const auto* const hosted = services_.find<MessagesService>();
+  if (hosted != nullptr && authenticator_.is_closed() && config_.messages.machine.keep_bytes == 0 &&
+      hosted->kept_bytes() + exchange.request.body.size() > capacity_ / 4)
     return exchange.answer(refused(
         507,
         "the message log has reached a quarter of limits.store_bytes; set messages.keep_bytes"));
-  const auto post = [](MessagesPart& to, Exchange& e) { to.api().post(e.request, e.answer); };
+  const auto post = [](MessagesService& to, Exchange& e) { to.api().post(e.request, e.answer); };
   hand_to(+post, exchange);
 }
 
@@ -271,8 +272,8 @@ void Api::tick() {
   std::string status = status_json();
   status.insert(status.size() - 1, R"(,"rates":)" + rates_json());
   send(R"({"status":)" + status + "}");
-  for (const auto& part : parts_) {
-    if (const std::string text = part->stream_text(); !text.empty()) send(text);
+  for (const auto& hosted : parts_) {
+    if (const std::string text = hosted->stream_text(); !text.empty()) send(text);
   }
   ticker_.expires_after(std::chrono::milliseconds(500));
   ticker_.async_wait([this](const net::ErrorCode& error) {

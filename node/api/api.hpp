@@ -14,26 +14,26 @@
 #include "core/kv/plain.hpp"
 #include "net/http/server.hpp"
 #include "net/http/turns.hpp"
-#include "node/services/agenda/service.hpp"
-#include "node/config/config.hpp"
-#include "node/api/groups_responses.hpp"
-#include "node/services/service.hpp"
-#include "node/crypto/certificates.hpp"
-#include "node/api/json_answer.hpp"
-#include "node/api/throttle.hpp"
-#include "node/api/watchers.hpp"
-#include "node/auth/origin_policy.hpp"
-#include "node/api/routes.hpp"
-#include "node/store/coordinator.hpp"
 #include "node/api/critical_actions.hpp"
+#include "node/api/groups_responses.hpp"
+#include "node/api/json_answer.hpp"
+#include "node/api/routes.hpp"
+#include "node/api/throttle.hpp"
+#include "node/api/tracing.hpp"
+#include "node/api/watchers.hpp"
 #include "node/auth/authenticator.hpp"
-#include "node/telemetry/events.hpp"
+#include "node/auth/origin_policy.hpp"
+#include "node/config/config.hpp"
+#include "node/crypto/certificates.hpp"
+#include "node/services/agenda/service.hpp"
+#include "node/services/leadership.hpp"
+#include "node/services/registry.hpp"
+#include "node/services/service.hpp"
+#include "node/store/coordinator.hpp"
+#include "node/store/driver.hpp"
 #include "node/store/follower_reads.hpp"
 #include "node/store/gateway.hpp"
-#include "node/services/registry.hpp"
-#include "node/store/driver.hpp"
-#include "node/services/leadership.hpp"
-#include "node/api/tracing.hpp"
+#include "node/telemetry/events.hpp"
 
 namespace lockstep::node {
 
@@ -42,14 +42,14 @@ class Api final : public Streams {
   // Stops the whole node for that long; asked for by an operator.
   using Pause = std::function<void(Duration)>;
 
-  Api(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway, Events& events,
-      const net::LogStore& store, const Guests& guests, const Leadership* leadership, Pause pause,
-      net::Log& log);
+  Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gateway& gateway,
+      Events& events, const net::LogStore& store, const ServiceRegistry& services,
+      const Leadership* leadership, Pause pause, net::Log& log);
 
   void handle(net::HttpRequest&& request, net::HttpAnswer answer);
   // At listen.monitor.
   void handle_monitor(net::HttpRequest&& request, const net::HttpAnswer& answer);
-  [[nodiscard]] Doorkeeper& doorkeeper() { return door_; }
+  [[nodiscard]] Authenticator& doorkeeper() { return authenticator_; }
   [[nodiscard]] agenda::Reach agenda_reach();
   void use_counters(std::function<net::HttpCounters()> counters) {
     counters_ = std::move(counters);
@@ -64,7 +64,7 @@ class Api final : public Streams {
 
   // What the calls of the node itself (calls.cpp) work with and do.
   [[nodiscard]] const Config& config() const { return config_; }
-  [[nodiscard]] Host& host() { return host_; }
+  [[nodiscard]] StoreDriver& host() { return driver_; }
   void operate(kv::Operation operation, Exchange& exchange);
   void read(Exchange& exchange);
   void write(Exchange& exchange);
@@ -114,7 +114,7 @@ class Api final : public Streams {
   [[nodiscard]] bool watched() const override { return !streams_.empty(); }
   void send(const std::string& text) override;
   void add_event(std::string kind, std::string text) override {
-    events_.add(host_.raft().term(), std::move(kind), std::move(text));
+    events_.add(driver_.raft().term(), std::move(kind), std::move(text));
   }
 
  private:
@@ -123,14 +123,14 @@ class Api final : public Streams {
   using Show = std::function<net::HttpResponse(kv::Result)>;
 
   // api.cpp
-  void let_in(const Call& call, Request&& request, const net::HttpAnswer& answer);
-  [[nodiscard]] bool awaits_naming(const Call& call, const Request& request) const;
-  void hold(const Call& call, Request&& request, const net::HttpAnswer& answer);
-  void serve(const Call& call, Request& request, const net::HttpAnswer& answer,
+  void let_in(const Route& route, Request&& request, const net::HttpAnswer& answer);
+  [[nodiscard]] bool awaits_naming(const Route& route, const Request& request) const;
+  void hold(const Route& route, Request&& request, const net::HttpAnswer& answer);
+  void serve(const Route& route, Request& request, const net::HttpAnswer& answer,
              const Admission& admission, bool is_current);
   void hand_to(void (*handler)(Api&, Exchange&), Exchange& exchange);
-  template <class Part>
-  void hand_to(void (*handler)(Part&, Exchange&), Exchange& exchange);
+  template <class Hosted>
+  void hand_to(void (*handler)(Hosted&, Exchange&), Exchange& exchange);
 
   // api_kv.cpp
   [[nodiscard]] bool go_elsewhere(const Exchange& exchange) const;
@@ -139,7 +139,7 @@ class Api final : public Streams {
   // From level 4 on, whether it is committed or not: until it is, the leader lets actions wait.
   [[nodiscard]] bool has_actions() const;
   [[nodiscard]] bool lacks_actions(const Exchange& exchange) const;  // and has said so
-  [[nodiscard]] Marks marks() const { return Marks(host_.raft().configuration().cluster); }
+  [[nodiscard]] ETags etags() const { return ETags(driver_.raft().configuration().cluster); }
   [[nodiscard]] kv::Authorized authorized(kv::TokenId by, kv::Action action) const;
   // Here or at the leader, as the request's parameters and headers say.
   void perform(kv::Operation&& operation, Exchange& exchange, Show show);
@@ -176,7 +176,7 @@ class Api final : public Streams {
   // api_guarded.cpp. The first three have answered where it cannot go on.
   [[nodiscard]] bool may_guard(const Exchange& exchange, const std::string& key, bool writes) const;
   [[nodiscard]] bool lacks_level(const Exchange& exchange) const;
-  [[nodiscard]] ElectionPart* election_for(const Exchange& exchange) const;
+  [[nodiscard]] ElectionService* election_for(const Exchange& exchange) const;
   void show_guarded(const Exchange& exchange, std::function<net::HttpResponse()> show);
   void run_guarded(kv::Guard guard, const net::HttpAnswer& answer);
 
@@ -189,7 +189,7 @@ class Api final : public Streams {
                             std::function<void()> then);
 
   // api_keys.cpp
-  void open_watch(const WatchWish& first, kv::TokenId by, bool is_websocket,
+  void open_watch(const WatchRequest& first, kv::TokenId by, bool is_websocket,
                   const net::HttpAnswer& answer);
 
   // api_login.cpp
@@ -205,15 +205,15 @@ class Api final : public Streams {
   [[nodiscard]] double round_trip_ms(NodeId peer) const;
 
   const Config& config_;
-  Host& host_;
+  StoreDriver& driver_;
   Gateway& gateway_;
   Events& events_;
   const net::LogStore& store_;
-  const Guests& guests_;
-  const Guests::Parts& parts_ = guests_.parts();
+  const ServiceRegistry& services_;
+  const ServiceRegistry::List& parts_ = services_.services();
   const Leadership* leadership_;  // null: no election runs here
-  FollowerReads reads_{config_, host_, gateway_};
-  Doorkeeper door_{config_, host_, gateway_, reads_};
+  FollowerReads reads_{config_, driver_, gateway_};
+  Authenticator authenticator_{config_, driver_, gateway_, reads_};
   Coordinator coordinator_;
   bool polls_changes_ = false;
   const std::uint64_t capacity_;  // of the store, in bytes
@@ -223,7 +223,7 @@ class Api final : public Streams {
   CriticalActions critical_;
   std::deque<std::function<bool()>> ungranted_;  // guarded writes; each says whether it went on
   std::deque<std::function<bool()>> unnamed_;    // requests to a cluster that is being founded
-  Access access_;
+  OriginPolicy origin_policy_;
   Pause pause_;
   std::function<net::HttpCounters()> counters_;
   Tracing* tracing_ = nullptr;  // null: no collector is named

@@ -30,7 +30,7 @@ net::HttpResponse backup_response(const std::optional<kv::Reply>& reply) {
 
 void Api::take_snapshot(Exchange& exchange) {
   const net::HttpAnswer& answer = exchange.answer;
-  if (host_.is_full())
+  if (driver_.is_full())
     return answer(refused(507, "the disk of this member is full; free some space"));
   if (coordinator_.part().runs()) coordinator_.part().ask(raft::TakeSnapshot{});
   gateway_.ask_once(config_.id, kv::TakeSnapshot{}, [answer](std::optional<kv::Reply>&& reply) {
@@ -46,9 +46,9 @@ void Api::read_index(Exchange& exchange) {
   constexpr const char* unconfirmed =
       "no leader confirmed the commit index; use backup --local to back up this member's local "
       "state";
-  const NodeId leader = host_.raft().leader();
+  const NodeId leader = driver_.raft().leader();
   if (leader == nobody) return answer(refused(503, unconfirmed));
-  if (host_.transport().protocol_of(leader) == net::protocol_without_cards)
+  if (driver_.transport().protocol_of(leader) == net::protocol_without_cards)
     return answer(refused(
         409, "the leader runs an older version; transfer leadership, or use backup --local"));
   gateway_.ask_once(leader, kv::AskReadIndex{}, [answer](std::optional<kv::Reply>&& reply) {
@@ -69,8 +69,8 @@ void Api::read_backup(Exchange& exchange) {
       !read_parameter(exchange.request, "after", after))
     return answer(refused(400, "name, part and after must be whole numbers"));
   // What it has applied then is its last snapshot, or nothing: far less than its log has.
-  const raft::Raft& raft = host_.raft();
-  if (part == 0 && (raft.commit().value() < host_.timings().committed_at_start ||
+  const raft::Raft& raft = driver_.raft();
+  if (part == 0 && (raft.commit().value() < driver_.timings().committed_at_start ||
                     raft.commit() == raft::LogIndex()))
     return answer(refused(
         503,

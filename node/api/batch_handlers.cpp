@@ -4,10 +4,10 @@
 #include <deque>
 #include <utility>
 
-#include "node/config/json_bytes.hpp"
-#include "node/api/responses.hpp"
 #include "node/api/api.hpp"
 #include "node/api/fencing_header.hpp"
+#include "node/api/responses.hpp"
+#include "node/config/json_bytes.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -77,7 +77,7 @@ std::optional<net::HttpResponse> Api::take_operation(Batch& batch) {
   if (has_actions()) {
     plain = make_action(*operation, authorized(batch.by, {}));
     const kv::Action& action = std::get<kv::Authorized>(*operation).action;
-    if (const auto no = host_.replica().store().tokens().refusal(batch.by, action))
+    if (const auto no = driver_.replica().store().tokens().refusal(batch.by, action))
       return response_of(*no);
   }
   batch.large_bytes += large_bytes_read(*operation);
@@ -92,7 +92,7 @@ void Api::check_batch(const std::shared_ptr<Batch>& batch) {
   }
   if (lacks_room()) return batch->answer(no_room());
   if (go_elsewhere(Exchange{batch->request, {}, batch->answer, batch->by})) return;
-  door_.charge(batch->by, batch->operations.size());
+  authenticator_.charge(batch->by, batch->operations.size());
   batch->results.text() = R"({"results":[)";
   if (batch->large_bytes == 0) return run_all(batch);
   const auto in_turn = [this, batch](const net::HttpAnswer& to) {

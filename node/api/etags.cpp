@@ -19,19 +19,19 @@ char* write_mark(std::uint64_t cluster, std::uint64_t index, char* at) {
 
 }  // namespace
 
-std::string Marks::etag(std::uint64_t index) const {
+std::string ETags::etag(std::uint64_t index) const {
   std::array<char, longest_mark + 2> text{'"'};
   char* const end = write_mark(cluster_.value(), index, &text[1]);
   *end = '"';
   return {text.data(), end + 1};
 }
 
-void Marks::append(std::uint64_t index, std::string& out) const {
+void ETags::append(std::uint64_t index, std::string& out) const {
   std::array<char, longest_mark> text{};
   out.append(text.data(), write_mark(cluster_.value(), index, text.data()));
 }
 
-std::optional<std::uint64_t> Marks::index_in(std::string_view text) const {
+std::optional<std::uint64_t> ETags::index_in(std::string_view text) const {
   if (text.size() >= 2 && text.starts_with('"') && text.ends_with('"'))
     text = text.substr(1, text.size() - 2);
   const char* at = text.data();

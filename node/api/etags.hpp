@@ -1,4 +1,4 @@
-// Marks: ETags, positions and the ids of leases, as clients hold them.
+// ETags: ETags, positions and the ids of leases, as clients hold them.
 //
 // "CLUSTER-GROUP-INDEX". An index alone would be good again after a restore, or for a key that has
 // moved to another group's log; so far there is one group, 0.
@@ -13,12 +13,12 @@
 
 namespace lockstep::node {
 
-class Marks {
+class ETags {
  public:
   // No entry has this index: no key has that revision, and no lease that id.
   static constexpr std::uint64_t foreign = UINT64_MAX;
 
-  explicit Marks(raft::ClusterId cluster) : cluster_(cluster) {}
+  explicit ETags(raft::ClusterId cluster) : cluster_(cluster) {}
 
   template <class Tag>
   [[nodiscard]] std::string text(Strong<Tag> index) const {

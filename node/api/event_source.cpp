@@ -4,9 +4,9 @@
 #include <string>
 #include <utility>
 
+#include "node/api/json_answer.hpp"
 #include "node/config/json_body.hpp"
 #include "node/config/json_bytes.hpp"
-#include "node/api/json_answer.hpp"
 
 namespace lockstep::node {
 namespace {

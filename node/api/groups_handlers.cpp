@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/api/groups_responses.hpp"
-#include "node/api/groups_requests.hpp"
-#include "node/services/answers.hpp"
 #include "node/api/api.hpp"
+#include "node/api/groups_requests.hpp"
+#include "node/api/groups_responses.hpp"
+#include "node/services/answers.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -33,7 +33,7 @@ struct Surveying {
 
 bool Api::lacks_groups(const Exchange& exchange) const {
   if (coordinator_.has_groups()) return false;
-  exchange.answer(refused(404, std::string(kind_of(Guest::groups).missing)));
+  exchange.answer(refused(404, std::string(kind_of(ServiceId::groups).missing)));
   return true;
 }
 
@@ -72,17 +72,17 @@ void Api::show_groups(Exchange& exchange) {
 
 void Api::show_leaders(Exchange& exchange) {
   survey(exchange.answer, [this](const Overview& all) {
-    return Json{{"leaders", leaders_json(all, host_.raft().leader())}};
+    return Json{{"leaders", leaders_json(all, driver_.raft().leader())}};
   });
 }
 
 void Api::show_cluster(Exchange& exchange) {
   survey(exchange.answer, [this](const Overview& all) {
     std::vector<NodeId> reached{config_.id};
-    for (const net::PeerStatus& peer : host_.transport().status()) {
+    for (const net::PeerStatus& peer : driver_.transport().status()) {
       if (peer.connected) reached.push_back(peer.id);
     }
-    return cluster_json(all, host_.raft().leader(), host_.members(), reached);
+    return cluster_json(all, driver_.raft().leader(), driver_.members(), reached);
   });
 }
 
@@ -92,7 +92,7 @@ void Api::change_groups(Exchange& exchange) {
   coordinator_.read_map(false, [this, asked,
                                 answer = exchange.answer](std::optional<groups::ShardMap>&& map) {
     if (!map) return answer(no_map());
-    auto wish = wish_in(asked, *map, host_.raft().roster().nodes());
+    auto wish = map_change_in(asked, *map, driver_.raft().roster().nodes());
     if (const auto* wrong = std::get_if<std::string>(&wish)) return answer(refused(400, *wrong));
     coordinator_.part().ask(
         groups::ChangeMap{std::get<groups::Wish>(std::move(wish))},
@@ -115,10 +115,10 @@ void Api::hand_groups_over(const Exchange& exchange) {
   });
 }
 
-// Nobody is asked before a learner goes, as the guests are before a voter does.
+// Nobody is asked before a learner goes, as the services are before a voter does.
 void Api::unless_replicas_stay(std::vector<NodeId> leaving, const net::HttpAnswer& answer,
                                std::function<void()> then) {
-  const auto& learners = host_.raft().configuration().learners;
+  const auto& learners = driver_.raft().configuration().learners;
   std::erase_if(leaving, [&](NodeId id) {
     return std::none_of(learners.begin(), learners.end(),
                         [id](const raft::Member& one) { return one.node == id; });

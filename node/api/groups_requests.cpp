@@ -8,13 +8,13 @@
 namespace lockstep::node {
 namespace {
 
-constexpr const char* no_wish =
+constexpr const char* no_map_change =
     R"(a change is {"split":KEY}, {"merge":KEY}, {"move":KEY,"to":GROUP}, {"balance":true}, )"
     R"({"join":GROUP}, {"leave":GROUP}, {"add_replica":ID,"of":GROUP}, )"
     R"({"remove_replica":ID,"of":GROUP} or {"vacate":ID})";
 
 // Keeps the first thing that is wrong.
-struct WishReader {
+struct MapChangeReader {
   const Json& json;
   const groups::ShardMap& map;
   const std::vector<NodeId>& nodes;
@@ -62,12 +62,12 @@ struct WishReader {
 
 }  // namespace
 
-std::variant<std::string, groups::Wish> wish_in(const Json& json, const groups::ShardMap& map,
-                                                const std::vector<NodeId>& nodes) {
-  if (!json.is_object() || json.empty() || json.size() > 2) return no_wish;
-  WishReader reader{json, map, nodes};
+std::variant<std::string, groups::Wish> map_change_in(const Json& json, const groups::ShardMap& map,
+                                                      const std::vector<NodeId>& nodes) {
+  if (!json.is_object() || json.empty() || json.size() > 2) return no_map_change;
+  MapChangeReader reader{json, map, nodes};
   const auto wish = json.size() == 1 ? reader.of_one_field() : reader.of_two_fields();
-  if (!wish) return no_wish;
+  if (!wish) return no_map_change;
   if (!reader.wrong.empty()) return reader.wrong;
   return *wish;
 }

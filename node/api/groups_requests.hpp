@@ -11,9 +11,8 @@
 namespace lockstep::node {
 
 // Or what is wrong with it. `nodes`: the members of the cluster.
-[[nodiscard]] std::variant<std::string, groups::Wish> wish_in(const Json& json,
-                                                              const groups::ShardMap& map,
-                                                              const std::vector<NodeId>& nodes);
+[[nodiscard]] std::variant<std::string, groups::Wish> map_change_in(
+    const Json& json, const groups::ShardMap& map, const std::vector<NodeId>& nodes);
 
 // Why, and what to do.
 [[nodiscard]] std::string advice_on(groups::NoChange refusal);

@@ -5,13 +5,13 @@
 #include <charconv>
 #include <utility>
 
-#include "node/config/described_json.hpp"
-#include "node/config/json_bytes.hpp"
-#include "node/services/election/service.hpp"
-#include "node/services/answers.hpp"
-#include "node/api/responses.hpp"
 #include "node/api/api.hpp"
 #include "node/api/fencing_header.hpp"
+#include "node/api/responses.hpp"
+#include "node/config/described_json.hpp"
+#include "node/config/json_bytes.hpp"
+#include "node/services/answers.hpp"
+#include "node/services/election/service.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -61,7 +61,7 @@ Json guarded_list(const kv::Replica& store, const std::string& prefix, const std
 }  // namespace
 
 bool Api::lacks_level(const Exchange& exchange) const {
-  if (leadership::store_guards(host_.raft())) return false;
+  if (leadership::store_guards(driver_.raft())) return false;
   exchange.answer(refused(409,
                           "this needs a cluster at level 3; with all members running, run "
                           "lockstepctl upgrade --finish"));
@@ -69,16 +69,17 @@ bool Api::lacks_level(const Exchange& exchange) const {
 }
 
 bool Api::may_guard(const Exchange& exchange, const std::string& key, bool writes) const {
-  const kv::Roles* const roles = host_.replica().store().tokens().roles_of(exchange.by);
+  const kv::Roles* const roles = driver_.replica().store().tokens().roles_of(exchange.by);
   const std::string name = "guarded/" + key;
   if (roles != nullptr && (writes ? roles->may_write(name) : roles->may_read(name))) return true;
   exchange.answer(response_of(kv::Refused{kv::Why::forbidden}));
   return false;
 }
 
-ElectionPart* Api::election_for(const Exchange& exchange) const {
-  auto* const part = guests_.find<ElectionPart>();
-  if (part == nullptr) exchange.answer(refused(404, std::string(kind_of(Guest::election).missing)));
+ElectionService* Api::election_for(const Exchange& exchange) const {
+  auto* const part = services_.find<ElectionService>();
+  if (part == nullptr)
+    exchange.answer(refused(404, std::string(kind_of(ServiceId::election).missing)));
   return part;
 }
 
@@ -92,18 +93,18 @@ void Api::show_guarded(const Exchange& exchange, std::function<net::HttpResponse
   }
   // After a start it would show older values than before.
   const bool replays =
-      host_.replica().applied().value() <
-      std::min(host_.timings().committed_at_start, host_.raft().log().last_index().value());
-  if (replays && leadership::store_guards(host_.raft()))
+      driver_.replica().applied().value() <
+      std::min(driver_.timings().committed_at_start, driver_.raft().log().last_index().value());
+  if (replays && leadership::store_guards(driver_.raft()))
     return read_here(exchange.answer, std::move(show));
   exchange.answer(show());
 }
 
 void Api::read_guarded(Exchange& exchange) {
-  ElectionPart* const part = election_for(exchange);
+  ElectionService* const part = election_for(exchange);
   if (part == nullptr || !may_guard(exchange, exchange.name, false)) return;
   show_guarded(exchange, [this, part, key = std::move(exchange.name)] {
-    return guarded_value(key, host_.replica().store().guarded(),
+    return guarded_value(key, driver_.replica().store().guarded(),
                          part->election().machine().resource());
   });
 }
@@ -123,12 +124,12 @@ void Api::list_guarded(Exchange& exchange) {
   const auto* after = exchange.request.parameter("after");
   show_guarded(exchange, [this, limit, begin = prefix != nullptr ? *prefix : "",
                           from = after != nullptr ? *after + '\0' : ""] {
-    return answers::json(200, guarded_list(host_.replica(), begin, from, limit));
+    return answers::json(200, guarded_list(driver_.replica(), begin, from, limit));
   });
 }
 
 void Api::write_guarded(Exchange& exchange) {
-  ElectionPart* const part = election_for(exchange);
+  ElectionService* const part = election_for(exchange);
   if (part == nullptr || !may_guard(exchange, exchange.name, true)) return;
   net::HttpRequest& request = exchange.request;
   const net::HttpAnswer& answer = exchange.answer;
@@ -141,9 +142,9 @@ void Api::write_guarded(Exchange& exchange) {
   std::optional<kv::Fence> brought;
   const bool deletes = request.method == "DELETE";
   if (!takes_fence(exchange, brought) || (deletes && lacks_level(exchange))) return;
-  if (!leadership::store_guards(host_.raft()))
+  if (!leadership::store_guards(driver_.raft()))
     return part->api().act(exchange.name, request, answer);
-  if (host_.is_full()) return answer(answers::disk_full());
+  if (driver_.is_full()) return answer(answers::disk_full());
 
   kv::Guard guard{{},
                   std::move(exchange.name),
@@ -169,7 +170,7 @@ void Api::write_guarded(Exchange& exchange) {
 
 void Api::run_guarded(kv::Guard guard, const net::HttpAnswer& answer) {
   submit(std::move(guard), [this, answer](const kv::ClientReply& reply) {
-    if (host_.leads() || !std::holds_alternative<kv::Finished>(reply))
+    if (driver_.leads() || !std::holds_alternative<kv::Finished>(reply))
       return answer(response_of(reply));
     // Who reads here next expects its write. That is done even if this member does not get so far.
     reads_.wait([answer, reply](bool) { answer(response_of(reply)); });

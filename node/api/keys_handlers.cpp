@@ -1,9 +1,9 @@
 // Api, several keys: lists, watches and transactions (docs/reference/keys_api.md).
 #include <utility>
 
-#include "node/services/answers.hpp"
-#include "node/api/responses.hpp"
 #include "node/api/api.hpp"
+#include "node/api/responses.hpp"
+#include "node/services/answers.hpp"
 
 namespace lockstep::node {
 
@@ -21,18 +21,18 @@ void Api::list(Exchange& exchange) {
                        [this, detail = range.detail](kv::Result result) {
                          auto* const page = std::get_if<kv::Page>(&result);
                          return page == nullptr ? response_of(result)
-                                                : page_response(std::move(*page), detail, marks());
+                                                : page_response(std::move(*page), detail, etags());
                        });
              });
 }
 
 void Api::transact(Exchange& exchange) {
   if (lacks_actions(exchange)) return;
-  kv::Transaction wish = transaction_in(exchange.request.body, marks());
+  kv::Transaction wish = transaction_in(exchange.request.body, etags());
   Show show = [this, outline = Outline(wish)](kv::Result result) {
     auto* const committed = std::get_if<kv::Committed>(&result);
     return committed == nullptr ? response_of(result)
-                                : transaction_response(std::move(*committed), outline, marks());
+                                : transaction_response(std::move(*committed), outline, etags());
   };
   perform(authorized(exchange.by, std::move(wish)), exchange, std::move(show));
 }
@@ -42,14 +42,14 @@ void Api::watch(std::optional<kv::Span> span, Exchange& exchange) {
   const net::HttpRequest& request = exchange.request;
   if (!span && !request.websocket)
     return exchange.answer(refused(426, "this is a WebSocket; connect with one"));
-  WatchWish first{.span = std::move(span)};
+  WatchRequest first{.span = std::move(span)};
   const auto* after = request.header("last-event-id");
   if (after == nullptr) after = request.parameter("after");
-  if (after != nullptr) first.after = position_in(*after, marks());
+  if (after != nullptr) first.after = position_in(*after, etags());
   // The present is not before anything that was acknowledged, and the token is still good.
   reads_.confirm([this, first, by = exchange.by, is_websocket = request.websocket,
                   answer = exchange.answer](bool is_current) mutable {
-    const kv::Replica& replica = host_.replica();
+    const kv::Replica& replica = driver_.replica();
     if (!is_current || !replica.store().has_revisions())
       return answer(answers::failed("no_leader"));
     if (!first.span) return open_watch(first, by, is_websocket, answer);
@@ -64,10 +64,10 @@ void Api::watch(std::optional<kv::Span> span, Exchange& exchange) {
   });
 }
 
-void Api::open_watch(const WatchWish& first, kv::TokenId by, bool is_websocket,
+void Api::open_watch(const WatchRequest& first, kv::TokenId by, bool is_websocket,
                      const net::HttpAnswer& answer) {
   if (first.span && first.after) {
-    if (first.after->value() == Marks::foreign || watchers_.source().is_forgotten(*first.after))
+    if (first.after->value() == ETags::foreign || watchers_.source().is_forgotten(*first.after))
       return answer(response_of(kv::Refused{kv::Why::too_old}));
     if (!watchers_.has_room(by))
       return answer(

@@ -6,10 +6,10 @@
 
 #include "core/kv/sought.hpp"
 #include "net/http/target.hpp"
-#include "node/services/answers.hpp"
-#include "node/api/responses.hpp"
 #include "node/api/api.hpp"
 #include "node/api/fencing_header.hpp"
+#include "node/api/responses.hpp"
+#include "node/services/answers.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -33,7 +33,7 @@ std::optional<std::pair<kv::SessionId, kv::Serial>> parse_idempotency_key(std::s
 
 // Of a put, an append or a delete.
 net::HttpResponse write_response(kv::Plain plain, kv::Result&& result, bool leaves_value,
-                                 bool grants, const Marks& marks) {
+                                 bool grants, const ETags& etags) {
   const auto* const committed = std::get_if<kv::Committed>(&result);
   if (committed == nullptr) return response_of(result);
   if (!committed->succeeded && plain == kv::Plain::write)
@@ -42,9 +42,9 @@ net::HttpResponse write_response(kv::Plain plain, kv::Result&& result, bool leav
   net::HttpResponse response =
       response_of(plain == kv::Plain::write ? kv::Done{} : kv::plain_result(plain, result));
   if (!leaves_value) return response;
-  response.headers.emplace_back("ETag", marks.etag(committed->revision.value()));
+  response.headers.emplace_back("ETag", etags.etag(committed->revision.value()));
   if (grants)
-    response.headers.emplace_back("Lockstep-Lease", marks.text(lease_granted(*committed, 0)));
+    response.headers.emplace_back("Lockstep-Lease", etags.text(lease_granted(*committed, 0)));
   return response;
 }
 
@@ -52,14 +52,14 @@ net::HttpResponse write_response(kv::Plain plain, kv::Result&& result, bool leav
 
 bool Api::go_elsewhere(const Exchange& exchange) const {
   const net::HttpRequest& request = exchange.request;
-  const NodeId leader = host_.raft().leader();
+  const NodeId leader = driver_.raft().leader();
   // One address before all members may lead back here, so the leader is asked for the client.
   const bool one_for_all = !config_.advertise.all.empty();
-  if (host_.leads() || leader == nobody || one_for_all || request.parameter("forward") != nullptr)
+  if (driver_.leads() || leader == nobody || one_for_all || request.parameter("forward") != nullptr)
     return false;
   // Clients of groups may reach nobody but coordinators.
   if (coordinator_.has_groups() && !request.path.starts_with("/v1/admin/")) return false;
-  for (const Member& member : host_.members()) {
+  for (const Member& member : driver_.members()) {
     if (member.id != leader) continue;
     net::HttpResponse response{
         307,
@@ -76,22 +76,23 @@ bool Api::go_elsewhere(const Exchange& exchange) const {
 
 // The others do not hear it, and its clients would wait for nothing.
 bool Api::is_removed(const Exchange& exchange) const {
-  if (!host_.is_shut_out()) return false;
+  if (!driver_.is_shut_out()) return false;
   exchange.answer(
       refused(503, "this member is leaving or has left its cluster; use another member"));
   return true;
 }
 
 // A full member passes writes on; the leader hands its office to one with room, if there is any.
-bool Api::lacks_room() const { return host_.leads() && host_.is_full(); }
+bool Api::lacks_room() const { return driver_.leads() && driver_.is_full(); }
 
 bool Api::has_actions() const {
-  return host_.raft().configuration().level >= raft::revisions_level;
+  return driver_.raft().configuration().level >= raft::revisions_level;
 }
 
 bool Api::lacks_actions(const Exchange& exchange) const {
   if (has_actions()) return false;
-  const bool is_coming = host_.membership().names_by_itself(host_.raft()) || door_.is_new();
+  const bool is_coming =
+      driver_.membership().names_by_itself(driver_.raft()) || authenticator_.is_new();
   exchange.answer(is_coming ? answers::failed("this member does not know its cluster yet")
                             : refused(409,
                                       "this needs a cluster at level 4; with all members running, "
@@ -125,7 +126,7 @@ void Api::write(Exchange& exchange) {
 void Api::operate(kv::Operation operation, Exchange& exchange) {
   const net::HttpRequest& request = exchange.request;
   if (const std::string& key = key_in(operation); key.empty() || key.size() > kv::longest_key)
-    throw BadWish(fmt::format("a key has 1 to {} bytes", kv::longest_key));
+    throw BadRequest(fmt::format("a key has 1 to {} bytes", kv::longest_key));
   const bool reads = kv::is_read(operation);
   const bool is_bound = !reads && has_terms(request);
   if (is_bound && lacks_actions(exchange)) return;
@@ -141,14 +142,14 @@ void Api::operate(kv::Operation operation, Exchange& exchange) {
                      auto* const page = std::get_if<kv::Page>(&result);
                      if (page == nullptr || page->items.empty())
                        return response_of(kv::plain_result(kv::Plain::get, std::move(result)));
-                     return value_response(std::move(page->items.front()), etag, marks());
+                     return value_response(std::move(page->items.front()), etag, etags());
                    });
   }
   auto& wish = std::get<kv::Transaction>(std::get<kv::Authorized>(operation).action);
-  if (is_bound) add_terms(request, marks(), wish);
+  if (is_bound) add_terms(request, etags(), wish);
   const bool grants = wish.ttl > Duration{};
   perform(std::move(operation), exchange, [this, plain, deletes, grants](kv::Result&& result) {
-    return write_response(plain, std::move(result), !deletes, grants, marks());
+    return write_response(plain, std::move(result), !deletes, grants, etags());
   });
 }
 
@@ -160,7 +161,7 @@ std::size_t Api::large_bytes_read(const kv::Operation& operation) const {
   std::size_t bytes = 0;
   const auto add = [this, &bytes](const std::string& key) {
     const groups::Shards* const shards = coordinator_.shards_with(key);
-    const kv::Data& data = (shards != nullptr ? shards->store() : host_.replica().store()).data();
+    const kv::Data& data = (shards != nullptr ? shards->store() : driver_.replica().store()).data();
     if (const auto found = data.find(kv::Sought{key}); found != data.end())
       bytes += found->second.size();
   };
@@ -195,7 +196,7 @@ void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
   auto* const asked = std::get_if<kv::Authorized>(&operation);
   // What the leader would refuse as well need not go into its log.
   if (asked != nullptr) {
-    if (const auto no = host_.replica().store().tokens().refusal(asked->by, asked->action))
+    if (const auto no = driver_.replica().store().tokens().refusal(asked->by, asked->action))
       return answer(response_of(*no));
   }
   const auto* consistency = request.parameter("consistency");
@@ -203,14 +204,14 @@ void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
     return answer(refused(400, "consistency must be linearizable or stale"));
   const bool is_stale = consistency != nullptr && *consistency == "stale";
   if (kv::is_read(operation) && coordinator_.takes(operation)) {
-    auto seen = is_stale && !Doorkeeper::is_revocable(exchange.by) ? coordinator_.look(operation)
-                                                                   : std::nullopt;
+    auto seen = is_stale && !Authenticator::is_revocable(exchange.by) ? coordinator_.look(operation)
+                                                                      : std::nullopt;
     return seen ? answer(show(*std::move(seen)))
                 : run(std::move(operation), answer, std::move(show));
   }
   if (kv::is_read(operation)) {
     const bool here = config_.follower_reads || request.parameter("follower") != nullptr;
-    if (is_stale || (here && !host_.leads() && host_.raft().level() >= raft::naming_level))
+    if (is_stale || (here && !driver_.leads() && driver_.raft().level() >= raft::naming_level))
       return read_locally(std::move(operation), exchange, is_stale, std::move(show));
     if (!go_elsewhere(exchange)) run(std::move(operation), answer, std::move(show));
     return;
@@ -234,13 +235,13 @@ void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
 // A value may be stale where the client says so; that its token is good may not.
 void Api::read_locally(kv::Operation read, const Exchange& exchange, bool may_be_stale, Show show) {
   auto look = [this, may_be_stale, asked = std::move(read), shown = std::move(show)] {
-    net::HttpResponse response = shown(host_.replica().look(asked));
+    net::HttpResponse response = shown(driver_.replica().look(asked));
     if (may_be_stale)
       response.headers.emplace_back("Lockstep-Applied",
-                                    std::to_string(host_.replica().applied().value()));
+                                    std::to_string(driver_.replica().applied().value()));
     return response;
   };
-  if (exchange.is_current || (may_be_stale && !Doorkeeper::is_revocable(exchange.by)))
+  if (exchange.is_current || (may_be_stale && !Authenticator::is_revocable(exchange.by)))
     return exchange.answer(look());
   read_here(exchange.answer, std::move(look));
 }
@@ -281,7 +282,7 @@ void Api::read_here(const net::HttpAnswer& answer, std::function<net::HttpRespon
 }
 
 void Api::record(bool read, Instant begun) {
-  (read ? host_.timings().get : host_.timings().put).add(net::now() - begun);
+  (read ? driver_.timings().get : driver_.timings().put).add(net::now() - begun);
 }
 
 void Api::run(kv::Operation&& operation, const net::HttpAnswer& answer, Show show) {
@@ -291,7 +292,7 @@ void Api::run(kv::Operation&& operation, const net::HttpAnswer& answer, Show sho
          [this, answer, begun, read, shown = std::move(show)](kv::ClientReply&& reply) {
            auto* const finished = std::get_if<kv::Finished>(&reply);
            if (finished == nullptr) {
-             if (!read) ++host_.timings().failed_writes;
+             if (!read) ++driver_.timings().failed_writes;
              return answer(response_of(reply));
            }
            record(read, begun);
@@ -304,13 +305,13 @@ void Api::ask_once(NodeId at, kv::Request request, Gateway::DoneOnce done) {
   if (asked != nullptr && coordinator_.takes(asked->operation))
     return coordinator_.ask_once(std::move(*asked), std::move(done));
   // Any member of a cluster of groups is one that leads, to a client.
-  const NodeId leader = host_.raft().leader();
+  const NodeId leader = driver_.raft().leader();
   gateway_.ask_once(coordinator_.has_groups() && leader != nobody ? leader : at, std::move(request),
                     std::move(done));
 }
 
 void Api::run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Show show) {
-  const NodeId leader = host_.raft().leader();
+  const NodeId leader = driver_.raft().leader();
   if (leader == nobody && !coordinator_.takes(request.operation))
     return answer(answers::failed("no_leader"));
   kv::Operation operation = std::exchange(request.operation, {});
@@ -334,7 +335,7 @@ void Api::open_session(Exchange& exchange) {
   if (is_removed(exchange) || (coordinator_.has_groups() && lacks_actions(exchange))) return;
   const net::HttpAnswer& answer = exchange.answer;
   if (go_elsewhere(exchange)) return;
-  const NodeId leader = host_.raft().leader();
+  const NodeId leader = driver_.raft().leader();
   if (leader == nobody) return answer(answers::failed("no_leader"));
   gateway_.ask_once(leader, kv::OpenSession{}, [answer](std::optional<kv::Reply>&& reply) {
     answer(reply ? response_of(*reply) : answers::unknown("timed_out"));

@@ -2,11 +2,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/config/json_bytes.hpp"
-#include "node/services/answers.hpp"
-#include "node/api/responses.hpp"
 #include "node/api/api.hpp"
 #include "node/api/fencing_header.hpp"
+#include "node/api/responses.hpp"
+#include "node/config/json_bytes.hpp"
+#include "node/services/answers.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -16,15 +16,15 @@ constexpr Duration longest_wait = seconds(60);
 
 net::HttpResponse plainly(const kv::Result& result) { return response_of(result); }
 
-kv::LeaseId holder_in(const net::HttpRequest& request, const Marks& marks) {
+kv::LeaseId holder_in(const net::HttpRequest& request, const ETags& etags) {
   const auto* lease = request.parameter("lease");
   if (lease == nullptr)
-    throw BadWish("a lock needs a lease: pass ?lease=ID; POST /v1/leases?ttl=30 grants one");
-  return lease_in(*lease, marks);
+    throw BadRequest("a lock needs a lease: pass ?lease=ID; POST /v1/leases?ttl=30 grants one");
+  return lease_in(*lease, etags);
 }
 
 net::HttpResponse lease_response(const kv::Store& store, kv::LeaseId id, kv::TokenId by,
-                                 const Marks& marks, std::vector<std::string> all) {
+                                 const ETags& etags, std::vector<std::string> all) {
   const kv::Roles* const roles = store.tokens().roles_of(by);
   const kv::Lease* const lease = store.leases().find(id);
   if (roles == nullptr) return response_of(kv::Refused{kv::Why::unknown_token});
@@ -38,7 +38,7 @@ net::HttpResponse lease_response(const kv::Store& store, kv::LeaseId id, kv::Tok
     if (roles->may_read(key)) put_bytes(keys.emplace_back(Json::object()), "key", key);
   }
   const Duration left = lease->ends ? *lease->ends - store.time() : lease->ttl;
-  return answers::json(200, {{"lease", marks.text(id)},
+  return answers::json(200, {{"lease", etags.text(id)},
                              {"ttl_seconds", lease->ttl.seconds()},
                              {"left_seconds", left.seconds()},
                              {"keys", std::move(keys)},
@@ -56,32 +56,32 @@ void Api::grant_lease(Exchange& exchange) {
             const auto* const committed = std::get_if<kv::Committed>(&result);
             if (committed == nullptr) return response_of(result);
             return answers::json(200, {{"outcome", "done"},
-                                       {"lease", marks().text(lease_granted(*committed, 0))},
+                                       {"lease", etags().text(lease_granted(*committed, 0))},
                                        {"ttl_seconds", ttl.seconds()}});
           });
 }
 
 void Api::keep_alive(Exchange& exchange) {
   if (lacks_actions(exchange)) return;
-  perform(authorized(exchange.by, kv::KeepAlive{lease_in(exchange.name, marks())}), exchange,
+  perform(authorized(exchange.by, kv::KeepAlive{lease_in(exchange.name, etags())}), exchange,
           plainly);
 }
 
 void Api::revoke_lease(Exchange& exchange) {
   if (lacks_actions(exchange)) return;
-  perform(authorized(exchange.by, kv::RevokeLease{lease_in(exchange.name, marks())}), exchange,
+  perform(authorized(exchange.by, kv::RevokeLease{lease_in(exchange.name, etags())}), exchange,
           plainly);
 }
 
 void Api::show_lease(Exchange& exchange) {
   if (is_removed(exchange) || lacks_actions(exchange)) return;
-  const kv::LeaseId id = lease_in(exchange.name, marks());
+  const kv::LeaseId id = lease_in(exchange.name, etags());
   const auto show = [this, id, by = exchange.by](std::vector<std::string> keys) {
-    return lease_response(host_.replica().store(), id, by, marks(), std::move(keys));
+    return lease_response(driver_.replica().store(), id, by, etags(), std::move(keys));
   };
   if (!coordinator_.has_groups())
     return read_here(exchange.answer, [this, id, show] {
-      return show(host_.replica().store().leases().keys_of(id, most_keys_shown + 1));
+      return show(driver_.replica().store().leases().keys_of(id, most_keys_shown + 1));
     });
   static_assert(groups::most_leased == most_keys_shown);
   coordinator_.read(groups::KeysOf{id},
@@ -103,9 +103,9 @@ void Api::lock(Exchange& exchange) {
   const kv::Authorized wish = authorized(
       exchange.by,
       kv::Transaction{{{key}},
-                      {{kv::Verb::put, key, std::move(request.body), holder_in(request, marks())}},
+                      {{kv::Verb::put, key, std::move(request.body), holder_in(request, etags())}},
                       {{kv::Verb::get, key}}});
-  if (const auto no = host_.replica().store().tokens().refusal(wish.by, wish.action))
+  if (const auto no = driver_.replica().store().tokens().refusal(wish.by, wish.action))
     return exchange.answer(response_of(*no));
   if (lacks_room()) return exchange.answer(no_room());
   try_lock(wish, net::now() + patience, exchange.answer);
@@ -140,7 +140,7 @@ void Api::try_lock(const kv::Authorized& wish, Instant until, const net::HttpAns
 void Api::unlock(Exchange& exchange) {
   if (lacks_actions(exchange)) return;
   const std::string key = lock_key(exchange.name);
-  kv::Transaction wish{{{key, kv::Test::lease_is, holder_in(exchange.request, marks()).value()}},
+  kv::Transaction wish{{{key, kv::Test::lease_is, holder_in(exchange.request, etags()).value()}},
                        {{kv::Verb::erase, key}}};
   perform(authorized(exchange.by, std::move(wish)), exchange, [](const kv::Result& result) {
     const auto* const committed = std::get_if<kv::Committed>(&result);

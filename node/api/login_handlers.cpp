@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "net/address.hpp"
-#include "node/config/json.hpp"
-#include "node/services/files/service.hpp"
-#include "node/membership/login.hpp"
 #include "node/api/api.hpp"
+#include "node/config/json.hpp"
+#include "node/membership/login.hpp"
+#include "node/services/files/service.hpp"
 
 namespace lockstep::node {
 
@@ -15,25 +15,25 @@ void Api::log_in(Exchange& exchange) {
   net::HttpRequest& request = exchange.request;
   const bool names_somebody =
       !request.body.empty() && json_of_client(request.body) != Json::object();
-  auto* const files = guests_.find<FilesPart>();
+  auto* const files = services_.find<FilesService>();
   // Who may not log a member out may not undo that either.
   if ((names_somebody || (files != nullptr && files->api().is_logged_out())) && !exchange.is_admin)
-    return exchange.answer(door_.is_closed()
+    return exchange.answer(authenticator_.is_closed()
                                ? refused(403, "this request needs a token with the role admin")
                                : no_admin(request, config_));
   if (names_somebody) return admit(exchange);
   if (files == nullptr)
-    return exchange.answer(refused(404, std::string(kind_of(FilesPart::kind).missing)));
+    return exchange.answer(refused(404, std::string(kind_of(FilesService::kind).missing)));
   files->api().log_in(request, exchange.answer);
 }
 
 void Api::admit(Exchange& exchange) {
-  const auto read = login_in(exchange.request.body, host_.members());
+  const auto read = login_in(exchange.request.body, driver_.members());
   if (const auto* no = std::get_if<LoginRefused>(&read))
     return exchange.answer(refused(no->status, no->reason));
   const auto& login = std::get<Login>(read);
   const Member& member = login.member;
-  const raft::Raft& raft = host_.raft();
+  const raft::Raft& raft = driver_.raft();
   const auto& learners = raft.configuration().learners;
   const bool learns = std::any_of(learners.begin(), learners.end(),
                                   [&](const raft::Member& each) { return each.node == member.id; });

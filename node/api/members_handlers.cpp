@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "net/address.hpp"
-#include "node/config/json.hpp"
-#include "node/system/true_random.hpp"
-#include "node/membership/change.hpp"
 #include "node/api/api.hpp"
+#include "node/config/json.hpp"
+#include "node/membership/change.hpp"
+#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -46,21 +46,21 @@ Json lag_of(const raft::Raft& raft, NodeId id) {
 }  // namespace
 
 std::string Api::members_json() const {
-  const raft::Raft& raft = host_.raft();
+  const raft::Raft& raft = driver_.raft();
   const raft::Configuration& is = raft.configuration();
   const bool named = raft.configured_at() != raft::LogIndex();
   Json members = Json::array();
-  for (const Member& member : host_.members()) {
+  for (const Member& member : driver_.members()) {
     members.push_back({{"id", member.id.value()},
                        {"peer", net::address_text(member.peer.host, member.peer.port)},
                        {"api", net::address_text(member.api.host, member.api.port)},
                        {"role", named ? role_of(is, member.id) : "voter"},
-                       {"counts", host_.membership().has_its_folder(raft, member.id)},
+                       {"counts", driver_.membership().has_its_folder(raft, member.id)},
                        {"behind", lag_of(raft, member.id)}});
   }
   Json wanted = Json::array();
   for (const NodeId id : is.wanted) wanted.push_back(id.value());
-  const std::string reason = host_.membership().waits_for(raft);
+  const std::string reason = driver_.membership().waits_for(raft);
   return dumped(
       {{"cluster", config_.cluster},
        {"cluster_id", named ? Json(fmt::format("{:016x}", is.cluster.value())) : Json()},
@@ -72,12 +72,12 @@ std::string Api::members_json() const {
        {"change", step_of(is)},
        {"wanted", std::move(wanted)},
        {"waits_for", reason.empty() ? Json() : Json(reason)},
-       {"change_waits_for", guests_.obstacle().empty() ? Json() : Json(guests_.obstacle())},
+       {"change_waits_for", services_.obstacle().empty() ? Json() : Json(services_.obstacle())},
        {"members", std::move(members)}});
 }
 
 void Api::found(Exchange& exchange) {
-  const std::string reason = host_.found();
+  const std::string reason = driver_.found();
   if (!reason.empty()) return exchange.answer(refused(409, reason));
   exchange.answer({202, "application/json", R"({"outcome":"started"})", {}});
 }
@@ -85,12 +85,12 @@ void Api::found(Exchange& exchange) {
 void Api::finish_upgrade(Exchange& exchange) {
   const net::HttpAnswer& answer = exchange.answer;
   if (go_elsewhere(exchange)) return;
-  if (!host_.leads()) return answer(refused(409, "this member does not lead; ask the leader"));
-  if (host_.raft().configuration().level == raft::newest_level)
+  if (!driver_.leads()) return answer(refused(409, "this member does not lead; ask the leader"));
+  if (driver_.raft().configuration().level == raft::newest_level)
     return answer(refused(409, "this cluster is at the newest level already"));
-  const std::string reason = host_.membership().refusal_to_finish(host_.raft());
+  const std::string reason = driver_.membership().refusal_to_finish(driver_.raft());
   if (!reason.empty()) return answer(refused(409, reason));
-  gateway_.ask_once(config_.id, host_.naming(), [answer](std::optional<kv::Reply>&& reply) {
+  gateway_.ask_once(config_.id, driver_.naming(), [answer](std::optional<kv::Reply>&& reply) {
     answer(reply ? response_of(*reply)
                  : refused(504,
                            "the result is not known yet; check the current state before retrying"));
@@ -102,18 +102,18 @@ void Api::change_members(Exchange& exchange) {
   auto change = change_in(exchange.request.body);
   if (const auto* wrong = std::get_if<std::string>(&change)) return answer(refused(400, *wrong));
   if (go_elsewhere(exchange)) return;
-  const NodeId leader = host_.raft().leader();
+  const NodeId leader = driver_.raft().leader();
   if (leader == nobody)
     return answer(refused(503, "no leader is known, so the membership cannot be changed"));
-  if (host_.raft().configured_at() == raft::LogIndex())
+  if (driver_.raft().configured_at() == raft::LogIndex())
     return answer(response_of(kv::ChangeRefused{raft::NoChange::unnamed}));
   const MemberChange& wish = std::get<MemberChange>(change);
-  const raft::Configuration& is = host_.raft().configuration();
+  const raft::Configuration& is = driver_.raft().configuration();
   std::vector<NodeId> reached{config_.id};
-  for (const net::PeerStatus& peer : host_.transport().status()) {
+  for (const net::PeerStatus& peer : driver_.transport().status()) {
     if (peer.connected) reached.push_back(peer.id);
   }
-  const std::string objection = objection_to(wish, is, host_.members(), reached);
+  const std::string objection = objection_to(wish, is, driver_.members(), reached);
   if (!objection.empty()) return answer(refused(409, objection));
   std::vector<std::string> keys;
   Json join = Json::array();
@@ -128,7 +128,7 @@ void Api::change_members(Exchange& exchange) {
           fmt::format("lockstepd --id {} --join {} --join_key {} --data FOLDER", member.id.value(),
                       net::address_text(here.host, here.port), key)}});
   }
-  const raft::ChangeMembers request = request_for(wish, keys, is, host_.members());
+  const raft::ChangeMembers request = request_for(wish, keys, is, driver_.members());
   unless_replicas_stay(wish.remove, answer, [this, leader, request, answer, join] {
     gateway_.ask_once(leader, request, [answer, join](std::optional<kv::Reply>&& reply) {
       if (!reply)

@@ -8,9 +8,9 @@
 #include <chrono>
 #include <cstdio>
 
-#include "node/telemetry/exposition.hpp"
 #include "node/api/api.hpp"
 #include "node/system/version.hpp"
+#include "node/telemetry/exposition.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -24,7 +24,7 @@ double resident_bytes() {
   return read == 2 ? static_cast<double>(resident) * static_cast<double>(sysconf(_SC_PAGESIZE)) : 0;
 }
 
-void add_raft(Exposition& out, Host& host) {
+void add_raft(Exposition& out, StoreDriver& host) {
   const raft::Raft& raft = host.raft();
   const Timings& timings = host.timings();
   const auto gauge = [&](const char* name, const char* help, double number) {
@@ -73,7 +73,7 @@ void add_raft(Exposition& out, Host& host) {
   out.value(timings.get, R"(operation="read")");
 }
 
-void add_peers(Exposition& out, Host& host) {
+void add_peers(Exposition& out, StoreDriver& host) {
   const auto peers = host.transport().status();
   const auto each = [&](const char* name, const char* type, const char* help, auto figure) {
     out.metric(name, type, help);
@@ -130,28 +130,28 @@ std::string Api::metrics_text() const {
   out.metric("lockstep_build_info", "gauge", "Always 1; the labels describe this build.");
   out.value(1, fmt::format(R"(version="{}",commit="{}")", label_text(version_text()),
                            label_text(commit_text())));
-  add_raft(out, host_);
-  host_.replication().add_metrics(out, host_.raft(), net::now());
-  add_peers(out, host_);
+  add_raft(out, driver_);
+  driver_.replication().add_metrics(out, driver_.raft(), net::now());
+  add_peers(out, driver_);
   for (const auto& part : parts_) part->add_metrics(out);
   if (tracing_ != nullptr) tracing_->add_metrics(out);
   out.metric("lockstep_wal_bytes", "gauge", "Bytes of the log on disk.");
   out.value(static_cast<double>(store_.bytes_on_disk()));
   out.metric("lockstep_wal_has_room", "gauge", "0 while the disk is full and writes are refused.");
-  out.value(host_.is_full() ? 0 : 1);
-  if (const auto free = host_.free_bytes()) {
+  out.value(driver_.is_full() ? 0 : 1);
+  if (const auto free = driver_.free_bytes()) {
     out.metric("lockstep_disk_free_bytes", "gauge", "Free space on the data directory's disk.");
     out.value(static_cast<double>(*free));
   }
   out.metric("lockstep_raft_snapshot_index", "gauge", "Last index in the newest snapshot.");
-  out.value(static_cast<double>(host_.raft().snapshot_index().value()));
+  out.value(static_cast<double>(driver_.raft().snapshot_index().value()));
   out.metric("lockstep_kv_answer_bytes", "gauge", "Bytes of responses cached for retries.");
-  out.value(static_cast<double>(host_.replica().store().answer_bytes()));
+  out.value(static_cast<double>(driver_.replica().store().answer_bytes()));
   out.metric("lockstep_kv_keys", "gauge", "Keys in the store.");
-  out.value(static_cast<double>(host_.replica().store().data().size()));
+  out.value(static_cast<double>(driver_.replica().store().data().size()));
   out.metric("lockstep_kv_sessions", "gauge", "Sessions in the store.");
-  out.value(static_cast<double>(host_.replica().store().session_count()));
-  const kv::Store& store = host_.replica().store();
+  out.value(static_cast<double>(driver_.replica().store().session_count()));
+  const kv::Store& store = driver_.replica().store();
   out.metric("lockstep_store_bytes", "gauge", "Size of keys and leases; 0 below feature level 4.");
   out.value(static_cast<double>(store.stamps().weight()));
   out.metric("lockstep_store_capacity_bytes", "gauge", "Size above which new data gets 507.");
@@ -164,10 +164,10 @@ std::string Api::metrics_text() const {
   out.value(static_cast<double>(watchers_.dropped()));
   out.metric("lockstep_http_unauthorized_requests_total", "counter",
              "Requests refused for lack of a valid token.");
-  out.value(static_cast<double>(door_.unauthorized()));
+  out.value(static_cast<double>(authenticator_.unauthorized()));
   out.metric("lockstep_http_limited_requests_total", "counter",
              "Requests refused with HTTP 429 for exceeding a token's limits.");
-  out.value(static_cast<double>(door_.limited()));
+  out.value(static_cast<double>(authenticator_.limited()));
   out.metric("lockstep_kv_follower_reads_total", "counter",
              "Reads served by this follower at a read index from the leader.");
   out.value(static_cast<double>(reads_.answered()));

@@ -4,8 +4,8 @@
 #include <sstream>
 #include <utility>
 
-#include "node/config/json.hpp"
 #include "node/api/routes.hpp"
+#include "node/config/json.hpp"
 #include "node/system/version.hpp"
 
 namespace lockstep::node {
@@ -18,28 +18,28 @@ Json parameter_json(std::string_view name, bool in_path) {
           {"schema", {{"type", "string"}}}};
 }
 
-Json operation_json(const Call& call, std::size_t largest_body) {
+Json operation_json(const Route& route, std::size_t largest_body) {
   Json parameters = Json::array();
-  if (const std::string_view path = call.path.text(); call.path.has_name()) {
+  if (const std::string_view path = route.path.text(); route.path.has_name()) {
     const std::size_t open = path.find('{') + 1;
     parameters.push_back(parameter_json(path.substr(open, path.find('}') - open), true));
   }
-  std::istringstream names{std::string(call.parameters)};
+  std::istringstream names{std::string(route.parameters)};
   for (std::string name; names >> name;) parameters.push_back(parameter_json(name, false));
-  Json operation{{"summary", call.text},
-                 {"x-role", role_of(call.caller)},
+  Json operation{{"summary", route.text},
+                 {"x-role", role_of(route.caller)},
                  {"parameters", std::move(parameters)}};
   operation["responses"]["2XX"]["description"] = "done";
   operation["responses"]["default"]["description"] =
       "The request failed or its result is unknown; see outcome";
   operation["responses"]["default"]["content"]["application/json"]["schema"]["$ref"] =
       "#/components/schemas/Outcome";
-  if (role_of(call.caller) == "none") operation["security"] = Json::array();
-  if (call.body_bytes != no_body)
+  if (role_of(route.caller) == "none") operation["security"] = Json::array();
+  if (route.body_bytes != no_body)
     operation["requestBody"]["content"]["application/octet-stream"]["schema"] = {
         {"type", "string"},
         {"format", "binary"},
-        {"maxLength", std::min(call.body_bytes, largest_body)}};
+        {"maxLength", std::min(route.body_bytes, largest_body)}};
   return operation;
 }
 
@@ -55,11 +55,11 @@ std::string openapi_text(std::size_t largest_body) {
       "schemas": {"Outcome": {"type": "object", "properties": {
         "outcome": {"type": "string"}, "reason": {"type": "string"}}}}}})");
   api["info"]["version"] = version_text();
-  for (const Call& call : calls()) {
-    std::string method(call.method);
+  for (const Route& route : routes()) {
+    std::string method(route.method);
     std::transform(method.begin(), method.end(), method.begin(),
                    [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    api["paths"][std::string(call.path.text())][method] = operation_json(call, largest_body);
+    api["paths"][std::string(route.path.text())][method] = operation_json(route, largest_body);
   }
   return dumped(api);
 }

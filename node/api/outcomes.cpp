@@ -3,10 +3,10 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/wire/codec.hpp"
+#include "node/api/api.hpp"
+#include "node/api/responses.hpp"
 #include "node/config/described_json.hpp"
 #include "node/services/answers.hpp"
-#include "node/api/responses.hpp"
-#include "node/api/api.hpp"
 
 namespace lockstep::node {
 namespace {

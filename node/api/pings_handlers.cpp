@@ -1,8 +1,8 @@
 // Api, pings: to every other member twice a second, and to one when a client asks.
 #include <algorithm>
 
-#include "node/config/json.hpp"
 #include "node/api/api.hpp"
+#include "node/config/json.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -17,10 +17,10 @@ net::HttpResponse no_echo(unsigned status, const char* reason) {
 }  // namespace
 
 void Api::ping_everybody() {
-  host_.pings().give_up(net::now());
-  for (const net::PeerStatus& peer : host_.transport().status()) {
-    if (peer.connected && host_.raft().level() >= level_of_pings)
-      host_.pings().ping(net::now(), peer.id);
+  driver_.pings().give_up(net::now());
+  for (const net::PeerStatus& peer : driver_.transport().status()) {
+    if (peer.connected && driver_.raft().level() >= level_of_pings)
+      driver_.pings().ping(net::now(), peer.id);
   }
   ping_again_.expires_after(std::chrono::milliseconds(500));
   ping_again_.async_wait([this](const net::ErrorCode& error) {
@@ -31,19 +31,19 @@ void Api::ping_everybody() {
 void Api::ping(Exchange& exchange) {
   const net::HttpAnswer& answer = exchange.answer;
   const auto* to = exchange.request.parameter("to");
-  const auto peers = host_.transport().status();
+  const auto peers = driver_.transport().status();
   const auto peer = std::find_if(peers.begin(), peers.end(), [&](const net::PeerStatus& one) {
     return to != nullptr && std::to_string(one.id.value()) == *to;
   });
   if (peer == peers.end()) return answer(refused(400, "to must be the ID of another member"));
-  if (host_.raft().level() < level_of_pings) {
+  if (driver_.raft().level() < level_of_pings) {
     return answer(refused(409,
                           "not every member is known to answer pings; start all of them, and "
                           "after an upgrade run lockstepctl upgrade --finish"));
   }
   if (!peer->connected) return answer(no_echo(503, "not_connected"));
-  if (host_.pings().open() >= most_open_pings) return answer(no_echo(503, "busy"));
-  host_.pings().ping(net::now(), peer->id, [answer](std::optional<Duration> took) {
+  if (driver_.pings().open() >= most_open_pings) return answer(no_echo(503, "busy"));
+  driver_.pings().ping(net::now(), peer->id, [answer](std::optional<Duration> took) {
     if (!took) return answer(no_echo(504, "timed_out"));
     const Json said{{"outcome", "done"}, {"round_trip_ms", took->milliseconds()}};
     answer({200, "application/json", dumped(said), {}});
@@ -51,8 +51,8 @@ void Api::ping(Exchange& exchange) {
 }
 
 double Api::round_trip_ms(NodeId peer) const {
-  const auto usual = host_.pings().usual(peer);
-  return usual ? usual->milliseconds() : host_.round_trip(peer).quantile_ms(0.5);
+  const auto usual = driver_.pings().usual(peer);
+  return usual ? usual->milliseconds() : driver_.round_trip(peer).quantile_ms(0.5);
 }
 
 }  // namespace lockstep::node

@@ -46,7 +46,7 @@ class Fields {
   }
 
   [[noreturn]] void refuse(std::string_view what) const {
-    throw BadWish(fmt::format("{} {}; nothing was done", place_, what));
+    throw BadRequest(fmt::format("{} {}; nothing was done", place_, what));
   }
   [[nodiscard]] std::size_t size() const { return json_.size(); }
   [[nodiscard]] bool has(const std::string& name) const {
@@ -87,7 +87,7 @@ class Fields {
   std::string place_;
 };
 
-kv::Condition condition_in(const Json& json, std::size_t place, const Marks& marks) {
+kv::Condition condition_in(const Json& json, std::size_t place, const ETags& etags) {
   const Fields fields(json, fmt::format("if[{}]", place),
                       {"key*", "etag", "absent", "value*", "lease"});
   std::string key = fields.key("key");
@@ -97,19 +97,19 @@ kv::Condition condition_in(const Json& json, std::size_t place, const Marks& mar
     return {std::move(key),
             fields.flag("absent") ? kv::Test::revision_is : kv::Test::revision_is_not};
   if (fields.has("lease"))
-    return {std::move(key), kv::Test::lease_is, lease_in(fields.bytes("lease"), marks).value()};
+    return {std::move(key), kv::Test::lease_is, lease_in(fields.bytes("lease"), etags).value()};
   return {std::move(key), kv::Test::revision_is,
-          marks.index_in(fields.bytes("etag")).value_or(Marks::foreign)};
+          etags.index_in(fields.bytes("etag")).value_or(ETags::foreign)};
 }
 
-kv::Step step_in(const Json& json, std::string place, const Marks& marks) {
+kv::Step step_in(const Json& json, std::string place, const ETags& etags) {
   const auto says = [&](const std::string& verb) {
     return json.contains(verb) || json.contains(verb + "_base64");
   };
   if (says("put")) {
     const Fields put(json, std::move(place), {"put*", "value*", "lease"});
     return {kv::Verb::put, put.key("put"), put.bytes("value"),
-            put.has("lease") ? lease_in(put.bytes("lease"), marks) : kv::LeaseId{}};
+            put.has("lease") ? lease_in(put.bytes("lease"), etags) : kv::LeaseId{}};
   }
   if (says("append")) {
     const Fields append(json, std::move(place), {"append*", "value*"});
@@ -118,13 +118,13 @@ kv::Step step_in(const Json& json, std::string place, const Marks& marks) {
   if (says("delete"))
     return {kv::Verb::erase, Fields(json, std::move(place), {"delete*"}).key("delete")};
   if (says("get")) return {kv::Verb::get, Fields(json, std::move(place), {"get*"}).key("get")};
-  throw BadWish(place + " is not one of get, put, append and delete; nothing was done");
+  throw BadRequest(place + " is not one of get, put, append and delete; nothing was done");
 }
 
-std::vector<kv::Step> steps_in(const Fields& body, const std::string& branch, const Marks& marks) {
+std::vector<kv::Step> steps_in(const Fields& body, const std::string& branch, const ETags& etags) {
   std::vector<kv::Step> steps;
   for (const Json& one : body.list(branch, kv::most_steps))
-    steps.push_back(step_in(one, fmt::format("{}[{}]", branch, steps.size()), marks));
+    steps.push_back(step_in(one, fmt::format("{}[{}]", branch, steps.size()), etags));
   return steps;
 }
 
@@ -140,13 +140,13 @@ std::vector<std::string> prefixes_in(const Fields& body, const std::string& role
 
 // `matches`: of If-Match, and not of If-None-Match (RFC 9110, section 13.1).
 kv::Condition condition_of_header(const std::string& key, std::string_view header, bool matches,
-                                  const Marks& marks) {
+                                  const ETags& etags) {
   if (header.find(',') != std::string::npos)
-    throw BadWish("If-Match and If-None-Match of a write take one ETag, or *");
+    throw BadRequest("If-Match and If-None-Match of a write take one ETag, or *");
   if (header == "*") return {key, matches ? kv::Test::revision_is_not : kv::Test::revision_is};
   if (!matches && header.starts_with("W/")) header.remove_prefix(2);  // the weak comparison
   return {key, matches ? kv::Test::revision_is : kv::Test::revision_is_not,
-          marks.index_in(header).value_or(Marks::foreign)};
+          etags.index_in(header).value_or(ETags::foreign)};
 }
 
 }  // namespace
@@ -163,27 +163,27 @@ Duration time_in(std::string_view text, std::string_view what, Duration least, D
     if (read.ec == std::errc() && unit == name && time >= least.seconds() && time <= most.seconds())
       return microseconds(static_cast<std::int64_t>(time * 1e6));
   }
-  throw BadWish(fmt::format("{} is {} to {} seconds, or has a unit: 1500ms, 10m, 2h, 7d", what,
-                            least.seconds(), most.seconds()));
+  throw BadRequest(fmt::format("{} is {} to {} seconds, or has a unit: 1500ms, 10m, 2h, 7d", what,
+                               least.seconds(), most.seconds()));
 }
 
 Duration ttl_in(std::string_view text) { return time_in(text, "ttl", seconds(1), kv::longest_ttl); }
 
-kv::LeaseId lease_in(std::string_view text, const Marks& marks) {
-  const auto index = marks.index_in(text);
-  if (!index) throw BadWish("invalid lease ID; POST /v1/leases?ttl=SECONDS returns one");
+kv::LeaseId lease_in(std::string_view text, const ETags& etags) {
+  const auto index = etags.index_in(text);
+  if (!index) throw BadRequest("invalid lease ID; POST /v1/leases?ttl=SECONDS returns one");
   return kv::LeaseId(*index);
 }
 
-kv::Revision position_in(std::string_view text, const Marks& marks) {
-  const auto index = marks.index_in(text);
-  if (!index) throw BadWish("after must be a position from a list, an event or an ETag");
+kv::Revision position_in(std::string_view text, const ETags& etags) {
+  const auto index = etags.index_in(text);
+  if (!index) throw BadRequest("after must be a position from a list, an event or an ETag");
   return kv::Revision(*index);
 }
 
 std::string lock_key(std::string_view name) {
   if (!is_name(name, longest_lock_name, "._-/"))
-    throw BadWish("the name of a lock has 1 to 200 letters, digits and ._-/");
+    throw BadRequest("the name of a lock has 1 to 200 letters, digits and ._-/");
   return std::string(kv::lock_prefix).append(name);
 }
 
@@ -192,18 +192,18 @@ bool has_terms(const net::HttpRequest& request) {
          request.parameter("lease") != nullptr || request.parameter("ttl") != nullptr;
 }
 
-void add_terms(const net::HttpRequest& request, const Marks& marks, kv::Transaction& write) {
+void add_terms(const net::HttpRequest& request, const ETags& etags, kv::Transaction& write) {
   kv::Step& step = write.then.front();
   if (const auto* header = request.header("if-match"))
-    write.conditions.push_back(condition_of_header(step.key, *header, true, marks));
+    write.conditions.push_back(condition_of_header(step.key, *header, true, etags));
   if (const auto* header = request.header("if-none-match"))
-    write.conditions.push_back(condition_of_header(step.key, *header, false, marks));
+    write.conditions.push_back(condition_of_header(step.key, *header, false, etags));
   const auto* lease = request.parameter("lease");
   const auto* ttl = request.parameter("ttl");
   if (lease == nullptr && ttl == nullptr) return;
   if (step.verb != kv::Verb::put || (lease != nullptr && ttl != nullptr))
-    throw BadWish("a put takes lease or ttl; an append or a delete takes neither");
-  if (lease != nullptr) step.lease = lease_in(*lease, marks);
+    throw BadRequest("a put takes lease or ttl; an append or a delete takes neither");
+  if (lease != nullptr) step.lease = lease_in(*lease, etags);
   if (ttl != nullptr) write.ttl = ttl_in(*ttl);
 }
 
@@ -223,18 +223,18 @@ kv::Range range_in(const net::HttpRequest& request) {
     const auto read = std::from_chars(limit->data(), end, range.limit);
     if (read.ec != std::errc() || read.ptr != end || range.limit == 0 ||
         range.limit > kv::most_listed)
-      throw BadWish(fmt::format("limit is a number from 1 to {}", kv::most_listed));
+      throw BadRequest(fmt::format("limit is a number from 1 to {}", kv::most_listed));
   }
   return range;
 }
 
-kv::Transaction transaction_in(std::string_view body, const Marks& marks) {
+kv::Transaction transaction_in(std::string_view body, const ETags& etags) {
   const Json json = json_of_client(body);
   const Fields fields(json, "a transaction", {"if", "then", "else", "ttl"});
-  kv::Transaction wish{.then = steps_in(fields, "then", marks),
-                       .otherwise = steps_in(fields, "else", marks)};
+  kv::Transaction wish{.then = steps_in(fields, "then", etags),
+                       .otherwise = steps_in(fields, "else", etags)};
   for (const Json& one : fields.list("if", kv::most_steps))
-    wish.conditions.push_back(condition_in(one, wish.conditions.size(), marks));
+    wish.conditions.push_back(condition_in(one, wish.conditions.size(), etags));
   if (fields.has("ttl"))
     wish.ttl = ttl_in(json["ttl"].is_string() ? fields.bytes("ttl") : dumped(json["ttl"]));
   return wish;
@@ -259,7 +259,7 @@ kv::Token token_in(std::string_view body) {
   return token;
 }
 
-void read_watch(std::string_view message, const Marks& marks, WatchWish& wish) {
+void read_watch(std::string_view message, const ETags& etags, WatchRequest& wish) {
   const Json json = json_of_client(message);
   if (json.contains("cancel")) {
     wish.name = Fields(json, "a message", {"cancel"}).bytes("cancel");
@@ -269,7 +269,7 @@ void read_watch(std::string_view message, const Marks& marks, WatchWish& wish) {
   const Fields fields(json, "a message", {"watch", "key*", "prefix*", "after"});
   if (fields.bytes("watch").size() > longest_label || fields.has("key") == fields.has("prefix"))
     fields.refuse("needs a name of up to 64 bytes in \"watch\", and a key or a prefix");
-  if (fields.has("after")) wish.after = position_in(fields.bytes("after"), marks);
+  if (fields.has("after")) wish.after = position_in(fields.bytes("after"), etags);
   wish.span =
       fields.has("key") ? kv::Span{fields.key("key")} : kv::Span{fields.bytes("prefix"), true};
 }

@@ -3,19 +3,19 @@
 #include <doctest/doctest.h>
 
 #include "core/base/mutated_for_tests.hpp"
-#include "node/config/json_bytes.hpp"
 #include "node/api/responses.hpp"
+#include "node/config/json_bytes.hpp"
 
 namespace lockstep::node {
 namespace {
 
-const Marks ours(raft::ClusterId(0xAB));
+const ETags ours(raft::ClusterId(0xAB));
 
 std::string refusal_of(const auto& read) {
   try {
     (void)read();
     return "none";
-  } catch (const BadWish& bad) {
+  } catch (const BadRequest& bad) {
     return bad.what();
   }
 }
@@ -25,7 +25,7 @@ TEST_CASE("a mark names cluster, group and index; another's is no index of ours"
   CHECK(ours.index_in("00000000000000ab-0-130") == 130);
   CHECK(ours.index_in("\"00000000000000ab-0-130\"") == 130);
   for (const char* other : {"00000000000000ac-0-130", "00000000000000ab-1-130", "ab-0-0"})
-    CHECK_MESSAGE(ours.index_in(other) == Marks::foreign, other);
+    CHECK_MESSAGE(ours.index_in(other) == ETags::foreign, other);
   for (const char* none : {"", "\"", "130", "ab-0", "ab-0-", "ab-0-1-", "ab-0--1", "W/\"ab-0-1\"",
                            "ab-0-99999999999999999999"})
     CHECK_MESSAGE(ours.index_in(none) == std::nullopt, none);
@@ -49,7 +49,7 @@ TEST_CASE("a transaction is read whole") {
                                    ours);
   CHECK(wish ==
         kv::Transaction{{{"a", kv::Test::revision_is, 7},
-                         {"a", kv::Test::revision_is, Marks::foreign},
+                         {"a", kv::Test::revision_is, ETags::foreign},
                          {"b", kv::Test::revision_is_not, 0},
                          {"\xFF", kv::Test::value_is, 0, "v"},
                          {"d", kv::Test::lease_is, 9}},

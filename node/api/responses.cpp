@@ -9,15 +9,15 @@ namespace lockstep::node {
 namespace {
 
 template <class Tag>
-void append_mark(std::string_view name, Strong<Tag> index, const Marks& marks, std::string& out) {
+void append_mark(std::string_view name, Strong<Tag> index, const ETags& etags, std::string& out) {
   out.append(",\"").append(name).append("\":\"");
-  marks.append(index.value(), out);
+  etags.append(index.value(), out);
   out += '"';
 }
 
-void append_stamp(const kv::Item& item, const Marks& marks, std::string& out) {
-  append_mark("etag", item.revision, marks, out);
-  if (item.lease != kv::LeaseId{}) append_mark("lease", item.lease, marks, out);
+void append_stamp(const kv::Item& item, const ETags& etags, std::string& out) {
+  append_mark("etag", item.revision, etags, out);
+  if (item.lease != kv::LeaseId{}) append_mark("lease", item.lease, etags, out);
 }
 
 unsigned status_of(kv::Why why) {
@@ -44,7 +44,7 @@ std::vector<bool> gets_among(const std::vector<kv::Step>& steps) {
 
 }  // namespace
 
-void append_change(const kv::Change& change, const Marks& marks, std::string& out) {
+void append_change(const kv::Change& change, const ETags& etags, std::string& out) {
   const bool expired = change.what == kv::Happened::expire;
   out += '{';
   append_field(name_of(expired ? kv::Happened::erase : change.what), change.key, out);
@@ -53,7 +53,7 @@ void append_change(const kv::Change& change, const Marks& marks, std::string& ou
   } else if (change.what != kv::Happened::erase) {
     append_field("value", change.value, out += ',');
   }
-  if (change.lease != kv::LeaseId{}) append_mark("lease", change.lease, marks, out);
+  if (change.lease != kv::LeaseId{}) append_mark("lease", change.lease, etags, out);
   out += '}';
 }
 
@@ -69,29 +69,29 @@ net::HttpResponse response_of(kv::Refused refused) {
   return response;
 }
 
-net::HttpResponse value_response(kv::Item item, std::string_view known, const Marks& marks) {
+net::HttpResponse value_response(kv::Item item, std::string_view known, const ETags& etags) {
   net::HttpResponse response{200, "application/octet-stream"};
   response.headers.reserve(3);
   response.headers.emplace_back("X-Content-Type-Options", "nosniff");
   // A stale read after a start may come before revisions have begun here.
   if (item.revision != kv::Revision{}) {
     const std::string& etag =
-        response.headers.emplace_back("ETag", marks.etag(item.revision.value())).second;
+        response.headers.emplace_back("ETag", etags.etag(item.revision.value())).second;
     if (known == "*" || known.find(etag) != std::string_view::npos ||
-        (!known.empty() && marks.index_in(known) == item.revision.value()))
+        (!known.empty() && etags.index_in(known) == item.revision.value()))
       response.status = 304;
   }
   if (item.lease != kv::LeaseId{})
-    response.headers.emplace_back("Lockstep-Lease", marks.text(item.lease));
+    response.headers.emplace_back("Lockstep-Lease", etags.text(item.lease));
   if (response.status == 200) response.body = std::move(item.value);
   return response;
 }
 
-net::HttpResponse page_response(kv::Page page, kv::Detail detail, const Marks& marks) {
+net::HttpResponse page_response(kv::Page page, kv::Detail detail, const ETags& etags) {
   JsonAnswer answer;
   std::string& out = answer.text();
   out = R"({"count":)" + std::to_string(page.count);
-  append_mark("position", page.revision, marks, out);
+  append_mark("position", page.revision, etags, out);
   page.more_after ? append_field("next", *page.more_after, out += ',')
                   : void(out += R"(,"next":null)");
   if (detail != kv::Detail::count) {
@@ -99,7 +99,7 @@ net::HttpResponse page_response(kv::Page page, kv::Detail detail, const Marks& m
     for (kv::Item& item : page.items) {
       out += &item == page.items.data() ? "{" : ",{";
       answer.add_field("key", std::move(item.key));
-      append_stamp(item, marks, out);
+      append_stamp(item, etags, out);
       if (detail == kv::Detail::values) {
         out += ',';
         answer.add_field("value", std::move(item.value));
@@ -119,7 +119,7 @@ Outline::Outline(const kv::Transaction& wish)
       otherwise_grants(grants_lease(wish.ttl, wish.otherwise)) {}
 
 net::HttpResponse transaction_response(kv::Committed committed, const Outline& outline,
-                                       const Marks& marks) {
+                                       const ETags& etags) {
   const std::vector<bool>& gets = committed.succeeded ? outline.then : outline.otherwise;
   const auto got = static_cast<std::size_t>(std::count(gets.begin(), gets.end(), true));
   const bool names_lease =
@@ -130,9 +130,9 @@ net::HttpResponse transaction_response(kv::Committed committed, const Outline& o
   JsonAnswer answer;
   std::string& out = answer.text();
   out.append(R"({"outcome":"done","succeeded":)").append(committed.succeeded ? "true" : "false");
-  append_mark("position", committed.revision, marks, out);
+  append_mark("position", committed.revision, etags, out);
   if (committed.succeeded ? outline.then_grants : outline.otherwise_grants)
-    append_mark("lease", lease_granted(committed, got), marks, out);
+    append_mark("lease", lease_granted(committed, got), etags, out);
   out += R"(,"results":[)";
   auto found = committed.found.begin();
   for (const bool is_get : gets) {
@@ -144,7 +144,7 @@ net::HttpResponse transaction_response(kv::Committed committed, const Outline& o
     } else {
       out += R"({"outcome":"found",)";
       answer.add_field("value", std::move(item.value));
-      append_stamp(item, marks, out);
+      append_stamp(item, etags, out);
       out += '}';
     }
   }

@@ -10,18 +10,18 @@
 
 #include "core/kv/operation.hpp"
 #include "net/http/server.hpp"
-#include "node/api/json_answer.hpp"
 #include "node/api/etags.hpp"
+#include "node/api/json_answer.hpp"
 
 namespace lockstep::node {
 
-void append_change(const kv::Change& change, const Marks& marks, std::string& out);
+void append_change(const kv::Change& change, const ETags& etags, std::string& out);
 
 [[nodiscard]] net::HttpResponse response_of(kv::Refused refused);
 // Of one key. `known`: the client's If-None-Match.
 [[nodiscard]] net::HttpResponse value_response(kv::Item item, std::string_view known,
-                                               const Marks& marks);
-[[nodiscard]] net::HttpResponse page_response(kv::Page page, kv::Detail detail, const Marks& marks);
+                                               const ETags& etags);
+[[nodiscard]] net::HttpResponse page_response(kv::Page page, kv::Detail detail, const ETags& etags);
 
 // What the answer needs to know of a transaction.
 struct Outline {
@@ -30,6 +30,6 @@ struct Outline {
   bool then_grants = false, otherwise_grants = false;
 };
 [[nodiscard]] net::HttpResponse transaction_response(kv::Committed committed,
-                                                     const Outline& outline, const Marks& marks);
+                                                     const Outline& outline, const ETags& etags);
 
 }  // namespace lockstep::node

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/config/json.hpp"
+#include "node/api/api.hpp"
 #include "node/api/dashboard/page.hpp"
+#include "node/config/json.hpp"
 #include "node/services/election/service.hpp"
 #include "node/services/files/service.hpp"
 #include "node/services/messages/service.hpp"
-#include "node/api/api.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -22,20 +22,20 @@ net::HttpResponse metrics(std::string body) {
 
 std::string list_json(std::size_t largest_body) {
   Json list = Json::array();
-  for (const Call& call : calls()) {
-    list.push_back({{"method", call.method},
-                    {"path", call.path.text()},
-                    {"caller", name_of(call.caller)},
-                    {"role", role_of(call.caller)},
-                    {"body_bytes", std::min(call.body_bytes, largest_body)},
-                    {"text", call.text}});
+  for (const Route& route : routes()) {
+    list.push_back({{"method", route.method},
+                    {"path", route.path.text()},
+                    {"caller", name_of(route.caller)},
+                    {"role", role_of(route.caller)},
+                    {"body_bytes", std::min(route.body_bytes, largest_body)},
+                    {"text", route.text}});
   }
   return dumped({{"calls", std::move(list)}});
 }
 
 // A call is a row here, and one in docs/. What does not fit into the row goes to Api or to the
 // part whose call it is. A narrower path stands before a wider one.
-constexpr Call table[] = {
+constexpr Route table[] = {
     {"GET", "/v1/kv/{key}", Caller::keys, no_body, "Get the value of a key, or watch its changes",
      [](Api& api, Exchange& e) { api.read(e); }, "consistency follower forward watch after"},
     {"PUT", "/v1/kv/{key}", Caller::keys, any_body, "Set, compare-and-swap or append to a key",
@@ -143,20 +143,22 @@ constexpr Call table[] = {
 
     {"GET", "/v1/election/status", Caller::observer, no_body,
      "Get this member's view of the election",
-     [](ElectionPart& part, Exchange& e) { e.answer(json(part.api().status_json())); }},
+     [](ElectionService& hosted, Exchange& e) { e.answer(json(hosted.api().status_json())); }},
     {"GET", "/v1/election/events", Caller::inspector, no_body,
      "List the newest events of the audit trail",
-     [](ElectionPart& part, Exchange& e) { e.answer(json(part.api().events_json(e.request))); }},
+     [](ElectionService& hosted, Exchange& e) {
+       e.answer(json(hosted.api().events_json(e.request)));
+     }},
     {"GET", "/v1/election/metrics", Caller::observer, no_body,
      "Get the election's Prometheus metrics",
-     [](ElectionPart& part, Exchange& e) {
+     [](ElectionService& hosted, Exchange& e) {
        Exposition out;
-       part.add_metrics(out);
+       hosted.add_metrics(out);
        e.answer(metrics(out.text()));
      }},
     {"POST", "/v1/election/start", Caller::inspector, no_body,
      "Start an election unless a leader is in contact",
-     [](ElectionPart& part, Exchange& e) { part.api().start(e.answer); }},
+     [](ElectionService& hosted, Exchange& e) { hosted.api().start(e.answer); }},
     {"GET", "/v1/guarded", Caller::guarded, no_body, "List the guarded values by key",
      [](Api& api, Exchange& e) { api.list_guarded(e); }, "prefix after limit consistency"},
     {"GET", "/v1/guarded/{key}", Caller::guarded, no_body,
@@ -170,73 +172,76 @@ constexpr Call table[] = {
      [](Api& api, Exchange& e) { api.write_guarded(e); }},
     {"POST", "/v1/admin/hand_over", Caller::admin, no_body,
      "Make the elected leader resign in favour of another member",
-     [](ElectionPart& part, Exchange& e) { part.api().hand_over(e.answer); }},
+     [](ElectionService& hosted, Exchange& e) { hosted.api().hand_over(e.answer); }},
     {"POST", "/v1/admin/vitals", Caller::admin, any_body, "Override the measured health metrics",
-     [](ElectionPart& part, Exchange& e) { e.answer(part.api().set_vitals(e.request.body)); }},
+     [](ElectionService& hosted, Exchange& e) {
+       e.answer(hosted.api().set_vitals(e.request.body));
+     }},
     {"POST", "/v1/admin/vote_twice", Caller::admin, no_body,
      "Inject a fault: this member votes twice and is banned from voting",
-     [](ElectionPart& part, Exchange& e) { e.answer(part.api().vote_twice()); }},
+     [](ElectionService& hosted, Exchange& e) { e.answer(hosted.api().vote_twice()); }},
 
     {"GET", "/v1/messages", Caller::messages, no_body, "List messages in timestamp order",
-     [](MessagesPart& part, Exchange& e) { e.answer(part.api().read(e.request)); }, "after limit"},
+     [](MessagesService& hosted, Exchange& e) { e.answer(hosted.api().read(e.request)); },
+     "after limit"},
     {"POST", "/v1/messages", Caller::messages, lamport::Config{}.max_text_bytes, "Post a message",
      [](Api& api, Exchange& e) { api.post_message(e); }},
     {"GET", "/v1/lamport", Caller::messages, no_body,
      "Get the status and counters of this member's message log",
-     [](MessagesPart& part, Exchange& e) { e.answer(json(part.api().status_json())); }},
+     [](MessagesService& hosted, Exchange& e) { e.answer(json(hosted.api().status_json())); }},
 
     {"GET", "/v1/directory", Caller::files, no_body, "List the peers that searches are sent to",
-     [](FilesPart& part, Exchange& e) { e.answer(json(part.api().directory_json())); }},
+     [](FilesService& hosted, Exchange& e) { e.answer(json(hosted.api().directory_json())); }},
     {"POST", "/v1/directory/login", Caller::files, any_body,
      "Log in to other members; with an address and the token, admit a new node",
      [](Api& api, Exchange& e) { api.log_in(e); }, "peer"},
     {"POST", "/v1/admin/logout", Caller::admin, no_body, "Leave the file search network",
-     [](FilesPart& part, Exchange& e) { part.api().log_out(e.answer); }},
+     [](FilesService& hosted, Exchange& e) { hosted.api().log_out(e.answer); }},
     {"GET", "/v1/files", Caller::files, no_body, "List the files that this member offers",
-     [](FilesPart& part, Exchange& e) { e.answer(json(part.api().files_json(e.request))); },
+     [](FilesService& hosted, Exchange& e) { e.answer(json(hosted.api().files_json(e.request))); },
      "after"},
     {"POST", "/v1/files/index", Caller::files, no_body, "Rescan the shared directory",
-     [](FilesPart& part, Exchange& e) { part.api().index(e.answer); }},
+     [](FilesService& hosted, Exchange& e) { hosted.api().index(e.answer); }},
     {"POST", "/v1/files/{name}/fetch", Caller::files, no_body, "Fetch a file from other members",
-     [](FilesPart& part, Exchange& e) { part.api().fetch(e.name, e.answer); }},
+     [](FilesService& hosted, Exchange& e) { hosted.api().fetch(e.name, e.answer); }},
     {"GET", "/v1/files/{name}", Caller::files, no_body, "Download a file that this member offers",
-     [](FilesPart& part, Exchange& e) { e.answer(part.api().content(e.name)); }},
+     [](FilesService& hosted, Exchange& e) { e.answer(hosted.api().content(e.name)); }},
     {"GET", "/v1/search", Caller::files, no_body, "Find the members that have a file",
-     [](FilesPart& part, Exchange& e) { part.api().search(e.request, e.answer); },
+     [](FilesService& hosted, Exchange& e) { hosted.api().search(e.request, e.answer); },
      "name words ttl everywhere query"},
     {"GET", "/v1/fetches", Caller::files, no_body, "List active and finished fetches",
-     [](FilesPart& part, Exchange& e) { e.answer(json(part.api().fetches_json())); }},
+     [](FilesService& hosted, Exchange& e) { e.answer(json(hosted.api().fetches_json())); }},
 };
 
 }  // namespace
 
-std::span<const Call> calls() { return table; }
+std::span<const Route> routes() { return table; }
 
-bool has_method(const Call& call, std::string_view method) {
-  return call.method == method || (call.method == "GET" && method == "HEAD");
+bool has_method(const Route& route, std::string_view method) {
+  return route.method == method || (route.method == "GET" && method == "HEAD");
 }
 
 // Some 60 comparisons of which most end at the length; keys and values come first.
-const Call* find_call(std::string_view method, std::string_view path) {
-  const Call* near = nullptr;
-  for (const Call& call : table) {
-    if (!call.path.fits(path)) continue;
+const Route* find_route(std::string_view method, std::string_view path) {
+  const Route* near = nullptr;
+  for (const Route& route : table) {
+    if (!route.path.fits(path)) continue;
     // GET of /v1/files/a/fetch means no file "a/fetch".
-    if (near != nullptr && near->path.has_name() && near->path.text() != call.path.text()) break;
-    if (has_method(call, method)) return &call;
-    if (near == nullptr) near = &call;
+    if (near != nullptr && near->path.has_name() && near->path.text() != route.path.text()) break;
+    if (has_method(route, method)) return &route;
+    if (near == nullptr) near = &route;
   }
   return near;
 }
 
-std::string methods_beside(const Call& call) {
+std::string methods_beside(const Route& route) {
   std::string methods;
-  for (const Call& other : table) {
-    if (other.path.text() != call.path.text()) continue;
+  for (const Route& other : table) {
+    if (other.path.text() != route.path.text()) continue;
     methods += fmt::format("{}{}", methods.empty() ? "" : ", ", other.method);
     if (other.method == "GET") methods += ", HEAD";
   }
-  if (call.caller == Caller::admin) methods += ", OPTIONS";
+  if (route.caller == Caller::admin) methods += ", OPTIONS";
   return methods;
 }
 

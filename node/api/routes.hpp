@@ -18,9 +18,9 @@
 namespace lockstep::node {
 
 class Api;
-class ElectionPart;
-class MessagesPart;
-class FilesPart;
+class ElectionService;
+class MessagesService;
+class FilesService;
 
 // What is asked, and where the answer goes.
 struct Exchange {
@@ -34,9 +34,9 @@ struct Exchange {
 
 // "/v1/status", or with one part that stands for any text: "/v1/kv/{key}",
 // "/v1/files/{name}/fetch".
-class CallPath {
+class RoutePath {
  public:
-  constexpr CallPath(const char* text)  // not explicit: rows are shorter
+  constexpr RoutePath(const char* text)  // not explicit: rows are shorter
       : text_(text), open_(text_.find('{')), close_(text_.find('}')) {}
   [[nodiscard]] constexpr std::string_view text() const { return text_; }
   [[nodiscard]] constexpr bool has_name() const { return open_ != std::string_view::npos; }
@@ -59,13 +59,14 @@ class CallPath {
   std::size_t open_, close_;
 };
 
-struct Call {
+struct Route {
   // Of the node itself, or of a machine beside the store, which this node may not run.
-  using Handler = std::variant<void (*)(Api&, Exchange&), void (*)(ElectionPart&, Exchange&),
-                               void (*)(MessagesPart&, Exchange&), void (*)(FilesPart&, Exchange&)>;
+  using Handler =
+      std::variant<void (*)(Api&, Exchange&), void (*)(ElectionService&, Exchange&),
+                   void (*)(MessagesService&, Exchange&), void (*)(FilesService&, Exchange&)>;
 
   std::string_view method;  // GET changes nothing and answers HEAD as well
-  CallPath path;
+  RoutePath path;
   Caller caller;
   std::size_t body_bytes;  // the largest body it takes; any_body: as limits.body_bytes says
   std::string_view text;   // what it does, for people
@@ -75,12 +76,12 @@ struct Call {
 inline constexpr std::size_t no_body = 0, any_body = SIZE_MAX;
 inline constexpr const char* events_stream = "/v1/events/stream";  // a WebSocket
 
-[[nodiscard]] std::span<const Call> calls();
+[[nodiscard]] std::span<const Route> routes();
 // That call, or one of another method at the same path, or nullptr.
-[[nodiscard]] const Call* find_call(std::string_view method, std::string_view path);
-[[nodiscard]] bool has_method(const Call& call, std::string_view method);
+[[nodiscard]] const Route* find_route(std::string_view method, std::string_view path);
+[[nodiscard]] bool has_method(const Route& route, std::string_view method);
 // "GET, HEAD, PUT, DELETE": what can be done where `call` is.
-[[nodiscard]] std::string methods_beside(const Call& call);
+[[nodiscard]] std::string methods_beside(const Route& route);
 // OpenAPI 3.0, as JSON.
 [[nodiscard]] std::string openapi_text(std::size_t largest_body);
 

@@ -12,10 +12,10 @@ namespace {
 using Names = std::set<std::string>;
 
 std::string found(const char* method, const char* path) {
-  const Call* const call = find_call(method, path);
-  if (call == nullptr) return "none";
-  return std::string(has_method(*call, method) ? "" : "not ") + std::string(call->method) + " " +
-         std::string(call->path.text());
+  const Route* const route = find_route(method, path);
+  if (route == nullptr) return "none";
+  return std::string(has_method(*route, method) ? "" : "not ") + std::string(route->method) + " " +
+         std::string(route->path.text());
 }
 
 TEST_CASE("a request finds its call, or what else is at its path") {
@@ -36,29 +36,29 @@ TEST_CASE("a request finds its call, or what else is at its path") {
 }
 
 TEST_CASE("what stands for a name in a path") {
-  constexpr CallPath fetch = "/v1/files/{name}/fetch";
+  constexpr RoutePath fetch = "/v1/files/{name}/fetch";
   CHECK(fetch.name_in("/v1/files/a b/fetch") == "a b");
   CHECK(fetch.name_in("/v1/files//fetch") == "");
-  CHECK(CallPath("/v1/kv/{key}").name_in("/v1/kv/a/b") == "a/b");
-  CHECK(CallPath("/v1/status").name_in("/v1/status") == "");
+  CHECK(RoutePath("/v1/kv/{key}").name_in("/v1/kv/a/b") == "a/b");
+  CHECK(RoutePath("/v1/status").name_in("/v1/status") == "");
 }
 
 TEST_CASE("the methods at a path") {
-  CHECK(methods_beside(*find_call("PUT", "/v1/kv/a")) == "GET, HEAD, PUT, DELETE");
-  CHECK(methods_beside(*find_call("GET", "/v1/messages")) == "GET, HEAD, POST");
-  CHECK(methods_beside(*find_call("POST", "/v1/admin/faults")) == "POST, OPTIONS");
+  CHECK(methods_beside(*find_route("PUT", "/v1/kv/a")) == "GET, HEAD, PUT, DELETE");
+  CHECK(methods_beside(*find_route("GET", "/v1/messages")) == "GET, HEAD, POST");
+  CHECK(methods_beside(*find_route("POST", "/v1/admin/faults")) == "POST, OPTIONS");
 }
 
 TEST_CASE("admin calls, and no others, lie below /v1/admin/") {
-  for (const Call& call : calls())
-    CHECK_MESSAGE((call.caller == Caller::admin) == call.path.text().starts_with("/v1/admin/"),
-                  call.path.text());
+  for (const Route& route : routes())
+    CHECK_MESSAGE((route.caller == Caller::admin) == route.path.text().starts_with("/v1/admin/"),
+                  route.path.text());
 }
 
 // "GET /v1/guarded/KEY?x=…" and "GET /v1/guarded/{key}" are the same: "GET /v1/guarded/*".
-std::string plain(const std::string& call) {
+std::string plain(const std::string& route) {
   static const std::regex query("[?].*"), name(R"(/(\{\w+\}|[A-Z]+)(?=/|$))");
-  return std::regex_replace(std::regex_replace(call, query, ""), name, "/*");
+  return std::regex_replace(std::regex_replace(route, query, ""), name, "/*");
 }
 
 TEST_CASE("the pages have a row for each call, and no other one") {
@@ -73,12 +73,12 @@ TEST_CASE("the pages have a row for each call, and no other one") {
       if (std::regex_search(line, match, row)) written.insert(plain(match[1]));
     }
   }
-  for (const Call& call : calls())
-    there.insert(plain(std::string(call.method) + " " + std::string(call.path.text())));
-  for (const std::string& call : there)
-    CHECK_MESSAGE(written.contains(call), "no page in docs/ has a row that begins with ", call);
-  for (const std::string& call : written)
-    CHECK_MESSAGE(there.contains(call), "a page in docs/ has a call that is none: ", call);
+  for (const Route& route : routes())
+    there.insert(plain(std::string(route.method) + " " + std::string(route.path.text())));
+  for (const std::string& route : there)
+    CHECK_MESSAGE(written.contains(route), "no page in docs/ has a row that begins with ", route);
+  for (const std::string& route : written)
+    CHECK_MESSAGE(there.contains(route), "a page in docs/ has a call that is none: ", route);
 }
 
 }  // namespace

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "core/wire/codec.hpp"
-#include "node/services/answers.hpp"
-#include "node/api/responses.hpp"
 #include "node/api/api.hpp"
+#include "node/api/responses.hpp"
+#include "node/services/answers.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -20,16 +20,16 @@ constexpr Duration follow_patience = milliseconds(250);
 void refuse_what_has_a_call(const kv::Operation& operation) {
   const auto* const asked = std::get_if<kv::Authorized>(&operation);
   if (is_critical(operation))
-    throw BadWish(
+    throw BadRequest(
         "fencing tokens are not accepted here; send Fencing-Token with a write to /v1/kv");
   if (asked != nullptr && std::holds_alternative<kv::AddToken>(asked->action))
-    throw BadWish("tokens are added by POST /v1/admin/tokens");
+    throw BadRequest("tokens are added by POST /v1/admin/tokens");
   if (asked != nullptr && (std::holds_alternative<kv::GrantBoundLease>(asked->action) ||
                            std::holds_alternative<kv::UnbindLease>(asked->action)))
-    throw BadWish("only members manage bound leases; send a transaction with a ttl instead");
+    throw BadRequest("only members manage bound leases; send a transaction with a ttl instead");
   const std::string& key = key_in(operation);
   if (asked == nullptr && (key.empty() || key.size() > kv::longest_key))
-    throw BadWish(fmt::format("a key has 1 to {} bytes", kv::longest_key));
+    throw BadRequest(fmt::format("a key has 1 to {} bytes", kv::longest_key));
 }
 
 }  // namespace
@@ -38,7 +38,7 @@ void Api::run_encoded(Exchange& exchange) {
   if (is_removed(exchange)) return;
   const net::HttpAnswer& answer = exchange.answer;
   // A request that is meant for the leader is relayed: its client may have no other way there.
-  const NodeId leader = host_.raft().leader();
+  const NodeId leader = driver_.raft().leader();
   const std::string* const meant = exchange.request.parameter("member");
   const bool relays =
       meant != nullptr && leader != nobody && *meant == std::to_string(leader.value());
@@ -46,14 +46,14 @@ void Api::run_encoded(Exchange& exchange) {
   auto request = wire::decode<kv::Request>(exchange.request.body);
   auto* const wish = request ? std::get_if<kv::ClientRequest>(&*request) : nullptr;
   if (wish == nullptr && !(request && std::holds_alternative<kv::OpenSession>(*request)))
-    throw BadWish("the body is not a kv::Request that this version can decode");
+    throw BadRequest("the body is not a kv::Request that this version can decode");
   if (coordinator_.has_groups() && lacks_actions(exchange)) return;
   if (wish == nullptr) return ask_encoded(at, *std::move(request), kv::Plain::none, answer);
   refuse_what_has_a_call(wish->operation);
   if (const auto* given = std::get_if<kv::Authorized>(&wish->operation);
       given != nullptr && std::holds_alternative<kv::Procedure>(given->action) &&
       !coordinator_.has_groups())
-    throw BadWish("procedures require a sharded cluster");
+    throw BadRequest("procedures require a sharded cluster");
   if (std::holds_alternative<kv::Authorized>(wish->operation) && lacks_actions(exchange)) return;
   if (!has_actions()) return ask_encoded(at, *std::move(request), kv::Plain::none, answer);
 
@@ -61,7 +61,7 @@ void Api::run_encoded(Exchange& exchange) {
   auto& asked = std::get<kv::Authorized>(wish->operation);
   asked = authorized(exchange.by, std::move(asked.action));
   asked.own_session = true;
-  const auto no = host_.replica().store().tokens().refusal(asked.by, asked.action);
+  const auto no = driver_.replica().store().tokens().refusal(asked.by, asked.action);
   if (no) return answer(response_of(*no));
   if (const std::size_t bytes = large_bytes_read(wish->operation); bytes != 0) {
     const auto ask = [this, at, plain, later = *request](const net::HttpAnswer& in_turn) {
@@ -78,7 +78,7 @@ void Api::run_encoded(Exchange& exchange) {
   const auto* const follow = std::get_if<kv::Follow>(&asked.action);
   if (follow == nullptr && (range == nullptr || !range->span.is_prefix))
     return ask_encoded(at, *std::move(request), plain, answer);
-  if (follow == nullptr || !host_.leads() || coordinator_.has_groups() || retired_ ||
+  if (follow == nullptr || !driver_.leads() || coordinator_.has_groups() || retired_ ||
       !watchers_.has_room(asked.by))
     return ask_in_turn(*request, answer);
   watchers_.await(asked.by, follow->span, follow->after, net::now() + follow_patience,

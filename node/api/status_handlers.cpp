@@ -7,9 +7,9 @@
 #include "core/text/to_text.hpp"
 #include "core/wire/codec.hpp"
 #include "net/address.hpp"
+#include "node/api/api.hpp"
 #include "node/config/json.hpp"
 #include "node/services/messages/service.hpp"
-#include "node/api/api.hpp"
 #include "node/system/version.hpp"
 
 namespace lockstep::node {
@@ -65,24 +65,24 @@ std::string entry_text(const raft::Entry& entry) {
   if (entry.kind == raft::EntryKind::noop) return "noop";
   if (entry.kind == raft::EntryKind::configuration) {
     const auto members = raft::configuration_in(entry);
-    return members ? to_text(*members) : "a configuration of another version";
+    return members ? lockstep::to_text(*members) : "a configuration of another version";
   }
   const auto command = wire::decode<kv::Command>(entry.command.view());
   if (!command) return fmt::format("{} bytes", entry.command.size());
   const auto* request = std::get_if<kv::ClientRequest>(&*command);
-  return request == nullptr ? to_text(*command) : to_text(kv::plain_form(request->operation));
+  return request == nullptr ? lockstep::to_text(*command) : lockstep::to_text(kv::plain_form(request->operation));
 }
 
 }  // namespace
 
 std::string Api::status_json() const {
-  const raft::Raft& raft = host_.raft();
+  const raft::Raft& raft = driver_.raft();
   const auto milliseconds_since = [](Instant then) {
     return then == Instant() ? Json() : Json((net::now() - then).milliseconds());
   };
   Json members = Json::array();
-  const auto peers = host_.transport().status();
-  for (const Member& member : host_.members()) {
+  const auto peers = driver_.transport().status();
+  for (const Member& member : driver_.members()) {
     Json json{{"id", member.id.value()},
               {"peer", text_of(member.peer)},
               {"api", text_of(member.api)},
@@ -94,17 +94,17 @@ std::string Api::status_json() const {
                                    [&](const auto& one) { return one.id == member.id; });
     if (peer != peers.end()) {
       json["connected"] = peer->connected;
-      json["last_contact_ms"] = milliseconds_since(host_.heard_from(member.id));
+      json["last_contact_ms"] = milliseconds_since(driver_.heard_from(member.id));
       json["round_trip_ms"] = round_trip_ms(member.id);
       json["queued_bytes"] = peer->queued_bytes;
       json["dropped"] = peer->dropped_messages;
       json["datagrams"] = peer->sent_datagrams;
-      json["faults"] = faults_json(host_.transport().faults(), member.id);
+      json["faults"] = faults_json(driver_.transport().faults(), member.id);
     }
     members.push_back(std::move(json));
   }
   const auto& log = raft.log();
-  const auto& sync = host_.timings().sync;
+  const auto& sync = driver_.timings().sync;
   Json json{{"id", config_.id.value()},
             {"cluster", config_.cluster},
             {"version", version_text()},
@@ -121,7 +121,7 @@ std::string Api::status_json() const {
               {"writes_snapshot", raft.writes_snapshot()},
               {"durable", raft.durable_index().value()},
               {"commit", raft.commit().value()},
-              {"applied", host_.replica().applied().value()},
+              {"applied", driver_.replica().applied().value()},
               {"left_behind", is_left_behind()},
               {"bytes", log.total_bytes()},
               {"bytes_on_disk", store_.bytes_on_disk()}}},
@@ -132,19 +132,19 @@ std::string Api::status_json() const {
             {"disk",
              {{"sync_p50_ms", sync.quantile_ms(0.5)},
               {"sync_p99_ms", sync.quantile_ms(0.99)},
-              {"room", !host_.is_full()},
-              {"delay_ms", host_.disk_delay().milliseconds()}}},
+              {"room", !driver_.is_full()},
+              {"delay_ms", driver_.disk_delay().milliseconds()}}},
             {"members", std::move(members)},
             {"kv",
-             {{"keys", host_.replica().store().data().size()},
-              {"sessions", host_.replica().store().session_count()}}}};
-  for (std::size_t place = 0; place < enumerator_count(Guest{}); ++place) {
-    const auto guest = static_cast<Guest>(place);
-    json[std::string(name_of(guest))] = guests_.find(guest) != nullptr;
+             {{"keys", driver_.replica().store().data().size()},
+              {"sessions", driver_.replica().store().session_count()}}}};
+  for (std::size_t place = 0; place < enumerator_count(ServiceId{}); ++place) {
+    const auto service = static_cast<ServiceId>(place);
+    json[std::string(name_of(service))] = services_.find(service) != nullptr;
   }
   json["groups"] = coordinator_.has_groups();
   if (coordinator_.has_groups()) {
-    const GroupsPart::Sums sums = coordinator_.part().sums();
+    const GroupsService::Sums sums = coordinator_.part().sums();
     json["kv"]["keys"] = sums.keys;
     json["replicas"] = {
         {"count", sums.replicas}, {"led", sums.led}, {"bytes", sums.bytes}, {"locks", sums.locks}};
@@ -154,7 +154,7 @@ std::string Api::status_json() const {
 }
 
 std::string Api::log_json(const Request& request) const {
-  const auto& raft = host_.raft();
+  const auto& raft = driver_.raft();
   const std::uint64_t last = raft.log().last_index().value();
   const std::uint64_t first = raft.log().base().value() + 1;
   const std::uint64_t from = std::max<std::uint64_t>(parameter(request, "from", 1), first);
@@ -184,17 +184,17 @@ std::string Api::events_json(const Request& request) const {
 }
 
 // Clients are not sent away for a moment in which this process had no processor.
-bool Api::is_left_behind() const { return host_.raft().is_left_behind(net::now() - seconds(2)); }
+bool Api::is_left_behind() const { return driver_.raft().is_left_behind(net::now() - seconds(2)); }
 
 net::HttpResponse Api::ready(const Request& request) const {
-  const std::string waits = host_.membership().waits_for(host_.raft());
-  const bool leader = host_.raft().leader() != nobody && waits.empty();
-  const bool room = !host_.is_full();
+  const std::string waits = driver_.membership().waits_for(driver_.raft());
+  const bool leader = driver_.raft().leader() != nobody && waits.empty();
+  const bool room = !driver_.is_full();
   const bool behind = is_left_behind();
   const auto line = [](bool good, const char* what, const char* yes, const char* no) {
     return fmt::format("[{}] {}: {}\n", good ? '+' : '-', what, good ? yes : no);
   };
-  const auto* messages = guests_.find<MessagesPart>();
+  const auto* messages = services_.find<MessagesService>();
   const bool replicated =
       messages != nullptr && config_.messages.machine.mode == lamport::Mode::replicated;
   const bool takes_posts = !replicated || messages->leader();
@@ -214,7 +214,7 @@ net::HttpResponse Api::ready(const Request& request) const {
 }
 
 std::string Api::rates_json() {
-  const Timings& timings = host_.timings();
+  const Timings& timings = driver_.timings();
   const Instant now = net::now();
   const double seconds = last_tick_ == Instant() ? 0 : (now - last_tick_).seconds();
   const Histogram put = timings.put.since(last_timings_.put);

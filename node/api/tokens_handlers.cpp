@@ -2,8 +2,8 @@
 #include <utility>
 
 #include "core/base/sha256.hpp"
-#include "node/services/answers.hpp"
 #include "node/api/api.hpp"
+#include "node/services/answers.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -31,7 +31,7 @@ Json tokens_json(const kv::Store& store) {
 
 void Api::list_tokens(Exchange& exchange) {
   if (lacks_actions(exchange)) return;
-  const auto show = [this] { return answers::json(200, tokens_json(host_.replica().store())); };
+  const auto show = [this] { return answers::json(200, tokens_json(driver_.replica().store())); };
   exchange.is_current ? exchange.answer(show()) : read_here(exchange.answer, show);
 }
 

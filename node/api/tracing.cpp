@@ -43,28 +43,28 @@ class Tracing::Answer final : public net::HttpAnswer::Sink {
   SpanExporter& exporter_;
 };
 
-Tracing::Tracing(net::asio::io_context& io, const Config& config, Host& host, net::Log& log)
-    : host_(host),
+Tracing::Tracing(net::asio::io_context& io, const Config& config, StoreDriver& host, net::Log& log)
+    : driver_(host),
       ids_(true_random()),
       exporter_(io, *config.trace_collector, resource_of(config), log),
       ticker_(io) {
-  host_.on_traced([this](const Traced& write) { follow(write); });
+  driver_.on_traced([this](const Traced& write) { follow(write); });
   tick();
 }
 
 // Spans have the route and not the path, since keys are not for a collector to read.
-void Tracing::begin(const Call& call, net::HttpRequest& request, net::HttpAnswer& answer) {
+void Tracing::begin(const Route& route, net::HttpRequest& request, net::HttpAnswer& answer) {
   const auto header = std::find_if(request.headers.begin(), request.headers.end(),
                                    [](const auto& one) { return one.first == "traceparent"; });
   if (header == request.headers.end()) return;
   const auto parent = sampled_context(header->second);
   if (!parent) return;
-  const std::string route(call.path.text());
+  const std::string pattern(route.path.text());
   Span span{.parent = *parent,
-            .name = fmt::format("{} {}", request.method, route),
+            .name = fmt::format("{} {}", request.method, pattern),
             .begun = net::now(),
             .ended = {},
-            .attributes = {{"http.request.method", request.method}, {"http.route", route}},
+            .attributes = {{"http.request.method", request.method}, {"http.route", pattern}},
             .is_request = true,
             .id = ids_.next() | 1};
   header->second = traceparent_of({parent->high, parent->low, span.id});
@@ -79,7 +79,7 @@ void Tracing::follow_write(const net::HttpRequest& request, Show& show) {
     if (const auto* committed = std::get_if<kv::Committed>(&result)) {
       const Traced write{parent, committed->revision.value()};
       follow(write);
-      host_.announce(write);
+      driver_.announce(write);
     }
     return shown(std::move(result));
   };
@@ -90,11 +90,11 @@ void Tracing::follow(const Traced& write) {
 }
 
 void Tracing::look() {
-  const raft::Raft& raft = host_.raft();
+  const raft::Raft& raft = driver_.raft();
   marks_.last = raft.log().last_index().value();
   marks_.durable = raft.durable_index().value();
   marks_.commit = raft.commit().value();
-  marks_.leads = host_.leads();
+  marks_.leads = driver_.leads();
   marks_.matches.clear();
   for (std::size_t place = 0; place < raft.progress().size(); ++place) {
     if (const NodeId peer = raft.members()[place]; peer != raft.self())

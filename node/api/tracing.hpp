@@ -8,11 +8,11 @@
 
 #include "core/base/random.hpp"
 #include "net/http/server.hpp"
-#include "node/telemetry/exposition.hpp"
 #include "node/api/routes.hpp"
 #include "node/store/driver.hpp"
 #include "node/telemetry/entry_spans.hpp"
 #include "node/telemetry/exporter.hpp"
+#include "node/telemetry/exposition.hpp"
 
 namespace lockstep::node {
 
@@ -21,10 +21,10 @@ class Tracing {
   using Show = std::function<net::HttpResponse(kv::Result)>;
 
   // REQUIRES: config.trace_collector.
-  Tracing(net::asio::io_context& io, const Config& config, Host& host, net::Log& log);
+  Tracing(net::asio::io_context& io, const Config& config, StoreDriver& host, net::Log& log);
 
   // The request's span lasts until `answer` is given; its `traceparent` names that span afterwards.
-  void begin(const Call& call, net::HttpRequest& request, net::HttpAnswer& answer);
+  void begin(const Route& route, net::HttpRequest& request, net::HttpAnswer& answer);
   // Of a request that has begun: when `show` gets its result, all members learn of its entry.
   void follow_write(const net::HttpRequest& request, Show& show);
   // Whenever the log may have moved.
@@ -38,7 +38,7 @@ class Tracing {
   void follow(const Traced& write);
   void tick();
 
-  Host& host_;
+  StoreDriver& driver_;
   Random ids_;
   EntrySpans entries_;
   LogMarks marks_;

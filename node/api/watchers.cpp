@@ -74,7 +74,7 @@ void Watchers::enqueue(std::uint64_t number) {
 // Streams.
 
 void Watchers::open(std::shared_ptr<net::HttpStream> stream, bool is_websocket, kv::TokenId by,
-                    const WatchWish& first) {
+                    const WatchRequest& first) {
   const std::uint64_t number = ++last_listener_;
   stream->on_room([this, number] { enqueue(number); });
   stream->on_message([this, number](const std::string& message) { hear(number, message); });
@@ -88,10 +88,10 @@ void Watchers::hear(std::uint64_t number, const std::string& message) {
   const auto found = listeners_.find(number);
   if (found == listeners_.end()) return;
   Listener& listener = found->second;
-  WatchWish wish;
+  WatchRequest wish;
   try {
-    read_watch(message, marks(), wish);
-  } catch (const BadWish& bad) {
+    read_watch(message, etags(), wish);
+  } catch (const BadRequest& bad) {
     if (const auto same = listener.named.find(wish.name);
         !wish.name.empty() && same != listener.named.end())
       remove(same->second);
@@ -107,7 +107,7 @@ void Watchers::hear(std::uint64_t number, const std::string& message) {
   if (wish.span) wish.after ? begin(number, wish) : begin_at_present(number, std::move(wish));
 }
 
-void Watchers::begin_at_present(std::uint64_t number, WatchWish wish) {
+void Watchers::begin_at_present(std::uint64_t number, WatchRequest wish) {
   Listener& listener = listeners_.at(number);
   const kv::Span span = wish.span.value();
   if (listener.beginning.size() >= most_of_a_stream)
@@ -129,7 +129,7 @@ void Watchers::begin_at_present(std::uint64_t number, WatchWish wish) {
   });
 }
 
-void Watchers::begin(std::uint64_t number, const WatchWish& wish) {
+void Watchers::begin(std::uint64_t number, const WatchRequest& wish) {
   Listener& listener = listeners_.at(number);
   const kv::Revision after = wish.after.value();
   if (const auto no =
@@ -137,7 +137,7 @@ void Watchers::begin(std::uint64_t number, const WatchWish& wish) {
     say_why(listener, wish.name, "ended", advice_on(no->why));
   } else if (listener.named.size() >= most_of_a_stream || !has_room(listener.by)) {
     say_why(listener, wish.name, "ended", too_many);
-  } else if (after.value() == Marks::foreign || source_->is_forgotten(after)) {
+  } else if (after.value() == ETags::foreign || source_->is_forgotten(after)) {
     say_why(listener, wish.name, "too_old", advice_on(kv::Why::too_old));
   } else {
     say(listener, wish.name, "watching", after);
@@ -173,12 +173,12 @@ void Watchers::say(const Listener& to, std::string_view name, std::string_view e
     append_field("watch", name, text += '{');
     text += ',';
   } else {
-    if (position) marks().append(position->value(), text += "id: ");
+    if (position) etags().append(position->value(), text += "id: ");
     text += position ? "\ndata: {" : "data: {";
   }
   text.append(R"("event":")").append(event) += '"';
   if (position) {
-    marks().append(position->value(), text += R"(,"position":")");
+    etags().append(position->value(), text += R"(,"position":")");
     text += '"';
   }
   text.append(rest).append(to.is_websocket ? "}" : "}\n\n");
@@ -201,7 +201,7 @@ const std::string& Watchers::text_of(const kv::Change& change) {
   if (revision == change.revision && source_->are_shared()) return text;
   revision = change.revision;
   text.clear();
-  append_change(change, marks(), text);
+  append_change(change, etags(), text);
   text_bytes_ += text.size() + sizeof change;
   return text;
 }

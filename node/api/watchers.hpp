@@ -19,8 +19,8 @@
 
 #include "net/asio.hpp"
 #include "net/http/server.hpp"
-#include "node/store/changes.hpp"
 #include "node/api/requests.hpp"
+#include "node/store/changes.hpp"
 
 namespace lockstep::node {
 
@@ -40,7 +40,7 @@ class Watchers {
 
   // Server-sent events, or a WebSocket, which takes further wishes. `first` may be without a span.
   void open(std::shared_ptr<net::HttpStream> stream, bool is_websocket, kv::TokenId by,
-            const WatchWish& first);
+            const WatchRequest& first);
   // `then` is called once, later: when the span has changed after that revision, or may have, or at
   // `until`. REQUIRES: has_room(by).
   void await(kv::TokenId by, kv::Span span, kv::Revision after, Instant until,
@@ -69,12 +69,12 @@ class Watchers {
     Instant until = {};
   };
 
-  [[nodiscard]] Marks marks() const { return Marks(replica_.raft().configuration().cluster); }
+  [[nodiscard]] ETags etags() const { return ETags(replica_.raft().configuration().cluster); }
   kv::WatchId add(kv::Span span, kv::Revision after, Owner owner);
   Owner remove(kv::WatchId id);
   void hear(std::uint64_t number, const std::string& message);
-  void begin(std::uint64_t number, const WatchWish& wish);
-  void begin_at_present(std::uint64_t number, WatchWish wish);
+  void begin(std::uint64_t number, const WatchRequest& wish);
+  void begin_at_present(std::uint64_t number, WatchRequest wish);
   void close(std::uint64_t number);
   void end(std::uint64_t number, std::string_view reason);
   void make_due(kv::WatchId id);

@@ -13,8 +13,8 @@
 #include "core/kv/tokens.hpp"
 #include "core/raft/configuration.hpp"
 #include "net/http/server.hpp"
-#include "node/config/config.hpp"
 #include "node/auth/caller.hpp"
+#include "node/config/config.hpp"
 
 namespace lockstep::node {
 

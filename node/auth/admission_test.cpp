@@ -117,31 +117,31 @@ TEST_CASE("a join key tells the members, and a token in the address opens a stre
 }
 
 TEST_CASE("a token has a second's requests at once, and then its rate") {
-  Rations rations(2);
+  RateLimiter rate_limiter(2);
   const kv::TokenId id(7);
   const Instant now = Instant() + seconds(100);
-  for (int i = 0; i < 4; ++i) CHECK(rations.spend(id, 4, now));
-  CHECK_FALSE(rations.spend(id, 4, now + milliseconds(249)));
-  CHECK(rations.spend(kv::TokenId(8), 4, now));
-  CHECK(rations.spend(id, 4, now + milliseconds(250)));
-  rations.owe(id, 4, 8);
-  CHECK_FALSE(rations.spend(id, 4, now + milliseconds(2499)));
-  CHECK(rations.spend(id, 4, now + milliseconds(2500)));
+  for (int i = 0; i < 4; ++i) CHECK(rate_limiter.spend(id, 4, now));
+  CHECK_FALSE(rate_limiter.spend(id, 4, now + milliseconds(249)));
+  CHECK(rate_limiter.spend(kv::TokenId(8), 4, now));
+  CHECK(rate_limiter.spend(id, 4, now + milliseconds(250)));
+  rate_limiter.owe(id, 4, 8);
+  CHECK_FALSE(rate_limiter.spend(id, 4, now + milliseconds(2499)));
+  CHECK(rate_limiter.spend(id, 4, now + milliseconds(2500)));
 }
 
 TEST_CASE("a connection counts once, and until it ends or shows another token") {
-  Rations rations(2);
+  RateLimiter rate_limiter(2);
   const kv::TokenId id(7);
   std::shared_ptr<void> a, b, c;
-  CHECK(rations.seat(id, 0, a));
-  CHECK(rations.seat(id, 0, b));
-  CHECK(rations.seat(id, 0, a));
-  CHECK_FALSE(rations.seat(id, 0, c));
+  CHECK(rate_limiter.seat(id, 0, a));
+  CHECK(rate_limiter.seat(id, 0, b));
+  CHECK(rate_limiter.seat(id, 0, a));
+  CHECK_FALSE(rate_limiter.seat(id, 0, c));
   CHECK(c == nullptr);
-  CHECK(rations.seat(kv::TokenId(8), 1, a));
-  CHECK(rations.seat(id, 0, c));
+  CHECK(rate_limiter.seat(kv::TokenId(8), 1, a));
+  CHECK(rate_limiter.seat(id, 0, c));
   b.reset();
-  CHECK(rations.seat(id, 0, a));
+  CHECK(rate_limiter.seat(id, 0, a));
 }
 
 }  // namespace

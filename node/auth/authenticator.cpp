@@ -18,20 +18,20 @@ Admission too_many(std::string_view reason) {
 
 }  // namespace
 
-Doorkeeper::Doorkeeper(const Config& config, const Host& host, Gateway& gateway,
-                       FollowerReads& reads)
+Authenticator::Authenticator(const Config& config, const StoreDriver& host, Gateway& gateway,
+                             FollowerReads& reads)
     : config_(config),
-      host_(host),
+      driver_(host),
       gateway_(gateway),
       reads_(reads),
-      rations_(std::max<std::size_t>(config.connections / 2, 1)) {}
+      rate_limiter_(std::max<std::size_t>(config.connections / 2, 1)) {}
 
 // Until a leader says what is committed, the store is that of the snapshot, or empty.
-void Doorkeeper::start() {
-  caught_up_ = !host_.began_empty();
-  const raft::Log& log = host_.raft().log();
-  if (host_.raft().configuration().level < raft::revisions_level || is_closed()) return;
-  for (raft::LogIndex at = log.last_index(); at > host_.replica().applied(); at = at.previous()) {
+void Authenticator::start() {
+  caught_up_ = !driver_.began_empty();
+  const raft::Log& log = driver_.raft().log();
+  if (driver_.raft().configuration().level < raft::revisions_level || is_closed()) return;
+  for (raft::LogIndex at = log.last_index(); at > driver_.replica().applied(); at = at.previous()) {
     const raft::Entry& entry = log.entry(at);
     if (entry.kind != raft::EntryKind::command || !kv::adds_token(entry.command.view())) continue;
     token_at_ = at;
@@ -39,24 +39,24 @@ void Doorkeeper::start() {
   }
 }
 
-bool Doorkeeper::is_new() const {
-  return !caught_up_ && (host_.raft().configured_at() != raft::LogIndex() ||
-                         host_.membership().has_heard_of_cluster());
+bool Authenticator::is_new() const {
+  return !caught_up_ && (driver_.raft().configured_at() != raft::LogIndex() ||
+                         driver_.membership().has_heard_of_cluster());
 }
 
-Knowledge Doorkeeper::knowledge() const {
-  const raft::Raft& raft = host_.raft();
+Knowledge Authenticator::knowledge() const {
+  const raft::Raft& raft = driver_.raft();
   const bool is_behind = is_new();
-  return {.tokens = host_.replica().store().tokens(),
+  return {.tokens = driver_.replica().store().tokens(),
           .configuration = raft.configuration(),
-          .expects_tokens = host_.replica().applied() < token_at_,
+          .expects_tokens = driver_.replica().applied() < token_at_,
           .is_new = is_behind,
           .can_confirm =
               raft.leader() != nobody && (is_behind || raft.configured_at() != raft::LogIndex())};
 }
 
-void Doorkeeper::end_of_burst() {
-  if (host_.raft().leader() == nobody) return;
+void Authenticator::end_of_burst() {
+  if (driver_.raft().leader() == nobody) return;
   if (!asks_ && is_new()) {
     asks_ = true;
     reads_.confirm([this](bool is_current) {
@@ -64,13 +64,13 @@ void Doorkeeper::end_of_burst() {
       caught_up_ = is_current;
     });
   }
-  const kv::Store& store = host_.replica().store();
+  const kv::Store& store = driver_.replica().store();
   if (!config_.first_token.empty() && !adds_ && caught_up_ && store.has_revisions() &&
-      !store.tokens().is_closed() && !host_.is_shut_out())
+      !store.tokens().is_closed() && !driver_.is_shut_out())
     add_first_token();
 }
 
-void Doorkeeper::add_first_token() {
+void Authenticator::add_first_token() {
   adds_ = true;
   const kv::AddToken wish{{"first", sha256(config_.first_token), {.admin = true}}, true};
   // Whatever the log made of it, there is a token then, and this member will apply it.
@@ -80,12 +80,12 @@ void Doorkeeper::add_first_token() {
                });
 }
 
-Admission Doorkeeper::admit(const net::HttpRequest& request, Caller caller) {
+Admission Authenticator::admit(const net::HttpRequest& request, Caller caller) {
   return ration(request, admission_of(request, caller, config_, knowledge()));
 }
 
-Admission Doorkeeper::admit_current(const net::HttpRequest& request, Caller caller,
-                                    kv::TokenId first) {
+Admission Authenticator::admit_current(const net::HttpRequest& request, Caller caller,
+                                       kv::TokenId first) {
   Knowledge known = knowledge();
   known.is_current = true;
   Admission admission = admission_of(request, caller, config_, known);
@@ -93,24 +93,25 @@ Admission Doorkeeper::admit_current(const net::HttpRequest& request, Caller call
                                                       : ration(request, std::move(admission));
 }
 
-Admission Doorkeeper::ration(const net::HttpRequest& request, Admission admission) {
+Admission Authenticator::ration(const net::HttpRequest& request, Admission admission) {
   if (admission.refusal.status == 401) ++unauthorized_;
   if (admission.by == kv::anybody) return admission;
-  const kv::Token* const token = host_.replica().store().tokens().all().find(admission.by);
+  const kv::Token* const token = driver_.replica().store().tokens().all().find(admission.by);
   const std::size_t connections = token == nullptr ? SIZE_MAX : token->connections;
-  if (request.seat != nullptr && !rations_.seat(admission.by, connections, *request.seat)) {
+  if (request.seat != nullptr && !rate_limiter_.seat(admission.by, connections, *request.seat)) {
     ++limited_;
     return too_many(
         "this token has reached its connection limit on this member; reuse an open connection");
   }
-  if (token == nullptr || rations_.spend(admission.by, token->rate, net::now())) return admission;
+  if (token == nullptr || rate_limiter_.spend(admission.by, token->rate, net::now()))
+    return admission;
   ++limited_;
   return too_many("this token has exceeded its rate limit on this member; wait a moment");
 }
 
-void Doorkeeper::charge(kv::TokenId by, std::size_t operations) {
-  const kv::Token* const token = host_.replica().store().tokens().all().find(by);
-  if (token != nullptr && operations > 1) rations_.owe(by, token->rate, operations - 1);
+void Authenticator::charge(kv::TokenId by, std::size_t operations) {
+  const kv::Token* const token = driver_.replica().store().tokens().all().find(by);
+  if (token != nullptr && operations > 1) rate_limiter_.owe(by, token->rate, operations - 1);
 }
 
 }  // namespace lockstep::node

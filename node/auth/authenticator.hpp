@@ -1,4 +1,4 @@
-// Doorkeeper: the gate (node/auth) with what this member knows, and each token's rations.
+// Authenticator: the gate (node/auth) with what this member knows, and each token's rations.
 //
 // It also brings auth.first_token into the log, and finds out for a member that began empty when it
 // has caught up.
@@ -13,9 +13,10 @@
 
 namespace lockstep::node {
 
-class Doorkeeper {
+class Authenticator {
  public:
-  Doorkeeper(const Config& config, const Host& host, Gateway& gateway, FollowerReads& reads);
+  Authenticator(const Config& config, const StoreDriver& host, Gateway& gateway,
+                FollowerReads& reads);
 
   // After the host's.
   void start();
@@ -43,10 +44,10 @@ class Doorkeeper {
   void add_first_token();
 
   const Config& config_;
-  const Host& host_;
+  const StoreDriver& driver_;
   Gateway& gateway_;
   FollowerReads& reads_;
-  Rations rations_;
+  RateLimiter rate_limiter_;
   raft::LogIndex token_at_;  // the last entry that adds one, of those that it found at its start
   bool caught_up_ = false;
   bool asks_ = false, adds_ = false;  // under way

@@ -47,7 +47,7 @@ std::string refused_page(const std::string& whose) {
 
 }  // namespace
 
-Access::Access(const Config& config, LookUp look_up)
+OriginPolicy::OriginPolicy(const Config& config, LookUp look_up)
     : config_(config),
       members_(config.members),
       look_up_(std::move(look_up)),
@@ -61,7 +61,7 @@ Access::Access(const Config& config, LookUp look_up)
     names_.push_back(site_of(origin.substr(origin.find("://") + 3), "").host);
 }
 
-Access::Verdict Access::judge(const net::HttpRequest& request, Caller caller) {
+OriginPolicy::Verdict OriginPolicy::judge(const net::HttpRequest& request, Caller caller) {
   const bool monitor = caller == Caller::monitor || caller == Caller::scraper;
   const auto* host = request.header("host");
   // Pages cannot set a header that begins like this one, so it is none of theirs that asks.
@@ -87,20 +87,20 @@ Access::Verdict Access::judge(const net::HttpRequest& request, Caller caller) {
 }
 
 // "node-1:7001", "[::1]:7001", "node-1".
-Access::Site Access::site_of(std::string_view authority, std::string_view usual_port) {
+OriginPolicy::Site OriginPolicy::site_of(std::string_view authority, std::string_view usual_port) {
   const std::size_t colon = authority.rfind(':');
   const bool has_port = colon != std::string_view::npos && !authority.ends_with(']');
   return {plain(authority.substr(0, has_port ? colon : authority.size())),
           std::string(has_port ? authority.substr(colon + 1) : usual_port)};
 }
 
-bool Access::is_called(const std::string& host) const {
+bool OriginPolicy::is_called(const std::string& host) const {
   return is_address(host) || host == "localhost" || is_one_of(host, names_) ||
          is_one_of("*", names_);
 }
 
 // The page of this member, by whatever name it was opened, or of another one.
-bool Access::is_ours(const std::string& origin, const net::HttpRequest& request) {
+bool OriginPolicy::is_ours(const std::string& origin, const net::HttpRequest& request) {
   if (is_one_of(origin, origins_)) return true;
   const std::size_t end = origin.find("://");
   if (end == std::string::npos) return false;  // "null": a page that says nothing of itself
@@ -124,7 +124,7 @@ bool Access::is_ours(const std::string& origin, const net::HttpRequest& request)
 }
 
 // Whether a member that is listed by a name has that IP address.
-bool Access::lives_at(const Member& member, const std::string& address) {
+bool OriginPolicy::lives_at(const Member& member, const std::string& address) {
   const std::string& name = member.api.host;
   if (!is_address(address) || is_address(name)) return false;
   const auto known = machines_.find(name);
@@ -134,9 +134,9 @@ bool Access::lives_at(const Member& member, const std::string& address) {
   return false;
 }
 
-Access::LookUp look_up_with(net::asio::io_context& io) {
+OriginPolicy::LookUp look_up_with(net::asio::io_context& io) {
   const auto under_way = std::make_shared<std::set<std::string>>();
-  return [&io, under_way](const std::string& name, Access::Found found) {
+  return [&io, under_way](const std::string& name, OriginPolicy::Found found) {
     if (!under_way->insert(name).second) return;
     net::NameLookup(io).start(
         name, 0,

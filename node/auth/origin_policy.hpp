@@ -1,4 +1,4 @@
-// Access: by which names this member may be asked, and by whose pages.
+// OriginPolicy: by which names this member may be asked, and by whose pages.
 //
 // A browser lets every page send requests to whatever it reaches, this member among them, and says
 // whose page it was in `Origin` (RFC 6454, section 7), or in `Sec-Fetch-Site` where it leaves that
@@ -15,19 +15,19 @@
 #include <vector>
 
 #include "net/http/server.hpp"
-#include "node/config/config.hpp"
 #include "node/api/routes.hpp"
+#include "node/config/config.hpp"
 
 namespace lockstep::node {
 
-class Access {
+class OriginPolicy {
  public:
   // Looks a machine's name up, without waiting, and hands its IP addresses over.
   using Found = std::function<void(std::set<std::string>)>;
   using LookUp = std::function<void(const std::string& name, Found found)>;
 
   // `config` outlives this.
-  Access(const Config& config, LookUp look_up);
+  OriginPolicy(const Config& config, LookUp look_up);
 
   // Who the members are; until then those of the configuration.
   void know(std::vector<Member> members) { members_ = std::move(members); }
@@ -59,6 +59,6 @@ class Access {
 };
 
 // By the system's resolver.
-[[nodiscard]] Access::LookUp look_up_with(net::asio::io_context& io);
+[[nodiscard]] OriginPolicy::LookUp look_up_with(net::asio::io_context& io);
 
 }  // namespace lockstep::node

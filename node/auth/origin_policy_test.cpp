@@ -16,13 +16,13 @@ struct Door {
     config.members[1].api = {"10.0.0.2", 7000};
     config.members[2].api = {"::1", 7003};
   }
-  Access::Verdict judge(Headers headers, const char* method = "GET",
-                        Caller caller = Caller::client) const {
-    Access access(config, [](const std::string&, const Access::Found&) {});
+  OriginPolicy::Verdict judge(Headers headers, const char* method = "GET",
+                              Caller caller = Caller::client) const {
+    OriginPolicy access(config, [](const std::string&, const OriginPolicy::Found&) {});
     return judge(access, std::move(headers), method, caller);
   }
-  static Access::Verdict judge(Access& access, Headers headers, const char* method = "GET",
-                               Caller caller = Caller::client) {
+  static OriginPolicy::Verdict judge(OriginPolicy& access, Headers headers,
+                                     const char* method = "GET", Caller caller = Caller::client) {
     net::HttpRequest request;
     request.method = method;
     request.headers = std::move(headers);
@@ -102,7 +102,7 @@ TEST_CASE("so are pages of other members") {
 TEST_CASE("a page that was opened at the address of a member's name is let in once that is known") {
   const Door door;
   std::vector<std::string> asked;
-  Access access(door.config, [&](const std::string& name, const Access::Found& found) {
+  OriginPolicy access(door.config, [&](const std::string& name, const OriginPolicy::Found& found) {
     asked.push_back(name);
     found({"10.0.0.1", "fd00::1"});
   });

@@ -4,7 +4,7 @@
 
 namespace lockstep::node {
 
-bool Rations::seat(kv::TokenId id, std::size_t limit, std::shared_ptr<void>& slot) {
+bool RateLimiter::seat(kv::TokenId id, std::size_t limit, std::shared_ptr<void>& slot) {
   const auto& seat = accounts_[id].seat;
   if (slot == seat) return true;
   slot.reset();
@@ -14,7 +14,7 @@ bool Rations::seat(kv::TokenId id, std::size_t limit, std::shared_ptr<void>& slo
   return true;
 }
 
-bool Rations::spend(kv::TokenId id, std::uint32_t rate, Instant now) {
+bool RateLimiter::spend(kv::TokenId id, std::uint32_t rate, Instant now) {
   if (rate == 0) return true;
   Instant& paid_until = accounts_[id].paid_until;
   const Duration each = seconds(1) / rate;
@@ -24,7 +24,7 @@ bool Rations::spend(kv::TokenId id, std::uint32_t rate, Instant now) {
   return true;
 }
 
-void Rations::owe(kv::TokenId id, std::uint32_t rate, std::size_t count) {
+void RateLimiter::owe(kv::TokenId id, std::uint32_t rate, std::size_t count) {
   if (rate == 0) return;
   Instant& paid_until = accounts_[id].paid_until;
   paid_until = paid_until + seconds(1) / rate * static_cast<std::int64_t>(count);

@@ -1,4 +1,4 @@
-// Rations: how many requests and connections each token has at this member.
+// RateLimiter: how many requests and connections each token has at this member.
 #pragma once
 
 #include <cstddef>
@@ -11,10 +11,10 @@
 
 namespace lockstep::node {
 
-class Rations {
+class RateLimiter {
  public:
   // For a token without a limit of its own.
-  explicit Rations(std::size_t connections) : connections_(connections) {}
+  explicit RateLimiter(std::size_t connections) : connections_(connections) {}
 
   // The connection whose slot that is counts as this token's from here on, for as long as the slot
   // lives. False, and it is nobody's: the token has its connections already.

@@ -38,7 +38,7 @@ class BodyReader {
 
  private:
   [[noreturn]] static void refuse(std::size_t limit, const char* what, text::Position at) {
-    throw BadWish(fmt::format(
+    throw BadRequest(fmt::format(
         "the body has more than {} {} (line {}, column {}); send a smaller or simpler request",
         limit, what, at.line, at.column));
   }

@@ -7,17 +7,17 @@
 namespace lockstep::node {
 namespace {
 
-using Said = std::map<NodeId, const Opinion*>;  // by those who run one machine
+using Said = std::map<NodeId, const ReconfigurationVote*>;  // by those who run one machine
 
 // A joint roster cannot be taken back, so all this is asked before it.
-std::string unreadiness(Guest guest, const Roster& roster, const Seats& next, const Opinions& all,
-                        const Said& said) {
+std::string unreadiness(ServiceId service, const Roster& roster, const Seats& next,
+                        const ReconfigurationVotes& all, const Said& said) {
   for (const Seat& seat : next) {
     if (is_among(roster.voters, seat) || said.contains(seat.node)) continue;
     if (!all.contains(seat.node))
       return fmt::format("member {} has not answered yet", seat.node.value());
     return fmt::format("member {0} runs no {1}; start it with the {1}.* keys of the others",
-                       seat.node.value(), name_of(guest));
+                       seat.node.value(), name_of(service));
   }
   for (const auto& [node, opinion] : said) {
     if (!opinion->lacks.empty())
@@ -28,17 +28,18 @@ std::string unreadiness(Guest guest, const Roster& roster, const Seats& next, co
     if (opinion->settings != its->settings)
       return fmt::format(
           "members {} and {} differ in {}; give both the same", first.value(), node.value(),
-          guest == Guest::election ? "election.quorum, f, weights, id_weight or a public key"
-                                   : "messages.mode");
+          service == ServiceId::election ? "election.quorum, f, weights, id_weight or a public key"
+                                         : "messages.mode");
   }
   return "";
 }
 
-std::string obstacle_of(Guest guest, const Roster& roster, const Seats& next, const Opinions& all) {
+std::string obstacle_of(ServiceId service, const Roster& roster, const Seats& next,
+                        const ReconfigurationVotes& all) {
   Said said;
   for (const auto& [node, opinions] : all) {
-    for (const Opinion& opinion : opinions) {
-      if (opinion.guest == guest) said[node] = &opinion;
+    for (const ReconfigurationVote& opinion : opinions) {
+      if (opinion.service == service) said[node] = &opinion;
     }
   }
   const Seats& old = roster.is_joint() ? roster.outgoing : roster.voters;
@@ -49,11 +50,11 @@ std::string obstacle_of(Guest guest, const Roster& roster, const Seats& next, co
     return "";
   if (said.empty()) return "a majority of the voters has not answered yet";
   if (!roster.is_joint()) {
-    if (std::string why = unreadiness(guest, roster, next, all, said); !why.empty()) return why;
+    if (std::string why = unreadiness(service, roster, next, all, said); !why.empty()) return why;
   }
   if (std::any_of(said.begin(), said.end(), [](const auto& one) { return one.second->consents; }))
     return "";
-  if (guest == Guest::election)
+  if (service == ServiceId::election)
     return "the election needs a quorum of the old voters and of the new, and a dead leader's "
            "lease to run out; see lockstepctl election status";
   return "the messages are being copied to the new voters, which needs a majority of both the old "
@@ -61,11 +62,11 @@ std::string obstacle_of(Guest guest, const Roster& roster, const Seats& next, co
 }
 
 // The map's leader speaks for all of them.
-std::string obstacle_of_groups(const Opinions& all) {
+std::string obstacle_of_groups(const ReconfigurationVotes& all) {
   std::string why;
   for (const auto& [node, opinions] : all) {
-    for (const Opinion& opinion : opinions) {
-      if (opinion.guest != Guest::groups) continue;
+    for (const ReconfigurationVote& opinion : opinions) {
+      if (opinion.service != ServiceId::groups) continue;
       if (opinion.consents) return "";
       if (!opinion.lacks.empty()) return opinion.lacks;
       why = "the group map has no leader; start a majority of its members";
@@ -76,9 +77,10 @@ std::string obstacle_of_groups(const Opinions& all) {
 
 }  // namespace
 
-std::string obstacle_to_step(const Roster& roster, const Seats& next, const Opinions& opinions) {
-  std::string why = obstacle_of(Guest::election, roster, next, opinions);
-  if (why.empty()) why = obstacle_of(Guest::messages, roster, next, opinions);
+std::string obstacle_to_step(const Roster& roster, const Seats& next,
+                             const ReconfigurationVotes& opinions) {
+  std::string why = obstacle_of(ServiceId::election, roster, next, opinions);
+  if (why.empty()) why = obstacle_of(ServiceId::messages, roster, next, opinions);
   return why.empty() ? obstacle_of_groups(opinions) : why;
 }
 

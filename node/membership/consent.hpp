@@ -13,10 +13,10 @@
 namespace lockstep::node {
 
 // Of each member that has answered: one for each such machine that it runs.
-using Opinions = std::map<NodeId, std::vector<Opinion>>;
+using ReconfigurationVotes = std::map<NodeId, std::vector<ReconfigurationVote>>;
 
 // What the step from that roster to these voters waits for, and what to do; empty: nothing.
 [[nodiscard]] std::string obstacle_to_step(const Roster& roster, const Seats& next,
-                                           const Opinions& opinions);
+                                           const ReconfigurationVotes& opinions);
 
 }  // namespace lockstep::node

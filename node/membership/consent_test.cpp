@@ -9,10 +9,11 @@ namespace {
 struct Step {
   Roster roster = roster_of(3);
   Seats next{{NodeId(1), {}}, {NodeId(2), {}}, {NodeId(4), {}}};
-  Opinions opinions;
+  ReconfigurationVotes opinions;
 
-  Opinion& runs(std::uint32_t node) {
-    return opinions[NodeId(node)].emplace_back(Opinion{Guest::messages, false, 0, ""});
+  ReconfigurationVote& runs(std::uint32_t node) {
+    return opinions[NodeId(node)].emplace_back(
+        ReconfigurationVote{ServiceId::messages, false, 0, ""});
   }
   void runs_nothing(std::uint32_t node) { opinions[NodeId(node)] = {}; }
   [[nodiscard]] std::string obstacle() const { return obstacle_to_step(roster, next, opinions); }
@@ -32,14 +33,14 @@ TEST_CASE("a leader that runs nothing beside the store asks until no majority ca
 TEST_CASE("before a joint roster every newcomer runs the same, and one member consents") {
   Step step;
   step.runs(1);
-  Opinion& second = step.runs(2);
+  ReconfigurationVote& second = step.runs(2);
   CHECK(step.obstacle() == "member 4 has not answered yet");
   step.runs_nothing(4);
   CHECK(step.obstacle().starts_with("member 4 runs no messages"));
-  Opinion& newcomer = step.runs(4);
+  ReconfigurationVote& newcomer = step.runs(4);
   newcomer.lacks = "something";
   CHECK(step.obstacle() == "at member 4: something");
-  newcomer = {Guest::messages, false, 1, ""};
+  newcomer = {ServiceId::messages, false, 1, ""};
   CHECK(step.obstacle() == "members 1 and 4 differ in messages.mode; give both the same");
   newcomer.settings = 0;
   CHECK(step.obstacle().starts_with("the messages are being copied"));
@@ -51,7 +52,7 @@ TEST_CASE("a joint roster waits for the consent alone") {
   Step step;
   step.roster.outgoing = std::exchange(step.roster.voters, step.next);
   step.runs(1).lacks = "something";
-  Opinion& second = step.runs(2);
+  ReconfigurationVote& second = step.runs(2);
   CHECK(step.obstacle().starts_with("the messages are being copied"));
   second.consents = true;
   CHECK(step.obstacle().empty());

@@ -32,11 +32,12 @@ std::string list_of(const std::vector<NodeId>& ids) {
 }
 
 // A follower's log may be old, and its learner a voter long since.
-bool lacks_key(const raft::Raft& raft, NodeId from, const Card& card) {
-  if (raft.role() != raft::RoleName::leader && card.configured > raft.configured_at()) return false;
+bool lacks_key(const raft::Raft& raft, NodeId from, const PeerInfo& peer_info) {
+  if (raft.role() != raft::RoleName::leader && peer_info.configured > raft.configured_at())
+    return false;
   const auto& contacts = raft.configuration().contacts;
   return std::any_of(contacts.begin(), contacts.end(), [&](const raft::Contact& one) {
-    return one.node == from && !one.key.empty() && one.key != hash_of_key(card.key);
+    return one.node == from && !one.key.empty() && one.key != hash_of_key(peer_info.key);
   });
 }
 
@@ -111,17 +112,17 @@ void Membership::configured(const raft::Raft& raft) {
   }
 }
 
-std::string Membership::own_card(const raft::Raft& raft) const {
-  Card card;
-  card.cluster = raft.configuration().cluster;
-  card.configured = raft.configured_at();
-  card.start = identity_.start();
-  card.waits = waits(raft) && raft.log().last_index() == raft::LogIndex();
-  card.members = digest_;
-  card.key = config_.join_key;
-  card.at = contact_text(config_.self());
+std::string Membership::own_peer_info(const raft::Raft& raft) const {
+  PeerInfo peer_info;
+  peer_info.cluster = raft.configuration().cluster;
+  peer_info.configured = raft.configured_at();
+  peer_info.start = identity_.start();
+  peer_info.waits = waits(raft) && raft.log().last_index() == raft::LogIndex();
+  peer_info.members = digest_;
+  peer_info.key = config_.join_key;
+  peer_info.at = contact_text(config_.self());
   std::string bytes;
-  wire::encode(card, bytes);
+  wire::encode(peer_info, bytes);
   return bytes;
 }
 
@@ -137,36 +138,36 @@ std::optional<std::string> Membership::judge(const raft::Raft& raft, NodeId from
     if (is_known) introduced_[from] = std::nullopt;
     return std::nullopt;
   }
-  auto card = wire::decode<Card>(*bytes);
-  if (!card) return "it sent an invalid description of itself";
-  if (named && card->level < raft.configuration().level) return too_old;
+  auto peer_info = wire::decode<PeerInfo>(*bytes);
+  if (!peer_info) return "it sent an invalid description of itself";
+  if (named && peer_info->level < raft.configuration().level) return too_old;
   const raft::ClusterId ours = raft.configuration().cluster;
-  if (named && card->cluster != raft::ClusterId() && card->cluster != ours)
+  if (named && peer_info->cluster != raft::ClusterId() && peer_info->cluster != ours)
     return fmt::format(
         "it belongs to another cluster of this name (id {:016x}, this one is {:016x}); to move a "
         "node to the other cluster, start it with an empty data directory",
-        card->cluster.value(), ours.value());
-  if (lacks_key(raft, from, *card))
+        peer_info->cluster.value(), ours.value());
+  if (lacks_key(raft, from, *peer_info))
     return fmt::format(
         "node {} lacks the key that it was added with; start it with the --join_key that "
         "lockstepctl members add printed, or add it again to get a new key",
         from.value());
   const Start* const known = identity_.latest_of(from);
-  if (known != nullptr && is_of_older_copy(*known, card->start))
+  if (known != nullptr && is_of_older_copy(*known, peer_info->start))
     return fmt::format(
         "node {} runs on an older copy of its data directory, or on a second one, and has lost its "
         "later votes and log entries; start it with an empty data directory so that it copies the "
         "data from the other members",
         from.value());
   if (!is_known) {
-    const auto member = member_at(from, card->at);
-    if (!member || card->configured <= raft.configured_at())
+    const auto member = member_at(from, peer_info->at);
+    if (!member || peer_info->configured <= raft.configured_at())
       return fmt::format(
           "node {} is no member of this cluster; add it with lockstepctl members add",
           from.value());
     newcomers_.insert_or_assign(from, *member);
   }
-  const bool is_replaced = known != nullptr && known->folder != card->start.folder;
+  const bool is_replaced = known != nullptr && known->folder != peer_info->start.folder;
   if (is_replaced) {
     log_.warning(named ? "a member returned with a different data directory; it does not count "
                          "towards a quorum until it has caught up"
@@ -174,8 +175,8 @@ std::optional<std::string> Membership::judge(const raft::Raft& raft, NodeId from
                          "until the upgrade is finished (lockstepctl upgrade --finish)",
                  {{"peer", from}});
   }
-  if (named || !is_replaced) identity_.remember(from, card->start);
-  introduced_[from] = *std::move(card);
+  if (named || !is_replaced) identity_.remember(from, peer_info->start);
+  introduced_[from] = *std::move(peer_info);
   return std::nullopt;
 }
 
@@ -217,13 +218,13 @@ bool Membership::is_older(NodeId id) const {
 
 // Whoever is in a cluster is one too many for another one.
 std::string Membership::refusal_to_found() const {
-  for (const auto& [id, card] : introduced_) {
-    if (!card) continue;
-    if (!card->waits)
+  for (const auto& [id, peer_info] : introduced_) {
+    if (!peer_info) continue;
+    if (!peer_info->waits)
       return fmt::format(
           "member {} has a log already; this node will catch up from the existing cluster",
           id.value());
-    if (card->members != digest_)
+    if (peer_info->members != digest_)
       return fmt::format("member {} lists other members or groups; give all of them the same list",
                          id.value());
   }

@@ -19,8 +19,8 @@
 #include "core/raft/raft.hpp"
 #include "net/log/log.hpp"
 #include "node/config/config.hpp"
-#include "node/membership/peer_info.hpp"
 #include "node/membership/identity.hpp"
+#include "node/membership/peer_info.hpp"
 
 namespace lockstep::node {
 
@@ -39,9 +39,9 @@ class Membership {
   void configured(const raft::Raft& raft);
 
   // Introductions (net/transport/transport.hpp).
-  [[nodiscard]] std::string own_card(const raft::Raft& raft) const;
+  [[nodiscard]] std::string own_peer_info(const raft::Raft& raft) const;
   [[nodiscard]] std::optional<std::string> judge(const raft::Raft& raft, NodeId from,
-                                                 const std::optional<std::string>& card);
+                                                 const std::optional<std::string>& peer_info);
 
   // Whether the log names the folder that this member has, as far as is known here. Who came back
   // with another one learns, and the log names that then.
@@ -97,7 +97,7 @@ class Membership {
   const std::uint64_t digest_;
   std::vector<Member> members_;
   std::map<NodeId, Member> newcomers_;                // of a configuration that this one lacks
-  std::map<NodeId, std::optional<Card>> introduced_;  // none: of a version without cards
+  std::map<NodeId, std::optional<PeerInfo>> introduced_;  // none: of a version without cards
   std::set<NodeId> by_configuration_;                 // dialled where that says
   bool asked_ = false;
   std::optional<Instant> since_;  // of the first look at whether it begins

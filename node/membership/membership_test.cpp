@@ -31,15 +31,15 @@ struct One {
     membership.configured(raft);
   }
   // What member `id` says when it is new: it waits, has the same list, and folder 100 + id.
-  [[nodiscard]] Card fresh(std::uint32_t id) const {
-    Card card = *wire::decode<Card>(membership.own_card(raft));
-    card.start = {raft::FolderId(100 + id), 1, {id}};
-    card.at = contact_text(config.members[(id - 1) % 3]);
-    return card;
+  [[nodiscard]] PeerInfo fresh(std::uint32_t id) const {
+    PeerInfo peer_info = *wire::decode<PeerInfo>(membership.own_peer_info(raft));
+    peer_info.start = {raft::FolderId(100 + id), 1, {id}};
+    peer_info.at = contact_text(config.members[(id - 1) % 3]);
+    return peer_info;
   }
-  std::string hear(std::uint32_t id, const Card& card) {
+  std::string hear(std::uint32_t id, const PeerInfo& peer_info) {
     std::string bytes;
-    wire::encode(card, bytes);
+    wire::encode(peer_info, bytes);
     return membership.judge(raft, NodeId(id), bytes).value_or("");
   }
   bool begins(Duration after) { return membership.begins(raft, Instant() + after); }
@@ -83,7 +83,7 @@ TEST_CASE("members that others reach found no cluster without protection, but le
   one.config.first_token = "sixteen-letters-";
   CHECK(one.membership.found(one.raft).find("set https.certificate") != std::string::npos);
   CHECK(one.membership.saw_founding());
-  Card old = one.fresh(3);
+  PeerInfo old = one.fresh(3);
   old.waits = false;
   CHECK(one.hear(3, old).empty());
   CHECK(one.membership.waits_for(one.raft).find("from the existing cluster") != std::string::npos);
@@ -106,14 +106,14 @@ TEST_CASE("members elsewhere wait for an operator, who needs all of them") {
 
 TEST_CASE("nobody founds a cluster beside one that is there, or with another list") {
   One one("127.0.0.1");
-  Card card = one.fresh(2);
+  PeerInfo peer_info = one.fresh(2);
   std::string reason = "has a log already";
-  SUBCASE("a log") { card.waits = false; }
+  SUBCASE("a log") { peer_info.waits = false; }
   SUBCASE("a list") {
-    card.members = 1;
+    peer_info.members = 1;
     reason = "lists other members";
   }
-  one.hear(2, card);
+  one.hear(2, peer_info);
   one.hear(3, one.fresh(3));
   CHECK_FALSE(one.begins(seconds(60)));
   CHECK(one.membership.waits_for(one.raft).find(reason) != std::string::npos);
@@ -121,23 +121,23 @@ TEST_CASE("nobody founds a cluster beside one that is there, or with another lis
 
 TEST_CASE("who is refused, and why") {
   One one("10.0.0.1", named(5));
-  Card card = one.fresh(2);
-  CHECK(one.hear(2, card).empty());
-  card.cluster = raft::ClusterId(6);
-  CHECK(one.hear(2, card).find("another cluster of this name") != std::string::npos);
-  card.cluster = {};
-  card.start = {raft::FolderId(102), 1, {99}};  // its mark was 2
-  CHECK(one.hear(2, card).find("an older copy of its data directory") != std::string::npos);
-  card.start = {raft::FolderId(500), 1, {7}};
+  PeerInfo peer_info = one.fresh(2);
+  CHECK(one.hear(2, peer_info).empty());
+  peer_info.cluster = raft::ClusterId(6);
+  CHECK(one.hear(2, peer_info).find("another cluster of this name") != std::string::npos);
+  peer_info.cluster = {};
+  peer_info.start = {raft::FolderId(102), 1, {99}};  // its mark was 2
+  CHECK(one.hear(2, peer_info).find("an older copy of its data directory") != std::string::npos);
+  peer_info.start = {raft::FolderId(500), 1, {7}};
   CHECK(one.membership.has_its_folder(one.raft, NodeId(2)));
-  CHECK(one.hear(2, card).empty());  // an empty one: it learns
+  CHECK(one.hear(2, peer_info).empty());  // an empty one: it learns
   CHECK_FALSE(one.membership.has_its_folder(one.raft, NodeId(2)));
   CHECK(one.membership.has_its_folder(one.raft, NodeId(1)));
   CHECK(one.membership.judge(one.raft, NodeId(3), std::nullopt)->find("upgrade it") !=
         std::string::npos);
   CHECK(one.membership.judge(one.raft, NodeId(3), "rubbish").has_value());
 
-  Card stranger = one.fresh(2);
+  PeerInfo stranger = one.fresh(2);
   stranger.cluster = raft::ClusterId(5);
   CHECK(one.hear(4, stranger).find("is no member of this cluster") != std::string::npos);
   CHECK(one.membership.peers().size() == 2);
@@ -152,9 +152,9 @@ TEST_CASE("where members are known by their nodes, a second folder does not spea
   One one("10.0.0.1", old);
   CHECK(one.identity.goes_by_list());
   CHECK(one.hear(2, one.fresh(2)).empty());
-  Card card = one.fresh(2);
-  card.start.folder = raft::FolderId(500);
-  CHECK(one.hear(2, card).empty());
+  PeerInfo peer_info = one.fresh(2);
+  peer_info.start.folder = raft::FolderId(500);
+  CHECK(one.hear(2, peer_info).empty());
   CHECK(one.membership.counts(one.raft, {NodeId(2), raft::FolderId(102)}));
   CHECK_FALSE(one.membership.counts(one.raft, {NodeId(2), raft::FolderId(500)}));
   CHECK(one.log.messages.size() == 1);
@@ -163,7 +163,7 @@ TEST_CASE("where members are known by their nodes, a second folder does not spea
   one.membership.judge(one.raft, NodeId(3), std::nullopt);
   CHECK(one.membership.refusal_to_finish(one.raft).find("runs an older version") !=
         std::string::npos);
-  Card older = one.fresh(3);
+  PeerInfo older = one.fresh(3);
   older.level = 2;
   one.hear(3, older);
   CHECK(one.membership.common_level() == 2);

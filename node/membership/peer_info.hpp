@@ -1,4 +1,4 @@
-// Card: what members say of themselves when they connect (docs/reference/transport.md).
+// PeerInfo: what members say of themselves when they connect (docs/reference/transport.md).
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace lockstep::node {
 
-struct Card {
+struct PeerInfo {
   std::uint32_t level = raft::newest_level;  // the newest that it reads
   raft::ClusterId cluster;                   // 0: its log does not name the members
   raft::LogIndex configured;                 // where its newest configuration stands
@@ -30,7 +30,7 @@ struct Card {
     visit("at", self.at);
     visit("key", self.key);
   }
-  friend bool operator==(const Card&, const Card&) = default;
+  friend bool operator==(const PeerInfo&, const PeerInfo&) = default;
 };
 
 }  // namespace lockstep::node

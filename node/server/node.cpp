@@ -18,8 +18,8 @@
 #include "node/config/keys.hpp"
 #include "node/config/notify.hpp"
 #include "node/crypto/certificates.hpp"
-#include "node/system/version.hpp"
 #include "node/system/free_memory.hpp"
+#include "node/system/version.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -40,7 +40,7 @@ net::StorageOptions storage_options(const Config& config) {
   return options;
 }
 
-net::HttpOptions http_options(const Config& config, const Doorkeeper& door) {
+net::HttpOptions http_options(const Config& config, const Authenticator& door) {
   net::HttpOptions options;
   const Address at = config.listen_api.value_or(config.self().api);
   options.host = at.host;
@@ -98,19 +98,19 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
       gateway_(std::make_unique<Gateway>(
           io_, config_, static_cast<std::uint64_t>(net::now().ns()) ^ config.id.value(),
           [this](NodeId at, std::uint64_t number, kv::Request&& request) {
-            host_.ask(at, number, std::move(request));
+            driver_.ask(at, number, std::move(request));
           })),
-      host_(io_, config_, store_, events_, log,
-            [this](NodeId from, std::uint64_t number, kv::Reply&& reply) {
-              gateway_->heard(from, number, std::move(reply));
-            }),
-      guests_({io_, config_, host_.members(), store_, log}, std::move(keyring), host_),
-      leadership_(config.election.mode
-                      ? std::make_unique<Leadership>(config_, host_, *gateway_, guests_, events_)
-                      : nullptr),
+      driver_(io_, config_, store_, events_, log,
+              [this](NodeId from, std::uint64_t number, kv::Reply&& reply) {
+                gateway_->heard(from, number, std::move(reply));
+              }),
+      services_({io_, config_, driver_.members(), store_, log}, std::move(keyring), driver_),
+      leadership_(config.election.mode ? std::make_unique<Leadership>(config_, driver_, *gateway_,
+                                                                      services_, events_)
+                                       : nullptr),
       api_(
-          io_, config_, host_, *gateway_, events_, store_.segments(), guests_, leadership_.get(),
-          [this](Duration time) { pause_ = time; }, log),
+          io_, config_, driver_, *gateway_, events_, store_.segments(), services_,
+          leadership_.get(), [this](Duration time) { pause_ = time; }, log),
       http_(
           io_, http_options(config, api_.doorkeeper()),
           [this](net::HttpRequest&& request, net::HttpAnswer answer) {
@@ -123,7 +123,7 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
   had_terminal_ = !is_ignored(SIGHUP) && has_terminal();
   signals_.add(SIGHUP);
   api_.use_counters([this] { return http_.counters(); });
-  if (config.trace_collector) api_.use_tracing(tracing_.emplace(io_, config_, host_, log));
+  if (config.trace_collector) api_.use_tracing(tracing_.emplace(io_, config_, driver_, log));
   serve_agenda();
   if (!config.listen_monitor) return;
   monitor_.emplace(
@@ -146,19 +146,19 @@ Node::~Node() {
 void Node::start() {
   await_signals();
   housekeeper_ = std::thread([this] { prepare_segments(); });
-  host_.start();
+  driver_.start();
   api_.doorkeeper().start();
   look_at_exposure();
   look_at_groups();
-  guests_.start();
+  services_.start();
   for (const auto& [key, reason] : flaws_in_certificate(config_, std::time(nullptr)))
     log_.warning("TLS between members will fail", {{"key", key}, {"reason", reason}});
   look_at_certificate();
   log_.info("started", {{"version", version_text()},
                         {"api", net::address_text(config_.self().api.host, http_.port())},
-                        {"peer_port", host_.transport().port()},
-                        {"entries", host_.raft().log().last_index()}});
-  if (host_.idle_guard().refused())
+                        {"peer_port", driver_.transport().port()},
+                        {"entries", driver_.raft().log().last_index()}});
+  if (driver_.idle_guard().refused())
     log_.info("not keeping a processor awake, because the kernel refuses SCHED_IDLE");
   starting_.reset();
   tell_systemd("READY=1");
@@ -167,22 +167,23 @@ void Node::start() {
 // Clusters from before there were tokens go on as they are, for good.
 void Node::look_at_exposure() {
   const bool is_founded = net::real_files().exists(config_.data + "/" + founded_with_tokens);
-  may_see_founding_ = !is_founded && host_.began_empty();
+  may_see_founding_ = !is_founded && driver_.began_empty();
   if (api_.doorkeeper().is_closed() && !config_.tls && !config_.insecure &&
       !is_here(config_.listen_peer.value_or(config_.self().peer)))
     log_.warning(
         "anyone who can reach the peer port can act as a member without a token; set tls.*");
   const std::string exposure = exposure_of(config_, api_.doorkeeper().is_closed());
   if (exposure.empty()) return;
-  if (is_founded || host_.membership().means_to_found(host_.raft())) throw ConfigError(exposure);
+  if (is_founded || driver_.membership().means_to_found(driver_.raft()))
+    throw ConfigError(exposure);
   log_.warning("the API is not protected", {{"reason", exposure}});
 }
 
 void Node::look_at_groups() const {
-  const raft::ClusterId id = host_.raft().configuration().cluster;
+  const raft::ClusterId id = driver_.raft().configuration().cluster;
   const bool is_one = id != raft::ClusterId()
                           ? !has_groups(id)
-                          : !has_groups(host_.membership().new_id(host_.raft()));
+                          : !has_groups(driver_.membership().new_id(driver_.raft()));
   if (config_.groups.is_on() && is_one)
     throw ConfigError(
         "groups: this cluster was bootstrapped as one group and cannot be sharded; remove "
@@ -212,7 +213,7 @@ void Node::serve_agenda() {
 
 void Node::note_founding() {
   may_see_founding_ = false;
-  if (!host_.membership().saw_founding()) return;
+  if (!driver_.membership().saw_founding()) return;
   try {
     net::storage::replace_file(net::real_files(), config_.data, founded_with_tokens,
                                "by a version that has tokens\n");
@@ -232,21 +233,21 @@ bool Node::end_of_burst() {
   if (pause_ != Duration(0)) {
     std::this_thread::sleep_for(std::chrono::nanoseconds(std::exchange(pause_, {}).ns()));
   }
-  log_.set_term(host_.raft().term().value());
+  log_.set_term(driver_.raft().term().value());
   if (tracing_) tracing_->look();
-  host_.end_of_burst(loop_);
+  driver_.end_of_burst(loop_);
   if (tracing_) tracing_->look();
-  guests_.end_of_burst();
+  services_.end_of_burst();
   if (leadership_) leadership_->end_of_burst();
   api_.end_of_burst();
-  if (may_see_founding_ && host_.raft().configured_at() != raft::LogIndex()) note_founding();
-  if (!host_.leads() && host_.is_shut_out()) gateway_->give_up();
-  host_.transport().flush();
+  if (may_see_founding_ && driver_.raft().configured_at() != raft::LogIndex()) note_founding();
+  if (!driver_.leads() && driver_.is_shut_out()) gateway_->give_up();
+  driver_.transport().flush();
   if (store_.segments().wants_segment())
     wake_.notify_one();  // a snapshot fills one in less than a step
   const bool more = !loop_.is_away() && store_.has_work();
-  if (drained_ && host_.raft().successor() == nobody && !more &&
-      !guests_.find<GroupsPart>()->hands_over())
+  if (drained_ && driver_.raft().successor() == nobody && !more &&
+      !services_.find<GroupsService>()->hands_over())
     loop_.stop();
   return more;
 }
@@ -261,7 +262,7 @@ void Node::reload() {
       throw ConfigError(flaws.front().key + ": " + flaws.front().reason);
     const auto for_clients = certificate_for_clients(next);
     if (for_clients) net::check_certificate(*for_clients);
-    if (next.tls) host_.transport().renew_tls(*next.tls);
+    if (next.tls) driver_.transport().renew_tls(*next.tls);
     if (for_clients) http_.renew_tls(*for_clients);
     if (for_clients && agenda_http_) agenda_http_->renew_tls(*for_clients);
     const auto changed = differences(config_, next);
@@ -322,8 +323,8 @@ void Node::shut_down() {
   tell_systemd("STOPPING=1");
   api_.retire();
   if (leadership_) leadership_->retire();
-  host_.lay_down();
-  for (const auto& part : guests_.parts()) part->lay_down();
+  driver_.lay_down();
+  for (const auto& part : services_.services()) part->lay_down();
   serving_ = agenda_http_ ? 2 : 1;
   const auto count = [this] { drained_ = --serving_ == 0; };
   http_.drain(count);
@@ -342,9 +343,9 @@ void Node::prepare_segments() {
   while (!ended_) {
     lock.unlock();
     try {
-      store_.prepare([this] { host_.save(); });
-      host_.save();
-      host_.measure_disk();
+      store_.prepare([this] { driver_.save(); });
+      driver_.save();
+      driver_.measure_disk();
     } catch (...) {
       net::asio::post(io_,
                       [failure = std::current_exception()] { std::rethrow_exception(failure); });

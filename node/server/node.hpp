@@ -13,15 +13,15 @@
 #include "net/driver/event_loop.hpp"
 #include "net/http/server.hpp"
 #include "net/storage/shared_log.hpp"
-#include "node/telemetry/async_log.hpp"
+#include "node/api/api.hpp"
 #include "node/config/config.hpp"
 #include "node/services/election/keyring.hpp"
-#include "node/api/api.hpp"
-#include "node/telemetry/events.hpp"
-#include "node/store/gateway.hpp"
 #include "node/services/registry.hpp"
 #include "node/store/driver.hpp"
+#include "node/store/gateway.hpp"
 #include "node/system/long_start.hpp"
+#include "node/telemetry/async_log.hpp"
+#include "node/telemetry/events.hpp"
 
 namespace lockstep::node {
 
@@ -38,7 +38,7 @@ class Node {
   Node& operator=(const Node&) = delete;
 
   // A cluster is founded as soon as all members are there; before start().
-  void found() { host_.found_when_all_are_there(); }
+  void found() { driver_.found_when_all_are_there(); }
   // At SIGHUP; it throws std::runtime_error where there is none to go by. Before start().
   void reads_configuration_by(std::function<Config()> read) { read_ = std::move(read); }
   // Replays the log and tells the service manager that the node is ready. Once, before run().
@@ -74,8 +74,8 @@ class Node {
   Events events_;
   net::SharedLog store_;
   std::unique_ptr<Gateway> gateway_;
-  Host host_;
-  Guests guests_;
+  StoreDriver driver_;
+  ServiceRegistry services_;
   std::unique_ptr<Leadership> leadership_;  // where an election runs
   std::optional<Tracing> tracing_;
   Api api_;

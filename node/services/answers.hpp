@@ -1,4 +1,4 @@
-// Answers of guests to clients, as docs/reference/http_api.md says of all calls.
+// Answers of services to clients, as docs/reference/http_api.md says of all calls.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// GuestHost: one machine beside the store, on the node's log and transport.
+// ServiceDriver: one machine beside the store, on the node's log and transport.
 //
 // Turns what arrives into events and performs the effects; the machine decides. What is written
 // goes down at the end of a burst, with one sync. While the disk has no room, what would fill it is
@@ -28,7 +28,7 @@
 namespace lockstep::node {
 
 template <class M>
-class GuestHost : public net::Outside<typename M::Alphabet> {
+class ServiceDriver : public net::Outside<typename M::Alphabet> {
  public:
   using A = typename M::Alphabet;
   using Message = typename A::Message;
@@ -40,8 +40,8 @@ class GuestHost : public net::Outside<typename M::Alphabet> {
   using OnReply = std::function<void(std::optional<Reply>&&)>;
 
   // The machine's instants are `ahead` of this process's time.
-  GuestHost(net::asio::io_context& io, M machine, net::MachineLog& store, Duration ahead,
-            Carry carry)
+  ServiceDriver(net::asio::io_context& io, M machine, net::MachineLog& store, Duration ahead,
+                Carry carry)
       : io_(io),
         store_(store),
         carry_(std::move(carry)),

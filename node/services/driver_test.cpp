@@ -90,11 +90,11 @@ struct Desk {
   }
 };
 
-class Office final : public GuestHost<Clerk> {
+class Office final : public ServiceDriver<Clerk> {
  public:
   Office(Desk& desk, net::SharedLog& log) : Office(desk, log.open()) {}
   Office(Desk& desk, net::MachineLog& store)
-      : GuestHost(
+      : ServiceDriver(
             desk.io, Clerk{}, store, seconds(1000),
             [&desk](NodeId to, net::Channel channel, std::string_view message) {
               desk.carried.push_back(std::to_string(to.value()) +
@@ -103,7 +103,7 @@ class Office final : public GuestHost<Clerk> {
             }) {
     begin(decode_records<Note>(store.take_recovered()));
   }
-  using GuestHost::sampled;
+  using ServiceDriver::sampled;
   Lines durable;
 
  private:
@@ -117,7 +117,7 @@ std::string encoded(const std::string& text) {
 }
 
 // What was replied, or "none".
-GuestHost<Clerk>::OnReply into(Lines& replies) {
+ServiceDriver<Clerk>::OnReply into(Lines& replies) {
   return
       [&replies](std::optional<Note>&& reply) { replies.push_back(reply ? reply->text : "none"); };
 }

@@ -9,29 +9,31 @@
 namespace lockstep::node {
 
 // By their place on the wire: add at the end only.
-enum class Guest : std::uint8_t { election, messages, files, groups };
+enum class ServiceId : std::uint8_t { election, messages, files, groups };
 
-struct GuestKind {
+struct ServiceKind {
   std::string_view name;     // in /v1/status, and of its folder below `data`
   std::string_view missing;  // what a node without it says
 };
 
-namespace guests {
-inline constexpr GuestKind kinds[] = {
+namespace services {
+inline constexpr ServiceKind kinds[] = {
     {"election", "this node runs no election; election.quorum turns it on"},
     {"messages", "this node keeps no messages; messages.mode turns them on"},
     {"files", "this node shares no files; files.mode turns that on"},
     {"groups",
      "this cluster is not sharded; set groups.shards or groups.count when you bootstrap a "
      "cluster"}};
-}  // namespace guests
+}  // namespace services
 
-constexpr std::size_t enumerator_count(Guest) { return std::size(guests::kinds); }
-constexpr const GuestKind& kind_of(Guest guest) {
-  return guests::kinds[static_cast<std::size_t>(guest)];
+constexpr std::size_t enumerator_count(ServiceId) { return std::size(services::kinds); }
+constexpr const ServiceKind& kind_of(ServiceId service) {
+  return services::kinds[static_cast<std::size_t>(service)];
 }
 // In the node's log, behind the store.
-constexpr std::uint32_t machine_id(Guest guest) { return static_cast<std::uint32_t>(guest) + 2; }
-constexpr std::string_view name_of(Guest guest) { return kind_of(guest).name; }
+constexpr std::uint32_t machine_id(ServiceId service) {
+  return static_cast<std::uint32_t>(service) + 2;
+}
+constexpr std::string_view name_of(ServiceId service) { return kind_of(service).name; }
 
 }  // namespace lockstep::node

@@ -15,16 +15,16 @@ constexpr Duration apart_unsaid = seconds(1);
 
 }  // namespace
 
-Leadership::Leadership(const Config& config, Host& host, Gateway& gateway, Guests& guests,
-                       Events& events)
+Leadership::Leadership(const Config& config, StoreDriver& host, Gateway& gateway,
+                       ServiceRegistry& services, Events& events)
     : config_(config),
-      host_(host),
+      driver_(host),
       gateway_(gateway),
       events_(events),
-      part_(*guests.find<ElectionPart>()),
+      part_(*services.find<ElectionService>()),
       election_(part_.election()),
       messages_(config.messages.machine.mode == lamport::Mode::replicated
-                    ? guests.find<MessagesPart>()
+                    ? services.find<MessagesService>()
                     : nullptr),
       one_leader_(config.kv.raft, config.messages.machine.election.heartbeat_timeout),
       one_at_(net::now()) {
@@ -37,12 +37,12 @@ fencing::Token Leadership::token() const {
 }
 
 std::optional<kv::Fence> Leadership::fence() const {
-  return leadership::fence_of(host_.replica(), token());
+  return leadership::fence_of(driver_.replica(), token());
 }
 
 void Leadership::end_of_burst() {
   const Instant now = net::now();
-  const kv::Replica& store = host_.replica();
+  const kv::Replica& store = driver_.replica();
   if (leadership::store_guards(store.raft()))
     part_.api().show(store.store().fences().granted(leadership::election_issuer).newest,
                      fence().has_value());
@@ -53,18 +53,18 @@ void Leadership::end_of_burst() {
   }
   if (!config_.election.leads_all) return;
   leadership::Leaders seen = leadership::leaders_of(now, store, token());
-  seen.may_lead = seen.may_lead && !retired_ && !host_.is_full();
+  seen.may_lead = seen.may_lead && !retired_ && !driver_.is_full();
   // What comes of it shows in who leads.
   if (one_leader_.claims_store(now, seen))
     gateway_.ask_once(seen.store, kv::TransferLeadership{seen.self}, [](auto&&) {});
   const auto next = one_leader_.appointed(now, seen);
   if (messages_ != nullptr && std::exchange(appointed_, next) != next) messages_->appoint(next);
-  if (messages_ != nullptr && one_leader_.announces(now, seen)) host_.announce({});
+  if (messages_ != nullptr && one_leader_.announces(now, seen)) driver_.announce({});
   tell(now);
 }
 
 Leadership::Who Leadership::who() const {
-  Who leads{election_.machine().leader(), host_.raft().leader(), {}};
+  Who leads{election_.machine().leader(), driver_.raft().leader(), {}};
   if (messages_ != nullptr) leads.messages = messages_->leader().value_or(nobody);
   return leads;
 }
@@ -74,13 +74,13 @@ std::string Leadership::why_apart(const Who& leads) const {
   if (!config_.election.leads_all)
     return "election.leads is election: each service elects its own leader";
   if (leads.store == nobody) return "the store has no leader; it needs a majority of its voters";
-  if (!leadership::store_guards(host_.raft()))
+  if (!leadership::store_guards(driver_.raft()))
     return "each protocol elects its own leader below level 3; with all members running, run "
            "lockstepctl upgrade --finish";
   if (leads.elected == nobody)
     return "the election has no leader; until it does, the store elects its own";
   const Epoch granted =
-      host_.replica().store().fences().granted(leadership::election_issuer).first.epoch;
+      driver_.replica().store().fences().granted(leadership::election_issuer).first.epoch;
   if (election_.machine().epoch() < granted)
     return fmt::format(
         "the store has granted epoch {}, and the election is at {}; if this persists, run "
@@ -91,7 +91,7 @@ std::string Leadership::why_apart(const Who& leads) const {
         "member {} is elected but member {} leads the store; leadership moves to the elected "
         "member once it is up and has caught up",
         leads.elected.value(), leads.store.value());
-  if (!host_.replica().store().guarded().taken_over().ended)
+  if (!driver_.replica().store().guarded().taken_over().ended)
     return "the message log elects its own leader until every voter has run an election";
   return fmt::format(
       "member {} does not say that it leads the message log; see that it has the same "
@@ -106,8 +106,8 @@ void Leadership::tell(Instant now) {
   const NodeId one = leads.is_one() ? leads.elected : nobody;
   if (told_ == one || (one == nobody && now < one_at_ + apart_unsaid)) return;
   told_ = one;
-  if (one == nobody) return events_.add(host_.raft().term(), "leaders_apart", why_apart(leads));
-  events_.add(host_.raft().term(), "one_leader",
+  if (one == nobody) return events_.add(driver_.raft().term(), "leaders_apart", why_apart(leads));
+  events_.add(driver_.raft().term(), "one_leader",
               fmt::format("member {} is elected and leads the store{}", one.value(),
                           leads.messages ? " and the message log" : ""));
 }

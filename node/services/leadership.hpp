@@ -8,20 +8,21 @@
 #include "core/leadership/one_leader.hpp"
 #include "core/leadership/token_agent.hpp"
 #include "node/config/json.hpp"
-#include "node/telemetry/events.hpp"
-#include "node/store/gateway.hpp"
 #include "node/services/registry.hpp"
+#include "node/store/gateway.hpp"
+#include "node/telemetry/events.hpp"
 
 namespace lockstep::node {
 
 class Election;
-class ElectionPart;
-class MessagesPart;
+class ElectionService;
+class MessagesService;
 
 class Leadership {
  public:
-  // REQUIRES: the election is among the guests.
-  Leadership(const Config& config, Host& host, Gateway& gateway, Guests& guests, Events& events);
+  // REQUIRES: the election is among the services.
+  Leadership(const Config& config, StoreDriver& host, Gateway& gateway, ServiceRegistry& services,
+             Events& events);
 
   void end_of_burst();
   // The node ends, and asks for nothing more.
@@ -47,12 +48,12 @@ class Leadership {
   void tell(Instant now);
 
   const Config& config_;
-  Host& host_;
+  StoreDriver& driver_;
   Gateway& gateway_;
   Events& events_;
-  ElectionPart& part_;
+  ElectionService& part_;
   const Election& election_;
-  MessagesPart* const messages_;  // null: none with a leader
+  MessagesService* const messages_;  // null: none with a leader
   leadership::TokenAgent agent_;
   leadership::OneLeader one_leader_;
   std::optional<NodeId> appointed_;

@@ -1,4 +1,5 @@
-// Opinion: what a machine beside the store says to the next step of a change of members.
+// ReconfigurationVote: what a machine beside the store says to the next step of a change of
+// members.
 #pragma once
 
 #include <cstdint>
@@ -9,19 +10,19 @@
 
 namespace lockstep::node {
 
-struct Opinion {
-  Guest guest{};
+struct ReconfigurationVote {
+  ServiceId service{};
   bool consents = false;       // for all members (core/base/roster.hpp)
   std::uint64_t settings = 0;  // a digest of what the next voters must have alike
   std::string lacks;           // here, to go by them, and what to do; empty: nothing
   static constexpr std::string_view name = "opinion";
   static constexpr void fields(auto& self, auto&& visit) {
-    visit("guest", self.guest);
+    visit("guest", self.service);
     visit("consents", self.consents);
     visit("settings", self.settings);
     visit("lacks", self.lacks);
   }
-  friend bool operator==(const Opinion&, const Opinion&) = default;
+  friend bool operator==(const ReconfigurationVote&, const ReconfigurationVote&) = default;
 };
 
 }  // namespace lockstep::node

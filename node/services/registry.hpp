@@ -1,5 +1,5 @@
-// Guests: the machines beside the store. They are told the store's members, and its leader asks
-// them, on all members, before the voters change (core/base/roster.hpp).
+// ServiceRegistry: the machines beside the store. They are told the store's members, and its leader
+// asks them, on all members, before the voters change (core/base/roster.hpp).
 #pragma once
 
 #include <memory>
@@ -8,25 +8,26 @@
 #include <vector>
 
 #include "core/quorum/signature.hpp"
-#include "node/services/service.hpp"
 #include "node/membership/consent.hpp"
+#include "node/services/service.hpp"
 #include "node/store/driver.hpp"
 
 namespace lockstep::node {
 
-class Guests {
+class ServiceRegistry {
  public:
-  using Parts = std::vector<std::unique_ptr<GuestPart>>;
+  using List = std::vector<std::unique_ptr<Service>>;
 
   // The keyring is there where the configuration has an election. Throws net::StorageFailed.
-  Guests(const GuestPart::Setting& node, std::optional<quorum::Keyring> keyring, Host& host);
+  ServiceRegistry(const Service::Setting& node, std::optional<quorum::Keyring> keyring,
+                  StoreDriver& host);
 
-  [[nodiscard]] const Parts& parts() const { return parts_; }
+  [[nodiscard]] const List& services() const { return services_; }
   // Null: this node runs none.
-  [[nodiscard]] GuestPart* find(Guest guest) const;
-  template <class Part>
-  [[nodiscard]] Part* find() const {
-    return static_cast<Part*>(find(Part::kind));
+  [[nodiscard]] Service* find(ServiceId service) const;
+  template <class Hosted>
+  [[nodiscard]] Hosted* find() const {
+    return static_cast<Hosted*>(find(Hosted::kind));
   }
 
   void start();         // after the host's
@@ -39,17 +40,17 @@ class Guests {
   void follow_list();
   void poll(Instant now);
   void hear(NodeId from, Poll&& poll);
-  [[nodiscard]] std::vector<Opinion> opinions(const raft::Consent& step);
+  [[nodiscard]] std::vector<ReconfigurationVote> opinions(const raft::Consent& step);
 
-  const GuestPart::Setting node_;
-  Host& host_;
-  Parts parts_;
+  const Service::Setting node_;
+  StoreDriver& driver_;
+  List services_;
   std::optional<RosterNumber> told_;
   Instant started_;
   std::optional<Instant> founded_;     // when it was first seen to go by a list
   std::optional<raft::Consent> step_;  // that is asked about
   Instant asked_first_, asked_last_;
-  Opinions opinions_;
+  ReconfigurationVotes opinions_;
   std::string obstacle_, logged_;
 };
 

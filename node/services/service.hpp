@@ -1,4 +1,4 @@
-// GuestPart: a machine beside the store with all that a node needs of it: its log, what travels to
+// Service: a machine beside the store with all that a node needs of it: its log, what travels to
 // it, and what it tells of itself. What is asked of it over HTTP stands in node/api/routes.cpp.
 //
 // Used by one thread at a time: that of `io`.
@@ -29,7 +29,7 @@ class Streams {
   virtual void add_event(std::string kind, std::string text) = 0;
 };
 
-class GuestPart {
+class Service {
  public:
   using Carry = std::function<void(NodeId to, net::Channel channel, std::string_view message)>;
 
@@ -43,8 +43,8 @@ class GuestPart {
     [[nodiscard]] FolderId folder() const { return FolderId(disk.segments().salt()); }
   };
 
-  virtual ~GuestPart() = default;
-  [[nodiscard]] virtual Guest guest() const = 0;
+  virtual ~Service() = default;
+  [[nodiscard]] virtual ServiceId service() const = 0;
 
   virtual void start() = 0;
   // False: that is no message of this machine.
@@ -56,8 +56,8 @@ class GuestPart {
   // folders.
   virtual void reach(std::uint32_t /*level*/) {}
   // On leaving that roster for these voters. Nothing: it has no quorums, and goes along with any.
-  [[nodiscard]] virtual std::optional<Opinion> opinion(RosterNumber /*roster*/,
-                                                       const Seats& /*next*/) {
+  [[nodiscard]] virtual std::optional<ReconfigurationVote> opinion(RosterNumber /*roster*/,
+                                                                   const Seats& /*next*/) {
     return std::nullopt;
   }
   // The node ends: an office is handed over.

@@ -5,17 +5,17 @@
 #include <utility>
 
 #include "core/kv/plain.hpp"
-#include "node/system/true_random.hpp"
-#include "node/store/polled_changes.hpp"
 #include "node/auth/authenticator.hpp"
+#include "node/store/polled_changes.hpp"
+#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 
-Coordinator::Coordinator(net::asio::io_context& io, const Config& config, Host& host,
-                         Gateway& gateway, FollowerReads& reads, GroupsPart& part, net::Log& log)
+Coordinator::Coordinator(net::asio::io_context& io, const Config& config, StoreDriver& host,
+                         Gateway& gateway, FollowerReads& reads, GroupsService& part, net::Log& log)
     : io_(io),
       config_(config),
-      host_(host),
+      driver_(host),
       gateway_(gateway),
       reads_(reads),
       part_(part),
@@ -24,7 +24,7 @@ Coordinator::Coordinator(net::asio::io_context& io, const Config& config, Host& 
       leases_(host, gateway, part) {}
 
 bool Coordinator::has_groups() const {
-  const raft::ClusterId id = host_.raft().configuration().cluster;
+  const raft::ClusterId id = driver_.raft().configuration().cluster;
   return id != raft::ClusterId() ? node::has_groups(id)
                                  : config_.groups.is_on() || config_.groups.is_coordinator;
 }
@@ -67,7 +67,7 @@ Gateway& Coordinator::lane_of(groups::GroupId group) {
 
 void Coordinator::send(At at, kv::Request&& request, Gateway::DoneOnce done) {
   auto* const asked = std::get_if<kv::ClientRequest>(&request);
-  const NodeId leader = host_.raft().leader();
+  const NodeId leader = driver_.raft().leader();
   if (at == At::store ? leader == nobody : !part_.runs())
     return done(kv::Busy{asked != nullptr ? asked->serial : kv::Serial{}});
   if (at == At::store) return gateway_.ask_once(leader, std::move(request), std::move(done));
@@ -81,7 +81,7 @@ void Coordinator::send(At at, kv::Request&& request, Gateway::DoneOnce done) {
 // end all that are yet to come.
 void Coordinator::ask_once(kv::ClientRequest request, Gateway::DoneOnce done) {
   const auto was_opened = [this, id = request.session] {
-    return id.value() <= host_.replica().applied().value();
+    return id.value() <= driver_.replica().applied().value();
   };
   if (kv::is_read(request.operation) || was_opened())
     return ask_in_session(std::move(request), std::move(done));
@@ -118,7 +118,7 @@ void Coordinator::ask_in_session(kv::ClientRequest request, Gateway::DoneOnce do
 void Coordinator::carry_out(kv::Operation&& operation, const Perform& perform, Gateway::Done done) {
   auto* const asked = std::get_if<kv::Authorized>(&operation);
   if (asked == nullptr) return done(kv::Failed{kv::Reason::never_sent});  // it is not founded yet
-  if (!Doorkeeper::is_revocable(asked->by) && leases_named(asked->action).empty())
+  if (!Authenticator::is_revocable(asked->by) && leases_named(asked->action).empty())
     return carry_out_now(std::move(*asked), perform, std::move(done));
   reads_.confirm(
       [this, perform, later = std::move(*asked), then = std::move(done)](bool is_current) mutable {
@@ -128,7 +128,7 @@ void Coordinator::carry_out(kv::Operation&& operation, const Perform& perform, G
 }
 
 std::optional<kv::Refused> Coordinator::refusal(const kv::Authorized& asked) const {
-  const kv::Store& store = host_.replica().store();
+  const kv::Store& store = driver_.replica().store();
   std::optional<kv::Refused> refused = store.tokens().refusal(asked.by, asked.action);
   if (refused) return refused;
   for (const kv::LeaseId id : leases_named(asked.action)) {
@@ -146,7 +146,7 @@ void Coordinator::carry_out_now(kv::Authorized asked, const Perform& perform, Ga
   if (std::holds_alternative<kv::RevokeLease>(asked.action))
     return revoke(asked, perform, std::move(done));
   for (const kv::LeaseId lease : leases_named(asked.action)) {
-    if (host_.replica().store().leases().is_bound(lease))
+    if (driver_.replica().store().leases().is_bound(lease))
       return unbind(lease, std::move(asked), perform, std::move(done));
   }
   const auto* const wish = std::get_if<kv::Transaction>(&asked.action);

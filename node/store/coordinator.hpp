@@ -12,26 +12,26 @@
 #include <set>
 #include <vector>
 
-#include "node/store/groups_service.hpp"
 #include "node/store/changes.hpp"
+#include "node/store/driver.hpp"
 #include "node/store/follower_reads.hpp"
 #include "node/store/gateway.hpp"
-#include "node/store/driver.hpp"
+#include "node/store/groups_service.hpp"
 #include "node/store/lease_collector.hpp"
 
 namespace lockstep::node {
 
 class Coordinator {
  public:
-  Coordinator(net::asio::io_context& io, const Config& config, Host& host, Gateway& gateway,
-              FollowerReads& reads, GroupsPart& part, net::Log& log);
+  Coordinator(net::asio::io_context& io, const Config& config, StoreDriver& host, Gateway& gateway,
+              FollowerReads& reads, GroupsService& part, net::Log& log);
 
   // As the log says, and until it does, the configuration.
   [[nodiscard]] bool has_groups() const;
   [[nodiscard]] bool takes(const kv::Operation& operation) const {
     return has_groups() && is_about_keys(operation);
   }
-  [[nodiscard]] GroupsPart& part() const { return part_; }
+  [[nodiscard]] GroupsService& part() const { return part_; }
 
   // As the gateway's. REQUIRES: takes(). A transaction that is granted a lease finds one item more
   // than it gets, which names that lease.
@@ -77,10 +77,10 @@ class Coordinator {
 
   net::asio::io_context& io_;
   const Config& config_;
-  const Host& host_;
+  const StoreDriver& driver_;
   Gateway& gateway_;
   FollowerReads& reads_;
-  GroupsPart& part_;
+  GroupsService& part_;
   net::Log& log_;
   // One session for all groups, under the map's id. While something holds its window up, each group
   // has its own, so that one without a leader stops no other.

@@ -87,7 +87,7 @@ void Coordinator::write_with_ttl(kv::Authorized write, const Perform& perform, G
     done(std::move(reply));
   };
   kv::Authorized grant{write.by, write.own_session, write.capacity, kv::GrantLease{ttl}};
-  if (host_.replica().store().leases().binds()) grant.action = kv::GrantBoundLease{ttl};
+  if (driver_.replica().store().leases().binds()) grant.action = kv::GrantBoundLease{ttl};
   perform(At::store, std::move(grant),
           [perform, written, done, asked = std::move(write)](kv::ClientReply&& granted) mutable {
             const auto* const committed = result_in<kv::Committed>(granted);

@@ -8,7 +8,7 @@
 namespace lockstep::node {
 
 void Coordinator::end_of_burst() {
-  if (!node::has_groups(host_.raft().configuration().cluster)) return;
+  if (!node::has_groups(driver_.raft().configuration().cluster)) return;
   if (!part_.is_founded()) return found();
   const Instant now = net::now();
   if (!part_.runs() || now < looks_next_) return;
@@ -19,7 +19,7 @@ void Coordinator::end_of_burst() {
 }
 
 void Coordinator::found() {
-  const kv::Store& store = host_.replica().store();
+  const kv::Store& store = driver_.replica().store();
   if (const auto kept = store.data().find(founding_key); kept != store.data().end()) {
     part_.found(kept->second);
     return net::asio::post(io_, [] {});
@@ -27,7 +27,7 @@ void Coordinator::found() {
   if (founds_ || !config_.groups.is_on() || !store.has_revisions()) return;
   founds_ = true;
   kv::Step put{kv::Verb::put, founding_key};
-  wire::encode(founding_of(config_.groups, host_.raft().roster().voters), put.value);
+  wire::encode(founding_of(config_.groups, driver_.raft().roster().voters), put.value);
   const kv::Transaction if_first{{{founding_key}}, {std::move(put)}};
   gateway_.run(kv::Authorized{.by = kv::the_operator, .action = if_first},
                [this](const kv::ClientReply& reply) {

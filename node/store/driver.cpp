@@ -10,9 +10,9 @@
 #include "core/raft/recovery.hpp"
 #include "core/wire/codec.hpp"
 #include "node/services/records.hpp"
-#include "node/system/true_random.hpp"
 #include "node/store/disk_room.hpp"
 #include "node/store/driver_memory.hpp"
+#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -110,8 +110,8 @@ bool writes(const kv::Request& request) {
 
 }  // namespace
 
-Host::Host(net::asio::io_context& io, const Config& config, net::SharedLog& disk, Events& events,
-           net::Log& log, OnReply on_reply)
+StoreDriver::StoreDriver(net::asio::io_context& io, const Config& config, net::SharedLog& disk,
+                         Events& events, net::Log& log, OnReply on_reply)
     : config_(config),
       disk_(disk),
       store_(disk.open()),
@@ -137,8 +137,8 @@ Host::Host(net::asio::io_context& io, const Config& config, net::SharedLog& disk
   transport_.on_part([this](NodeId from) { hear_part(from); });
 }
 
-net::Introductions Host::introductions() {
-  return {[this] { return membership_.own_card(raft()); },
+net::Introductions StoreDriver::introductions() {
+  return {[this] { return membership_.own_peer_info(raft()); },
           [this](NodeId from, const std::optional<std::string>& card) {
             auto reason = membership_.judge(raft(), from, card);
             transport_.set_peers(membership_.peers());
@@ -146,7 +146,7 @@ net::Introductions Host::introductions() {
           }};
 }
 
-void Host::start() {
+void StoreDriver::start() {
   driver_.start(std::move(recovered_));
   use_members();
   if (identity_.goes_by_list()) go_by_list();
@@ -155,20 +155,20 @@ void Host::start() {
   timings_.committed = timings_.committed_at_start = raft().log().last_index().value();
 }
 
-void Host::use_members() {
+void StoreDriver::use_members() {
   membership_.configured(raft());
   transport_.set_peers(membership_.peers());
   if (members_changed_) members_changed_();
 }
 
-void Host::go_by_list() {
+void StoreDriver::go_by_list() {
   kv::ListMembers list;
   for (const Member& member : config_.members) list.members.push_back(member.id);
   ask(config_.id, no_reply_wanted, std::move(list));
 }
 
 // Until the log names the members, or this one goes by its list.
-void Host::look_for_cluster() {
+void StoreDriver::look_for_cluster() {
   if (raft().configured_at() != raft::LogIndex() || identity_.goes_by_list()) return;
   if (membership_.begins(raft(), net::now())) {
     log_.info("bootstrapping a cluster with the configured members");
@@ -183,7 +183,7 @@ void Host::look_for_cluster() {
   });
 }
 
-void Host::look_for_peers() {
+void StoreDriver::look_for_peers() {
   dial_again_.expires_after(at_one_address);
   dial_again_.async_wait([this](const net::ErrorCode& error) {
     if (error) return;
@@ -196,7 +196,7 @@ void Host::look_for_peers() {
 }
 
 // In a new cluster, as soon as all have been heard.
-void Host::name_members(Instant now) {
+void StoreDriver::name_members(Instant now) {
   if (!leads() || !membership_.names_by_itself(raft()) ||
       (named_last_ && now < *named_last_ + config_.kv.raft.heartbeat))
     return;
@@ -204,11 +204,11 @@ void Host::name_members(Instant now) {
   ask(config_.id, no_reply_wanted, naming());
 }
 
-kv::RaiseLevel Host::naming() const {
+kv::RaiseLevel StoreDriver::naming() const {
   return {membership_.common_level(), {membership_.new_id(raft()), membership_.contacts()}};
 }
 
-void Host::end_of_burst(net::EventLoop& loop) {
+void StoreDriver::end_of_burst(net::EventLoop& loop) {
   if (burst_requests_ > 0) latest_requests_ = std::exchange(burst_requests_, 0);
   transport_.flush();
   replication_.look_at(raft(), net::now());
@@ -216,7 +216,7 @@ void Host::end_of_burst(net::EventLoop& loop) {
   look_at_disk();
 }
 
-void Host::write_log(net::EventLoop& loop) {
+void StoreDriver::write_log(net::EventLoop& loop) {
   auto batch = disk_.take();
   const Instant begun = net::now();
   const bool has_own = waiting_ > 0;
@@ -240,7 +240,7 @@ void Host::write_log(net::EventLoop& loop) {
   store_.release(replica().released().value());
 }
 
-void Host::ask(NodeId at, std::uint64_t number, kv::Request&& asked) {
+void StoreDriver::ask(NodeId at, std::uint64_t number, kv::Request&& asked) {
   if (at == config_.id) {
     request(RequestId((std::uint64_t{at.value()} << number_bits) | number), std::move(asked));
     return;
@@ -255,7 +255,7 @@ void Host::ask(NodeId at, std::uint64_t number, kv::Request&& asked) {
 }
 
 // The entry that removes a member is not sent to it: the joint one is the last that it sees.
-bool Host::is_shut_out() const {
+bool StoreDriver::is_shut_out() const {
   if (membership_.is_removed(raft())) return true;
   const raft::Configuration& is = raft().configuration();
   const auto has_self = [this](const std::vector<raft::Member>& list) {
@@ -270,14 +270,14 @@ bool Host::is_shut_out() const {
 }
 
 // A file system that does not tell is found full when a segment cannot be made.
-void Host::measure_disk() {
+void StoreDriver::measure_disk() {
   std::error_code untold;
   const auto space = std::filesystem::space(config_.data, untold);
   capacity_ = untold || space.capacity == 0 ? UINT64_MAX
                                             : space.available + disk_.segments().bytes_on_disk();
 }
 
-void Host::look_at_disk() {
+void StoreDriver::look_at_disk() {
   DiskRoom disk;
   if (raft().level() >= 2 && config_.kv.raft.snapshot_bytes > 0) {
     disk = {disk_.usable_bytes(capacity_), raft().bytes_for_snapshot(),
@@ -305,11 +305,11 @@ void Host::look_at_disk() {
                     kv::TakeSnapshot{});
 }
 
-void Host::lay_down() {
+void StoreDriver::lay_down() {
   if (leads()) ask(config_.id, no_reply_wanted, kv::TransferLeadership{});
 }
 
-void Host::request(RequestId id, kv::Request&& request) {
+void StoreDriver::request(RequestId id, kv::Request&& request) {
   idle_guard_.touch();
   if (leads() && !has_room() && writes(request)) {
     answer(id, kv::Busy{serial_of(request)});
@@ -329,7 +329,7 @@ void Host::request(RequestId id, kv::Request&& request) {
     transport_.flush();
 }
 
-bool Host::deliver(NodeId from, std::string_view bytes) {
+bool StoreDriver::deliver(NodeId from, std::string_view bytes) {
   if (const auto parcel = read_parcel(bytes)) {
     links_[from].heard = net::now();
     return pass_on(from, *parcel);
@@ -358,36 +358,37 @@ bool Host::deliver(NodeId from, std::string_view bytes) {
   return true;
 }
 
-bool Host::pass_on(NodeId from, const ParcelView& parcel) {
-  const auto guest = guests_.find(parcel.guest);
-  return guest == guests_.end() || guest->second(from, parcel.message);
+bool StoreDriver::pass_on(NodeId from, const ParcelView& parcel) {
+  const auto service = services_.find(parcel.service);
+  return service == services_.end() || service->second(from, parcel.message);
 }
 
-void Host::carry(Guest guest, NodeId to, net::Channel channel, std::string_view message) {
+void StoreDriver::carry(ServiceId service, NodeId to, net::Channel channel,
+                        std::string_view message) {
   buffer_.clear();
-  append_parcel(guest, message, buffer_);
+  append_parcel(service, message, buffer_);
   transport_.send(to, channel, buffer_);
 }
 
-void Host::send(NodeId to, Poll&& poll) {
+void StoreDriver::send(NodeId to, Poll&& poll) {
   buffer_.clear();
   wire::encode(Envelope(std::move(poll)), buffer_);
   transport_.send(to, net::Channel::reliable, buffer_);
 }
 
-void Host::send(NodeId to, Ping ping) {
+void StoreDriver::send(NodeId to, Ping ping) {
   buffer_.clear();
   wire::encode(Envelope(ping), buffer_);
   transport_.send(to, net::Channel::reliable, buffer_);
 }
 
-void Host::send(NodeId to, LeaseInquiry&& inquiry) {
+void StoreDriver::send(NodeId to, LeaseInquiry&& inquiry) {
   buffer_.clear();
   wire::encode(Envelope(std::move(inquiry)), buffer_);
   transport_.send(to, net::Channel::reliable, buffer_);
 }
 
-void Host::announce(const Envelope& word) {
+void StoreDriver::announce(const Envelope& word) {
   buffer_.clear();
   wire::encode(word, buffer_);
   for (const Member& member : members()) {
@@ -395,9 +396,9 @@ void Host::announce(const Envelope& word) {
   }
 }
 
-void Host::consent(raft::Consent step) { ask(config_.id, no_reply_wanted, std::move(step)); }
+void StoreDriver::consent(raft::Consent step) { ask(config_.id, no_reply_wanted, std::move(step)); }
 
-void Host::hear(NodeId from, raft::Message&& message) {
+void StoreDriver::hear(NodeId from, raft::Message&& message) {
   const auto* answer = std::get_if<raft::MemberAnswer>(&message);
   if (answer != nullptr && !membership_.counts(raft(), {from, answer->folder})) return;
   time_answer(from, message);
@@ -420,7 +421,7 @@ void Host::hear(NodeId from, raft::Message&& message) {
 
 // A long message keeps those behind it waiting: the peer's latest sign of life counts once more, or
 // a leader would be deposed by its own large entry. To Raft it is a message that came twice.
-void Host::hear_part(NodeId from) {
+void StoreDriver::hear_part(NodeId from) {
   Link& link = links_[from];
   const Instant now = net::now();
   if (!link.sign_of_life || now < link.heard + config_.kv.raft.heartbeat) return;
@@ -428,7 +429,7 @@ void Host::hear_part(NodeId from) {
   driver_.receive(from, *link.sign_of_life);
 }
 
-void Host::time_append(NodeId to, const raft::Message& message) {
+void StoreDriver::time_append(NodeId to, const raft::Message& message) {
   const auto* append = std::get_if<raft::AppendEntries>(&message);
   if (append == nullptr) return;
   Link& link = links_[to];
@@ -438,7 +439,7 @@ void Host::time_append(NodeId to, const raft::Message& message) {
   link.expected = raft::LogIndex(append->prev_index.value() + append->entries.size());
 }
 
-void Host::time_answer(NodeId from, const raft::Message& message) {
+void StoreDriver::time_answer(NodeId from, const raft::Message& message) {
   Link& link = links_[from];
   if (!link.asked) return;
   const auto* accepted = raft::answer_in<raft::AppendAccepted>(message);
@@ -450,7 +451,7 @@ void Host::time_answer(NodeId from, const raft::Message& message) {
   }
 }
 
-void Host::send(NodeId to, raft::Message&& message) {
+void StoreDriver::send(NodeId to, raft::Message&& message) {
   time_append(to, message);
   replication_.sent(to, message);
   const auto* answer = std::get_if<raft::MemberAnswer>(&message);
@@ -465,7 +466,7 @@ void Host::send(NodeId to, raft::Message&& message) {
   transport_.send(to, channel, buffer_);
 }
 
-void Host::persist(std::vector<raft::Record>&& records) {
+void StoreDriver::persist(std::vector<raft::Record>&& records) {
   // While writes come one by one, no other is waited for: the followers' disks are the longest way.
   if (waiting_ == 0 && latest_batch_ == 1 && leads()) transport_.flush();
   if (waiting_ == 0) waiting_since_ = net::now();
@@ -477,7 +478,7 @@ void Host::persist(std::vector<raft::Record>&& records) {
   }
 }
 
-void Host::answer(RequestId id, kv::Reply&& reply) {
+void StoreDriver::answer(RequestId id, kv::Reply&& reply) {
   const NodeId asker(static_cast<std::uint32_t>(id.value() >> number_bits));
   const std::uint64_t number = id.value() & number_mask;
   if (asker == config_.id) {

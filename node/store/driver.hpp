@@ -1,4 +1,4 @@
-// Host: one replica of the store, on its transport and its disk.
+// StoreDriver: one replica of the store, on its transport and its disk.
 //
 // Turns what arrives into events and performs the effects; the machine decides. What the disk must
 // hold before an answer may leave is written at the end of a burst, all of it with one sync.
@@ -23,21 +23,21 @@
 #include "node/config/config.hpp"
 #include "node/membership/membership.hpp"
 #include "node/store/envelope.hpp"
+#include "node/store/round_trips.hpp"
 #include "node/telemetry/events.hpp"
 #include "node/telemetry/replication_watch.hpp"
-#include "node/store/round_trips.hpp"
 #include "node/telemetry/timings.hpp"
 
 namespace lockstep::node {
 
-class Host final : public net::Outside<kv::Replica::Alphabet> {
+class StoreDriver final : public net::Outside<kv::Replica::Alphabet> {
  public:
   // The reply to what this member asked, of itself or of another one.
   using OnReply = std::function<void(NodeId from, std::uint64_t number, kv::Reply&&)>;
 
   // Throws net::LogDamaged, and what Transport throws.
-  Host(net::asio::io_context& io, const Config& config, net::SharedLog& disk, Events& events,
-       net::Log& log, OnReply on_reply);
+  StoreDriver(net::asio::io_context& io, const Config& config, net::SharedLog& disk, Events& events,
+              net::Log& log, OnReply on_reply);
 
   void start();
   // Sends what waits and writes what must be durable, of all machines, away from work.
@@ -71,10 +71,10 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   void ask(NodeId at, std::uint64_t number, kv::Request&& request);
 
   // A machine beside the store: what comes for it goes to `deliver`, which answers false to what
-  // is no message. What comes for a guest that is not there is dropped.
+  // is no message. What comes for a service that is not there is dropped.
   using Deliver = std::function<bool(NodeId from, std::string_view message)>;
-  void take_in(Guest guest, Deliver deliver) { guests_[guest] = std::move(deliver); }
-  void carry(Guest guest, NodeId to, net::Channel channel, std::string_view message);
+  void take_in(ServiceId service, Deliver deliver) { services_[service] = std::move(deliver); }
+  void carry(ServiceId service, NodeId to, net::Channel channel, std::string_view message);
   // The voters change only when those machines were asked.
   void on_poll(std::function<void(NodeId from, Poll&&)> hear) { on_poll_ = std::move(hear); }
   void send(NodeId to, Poll&& poll);
@@ -155,7 +155,7 @@ class Host final : public net::Outside<kv::Replica::Alphabet> {
   Membership membership_;
   net::Driver<kv::Replica> driver_;
   std::map<NodeId, Link> links_;
-  std::map<Guest, Deliver> guests_;
+  std::map<ServiceId, Deliver> services_;
   std::function<void(NodeId from, Poll&&)> on_poll_;
   std::function<void(NodeId from)> on_leads_log_ = [](NodeId) {};
   std::function<void(const Traced&)> on_traced_ = [](const Traced&) {};

@@ -1,4 +1,4 @@
-// Host: what Raft reports becomes events, timings and lines of the operator's log.
+// StoreDriver: what Raft reports becomes events, timings and lines of the operator's log.
 #include <algorithm>
 
 #include "core/base/overloaded.hpp"
@@ -16,7 +16,7 @@ std::string list_of(const std::vector<Member>& members) {
 
 }  // namespace
 
-void Host::notify(raft::Notice&& notice) {
+void StoreDriver::notify(raft::Notice&& notice) {
   events_.add(raft().term(), notice);
   if (const auto* committed = std::get_if<raft::Committed>(&notice)) {
     const Instant now = net::now();
@@ -29,7 +29,7 @@ void Host::notify(raft::Notice&& notice) {
   watch_election(notice);
 }
 
-void Host::watch_election(const raft::Notice& notice) {
+void StoreDriver::watch_election(const raft::Notice& notice) {
   const auto over = [this] {
     if (standing_since_) timings_.election.add(net::now() - *standing_since_);
     standing_since_.reset();

@@ -43,11 +43,11 @@ struct Replied {
 };
 
 struct Parcel {
-  Guest guest{};
+  ServiceId service{};
   std::string message;  // encoded
   static constexpr std::string_view name = "parcel";
   static constexpr void fields(auto& self, auto&& visit) {
-    visit("guest", self.guest);
+    visit("guest", self.service);
     visit("message", self.message);
   }
   friend bool operator==(const Parcel&, const Parcel&) = default;
@@ -56,7 +56,7 @@ struct Parcel {
 // A leader asks what the machines beside the store say to a step, and is told.
 struct Poll {
   raft::Consent step;
-  std::optional<std::vector<Opinion>> opinions;  // none: the question
+  std::optional<std::vector<ReconfigurationVote>> opinions;  // none: the question
   static constexpr std::string_view name = "poll";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("step", self.step);
@@ -110,12 +110,12 @@ using Envelope =
 
 // A parcel without a copy of its message, which may be large.
 struct ParcelView {
-  Guest guest{};
+  ServiceId service{};
   std::string_view message;
 };
 // As wire::encode(Envelope(Parcel{…}), out).
-inline void append_parcel(Guest guest, std::string_view message, std::string& out) {
-  wire::encode(Envelope(Parcel{guest, {}}), out);
+inline void append_parcel(ServiceId service, std::string_view message, std::string& out) {
+  wire::encode(Envelope(Parcel{service, {}}), out);
   out.pop_back();  // of no bytes
   wire::encode(static_cast<std::uint64_t>(message.size()), out);
   out.append(message);
@@ -126,7 +126,7 @@ inline void append_parcel(Guest guest, std::string_view message, std::string& ou
   static_assert(std::is_same_v<std::variant_alternative_t<3, Envelope>, Parcel>);
   if (source.varint() != 3) return std::nullopt;
   ParcelView parcel;
-  parcel.guest = static_cast<Guest>(source.varint(enumerator_count(Guest{}) - 1));
+  parcel.service = static_cast<ServiceId>(source.varint(enumerator_count(ServiceId{}) - 1));
   parcel.message = source.take(source.count());
   if (!source.complete()) return std::nullopt;
   return parcel;

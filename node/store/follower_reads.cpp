@@ -7,7 +7,7 @@ namespace lockstep::node {
 void FollowerReads::end_of_burst() {
   if (waiting_.empty()) return;
   const Instant now = net::now();
-  const NodeId leader = host_.raft().leader();
+  const NodeId leader = driver_.raft().leader();
   if (const auto question = leader == nobody ? std::nullopt : barrier_.question(now)) {
     gateway_.ask_once(
         leader, kv::AskReadIndex{}, [this, upto = *question](std::optional<kv::Reply>&& reply) {
@@ -16,7 +16,7 @@ void FollowerReads::end_of_burst() {
             barrier_.answer(upto, ready->index);
         });
   }
-  const kv::Ticket passed = barrier_.passed(host_.replica().applied());
+  const kv::Ticket passed = barrier_.passed(driver_.replica().applied());
   while (!waiting_.empty()) {
     const bool is_current = waiting_.front().ticket <= passed;
     if (!is_current && now < waiting_.front().until) return;

@@ -7,8 +7,8 @@
 #include <functional>
 
 #include "core/kv/read_barrier.hpp"
-#include "node/store/gateway.hpp"
 #include "node/store/driver.hpp"
+#include "node/store/gateway.hpp"
 
 namespace lockstep::node {
 
@@ -18,9 +18,9 @@ class FollowerReads {
   // leader said so in time, or this member did not get that far.
   using Then = std::function<void(bool is_current)>;
 
-  FollowerReads(const Config& config, const Host& host, Gateway& gateway)
+  FollowerReads(const Config& config, const StoreDriver& host, Gateway& gateway)
       : timeout_(config.request_timeout),
-        host_(host),
+        driver_(host),
         gateway_(gateway),
         barrier_(config.kv.raft.heartbeat) {}
 
@@ -46,7 +46,7 @@ class FollowerReads {
   };
 
   Duration timeout_;
-  const Host& host_;
+  const StoreDriver& driver_;
   Gateway& gateway_;
   kv::ReadBarrier barrier_;
   std::deque<Waiting> waiting_;

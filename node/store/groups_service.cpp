@@ -35,11 +35,11 @@ groups::Config machine_config(const Config& config, const Founding& founding) {
 
 }  // namespace
 
-GroupsPart::GroupsPart(const Setting& node, Carry carry, std::function<void()> works)
+GroupsService::GroupsService(const Setting& node, Carry carry, std::function<void()> works)
     : node_(node),
       carry_(std::move(carry)),
       works_(std::move(works)),
-      store_(open_guest_log(node.disk, node.config, kind, node.config.segment_bytes)),
+      store_(open_service_log(node.disk, node.config, kind, node.config.segment_bytes)),
       recovered_(decode_records<groups::Record>(store_.take_recovered())),
       bulk_alarm_(node.io, [this](TimerEpoch /*any*/) { persist({}); }) {
   if (const std::string flaw = groups::flaw_in(recovered_); !flaw.empty())
@@ -48,7 +48,7 @@ GroupsPart::GroupsPart(const Setting& node, Carry carry, std::function<void()> w
                           "data from the other members");
 }
 
-void GroupsPart::read(const std::string& encoded) {
+void GroupsService::read(const std::string& encoded) {
   founding_ = wire::decode<Founding>(encoded);
   if (!founding_ || founding_->map.groups.size() < 2 ||
       !founding_->map.groups.contains(groups::map_group))
@@ -58,7 +58,7 @@ void GroupsPart::read(const std::string& encoded) {
                     node_.config.data, first_map));
 }
 
-void GroupsPart::start() {
+void GroupsService::start() {
   const std::string path = node_.config.data + "/" + first_map;
   if (!net::real_files().exists(path)) return;
   const auto file = net::real_files().open(path);
@@ -67,7 +67,7 @@ void GroupsPart::start() {
 }
 
 // A start that found no `first_map` may have made some of them, and has done nothing else.
-void GroupsPart::found(const std::string& encoded) {
+void GroupsService::found(const std::string& encoded) {
   read(encoded);
   const Founding& founding = founding_.value();
   const auto own = std::find(founding.nodes.begin(), founding.nodes.end(),
@@ -84,7 +84,7 @@ void GroupsPart::found(const std::string& encoded) {
   }
 }
 
-void GroupsPart::begin() {
+void GroupsService::begin() {
   const groups::Node node(node_.config.id, machine_config(node_.config, founding_.value()),
                           true_random());
   Outside& outside = *this;
@@ -92,7 +92,7 @@ void GroupsPart::begin() {
   follow(roster_);
 }
 
-void GroupsPart::end_of_burst(Duration /*sync*/) {
+void GroupsService::end_of_burst(Duration /*sync*/) {
   if (!founding_ || store_.durable() < before_) return;
   if (!driver_) {
     buffer_.clear();
@@ -117,30 +117,31 @@ void GroupsPart::end_of_burst(Duration /*sync*/) {
     store_.release(below.value() + before_);
 }
 
-void GroupsPart::ask(groups::Request&& request, Then then) {
+void GroupsService::ask(groups::Request&& request, Then then) {
   if (then) open_.emplace(asked_ + 1, std::move(then));
   driver_.value().request(RequestId(++asked_), std::move(request));
 }
 
-bool GroupsPart::deliver(NodeId from, std::string_view message) {
+bool GroupsService::deliver(NodeId from, std::string_view message) {
   auto decoded = wire::decode<groups::Message>(message);
   if (decoded && driver_) driver_->receive(from, std::move(*decoded));
   return decoded.has_value();
 }
 
-void GroupsPart::follow(const Roster& roster) {
+void GroupsService::follow(const Roster& roster) {
   roster_ = roster;
   if (runs()) ask(roster);
 }
 
-std::optional<Opinion> GroupsPart::opinion(RosterNumber roster, const Seats& next) {
+std::optional<ReconfigurationVote> GroupsService::opinion(RosterNumber roster, const Seats& next) {
   if (!runs()) return std::nullopt;
-  Opinion said{kind, roster == roster_.number, 0, ""};
+  ReconfigurationVote said{kind, roster == roster_.number, 0, ""};
   const std::vector<NodeId> staying = Roster{{}, next, {}, {}}.nodes();
   const groups::Replica* const own = machine().replica(groups::map_group);
   for (const Seat& seat : roster_.is_joint() ? roster_.outgoing : roster_.voters) {
     if (groups::is_among(staying, seat.node)) continue;
-    if (own == nullptr || !own->knows_all_committed()) return Opinion{kind, false, 0, ""};
+    if (own == nullptr || !own->knows_all_committed())
+      return ReconfigurationVote{kind, false, 0, ""};
     const groups::ShardMap& map = own->state().map();
     if (!map.needs(seat.node)) continue;
     said = {kind, false, 0,
@@ -156,12 +157,12 @@ std::optional<Opinion> GroupsPart::opinion(RosterNumber roster, const Seats& nex
   return said;
 }
 
-void GroupsPart::lay_down() {
+void GroupsService::lay_down() {
   hands_over_ = runs();
   if (runs()) ask(groups::HandOver{}, [this](groups::Reply&& /*left*/) { hands_over_ = false; });
 }
 
-GroupsPart::Sums GroupsPart::sums() const {
+GroupsService::Sums GroupsService::sums() const {
   if (!runs()) return {};
   Sums sums{.led = machine().groups_led()};
   for (const groups::GroupId group : machine().groups()) {
@@ -174,13 +175,13 @@ GroupsPart::Sums GroupsPart::sums() const {
   return sums;
 }
 
-const std::string& GroupsPart::label_of(groups::GroupId group) const {
+const std::string& GroupsService::label_of(groups::GroupId group) const {
   static const std::string unknown = "?";
   const groups::Group* const found = founding_.value().map.groups.find(group);
   return found != nullptr ? found->label : unknown;
 }
 
-void GroupsPart::add_metrics(Exposition& out) const {
+void GroupsService::add_metrics(Exposition& out) const {
   if (!runs()) return;
   const auto each = [&](const char* name, const char* help, const auto& value_of) {
     out.metric(name, "gauge", help);
@@ -199,13 +200,13 @@ void GroupsPart::add_metrics(Exposition& out) const {
        [](const groups::Replica& one) { return one.state().shards().store().stamps().weight(); });
 }
 
-void GroupsPart::send(NodeId to, groups::Message&& message) {
+void GroupsService::send(NodeId to, groups::Message&& message) {
   buffer_.clear();
   wire::encode(message, buffer_);
   carry_(to, net::Channel::reliable, buffer_);
 }
 
-void GroupsPart::persist(std::vector<groups::Record>&& records) {
+void GroupsService::persist(std::vector<groups::Record>&& records) {
   works_();
   for (const groups::Record& record : bulk_.pass(net::now(), std::move(records))) {
     buffer_.clear();
@@ -218,11 +219,11 @@ void GroupsPart::persist(std::vector<groups::Record>&& records) {
     bulk_alarm_.cancel();
 }
 
-void GroupsPart::answer(RequestId id, groups::Reply&& reply) {
+void GroupsService::answer(RequestId id, groups::Reply&& reply) {
   if (auto open = open_.extract(id.value())) open.mapped()(std::move(reply));
 }
 
-void GroupsPart::notify(groups::Notice&& notice) {
+void GroupsService::notify(groups::Notice&& notice) {
   if (streams_ == nullptr || !std::holds_alternative<raft::BecameLeader>(notice.notice)) return;
   streams_->add_event("leads_group",
                       fmt::format("leads group {} in term {}", label_of(notice.group),

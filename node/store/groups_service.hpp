@@ -1,4 +1,4 @@
-// GroupsPart: the groups of this node and its coordinator (core/groups), beside the store.
+// GroupsService: the groups of this node and its coordinator (core/groups), beside the store.
 //
 // Every node has one. It does nothing until it is told the cluster's founding, of which its folder
 // then keeps a copy as `first_map`: a folder makes the first records of its groups once.
@@ -14,12 +14,12 @@
 #include "core/groups/bulk.hpp"
 #include "core/groups/node.hpp"
 #include "net/driver/driver.hpp"
-#include "node/store/groups_bootstrap.hpp"
 #include "node/services/service.hpp"
+#include "node/store/groups_bootstrap.hpp"
 
 namespace lockstep::node {
 
-class GroupsPart final : public GuestPart, private net::Outside<groups::Alphabet> {
+class GroupsService final : public Service, private net::Outside<groups::Alphabet> {
  public:
   using Then = std::function<void(groups::Reply&&)>;
   // Of all replicas here.
@@ -28,10 +28,10 @@ class GroupsPart final : public GuestPart, private net::Outside<groups::Alphabet
   };
 
   // `works` is told of each write. Throws net::StorageFailed.
-  GroupsPart(const Setting& node, Carry carry, std::function<void()> works);
+  GroupsService(const Setting& node, Carry carry, std::function<void()> works);
 
-  static constexpr Guest kind = Guest::groups;
-  [[nodiscard]] Guest guest() const override { return kind; }
+  static constexpr ServiceId kind = ServiceId::groups;
+  [[nodiscard]] ServiceId service() const override { return kind; }
 
   [[nodiscard]] bool is_founded() const { return founding_.has_value(); }
   // It runs when the records that this makes are durable. Throws net::LogDamaged.
@@ -48,7 +48,8 @@ class GroupsPart final : public GuestPart, private net::Outside<groups::Alphabet
   void end_of_burst(Duration sync) override;
   void follow(const Roster& roster) override;
   // The map's leader moves the replicas off a voter that leaves, and consents when that is done.
-  [[nodiscard]] std::optional<Opinion> opinion(RosterNumber roster, const Seats& next) override;
+  [[nodiscard]] std::optional<ReconfigurationVote> opinion(RosterNumber roster,
+                                                           const Seats& next) override;
   void lay_down() override;
   void add_metrics(Exposition& out) const override;
   [[nodiscard]] std::string stream_text() override { return {}; }

@@ -13,14 +13,14 @@ constexpr Duration between_inquiries = milliseconds(250);
 
 }  // namespace
 
-LeaseCollector::LeaseCollector(Host& host, Gateway& gateway, GroupsPart& part)
-    : host_(host), gateway_(gateway), part_(part) {
-  host_.on_lease_inquiry([this](NodeId from, LeaseInquiry&& one) { hear(from, std::move(one)); });
+LeaseCollector::LeaseCollector(StoreDriver& host, Gateway& gateway, GroupsService& part)
+    : driver_(host), gateway_(gateway), part_(part) {
+  driver_.on_lease_inquiry([this](NodeId from, LeaseInquiry&& one) { hear(from, std::move(one)); });
 }
 
 // A lease's id is the index of its grant, so a store that is further and lacks it has ended it.
 bool LeaseCollector::has_ended(kv::LeaseId lease) const {
-  const kv::Replica& store = host_.replica();
+  const kv::Replica& store = driver_.replica();
   return lease.value() <= store.applied().value() && store.store().leases().find(lease) == nullptr;
 }
 
@@ -42,32 +42,32 @@ void LeaseCollector::collect(Instant now) {
       } else if (inquires) {
         inquiry.leases.push_back(lease);
         if (inquiry.leases.size() == leases_in_an_inquiry)
-          host_.announce(std::exchange(inquiry, {}));
+          driver_.announce(std::exchange(inquiry, {}));
       } else if (!shards.store().leases().has_keys(lease) &&
-                 host_.replica().store().leases().is_bound(lease)) {
+                 driver_.replica().store().leases().is_bound(lease)) {
         // Once is enough: if another group still has keys, that group will notice when they go.
         keyless_.emplace(group, lease);
         if (!keyless_before.contains({group, lease})) suspect(lease);
       }
     }
   }
-  if (!inquiry.leases.empty()) host_.announce(std::move(inquiry));
+  if (!inquiry.leases.empty()) driver_.announce(std::move(inquiry));
   examine_suspects();
 }
 
 bool LeaseCollector::should_inquire(Instant now) {
-  const raft::LogIndex applied = host_.replica().applied();
+  const raft::LogIndex applied = driver_.replica().applied();
   if (std::exchange(applied_, applied) != applied) inquires_at_ = now + store_is_stalled_after;
   if (now < inquires_at_) return false;
   inquires_at_ = now + between_inquiries;
-  return host_.membership().common_level() >= raft::bound_leases_level;
+  return driver_.membership().common_level() >= raft::bound_leases_level;
 }
 
 void LeaseCollector::hear(NodeId from, LeaseInquiry&& inquiry) {
   std::vector<kv::LeaseId>& leases = inquiry.leases;
   if (inquiry.have_ended) return ended_.insert(leases.begin(), leases.end());
   std::erase_if(leases, [this](kv::LeaseId lease) { return !has_ended(lease); });
-  if (!leases.empty()) host_.send(from, LeaseInquiry{std::move(leases), true});
+  if (!leases.empty()) driver_.send(from, LeaseInquiry{std::move(leases), true});
 }
 
 // Whatever the reply is, the next look finds the keys that are left.
@@ -78,7 +78,7 @@ void LeaseCollector::delete_keys(InGroup lease) {
 }
 
 void LeaseCollector::examine_suspects() {
-  const kv::Replica& store = host_.replica();
+  const kv::Replica& store = driver_.replica();
   std::vector<kv::LeaseId> taken;
   while (!suspects_.empty() && examining_ + taken.size() < examinations_in_flight &&
          suspects_.begin()->value() <= store.applied().value()) {

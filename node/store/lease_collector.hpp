@@ -9,15 +9,15 @@
 #include <set>
 #include <utility>
 
-#include "node/store/groups_service.hpp"
-#include "node/store/gateway.hpp"
 #include "node/store/driver.hpp"
+#include "node/store/gateway.hpp"
+#include "node/store/groups_service.hpp"
 
 namespace lockstep::node {
 
 class LeaseCollector {
  public:
-  LeaseCollector(Host& host, Gateway& gateway, GroupsPart& part);
+  LeaseCollector(StoreDriver& host, Gateway& gateway, GroupsService& part);
   LeaseCollector(const LeaseCollector&) = delete;
   LeaseCollector& operator=(const LeaseCollector&) = delete;
   ~LeaseCollector() = default;
@@ -39,9 +39,9 @@ class LeaseCollector {
   void examine_suspects();
   void examine(kv::LeaseId lease);
 
-  Host& host_;
+  StoreDriver& driver_;
   Gateway& gateway_;
-  GroupsPart& part_;
+  GroupsService& part_;
   std::set<kv::LeaseId> ended_;     // at the previous look, or according to another member
   std::set<InGroup> deleting_;      // requests in flight
   std::set<InGroup> keyless_;       // bound leases without keys at the previous look

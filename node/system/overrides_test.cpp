@@ -111,7 +111,7 @@ TEST_CASE("what is refused, and how") {
     CHECK(parse_vitals(one.body) == Refused(one.refusal));
   }
   const std::string deep = R"({"cpu": )" + std::string(100'000, '[');
-  CHECK_THROWS_AS((void)parse_vitals(deep), BadWish);
+  CHECK_THROWS_AS((void)parse_vitals(deep), BadRequest);
 }
 
 TEST_CASE("what is set counts until it is measured again; what is left out stays") {

@@ -20,7 +20,7 @@ struct ProcessorTime {
 };
 // /proc/stat. A processor that waits for a disk (iowait) is idle: it would do other work, and the
 // disk's latency is measured by itself. Time that the hypervisor gave to others (steal) is busy: a
-// node cannot have it. Guests are counted in `user` already.
+// node cannot have it. ServiceRegistry are counted in `user` already.
 [[nodiscard]] std::optional<ProcessorTime> parse_stat(std::string_view text);
 
 struct Memory {

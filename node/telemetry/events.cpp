@@ -12,7 +12,7 @@ namespace lockstep::node {
 
 void Events::add(raft::Term term, const raft::Notice& notice) {
   if (std::holds_alternative<raft::Committed>(notice)) return;
-  add(term, std::string(alternative_name(notice)), to_text(notice));
+  add(term, std::string(alternative_name(notice)), lockstep::to_text(notice));
 }
 
 void Events::add(raft::Term term, std::string kind, std::string text) {

@@ -11,8 +11,8 @@
 #include <thread>
 #include <vector>
 
-#include "net/driver/alarm.hpp"
 #include "clients/cpp/remote_client.hpp"
+#include "net/driver/alarm.hpp"
 #include "sim/stats/quantiles.hpp"
 
 namespace lockstep::processes {

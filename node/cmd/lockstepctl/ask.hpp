@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "clients/cpp/place.hpp"
 #include "core/base/time.hpp"
 #include "net/http/target.hpp"
-#include "clients/cpp/place.hpp"
 
 namespace lockstep::ctl {
 

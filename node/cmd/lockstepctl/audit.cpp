@@ -5,11 +5,11 @@
 #include <cstdio>
 
 #include "core/text/to_text.hpp"
-#include "node/services/election/audit/reader.hpp"
-#include "node/config/json.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
+#include "node/config/json.hpp"
+#include "node/services/election/audit/reader.hpp"
 
 namespace lockstep::ctl {
 namespace {

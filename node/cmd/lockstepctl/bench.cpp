@@ -9,9 +9,9 @@
 #include <variant>
 #include <vector>
 
+#include "clients/cpp/remote_client.hpp"
 #include "core/base/random.hpp"
 #include "net/driver/alarm.hpp"
-#include "clients/cpp/remote_client.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/latencies.hpp"

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "core/base/time.hpp"
 #include "clients/cpp/place.hpp"
+#include "core/base/time.hpp"
 
 namespace lockstep::ctl {
 

@@ -3,12 +3,12 @@
 
 #include <string>
 
-#include "node/config/json_bytes.hpp"
-#include "node/config/value.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/commands.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/order.hpp"
+#include "node/config/json_bytes.hpp"
+#include "node/config/value.hpp"
 
 namespace lockstep::ctl {
 

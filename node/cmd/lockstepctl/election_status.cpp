@@ -20,7 +20,7 @@ namespace {
 using Json = nlohmann::json;
 
 // GET /v1/election/status (docs/reference/services_api.md), as far as the table shows it.
-struct Opinion {
+struct ReconfigurationVote {
   std::uint32_t node = 0;
   std::string role;
   std::optional<std::uint32_t> leader;
@@ -39,16 +39,16 @@ std::string struck_in(const Json& list) {
   return text.empty() ? none : text;
 }
 
-Opinion read_opinion(const Json& json) {
-  Opinion opinion{.node = json.at("node").get<std::uint32_t>(),
-                  .role = json.at("role").get<std::string>(),
-                  .leader = std::nullopt,
-                  .epoch = json.at("epoch").get<std::uint64_t>(),
-                  .token = none,
-                  .lease = none,
-                  .score = "",
-                  .failure = "",
-                  .struck = struck_in(json.at("struck"))};
+ReconfigurationVote read_opinion(const Json& json) {
+  ReconfigurationVote opinion{.node = json.at("node").get<std::uint32_t>(),
+                              .role = json.at("role").get<std::string>(),
+                              .leader = std::nullopt,
+                              .epoch = json.at("epoch").get<std::uint64_t>(),
+                              .token = none,
+                              .lease = none,
+                              .score = "",
+                              .failure = "",
+                              .struck = struck_in(json.at("struck"))};
   if (!json.at("leader").is_null()) opinion.leader = json.at("leader").get<std::uint32_t>();
   if (const Json& token = json.at("token"); !token.is_null()) {
     opinion.token = fmt::format("{}.{}", token.at("epoch").get<std::uint64_t>(),
@@ -64,7 +64,7 @@ Opinion read_opinion(const Json& json) {
 
 struct Voice {
   Heard heard;
-  std::optional<Opinion> opinion;
+  std::optional<ReconfigurationVote> opinion;
   std::string why;  // there is none
 };
 
@@ -94,7 +94,7 @@ std::vector<std::string> quarrels(const std::vector<Voice>& voices) {
   std::vector<std::string> leading, opinions, lines;
   for (const Voice& voice : voices) {
     if (!voice.opinion) continue;
-    const Opinion& said = *voice.opinion;
+    const ReconfigurationVote& said = *voice.opinion;
     views.emplace(said.epoch, said.leader.value_or(0));
     opinions.push_back(fmt::format("node {} says {} in epoch {}", said.node,
                                    said.leader ? fmt::format("{}", *said.leader) : "none",
@@ -124,7 +124,7 @@ void print_voices(const std::vector<Voice>& voices, const std::vector<std::strin
       table.push_back({name_of(server), server.place.text(), voice.why});
       continue;
     }
-    const Opinion& said = *voice.opinion;
+    const ReconfigurationVote& said = *voice.opinion;
     table.push_back({name_of(server), server.place.text(), said.role,
                      said.leader ? fmt::format("{}", *said.leader) : "none",
                      fmt::format("{}", said.epoch), said.token, said.lease, said.score,

@@ -4,8 +4,8 @@
 namespace lockstep::ctl {
 namespace {
 
-Word election_part(const char* name, const char* what, const Common& common,
-                   int (*act)(const Common&)) {
+Word election_service(const char* name, const char* what, const Common& common,
+                      int (*act)(const Common&)) {
   Word word(name, what);
   asks_servers(word, common, [&common, act] { return act(common); });
   return word;
@@ -68,13 +68,15 @@ Word election_word(const Common& common) {
   Word election("election",
                 "Inspect and control the score-based leader election and its guarded values");
   election.words = {
-      election_part("status", "Show each member's view of the election", common, election_status),
-      election_part("events", "Print the election events of all members, ordered by their clocks",
-                    common, election_events),
+      election_service("status", "Show each member's view of the election", common,
+                       election_status),
+      election_service("events",
+                       "Print the election events of all members, ordered by their clocks", common,
+                       election_events),
       start_word(common),
-      election_part("hand-over",
-                    "Make the leader resign in favour of the other member with the best score",
-                    common, election_hand_over),
+      election_service("hand-over",
+                       "Make the leader resign in favour of the other member with the best score",
+                       common, election_hand_over),
       guard_word(common),
       unguard_word(common),
       guarded_word(common),

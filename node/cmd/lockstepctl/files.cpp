@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "node/config/value.hpp"
 #include "node/cmd/lockstepctl/everybody.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/files_place.hpp"
 #include "node/cmd/lockstepctl/order.hpp"
+#include "node/config/value.hpp"
 
 namespace lockstep::ctl {
 namespace {

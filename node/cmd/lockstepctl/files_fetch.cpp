@@ -8,9 +8,9 @@
 #include <thread>
 
 #include "net/driver/alarm.hpp"
-#include "node/config/value.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/files_place.hpp"
+#include "node/config/value.hpp"
 
 namespace lockstep::ctl {
 namespace {

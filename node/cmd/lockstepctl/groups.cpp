@@ -9,12 +9,12 @@
 #include <thread>
 #include <vector>
 
-#include "node/config/json_bytes.hpp"
-#include "node/config/value.hpp"
 #include "node/cmd/lockstepctl/everybody.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/order.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
+#include "node/config/json_bytes.hpp"
+#include "node/config/value.hpp"
 
 namespace lockstep::ctl {
 namespace {

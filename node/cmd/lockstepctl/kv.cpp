@@ -6,13 +6,13 @@
 #include <optional>
 #include <random>
 
-#include "core/base/overloaded.hpp"
 #include "clients/cpp/remote_client.hpp"
-#include "node/config/value.hpp"
+#include "core/base/overloaded.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/servers.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
+#include "node/config/value.hpp"
 
 namespace lockstep::ctl {
 namespace {

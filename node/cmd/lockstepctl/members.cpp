@@ -10,12 +10,12 @@
 #include <vector>
 
 #include "core/raft/configuration.hpp"
-#include "node/config/value.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/everybody.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/order.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
+#include "node/config/value.hpp"
 
 namespace lockstep::ctl {
 namespace {

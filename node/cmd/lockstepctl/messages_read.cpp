@@ -11,10 +11,10 @@
 #include <utility>
 
 #include "net/driver/alarm.hpp"
-#include "node/config/value.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/commands.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
+#include "node/config/value.hpp"
 
 namespace lockstep::ctl {
 namespace {

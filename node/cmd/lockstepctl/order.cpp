@@ -8,8 +8,8 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
-#include "net/driver/alarm.hpp"
 #include "clients/cpp/member_list.hpp"
+#include "net/driver/alarm.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <vector>
 
-#include "node/config/value.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
+#include "node/config/value.hpp"
 
 namespace lockstep::ctl {
 namespace {

@@ -13,14 +13,14 @@
 #include "core/wire/codec.hpp"
 #include "net/storage/inspect.hpp"
 #include "net/storage/log_store.hpp"
-#include "node/config/value.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/everybody.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/new_cluster.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
-#include "node/store/groups_bootstrap.hpp"
+#include "node/config/value.hpp"
 #include "node/services/records.hpp"
+#include "node/store/groups_bootstrap.hpp"
 
 namespace lockstep::ctl {
 namespace {

@@ -17,10 +17,10 @@
 #include "core/text/to_text.hpp"
 #include "core/wire/codec.hpp"
 #include "net/storage/inspect.hpp"
-#include "node/config/value.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
+#include "node/config/value.hpp"
 #include "node/services/kinds.hpp"
 
 namespace lockstep::ctl {
@@ -140,10 +140,10 @@ struct LoggedMachine {
 };
 constexpr std::array<LoggedMachine, 5> logged_machines{
     {{"store", describe},
-     {name_of(node::Guest::election), describe_election},
-     {name_of(node::Guest::messages), describe_messages},
-     {name_of(node::Guest::files), describe_files},
-     {name_of(node::Guest::groups), describe_groups}}};
+     {name_of(node::ServiceId::election), describe_election},
+     {name_of(node::ServiceId::messages), describe_messages},
+     {name_of(node::ServiceId::files), describe_files},
+     {name_of(node::ServiceId::groups), describe_groups}}};
 
 // In format 2 with whose it is: "term 3 vote n2 (store 17)".
 std::string describe_any(const net::storage::Tagged& record, std::uint32_t format) {
@@ -160,34 +160,34 @@ std::string describe_any(const net::storage::Tagged& record, std::uint32_t forma
   return format == 1 ? text : fmt::format("{} ({} {})", text, machine.name, record.number);
 }
 
-// A guest's name below a data folder stands for its records: those of format 1 there, and those in
-// the node's log. Without `line` they are only counted.
+// A service's name below a data folder stands for its records: those of format 1 there, and those
+// in the node's log. Without `line` they are only counted.
 Verdict look_at_log(const std::string& folder, const net::storage::Line& line) {
   using namespace net::storage;
   const auto path = std::filesystem::absolute(folder + "/.").lexically_normal().parent_path();
-  const auto* const guest =
+  const auto* const service =
       std::find_if(logged_machines.begin() + 1, logged_machines.end(),
                    [&](const LoggedMachine& one) { return path.filename() == one.name; });
-  if (guest == logged_machines.end())
+  if (service == logged_machines.end())
     return line ? dump_shared(folder, describe_any, line) : verify(folder);
   const std::string data = path.parent_path();
   Verdict own;
   if (has_segments(folder) || !has_segments(data)) {
-    own = line ? dump(folder, guest->describe, line) : verify(folder);
+    own = line ? dump(folder, service->describe, line) : verify(folder);
     if (own.kind != Verdict::Kind::ok || !has_segments(data)) return own;
   }
   std::uint64_t records = own.records;
-  const auto of_guest = [&](const Tagged& record,
-                            std::uint32_t format) -> std::optional<std::string> {
-    if (record.machine != guest - logged_machines.begin() + 1) return std::nullopt;
+  const auto of_service = [&](const Tagged& record,
+                              std::uint32_t format) -> std::optional<std::string> {
+    if (record.machine != service - logged_machines.begin() + 1) return std::nullopt;
     ++records;
     return line ? std::optional(describe_any(record, format)) : std::nullopt;
   };
-  Verdict shared = dump_shared(data, of_guest, line);
+  Verdict shared = dump_shared(data, of_service, line);
   if (shared.kind > Verdict::Kind::torn_tail) return shared;
   if (records == own.records && has_segments(folder)) return own;
   shared.records = records;
-  shared.text += fmt::format("; {} has {}", guest->name, records);
+  shared.text += fmt::format("; {} has {}", service->name, records);
   return shared;
 }
 

@@ -16,17 +16,17 @@
 
 #include "allocator/small_blocks.hpp"
 #include "command_line/word.hpp"
-#include "node/telemetry/async_log.hpp"
 #include "node/config/config.hpp"
 #include "node/config/exposure.hpp"
 #include "node/config/keys.hpp"
 #include "node/config/open_files.hpp"
 #include "node/config/processor_quota.hpp"
-#include "node/services/election/keyring.hpp"
 #include "node/crypto/certificates.hpp"
 #include "node/membership/join.hpp"
 #include "node/server/node.hpp"
+#include "node/services/election/keyring.hpp"
 #include "node/system/version.hpp"
+#include "node/telemetry/async_log.hpp"
 
 namespace {
 

@@ -6,9 +6,9 @@
 
 namespace lockstep::agenda {
 
-Trouble trouble_of(const Refusal& refusal) {
+ApiError api_error_of(const Refusal& refusal) {
   const auto said = [&](unsigned status, const char* text) {
-    return Trouble(status, name_of(refusal.why), fmt::format(fmt::runtime(text), refusal.about));
+    return ApiError(status, name_of(refusal.why), fmt::format(fmt::runtime(text), refusal.about));
   };
   switch (refusal.why) {
     case Why::malformed: return said(400, "{}");
@@ -40,7 +40,7 @@ Trouble trouble_of(const Refusal& refusal) {
   return said(500, "the key '{}' holds no record of the agenda; an admin can restore or delete it");
 }
 
-Trouble unavailable() {
+ApiError unavailable() {
   return {503, "unavailable",
           "the cluster did not answer in time, and the change may still take effect; it is safe to "
           "retry"};

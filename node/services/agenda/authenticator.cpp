@@ -15,12 +15,12 @@ constexpr std::size_t most_triers = 10'000;
 
 }  // namespace
 
-Trouble unknown_caller() {
+ApiError unknown_caller() {
   return {401, "unknown", "invalid name, password or session; sign in with POST /sessions"};
 }
 
-void Door::find(const std::string& name, const std::function<bool(const Person&)>& passes,
-                const Fail& fail, Then then) {
+void Authenticator::find(const std::string& name, const std::function<bool(const Person&)>& passes,
+                         const Fail& fail, Then then) {
   if (!is_name(name)) return attempt(fail, [&] { then(nullptr); });
   const auto known = known_.find(name);
   if (known != known_.end() && net::now() < known->second->read + trusted_for &&
@@ -39,15 +39,15 @@ void Door::find(const std::string& name, const std::function<bool(const Person&)
                 });
 }
 
-void Door::admit(const std::string& name, const std::function<bool(const Person&)>& passes,
-                 const Fail& fail, Then then) {
+void Authenticator::admit(const std::string& name, const std::function<bool(const Person&)>& passes,
+                          const Fail& fail, Then then) {
   find(name, passes, fail, [passes, next = std::move(then)](Somebody found) {
     if (!found || !passes(found->person)) throw unknown_caller();
     next(std::move(found));
   });
 }
 
-void Door::by_token(const std::string& token, const Fail& fail, Then then) {
+void Authenticator::by_token(const std::string& token, const Fail& fail, Then then) {
   const auto has_it = [hash = digest_of(token)](const Person& person) {
     return std::any_of(person.sessions.begin(), person.sessions.end(),
                        [&](const Session& one) { return one.hash == hash && one.ends > now(); });
@@ -55,13 +55,13 @@ void Door::by_token(const std::string& token, const Fail& fail, Then then) {
   admit(token.substr(0, token.find('~')), has_it, fail, std::move(then));
 }
 
-void Door::by_secret(const std::string& secret, const Fail& fail, Then then) {
+void Authenticator::by_secret(const std::string& secret, const Fail& fail, Then then) {
   const auto has_it = [secret](const Person& person) { return are_same(person.secret, secret); };
   admit(secret.substr(0, secret.find('~')), has_it, fail, std::move(then));
 }
 
 // Only tries that are worked on count, so they are remembered no faster than hashes are made.
-void Door::count_try(const std::string& who) {
+void Authenticator::count_try(const std::string& who) {
   passwords_.need_room();
   const Instant at = net::now();
   if (tries_.size() >= most_triers)
@@ -69,12 +69,12 @@ void Door::count_try(const std::string& who) {
   const auto known = tries_.find(who);
   const Instant paid = known == tries_.end() ? at : std::max(at, known->second);
   if (paid > at + one_try * (free_tries - 1))
-    throw Trouble(429, "too_often", "too many wrong passwords were tried; wait a minute");
+    throw ApiError(429, "too_often", "too many wrong passwords were tried; wait a minute");
   tries_[who] = paid + one_try;
 }
 
-void Door::by_password(const std::string& name, const std::string& password,
-                       const std::string& address, const Fail& fail, Then then) {
+void Authenticator::by_password(const std::string& name, const std::string& password,
+                                const std::string& address, const Fail& fail, Then then) {
   if (password.size() > 1024) return fail(unknown_caller());
   const auto quick = [this, password](const Person& person) {
     return digest_of(pepper_ + person.password + password);

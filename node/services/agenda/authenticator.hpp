@@ -1,5 +1,6 @@
-// Door: who a request to the agenda is from, by a session's token, a password or the secret of a
-// subscription. What was good may pass here for two seconds after it has ended elsewhere.
+// Authenticator: who a request to the agenda is from, by a session's token, a password or the
+// secret of a subscription. What was good may pass here for two seconds after it has ended
+// elsewhere.
 #pragma once
 
 #include <functional>
@@ -20,13 +21,14 @@ struct Known {
 };
 using Somebody = std::shared_ptr<const Known>;
 
-[[nodiscard]] Trouble unknown_caller();
+[[nodiscard]] ApiError unknown_caller();
 
-class Door {
+class Authenticator {
  public:
   using Then = std::function<void(Somebody)>;
 
-  Door(Cluster& cluster, Passwords& passwords) : cluster_(cluster), passwords_(passwords) {}
+  Authenticator(Cluster& cluster, Passwords& passwords)
+      : cluster_(cluster), passwords_(passwords) {}
 
   // Tokens and secrets are "NAME~CHANCE".
   void by_token(const std::string& token, const Fail& fail, Then then);

@@ -8,19 +8,19 @@
 namespace lockstep::agenda {
 namespace {
 
-std::optional<Trouble> failure_of(const Background::Step& step) {
+std::optional<ApiError> failure_of(const Background::Step& step) {
   try {
     step();
     return std::nullopt;
-  } catch (const Trouble& trouble) {
+  } catch (const ApiError& trouble) {
     return trouble;
   } catch (const std::bad_alloc&) {
-    return Trouble(503, "unavailable",
-                   "the server lacks the memory for this request; ask for less");
+    return ApiError(503, "unavailable",
+                    "the server lacks the memory for this request; ask for less");
   } catch (const std::exception& error) {
-    return Trouble(500, "internal",
-                   std::string("the server failed on this request (") + error.what() +
-                       "); report it to an admin");
+    return ApiError(500, "internal",
+                    std::string("the server failed on this request (") + error.what() +
+                        "); report it to an admin");
   }
 }
 

@@ -39,7 +39,7 @@ const Event& StoredEvent::operator*() const {
 
 void limit_answer(std::size_t bytes) {
   if (bytes > largest_answer)
-    throw trouble_of({Why::too_many, "the answer would be above 64 MiB; ask for less"});
+    throw api_error_of({Why::too_many, "the answer would be above 64 MiB; ask for less"});
 }
 
 const Listed* Calendar::find(const std::string& id) const {
@@ -57,7 +57,7 @@ std::vector<Shown> Calendar::shown_in(Span window) const {
     instances.clear();
     days += add_instances(event, window, instances, most_shown + 1);
     if (days > most_days_looked_at || shown.size() + instances.size() > most_shown)
-      throw trouble_of(
+      throw api_error_of(
           {Why::too_many, "too many recurring events in that time range; request a shorter range"});
     const Guest* const own = event.guest(owner);
     for (const Instance& one : instances) {

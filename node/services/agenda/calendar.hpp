@@ -53,7 +53,7 @@ struct Calendar : std::enable_shared_from_this<Calendar> {
       {};  // by the events' ids; each as new as the feed, or newer
 
   [[nodiscard]] const Listed* find(const std::string& id) const;  // null: it is not there, or gone
-  // These throw Trouble where the window holds more than most_shown, or takes too many steps.
+  // These throw ApiError where the window holds more than most_shown, or takes too many steps.
   [[nodiscard]] std::vector<Shown> shown_in(Span window) const;  // by their starts
   [[nodiscard]] std::vector<Span> busy_in(Span window, const std::string& but = {}) const;
 };
@@ -62,7 +62,7 @@ inline constexpr std::size_t most_shown = 50'000;
 inline constexpr std::int64_t most_days_looked_at = 2'000'000;
 
 inline constexpr std::size_t largest_answer = std::size_t{64} * 1024 * 1024;
-// Throws Trouble above that size.
+// Throws ApiError above that size.
 void limit_answer(std::size_t bytes);
 
 }  // namespace lockstep::agenda

@@ -14,12 +14,12 @@ constexpr std::size_t invitations_at_a_time = 64;
 // An Invited is without its event so far. `entry` is what the value holds; its memory serves many.
 Listed listed_of(const std::string& key, std::string value, Entry& entry,
                  const std::string& id = {}, const std::string& guest = {}) {
-  if (!decode_record(value, entry)) throw trouble_of({Why::damaged, key});
+  if (!decode_record(value, entry)) throw api_error_of({Why::damaged, key});
   Listed listed{.number = entry.number,
                 .bytes = sizeof(Listed) + sizeof(Event) + 2 * (key.size() + value.size())};
   if (const auto* gone = std::get_if<Gone>(&entry.is)) listed.title = short_title(gone->title);
   if (const auto* event = std::get_if<Event>(&entry.is)) {
-    if (!is_sound(*event)) throw trouble_of({Why::damaged, key});
+    if (!is_sound(*event)) throw api_error_of({Why::damaged, key});
     const Guest* const own = guest.empty() ? nullptr : event->guest(guest);
     if (!guest.empty() && own == nullptr) return listed;
     listed.title =
@@ -69,7 +69,7 @@ struct Calendars::Turn {
 };
 
 void Calendars::get(const std::string& owner, Fail fail, Then then) {
-  if (!is_name(owner)) return fail(trouble_of({Why::no_person, owner.substr(0, 80)}));
+  if (!is_name(owner)) return fail(api_error_of({Why::no_person, owner.substr(0, 80)}));
   Held& held = held_[owner];
   if (held.used == 0) held.calendar->owner = owner;
   held.used = ++uses_;
@@ -81,12 +81,12 @@ void Calendars::begin(Held& held) {
   held.is_read = true;
   const auto turn = std::make_shared<Turn>(Turn{held, std::exchange(held.next, {})});
   // Whoever can call it holds the turn.
-  turn->fail = [this, own = turn.get()](const Trouble& trouble) { end(*own, &trouble); };
+  turn->fail = [this, own = turn.get()](const ApiError& trouble) { end(*own, &trouble); };
   const std::string key = feed_key(held.calendar->owner);
   cluster_.read(key, turn->fail, [this, turn, key](Cluster::Value&& value) {
-    if (!value) throw trouble_of({Why::no_person, turn->held.calendar->owner});
+    if (!value) throw api_error_of({Why::no_person, turn->held.calendar->owner});
     turn->feed = record_in<Feed>(key, *value);
-    if (turn->feed.is_closed) throw trouble_of({Why::no_person, turn->held.calendar->owner});
+    if (turn->feed.is_closed) throw api_error_of({Why::no_person, turn->held.calendar->owner});
     read_entries(turn);
   });
 }
@@ -138,7 +138,7 @@ void Calendars::read_events(const std::shared_ptr<Turn>& turn) {
            [this, turn] { end(*turn, nullptr); });
 }
 
-void Calendars::end(Turn& turn, const Trouble* trouble) {
+void Calendars::end(Turn& turn, const ApiError* trouble) {
   Held& held = turn.held;
   const bool changes = trouble == nullptr && (turn.is_all || turn.feed != held.calendar->feed);
   // Work in the background keeps the version that it began with.

@@ -38,7 +38,7 @@ class Calendars {
   void begin(Held& held);
   void read_entries(const std::shared_ptr<Turn>& turn);
   void read_events(const std::shared_ptr<Turn>& turn);
-  void end(Turn& turn, const Trouble* trouble);
+  void end(Turn& turn, const ApiError* trouble);
   void make_room();
 
   Cluster& cluster_;

@@ -48,7 +48,7 @@ struct Jobs : std::enable_shared_from_this<Jobs> {
   void go_on() {
     if (std::exchange(is_starting, true)) return;
     const auto self = shared_from_this();
-    const Fail stop = [self](const Trouble& trouble) {
+    const Fail stop = [self](const ApiError& trouble) {
       if (!std::exchange(self->is_over, true)) self->fail(trouble);
     };
     const std::function<void()> next = [self] {
@@ -81,8 +81,8 @@ void Cluster::ask(kv::Action action, Fail fail, std::function<void(kv::Result&&)
          attempt(no, [&] {
            if (!result) throw unavailable();
            if (const auto* refused = std::get_if<kv::Refused>(&*result))
-             throw Trouble(refused->why == kv::Why::store_full ? 507 : 422, name_of(refused->why),
-                           std::string(kv::advice_on(refused->why)));
+             throw ApiError(refused->why == kv::Why::store_full ? 507 : 422, name_of(refused->why),
+                            std::string(kv::advice_on(refused->why)));
            next(*std::move(result));
          });
        });
@@ -117,7 +117,7 @@ void Cluster::submit(Command command, int tries_left, Fail fail,
 
 void Cluster::run(kv::Procedure procedure, Fail fail, std::function<void(const Done&)> then) {
   if (procedure.command.size() > kv::largest_command)
-    return fail(trouble_of({Why::too_many, "an event has 256 KiB at most"}));
+    return fail(api_error_of({Why::too_many, "an event has 256 KiB at most"}));
   kv::Action action = procedure;
   ask(std::move(action), fail,
       [this, fail, asked = std::move(procedure),
@@ -125,9 +125,9 @@ void Cluster::run(kv::Procedure procedure, Fail fail, std::function<void(const D
         const std::optional<Outcome> outcome = outcome_in(std::get<kv::Committed>(result));
         if (!outcome) throw unavailable();
         if (const auto* done = std::get_if<Done>(&*outcome)) return next(*done);
-        if (const auto* refusal = std::get_if<Refusal>(&*outcome)) throw trouble_of(*refusal);
+        if (const auto* refusal = std::get_if<Refusal>(&*outcome)) throw api_error_of(*refusal);
         if (!widen(asked, std::get<Needs>(*outcome)))
-          throw trouble_of(
+          throw api_error_of(
               {Why::too_many, "that concerns too many people and weeks; change fewer at a time"});
         run(std::move(asked), fail, std::move(next));
       });
@@ -164,7 +164,7 @@ struct Cluster::Listing {
   bool has_failed = false;
 
   // A page and the question for the next one may both fail.
-  void stop(const Trouble& trouble) {
+  void stop(const ApiError& trouble) {
     if (!std::exchange(has_failed, true)) fail(trouble);
   }
 };
@@ -177,7 +177,7 @@ void Cluster::list(std::string prefix, Fail fail, std::function<void(Items&&)> e
 
 // An answer comes within a step of the machine, which takes no question until that is over.
 void Cluster::ask_for_page(const std::shared_ptr<Listing>& listing, std::string after) {
-  const Fail stop = [listing](const Trouble& trouble) { listing->stop(trouble); };
+  const Fail stop = [listing](const ApiError& trouble) { listing->stop(trouble); };
   kv::Range range{{listing->prefix, true}, kv::Detail::values, std::move(after), keys_a_page};
   ask(std::move(range), stop, [this, listing, stop](kv::Result&& result) {
     net::asio::post(io_,

@@ -20,7 +20,7 @@ namespace lockstep::agenda {
 template <class Record>
 [[nodiscard]] Record record_in(const std::string& key, std::string_view value) {
   std::optional<Record> record = decoded<Record>(value);
-  if (!record) throw trouble_of({Why::damaged, key});
+  if (!record) throw api_error_of({Why::damaged, key});
   return *std::move(record);
 }
 
@@ -49,7 +49,7 @@ class Cluster {
 
   [[nodiscard]] bool is_extended() const { return is_extended_().value_or(true); }
 
-  // A refusal is a Trouble. So is a wish that needs a higher feature level than the cluster has.
+  // A refusal is a ApiError. So is a wish that needs a higher feature level than the cluster has.
   void command(const std::string& by, Wish wish, Fail fail, std::function<void(const Done&)> then);
   void read(const std::string& key, Fail fail, std::function<void(Value&&)> then);
   void read_all(std::vector<std::string> keys, Fail fail,

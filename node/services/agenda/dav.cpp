@@ -106,8 +106,9 @@ Span range_in(const Element& element) {
   return {edge("start", first_day), edge("end", last_day)};
 }
 
-Multistatus::Multistatus(const Visit& visit, const Calendar& calendar, const Element& asked)
-    : visit_(visit),
+Multistatus::Multistatus(const RequestContext& context, const Calendar& calendar,
+                         const Element& asked)
+    : context_(context),
       calendar_(calendar),
       out_(fmt::format("{}<d:multistatus {}>\n", xml_begin, prefixes)) {
   if (const Element* const named = asked.find("DAV: prop")) {
@@ -142,7 +143,7 @@ std::optional<std::string> Multistatus::of_event(const std::string& id,
   if (wanted.name == "DAV: getcontenttype") return std::string(ical_type) + "; component=vevent";
   if (wanted.name != caldav("calendar-data")) return std::nullopt;
   const Event& event = *listed.event;
-  IcalWriter writer(calendar_.owner, visit_.house.config.domain);
+  IcalWriter writer(calendar_.owner, context_.house.config.domain);
   const Element* const expand = wanted.find(caldav("expand"));
   std::vector<Instance> instances;
   if (expand == nullptr)
@@ -150,7 +151,7 @@ std::optional<std::string> Multistatus::of_event(const std::string& id,
   else
     days_ += add_instances(event, range_in(*expand), instances);
   if (days_ > most_days_looked_at || instances.size() * listed.bytes > largest_answer)
-    throw trouble_of(
+    throw api_error_of(
         {Why::too_many, "too many recurring events in that time range; request a shorter range"});
   for (const Instance& one : instances) {
     if (event.plan.is_cancelled || !Details(event.plan, one.changed).is_cancelled)
@@ -176,11 +177,11 @@ std::optional<std::string> Multistatus::property(const Resource& resource,
   if (resource.kind == event) return std::nullopt;
   if (name == "DAV: resourcetype")
     return resource.kind == root ? "<d:collection/>" : "<d:collection/><d:principal/>";
-  if (name == "DAV: displayname") return xml_text(visit_.who->person.title);
+  if (name == "DAV: displayname") return xml_text(context_.who->person.title);
   if (name == "DAV: principal-URL" || name == caldav("calendar-home-set")) return href(home);
   if (name != caldav("calendar-user-address-set")) return std::nullopt;
-  std::string addresses = href("mailto:" + calendar_.owner + "@" + visit_.house.config.domain);
-  for (const std::string& address : visit_.who->person.addresses)
+  std::string addresses = href("mailto:" + calendar_.owner + "@" + context_.house.config.domain);
+  for (const std::string& address : context_.who->person.addresses)
     addresses += href("mailto:" + address);
   return addresses;
 }

@@ -32,14 +32,14 @@ inline constexpr std::string_view sync_prefix = "urn:lockstep:agenda:";
 // 403, or that status, with the name of the condition that failed (RFC 4918, 16): "d:…" or "c:…".
 [[nodiscard]] net::HttpResponse dav_error(std::string_view condition, const std::string& reason,
                                           unsigned status = 403);
-// Of the attributes start and end, each of which may be lacking. Throws Trouble.
+// Of the attributes start and end, each of which may be lacking. Throws ApiError.
 [[nodiscard]] Span range_in(const Element& element);
 
-// The answer 207. All of it throws Trouble where it would be too large.
+// The answer 207. All of it throws ApiError where it would be too large.
 class Multistatus {
  public:
   // With the properties that `asked` has in its <prop>; without one, all that are cheap.
-  Multistatus(const Visit& visit, const Calendar& calendar, const Element& asked);
+  Multistatus(const RequestContext& context, const Calendar& calendar, const Element& asked);
 
   void add(const Resource& resource);
   void add_missing(const std::string& path);
@@ -52,7 +52,7 @@ class Multistatus {
   [[nodiscard]] std::optional<std::string> of_event(const std::string& id,
                                                     const Element& wanted) const;
 
-  const Visit& visit_;
+  const RequestContext& context_;
   const Calendar& calendar_;
   std::vector<Element> wanted_;
   bool tells_missing_ = true;
@@ -60,8 +60,8 @@ class Multistatus {
   std::string out_;
 };
 
-// The answer to a REPORT. Throws Trouble.
-[[nodiscard]] net::HttpResponse report(const Visit& visit, const Calendar& calendar,
+// The answer to a REPORT. Throws ApiError.
+[[nodiscard]] net::HttpResponse report(const RequestContext& context, const Calendar& calendar,
                                        const Resource& at, const Element& asked);
 
 }  // namespace lockstep::agenda

@@ -1,8 +1,8 @@
 // The reports of CalDAV, and sync-collection (RFC 6578).
 #include <algorithm>
 
-#include "node/services/agenda/handlers.hpp"
 #include "node/services/agenda/dav.hpp"
+#include "node/services/agenda/handlers.hpp"
 #include "node/services/agenda/ical_write.hpp"
 #include "node/services/agenda/words.hpp"
 
@@ -77,7 +77,7 @@ bool Filter::passes(const Listed& listed) {
   found_.clear();
   days_ += add_instances(event, *range_, found_, 1);
   if (days_ > most_days_looked_at)
-    throw trouble_of(
+    throw api_error_of(
         {Why::too_many, "too many recurring events in that time range; request a shorter range"});
   return !found_.empty();
 }
@@ -133,9 +133,9 @@ net::HttpResponse synchronize(Multistatus answer, const Calendar& calendar, cons
 
 }  // namespace
 
-net::HttpResponse report(const Visit& visit, const Calendar& calendar, const Resource& at,
-                         const Element& asked) {
-  Multistatus answer(visit, calendar, asked);
+net::HttpResponse report(const RequestContext& context, const Calendar& calendar,
+                         const Resource& at, const Element& asked) {
+  Multistatus answer(context, calendar, asked);
   if (at.kind >= Resource::Kind::calendar) {
     if (asked.name == caldav("calendar-query"))
       return query(std::move(answer), calendar, at, asked);
@@ -150,7 +150,7 @@ net::HttpResponse report(const Visit& visit, const Calendar& calendar, const Res
     return dav_error(
         "d:supported-report",
         "a calendar has calendar-query, calendar-multiget, free-busy-query and sync-collection");
-  IcalWriter writer(calendar.owner, visit.house.config.domain);
+  IcalWriter writer(calendar.owner, context.house.config.domain);
   writer.add_busy(range_in(*range), calendar.busy_in(range_in(*range)));
   return {200, ical_type, writer.finish()};
 }

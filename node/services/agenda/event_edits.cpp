@@ -8,8 +8,8 @@
 #include "core/agenda/encoding.hpp"
 #include "core/agenda/occurrences.hpp"
 #include "core/agenda/series.hpp"
-#include "node/services/agenda/times.hpp"
 #include "node/services/agenda/api_error.hpp"
+#include "node/services/agenda/times.hpp"
 #include "node/services/agenda/words.hpp"
 
 namespace lockstep::agenda {
@@ -77,7 +77,7 @@ std::vector<std::string> people_in(const Fields& fields) {
   for (const std::string& person : fields.texts("people")) people.push_back(lower(person));
   sort_unique(people);
   if (people.size() > most_guests)
-    throw trouble_of({Why::too_many, "an event has 500 guests at most"});
+    throw api_error_of({Why::too_many, "an event has 500 guests at most"});
   return people;
 }
 
@@ -122,7 +122,7 @@ void read_details(const Fields& fields, const Save& save, Changed& one) {
 // Occurrences copy the texts of their series, so a small request could fill the memory.
 void count_size(const Changed& one, std::size_t& bytes) {
   bytes += encoded(one).size() + encoded(one.wording.spellings).size() + one.uninvited.size();
-  if (bytes > largest_plan) throw trouble_of({Why::too_many, "an event has 256 KiB at most"});
+  if (bytes > largest_plan) throw api_error_of({Why::too_many, "an event has 256 KiB at most"});
 }
 
 // A text that an occurrence has in common with its series changes with the series.

@@ -1,5 +1,5 @@
 // Edits of events through the JSON API (docs/reference/agenda_api.md), as commands. A field that a
-// request omits keeps its value. These functions throw Trouble.
+// request omits keeps its value. These functions throw ApiError.
 #pragma once
 
 #include <optional>

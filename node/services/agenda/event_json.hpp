@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "node/services/agenda/api_error.hpp"
 #include "node/services/agenda/calendar.hpp"
 #include "node/services/agenda/fields.hpp"
-#include "node/services/agenda/api_error.hpp"
 
 namespace lockstep::agenda {
 

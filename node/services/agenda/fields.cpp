@@ -6,14 +6,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/api/requests.hpp"
 #include "node/services/agenda/api_error.hpp"
 #include "node/services/agenda/words.hpp"
-#include "node/api/requests.hpp"
 
 namespace lockstep::agenda {
 namespace {
 
-Trouble wants(const char* name, const char* kind) {
+ApiError wants(const char* name, const char* kind) {
   return malformed(fmt::format("the field '{}' wants {}", name, kind));
 }
 
@@ -32,7 +32,7 @@ Fields::Fields(Json object, Known known) : object_(std::move(object)) {
 Fields Fields::of(std::string_view body, Known known) {
   try {
     return {node::json_of_client(body), known};
-  } catch (const node::BadWish& bad) {
+  } catch (const node::BadRequest& bad) {
     throw malformed(bad.what());
   }
 }

@@ -1,4 +1,4 @@
-// Fields: a JSON object that a client sent. All of it throws Trouble; a field that is not known is
+// Fields: a JSON object that a client sent. All of it throws ApiError; a field that is not known is
 // refused and never skipped, since a misspelt "room" would book none.
 #pragma once
 

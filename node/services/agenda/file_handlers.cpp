@@ -24,7 +24,7 @@ struct Import {
   std::size_t taken = 0;
   std::map<std::size_t, Json> refused;  // by line
 
-  void refuse(const Item& item, const Trouble& trouble) {
+  void refuse(const Item& item, const ApiError& trouble) {
     refused[item.line] = {
         {"line", item.line}, {"uid", item.uid}, {"why", trouble.why}, {"reason", trouble.what()}};
   }
@@ -61,7 +61,7 @@ Import import_of(const Calendar& calendar, std::vector<Upload> uploads) {
     Import::Item item{upload.line, upload.uid, {}};
     const Listed* const listed = calendar.find(id);
     const Event* const before = listed != nullptr ? &*listed->event : nullptr;
-    attempt([&](const Trouble& trouble) { import.refuse(item, trouble); },
+    attempt([&](const ApiError& trouble) { import.refuse(item, trouble); },
             [&] {
               item.save = save_of(std::move(upload), id, before);
               if (item.save.plan.lacks_series && before != nullptr && recurs(before->plan))
@@ -73,36 +73,36 @@ Import import_of(const Calendar& calendar, std::vector<Upload> uploads) {
   return import;
 }
 
-void save_all(const Visiting& visit, const std::shared_ptr<Import>& import,
+void save_all(const SharedContext& context, const std::shared_ptr<Import>& import,
               std::vector<Import::Item>& items, std::size_t at_a_time, std::function<void()> done) {
-  const auto save = [visit, import, &items](std::size_t place, const Fail& stop,
-                                            const std::function<void()>& next) {
+  const auto save = [context, import, &items](std::size_t place, const Fail& stop,
+                                              const std::function<void()>& next) {
     Import::Item& item = items[place];
-    const Fail refuse = [import, &item, stop, next](const Trouble& trouble) {
+    const Fail refuse = [import, &item, stop, next](const ApiError& trouble) {
       if (trouble.status >= 500 && trouble.why != name_of(Why::over_quota)) return stop(trouble);
       import->refuse(item, trouble);
       next();
     };
-    visit->house.cluster.command(visit->who->name, std::move(item.save), refuse,
-                                 [import, next](const Done& /*done*/) {
-                                   ++import->taken;
-                                   next();
-                                 });
+    context->house.cluster.command(context->who->name, std::move(item.save), refuse,
+                                   [import, next](const Done& /*done*/) {
+                                     ++import->taken;
+                                     next();
+                                   });
   };
-  run_jobs(items.size(), at_a_time, visit->fail, save, std::move(done));
+  run_jobs(items.size(), at_a_time, context->fail, save, std::move(done));
 }
 
-void run_import(const Visiting& visit, const std::shared_ptr<Import>& import) {
-  const auto report = [visit, import] {
+void run_import(const SharedContext& context, const std::shared_ptr<Import>& import) {
+  const auto report = [context, import] {
     Import finished = std::move(*import);
     Json refused = Json::array();
     for (auto& one : finished.refused) refused.push_back(std::move(one.second));
-    return answering(
-        visit, json_response(200, {{"imported", finished.taken}, {"refused", std::move(refused)}}));
+    return answering(context, json_response(200, {{"imported", finished.taken},
+                                                  {"refused", std::move(refused)}}));
   };
-  save_all(visit, import, import->cheap, saves_at_a_time, [visit, import, report] {
-    save_all(visit, import, import->costly, 1, [visit, report] {
-      visit->house.background.run(visit->who->name, visit->fail, report);
+  save_all(context, import, import->cheap, saves_at_a_time, [context, import, report] {
+    save_all(context, import, import->costly, 1, [context, report] {
+      context->house.background.run(context->who->name, context->fail, report);
     });
   });
 }
@@ -112,7 +112,7 @@ struct SentFile {
   std::vector<std::string> addresses = {};
 };
 
-void find_accounts(const Visiting& visit, const std::shared_ptr<SentFile>& file,
+void find_accounts(const SharedContext& context, const std::shared_ptr<SentFile>& file,
                    const std::function<void()>& then) {
   const auto take = [file](const std::string& key, const std::string& value) {
     const std::string address = key.substr(addresses_prefix.size());
@@ -122,12 +122,12 @@ void find_accounts(const Visiting& visit, const std::shared_ptr<SentFile>& file,
   const auto each = [take](Cluster::Items&& items) {
     for (const kv::Item& item : items) take(item.key, item.value);
   };
-  Cluster& cluster = visit->house.cluster;
+  Cluster& cluster = context->house.cluster;
   if (file->addresses.size() > most_lookups)
-    return cluster.list(std::string(addresses_prefix), visit->fail, each, then);
+    return cluster.list(std::string(addresses_prefix), context->fail, each, then);
   std::vector<std::string> keys;
   for (const std::string& address : file->addresses) keys.push_back(address_key(address));
-  cluster.read_all(keys, visit->fail, [keys, take, then](std::vector<Cluster::Value>&& values) {
+  cluster.read_all(keys, context->fail, [keys, take, then](std::vector<Cluster::Value>&& values) {
     for (std::size_t place = 0; place < keys.size(); ++place) {
       if (values[place]) take(keys[place], *values[place]);
     }
@@ -136,63 +136,63 @@ void find_accounts(const Visiting& visit, const std::shared_ptr<SentFile>& file,
 }
 
 // Many clients name a room like a person, without a CUTYPE.
-void find_rooms(const Visiting& visit, const std::shared_ptr<SentFile>& file,
+void find_rooms(const SharedContext& context, const std::shared_ptr<SentFile>& file,
                 const std::function<void()>& then) {
   const auto each = [file](Cluster::Items&& items) {
     for (const kv::Item& item : items)
       file->reading.rooms.insert(item.key.substr(rooms_prefix.size()));
   };
-  visit->house.cluster.list(std::string(rooms_prefix), visit->fail, each, then);
+  context->house.cluster.list(std::string(rooms_prefix), context->fail, each, then);
 }
 
 }  // namespace
 
-void work_on_uploads(const Visiting& visit, const UploadWork& work) {
-  House& house = visit->house;
+void work_on_uploads(const SharedContext& context, const UploadWork& work) {
+  House& house = context->house;
   const auto file = std::make_shared<SentFile>(SentFile{{house.zones,
                                                          house.config.domain,
-                                                         visit->who->name,
-                                                         visit->who->person.zone,
+                                                         context->who->name,
+                                                         context->who->person.zone,
                                                          {},
                                                          house.cluster.is_extended()}});
   // The file is parsed twice: a parsed file is many times larger, and many requests may be waiting.
-  const auto read = [visit, file, work] {
-    work_on_calendar(visit, [visit, file, work](const Calendar& calendar) {
-      return work(calendar, uploads_in(components_in(visit->request.body), file->reading));
+  const auto read = [context, file, work] {
+    work_on_calendar(context, [context, file, work](const Calendar& calendar) {
+      return work(calendar, uploads_in(components_in(context->request.body), file->reading));
     });
   };
-  if (visit->request.body.find('@') == std::string::npos) return read();
-  house.background.run(visit->who->name, visit->fail, [visit, file, read] {
-    file->addresses = addresses_in(components_in(visit->request.body), file->reading.domain);
-    return [visit, file, read] {
-      find_accounts(visit, file, [visit, file, read] { find_rooms(visit, file, read); });
+  if (context->request.body.find('@') == std::string::npos) return read();
+  house.background.run(context->who->name, context->fail, [context, file, read] {
+    file->addresses = addresses_in(components_in(context->request.body), file->reading.domain);
+    return [context, file, read] {
+      find_accounts(context, file, [context, file, read] { find_rooms(context, file, read); });
     };
   });
 }
 
-void export_calendar(const Visiting& visit) {
-  work_on_calendar(visit, [visit](const Calendar& calendar) {
+void export_calendar(const SharedContext& context) {
+  work_on_calendar(context, [context](const Calendar& calendar) {
     const std::string tag = fmt::format("\"{}\"", calendar.feed.number);
-    const std::string* const known = visit->request.header("if-none-match");
+    const std::string* const known = context->request.header("if-none-match");
     if (known != nullptr && *known == tag)
-      return answering(visit, {304, ical_type, "", {{"ETag", tag}}});
+      return answering(context, {304, ical_type, "", {{"ETag", tag}}});
     std::size_t stored = 0;
     for (const auto& entry : calendar.entries) stored += entry.second.bytes;
-    IcalWriter writer(calendar.owner, visit->house.config.domain, stored);
+    IcalWriter writer(calendar.owner, context->house.config.domain, stored);
     for (const auto& [id, listed] : calendar.entries) {
       if (listed.event) writer.add(id, *listed.event);
     }
-    return answering(visit, {200,
-                             ical_type,
-                             writer.finish(visit->who->person.title),
-                             {{"ETag", tag}, {"Cache-Control", "private, no-cache"}}});
+    return answering(context, {200,
+                               ical_type,
+                               writer.finish(context->who->person.title),
+                               {{"ETag", tag}, {"Cache-Control", "private, no-cache"}}});
   });
 }
 
-void import_calendar(const Visiting& visit) {
-  work_on_uploads(visit, [visit](const Calendar& calendar, std::vector<Upload> uploads) {
-    return [visit, import = std::make_shared<Import>(import_of(calendar, std::move(uploads)))] {
-      run_import(visit, import);
+void import_calendar(const SharedContext& context) {
+  work_on_uploads(context, [context](const Calendar& calendar, std::vector<Upload> uploads) {
+    return [context, import = std::make_shared<Import>(import_of(calendar, std::move(uploads)))] {
+      run_import(context, import);
     };
   });
 }

@@ -18,7 +18,7 @@ struct Content {
   bool leaves_free = false;
 };
 
-// In an event of another organizer, attendees are also kept as lines. Throws Trouble.
+// In an event of another organizer, attendees are also kept as lines. Throws ApiError.
 [[nodiscard]] Content content_in(const Component& event, const Reading& reading, bool is_others);
 // For an ATTENDEE or ORGANIZER line. These return "" if there is none.
 [[nodiscard]] std::string address_in(const Line& line);

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t deepest_component = 8, widest_line = 75;
 
-Trouble bad_line(std::size_t number, const std::string& what) {
+ApiError bad_line(std::size_t number, const std::string& what) {
   return malformed(
       fmt::format("line {} {}; send an iCalendar file (RFC 5545) in UTF-8", number, what));
 }

@@ -33,7 +33,7 @@ struct Component {
   [[nodiscard]] std::string text() const;
 };
 
-// What is in the VCALENDARs of a file, in UTF-8 or UTF-16 and with any line ends. Throws Trouble.
+// What is in the VCALENDARs of a file, in UTF-8 or UTF-16 and with any line ends. Throws ApiError.
 [[nodiscard]] std::vector<Component> components_in(std::string_view file);
 
 // A backslash that begins no escape sequence stands for itself.

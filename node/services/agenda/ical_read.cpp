@@ -114,14 +114,14 @@ Content UploadReader::content_of(const Component& event) {
 
 void UploadReader::check_component(const Component& event) {
   if (event.name != "VEVENT")
-    throw Trouble(400, "no_event", cited(event.name) + " is not supported; an agenda has events");
+    throw ApiError(400, "no_event", cited(event.name) + " is not supported; an agenda has events");
   if (!event.flaw.empty()) throw malformed(event.flaw);
   for (const Line& line : event.lines) {
     if (line.name == "EXRULE" && !line.value.empty())
       throw malformed("EXRULE is not supported; use EXDATE");
     if ((line.name == "RDATE" || line.name == "EXDATE") &&
         line.whole.size() - line.value.size() > 512)
-      throw trouble_of({Why::too_many, "the parameters of a date have at most 512 bytes"});
+      throw api_error_of({Why::too_many, "the parameters of a date have at most 512 bytes"});
     if (line.name != "ORGANIZER" || line.value.empty()) continue;
     const std::string account = account_in(line, reading_);
     if (account == reading_.person) continue;
@@ -216,7 +216,8 @@ void UploadReader::read_occurrence(const Component& event) {
 void UploadReader::keep(Changed changed) {
   bytes_ += encoded(changed).size() + 2 * changed.uninvited.size();
   for (const Spelling& one : changed.wording.spellings) bytes_ += encoded(one).size();
-  if (bytes_ > 8 * largest_plan) throw trouble_of({Why::too_many, "an event has 256 KiB at most"});
+  if (bytes_ > 8 * largest_plan)
+    throw api_error_of({Why::too_many, "an event has 256 KiB at most"});
   const Day day = changed.day;
   changed_[day] = std::move(changed);
 }
@@ -275,14 +276,14 @@ std::vector<Upload> uploads_in(const std::vector<Component>& file, const Reading
   for (const SeriesParts& parts : series_in(file, !reading.is_extended)) {
     const Component& first = parts.series != nullptr ? *parts.series : *parts.occurrences.front();
     Upload& upload = uploads.emplace_back(Upload{parts.uid, first.begins});
-    attempt([&](const Trouble& trouble) { upload.plan = trouble; },
+    attempt([&](const ApiError& trouble) { upload.plan = trouble; },
             [&] { upload.plan = UploadReader(zones, reading, upload).read(parts); });
     if (auto* const plan = std::get_if<Plan>(&upload.plan)) {
       plan->zone.shifts.shrink_to_fit();
       bytes += encoded(*plan).size();
     }
     if (bytes > largest_import)
-      throw trouble_of(
+      throw api_error_of(
           {Why::too_many,
            "the events of one file take at most 64 MiB with their time zones; split the file"});
   }

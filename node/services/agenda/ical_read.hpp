@@ -10,8 +10,8 @@
 #include <variant>
 #include <vector>
 
-#include "node/services/agenda/ical_lines.hpp"
 #include "node/services/agenda/api_error.hpp"
+#include "node/services/agenda/ical_lines.hpp"
 #include "node/services/agenda/zones.hpp"
 
 namespace lockstep::agenda {
@@ -24,7 +24,7 @@ struct Attendee {
 struct Upload {
   std::string uid;
   std::size_t line = 0;
-  std::variant<Plan, Trouble> plan = {};
+  std::variant<Plan, ApiError> plan = {};
   std::vector<std::string> people = {};  // the guests of the series who have accounts
   std::optional<Answer> answer = {};     // the sender's own, to the series
   std::map<Day, Answer> answers = {};    // and to changed occurrences
@@ -48,7 +48,7 @@ struct Reading {
 // The mail addresses of other domains that the file names, ascending.
 [[nodiscard]] std::vector<std::string> addresses_in(const std::vector<Component>& file,
                                                     const std::string& domain);
-// Throws Trouble if the events together are too large.
+// Throws ApiError if the events together are too large.
 [[nodiscard]] std::vector<Upload> uploads_in(const std::vector<Component>& file,
                                              const Reading& reading);
 

@@ -13,7 +13,8 @@
 
 namespace lockstep::agenda {
 
-// A guest's events must be views (core/agenda/view.hpp). Throws Trouble if the file gets too large.
+// A guest's events must be views (core/agenda/view.hpp). Throws ApiError if the file gets too
+// large.
 class IcalWriter {
  public:
   // Both outlive it, as do the events. The file may exceed largest_answer by `allowance`.

@@ -7,8 +7,8 @@
 #include <map>
 #include <utility>
 
-#include "node/services/agenda/times.hpp"
 #include "node/services/agenda/api_error.hpp"
+#include "node/services/agenda/times.hpp"
 #include "node/services/agenda/windows_zones.hpp"
 #include "node/services/agenda/words.hpp"
 
@@ -162,10 +162,11 @@ class ZoneDefinition {
     shifts_[at.seconds - one.from] = {one.from, one.to};
     if (shifts_.size() > 1024) throw too_large("has more than 1024 clock changes");
   }
-  [[nodiscard]] Trouble too_large(const char* what) const {
-    return trouble_of({Why::too_many,
-                       fmt::format("the VTIMEZONE of line {} {}; name a zone such as Europe/Madrid",
-                                   line_, what)});
+  [[nodiscard]] ApiError too_large(const char* what) const {
+    return api_error_of(
+        {Why::too_many,
+         fmt::format("the VTIMEZONE of line {} {}; name a zone such as Europe/Madrid", line_,
+                     what)});
   }
 
   std::size_t line_;
@@ -207,15 +208,15 @@ const Zone& FileZones::named(const std::string& label) {
   const auto [place, is_new] = resolved_.try_emplace(label);
   auto& result = place->second;
   if (is_new)
-    attempt([&](const Trouble& trouble) { result = trouble; }, [&] { result = resolve(label); });
-  if (const auto* trouble = std::get_if<Trouble>(&result)) throw *trouble;
+    attempt([&](const ApiError& trouble) { result = trouble; }, [&] { result = resolve(label); });
+  if (const auto* trouble = std::get_if<ApiError>(&result)) throw *trouble;
   return std::get<Zone>(result);
 }
 
 // Some programs add a prefix to the standard name: /mozilla.org/20050126_1/Europe/Berlin.
 Zone FileZones::resolve(const std::string& label) {
   if (resolved_.size() > 1000 || label.size() > 256)
-    throw trouble_of({Why::too_many, "a file names at most 1000 time zones, of 256 bytes each"});
+    throw api_error_of({Why::too_many, "a file names at most 1000 time zones, of 256 bytes each"});
   for (std::size_t from = 0; from < std::min<std::size_t>(label.size(), 64);
        from = std::min(label.find('/', from), label.size()) + 1) {
     if (const auto zone = zones_.find(label.substr(from))) return *zone;

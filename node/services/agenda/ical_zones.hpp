@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "core/agenda/zone.hpp"
-#include "node/services/agenda/ical_lines.hpp"
 #include "node/services/agenda/api_error.hpp"
+#include "node/services/agenda/ical_lines.hpp"
 #include "node/services/agenda/zones.hpp"
 
 namespace lockstep::agenda {
@@ -21,7 +21,7 @@ class FileZones {
  public:
   FileZones(const std::vector<Component>& file, Zones& zones);
 
-  // From this machine's database, or else from the file's VTIMEZONE. Throws Trouble.
+  // From this machine's database, or else from the file's VTIMEZONE. Throws ApiError.
   [[nodiscard]] const Zone& named(const std::string& label);
 
  private:
@@ -29,7 +29,7 @@ class FileZones {
 
   Zones& zones_;
   std::map<std::string, const Component*> defined_;
-  std::map<std::string, std::variant<Zone, Trouble>> resolved_;
+  std::map<std::string, std::variant<Zone, ApiError>> resolved_;
   std::int64_t days_left_ = 10'000'000;  // for expanding the rules of all definitions
 };
 

@@ -13,7 +13,7 @@ namespace {
 constexpr Duration sign_of_life = seconds(2), time_for_token = seconds(10);
 constexpr std::chrono::microseconds shortest_turn(100'000), turn_for_each(500);
 
-void dismiss(net::HttpStream& stream, const Trouble& trouble) {
+void dismiss(net::HttpStream& stream, const ApiError& trouble) {
   stream.send(node::dumped({{"why", trouble.why}, {"reason", trouble.what()}}));
   stream.end();
 }
@@ -45,7 +45,7 @@ void Notices::serve(const std::shared_ptr<net::HttpStream>& stream) {
       listeners_.emplace_back(std::make_shared<Listener>(Listener{stream, net::now()}));
   stream->on_message([this, listener](const std::string& message) {
     if (!listener->token.empty()) return;
-    attempt([&](const Trouble& trouble) { dismiss(*listener->stream, trouble); },
+    attempt([&](const ApiError& trouble) { dismiss(*listener->stream, trouble); },
             [&] {
               const Fields fields = Fields::of(message, {"token", "after"});
               listener->after = fields.number("after");
@@ -74,11 +74,11 @@ void Notices::tick() {
 void Notices::look_for(const std::shared_ptr<Listener>& listener) {
   if (std::exchange(listener->is_asked, true)) return;
   // That the cluster does not answer, the silence says.
-  const Fail fail = [listener](const Trouble& trouble) {
+  const Fail fail = [listener](const ApiError& trouble) {
     listener->is_asked = false;
     if (trouble.status != 503) dismiss(*listener->stream, trouble);
   };
-  door_.by_token(listener->token, fail, [this, listener, fail](const Somebody& who) {
+  authenticator_.by_token(listener->token, fail, [this, listener, fail](const Somebody& who) {
     calendars_.get(who->name, fail, [listener](const Calendar& calendar) {
       listener->is_asked = false;
       const bool is_news =

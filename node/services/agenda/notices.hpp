@@ -9,9 +9,9 @@
 #include <string>
 
 #include "net/http/server.hpp"
-#include "node/services/agenda/calendars.hpp"
-#include "node/services/agenda/authenticator.hpp"
 #include "node/config/json.hpp"
+#include "node/services/agenda/authenticator.hpp"
+#include "node/services/agenda/calendars.hpp"
 
 namespace lockstep::agenda {
 
@@ -20,8 +20,8 @@ namespace lockstep::agenda {
 
 class Notices {
  public:
-  Notices(net::asio::io_context& io, Door& door, Calendars& calendars)
-      : door_(door), calendars_(calendars), timer_(io) {}
+  Notices(net::asio::io_context& io, Authenticator& authenticator, Calendars& calendars)
+      : authenticator_(authenticator), calendars_(calendars), timer_(io) {}
 
   // Its first message has the token: a browser sets no header on a WebSocket.
   void serve(const std::shared_ptr<net::HttpStream>& stream);
@@ -38,7 +38,7 @@ class Notices {
   void tick();
   void look_for(const std::shared_ptr<Listener>& listener);
 
-  Door& door_;
+  Authenticator& authenticator_;
   Calendars& calendars_;
   net::asio::steady_timer timer_;
   std::list<std::shared_ptr<Listener>> listeners_;  // the timer runs while there are any

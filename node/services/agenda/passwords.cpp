@@ -34,7 +34,7 @@ Passwords::~Passwords() { worker_.stop(); }
 
 void Passwords::need_room() const {
   if (waiting_ >= most_waiting)
-    throw Trouble(503, "unavailable", "too many sign-ins are in progress; try again in a moment");
+    throw ApiError(503, "unavailable", "too many sign-ins are in progress; try again in a moment");
 }
 
 void Passwords::derive(std::string password, std::uint32_t cost, std::string salt, Fail fail,

@@ -19,12 +19,12 @@ class Passwords {
   Passwords(const Passwords&) = delete;
   Passwords& operator=(const Passwords&) = delete;
 
-  // "scrypt$COST$SALT$HASH". Throws Trouble where the password is too short or too long.
+  // "scrypt$COST$SALT$HASH". Throws ApiError where the password is too short or too long.
   void hash(std::string password, Fail fail, std::function<void(std::string)> then);
   // It takes as long where `stored` is no hash.
   void check(std::string password, const std::string& stored, Fail fail,
              std::function<void(bool)> then);
-  // Throws Trouble where too many wait already, as those two would.
+  // Throws ApiError where too many wait already, as those two would.
   void need_room() const;
 
  private:

@@ -106,7 +106,7 @@ TEST_CASE("a damaged iCalendar file is refused, or its events keep their times w
     const std::string text = with_damage(sample_calendar, random);
     CAPTURE(text);
     std::vector<Upload> uploads;
-    attempt([&](const Trouble& /*any*/) { ++refused; },
+    attempt([&](const ApiError& /*any*/) { ++refused; },
             [&] { uploads = uploads_in(components_in(text), reading); });
     for (const Upload& upload : uploads) {
       if (!std::holds_alternative<Plan>(upload.plan)) continue;
@@ -116,7 +116,7 @@ TEST_CASE("a damaged iCalendar file is refused, or its events keep their times w
       IcalWriter writer(person, domain);
       writer.add("ana~a", *event);
       const Upload again = uploads_in(components_in(writer.finish()), reading).at(0);
-      if (const auto* trouble = std::get_if<Trouble>(&again.plan))
+      if (const auto* trouble = std::get_if<ApiError>(&again.plan))
         FAIL(std::string(trouble->what()));
       REQUIRE(times_of({std::get<Plan>(again.plan), event->last}) == times_of(*event));
       ++accepted;

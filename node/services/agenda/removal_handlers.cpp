@@ -10,16 +10,16 @@ namespace {
 
 class Removal : public std::enable_shared_from_this<Removal> {
  public:
-  Removal(const Visiting& visit, bool is_room)
-      : visit_(visit),
-        cluster_(visit->house.cluster),
-        name_(lower(visit->names.at(0))),
+  Removal(const SharedContext& context, bool is_room)
+      : context_(context),
+        cluster_(context->house.cluster),
+        name_(lower(context->names.at(0))),
         is_room_(is_room) {}
 
   void start() {
-    cluster_.command(name_, Close{is_room_}, visit_->fail,
+    cluster_.command(name_, Close{is_room_}, context_->fail,
                      [self = shared_from_this()](const Done& /*done*/) {
-                       self->visit_->house.door.forget(self->name_);
+                       self->context_->house.authenticator.forget(self->name_);
                        self->search();
                      });
   }
@@ -33,8 +33,8 @@ class Removal : public std::enable_shared_from_this<Removal> {
       for (const kv::Item& item : items)
         item.key.starts_with(teams_prefix) ? self->look_at_team(item) : self->look_at_entry(item);
     };
-    cluster_.list(std::string(teams_prefix), visit_->fail, each, [self, each] {
-      self->cluster_.list(std::string(calendars_prefix), self->visit_->fail, each,
+    cluster_.list(std::string(teams_prefix), context_->fail, each, [self, each] {
+      self->cluster_.list(std::string(calendars_prefix), self->context_->fail, each,
                           [self] { self->take_steps(); });
     });
   }
@@ -60,8 +60,8 @@ class Removal : public std::enable_shared_from_this<Removal> {
     const auto self = shared_from_this();
     const auto ids = std::make_shared<std::set<std::string>>(std::exchange(events_, {}));
     if (teams_.empty() && ids->empty())
-      return cluster_.command(name_, Close{is_room_, true}, visit_->fail,
-                              [self](const Done& /*done*/) { self->visit_->answer({204}); });
+      return cluster_.command(name_, Close{is_room_, true}, context_->fail,
+                              [self](const Done& /*done*/) { self->context_->answer({204}); });
     if (++rounds_ > most_rounds) throw unavailable();
     const auto step = [self, ids](std::size_t place, const Fail& stop,
                                   const std::function<void()>& next) {
@@ -70,11 +70,11 @@ class Removal : public std::enable_shared_from_this<Removal> {
       self->cluster_.command(self->name_, std::move(wish), stop,
                              [next](const Done& /*done*/) { next(); });
     };
-    run_jobs(teams_.size() + ids->size(), 1, visit_->fail, step, [self] { self->search(); });
+    run_jobs(teams_.size() + ids->size(), 1, context_->fail, step, [self] { self->search(); });
   }
 
   static constexpr int most_rounds = 10;
-  Visiting visit_;
+  SharedContext context_;
   Cluster& cluster_;
   std::string name_;
   bool is_room_;
@@ -85,7 +85,11 @@ class Removal : public std::enable_shared_from_this<Removal> {
 
 }  // namespace
 
-void remove_person(const Visiting& visit) { std::make_shared<Removal>(visit, false)->start(); }
-void remove_room(const Visiting& visit) { std::make_shared<Removal>(visit, true)->start(); }
+void remove_person(const SharedContext& context) {
+  std::make_shared<Removal>(context, false)->start();
+}
+void remove_room(const SharedContext& context) {
+  std::make_shared<Removal>(context, true)->start();
+}
 
 }  // namespace lockstep::agenda

@@ -66,7 +66,7 @@ void look_at(const kv::Item& item, Zones& zones, Renewal& renewal) {
       gone != nullptr && gone->at <= now() - gone_kept_for)
     renewal.chores.push_back({0, owner, Forget{id}});
   const auto* const event = std::get_if<Event>(&entry.is);
-  if (event != nullptr && !is_sound(*event)) throw trouble_of({Why::damaged, item.key});
+  if (event != nullptr && !is_sound(*event)) throw api_error_of({Why::damaged, item.key});
   if (auto chore =
           event != nullptr ? chore_for(id, *event, zones, renewal.is_extended) : std::nullopt)
     renewal.chores.push_back(*std::move(chore));
@@ -77,7 +77,7 @@ void do_chores(Cluster& cluster, const std::shared_ptr<Renewal>& renewal, const 
   const auto one = [&cluster, renewal](std::size_t place, const Fail& stop,
                                        const std::function<void()>& next) {
     const Chore& chore = renewal->chores[place];
-    const Fail unless_cancelled = [stop, next](const Trouble& trouble) {
+    const Fail unless_cancelled = [stop, next](const ApiError& trouble) {
       // The event or its room has been removed meanwhile.
       trouble.status == 404 ? next() : stop(trouble);
     };

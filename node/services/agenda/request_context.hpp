@@ -1,4 +1,4 @@
-// Visit: one request to the agenda, with all that its handler works with.
+// RequestContext: one request to the agenda, with all that its handler works with.
 #pragma once
 
 #include <functional>
@@ -7,13 +7,13 @@
 #include <vector>
 
 #include "net/http/server.hpp"
+#include "node/config/agenda.hpp"
+#include "node/services/agenda/authenticator.hpp"
 #include "node/services/agenda/background.hpp"
 #include "node/services/agenda/calendars.hpp"
-#include "node/services/agenda/authenticator.hpp"
 #include "node/services/agenda/fields.hpp"
 #include "node/services/agenda/notices.hpp"
 #include "node/services/agenda/zones.hpp"
-#include "node/config/agenda.hpp"
 
 namespace lockstep::agenda {
 
@@ -26,14 +26,14 @@ struct House {
                 {config.quota_events, config.quota_bytes}),
         zones(config.zones),
         passwords(io, config.hash_cost),
-        notices(io, door, calendars),
+        notices(io, authenticator, calendars),
         background(io) {}
 
   const node::AgendaConfig config;
   Cluster cluster;
   Zones zones;
   Passwords passwords;
-  Door door{cluster, passwords};
+  Authenticator authenticator{cluster, passwords};
   Calendars calendars{cluster};
   Notices notices;
   std::function<void(const std::string&, net::HttpAnswer)> show;  // as Reach::show
@@ -44,7 +44,7 @@ struct House {
   return {status, "application/json", node::dumped(body) + "\n"};
 }
 
-struct Visit {
+struct RequestContext {
   House& house;
   net::HttpRequest request;
   net::HttpAnswer answer;
@@ -61,26 +61,27 @@ struct Visit {
     house.calendars.get(who->name, fail, std::move(then));
   }
 };
-using Visiting = std::shared_ptr<Visit>;
+using SharedContext = std::shared_ptr<RequestContext>;
 
 // Runs `work` in the background, on a snapshot of the caller's calendar.
-inline void work_on_calendar(const Visiting& visit,
+inline void work_on_calendar(const SharedContext& context,
                              std::function<Background::Step(const Calendar&)> work) {
-  visit->with_calendar([visit, own = std::move(work)](const Calendar& calendar) mutable {
-    visit->house.background.run(
-        visit->who->name, visit->fail,
+  context->with_calendar([context, own = std::move(work)](const Calendar& calendar) mutable {
+    context->house.background.run(
+        context->who->name, context->fail,
         [job = std::move(own), snapshot = calendar.shared_from_this()] { return job(*snapshot); });
   });
 }
 // The steps with which most work ends.
-[[nodiscard]] inline Background::Step answering(const Visiting& visit, net::HttpResponse response) {
-  return [visit, own = std::move(response)]() mutable { visit->answer(std::move(own)); };
+[[nodiscard]] inline Background::Step answering(const SharedContext& context,
+                                                net::HttpResponse response) {
+  return [context, own = std::move(response)]() mutable { context->answer(std::move(own)); };
 }
-[[nodiscard]] inline Background::Step commanding(const Visiting& visit, Wish wish,
+[[nodiscard]] inline Background::Step commanding(const SharedContext& context, Wish wish,
                                                  unsigned status) {
-  return [visit, status, own = std::move(wish)]() mutable {
-    visit->command(std::move(own),
-                   [visit, status](const Done& /*done*/) { visit->answer({status}); });
+  return [context, status, own = std::move(wish)]() mutable {
+    context->command(std::move(own),
+                     [context, status](const Done& /*done*/) { context->answer({status}); });
   };
 }
 

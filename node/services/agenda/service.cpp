@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "core/base/sha256.hpp"
+#include "node/config/json_bytes.hpp"
 #include "node/services/agenda/handlers.hpp"
 #include "node/services/agenda/page.hpp"
 #include "node/services/agenda/renewal.hpp"
 #include "node/services/agenda/words.hpp"
-#include "node/config/json_bytes.hpp"
 
 namespace lockstep::agenda {
 namespace {
@@ -32,11 +32,11 @@ enum class Asker : std::uint8_t {
 struct Route {
   std::string_view method, path;  // * is one part of a path
   Asker asker;
-  void (*handler)(const Visiting&);
+  void (*handler)(const SharedContext&);
 };
 
 // Its one script runs, and nothing else, whatever people write into titles.
-void show_page(const Visiting& visit) {
+void show_page(const SharedContext& context) {
   static const std::string policy = [] {
     const std::string_view page = node::agenda_page(), tag = "<script>";
     const std::size_t begin = page.find(tag) + tag.size();
@@ -47,30 +47,30 @@ void show_page(const Visiting& visit) {
         "img-src data:; frame-ancestors 'none'; form-action 'none'; base-uri 'none'",
         node::base64(std::string(hash.bytes.begin(), hash.bytes.end())));
   }();
-  visit->answer({200,
-                 "text/html; charset=utf-8",
-                 std::string(node::agenda_page()),
-                 {{"Content-Security-Policy", policy}, {"Cache-Control", "no-cache"}}});
+  context->answer({200,
+                   "text/html; charset=utf-8",
+                   std::string(node::agenda_page()),
+                   {{"Content-Security-Policy", policy}, {"Cache-Control", "no-cache"}}});
 }
 
-void show_health(const Visiting& visit) {
-  visit->house.cluster.read(
-      std::string(people_prefix), visit->fail, [visit](Cluster::Value&& /*none*/) {
-        visit->reply(200, {{"healthy", true}, {"sign_up", visit->house.config.sign_up}});
+void show_health(const SharedContext& context) {
+  context->house.cluster.read(
+      std::string(people_prefix), context->fail, [context](Cluster::Value&& /*none*/) {
+        context->reply(200, {{"healthy", true}, {"sign_up", context->house.config.sign_up}});
       });
 }
 
-void show_cluster(const Visiting& visit) {
-  visit->house.show("/v1" + visit->request.path, visit->answer);
+void show_cluster(const SharedContext& context) {
+  context->house.show("/v1" + context->request.path, context->answer);
 }
 
-void open_notices(const Visiting& visit) {
-  if (!visit->request.websocket)
-    throw Trouble(426, "malformed", "this is a WebSocket; connect with one, or GET /notices");
+void open_notices(const SharedContext& context) {
+  if (!context->request.websocket)
+    throw ApiError(426, "malformed", "this is a WebSocket; connect with one, or GET /notices");
   net::HttpResponse response{101};
-  response.stream = [&notices = visit->house.notices](
+  response.stream = [&notices = context->house.notices](
                         const std::shared_ptr<net::HttpStream>& stream) { notices.serve(stream); };
-  visit->answer(std::move(response));
+  context->answer(std::move(response));
 }
 
 // Each has its row in docs/reference/agenda_api.md.
@@ -123,28 +123,28 @@ bool fits(std::string_view pattern, std::string_view path, std::vector<std::stri
   return pattern == path;
 }
 
-const Route& route_of(Visit& visit) {
-  const net::HttpRequest& request = visit.request;
+const Route& route_of(RequestContext& context) {
+  const net::HttpRequest& request = context.request;
   if (request.path == "/dav" || request.path.starts_with("/dav/") ||
       (request.path == "/" && request.method == "PROPFIND"))
     return dav_route;
   std::string others;
   for (const Route& route : routes) {
-    if (!fits(route.path, request.path, visit.names)) continue;
+    if (!fits(route.path, request.path, context.names)) continue;
     if (route.method == (request.method == "HEAD" ? "GET" : request.method)) return route;
     others.append(others.empty() ? "" : ", ").append(route.method);
     if (route.method == "GET") others += ", HEAD";
   }
   if (others.empty())
-    throw Trouble(
+    throw ApiError(
         404, "no_such_path",
         "there is no " + cited(request.path) + "; docs/reference/agenda_api.md has the calls");
-  Trouble trouble(405, "no_such_method", cited(request.path) + " takes " + others);
+  ApiError trouble(405, "no_such_method", cited(request.path) + " takes " + others);
   trouble.allow = others + ", OPTIONS";
   throw trouble;
 }
 
-net::HttpResponse response_to(const Trouble& trouble, bool is_dav) {
+net::HttpResponse response_to(const ApiError& trouble, bool is_dav) {
   net::HttpResponse response{
       trouble.status, "application/json",
       node::dumped({{"why", trouble.why}, {"reason", trouble.what()}}) + "\n"};
@@ -157,38 +157,40 @@ net::HttpResponse response_to(const Trouble& trouble, bool is_dav) {
   return response;
 }
 
-void let_in(const Visiting& visit, const Route& route, const Reach& reach) {
-  House& house = visit->house;
-  const auto serve = [visit, &route](Somebody who) {
-    visit->who = std::move(who);
-    route.handler(visit);
+void let_in(const SharedContext& context, const Route& route, const Reach& reach) {
+  House& house = context->house;
+  const auto serve = [context, &route](Somebody who) {
+    context->who = std::move(who);
+    route.handler(context);
   };
   if (route.asker == Asker::anybody || (route.asker == Asker::newcomer && house.config.sign_up))
     return serve(nullptr);
   if (route.asker == Asker::person)
-    return house.door.by_token(credentials_in(visit->request, "bearer"), visit->fail, serve);
+    return house.authenticator.by_token(credentials_in(context->request, "bearer"), context->fail,
+                                        serve);
   if (route.asker == Asker::subscriber) {
-    const std::string& file = visit->names.at(0);
-    return house.door.by_secret(file.substr(0, file.rfind(".ics")), visit->fail, serve);
+    const std::string& file = context->names.at(0);
+    return house.authenticator.by_secret(file.substr(0, file.rfind(".ics")), context->fail, serve);
   }
   if (route.asker == Asker::password) {
     const std::string said =
-        node::from_base64(credentials_in(visit->request, "basic")).value_or("");
+        node::from_base64(credentials_in(context->request, "basic")).value_or("");
     const std::size_t colon = said.find(':');
     if (colon == std::string::npos) throw unknown_caller();
-    return house.door.by_password(lower(said.substr(0, colon)), said.substr(colon + 1),
-                                  visit->request.peer, visit->fail, serve);
+    return house.authenticator.by_password(lower(said.substr(0, colon)), said.substr(colon + 1),
+                                           context->request.peer, context->fail, serve);
   }
-  reach.is_admin(visit->request, [visit, serve,
-                                  may_be_person = route.asker == Asker::housekeeper &&
-                                                  house.config.sign_up](bool is_admin) {
-    attempt(visit->fail, [&] {
+  reach.is_admin(context->request, [context, serve,
+                                    may_be_person = route.asker == Asker::housekeeper &&
+                                                    house.config.sign_up](bool is_admin) {
+    attempt(context->fail, [&] {
       if (is_admin) return serve(nullptr);
       if (!may_be_person)
-        throw Trouble(403, "forbidden",
-                      "this request requires an admin; send Authorization: Bearer with the "
-                      "cluster's admin token");
-      visit->house.door.by_token(credentials_in(visit->request, "bearer"), visit->fail, serve);
+        throw ApiError(403, "forbidden",
+                       "this request requires an admin; send Authorization: Bearer with the "
+                       "cluster's admin token");
+      context->house.authenticator.by_token(credentials_in(context->request, "bearer"),
+                                            context->fail, serve);
     });
   });
 }
@@ -222,7 +224,7 @@ void Service::renew_after(Duration wait) {
   renewal_.expires_after(std::chrono::nanoseconds(wait.ns()));
   renewal_.async_wait([this](const net::ErrorCode& error) {
     if (error) return;
-    const Fail fail = [this](const Trouble& trouble) {
+    const Fail fail = [this](const ApiError& trouble) {
       log_.warning("the agenda's renewal is tried again in an hour", {{"reason", trouble.what()}});
       renew_after(seconds(3600));
     };
@@ -245,15 +247,16 @@ void Service::handle(net::HttpRequest&& request, net::HttpAnswer answer) {
                    {{"DAV", "1, 3, calendar-access"},
                     {"Allow", "OPTIONS, GET, HEAD, PUT, DELETE, PROPFIND, REPORT"}}});
   std::shared_ptr<void>* const seat = std::exchange(request.seat, nullptr);
-  const auto visit = std::make_shared<Visit>(Visit{*house_, std::move(request), answer});
+  const auto context =
+      std::make_shared<RequestContext>(RequestContext{*house_, std::move(request), answer});
   const bool is_dav =
-      visit->request.path.starts_with("/dav") || visit->request.method == "PROPFIND";
-  visit->fail = [to = std::move(answer), is_dav](const Trouble& trouble) {
+      context->request.path.starts_with("/dav") || context->request.method == "PROPFIND";
+  context->fail = [to = std::move(answer), is_dav](const ApiError& trouble) {
     to(response_to(trouble, is_dav));
   };
-  attempt(visit->fail, [&] { let_in(visit, route_of(*visit), reach_); });
+  attempt(context->fail, [&] { let_in(context, route_of(*context), reach_); });
   // Where connections run out, those of strangers give way first.
-  if (visit->who && seat != nullptr && !*seat) *seat = std::make_shared<bool>();
+  if (context->who && seat != nullptr && !*seat) *seat = std::make_shared<bool>();
 }
 
 }  // namespace lockstep::agenda

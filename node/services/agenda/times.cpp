@@ -197,7 +197,7 @@ Seconds duration_in(std::string_view text) {
 }
 
 Rule rule_in(std::string_view text, const Plan& plan) {
-  if (text.size() > 8192) throw trouble_of({Why::too_many, "a rule has at most 8192 bytes"});
+  if (text.size() > 8192) throw api_error_of({Why::too_many, "a rule has at most 8192 bytes"});
   std::string whole = upper(text);
   std::erase_if(whole, [](char c) { return c == ' ' || c == '\t'; });
   Rule rule;

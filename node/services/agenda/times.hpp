@@ -1,5 +1,5 @@
 // Times and rules of recurrence as text. JSON has ISO 8601 with its dashes and colons, and
-// iCalendar without. Readers take both, and throw Trouble.
+// iCalendar without. Readers take both, and throw ApiError.
 #pragma once
 
 #include <string>

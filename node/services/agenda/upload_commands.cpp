@@ -45,7 +45,7 @@ void drop_answer_carriers(Plan& plan, const Event& before) {
   });
 }
 
-Trouble not_for_guests() {
+ApiError not_for_guests() {
   return {
       403, "forbidden",
       "a guest can answer, set alarms and delete occurrences; ask the organizer for other changes"};
@@ -202,9 +202,9 @@ std::vector<Response> responses_in(const Upload& upload, const Event& view, cons
 }  // namespace
 
 Save save_of(Upload upload, const std::string& id, const Event* before) {
-  if (const auto* trouble = std::get_if<Trouble>(&upload.plan)) throw *trouble;
+  if (const auto* trouble = std::get_if<ApiError>(&upload.plan)) throw *trouble;
   if (!upload.unserved.empty())
-    throw Trouble(
+    throw ApiError(
         403, "other_organizer",
         fmt::format(
             "the ORGANIZER {} is not an address of your account, so {} would not be invited or "
@@ -213,7 +213,7 @@ Save save_of(Upload upload, const std::string& id, const Event* before) {
   Save save{id, std::get<Plan>(std::move(upload.plan)), std::move(upload.people)};
   if (before != nullptr) drop_answer_carriers(save.plan, *before);
   if (const auto event = event_of(save.plan); std::holds_alternative<Refusal>(event))
-    throw trouble_of(std::get<Refusal>(event));
+    throw api_error_of(std::get<Refusal>(event));
   return save;
 }
 
@@ -253,7 +253,7 @@ Save merged_into(const Event& series, const Save& occurrences) {
 
 Respond response_of(const Upload& upload, const std::string& id, const Event& view,
                     const Guest& guest) {
-  if (const auto* trouble = std::get_if<Trouble>(&upload.plan)) throw *trouble;
+  if (const auto* trouble = std::get_if<ApiError>(&upload.plan)) throw *trouble;
   const Plan &sent = std::get<Plan>(upload.plan), &plan = view.plan;
   const bool is_moved =
       sent.length != plan.length || translated(sent.start.day(), sent, plan) != plan.start.day();

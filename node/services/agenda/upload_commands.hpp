@@ -1,4 +1,4 @@
-// The command that an uploaded event asks for. These functions throw Trouble.
+// The command that an uploaded event asks for. These functions throw ApiError.
 #pragma once
 
 #include <string>

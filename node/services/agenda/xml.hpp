@@ -18,7 +18,7 @@ struct Element {
   [[nodiscard]] std::string attribute(const std::string& wanted) const;
 };
 
-// Throws Trouble, also at a DOCTYPE, whose entities could grow without end, and beyond the limits
+// Throws ApiError, also at a DOCTYPE, whose entities could grow without end, and beyond the limits
 // in docs/reference/http_api.md.
 [[nodiscard]] Element xml_in(std::string_view text);
 // What XML cannot hold at all is left out.

@@ -12,7 +12,7 @@ std::string xml_refusal(std::string_view text) {
   try {
     CHECK_FALSE(xml_in(text).name.empty());
     return "";
-  } catch (const Trouble& trouble) {
+  } catch (const ApiError& trouble) {
     return trouble.what();
   }
 }

@@ -23,7 +23,7 @@ class Zones {
 
   // Null where there is none. Former names and names in another letter case are found too.
   [[nodiscard]] std::shared_ptr<const Zone> find(const std::string& label);
-  [[nodiscard]] Zone need(const std::string& label);  // throws Trouble
+  [[nodiscard]] Zone need(const std::string& label);  // throws ApiError
   void read_again();
 
  private:

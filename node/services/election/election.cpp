@@ -10,9 +10,9 @@
 #include "core/advanced_bully/records.hpp"
 #include "core/base/digest.hpp"
 #include "core/text/to_text.hpp"
+#include "node/crypto/key_files.hpp"
 #include "node/system/true_random.hpp"
 #include "node/system/wall_clock.hpp"
-#include "node/crypto/key_files.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -42,8 +42,8 @@ AdvancedBully machine_of(const Config& config, quorum::Keyring keyring, FolderId
 
 Election::Election(net::asio::io_context& io, const Config& config, quorum::Keyring keyring,
                    FolderId folder, net::MachineLog& store, net::Log& log, Carry carry)
-    : GuestHost(io, machine_of(config, keyring, folder), store, wall_clock() - net::now(),
-                std::move(carry)),
+    : ServiceDriver(io, machine_of(config, keyring, folder), store, wall_clock() - net::now(),
+                    std::move(carry)),
       config_(config),
       machine_config_(node::machine_config(config.election, config.cluster)),
       log_(log),
@@ -141,10 +141,10 @@ void Election::follow(const Roster& roster) {
   if (audit_) audit_->limit({config_.election.audit_bytes, days(config_.election.audit_days)});
 }
 
-Opinion Election::opinion(RosterNumber roster, const Seats& next) {
-  Opinion said{Guest::election,
-               machine().roster().number == roster && machine().consents(now(), next), 0,
-               read_keys(next)};
+ReconfigurationVote Election::opinion(RosterNumber roster, const Seats& next) {
+  ReconfigurationVote said{ServiceId::election,
+                           machine().roster().number == roster && machine().consents(now(), next),
+                           0, read_keys(next)};
   Digest settings;
   fold(settings, advanced_bully::Lists(machine_config_, {{}, next, {}, {}}).table());
   fold(settings, machine_config_.score.weights.id);

@@ -14,16 +14,16 @@
 
 #include "core/advanced_bully/advanced_bully.hpp"
 #include "net/log/log.hpp"
-#include "node/services/election/audit/writer.hpp"
 #include "node/config/config.hpp"
 #include "node/services/driver.hpp"
+#include "node/services/election/audit/writer.hpp"
 #include "node/services/reconfiguration_vote.hpp"
 #include "node/system/overrides.hpp"
 #include "node/system/sampler.hpp"
 
 namespace lockstep::node {
 
-class Election final : public GuestHost<advanced_bully::AdvancedBully> {
+class Election final : public ServiceDriver<advanced_bully::AdvancedBully> {
  public:
   static constexpr std::size_t kept = 1000;  // events
   using Watcher = std::function<void(const audit::Event&)>;
@@ -36,7 +36,7 @@ class Election final : public GuestHost<advanced_bully::AdvancedBully> {
   void end_of_burst(Duration sync);
   // Both read the folder of keys again.
   void follow(const Roster& roster);
-  [[nodiscard]] Opinion opinion(RosterNumber roster, const Seats& next);
+  [[nodiscard]] ReconfigurationVote opinion(RosterNumber roster, const Seats& next);
   // A leader resigns, if another one can lead.
   void lay_down();
 

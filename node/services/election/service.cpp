@@ -11,15 +11,15 @@ constexpr std::uint64_t largest_segment = 4 * 1024 * 1024;
 
 }  // namespace
 
-ElectionPart::ElectionPart(const Setting& node, quorum::Keyring keyring, Carry carry)
+ElectionService::ElectionService(const Setting& node, quorum::Keyring keyring, Carry carry)
     : election_(node.io, node.config, std::move(keyring), node.folder(),
-                open_guest_log(node.disk, node.config, kind, largest_segment), node.log,
+                open_service_log(node.disk, node.config, kind, largest_segment), node.log,
                 std::move(carry)),
       api_(node.config, node.members, election_) {}
 
-std::string ElectionPart::stream_text() { return R"({"election":)" + api_.status_json() + "}"; }
+std::string ElectionService::stream_text() { return R"({"election":)" + api_.status_json() + "}"; }
 
-void ElectionPart::tell(Streams& streams) {
+void ElectionService::tell(Streams& streams) {
   election_.watch([&streams](const audit::Event& event) {
     if (streams.watched()) streams.send(R"({"election_event":)" + event_json(event) + "}");
   });

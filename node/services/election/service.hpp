@@ -1,4 +1,4 @@
-// ElectionPart: the election beside the store (docs/explanation/election.md).
+// ElectionService: the election beside the store (docs/explanation/election.md).
 #pragma once
 
 #include "core/raft/configuration.hpp"
@@ -8,13 +8,13 @@
 
 namespace lockstep::node {
 
-class ElectionPart final : public GuestPart {
+class ElectionService final : public Service {
  public:
   // Throws net::StorageFailed.
-  ElectionPart(const Setting& node, quorum::Keyring keyring, Carry carry);
+  ElectionService(const Setting& node, quorum::Keyring keyring, Carry carry);
 
-  static constexpr Guest kind = Guest::election;
-  [[nodiscard]] Guest guest() const override { return kind; }
+  static constexpr ServiceId kind = ServiceId::election;
+  [[nodiscard]] ServiceId service() const override { return kind; }
   [[nodiscard]] ElectionApi& api() { return api_; }
   [[nodiscard]] Election& election() { return election_; }
 
@@ -27,7 +27,8 @@ class ElectionPart final : public GuestPart {
   void reach(std::uint32_t level) override {
     if (level >= raft::fencing_level) election_.order(advanced_bully::Upgraded{});
   }
-  [[nodiscard]] std::optional<Opinion> opinion(RosterNumber roster, const Seats& next) override {
+  [[nodiscard]] std::optional<ReconfigurationVote> opinion(RosterNumber roster,
+                                                           const Seats& next) override {
     return election_.opinion(roster, next);
   }
   void lay_down() override { election_.lay_down(); }

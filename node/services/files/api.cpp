@@ -6,8 +6,8 @@
 #include "core/base/overloaded.hpp"
 #include "core/flood/names.hpp"
 #include "node/config/value.hpp"
-#include "node/services/files/file_body.hpp"
 #include "node/services/answers.hpp"
+#include "node/services/files/file_body.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -29,7 +29,7 @@ std::optional<net::HttpResponse> refusal_of(const std::string& name) {
   return why.empty() ? std::nullopt : std::optional(refused(400, std::string(why)));
 }
 
-net::HttpResponse no_room(const FilesHost& host) {
+net::HttpResponse no_room(const FilesDriver& host) {
   return host.is_full() ? answers::disk_full() : failed("busy");
 }
 
@@ -40,7 +40,7 @@ net::HttpResponse logged_out() {
 }  // namespace
 
 FilesApi::FilesApi(net::asio::io_context& io, const Config& config,
-                   const std::vector<Member>& members, FilesHost& host, net::Log& log)
+                   const std::vector<Member>& members, FilesDriver& host, net::Log& log)
     : config_(config), members_(members), host_(host), log_(log), indexer_(io, host, log) {
   host_.on_change([this](const std::string& name) { indexer_.again(name); });
 }
@@ -64,7 +64,7 @@ void FilesApi::allow_subfolders() {
 
 void FilesApi::offer_folder() {
   indexer_.run(true, [this](const Indexer::Outcome& outcome) {
-    log_.info("indexed the shared directory", {{"folder", host_.shelf().folder()},
+    log_.info("indexed the shared directory", {{"folder", host_.file_store().folder()},
                                                {"files", host_.machine().index().size()},
                                                {"skipped", outcome.skipped.size()}});
   });
@@ -168,12 +168,12 @@ void FilesApi::fetch(const std::string& name, const Respond& answer) {
   if (host_.machine().index().find(name) == nullptr) {
     if (is_logged_out()) return answer(logged_out());
     if (flood::is_in_subfolder(name) && !host_.has_subfolders())
-      return answer(refused(409, FilesHost::no_subfolders));
-    if (host_.shelf().open(name))
+      return answer(refused(409, FilesDriver::no_subfolders));
+    if (host_.file_store().open(name))
       return answer(refused(409,
                             "the file is already in the shared directory but is not indexed; run "
                             "lockstepctl files index"));
-    if (const std::string other = host_.shelf().in_the_way_of(name); !other.empty())
+    if (const std::string other = host_.file_store().in_the_way_of(name); !other.empty())
       return answer(refused(409, other + " in the shared directory is in the way; move it"));
   }
   bool answered = false;
@@ -209,7 +209,7 @@ void FilesApi::ended(const std::string& name, const std::optional<flood::Reply>&
   const auto here = host_.machine().index().find(flood::By::name, name, 1);
   if (const auto* no = reply ? std::get_if<flood::Refused>(&*reply) : nullptr) {
     end.reason = no->why;
-  } else if (here.empty() || !host_.shelf().open(here.front().title)) {
+  } else if (here.empty() || !host_.file_store().open(here.front().title)) {
     end.reason =
         "the file cannot be saved under that name; its directory must belong to this user and be "
         "on the same file system as the shared directory";
@@ -233,7 +233,7 @@ net::HttpResponse FilesApi::content(const std::string& name) const {
   if (listing->title != name && meant.size() > 1)
     return refused(409,
                    "that may be " + listing->title + " or " + meant.back().title + "; say which");
-  OpenFile file = host_.shelf().open(listing->title);
+  OpenFile file = host_.file_store().open(listing->title);
   if (!host_.is_as_hashed(*listing, file)) return failed("changed");  // and is indexed again
   net::HttpResponse response{200, "application/octet-stream", "", {}};
   response.headers.emplace_back("ETag", "\"" + listing->file.hash.hex() + "\"");

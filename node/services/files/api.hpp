@@ -23,7 +23,7 @@ class FilesApi {
   using Respond = std::function<void(net::HttpResponse)>;
 
   FilesApi(net::asio::io_context& io, const Config& config, const std::vector<Member>& members,
-           FilesHost& host, net::Log& log);
+           FilesDriver& host, net::Log& log);
 
   // What is there is offered, what was on its way goes on.
   void start();
@@ -78,7 +78,7 @@ class FilesApi {
 
   const Config& config_;
   const std::vector<Member>& members_;
-  FilesHost& host_;
+  FilesDriver& host_;
   net::Log& log_;
   Indexer indexer_;
   std::map<std::string, UnderWay> under_way_;  // by name

@@ -55,15 +55,15 @@ bool copy(const Descriptor& from, const Descriptor& to, std::uint64_t size) {
 
 }  // namespace
 
-FilesHost::FilesHost(net::asio::io_context& io, const Config& config, net::MachineLog& store,
-                     net::Log& log, Carry carry, Hurry hurry)
-    : GuestHost(io, machine_of(config), store, Duration(), std::move(carry)),
+FilesDriver::FilesDriver(net::asio::io_context& io, const Config& config, net::MachineLog& store,
+                         net::Log& log, Carry carry, Hurry hurry)
+    : ServiceDriver(io, machine_of(config), store, Duration(), std::move(carry)),
       log_(log),
       checkpoint_every_(config.checkpoint_bytes),
       hurry_(std::move(hurry)),
-      shelf_(folder_of(config), config.data),
+      file_store_(folder_of(config), config.data),
       hashed_(own_folder(config) + "/hashed"),
-      recovered_(recover_files(store, shelf_)),
+      recovered_(recover_files(store, file_store_)),
       on_their_way_(recovered_.on_their_way),
       wave_timer_(io),
       worker_(io) {
@@ -72,38 +72,38 @@ FilesHost::FilesHost(net::asio::io_context& io, const Config& config, net::Machi
                  {{"chunks", recovered_.lost}});
 }
 
-void FilesHost::start() {
+void FilesDriver::start() {
   if (!on_their_way_.empty())
     log_.info("resuming downloads", {{"files", on_their_way_.size()}, {"chunks", recovered_.kept}});
   begin(std::move(recovered_.records));
 }
 
-void FilesHost::end_of_burst(Duration sync) {
+void FilesDriver::end_of_burst(Duration sync) {
   synced(sync);
   tend_checkpoints(checkpoint_every_);
   store_.release(machine().released().value());
 }
 
-void FilesHost::follow(const Roster& roster) {
+void FilesDriver::follow(const Roster& roster) {
   if (machine().directory().away()) return;
   for (const NodeId node : roster.nodes()) {
     if (node != machine().self()) order(flood::LogIn{node});
   }
 }
 
-std::set<NodeId> FilesHost::take_senders(const std::string& name) {
+std::set<NodeId> FilesDriver::take_senders(const std::string& name) {
   auto senders = senders_.extract(name);
   return senders ? std::move(senders.mapped()) : std::set<NodeId>();
 }
 
-void FilesHost::reopen() {
-  shelf_.forget_offered();
+void FilesDriver::reopen() {
+  file_store_.forget_offered();
   served_ = {};
 }
 
-bool FilesHost::is_as_hashed(const flood::Listing& listing, const OpenFile& file) {
+bool FilesDriver::is_as_hashed(const flood::Listing& listing, const OpenFile& file) {
   const bool changed =
-      !file || hashed_.state_of(listing, Shelf::stamp_of(*file)) == HashedFiles::State::changed;
+      !file || hashed_.state_of(listing, FileStore::stamp_of(*file)) == HashedFiles::State::changed;
   if (!changed) return true;
   // It may be a step of the machine that asks.
   net::asio::post(io_, [this, listing] {
@@ -117,15 +117,15 @@ bool FilesHost::is_as_hashed(const flood::Listing& listing, const OpenFile& file
   return false;
 }
 
-const flood::Fetching* FilesHost::fetching(const FileId& file) const {
+const flood::Fetching* FilesDriver::fetching(const FileId& file) const {
   for (const flood::Fetching& each : machine().transfers().fetching()) {
     if (each.verified && each.file == file) return &each;
   }
   return nullptr;
 }
 
-bool FilesHost::deliver(NodeId from, std::string_view bytes) {
-  if (!is_chunk(bytes)) return GuestHost::deliver(from, bytes);
+bool FilesDriver::deliver(NodeId from, std::string_view bytes) {
+  if (!is_chunk(bytes)) return ServiceDriver::deliver(from, bytes);
   const auto chunk = read_chunk(bytes);
   if (!chunk) return false;
   const flood::Fetching* const fetch = fetching(chunk->file);
@@ -146,25 +146,25 @@ bool FilesHost::deliver(NodeId from, std::string_view bytes) {
 }
 
 // Where there is no room it is as if the chunk were lost.
-bool FilesHost::keep(const flood::Fetching& fetching, std::uint32_t number,
-                     std::string_view content) {
+bool FilesDriver::keep(const flood::Fetching& fetching, std::uint32_t number,
+                       std::string_view content) {
   const auto file = on_their_way_.find(fetching.title);
   if (file != on_their_way_.end() && write_at(*file->second, place_of(number), content))
     return true;
   if (++counts_.lost % 1000 == 1)
     log_.warning("cannot write to the shared directory; free some disk space",
-                 {{"folder", shelf_.folder()}, {"chunks_lost", counts_.lost}});
+                 {{"folder", file_store_.folder()}, {"chunks_lost", counts_.lost}});
   return false;
 }
 
-const FilesHost::Served* FilesHost::served(const FileId& file) {
+const FilesDriver::Served* FilesDriver::served(const FileId& file) {
   const auto is_good = [&] {
     return served_.open && (!served_.offered || is_as_hashed(*served_.offered, served_.open));
   };
   if (served_.open && served_.file == file) return is_good() ? &served_ : nullptr;
   for (const flood::Listing& each : machine().index().files()) {
     if (each.file != file) continue;
-    served_ = {file, each.size, shelf_.offered(each.title), each};
+    served_ = {file, each.size, file_store_.offered(each.title), each};
     if (is_good()) return &served_;
   }
   const flood::Fetching* const fetch = fetching(file);
@@ -174,14 +174,14 @@ const FilesHost::Served* FilesHost::served(const FileId& file) {
   return &served_;
 }
 
-void FilesHost::send(NodeId to, flood::Message&& message) {
+void FilesDriver::send(NodeId to, flood::Message&& message) {
   const auto* chunk = std::get_if<flood::Chunk>(&message);
   auto* hit = std::get_if<flood::Hit>(&message);
   if (hit != nullptr && hit->owner == machine().self()) {
     // Nobody is told of a file that is another one by now.
     std::erase_if(hit->files, [this](const flood::Listing& each) {
       const bool is_offered = machine().index().find(each.title) != nullptr;
-      return is_offered && !is_as_hashed(each, shelf_.open(each.title));
+      return is_offered && !is_as_hashed(each, file_store_.open(each.title));
     });
     if (hit->files.empty()) return;
   }
@@ -190,7 +190,7 @@ void FilesHost::send(NodeId to, flood::Message&& message) {
                           std::holds_alternative<flood::Hit>(message);
     if (searches && mail_watcher_) mail_watcher_(to, message);
     const bool asks = std::holds_alternative<flood::ChunkWanted>(message);
-    GuestHost::send(to, std::move(message));
+    ServiceDriver::send(to, std::move(message));
     if (asks && ++asked_chunks_ % asked_at_a_time == 0) hurry_();
     return;
   }
@@ -206,10 +206,10 @@ void FilesHost::send(NodeId to, flood::Message&& message) {
     }
   }
   ++counts_.unreadable;
-  GuestHost::send(to, flood::NotHere{chunk->file, chunk->number});
+  ServiceDriver::send(to, flood::NotHere{chunk->file, chunk->number});
 }
 
-void FilesHost::persist(std::vector<Record>&& records) {
+void FilesDriver::persist(std::vector<Record>&& records) {
   for (Record& record : records) {
     const WaveNumber wave = wave_of(record);
     held_.emplace_back(wave, std::move(record));
@@ -219,10 +219,10 @@ void FilesHost::persist(std::vector<Record>&& records) {
 }
 
 // Which must be over before the record may go down; 0: none.
-FilesHost::WaveNumber FilesHost::wave_of(const Record& record) {
+FilesDriver::WaveNumber FilesDriver::wave_of(const Record& record) {
   return std::visit(Overloaded{[&](const flood::Begun& e) -> WaveNumber {
                                  on_their_way_.erase(e.title);
-                                 if (auto file = shelf_.make(e.title, e.manifest.size))
+                                 if (auto file = file_store_.make(e.title, e.manifest.size))
                                    on_their_way_[e.title] = std::move(file);
                                  return 0;
                                },
@@ -248,32 +248,32 @@ FilesHost::WaveNumber FilesHost::wave_of(const Record& record) {
                                [&](const flood::Withdrawn& e) -> WaveNumber {
                                  on_their_way_.erase(e.title);
                                  served_ = {};
-                                 shelf_.discard(e.title);
+                                 file_store_.discard(e.title);
                                  return 0;
                                }},
                     record);
 }
 
-FilesHost::Move FilesHost::move_of(const flood::Offered& offered) {
+FilesDriver::Move FilesDriver::move_of(const flood::Offered& offered) {
   Move move{offered.title, nullptr, offered.manifest.size};
   if (on_their_way_.erase(offered.title) > 0) return move;
   const FileId file = flood::id_of(offered.manifest);
   for (const flood::Listing& each : machine().index().files()) {
     if (each.file != file || move.copied) continue;
-    OpenFile same = shelf_.offered(each.title);
+    OpenFile same = file_store_.offered(each.title);
     if (is_as_hashed(each, same)) move.copied = std::move(same);
   }
   return move;
 }
 
-void FilesHost::release() {
+void FilesDriver::release() {
   while (!held_.empty() && held_.front().first <= done_) {
-    GuestHost::persist({std::move(held_.front().second)});
+    ServiceDriver::persist({std::move(held_.front().second)});
     held_.pop_front();
   }
 }
 
-void FilesHost::begin_wave() {
+void FilesDriver::begin_wave() {
   if (begun_ > done_ || (next_.syncs.empty() && next_.moves.empty())) return;
   if (next_.chunks >= large_wave || !next_.moves.empty()) return start_wave();
   if (std::exchange(wave_due_, true)) return;
@@ -285,7 +285,7 @@ void FilesHost::begin_wave() {
   });
 }
 
-void FilesHost::start_wave() {
+void FilesDriver::start_wave() {
   ++begun_;
   const auto wave = std::make_shared<Wave>(std::exchange(next_, {}));
   worker_.give([this, wave] { do_wave(*wave); },
@@ -299,20 +299,20 @@ void FilesHost::start_wave() {
 }
 
 // By the worker.
-void FilesHost::do_wave(Wave& wave) const {
-  for (const OpenFile& file : wave.syncs) shelf_.sync(*file);
+void FilesDriver::do_wave(Wave& wave) const {
+  for (const OpenFile& file : wave.syncs) file_store_.sync(*file);
   for (const Move& move : wave.moves) {
     bool good = true;
     if (move.copied) {
-      const OpenFile file = shelf_.make(move.title, move.size);
+      const OpenFile file = file_store_.make(move.title, move.size);
       good = file && copy(*move.copied, *file, move.size);
-      if (good) shelf_.sync(*file);
+      if (good) file_store_.sync(*file);
     }
-    if (!good || !shelf_.finish(move.title)) wave.failed.push_back(move.title);
+    if (!good || !file_store_.finish(move.title)) wave.failed.push_back(move.title);
   }
 }
 
-void FilesHost::written(const Record& record) {
+void FilesDriver::written(const Record& record) {
   const auto* offered = std::get_if<flood::Offered>(&record);
   if (offered == nullptr || std::erase(gone_, offered->title) == 0) return;
   log_.warning("cannot move a downloaded file into the shared directory",
@@ -323,15 +323,15 @@ void FilesHost::written(const Record& record) {
   });
 }
 
-void FilesHost::note_finished(const FileId& file) {
+void FilesDriver::note_finished(const FileId& file) {
   for (const flood::Listing& each : machine().index().files()) {
-    const OpenFile there = each.file == file ? shelf_.open(each.title) : nullptr;
-    if (there) hashed_.note(each, Shelf::stamp_of(*there));
+    const OpenFile there = each.file == file ? file_store_.open(each.title) : nullptr;
+    if (there) hashed_.note(each, FileStore::stamp_of(*there));
   }
   hashed_.save(machine().index().files());
 }
 
-void FilesHost::notify(flood::Notice&& notice) {
+void FilesDriver::notify(flood::Notice&& notice) {
   std::visit(Overloaded{[&](const flood::QueryStarted&) { ++counts_.queries; },
                         [&](const flood::QueryDropped&) { ++counts_.dropped_queries; },
                         [&](const flood::NeighbourJoined& e) {

@@ -1,4 +1,4 @@
-// FilesHost: the files this member shares, on its disk and its peers.
+// FilesDriver: the files this member shares, on its disk and its peers.
 //
 // The machine decides by hashes and sizes; the bytes pass by it, from the shared folder into a
 // message and from a message, hashed and found right, to their place in a file on its way. A record
@@ -19,15 +19,15 @@
 #include "core/flood/flood.hpp"
 #include "net/log/log.hpp"
 #include "node/config/config.hpp"
+#include "node/services/driver.hpp"
+#include "node/services/files/file_store.hpp"
 #include "node/services/files/hashed_files.hpp"
 #include "node/services/files/recovery.hpp"
-#include "node/services/files/file_store.hpp"
 #include "node/services/files/worker.hpp"
-#include "node/services/driver.hpp"
 
 namespace lockstep::node {
 
-class FilesHost final : public GuestHost<flood::Flood> {
+class FilesDriver final : public ServiceDriver<flood::Flood> {
  public:
   using Watcher = std::function<void(const flood::Notice&)>;
   // A query or a hit that leaves for a neighbour.
@@ -45,8 +45,8 @@ class FilesHost final : public GuestHost<flood::Flood> {
   using Hurry = std::function<void()>;
 
   // REQUIRES: config.files.on. Throws net::StorageFailed.
-  FilesHost(net::asio::io_context& io, const Config& config, net::MachineLog& store, net::Log& log,
-            Carry carry, Hurry hurry);
+  FilesDriver(net::asio::io_context& io, const Config& config, net::MachineLog& store,
+              net::Log& log, Carry carry, Hurry hurry);
 
   void start();
   void end_of_burst(Duration sync);
@@ -67,7 +67,7 @@ class FilesHost final : public GuestHost<flood::Flood> {
       "upgrade";
   // Who has sent chunks of a fetch that is over; told once.
   [[nodiscard]] std::set<NodeId> take_senders(const std::string& name);
-  [[nodiscard]] Shelf& shelf() { return shelf_; }
+  [[nodiscard]] FileStore& file_store() { return file_store_; }
   // What others are sent of files that were opened before is read anew.
   void reopen();
   [[nodiscard]] HashedFiles& hashed() { return hashed_; }
@@ -126,7 +126,7 @@ class FilesHost final : public GuestHost<flood::Flood> {
   const std::uint64_t checkpoint_every_;
   Hurry hurry_;
   std::uint64_t asked_chunks_ = 0;
-  Shelf shelf_;
+  FileStore file_store_;
   HashedFiles hashed_;
   std::function<void(const std::string& name)> changed_;
   RecoveredFiles recovered_;

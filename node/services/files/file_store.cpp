@@ -59,7 +59,7 @@ bool write_at(const Descriptor& file, std::uint64_t offset, std::string_view byt
   return true;
 }
 
-Shelf::Shelf(std::string folder, const std::string& closed) : folder_(std::move(folder)) {
+FileStore::FileStore(std::string folder, const std::string& closed) : folder_(std::move(folder)) {
   std::error_code error;
   std::filesystem::create_directories(folder_, error);
   const int fd = ::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -69,13 +69,13 @@ Shelf::Shelf(std::string folder, const std::string& closed) : folder_(std::move(
   if (::stat(closed.c_str(), &about) == 0) closed_ = {about.st_dev, about.st_ino};
 }
 
-void Shelf::fail(const std::string& what, const std::string& name) const {
+void FileStore::fail(const std::string& what, const std::string& name) const {
   throw net::StorageFailed("cannot " + what + " " + folder_ + (name.empty() ? "" : "/" + name) +
                            ": " + std::generic_category().message(errno) +
                            "; look at the disk and at files.shared");
 }
 
-OpenFile Shelf::enter(const Descriptor& folder, const std::string& part) const {
+OpenFile FileStore::enter(const Descriptor& folder, const std::string& part) const {
   const int fd =
       ::openat(folder.fd(), part.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
   if (fd < 0) return nullptr;
@@ -85,7 +85,7 @@ OpenFile Shelf::enter(const Descriptor& folder, const std::string& part) const {
   return about.st_dev == closed_.first && about.st_ino == closed_.second ? nullptr : below;
 }
 
-OpenFile Shelf::folder_of(const std::string& name, bool making) const {
+OpenFile FileStore::folder_of(const std::string& name, bool making) const {
   if (!flood::refusal_of_name(name).empty()) return nullptr;
   OpenFile folder = directory_;
   for (const auto& part : std::filesystem::path(name).parent_path()) {
@@ -98,8 +98,8 @@ OpenFile Shelf::folder_of(const std::string& name, bool making) const {
 }
 
 // No deeper than a name is long. False: it cannot be read.
-bool Shelf::list(const Descriptor& folder, const std::string& prefix,
-                 std::vector<std::string>& names) const {
+bool FileStore::list(const Descriptor& folder, const std::string& prefix,
+                     std::vector<std::string>& names) const {
   const int fd = ::openat(folder.fd(), ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   DIR* const dir = fd < 0 ? nullptr : ::fdopendir(fd);
   if (dir == nullptr) return false;
@@ -114,13 +114,13 @@ bool Shelf::list(const Descriptor& folder, const std::string& prefix,
   return true;
 }
 
-std::vector<std::string> Shelf::names() const {
+std::vector<std::string> FileStore::names() const {
   std::vector<std::string> names;
   if (list(*directory_, "", names)) std::sort(names.begin(), names.end());
   return names;
 }
 
-std::string Shelf::in_the_way_of(const std::string& name) const {
+std::string FileStore::in_the_way_of(const std::string& name) const {
   if (!flood::refusal_of_name(name).empty()) return name;
   OpenFile folder = directory_;
   std::filesystem::path way;
@@ -134,18 +134,18 @@ std::string Shelf::in_the_way_of(const std::string& name) const {
   return way;
 }
 
-OpenFile Shelf::open(const std::string& name) const {
+OpenFile FileStore::open(const std::string& name) const {
   return open_in(folder_of(name), last_part(name), O_RDONLY);
 }
 
-FileStamp Shelf::stamp_of(const Descriptor& file) {
+FileStamp FileStore::stamp_of(const Descriptor& file) {
   struct stat about {};
   if (::fstat(file.fd(), &about) != 0) return {};
   return {static_cast<std::uint64_t>(about.st_size),
           about.st_mtim.tv_sec * std::int64_t{1'000'000'000} + about.st_mtim.tv_nsec, about.st_ino};
 }
 
-OpenFile Shelf::offered(const std::string& name) {
+OpenFile FileStore::offered(const std::string& name) {
   const auto found = std::find_if(open_.begin(), open_.end(),
                                   [&](const auto& each) { return each.first == name; });
   if (found != open_.end()) {
@@ -159,13 +159,13 @@ OpenFile Shelf::offered(const std::string& name) {
   return file;
 }
 
-OpenFile Shelf::make(const std::string& name, std::uint64_t size) const {
+OpenFile FileStore::make(const std::string& name, std::uint64_t size) const {
   OpenFile file = open_in(directory_, on_its_way(name), O_RDWR | O_CREAT | O_TRUNC);
   if (!file || ::ftruncate(file->fd(), static_cast<off_t>(size)) != 0) return nullptr;
   return file;
 }
 
-OpenFile Shelf::take_up(const std::string& name, std::uint64_t size) const {
+OpenFile FileStore::take_up(const std::string& name, std::uint64_t size) const {
   OpenFile file = open_in(directory_, on_its_way(name), O_RDWR);
   if (!file) {
     // It was whole, and the node ended before it could say so.
@@ -179,15 +179,15 @@ OpenFile Shelf::take_up(const std::string& name, std::uint64_t size) const {
   return stamp_of(*file).size == size ? file : nullptr;
 }
 
-void Shelf::discard(const std::string& name) const {
+void FileStore::discard(const std::string& name) const {
   ::unlinkat(directory_->fd(), on_its_way(name).c_str(), 0);
 }
 
-void Shelf::sync(const Descriptor& file) const {
+void FileStore::sync(const Descriptor& file) const {
   if (::fdatasync(file.fd()) != 0) fail("sync a file in", "");
 }
 
-bool Shelf::finish(const std::string& name) const {
+bool FileStore::finish(const std::string& name) const {
   const OpenFile folder = folder_of(name, true);
   if (!folder || ::renameat(directory_->fd(), on_its_way(name).c_str(), folder->fd(),
                             last_part(name).c_str()) != 0)

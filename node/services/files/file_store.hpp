@@ -1,4 +1,4 @@
-// Shelf: the shared folder. It reads what is offered and writes what is on its way.
+// FileStore: the shared folder. It reads what is offered and writes what is on its way.
 //
 // Promises never to leave the folder: what core/flood/names.hpp refuses is no name, each folder of
 // a name is opened from the one above, links are not followed, and what is no plain file is not
@@ -24,11 +24,11 @@ struct FileStamp {
   friend bool operator==(const FileStamp&, const FileStamp&) = default;
 };
 
-class Shelf {
+class FileStore {
  public:
   // Makes the folder where it is not there. `closed`: one that is not entered if it lies below.
   // Throws net::StorageFailed.
-  explicit Shelf(std::string folder, const std::string& closed = {});
+  explicit FileStore(std::string folder, const std::string& closed = {});
 
   [[nodiscard]] const std::string& folder() const { return folder_; }
   // By any thread.

@@ -50,7 +50,7 @@ void Indexer::begin(Scan whole, Done done) {
 void Indexer::look(Scan& scan) {
   if (scan.all) {
     std::vector<std::string> names;
-    const std::vector<std::string> there = host_.shelf().names();
+    const std::vector<std::string> there = host_.file_store().names();
     std::set_union(scan.names.begin(), scan.names.end(), there.begin(), there.end(),
                    std::back_inserter(names));
     scan.names = std::move(names);
@@ -65,13 +65,13 @@ void Indexer::look_at(const std::string& name, Scan& scan) {
   const auto skip = [&](std::string_view why) { scan.outcome.skipped.emplace_back(name, why); };
   if (const auto why = flood::refusal_of_name(name); !why.empty()) return skip(why);
   if (!is_utf8(name)) return skip("its name is not valid UTF-8");
-  const OpenFile file = host_.shelf().open(name);
+  const OpenFile file = host_.file_store().open(name);
   const auto offered = scan.offered.find(name);
   if (!file && offered != scan.offered.end()) return;  // it is gone
   if (!file) return skip("it is not a regular file, or is not readable");
   if (flood::is_in_subfolder(name) && !scan.subfolders && offered == scan.offered.end())
-    return skip(FilesHost::no_subfolders);
-  const FileStamp stamp = Shelf::stamp_of(*file);
+    return skip(FilesDriver::no_subfolders);
+  const FileStamp stamp = FileStore::stamp_of(*file);
   if (stamp.size > flood::largest_file) return skip("it is larger than 64 GiB");
   if (offered != scan.offered.end()) {
     using State = HashedFiles::State;
@@ -82,7 +82,7 @@ void Indexer::look_at(const std::string& name, Scan& scan) {
     }
   }
   auto manifest = manifest_of(*file, stamp.size);
-  if (!manifest || Shelf::stamp_of(*file) != stamp) return skip("it changed while it was read");
+  if (!manifest || FileStore::stamp_of(*file) != stamp) return skip("it changed while it was read");
   scan.outcome.hashed_bytes += stamp.size;
   scan.found.push_back({name, stamp, std::move(*manifest), true});
 }
@@ -111,7 +111,7 @@ void Indexer::apply(const std::shared_ptr<Scan>& scan, const Done& done) {
   }
   for (const std::string& name : scan->names) {
     const bool is_offered = host_.machine().index().find(name) != nullptr;
-    if (is_offered && !host_.shelf().open(name)) unshare(name, scan, last);
+    if (is_offered && !host_.file_store().open(name)) unshare(name, scan, last);
   }
 }
 

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "node/services/files/driver.hpp"
-#include "node/services/files/hashed_files.hpp"
 #include "node/services/files/file_store.hpp"
+#include "node/services/files/hashed_files.hpp"
 #include "node/services/files/worker.hpp"
 
 namespace lockstep::node {
@@ -29,7 +29,7 @@ class Indexer {
   };
   using Done = std::function<void(const Outcome&)>;
 
-  Indexer(net::asio::io_context& io, FilesHost& host, net::Log& log)
+  Indexer(net::asio::io_context& io, FilesDriver& host, net::Log& log)
       : host_(host), log_(log), timer_(io), worker_(io) {}
 
   [[nodiscard]] bool is_crowded() const { return waiting_.size() >= 64; }
@@ -68,7 +68,7 @@ class Indexer {
   void run_for_waiting();
   void look_at_changed();
 
-  FilesHost& host_;
+  FilesDriver& host_;
   net::Log& log_;
   bool busy_ = false;
   std::vector<Done> waiting_;

@@ -18,7 +18,8 @@ struct OnItsWay {
 };
 
 // Those that were begun and neither finished nor given up.
-std::map<flood::FileId, OnItsWay> begun_in(const std::vector<Record>& records, const Shelf& shelf) {
+std::map<flood::FileId, OnItsWay> begun_in(const std::vector<Record>& records,
+                                           const FileStore& file_store) {
   std::map<std::string, const flood::Manifest*> open;
   for (const Record& record : records) {
     std::visit(Overloaded{[&](const flood::Begun& e) { open[e.title] = &e.manifest; },
@@ -28,8 +29,8 @@ std::map<flood::FileId, OnItsWay> begun_in(const std::vector<Record>& records, c
   }
   std::map<flood::FileId, OnItsWay> begun;
   for (const auto& [title, manifest] : open) {
-    OpenFile file = shelf.take_up(title, manifest->size);
-    if (!file) file = shelf.make(title, manifest->size);
+    OpenFile file = file_store.take_up(title, manifest->size);
+    if (!file) file = file_store.make(title, manifest->size);
     begun[flood::id_of(*manifest)] = {title, manifest, std::move(file)};
   }
   return begun;
@@ -45,11 +46,11 @@ bool is_there(const OnItsWay& fetch, std::uint32_t number, std::string& chunk) {
 
 }  // namespace
 
-RecoveredFiles recover_files(net::MachineLog& store, const Shelf& shelf) {
+RecoveredFiles recover_files(net::MachineLog& store, const FileStore& file_store) {
   auto records = decode_records<Record>(store.take_recovered());
   if (const std::string flaw = flood::flaw_in(records); !flaw.empty())
     throw net::LogDamaged("the file sharing log is invalid: " + flaw);
-  const auto begun = begun_in(records, shelf);
+  const auto begun = begun_in(records, file_store);
   RecoveredFiles recovered;
   std::vector<bool> keeps(records.size(), true);
   std::string chunk;

@@ -20,6 +20,6 @@ struct RecoveredFiles {
 
 // Of files on their way every chunk is hashed again, and one that is not on the disk as the log
 // says is fetched anew. Throws net::LogDamaged.
-[[nodiscard]] RecoveredFiles recover_files(net::MachineLog& store, const Shelf& shelf);
+[[nodiscard]] RecoveredFiles recover_files(net::MachineLog& store, const FileStore& file_store);
 
 }  // namespace lockstep::node

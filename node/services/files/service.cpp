@@ -61,18 +61,18 @@ Json told(NodeId to, const flood::Message& message) {
 
 }  // namespace
 
-FilesPart::FilesPart(const Setting& node, Carry carry, FilesHost::Hurry hurry)
+FilesService::FilesService(const Setting& node, Carry carry, FilesDriver::Hurry hurry)
     : host_(node.io, node.config,
-            open_guest_log(node.disk, node.config, kind, node.config.segment_bytes), node.log,
+            open_service_log(node.disk, node.config, kind, node.config.segment_bytes), node.log,
             std::move(carry), std::move(hurry)),
       api_(node.io, node.config, node.members, host_, node.log) {}
 
-std::string FilesPart::stream_text() {
+std::string FilesService::stream_text() {
   streamed_ = 0;
   return R"({"files":)" + api_.status_json() + "}";
 }
 
-void FilesPart::tell(Streams& streams) {
+void FilesService::tell(Streams& streams) {
   const auto send = [&streams](const Json& json) {
     if (!json.is_null()) streams.send(R"({"files_event":)" + dumped(json) + "}");
   };

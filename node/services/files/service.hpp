@@ -1,4 +1,4 @@
-// FilesPart: the flooding search and the exchange of files beside the store
+// FilesService: the flooding search and the exchange of files beside the store
 // (docs/explanation/files.md).
 #pragma once
 
@@ -8,13 +8,13 @@
 
 namespace lockstep::node {
 
-class FilesPart final : public GuestPart {
+class FilesService final : public Service {
  public:
   // Throws net::StorageFailed.
-  FilesPart(const Setting& node, Carry carry, FilesHost::Hurry hurry);
+  FilesService(const Setting& node, Carry carry, FilesDriver::Hurry hurry);
 
-  static constexpr Guest kind = Guest::files;
-  [[nodiscard]] Guest guest() const override { return kind; }
+  static constexpr ServiceId kind = ServiceId::files;
+  [[nodiscard]] ServiceId service() const override { return kind; }
   [[nodiscard]] FilesApi& api() { return api_; }
 
   void start() override {
@@ -38,7 +38,7 @@ class FilesPart final : public GuestPart {
   // Queries and hits between two statuses; a browser that draws more than that does nothing else.
   static constexpr int most_streamed = 200;
 
-  FilesHost host_;
+  FilesDriver host_;
   FilesApi api_;
   int streamed_ = 0;
 };

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "node/config/parse.hpp"
-#include "node/services/files/api.hpp"
 #include "node/services/answers.hpp"
+#include "node/services/files/api.hpp"
 
 namespace lockstep::node {
 

@@ -48,7 +48,7 @@ std::optional<Origin> origin_in(const net::HttpRequest& request) {
 
 }  // namespace
 
-MessagesApi::MessagesApi(const Config& config, MessagesHost& host)
+MessagesApi::MessagesApi(const Config& config, MessagesDriver& host)
     : config_(config), host_(host), origin_(true_random() | 1) {}
 
 bool MessagesApi::lacks_leader() const {

@@ -11,8 +11,8 @@
 #include "net/http/server.hpp"
 #include "node/config/config.hpp"
 #include "node/config/json.hpp"
-#include "node/services/messages/latest_times.hpp"
 #include "node/services/messages/driver.hpp"
+#include "node/services/messages/latest_times.hpp"
 #include "node/telemetry/exposition.hpp"
 #include "node/telemetry/histogram.hpp"
 
@@ -22,7 +22,7 @@ class MessagesApi {
  public:
   using Respond = std::function<void(net::HttpResponse)>;
 
-  MessagesApi(const Config& config, MessagesHost& host);
+  MessagesApi(const Config& config, MessagesDriver& host);
 
   void post(const net::HttpRequest& request, const Respond& answer);
   [[nodiscard]] net::HttpResponse read(const net::HttpRequest& request) const;
@@ -53,7 +53,7 @@ class MessagesApi {
   [[nodiscard]] bool lacks_leader() const;
 
   const Config& config_;
-  MessagesHost& host_;
+  MessagesDriver& host_;
   const lamport::ClientId origin_;  // of messages that come without one
   lamport::Sequence sequence_;
   std::deque<Held> held_;

@@ -38,19 +38,20 @@ lamport::Lamport machine_of(const Config& config, FolderId folder) {
 
 }  // namespace
 
-MessagesHost::MessagesHost(net::asio::io_context& io, const Config& config, FolderId folder,
-                           net::MachineLog& store, net::Log& log, Carry carry)
-    : GuestHost(io, machine_of(config, folder), store, wall_clock() - net::now(), std::move(carry)),
+MessagesDriver::MessagesDriver(net::asio::io_context& io, const Config& config, FolderId folder,
+                               net::MachineLog& store, net::Log& log, Carry carry)
+    : ServiceDriver(io, machine_of(config, folder), store, wall_clock() - net::now(),
+                    std::move(carry)),
       config_(config),
       log_(log),
       recovered_(records_of(store, config.members.back().id.value())) {}
 
-void MessagesHost::start() {
+void MessagesDriver::start() {
   begin(std::move(recovered_));
   started_ = true;
 }
 
-void MessagesHost::end_of_burst(Duration sync) {
+void MessagesDriver::end_of_burst(Duration sync) {
   synced(sync);
   store_.release_oldest(machine().obsolete());
   if (machine().obsolete() == 0) return;
@@ -60,7 +61,7 @@ void MessagesHost::end_of_burst(Duration sync) {
   for (auto& [stream, times] : shown_) times.forget_below(kept.time.value());
 }
 
-void MessagesHost::send(NodeId to, lamport::Message&& message) {
+void MessagesDriver::send(NodeId to, lamport::Message&& message) {
   if (const auto* copies = std::get_if<lamport::Copies>(&message)) {
     counts_.sent += copies->entries.size();
   } else if (const auto* named = std::get_if<lamport::MemberCopies>(&message)) {
@@ -68,16 +69,16 @@ void MessagesHost::send(NodeId to, lamport::Message&& message) {
   } else if (std::holds_alternative<lamport::Forward>(message)) {
     ++counts_.sent;
   }
-  GuestHost::send(to, std::move(message));
+  ServiceDriver::send(to, std::move(message));
 }
 
-void MessagesHost::written(const Record& record) {
+void MessagesDriver::written(const Record& record) {
   const auto* entry = std::get_if<lamport::Entry>(&record);
   if (entry != nullptr && lamport::node_of(entry->stamp.node) != machine().self())
     ++counts_.received;
 }
 
-void MessagesHost::notify(lamport::Notice&& notice) {
+void MessagesDriver::notify(lamport::Notice&& notice) {
   std::visit(Overloaded{[&](const bully::Notice& e) { hear(e); },
                         [&](const lamport::Shown& e) { note_shown(e.stamp); },
                         [&](const lamport::CausalityViolation& e) { late_.insert(e.stamp); },
@@ -85,7 +86,7 @@ void MessagesHost::notify(lamport::Notice&& notice) {
              notice);
 }
 
-void MessagesHost::note_shown(lamport::Stamp stamp) {
+void MessagesDriver::note_shown(lamport::Stamp stamp) {
   if (!started_) return;  // it was shown before
   const Instant at = now();
   ++counts_.shown;
@@ -101,12 +102,12 @@ void MessagesHost::note_shown(lamport::Stamp stamp) {
   if (watcher_) watcher_(stamp);
 }
 
-std::optional<Instant> MessagesHost::shown_at(lamport::Stamp stamp) const {
+std::optional<Instant> MessagesDriver::shown_at(lamport::Stamp stamp) const {
   const auto stream = shown_.find(stamp.node);
   return stream == shown_.end() ? std::nullopt : stream->second.when(stamp.time.value());
 }
 
-void MessagesHost::hear(const bully::Notice& notice) {
+void MessagesDriver::hear(const bully::Notice& notice) {
   const auto report = [&](const char* kind, const std::string& fields) {
     if (reporter_) reporter_(kind, fmt::format("{}{{{}}}", kind, fields));
   };

@@ -1,4 +1,4 @@
-// MessagesHost: the Lamport log of this member, on its disk and its peers.
+// MessagesDriver: the Lamport log of this member, on its disk and its peers.
 //
 // The machine's time is the wall clock as it was at the start, and from there on this process's
 // time: messages are dated by it, and nothing of it is told to others.
@@ -21,7 +21,7 @@
 
 namespace lockstep::node {
 
-class MessagesHost final : public GuestHost<lamport::Lamport> {
+class MessagesDriver final : public ServiceDriver<lamport::Lamport> {
  public:
   using Watcher = std::function<void(lamport::Stamp)>;
   using Reporter = std::function<void(std::string kind, std::string text)>;
@@ -34,8 +34,8 @@ class MessagesHost final : public GuestHost<lamport::Lamport> {
   };
 
   // REQUIRES: config.messages.on; `config` outlives this. Throws net::LogDamaged, net::LogForeign.
-  MessagesHost(net::asio::io_context& io, const Config& config, FolderId folder,
-               net::MachineLog& store, net::Log& log, Carry carry);
+  MessagesDriver(net::asio::io_context& io, const Config& config, FolderId folder,
+                 net::MachineLog& store, net::Log& log, Carry carry);
 
   void start();
   void end_of_burst(Duration sync);

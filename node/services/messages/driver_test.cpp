@@ -62,7 +62,7 @@ struct Desk {
     for (const auto& record : records) store.append(encoded(record));
     store.write(store.take());
   }
-  MessagesHost host(net::SharedLog& store) {
+  MessagesDriver host(net::SharedLog& store) {
     return {io,
             config,
             FolderId(7),
@@ -99,7 +99,7 @@ TEST_CASE("what was durable is shown from the start, and counts as nothing that 
   Desk desk;
   desk.write({bound, entry(5, 2, 1), entry(7, 2, 2)});
   net::SharedLog store(net::real_files(), desk.options(), desk.log);
-  MessagesHost host = desk.host(store);
+  MessagesDriver host = desk.host(store);
   int watched = 0;
   host.watch([&](Stamp) { ++watched; });
   host.start();
@@ -113,7 +113,7 @@ TEST_CASE("what was durable is shown from the start, and counts as nothing that 
 TEST_CASE("what arrives after one with a later stamp is remembered as that") {
   Desk desk;
   net::SharedLog store(net::real_files(), desk.options(), desk.log);
-  MessagesHost host = desk.host(store);
+  MessagesDriver host = desk.host(store);
   host.start();
   host.order(roster_of(3));
   const auto copies = [](std::vector<Entry> entries) {
@@ -131,7 +131,7 @@ TEST_CASE("what arrives after one with a later stamp is remembered as that") {
 TEST_CASE("without room messages are lost, and a leader is still heard") {
   Desk desk;
   net::SharedLog store(net::real_files(), desk.options(64 * 1024), desk.log);
-  MessagesHost host = desk.host(store);
+  MessagesDriver host = desk.host(store);
   host.start();
   host.order(roster_of(3));
   REQUIRE_FALSE(host.has_room());

@@ -7,21 +7,22 @@
 
 namespace lockstep::node {
 
-MessagesPart::MessagesPart(const Setting& node, Carry carry)
+MessagesService::MessagesService(const Setting& node, Carry carry)
     : mode_(node.config.messages.machine.mode),
       host_(node.io, node.config, node.folder(),
-            open_guest_log(node.disk, node.config, kind, node.config.segment_bytes), node.log,
+            open_service_log(node.disk, node.config, kind, node.config.segment_bytes), node.log,
             std::move(carry)),
       api_(node.config, host_) {}
 
-std::optional<NodeId> MessagesPart::leader() const {
+std::optional<NodeId> MessagesService::leader() const {
   const NodeId member = host_.machine().leader();
   return member == nobody ? std::nullopt : std::optional(member);
 }
 
-std::optional<Opinion> MessagesPart::opinion(RosterNumber roster, const Seats& next) {
+std::optional<ReconfigurationVote> MessagesService::opinion(RosterNumber roster,
+                                                            const Seats& next) {
   const lamport::Lamport& machine = host_.machine();
-  Opinion said{kind, false, static_cast<std::uint64_t>(mode_), ""};
+  ReconfigurationVote said{kind, false, static_cast<std::uint64_t>(mode_), ""};
   if (machine.roster().number != roster) return said;
   said.consents = machine.consents(host_.now(), next);
   if (next.size() > lamport::most_members)
@@ -40,12 +41,12 @@ std::optional<Opinion> MessagesPart::opinion(RosterNumber roster, const Seats& n
   return said;
 }
 
-std::string MessagesPart::stream_text() {
+std::string MessagesService::stream_text() {
   streamed_ = 0;
   return R"({"lamport":)" + api_.status_json() + "}";
 }
 
-void MessagesPart::tell(Streams& streams) {
+void MessagesService::tell(Streams& streams) {
   host_.report_to([&streams](std::string what, std::string text) {
     streams.add_event(std::move(what), std::move(text));
   });

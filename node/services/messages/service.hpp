@@ -1,19 +1,19 @@
-// MessagesPart: the message log beside the store (docs/explanation/messages.md).
+// MessagesService: the message log beside the store (docs/explanation/messages.md).
 #pragma once
 
-#include "node/services/service.hpp"
 #include "node/services/messages/api.hpp"
 #include "node/services/messages/driver.hpp"
+#include "node/services/service.hpp"
 
 namespace lockstep::node {
 
-class MessagesPart final : public GuestPart {
+class MessagesService final : public Service {
  public:
   // Throws net::StorageFailed.
-  MessagesPart(const Setting& node, Carry carry);
+  MessagesService(const Setting& node, Carry carry);
 
-  static constexpr Guest kind = Guest::messages;
-  [[nodiscard]] Guest guest() const override { return kind; }
+  static constexpr ServiceId kind = ServiceId::messages;
+  [[nodiscard]] ServiceId service() const override { return kind; }
   [[nodiscard]] MessagesApi& api() { return api_; }
   // Of the messages that it keeps, as messages.keep_bytes counts them.
   [[nodiscard]] std::uint64_t kept_bytes() const { return host_.machine().log().bytes(); }
@@ -31,7 +31,8 @@ class MessagesPart final : public GuestPart {
     api_.go_on();
   }
   void follow(const Roster& roster) override { host_.order(roster); }
-  [[nodiscard]] std::optional<Opinion> opinion(RosterNumber roster, const Seats& next) override;
+  [[nodiscard]] std::optional<ReconfigurationVote> opinion(RosterNumber roster,
+                                                           const Seats& next) override;
 
   void add_metrics(Exposition& out) const override { api_.add_metrics(out); }
   [[nodiscard]] std::string stream_text() override;
@@ -42,7 +43,7 @@ class MessagesPart final : public GuestPart {
   static constexpr int most_streamed = 100;
 
   const lamport::Mode mode_;
-  MessagesHost host_;
+  MessagesDriver host_;
   MessagesApi api_;
   int streamed_ = 0;
 };

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "core/text/to_text.hpp"
-#include "node/services/election/audit/reader.hpp"
 #include "node/config/described_json.hpp"
+#include "node/services/election/audit/reader.hpp"
 
 namespace lockstep::processes {
 namespace {

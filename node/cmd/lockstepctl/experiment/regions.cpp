@@ -8,12 +8,12 @@
 
 #include "net/driver/alarm.hpp"
 #include "net/http/client.hpp"
-#include "node/config/value.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/experiment/experiments.hpp"
 #include "node/cmd/lockstepctl/experiment/picture.hpp"
 #include "node/cmd/lockstepctl/order.hpp"
 #include "node/cmd/lockstepctl/servers.hpp"
+#include "node/config/value.hpp"
 
 namespace lockstep::ctl::experiment {
 namespace {

@@ -11,8 +11,8 @@
 #include <thread>
 #include <utility>
 
-#include "node/system/wall_clock.hpp"
 #include "net/driver/signals_blocked.hpp"
+#include "node/system/wall_clock.hpp"
 
 namespace lockstep::node {
 namespace {
