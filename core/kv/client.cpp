@@ -61,16 +61,21 @@ void Client::step(Instant now, const Event<Alphabet>& event, Out& out) {
   start_queued(turn);
 }
 
+void Client::step_consuming(Instant now, Event<Alphabet>& event, Out& out) {
+  auto* const received = std::get_if<Received<Alphabet::Message>>(&event);
+  auto* const reply = received != nullptr ? std::get_if<kv::Reply>(&received->message) : nullptr;
+  auto* const done = std::get_if<Completed>(reply);
+  if (done == nullptr) return step(now, event, out);
+  completed({now, out}, done->serial, std::move(done->result));
+  retire();
+  start_queued({now, out});
+}
+
 // Replies. Any of them may be late or double: what nobody waits for is ignored.
 
 void Client::hear(Turn turn, NodeId from, const kv::Reply& reply) {
   std::visit(
-      Overloaded{[&](const Completed& e) {
-                   Slot* const slot = slot_of(e.serial);
-                   if (slot == nullptr) return;
-                   if (!is_read(slot->operation)) used_ = turn.now;
-                   close(turn, *slot, Finished{e.result});
-                 },
+      Overloaded{[&](const Completed& e) { completed(turn, e.serial, Result(e.result)); },
                  [&](const SessionOpened& e) { opened(turn, e.session); },
                  [&](const NotLeader& e) {
                    turned_away(from, e.serial);
@@ -90,6 +95,13 @@ void Client::hear(Turn turn, NodeId from, const kv::Reply& reply) {
                  [](const NobodyToLead&) {}, [](const ChangeBegun&) {}, [](const ChangeRefused&) {},
                  [](const ReadReady&) {}, [](const BackupPart&) {}},
       reply);
+}
+
+void Client::completed(Turn turn, Serial serial, Result&& result) {
+  Slot* const slot = slot_of(serial);
+  if (slot == nullptr) return;
+  if (!is_read(slot->operation)) used_ = turn.now;
+  close(turn, *slot, Finished{std::move(result)});
 }
 
 void Client::refused(Turn turn, NodeId from, Serial serial, NodeId hint, bool elsewhere) {

@@ -45,6 +45,8 @@ class Client {
   Client(NodeId self, std::vector<NodeId> servers, ClientConfig config, std::uint64_t seed);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
+  // The same step, but a result is moved out of the event instead of being copied.
+  void step_consuming(Instant now, Event<Alphabet>& event, Out& out);
 
   [[nodiscard]] NodeId self() const { return self_; }
   [[nodiscard]] SessionId session() const { return session_; }
@@ -86,6 +88,7 @@ class Client {
   };
 
   void hear(Turn turn, NodeId from, const kv::Reply& reply);
+  void completed(Turn turn, Serial serial, Result&& result);
   void refused(Turn turn, NodeId from, Serial serial, NodeId hint, bool elsewhere);
   void turned_away(NodeId from, Serial serial);
   void too_large(Turn turn, NodeId from, Serial serial);
