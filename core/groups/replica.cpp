@@ -25,13 +25,12 @@ std::uint64_t bytes_worth_snapshot(const Shards& shards) {
 }  // namespace
 
 Replica::Replica(GroupId group, raft::Member self, const Config& config, std::uint64_t seed)
-    : group_(group),
+    : ReplicatedStateMachine({self, config.raft, seed}, {group, config.limits, config.watch_bytes}),
+      group_(group),
       limits_(config.limits),
       piece_bytes_(config.piece_bytes),
       watch_bytes_(config.watch_bytes),
-      is_paced_(config.move_bytes_per_s != 0),
-      raft_(self, config.raft, seed),
-      state_(group, config.limits, watch_bytes_) {}
+      is_paced_(config.move_bytes_per_s != 0) {}
 
 void Replica::start(Instant now, const std::vector<raft::Record>& records, Out& out) {
   raft_.start(now, records, out.raft);
@@ -102,28 +101,25 @@ void Replica::ask(Instant now, Asker asker, const Call& call, Out& out) {
   if (way == Way::any_state || way == Way::own_state) return answer(asker, look(call), out);
   operations_ += std::holds_alternative<kv::ClientRequest>(call) ? 1 : 0;
   if (way == Way::read_index) {
-    reads_.emplace(++last_read_, std::pair(asker, call));
-    raft_.request(now, last_read_, raft::Read{}, out.raft);
+    const auto pending = [&] { return std::pair(asker, call); };
+    begin_read(now, pending, out.raft);
   } else {
-    propose(now, asker, call, out);
+    write(now, asker, call, out);
   }
   finish(now, out);
 }
 
-void Replica::propose(Instant now, Asker asker, const Call& call, Out& out) {
-  office_ = raft_.term();
+void Replica::write(Instant now, Asker asker, const Call& call, Out& out) {
+  writes_term_ = raft_.term();
   if (proposed_.contains(asker)) return;
   const auto* const place = std::get_if<Place>(&call);
   if (place != nullptr && place->number <= state_.place().number && knows_all_committed() &&
       !change_to_make())
     return answer(asker, Done{}, out);
   if (auto outcome = state_.settled(call)) return answer(asker, *std::move(outcome), out);
-  raft::Propose wish;
-  wire::encode(call, wish.command);
-  const raft::LogIndex before = raft_.log().last_index();
-  raft_.request(now, RequestId{}, std::move(wish), out.raft);
-  if (raft_.log().last_index() == before) return answer(asker, Later{Delay::busy}, out);
-  writes_.push_back({before.next(), asker});
+  const auto index = propose(now, call, out.raft);
+  if (!index) return answer(asker, Later{Delay::busy}, out);
+  wait_for(*index, asker);
   proposed_.insert(asker);
 }
 
@@ -136,48 +132,35 @@ void Replica::answer(Asker asker, Outcome outcome, Out& out) {
 
 void Replica::finish(Instant now, Out& out) {
   // First: what is at the index of a write may be another leader's entry by now.
-  if (office_ != raft::Term{} && (!leads() || raft_.term() != office_)) leave_office(out);
-  if (raft_.has_arrived()) take_snapshot();
-  if (applied_ != raft_.commit()) apply_committed(out);
+  fail_waiting_if_deposed(out);
+  install_snapshot([this] { return State(group_, limits_, watch_bytes_); },
+                   [](State& state, std::string_view part) { return state.restore(part); });
+  if (applied_ != raft_.commit()) apply(out);
   answer_reads(out);
   tend_snapshot(now, out);
 }
 
-void Replica::leave_office(Out& out) {
-  const NotLeader refusal{raft_.leader()};
-  for (const Write& write : writes_) out.answers.emplace_back(write.asker, refusal);
-  for (const auto& one : waiting_) out.answers.emplace_back(one.second, refusal);
-  writes_.clear();
+void Replica::fail_waiting_if_deposed(Out& out) {
+  const auto fail = [&](Asker asker) { answer(asker, NotLeader{raft_.leader()}, out); };
+  if (!fail_writes_if_deposed(fail)) return;
+  for (const auto& one : std::exchange(waiting_, {})) fail(one.second);
   proposed_.clear();
-  waiting_.clear();
-  office_ = raft::Term{};
 }
 
-void Replica::take_snapshot() {
-  const raft::Raft::Arrived arrived = raft_.take_arrived();
-  if (arrived.begins) coming_.emplace(group_, limits_, watch_bytes_);
-  for (const Bytes& part : arrived.parts)
-    check(coming_->restore(part.view()), "a snapshot holds the state of a group");
-  if (!arrived.ends) return;
-  state_ = *std::exchange(coming_, std::nullopt);
-  applied_ = arrived.index;
-}
-
-void Replica::apply_committed(Out& out) {
-  while (applied_ < raft_.commit()) {
-    const raft::Entry& entry = raft_.log().entry(++applied_);
-    if (entry.kind != raft::EntryKind::command) continue;
-    const auto call = wire::decode<Call>(entry.command.view());
+void Replica::apply(Out& out) {
+  const auto execute = [&](std::string_view bytes) -> std::optional<Outcome> {
+    const auto call = wire::decode<Call>(bytes);
     check(call.has_value(), "a group's log holds calls of this version");
     Outcome outcome = state_.apply(applied_, *call);
-    if (!leads()) continue;
+    if (!leads()) return std::nullopt;
     out.has_errands = out.has_errands || may_call_for_errand(*call, outcome);
     if (!waiting_.empty()) tell_waiting(*call, outcome, out);
-    if (writes_.empty() || writes_.front().index != applied_) continue;
-    proposed_.erase(writes_.front().asker);
-    answer(writes_.front().asker, std::move(outcome), out);
-    writes_.pop_front();
-  }
+    return outcome;
+  };
+  apply_committed(execute, [&](Asker asker, std::optional<Outcome>& outcome) {
+    proposed_.erase(asker);
+    answer(asker, std::move(outcome.value()), out);
+  });
 }
 
 // After an abort, and when the home has left, they ask again.
@@ -203,7 +186,7 @@ void Replica::answer_reads(Out& out) {
   std::erase_if(out.raft, [&](const Effect<raft::Alphabet>& effect) {
     const auto* const said = std::get_if<Answer<raft::Reply>>(&effect);
     if (said == nullptr) return false;
-    if (const auto read = reads_.extract(said->id)) {
+    if (const auto read = take_read(said->id)) {
       const bool is_ready = std::holds_alternative<raft::ReadReady>(said->reply);
       const auto& [asker, call] = read.mapped();
       answer(asker, is_ready ? look(call) : NotLeader{raft_.leader()}, out);
@@ -214,14 +197,8 @@ void Replica::answer_reads(Out& out) {
 
 // One part a step, so that nobody waits for all of it.
 void Replica::tend_snapshot(Instant now, Out& out) {
-  if (!raft_.receives_snapshot()) coming_.reset();
-  if (!raft_.writes_snapshot()) {
-    if (std::exchange(scans_, false)) state_.end_scan();
-    if (!raft_.wants_snapshot(now, bytes_worth_snapshot(state_.shards()))) return;
-    scans_ = true;
-    state_.begin_scan();
-    raft_.begin_snapshot(now, out.raft);
-  } else if (raft_.wants_part()) {
+  if (begin_snapshot_if_due(now, bytes_worth_snapshot(state_.shards()), out.raft)) return;
+  if (raft_.writes_snapshot() && raft_.wants_part()) {
     const std::uint64_t ahead = raft_.bytes_ahead_of_snapshot();
     if (is_paced_ && raft::is_snapshot_awaited(raft_))
       write_part(now, std::max(ahead, pieces_in_haste * piece_bytes_), out);

@@ -7,8 +7,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
-#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -17,13 +15,15 @@
 #include "core/groups/alphabet.hpp"
 #include "core/groups/config.hpp"
 #include "core/groups/state.hpp"
-#include "core/raft/raft.hpp"
+#include "core/raft/replicated_state_machine.hpp"
 
 namespace lockstep::groups {
 
-class Replica {
+using Asker = std::pair<NodeId, Ticket>;
+
+class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Asker, Call>> {
  public:
-  using Asker = std::pair<NodeId, Ticket>;
+  using Asker = groups::Asker;
   struct Out {
     raft::Raft::Out raft;  // without answers
     std::vector<std::pair<Asker, Outcome>> answers;
@@ -44,52 +44,32 @@ class Replica {
   // REQUIRES: raft().wants_part().
   void write_part(Instant now, std::uint64_t bytes, Out& out);
 
-  [[nodiscard]] const raft::Raft& raft() const { return raft_; }
-  [[nodiscard]] bool leads() const { return raft_.role() == raft::RoleName::leader; }
   // It leads, and has committed in its term.
   [[nodiscard]] bool knows_all_committed() const;
   // What is left to do until Raft's voters are those of the state's place, where it leads.
   [[nodiscard]] std::optional<raft::ChangeMembers> change_to_make() const;
-  // After the entry at raft().commit().
-  [[nodiscard]] const State& state() const { return state_; }
 
   friend bool operator==(const Replica&, const Replica&) = default;
 
  private:
-  struct Write {
-    raft::LogIndex index;
-    Asker asker;
-    friend bool operator==(const Write&, const Write&) = default;
-  };
-
   [[nodiscard]] Outcome look(const Call& call) const;
-  void propose(Instant now, Asker asker, const Call& call, Out& out);
+  void write(Instant now, Asker asker, const Call& call, Out& out);
   void answer(Asker asker, Outcome outcome, Out& out);
   void finish(Instant now, Out& out);
-  void take_snapshot();
-  void apply_committed(Out& out);
+  void apply(Out& out);
   void tell_waiting(const Call& call, const Outcome& outcome, Out& out);
   void answer_reads(Out& out);
-  void leave_office(Out& out);
+  void fail_waiting_if_deposed(Out& out);
   void tend_snapshot(Instant now, Out& out);
 
   GroupId group_;
   SessionLimits limits_;
   std::uint64_t piece_bytes_, watch_bytes_;
   bool is_paced_;
-  bool scans_ = false;  // a scan of the state was begun, and not ended
-  raft::Raft raft_;
-  State state_;
-  std::optional<State> coming_;  // of a snapshot that is not whole yet
-  raft::LogIndex applied_;
 
-  raft::Term office_;         // in which those below were taken; 0: there are none
-  std::deque<Write> writes_;  // indices ascend
-  std::set<Asker> proposed_;  // of those
+  std::set<Asker> proposed_;                           // whose entries are not applied yet
   std::set<std::pair<TransactionId, Asker>> waiting_;  // for a decision
 
-  std::map<RequestId, std::pair<Asker, Call>> reads_;
-  RequestId last_read_;
   std::uint64_t operations_ = 0;
 };
 

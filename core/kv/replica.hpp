@@ -21,11 +21,19 @@
 #include "core/kv/protocol.hpp"
 #include "core/kv/store.hpp"
 #include "core/kv/underway.hpp"
-#include "core/raft/raft.hpp"
+#include "core/raft/replicated_state_machine.hpp"
 
 namespace lockstep::kv {
 
-class Replica {
+struct PendingRead {
+  RequestId id;
+  Serial serial;
+  std::optional<Operation> read;  // none: the index is what was asked for
+  friend bool operator==(const PendingRead&, const PendingRead&) = default;
+};
+using PendingWrite = std::pair<RequestId, Serial>;
+
+class Replica : public raft::ReplicatedStateMachine<Store, PendingWrite, PendingRead> {
  public:
   struct Alphabet {
     using Message = raft::Message;
@@ -46,10 +54,7 @@ class Replica {
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 
-  [[nodiscard]] const raft::Raft& raft() const { return raft_; }
-  [[nodiscard]] const Store& store() const { return store_; }
-  // == raft().commit(), but for Config::acknowledges_first.
-  [[nodiscard]] raft::LogIndex applied() const { return applied_; }
+  [[nodiscard]] const Store& store() const { return state_; }
   [[nodiscard]] const Feed& feed() const { return feed_; }
   // What a read comes to in the store as it is here, however old that is. REQUIRES: is_read().
   [[nodiscard]] Result look(const Operation& read) const;
@@ -60,65 +65,29 @@ class Replica {
   friend bool operator==(const Replica&, const Replica&) = default;
 
  private:
-  struct PendingWrite {
-    raft::LogIndex index;
-    raft::Term term;
-    RequestId id;
-    Serial serial;
-    friend bool operator==(const PendingWrite&, const PendingWrite&) = default;
-  };
-  struct PendingRead {
-    RequestId
-        round;  // Raft knows it by this: unique and growing, where a driver's id may come twice
-    RequestId id;
-    Serial serial;
-    std::optional<Operation> read;  // none: the index is what was asked for
-    bool ready = false;
-    friend bool operator==(const PendingRead&, const PendingRead&) = default;
-  };
-  // Who asked in this step, if somebody did.
-  struct Asker {
-    RequestId id;
-    Serial serial;
-  };
-
-  Asker ask(Instant now, RequestId id, const Request& request, Out& out);
+  void ask(Instant now, RequestId id, const Request& request, Out& out);
   // True when a write needs no proposal: it is repeated or refused.
   [[nodiscard]] bool settle(RequestId id, const ClientRequest& request, Out& out);
   void read(Instant now, RequestId id, Serial serial, const Operation& read, Out& out);
   [[nodiscard]] std::optional<Reply> refusal(const ClientRequest& request) const;
-  void take_office();
-  void wait_for(raft::LogIndex index, RequestId id, Serial serial);
-  void forward(const Asker& asker, Out& out);
-  void hear(const Asker& asker, RequestId id, const raft::Reply& reply, Out& out);
-  [[nodiscard]] PendingRead* waiting_read(RequestId round);
+  void forward(RequestId asker, Out& out);
+  void hear(RequestId asker, RequestId id, const raft::Reply& reply, Out& out);
   bool puts_off_applying(const Event<Alphabet>& event, bool took_entries);
-  void apply_committed(Out& out);
-  void leave_office(Out& out);
-  void take_snapshot();
+  void apply(Out& out);
   [[nodiscard]] bool leaves_disk_to_writes(Instant now);
   void tend_snapshot(Instant now, Out& out);
   void answer_reads(Out& out);
   void tick(Instant now);
   void begin_revisions(Instant now, Out& out);
-  [[nodiscard]] std::optional<raft::Proposed> propose_own(Instant now, const Command& command);
   [[nodiscard]] Reply read_backup(Instant now, const ReadBackup& asked);
   void end_backup();
 
   Config config_;
-  raft::Raft raft_;
-  Store store_;
   Feed feed_{config_.watch_bytes};
   raft::Term began_revisions_;   // in which it proposed that
   std::uint32_t began_at_level_ = 0;
-  std::optional<Store> coming_;  // of a snapshot that is not whole yet
-  raft::LogIndex applied_;
   bool put_off_ = false;              // applying, by the latest step, which took entries
-  raft::Term office_;                 // in which it took a write as the leader; 0: in none
-  Underway underway_;                 // while it holds that office
-  std::vector<PendingWrite> writes_;  // indices ascend, all above applied_
-  std::vector<PendingRead> reads_;    // rounds ascend
-  RequestId last_round_;
+  Underway underway_;                 // in writes_term_
   struct Ticked {
     raft::Term term;  // that it leads, or led
     Instant at;
@@ -136,7 +105,7 @@ class Replica {
     friend bool operator==(const Backup&, const Backup&) = default;
   };
   std::optional<Backup> backup_;  // that is being read
-  bool reads_ready_ = false;  // some read is ready or dropped; false between steps
+  std::vector<RequestId> confirmed_;  // reads that wait for this step to apply its entries
   raft::Raft::Out said_;      // Raft's effects of this step; empty between steps
 };
 
