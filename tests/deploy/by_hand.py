@@ -86,7 +86,7 @@ def check_three_machines(folder):
 def install_released(machine, member):
     """As that version's own page has it."""
     def released(name):
-        return must("git", "-C", ROOT, "show", f"{RELEASED.name}:deploy/{name}")
+        return must("git", "-C", ROOT, "show", f"{RELEASED.name}:node/deploy/{name}")
     for program in ("lockstepd", "lockstepctl"):
         (machine.root / "srv" / program).write_bytes(lzma.decompress((RELEASED / f"{program}.xz").read_bytes()))
     for name in ("lockstepd.example.json", "lockstepd.service"):

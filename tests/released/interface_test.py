@@ -128,7 +128,7 @@ class Interface:
 
     def metric(self, name):
         if name.startswith(NEEDS_CERTIFICATES):
-            return any(name.split()[0] in source(file) for file in ROOT.glob("node/server/*.cpp"))
+            return any(name.split()[0] in source(file) for file in ROOT.glob("node/api/*.cpp"))
         return f"# TYPE {name}\n" in self.metrics
 
     def metric_label(self, name):
