@@ -32,6 +32,16 @@ class Outside {
   virtual void notify(typename A::Notice&& notice) = 0;
 };
 
+// Sees every step of a machine, before its effects are performed.
+template <class A>
+class StepObserver {
+ public:
+  virtual ~StepObserver() = default;
+  virtual void before_step(Instant now, const Event<A>& event) = 0;
+  // `effects` is null if the machine threw an exception.
+  virtual void after_step(const Effects<A>* effects) = 0;
+};
+
 template <class M>
 class Driver {
  public:
@@ -50,6 +60,9 @@ class Driver {
   }
   Driver(const Driver&) = delete;
   Driver& operator=(const Driver&) = delete;
+
+  // Call this before start(). Null: there is no observer.
+  void observe(StepObserver<A>* observer) { observer_ = observer; }
 
   void start(std::vector<typename A::Record> records) {
     step(Started<typename A::Record>{std::move(records)});
@@ -92,7 +105,15 @@ class Driver {
 
   void step_once(const Event<A>& event) {
     effects_.clear();
-    machine_.step(now(), event, effects_);
+    const Instant at = now();
+    if (observer_ != nullptr) observer_->before_step(at, event);
+    try {
+      machine_.step(at, event, effects_);
+    } catch (...) {
+      if (observer_ != nullptr) observer_->after_step(nullptr);
+      throw;
+    }
+    if (observer_ != nullptr) observer_->after_step(&effects_);
     for (auto& effect : effects_) {
       std::visit(
           Overloaded{
@@ -110,6 +131,7 @@ class Driver {
 
   M machine_;
   Outside<A>& outside_;
+  StepObserver<A>* observer_ = nullptr;
   Duration ahead_;
   std::array<std::unique_ptr<Alarm>, enumerator_count(Timer{})> alarms_;
   Effects<A> effects_;

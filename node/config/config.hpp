@@ -74,6 +74,8 @@ struct Config {
   std::size_t watches = 100'000;
   std::uint64_t segment_bytes = 64 * 1024 * 1024;
   std::uint64_t checkpoint_bytes = 4 * 1024 * 1024;
+  std::string journal;  // a directory; empty: nothing is recorded
+  std::uint64_t journal_bytes = std::uint64_t{1} << 30;
   Duration keep_awake = microseconds(500);  // a processor, after each operation; 0: never
   std::optional<net::TlsFiles> tls;
   HttpsConfig https;
