@@ -49,6 +49,7 @@ struct Run {
   std::unique_ptr<Session> opened;
   std::optional<MachineFailed> failure;  // ends the run
   std::uint64_t steps = 0;
+  bool replays = false;  // a journal, in which the other nodes go on after a failure
 };
 
 // Keeps the run alive, also for a real node or a replay, whose objects outlive simulate().
@@ -97,7 +98,8 @@ class MachineValue {
       const std::string message =
           fmt::format("{}{} (step {}: {})", what.starts_with(node) ? "" : node + " ", what,
                       run_->steps, to_text(event));
-      if (!run_->options.checks) throw std::runtime_error(message + "\n" + failed.details);
+      if (!run_->options.checks || run_->replays)
+        throw std::runtime_error(message + "\n" + failed.details);
       run_->failure.emplace(failed.rule, message, failed.details);
     }
   }
@@ -265,6 +267,7 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
                       const sim::RunOptions& options) {
   const auto run = std::make_shared<Run>(scenario, options);
   Run::latest = run;
+  run->replays = options.replay != nullptr;
   sim::Outcome outcome = sim::run_in_world<Simulated>(scenario, fabric, options);
   if (run->options.checks) run->session().amend(outcome);
   if (run->failure) {
