@@ -4,16 +4,16 @@
 namespace lockstep::node {
 
 agenda::Reach Api::agenda_reach() {
-  const auto act = [this](kv::Action action, const Coordinator::Read& then) {
-    if (!has_actions() || !coordinator_.has_groups()) return then(std::nullopt);
+  const auto act = [this](kv::Action action, const KeyValueService::Then<kv::Result>& then) {
+    if (!has_actions() || !service().unsupported(Feature::groups).empty())
+      return then(std::nullopt);
     if (kv::only_reads(action))
-      return coordinator_.read(
+      return service().read(
           kv::ClientRequest{{}, {}, {}, kv::Authorized{.action = std::move(action)}}, then);
-    coordinator_.run(
-        authorized(kv::the_operator, std::move(action)), [then](kv::ClientReply&& reply) {
-          auto* const finished = std::get_if<kv::Finished>(&reply);
-          then(finished != nullptr ? std::optional(std::move(finished->result)) : std::nullopt);
-        });
+    service().run(authorized(kv::the_operator, std::move(action)), [then](kv::ClientReply&& reply) {
+      auto* const finished = std::get_if<kv::Finished>(&reply);
+      then(finished != nullptr ? std::optional(std::move(finished->result)) : std::nullopt);
+    });
   };
   const auto is_admin = [this](const Request& request, const std::function<void(bool)>& then) {
     const Admission first = authenticator_.admit(request, Caller::admin);

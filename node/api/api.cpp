@@ -75,7 +75,7 @@ net::HttpResponse wrong_method(const Route& route, const std::string& path) {
 
 Api::Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gateway& gateway,
          Events& events, const net::LogStore& store, const ServiceRegistry& services,
-         const Leadership* leadership, Pause pause, net::Log& log)
+         const Leadership* leadership, Pause pause, FollowerReads& reads, SelectService select)
     : config_(config),
       driver_(host),
       gateway_(gateway),
@@ -83,7 +83,8 @@ Api::Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gat
       store_(store),
       services_(services),
       leadership_(leadership),
-      coordinator_(io, config, host, gateway, reads_, *services.find<GroupsService>(), log),
+      reads_(reads),
+      select_service_(std::move(select)),
       capacity_(capacity_of(config)),
       watchers_(io, host.replica(), config.watches),
       critical_(leadership == nullptr ? nullptr : &services.find<ElectionService>()->election()),
@@ -102,11 +103,8 @@ Api::Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gat
 }
 
 void Api::end_of_burst() {
-  coordinator_.end_of_burst();
-  if (!polls_changes_ && has_groups(driver_.raft().configuration().cluster)) {
-    polls_changes_ = true;
-    watchers_.use(coordinator_.changes());
-  }
+  if (KeyValueService& current = service(); std::exchange(watched_service_, &current) != &current)
+    watchers_.use(current.changes());
   while (!ungranted_.empty() && ungranted_.front()()) ungranted_.pop_front();
   while (!unnamed_.empty() && unnamed_.front()()) unnamed_.pop_front();
   critical_.end_of_burst();

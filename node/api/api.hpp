@@ -29,10 +29,10 @@
 #include "node/services/leadership.hpp"
 #include "node/services/registry.hpp"
 #include "node/services/service.hpp"
-#include "node/store/coordinator.hpp"
 #include "node/store/driver.hpp"
 #include "node/store/follower_reads.hpp"
 #include "node/store/gateway.hpp"
+#include "node/store/key_value_service.hpp"
 #include "node/telemetry/events.hpp"
 
 namespace lockstep::node {
@@ -41,10 +41,11 @@ class Api final : public Streams {
  public:
   // Stops the whole node for that long; asked for by an operator.
   using Pause = std::function<void(Duration)>;
+  using SelectService = std::function<KeyValueService&()>;
 
   Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gateway& gateway,
       Events& events, const net::LogStore& store, const ServiceRegistry& services,
-      const Leadership* leadership, Pause pause, net::Log& log);
+      const Leadership* leadership, Pause pause, FollowerReads& reads, SelectService select);
 
   void handle(net::HttpRequest&& request, net::HttpAnswer answer);
   // At listen.monitor.
@@ -140,6 +141,8 @@ class Api final : public Streams {
   [[nodiscard]] bool has_actions() const;
   [[nodiscard]] bool lacks_actions(const Exchange& exchange) const;  // and has said so
   [[nodiscard]] ETags etags() const { return ETags(driver_.raft().configuration().cluster); }
+  [[nodiscard]] bool lacks(Feature feature, const Exchange& exchange) const;  // likewise
+  [[nodiscard]] KeyValueService& service() const { return select_service_(); }
   [[nodiscard]] kv::Authorized authorized(kv::TokenId by, kv::Action action) const;
   // Here or at the leader, as the request's parameters and headers say.
   void perform(kv::Operation&& operation, Exchange& exchange, Show show);
@@ -149,8 +152,6 @@ class Api final : public Streams {
   void read_locally(kv::Operation read, const Exchange& exchange, bool may_be_stale, Show show);
   void run(kv::Operation&& operation, const net::HttpAnswer& answer, Show show);
   void run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Show show);
-  // One attempt: in the groups, or else at that member.
-  void ask_once(NodeId at, kv::Request request, Gateway::DoneOnce done);
   void record(bool read, Instant begun);
   // That of its header, if it has one. False: it was refused.
   [[nodiscard]] bool takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence) const;
@@ -181,7 +182,6 @@ class Api final : public Streams {
   void run_guarded(kv::Guard guard, const net::HttpAnswer& answer);
 
   // api_groups.cpp
-  [[nodiscard]] bool lacks_groups(const Exchange& exchange) const;  // and has said so
   void hand_groups_over(const Exchange& exchange);
   void survey(const net::HttpAnswer& answer, const std::function<Json(const Overview&)>& show,
               bool is_fresh = true);
@@ -212,10 +212,10 @@ class Api final : public Streams {
   const ServiceRegistry& services_;
   const ServiceRegistry::List& parts_ = services_.services();
   const Leadership* leadership_;  // null: no election runs here
-  FollowerReads reads_{config_, driver_, gateway_};
+  FollowerReads& reads_;
   Authenticator authenticator_{config_, driver_, gateway_, reads_};
-  Coordinator coordinator_;
-  bool polls_changes_ = false;
+  SelectService select_service_;
+  const KeyValueService* watched_service_ = nullptr;
   const std::uint64_t capacity_;  // of the store, in bytes
   Watchers watchers_;
   Throttle pages_{4, config_.request_timeout};

@@ -32,7 +32,7 @@ void Api::take_snapshot(Exchange& exchange) {
   const net::HttpAnswer& answer = exchange.answer;
   if (driver_.is_full())
     return answer(refused(507, "the disk of this member is full; free some space"));
-  if (coordinator_.part().runs()) coordinator_.part().ask(raft::TakeSnapshot{});
+  service().ask_groups(raft::TakeSnapshot{}, nullptr);
   gateway_.ask_once(config_.id, kv::TakeSnapshot{}, [answer](std::optional<kv::Reply>&& reply) {
     answer(reply ? response_of(*reply)
                  : refused(504,
@@ -58,10 +58,8 @@ void Api::read_index(Exchange& exchange) {
 }
 
 void Api::read_backup(Exchange& exchange) {
-  if (coordinator_.has_groups() && exchange.request.parameter("without_keys") == nullptr)
-    return exchange.answer(refused(409,
-                                   "this cluster is sharded, so this endpoint does not return its "
-                                   "keys; use lockstepctl backup of this version"));
+  const bool wants_keys = exchange.request.parameter("without_keys") == nullptr;
+  if (wants_keys && lacks(Feature::backup_with_keys, exchange)) return;
   const net::HttpAnswer& answer = exchange.answer;
   std::uint64_t name = 0, part = 0, after = 0;
   if (!read_parameter(exchange.request, "name", name) ||

@@ -31,41 +31,35 @@ struct Surveying {
 
 }  // namespace
 
-bool Api::lacks_groups(const Exchange& exchange) const {
-  if (coordinator_.has_groups()) return false;
-  exchange.answer(refused(404, std::string(kind_of(ServiceId::groups).missing)));
-  return true;
-}
-
 void Api::survey(const net::HttpAnswer& answer, const std::function<Json(const Overview&)>& show,
                  bool is_fresh) {
-  if (!coordinator_.has_groups()) return answer(answers::json(200, show({})));
-  coordinator_.read_map(
+  service().read_map(
       is_fresh, [this, answer, show, is_fresh](std::optional<groups::ShardMap>&& map) {
         if (!map) return is_fresh ? survey(answer, show, false) : answer(no_map());
         const auto tell = [answer, show](const Overview& all) {
           answer(answers::json(200, show(all)));
         };
+        if (map->groups.empty()) return tell({});
         const auto all = std::make_shared<Surveying>(Surveying{
             {*map, {}}, tell, net::asio::steady_timer(ticker_.get_executor()), map->groups.size()});
         all->deadline.expires_after(
             std::chrono::nanoseconds(config_.kv.raft.election_timeout_high.ns() * 3 / 2));
         all->deadline.async_wait([all](const net::ErrorCode& /*or_cancelled*/) { all->end(); });
         for (const auto& one : map->groups) {
-          coordinator_.part().ask(groups::Survey{one.first},
-                                  [all, group = one.first](groups::Reply&& reply) {
-                                    if (auto* const report = std::get_if<groups::Report>(&reply))
-                                      all->overview.reports[group] = std::move(*report);
-                                    if (--all->open == 0) all->end();
-                                  });
+          service().ask_groups(groups::Survey{one.first},
+                               [all, group = one.first](groups::Reply&& reply) {
+                                 if (auto* const report = std::get_if<groups::Report>(&reply))
+                                   all->overview.reports[group] = std::move(*report);
+                                 if (--all->open == 0) all->end();
+                               });
         }
       });
 }
 
 void Api::show_groups(Exchange& exchange) {
-  if (lacks_groups(exchange)) return;
+  if (lacks(Feature::groups, exchange)) return;
   if (exchange.request.parameter("map") == nullptr) return survey(exchange.answer, groups_json);
-  coordinator_.read_map(false, [answer = exchange.answer](std::optional<groups::ShardMap>&& map) {
+  service().read_map(false, [answer = exchange.answer](std::optional<groups::ShardMap>&& map) {
     answer(map ? answers::json(200, groups_json({*std::move(map), {}})) : no_map());
   });
 }
@@ -87,14 +81,14 @@ void Api::show_cluster(Exchange& exchange) {
 }
 
 void Api::change_groups(Exchange& exchange) {
-  if (lacks_groups(exchange)) return;
+  if (lacks(Feature::groups, exchange)) return;
   const Json asked = json_of_client(exchange.request.body);
-  coordinator_.read_map(false, [this, asked,
-                                answer = exchange.answer](std::optional<groups::ShardMap>&& map) {
+  service().read_map(false, [this, asked,
+                             answer = exchange.answer](std::optional<groups::ShardMap>&& map) {
     if (!map) return answer(no_map());
     auto wish = map_change_in(asked, *map, driver_.raft().roster().nodes());
     if (const auto* wrong = std::get_if<std::string>(&wish)) return answer(refused(400, *wrong));
-    coordinator_.part().ask(
+    service().ask_groups(
         groups::ChangeMap{std::get<groups::Wish>(std::move(wish))},
         [answer](groups::Reply&& reply) {
           const auto* const changed = std::get_if<groups::MapChanged>(&reply);
@@ -107,11 +101,11 @@ void Api::change_groups(Exchange& exchange) {
 }
 
 void Api::hand_groups_over(const Exchange& exchange) {
-  if (lacks_groups(exchange)) return;
-  if (!coordinator_.part().runs()) return exchange.answer(no_map());
-  coordinator_.part().ask(groups::HandOver{}, [answer = exchange.answer](groups::Reply&& reply) {
-    answer(answers::json(
-        200, {{"outcome", "done"}, {"still_leads", std::get<groups::HandedOver>(reply).left}}));
+  if (lacks(Feature::groups, exchange)) return;
+  service().ask_groups(groups::HandOver{}, [answer = exchange.answer](groups::Reply&& reply) {
+    const auto* const done = std::get_if<groups::HandedOver>(&reply);
+    if (done == nullptr) return answer(no_map());
+    answer(answers::json(200, {{"outcome", "done"}, {"still_leads", done->left}}));
   });
 }
 
@@ -123,9 +117,9 @@ void Api::unless_replicas_stay(std::vector<NodeId> leaving, const net::HttpAnswe
     return std::none_of(learners.begin(), learners.end(),
                         [id](const raft::Member& one) { return one.node == id; });
   });
-  if (leaving.empty() || !coordinator_.has_groups()) return then();
-  coordinator_.read_map(true, [leaving, answer,
-                               next = std::move(then)](std::optional<groups::ShardMap>&& map) {
+  if (leaving.empty()) return then();
+  service().read_map(true, [leaving, answer,
+                            next = std::move(then)](std::optional<groups::ShardMap>&& map) {
     if (!map) return answer(no_map());
     for (const NodeId id : leaving) {
       if (map->needs(id))

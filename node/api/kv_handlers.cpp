@@ -57,8 +57,7 @@ bool Api::go_elsewhere(const Exchange& exchange) const {
   const bool one_for_all = !config_.advertise.all.empty();
   if (driver_.leads() || leader == nobody || one_for_all || request.parameter("forward") != nullptr)
     return false;
-  // Clients of groups may reach nobody but coordinators.
-  if (coordinator_.has_groups() && !request.path.starts_with("/v1/admin/")) return false;
+  if (!service().needs_leader() && !request.path.starts_with("/v1/admin/")) return false;
   for (const Member& member : driver_.members()) {
     if (member.id != leader) continue;
     net::HttpResponse response{
@@ -98,6 +97,12 @@ bool Api::lacks_actions(const Exchange& exchange) const {
                                       "this needs a cluster at level 4; with all members running, "
                                       "run lockstepctl upgrade --finish"));
   return true;
+}
+
+bool Api::lacks(Feature feature, const Exchange& exchange) const {
+  const std::string reason(service().unsupported(feature));
+  if (!reason.empty()) exchange.answer(refused(feature == Feature::groups ? 404 : 409, reason));
+  return !reason.empty();
 }
 
 kv::Authorized Api::authorized(kv::TokenId by, kv::Action action) const {
@@ -160,9 +165,9 @@ std::size_t Api::large_bytes_read(const kv::Operation& operation) const {
   if (asked == nullptr) return 0;
   std::size_t bytes = 0;
   const auto add = [this, &bytes](const std::string& key) {
-    const groups::Shards* const shards = coordinator_.shards_with(key);
-    const kv::Data& data = (shards != nullptr ? shards->store() : driver_.replica().store()).data();
-    if (const auto found = data.find(kv::Sought{key}); found != data.end())
+    const kv::Store* const store = service().local_store(key);
+    if (store == nullptr) return;
+    if (const auto found = store->data().find(kv::Sought{key}); found != store->data().end())
       bytes += found->second.size();
   };
   if (const auto* range = std::get_if<kv::Range>(&asked->action)) {
@@ -203,8 +208,8 @@ void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
   if (consistency != nullptr && *consistency != "linearizable" && *consistency != "stale")
     return answer(refused(400, "consistency must be linearizable or stale"));
   const bool is_stale = consistency != nullptr && *consistency == "stale";
-  if (kv::is_read(operation) && coordinator_.takes(operation)) {
-    auto seen = is_stale && !Authenticator::is_revocable(exchange.by) ? coordinator_.look(operation)
+  if (kv::is_read(operation) && !service().is_in_system_group(operation)) {
+    auto seen = is_stale && !Authenticator::is_revocable(exchange.by) ? service().look(operation)
                                                                       : std::nullopt;
     return seen ? answer(show(*std::move(seen)))
                 : run(std::move(operation), answer, std::move(show));
@@ -253,20 +258,16 @@ bool Api::takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence)
   if (!fence)
     exchange.answer(
         refused(400, "Fencing-Token must be EPOCH.NUMBER or ISSUER:EPOCH.NUMBER, such as 9.2"));
-  if (fence && coordinator_.has_groups() && !fence->issuer.starts_with(kv::lock_prefix)) {
-    exchange.answer(refused(409,
-                            "a sharded cluster accepts only the Fencing-Token of a lock; use a "
-                            "lock, or a guarded value"));
+  if (fence && !fence->issuer.starts_with(kv::lock_prefix) &&
+      lacks(Feature::election_fences, exchange))
     return false;
-  }
   return fence && !lacks_level(exchange);
 }
 
 void Api::submit(kv::Operation&& operation, Gateway::Done done) {
-  if (coordinator_.takes(operation)) return coordinator_.run(std::move(operation), std::move(done));
-  if (!is_critical(operation)) return gateway_.run(std::move(operation), std::move(done));
+  if (!is_critical(operation)) return service().run(std::move(operation), std::move(done));
   const auto attempt = [this, done](kv::Operation write, const CriticalActions::Ended& ended) {
-    gateway_.run(std::move(write), [done, ended](kv::ClientReply&& reply) {
+    service().run(std::move(write), [done, ended](kv::ClientReply&& reply) {
       ended(reply);
       done(std::move(reply));
     });
@@ -300,39 +301,30 @@ void Api::run(kv::Operation&& operation, const net::HttpAnswer& answer, Show sho
          });
 }
 
-void Api::ask_once(NodeId at, kv::Request request, Gateway::DoneOnce done) {
-  auto* const asked = std::get_if<kv::ClientRequest>(&request);
-  if (asked != nullptr && coordinator_.takes(asked->operation))
-    return coordinator_.ask_once(std::move(*asked), std::move(done));
-  // Any member of a cluster of groups is one that leads, to a client.
-  const NodeId leader = driver_.raft().leader();
-  gateway_.ask_once(coordinator_.has_groups() && leader != nobody ? leader : at, std::move(request),
-                    std::move(done));
-}
-
 void Api::run_once(kv::ClientRequest request, const net::HttpAnswer& answer, Show show) {
   const NodeId leader = driver_.raft().leader();
-  if (leader == nobody && !coordinator_.takes(request.operation))
+  if (leader == nobody && service().is_in_system_group(request.operation))
     return answer(answers::failed("no_leader"));
   kv::Operation operation = std::exchange(request.operation, {});
   auto attempt = [this, leader, request, answer, shown = std::move(show)](
                      kv::Operation write, const CriticalActions::Ended& ended) mutable {
     request.operation = std::move(write);
-    ask_once(leader, std::move(request), [answer, ended, shown](std::optional<kv::Reply>&& reply) {
-      auto* const completed = reply ? std::get_if<kv::Completed>(&*reply) : nullptr;
-      if (ended)
-        ended(completed != nullptr ? kv::ClientReply(kv::Finished{completed->result})
-                                   : kv::Unknown{});
-      if (completed != nullptr) return answer(shown(std::move(completed->result)));
-      answer(reply ? response_of(*reply) : answers::unknown("timed_out"));
-    });
+    service().ask_once(
+        leader, std::move(request), [answer, ended, shown](std::optional<kv::Reply>&& reply) {
+          auto* const completed = reply ? std::get_if<kv::Completed>(&*reply) : nullptr;
+          if (ended)
+            ended(completed != nullptr ? kv::ClientReply(kv::Finished{completed->result})
+                                       : kv::Unknown{});
+          if (completed != nullptr) return answer(shown(std::move(completed->result)));
+          answer(reply ? response_of(*reply) : answers::unknown("timed_out"));
+        });
   };
   if (!is_critical(operation)) return attempt(std::move(operation), nullptr);
   if (!critical_.begin(std::move(operation), attempt)) answer(answers::failed("never_sent"));
 }
 
 void Api::open_session(Exchange& exchange) {
-  if (is_removed(exchange) || (coordinator_.has_groups() && lacks_actions(exchange))) return;
+  if (is_removed(exchange) || (!service().needs_leader() && lacks_actions(exchange))) return;
   const net::HttpAnswer& answer = exchange.answer;
   if (go_elsewhere(exchange)) return;
   const NodeId leader = driver_.raft().leader();

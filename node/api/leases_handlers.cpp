@@ -11,7 +11,7 @@
 namespace lockstep::node {
 namespace {
 
-constexpr std::size_t most_keys_shown = 1000;
+constexpr std::size_t most_keys_shown = groups::most_leased;
 constexpr Duration longest_wait = seconds(60);
 
 net::HttpResponse plainly(const kv::Result& result) { return response_of(result); }
@@ -76,22 +76,14 @@ void Api::revoke_lease(Exchange& exchange) {
 void Api::show_lease(Exchange& exchange) {
   if (is_removed(exchange) || lacks_actions(exchange)) return;
   const kv::LeaseId id = lease_in(exchange.name, etags());
-  const auto show = [this, id, by = exchange.by](std::vector<std::string> keys) {
-    return lease_response(driver_.replica().store(), id, by, etags(), std::move(keys));
+  const auto show = [this, id, by = exchange.by,
+                     answer = exchange.answer](std::optional<std::vector<std::string>>&& keys) {
+    if (!keys) return answer(answers::failed("timed_out"));
+    answer(lease_response(driver_.replica().store(), id, by, etags(), std::move(*keys)));
   };
-  if (!coordinator_.has_groups())
-    return read_here(exchange.answer, [this, id, show] {
-      return show(driver_.replica().store().leases().keys_of(id, most_keys_shown + 1));
-    });
-  static_assert(groups::most_leased == most_keys_shown);
-  coordinator_.read(groups::KeysOf{id},
-                    [this, show, answer = exchange.answer](std::optional<kv::Result>&& result) {
-                      if (!result) return answer(answers::failed("timed_out"));
-                      std::vector<std::string> keys;
-                      for (kv::Item& item : std::get<kv::Page>(*result).items)
-                        keys.push_back(std::move(item.key));
-                      read_here(answer, [show, keys] { return show(keys); });
-                    });
+  reads_.wait([this, id, show](bool is_current) {
+    is_current ? service().keys_of(id, show) : show(std::nullopt);
+  });
 }
 
 void Api::lock(Exchange& exchange) {

@@ -47,12 +47,12 @@ void Api::run_encoded(Exchange& exchange) {
   auto* const wish = request ? std::get_if<kv::ClientRequest>(&*request) : nullptr;
   if (wish == nullptr && !(request && std::holds_alternative<kv::OpenSession>(*request)))
     throw BadRequest("the body is not a kv::Request that this version can decode");
-  if (coordinator_.has_groups() && lacks_actions(exchange)) return;
+  if (!service().needs_leader() && lacks_actions(exchange)) return;
   if (wish == nullptr) return ask_encoded(at, *std::move(request), kv::Plain::none, answer);
   refuse_what_has_a_call(wish->operation);
   if (const auto* given = std::get_if<kv::Authorized>(&wish->operation);
       given != nullptr && std::holds_alternative<kv::Procedure>(given->action) &&
-      !coordinator_.has_groups())
+      !service().unsupported(Feature::groups).empty())
     throw BadRequest("procedures require a sharded cluster");
   if (std::holds_alternative<kv::Authorized>(wish->operation) && lacks_actions(exchange)) return;
   if (!has_actions()) return ask_encoded(at, *std::move(request), kv::Plain::none, answer);
@@ -78,7 +78,7 @@ void Api::run_encoded(Exchange& exchange) {
   const auto* const follow = std::get_if<kv::Follow>(&asked.action);
   if (follow == nullptr && (range == nullptr || !range->span.is_prefix))
     return ask_encoded(at, *std::move(request), plain, answer);
-  if (follow == nullptr || !driver_.leads() || coordinator_.has_groups() || retired_ ||
+  if (follow == nullptr || !driver_.leads() || !service().needs_leader() || retired_ ||
       !watchers_.has_room(asked.by))
     return ask_in_turn(*request, answer);
   watchers_.await(asked.by, follow->span, follow->after, net::now() + follow_patience,
@@ -90,20 +90,20 @@ void Api::ask_encoded(NodeId at, kv::Request request, kv::Plain plain,
   const auto* const wish = std::get_if<kv::ClientRequest>(&request);
   const bool knows_actions = wish != nullptr && plain == kv::Plain::none &&
                              std::holds_alternative<kv::Authorized>(wish->operation);
-  ask_once(at, std::move(request),
-           [answer, plain, knows_actions](std::optional<kv::Reply>&& reply) {
-             if (!reply) return answer(answers::unknown("timed_out"));
-             // Clients of older versions know no such replies, but what a refusal means.
-             if (std::holds_alternative<kv::TooLarge>(*reply)) return answer(response_of(*reply));
-             if (auto* completed = std::get_if<kv::Completed>(&*reply)) {
-               if (!knows_actions && std::holds_alternative<kv::Refused>(completed->result))
-                 return answer(response_of(completed->result));
-               completed->result = kv::plain_result(plain, std::move(completed->result));
-             }
-             net::HttpResponse response{200, "application/octet-stream", {}, {}};
-             wire::encode(*reply, response.body);
-             answer(std::move(response));
-           });
+  service().ask_once(
+      at, std::move(request), [answer, plain, knows_actions](std::optional<kv::Reply>&& reply) {
+        if (!reply) return answer(answers::unknown("timed_out"));
+        // Clients of older versions know no such replies, but what a refusal means.
+        if (std::holds_alternative<kv::TooLarge>(*reply)) return answer(response_of(*reply));
+        if (auto* completed = std::get_if<kv::Completed>(&*reply)) {
+          if (!knows_actions && std::holds_alternative<kv::Refused>(completed->result))
+            return answer(response_of(completed->result));
+          completed->result = kv::plain_result(plain, std::move(completed->result));
+        }
+        net::HttpResponse response{200, "application/octet-stream", {}, {}};
+        wire::encode(*reply, response.body);
+        answer(std::move(response));
+      });
 }
 
 }  // namespace lockstep::node

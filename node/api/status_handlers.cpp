@@ -142,13 +142,7 @@ std::string Api::status_json() const {
     const auto service = static_cast<ServiceId>(place);
     json[std::string(name_of(service))] = services_.find(service) != nullptr;
   }
-  json["groups"] = coordinator_.has_groups();
-  if (coordinator_.has_groups()) {
-    const GroupsService::Sums sums = coordinator_.part().sums();
-    json["kv"]["keys"] = sums.keys;
-    json["replicas"] = {
-        {"count", sums.replicas}, {"led", sums.led}, {"bytes", sums.bytes}, {"locks", sums.locks}};
-  }
+  service().add_status(json);
   if (leadership_ != nullptr) json["leaders"] = leadership_->json();
   return dumped(json);
 }
@@ -198,8 +192,8 @@ net::HttpResponse Api::ready(const Request& request) const {
   const bool replicated =
       messages != nullptr && config_.messages.machine.mode == lamport::Mode::replicated;
   const bool takes_posts = !replicated || messages->leader();
-  const bool routes = !coordinator_.has_groups() || coordinator_.part().runs();
-  const bool good = leader && room && !behind && !retired_ && takes_posts && routes;
+  const std::optional<bool> routes = service().reaches_groups();
+  const bool good = leader && room && !behind && !retired_ && takes_posts && routes.value_or(true);
   std::string text = good ? "ready\n" : "not ready\n";
   if (request.parameter("verbose") != nullptr || !good) {
     text = line(leader, "leader", "known",
@@ -208,7 +202,7 @@ net::HttpResponse Api::ready(const Request& request) const {
            line(!behind, "log", "keeps up", "behind the leader and not catching up") +
            line(!retired_, "running", "yes", "shutting down");
     if (replicated) text += line(takes_posts, "messages", "leader known", "no leader known");
-    if (coordinator_.has_groups()) text += line(routes, "groups", "known", "not known yet");
+    if (routes) text += line(*routes, "groups", "known", "not known yet");
   }
   return {good ? 200U : 503U, "text/plain", std::move(text), {}};
 }

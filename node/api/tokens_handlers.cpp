@@ -40,9 +40,7 @@ void Api::list_tokens(Exchange& exchange) {
 void Api::add_token(Exchange& exchange) {
   if (is_removed(exchange) || lacks_actions(exchange)) return;
   kv::Token token = token_in(exchange.request.body);
-  if (token.bytes != 0 && coordinator_.has_groups())
-    return exchange.answer(
-        refused(409, "a sharded cluster does not support a token's bytes limit; omit it"));
+  if (token.bytes != 0 && lacks(Feature::token_bytes, exchange)) return;
   const std::string secret = make_secret();
   token.hash = sha256(secret);
   const Json told{{"outcome", "done"}, {"name", token.label}, {"token", secret}};

@@ -108,9 +108,11 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
       leadership_(config.election.mode ? std::make_unique<Leadership>(config_, driver_, *gateway_,
                                                                       services_, events_)
                                        : nullptr),
+      coordinator_(io_, config_, driver_, *gateway_, reads_, *services_.find<GroupsService>(), log),
       api_(
           io_, config_, driver_, *gateway_, events_, store_.segments(), services_,
-          leadership_.get(), [this](Duration time) { pause_ = time; }, log),
+          leadership_.get(), [this](Duration time) { pause_ = time; },
+          reads_, [this]() -> auto& { return select_service(); }),
       http_(
           io_, http_options(config, api_.doorkeeper()),
           [this](net::HttpRequest&& request, net::HttpAnswer answer) {
@@ -179,6 +181,13 @@ void Node::look_at_exposure() {
   log_.warning("the API is not protected", {{"reason", exposure}});
 }
 
+// The log decides the kind of cluster. Until a new member has the log, its configuration decides.
+KeyValueService& Node::select_service() {
+  const raft::ClusterId id = driver_.raft().configuration().cluster;
+  const bool is_configured = config_.groups.is_on() || config_.groups.is_coordinator;
+  return (id != raft::ClusterId() ? has_groups(id) : is_configured) ? coordinator_ : plain_service_;
+}
+
 void Node::look_at_groups() const {
   const raft::ClusterId id = driver_.raft().configuration().cluster;
   const bool is_one = id != raft::ClusterId()
@@ -239,6 +248,7 @@ bool Node::end_of_burst() {
   if (tracing_) tracing_->look();
   services_.end_of_burst();
   if (leadership_) leadership_->end_of_burst();
+  coordinator_.end_of_burst();
   api_.end_of_burst();
   if (may_see_founding_ && driver_.raft().configured_at() != raft::LogIndex()) note_founding();
   if (!driver_.leads() && driver_.is_shut_out()) gateway_->give_up();

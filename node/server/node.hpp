@@ -17,6 +17,7 @@
 #include "node/config/config.hpp"
 #include "node/services/election/keyring.hpp"
 #include "node/services/registry.hpp"
+#include "node/store/coordinator.hpp"
 #include "node/store/driver.hpp"
 #include "node/store/gateway.hpp"
 #include "node/system/long_start.hpp"
@@ -53,6 +54,7 @@ class Node {
 
  private:
   bool end_of_burst();
+  [[nodiscard]] KeyValueService& select_service();
   void await_signals();
   void reload();
   void look_at_exposure();
@@ -78,6 +80,9 @@ class Node {
   ServiceRegistry services_;
   std::unique_ptr<Leadership> leadership_;  // where an election runs
   std::optional<Tracing> tracing_;
+  FollowerReads reads_{config_, driver_, *gateway_};
+  KeyValueService plain_service_{driver_, *gateway_};
+  Coordinator coordinator_;
   Api api_;
   net::HttpServer http_;
   std::optional<net::HttpServer> monitor_;

@@ -13,32 +13,37 @@ namespace lockstep::node {
 
 Coordinator::Coordinator(net::asio::io_context& io, const Config& config, StoreDriver& host,
                          Gateway& gateway, FollowerReads& reads, GroupsService& part, net::Log& log)
-    : io_(io),
+    : KeyValueService(host, gateway),
+      io_(io),
       config_(config),
-      driver_(host),
-      gateway_(gateway),
       reads_(reads),
       part_(part),
       log_(log),
       unheld_(config.groups.hold.begin(), config.groups.hold.end()),
       leases_(host, gateway, part) {}
 
-bool Coordinator::has_groups() const {
-  const raft::ClusterId id = driver_.raft().configuration().cluster;
-  return id != raft::ClusterId() ? node::has_groups(id)
-                                 : config_.groups.is_on() || config_.groups.is_coordinator;
+std::string_view Coordinator::unsupported(Feature feature) const {
+  if (feature == Feature::token_bytes)
+    return "a sharded cluster does not support a token's bytes limit; omit it";
+  if (feature == Feature::backup_with_keys)
+    return "this cluster is sharded, so this endpoint does not return its keys; use lockstepctl "
+           "backup of this version";
+  if (feature != Feature::election_fences) return {};
+  return "a sharded cluster accepts only the Fencing-Token of a lock; use a lock, or a guarded "
+         "value";
 }
 
-bool Coordinator::is_about_keys(const kv::Operation& operation) {
+bool Coordinator::is_in_system_group(const kv::Operation& operation) const {
   const auto* const asked = std::get_if<kv::Authorized>(&operation);
-  if (asked == nullptr) return kv::plain_kind(operation) != kv::Plain::none;
+  if (asked == nullptr) return kv::plain_kind(operation) == kv::Plain::none;
   if (const auto* wish = std::get_if<kv::Transaction>(&asked->action))
-    return !wish->conditions.empty() || !wish->then.empty() || !wish->otherwise.empty();
-  return kv::only_reads(asked->action) || std::holds_alternative<kv::RevokeLease>(asked->action) ||
-         std::holds_alternative<kv::Procedure>(asked->action);
+    return wish->conditions.empty() && wish->then.empty() && wish->otherwise.empty();
+  return !kv::is_read(operation) && !std::holds_alternative<kv::RevokeLease>(asked->action) &&
+         !std::holds_alternative<kv::Procedure>(asked->action);
 }
 
-void Coordinator::run(kv::Operation&& operation, Gateway::Done done) {
+void Coordinator::run(kv::Operation&& operation, Gateway::Done&& done) {
+  if (is_in_system_group(operation)) return gateway_.run(std::move(operation), std::move(done));
   const auto perform = [this](At at, kv::Operation&& one, Gateway::Done then) {
     (at == At::store ? gateway_ : lane_for(one)).run(std::move(one), std::move(then));
   };
@@ -79,7 +84,12 @@ void Coordinator::send(At at, kv::Request&& request, Gateway::DoneOnce done) {
 
 // Groups take any id for a session, and end those with lower ones first: a made-up high one would
 // end all that are yet to come.
-void Coordinator::ask_once(kv::ClientRequest request, Gateway::DoneOnce done) {
+void Coordinator::ask_once(NodeId at, kv::Request&& any, Gateway::DoneOnce done) {
+  const NodeId leader = driver_.raft().leader();
+  const auto* const given = std::get_if<kv::ClientRequest>(&any);
+  if (given == nullptr || is_in_system_group(given->operation))
+    return gateway_.ask_once(leader != nobody ? leader : at, std::move(any), std::move(done));
+  auto& request = std::get<kv::ClientRequest>(any);
   const auto was_opened = [this, id = request.session] {
     return id.value() <= driver_.replica().applied().value();
   };
@@ -165,6 +175,11 @@ const groups::Shards* Coordinator::shards_with(const std::string& key) const {
                                                                      : nullptr;
 }
 
+const kv::Store* Coordinator::local_store(const std::string& key) const {
+  const groups::Shards* const shards = shards_with(key);
+  return shards != nullptr ? &shards->store() : nullptr;
+}
+
 std::optional<kv::Result> Coordinator::look(const kv::Operation& read) const {
   const auto* const asked = std::get_if<kv::Authorized>(&read);
   const auto* const range = asked != nullptr ? std::get_if<kv::Range>(&asked->action) : nullptr;
@@ -174,7 +189,29 @@ std::optional<kv::Result> Coordinator::look(const kv::Operation& read) const {
   return shards->store().page(*range, shards->tables().revision);
 }
 
-void Coordinator::read(groups::Request&& request, Read then) {
+void Coordinator::ask_groups(groups::Request&& request, GroupsService::Then then) {
+  if (part_.runs()) return part_.ask(std::move(request), std::move(then));
+  if (then) then(groups::Unanswered{});
+}
+
+void Coordinator::keys_of(kv::LeaseId lease, Then<std::vector<std::string>> then) {
+  read(groups::KeysOf{lease}, [then](std::optional<kv::Result>&& result) {
+    if (!result) return then(std::nullopt);
+    std::vector<std::string> keys;
+    for (kv::Item& item : std::get<kv::Page>(*result).items) keys.push_back(std::move(item.key));
+    then(std::move(keys));
+  });
+}
+
+void Coordinator::add_status(Json& status) const {
+  const GroupsService::Sums sums = part_.sums();
+  status["groups"] = true;
+  status["kv"]["keys"] = sums.keys;
+  status["replicas"] = {
+      {"count", sums.replicas}, {"led", sums.led}, {"bytes", sums.bytes}, {"locks", sums.locks}};
+}
+
+void Coordinator::read(groups::Request&& request, Then<kv::Result> then) {
   if (!part_.runs()) return then(std::nullopt);
   part_.ask(std::move(request), [next = std::move(then)](groups::Reply&& reply) {
     auto* const completed = std::get_if<kv::Completed>(&std::get<kv::Reply>(reply));
@@ -183,16 +220,14 @@ void Coordinator::read(groups::Request&& request, Read then) {
 }
 
 std::unique_ptr<Changes> Coordinator::changes() {
-  return std::make_unique<PolledChanges>(io_, [this](kv::Action action, Read then) {
+  return std::make_unique<PolledChanges>(io_, [this](kv::Action action, Then<kv::Result> then) {
     read(kv::ClientRequest{{}, {}, {}, kv::Authorized{.action = std::move(action)}},
          std::move(then));
   });
 }
 
-void Coordinator::read_map(bool is_fresh,
-                           std::function<void(std::optional<groups::ShardMap>&&)> then) {
-  if (!part_.runs()) return then(std::nullopt);
-  part_.ask(groups::ReadMap{{}, is_fresh}, [next = std::move(then)](groups::Reply&& reply) {
+void Coordinator::read_map(bool is_fresh, Then<groups::ShardMap> then) {
+  ask_groups(groups::ReadMap{{}, is_fresh}, [next = std::move(then)](groups::Reply&& reply) {
     auto* const map = std::get_if<groups::ShardMap>(&reply);
     next(map != nullptr ? std::optional(std::move(*map)) : std::nullopt);
   });

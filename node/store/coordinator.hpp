@@ -12,41 +12,33 @@
 #include <set>
 #include <vector>
 
-#include "node/store/changes.hpp"
-#include "node/store/driver.hpp"
 #include "node/store/follower_reads.hpp"
-#include "node/store/gateway.hpp"
 #include "node/store/groups_service.hpp"
+#include "node/store/key_value_service.hpp"
 #include "node/store/lease_collector.hpp"
 
 namespace lockstep::node {
 
-class Coordinator {
+class Coordinator final : public KeyValueService {
  public:
   Coordinator(net::asio::io_context& io, const Config& config, StoreDriver& host, Gateway& gateway,
               FollowerReads& reads, GroupsService& part, net::Log& log);
 
-  // As the log says, and until it does, the configuration.
-  [[nodiscard]] bool has_groups() const;
-  [[nodiscard]] bool takes(const kv::Operation& operation) const {
-    return has_groups() && is_about_keys(operation);
-  }
-  [[nodiscard]] GroupsService& part() const { return part_; }
-
-  // As the gateway's. REQUIRES: takes(). A transaction that is granted a lease finds one item more
-  // than it gets, which names that lease.
-  void run(kv::Operation&& operation, Gateway::Done done);
-  void ask_once(kv::ClientRequest request, Gateway::DoneOnce done);
-  // Of one key, where a replica here serves it: whatever that has.
-  [[nodiscard]] std::optional<kv::Result> look(const kv::Operation& read) const;
-  // Of the replica here that serves that key, as far as is known; null: there is none.
-  [[nodiscard]] const groups::Shards* shards_with(const std::string& key) const;
-  // In nobody's name and no session. Nothing: there was no answer.
-  using Read = std::function<void(std::optional<kv::Result>&&)>;
-  void read(groups::Request&& request, Read then);
-  [[nodiscard]] std::unique_ptr<Changes> changes();  // for watches
-  // From its leader, or from any member.
-  void read_map(bool is_fresh, std::function<void(std::optional<groups::ShardMap>&&)> then);
+  // A transaction that is granted a lease finds one extra item, which names that lease.
+  void run(kv::Operation&& operation, Gateway::Done&& done) override;
+  void ask_once(NodeId at, kv::Request&& request, Gateway::DoneOnce done) override;
+  void keys_of(kv::LeaseId lease, Then<std::vector<std::string>> then) override;
+  [[nodiscard]] std::unique_ptr<Changes> changes() override;
+  [[nodiscard]] const kv::Store* local_store(const std::string& key) const override;
+  [[nodiscard]] bool needs_leader() const override { return false; }
+  [[nodiscard]] bool is_in_system_group(const kv::Operation& operation) const override;
+  [[nodiscard]] std::optional<kv::Result> look(const kv::Operation& read) const override;
+  [[nodiscard]] std::string_view unsupported(Feature feature) const override;
+  void read_map(bool is_fresh, Then<groups::ShardMap> then) override;
+  void read(groups::Request&& request, Then<kv::Result> then) override;  // without token or session
+  void ask_groups(groups::Request&& request, GroupsService::Then then) override;
+  [[nodiscard]] std::optional<bool> reaches_groups() const override { return part_.runs(); }
+  void add_status(Json& status) const override;
 
   void end_of_burst();
 
@@ -55,7 +47,7 @@ class Coordinator {
   using Perform = std::function<void(At at, kv::Operation&& operation, Gateway::Done done)>;
 
   // coordinator.cpp
-  [[nodiscard]] static bool is_about_keys(const kv::Operation& operation);
+  [[nodiscard]] const groups::Shards* shards_with(const std::string& key) const;
   void carry_out(kv::Operation&& operation, const Perform& perform, Gateway::Done done);
   void carry_out_now(kv::Authorized asked, const Perform& perform, Gateway::Done done);
   [[nodiscard]] std::optional<kv::Refused> refusal(const kv::Authorized& asked) const;
@@ -77,8 +69,6 @@ class Coordinator {
 
   net::asio::io_context& io_;
   const Config& config_;
-  const StoreDriver& driver_;
-  Gateway& gateway_;
   FollowerReads& reads_;
   GroupsService& part_;
   net::Log& log_;
