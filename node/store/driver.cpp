@@ -112,9 +112,9 @@ bool writes(const kv::Request& request) {
 
 StoreDriver::StoreDriver(net::asio::io_context& io, const Config& config, net::SharedLog& disk,
                          Events& events, net::Log& log, OnReply on_reply)
-    : config_(config),
+    : ServiceDriver(io, disk.open()),
+      config_(config),
       disk_(disk),
-      store_(disk.open()),
       events_(events),
       log_(log),
       on_reply_(std::move(on_reply)),
@@ -122,10 +122,6 @@ StoreDriver::StoreDriver(net::asio::io_context& io, const Config& config, net::S
       identity_(net::real_files(), config.data, disk.segments().salt(), !recovered_.empty(), log,
                 silence_of(config.kv)),
       membership_(config_, identity_, log),
-      driver_(io,
-              kv::Replica(raft::Member{config.id, identity_.start().folder},
-                          replica_config(config.kv, identity_), true_random()),
-              *this),
       transport_(
           io, transport_options(config, introductions()),
           [this](NodeId from, std::string_view bytes) { return deliver(from, bytes); }, log),
@@ -133,6 +129,8 @@ StoreDriver::StoreDriver(net::asio::io_context& io, const Config& config, net::S
       dial_again_(io),
       idle_guard_(config.keep_awake),
       pings_(true_random() / 2, [this](NodeId to, Ping ping) { send(to, ping); }) {
+  load({raft::Member{config.id, identity_.start().folder}, replica_config(config.kv, identity_),
+        true_random()});
   keep_memory_for(config.body_bytes);
   transport_.on_part([this](NodeId from) { hear_part(from); });
 }
@@ -147,7 +145,7 @@ net::Introductions StoreDriver::introductions() {
 }
 
 void StoreDriver::start() {
-  driver_.start(std::move(recovered_));
+  begin(std::move(recovered_));
   use_members();
   if (identity_.goes_by_list()) go_by_list();
   look_for_peers();
@@ -234,10 +232,10 @@ void StoreDriver::write_log(net::EventLoop& loop) {
   disk_.written(batch);
   if (!has_own) return;
   timings_.sync.add(latest_sync_);
-  driver_.persisted(RecordSeq(store_.durable()));
+  synced(latest_sync_);
   transport_.flush();  // a leader waits for it
-  if (replica().applied() < raft().commit()) driver_.persisted(RecordSeq(store_.durable()));
-  store_.release(replica().released().value());
+  if (replica().applied() < raft().commit()) driver_->persisted(RecordSeq(store_.durable()));
+  release(replica().released());
 }
 
 void StoreDriver::ask(NodeId at, std::uint64_t number, kv::Request&& asked) {
@@ -249,9 +247,7 @@ void StoreDriver::ask(NodeId at, std::uint64_t number, kv::Request&& asked) {
   const auto is_it = [at](const Member& member) { return member.id == at; };
   if (at != raft().leader() && std::none_of(members().begin(), members().end(), is_it))
     return on_reply_(at, number, kv::NotLeader{serial_of(asked), raft().leader()});
-  buffer_.clear();
-  wire::encode(Envelope(Asked{number | knows_too_large, std::move(asked)}), buffer_);
-  transport_.send(at, net::Channel::reliable, buffer_);
+  send(at, Asked{number | knows_too_large, std::move(asked)});
 }
 
 // The entry that removes a member is not sent to it: the joint one is the last that it sees.
@@ -296,13 +292,12 @@ void StoreDriver::look_at_disk() {
                    {{"folder", config_.data}, {"bytes_kept_for_a_snapshot", disk.snapshot}});
     }
     disk_.set_short_of_room(is != Room::ample);
-    Vitals vitals;
-    vitals.disk_full = is != Room::ample;
-    driver_.sampled(vitals);
+    report_disk(is != Room::ample);
   }
   if (is != Room::none && disk.calls_for_snapshot())
-    driver_.request(RequestId((std::uint64_t{config_.id.value()} << number_bits) | no_reply_wanted),
-                    kv::TakeSnapshot{});
+    driver_->request(
+        RequestId((std::uint64_t{config_.id.value()} << number_bits) | no_reply_wanted),
+        kv::TakeSnapshot{});
 }
 
 void StoreDriver::lay_down() {
@@ -316,7 +311,7 @@ void StoreDriver::request(RequestId id, kv::Request&& request) {
     return;
   }
   const raft::LogIndex before = raft().log().last_index();
-  driver_.request(id, std::move(request));
+  driver_->request(id, std::move(request));
   const raft::LogIndex after = raft().log().last_index();
   if (leads() && before < after) {
     timings_.proposals += after.value() - before.value();
@@ -370,29 +365,13 @@ void StoreDriver::carry(ServiceId service, NodeId to, net::Channel channel,
   transport_.send(to, channel, buffer_);
 }
 
-void StoreDriver::send(NodeId to, Poll&& poll) {
-  buffer_.clear();
-  wire::encode(Envelope(std::move(poll)), buffer_);
-  transport_.send(to, net::Channel::reliable, buffer_);
-}
-
-void StoreDriver::send(NodeId to, Ping ping) {
-  buffer_.clear();
-  wire::encode(Envelope(ping), buffer_);
-  transport_.send(to, net::Channel::reliable, buffer_);
-}
-
-void StoreDriver::send(NodeId to, LeaseInquiry&& inquiry) {
-  buffer_.clear();
-  wire::encode(Envelope(std::move(inquiry)), buffer_);
-  transport_.send(to, net::Channel::reliable, buffer_);
+void StoreDriver::send(NodeId to, const Envelope& envelope, net::Channel channel) {
+  transport_.send(to, channel, encoded(envelope));
 }
 
 void StoreDriver::announce(const Envelope& word) {
-  buffer_.clear();
-  wire::encode(word, buffer_);
   for (const Member& member : members()) {
-    if (member.id != config_.id) transport_.send(member.id, net::Channel::reliable, buffer_);
+    if (member.id != config_.id) send(member.id, word);
   }
 }
 
@@ -412,7 +391,7 @@ void StoreDriver::hear(NodeId from, raft::Message&& message) {
     links_[from].sign_of_life = message;
   const Instant begun = net::now();
   replication_.heard(from, message, begun);
-  driver_.receive(from, std::move(message));
+  driver_->receive(from, std::move(message));
   timings_.step.add(net::now() - begun);
   ++timings_.steps;
   if (is_heartbeat) transport_.flush();  // reads wait for the answer
@@ -426,7 +405,7 @@ void StoreDriver::hear_part(NodeId from) {
   const Instant now = net::now();
   if (!link.sign_of_life || now < link.heard + config_.kv.raft.heartbeat) return;
   link.heard = now;
-  driver_.receive(from, *link.sign_of_life);
+  driver_->receive(from, *link.sign_of_life);
 }
 
 void StoreDriver::time_append(NodeId to, const raft::Message& message) {
@@ -461,21 +440,15 @@ void StoreDriver::send(NodeId to, raft::Message&& message) {
   const auto channel = config_.datagrams && raft::is_worthless_later(message)
                            ? net::Channel::datagram
                            : net::Channel::reliable;
-  buffer_.clear();
-  wire::encode(Envelope(std::move(message)), buffer_);
-  transport_.send(to, channel, buffer_);
+  send(to, Envelope(std::move(message)), channel);
 }
 
 void StoreDriver::persist(std::vector<raft::Record>&& records) {
   // While writes come one by one, no other is waited for: the followers' disks are the longest way.
   if (waiting_ == 0 && latest_batch_ == 1 && leads()) transport_.flush();
   if (waiting_ == 0) waiting_since_ = net::now();
-  for (const raft::Record& record : records) {
-    buffer_.clear();
-    wire::encode(record, buffer_);
-    store_.append(buffer_);
-    ++waiting_;
-  }
+  waiting_ += records.size();
+  ServiceDriver::persist(std::move(records));
 }
 
 void StoreDriver::answer(RequestId id, kv::Reply&& reply) {
@@ -485,9 +458,7 @@ void StoreDriver::answer(RequestId id, kv::Reply&& reply) {
     on_reply_(config_.id, number, std::move(reply));
     return;
   }
-  buffer_.clear();
-  wire::encode(Envelope(Replied{number, for_asker(std::move(reply), number)}), buffer_);
-  transport_.send(asker, net::Channel::reliable, buffer_);
+  send(asker, Replied{number, for_asker(std::move(reply), number)});
 }
 
 }  // namespace lockstep::node

@@ -15,13 +15,13 @@
 #include <vector>
 
 #include "core/kv/replica.hpp"
-#include "net/driver/driver.hpp"
 #include "net/driver/event_loop.hpp"
 #include "net/driver/idle_guard.hpp"
 #include "net/storage/shared_log.hpp"
 #include "net/transport/transport.hpp"
 #include "node/config/config.hpp"
 #include "node/membership/membership.hpp"
+#include "node/services/driver.hpp"
 #include "node/store/envelope.hpp"
 #include "node/store/round_trips.hpp"
 #include "node/telemetry/events.hpp"
@@ -30,7 +30,7 @@
 
 namespace lockstep::node {
 
-class StoreDriver final : public net::Outside<kv::Replica::Alphabet> {
+class StoreDriver final : public ServiceDriver<kv::Replica> {
  public:
   // The reply to what this member asked, of itself or of another one.
   using OnReply = std::function<void(NodeId from, std::uint64_t number, kv::Reply&&)>;
@@ -58,8 +58,6 @@ class StoreDriver final : public net::Outside<kv::Replica::Alphabet> {
     const std::uint64_t all = capacity_, own = disk_.segments().bytes_on_disk();
     return all == UINT64_MAX ? std::nullopt : std::optional(all - std::min(all, own));
   }
-  // No room, or for a snapshot only.
-  [[nodiscard]] bool is_full() const { return store_.is_full(); }
   // Its log was empty at this start.
   [[nodiscard]] bool began_empty() const { return began_empty_; }
   [[nodiscard]] const Membership& membership() const { return membership_; }
@@ -77,20 +75,19 @@ class StoreDriver final : public net::Outside<kv::Replica::Alphabet> {
   void carry(ServiceId service, NodeId to, net::Channel channel, std::string_view message);
   // The voters change only when those machines were asked.
   void on_poll(std::function<void(NodeId from, Poll&&)> hear) { on_poll_ = std::move(hear); }
-  void send(NodeId to, Poll&& poll);
   void consent(raft::Consent step);
   // To all others, and from them.
   void announce(const Envelope& word);
-  void send(NodeId to, LeaseInquiry&& inquiry);
+  void send(NodeId to, const Envelope& envelope, net::Channel channel = net::Channel::reliable);
   void on_lease_inquiry(std::function<void(NodeId from, LeaseInquiry&&)> hear) {
     on_lease_inquiry_ = std::move(hear);
   }
   void on_traced(std::function<void(const Traced&)> hear) { on_traced_ = std::move(hear); }
   void on_leads_log(std::function<void(NodeId from)> hear) { on_leads_log_ = std::move(hear); }
 
-  [[nodiscard]] const kv::Replica& replica() const { return driver_.machine(); }
+  [[nodiscard]] const kv::Replica& replica() const { return machine(); }
   [[nodiscard]] const raft::Raft& raft() const { return replica().raft(); }
-  [[nodiscard]] bool leads() const { return raft().role() == raft::RoleName::leader; }
+  [[nodiscard]] bool leads() const { return replica().leads(); }
   // Removed, or about to be and without a way to a leader: what clients ask here gets no answer.
   [[nodiscard]] bool is_shut_out() const;
   // Hands the leadership over, if this member leads and another one can.
@@ -127,11 +124,9 @@ class StoreDriver final : public net::Outside<kv::Replica::Alphabet> {
   bool deliver(NodeId from, std::string_view bytes);
   bool pass_on(NodeId from, const ParcelView& parcel);
   void hear(NodeId from, raft::Message&& message);
-  void send(NodeId to, Ping ping);
   void hear_part(NodeId from);
   void write_log(net::EventLoop& loop);
   void look_at_disk();
-  [[nodiscard]] bool has_room() const { return store_.has_room(); }
   [[nodiscard]] net::Introductions introductions();
   void use_members();
   void go_by_list();
@@ -145,7 +140,6 @@ class StoreDriver final : public net::Outside<kv::Replica::Alphabet> {
 
   Config config_;
   net::SharedLog& disk_;
-  net::MachineLog& store_;
   Events& events_;
   net::Log& log_;
   OnReply on_reply_;
@@ -153,7 +147,6 @@ class StoreDriver final : public net::Outside<kv::Replica::Alphabet> {
   const bool began_empty_ = recovered_.empty();
   Identity identity_;
   Membership membership_;
-  net::Driver<kv::Replica> driver_;
   std::map<NodeId, Link> links_;
   std::map<ServiceId, Deliver> services_;
   std::function<void(NodeId from, Poll&&)> on_poll_;
@@ -170,7 +163,6 @@ class StoreDriver final : public net::Outside<kv::Replica::Alphabet> {
   RoundTrips pings_;
   Timings timings_;
   ReplicationWatch replication_;
-  std::string buffer_;
   Instant waiting_since_;  // of the first record that waits
   std::uint64_t waiting_ = 0;
   std::uint64_t latest_batch_ = 0;  // so many went down together

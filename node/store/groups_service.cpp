@@ -36,10 +36,11 @@ groups::Config machine_config(const Config& config, const Founding& founding) {
 }  // namespace
 
 GroupsService::GroupsService(const Setting& node, Carry carry, std::function<void()> works)
-    : node_(node),
-      carry_(std::move(carry)),
+    : ServiceDriver(node.io,
+                    open_service_log(node.disk, node.config, kind, node.config.segment_bytes),
+                    std::move(carry)),
+      node_(node),
       works_(std::move(works)),
-      store_(open_service_log(node.disk, node.config, kind, node.config.segment_bytes)),
       recovered_(decode_records<groups::Record>(store_.take_recovered())),
       bulk_alarm_(node.io, [this](TimerEpoch /*any*/) { persist({}); }) {
   if (const std::string flaw = groups::flaw_in(recovered_); !flaw.empty())
@@ -63,12 +64,12 @@ void GroupsService::start() {
   if (!net::real_files().exists(path)) return;
   const auto file = net::real_files().open(path);
   read(file->read(0, file->size()));
-  begin();
+  run();
 }
 
 // A start that found no `first_map` may have made some of them, and has done nothing else.
-void GroupsService::found(const std::string& encoded) {
-  read(encoded);
+void GroupsService::found(const std::string& bytes) {
+  read(bytes);
   const Founding& founding = founding_.value();
   const auto own = std::find(founding.nodes.begin(), founding.nodes.end(),
                              Seat{node_.config.id, node_.folder()});
@@ -77,55 +78,31 @@ void GroupsService::found(const std::string& encoded) {
   auto all = groups::founding_records(founding.map, founding.nodes);
   for (groups::Record& record : all[static_cast<std::size_t>(own - founding.nodes.begin())]) {
     if (kept.contains(record.group)) continue;
-    buffer_.clear();
-    wire::encode(record, buffer_);
-    before_ = store_.append(buffer_);
+    before_ = store_.append(encoded(record));
     recovered_.push_back(std::move(record));
   }
 }
 
-void GroupsService::begin() {
-  const groups::Node node(node_.config.id, machine_config(node_.config, founding_.value()),
-                          true_random());
-  Outside& outside = *this;
-  driver_.emplace(node_.io, node, outside).start(std::exchange(recovered_, {}));
+void GroupsService::run() {
+  load({node_.config.id, machine_config(node_.config, founding_.value()), true_random()});
+  begin(std::exchange(recovered_, {}));
   follow(roster_);
 }
 
-void GroupsService::end_of_burst(Duration /*sync*/) {
+void GroupsService::end_of_burst(Duration sync) {
   if (!founding_ || store_.durable() < before_) return;
-  if (!driver_) {
-    buffer_.clear();
-    wire::encode(*founding_, buffer_);
+  if (!runs()) {
     try {
-      net::storage::replace_file(net::real_files(), node_.config.data, first_map, buffer_);
+      net::storage::replace_file(net::real_files(), node_.config.data, first_map,
+                                 encoded(*founding_));
     } catch (const net::FileError& error) {
       throw net::StorageFailed(
           fmt::format("{}; the data directory must have free space", error.what()));
     }
-    return begin();
+    return run();
   }
-  if (const bool is_full = store_.is_full(); std::exchange(is_full_, is_full) != is_full) {
-    Vitals vitals;
-    vitals.disk_full = is_full;
-    driver_->sampled(vitals);
-  }
-  const std::uint64_t durable = store_.durable() - before_;
-  if (std::exchange(durable_, durable) == durable) return;
-  driver_->persisted(RecordSeq(durable));
-  if (const RecordSeq below = machine().released(); below != RecordSeq())
-    store_.release(below.value() + before_);
-}
-
-void GroupsService::ask(groups::Request&& request, Then then) {
-  if (then) open_.emplace(asked_ + 1, std::move(then));
-  driver_.value().request(RequestId(++asked_), std::move(request));
-}
-
-bool GroupsService::deliver(NodeId from, std::string_view message) {
-  auto decoded = wire::decode<groups::Message>(message);
-  if (decoded && driver_) driver_->receive(from, std::move(*decoded));
-  return decoded.has_value();
+  if (const bool full = is_full(); std::exchange(is_full_, full) != full) report_disk(full);
+  if (synced(sync)) release(machine().released());
 }
 
 void GroupsService::follow(const Roster& roster) {
@@ -200,27 +177,13 @@ void GroupsService::add_metrics(Exposition& out) const {
        [](const groups::Replica& one) { return one.state().shards().store().stamps().weight(); });
 }
 
-void GroupsService::send(NodeId to, groups::Message&& message) {
-  buffer_.clear();
-  wire::encode(message, buffer_);
-  carry_(to, net::Channel::reliable, buffer_);
-}
-
 void GroupsService::persist(std::vector<groups::Record>&& records) {
   works_();
-  for (const groups::Record& record : bulk_.pass(net::now(), std::move(records))) {
-    buffer_.clear();
-    wire::encode(record, buffer_);
-    store_.append(buffer_);
-  }
+  ServiceDriver::persist(bulk_.pass(net::now(), std::move(records)));
   if (const auto due = bulk_.due())
     bulk_alarm_.set({}, *due);
   else
     bulk_alarm_.cancel();
-}
-
-void GroupsService::answer(RequestId id, groups::Reply&& reply) {
-  if (auto open = open_.extract(id.value())) open.mapped()(std::move(reply));
 }
 
 void GroupsService::notify(groups::Notice&& notice) {

@@ -8,20 +8,19 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "core/groups/bulk.hpp"
 #include "core/groups/node.hpp"
-#include "net/driver/driver.hpp"
+#include "node/services/driver.hpp"
 #include "node/services/service.hpp"
 #include "node/store/groups_bootstrap.hpp"
 
 namespace lockstep::node {
 
-class GroupsService final : public Service, private net::Outside<groups::Alphabet> {
+class GroupsService final : public Service, public ServiceDriver<groups::Node> {
  public:
-  using Then = std::function<void(groups::Reply&&)>;
+  using Service::Carry;
   // Of all replicas here.
   struct Sums {
     std::uint64_t replicas = 0, led = 0, keys = 0, bytes = 0, locks = 0;
@@ -36,15 +35,13 @@ class GroupsService final : public Service, private net::Outside<groups::Alphabe
   [[nodiscard]] bool is_founded() const { return founding_.has_value(); }
   // It runs when the records that this makes are durable. Throws net::LogDamaged.
   void found(const std::string& encoded);
-  [[nodiscard]] bool runs() const { return driver_.has_value(); }
-  // REQUIRES, of these two: runs(). `then` is called once, perhaps at once.
-  [[nodiscard]] const groups::Node& machine() const { return driver_.value().machine(); }
-  void ask(groups::Request&& request, Then then = nullptr);
   [[nodiscard]] Sums sums() const;
   [[nodiscard]] bool hands_over() const { return hands_over_; }
 
   void start() override;
-  bool deliver(NodeId from, std::string_view message) override;
+  bool deliver(NodeId from, std::string_view message) override {
+    return ServiceDriver::deliver(from, message);
+  }
   void end_of_burst(Duration sync) override;
   void follow(const Roster& roster) override;
   // The map's leader moves the replicas off a voter that leaves, and consents when that is done.
@@ -57,32 +54,23 @@ class GroupsService final : public Service, private net::Outside<groups::Alphabe
 
  private:
   void read(const std::string& encoded);
-  void begin();
+  void run();
   [[nodiscard]] const std::string& label_of(groups::GroupId group) const;
 
-  // Outside.
-  void send(NodeId to, groups::Message&& message) override;
+  // groups::Node itself drops messages that a full disk cannot take.
+  [[nodiscard]] bool fills_disk(const groups::Message&) const override { return false; }
   void persist(std::vector<groups::Record>&& records) override;
-  void answer(RequestId id, groups::Reply&& reply) override;
   void notify(groups::Notice&& notice) override;
 
   const Setting node_;
-  Carry carry_;
   std::function<void()> works_;
-  net::MachineLog& store_;
   std::vector<groups::Record> recovered_;
   groups::BulkQueue bulk_;
   net::Alarm bulk_alarm_;
   std::optional<Founding> founding_;
-  std::uint64_t before_ = 0;   // records of the founding, which the machine does not count
-  std::uint64_t durable_ = 0;  // as it was told
   bool is_full_ = false, hands_over_ = false;
-  std::optional<net::Driver<groups::Node>> driver_;
-  std::unordered_map<std::uint64_t, Then> open_;
-  std::uint64_t asked_ = 0;
   Roster roster_;
   Streams* streams_ = nullptr;
-  std::string buffer_;
 };
 
 }  // namespace lockstep::node
