@@ -137,34 +137,19 @@ void Coordinator::carry_out(kv::Operation&& operation, const Perform& perform, G
       });
 }
 
-std::optional<kv::Refused> Coordinator::refusal(const kv::Authorized& asked) const {
-  const kv::Store& store = driver_.replica().store();
-  std::optional<kv::Refused> refused = store.tokens().refusal(asked.by, asked.action);
-  if (refused) return refused;
-  for (const kv::LeaseId id : leases_named(asked.action)) {
-    const kv::Lease* const lease = store.leases().find(id);
-    if (lease == nullptr) return kv::Refused{kv::Why::no_lease};
-    if (lease->owner != asked.by && lease->owner != kv::anybody &&
-        !store.tokens().roles_of(asked.by)->admin)
-      return kv::Refused{kv::Why::forbidden};
-  }
-  return std::nullopt;
-}
-
 void Coordinator::carry_out_now(kv::Authorized asked, const Perform& perform, Gateway::Done done) {
-  if (const auto refused = refusal(asked)) return done(kv::Finished{*refused});
+  if (const auto refused = driver_.replica().store().tokens().refusal(asked.by, asked.action))
+    return done(kv::Finished{*refused});
   if (std::holds_alternative<kv::RevokeLease>(asked.action))
     return revoke(asked, perform, std::move(done));
-  for (const kv::LeaseId lease : leases_named(asked.action)) {
-    if (driver_.replica().store().leases().is_bound(lease))
+  const std::vector<kv::LeaseId> leases = leases_named(asked.action);
+  if (leases.empty()) return transact(std::move(asked), perform, std::move(done));
+  for (const kv::LeaseId lease : leases) {
+    if (driver_.replica().store().leases().is_bound(lease) && !lease_refusal(asked.by, lease))
       return unbind(lease, std::move(asked), perform, std::move(done));
   }
-  const auto* const wish = std::get_if<kv::Transaction>(&asked.action);
-  if (wish != nullptr && wish->fence)
-    return check_fence(std::move(asked), perform, std::move(done));
-  if (wish != nullptr && wish->ttl > Duration())
-    return write_with_ttl(std::move(asked), perform, std::move(done));
-  perform(At::groups, std::move(asked), std::move(done));
+  const Perform checked = refusing_bad_leases(asked, perform);
+  transact(std::move(asked), checked, std::move(done));
 }
 
 const groups::Shards* Coordinator::shards_with(const std::string& key) const {

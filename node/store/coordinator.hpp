@@ -50,7 +50,6 @@ class Coordinator final : public KeyValueService {
   [[nodiscard]] const groups::Shards* shards_with(const std::string& key) const;
   void carry_out(kv::Operation&& operation, const Perform& perform, Gateway::Done done);
   void carry_out_now(kv::Authorized asked, const Perform& perform, Gateway::Done done);
-  [[nodiscard]] std::optional<kv::Refused> refusal(const kv::Authorized& asked) const;
   void ask_in_session(kv::ClientRequest request, Gateway::DoneOnce done);
   void send(At at, kv::Request&& request, Gateway::DoneOnce done);
   Gateway& lane_for(const kv::Operation& operation);
@@ -58,6 +57,9 @@ class Coordinator final : public KeyValueService {
 
   // coordinator_leases.cpp
   [[nodiscard]] static std::vector<kv::LeaseId> leases_named(const kv::Action& action);
+  [[nodiscard]] std::optional<kv::Refused> lease_refusal(kv::TokenId by, kv::LeaseId id) const;
+  [[nodiscard]] Perform refusing_bad_leases(const kv::Authorized& write, Perform perform) const;
+  void transact(kv::Authorized write, const Perform& perform, Gateway::Done done);
   void check_fence(kv::Authorized write, const Perform& perform, Gateway::Done done);
   void unbind(kv::LeaseId lease, kv::Authorized write, const Perform& perform, Gateway::Done done);
   void write_with_ttl(kv::Authorized write, const Perform& perform, Gateway::Done done);

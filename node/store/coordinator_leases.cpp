@@ -1,4 +1,5 @@
 // Coordinator: writes that involve both a lease, which is in the store, and keys in the groups.
+#include <algorithm>
 #include <utility>
 
 #include "node/store/coordinator.hpp"
@@ -20,6 +21,19 @@ Kind* result_in(kv::ClientReply& reply) {
   return finished != nullptr ? std::get_if<Kind>(&finished->result) : nullptr;
 }
 
+struct CheckedBranch {
+  std::optional<kv::Refused> refusal;
+  std::size_t gets = 0;
+
+  // The replacement keeps the smallest key, which selects the group that has the cached answer.
+  void replace_if_refused(std::vector<kv::Step>& steps) const {
+    if (!refusal) return;
+    const auto by_key = [](const kv::Step& a, const kv::Step& b) { return a.key < b.key; };
+    const kv::Step get{kv::Verb::get, std::min_element(steps.begin(), steps.end(), by_key)->key};
+    steps.assign(gets == 1 ? 2 : 1, get);
+  }
+};
+
 }  // namespace
 
 std::vector<kv::LeaseId> Coordinator::leases_named(const kv::Action& action) {
@@ -30,6 +44,54 @@ std::vector<kv::LeaseId> Coordinator::leases_named(const kv::Action& action) {
     });
   }
   return leases;
+}
+
+std::optional<kv::Refused> Coordinator::lease_refusal(kv::TokenId by, kv::LeaseId id) const {
+  const kv::Store& store = driver_.replica().store();
+  const kv::Lease* const lease = store.leases().find(id);
+  if (lease == nullptr) return kv::Refused{kv::Why::no_lease};
+  if (lease->owner != by && lease->owner != kv::anybody && !store.tokens().roles_of(by)->admin)
+    return kv::Refused{kv::Why::forbidden};
+  return std::nullopt;
+}
+
+// A bad lease refuses a write only if its branch is taken and the write is not a retry. Only the
+// group knows both. The group therefore gets a read-only branch with a different number of results,
+// and that number identifies the refusal.
+Coordinator::Perform Coordinator::refusing_bad_leases(const kv::Authorized& write,
+                                                      Perform perform) const {
+  const auto examine = [&](const std::vector<kv::Step>& steps) {
+    CheckedBranch branch;
+    for (const kv::Step& step : steps) {
+      if (step.verb == kv::Verb::get) ++branch.gets;
+      if (step.verb == kv::Verb::put && step.lease != kv::LeaseId{} && !branch.refusal)
+        branch.refusal = lease_refusal(write.by, step.lease);
+    }
+    return branch;
+  };
+  const auto& given = std::get<kv::Transaction>(write.action);
+  const CheckedBranch then = examine(given.then), otherwise = examine(given.otherwise);
+  return [perform, then, otherwise](At at, kv::Operation&& operation, Gateway::Done done) {
+    auto* const sent = std::get_if<kv::Transaction>(&std::get<kv::Authorized>(operation).action);
+    if (sent == nullptr) return perform(at, std::move(operation), std::move(done));
+    then.replace_if_refused(sent->then);
+    otherwise.replace_if_refused(sent->otherwise);
+    perform(at, std::move(operation), [then, otherwise, done](kv::ClientReply&& reply) {
+      if (const auto* const committed = result_in<kv::Committed>(reply)) {
+        const CheckedBranch& taken = committed->succeeded ? then : otherwise;
+        if (committed->found.size() != taken.gets)
+          return done(kv::Finished{taken.refusal.value_or(kv::Refused{kv::Why::no_lease})});
+      }
+      done(std::move(reply));
+    });
+  };
+}
+
+void Coordinator::transact(kv::Authorized write, const Perform& perform, Gateway::Done done) {
+  const auto* const transaction = std::get_if<kv::Transaction>(&write.action);
+  if (transaction == nullptr) return perform(At::groups, std::move(write), std::move(done));
+  if (transaction->fence) return check_fence(std::move(write), perform, std::move(done));
+  write_with_ttl(std::move(write), perform, std::move(done));
 }
 
 // A group checks a fencing token against the lock's key, which outlives its lease for a moment. If
@@ -62,9 +124,11 @@ void Coordinator::unbind(kv::LeaseId lease, kv::Authorized write, const Perform&
   gateway_.run(kv::Authorized{.by = kv::the_operator, .action = kv::UnbindLease{lease}},
                [this, perform, asked = std::move(write),
                 then = std::move(done)](kv::ClientReply&& reply) mutable {
-                 if (result_in<kv::Committed>(reply) != nullptr)
+                 const auto* const refused = result_in<kv::Refused>(reply);
+                 if (result_in<kv::Committed>(reply) != nullptr ||
+                     (refused != nullptr && refused->why == kv::Why::no_lease))
                    return carry_out(std::move(asked), perform, std::move(then));
-                 if (result_in<kv::Refused>(reply) != nullptr) return then(std::move(reply));
+                 if (refused != nullptr) return then(std::move(reply));
                  then(kv::Failed{kv::Reason::never_sent});
                });
 }

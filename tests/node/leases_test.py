@@ -66,6 +66,23 @@ def check_fencing(place):
     check(ask(place, "GET", "/v1/kv/f").body == b"in time", "the late write had no effect")
 
 
+def check_ended_lease(place):
+    lease, session = lease_for(place, 600), ask(place, "POST", "/v1/sessions").json()["session"]
+    steps = [{"get": "a/e"}, {"put": "w/e", "value": "", "lease": lease}]
+
+    def write(serial):
+        put = ask(place, "PUT", f"/v1/kv/e?lease={lease}", b"", {"Idempotency-Key": f"{session}.{serial}"})
+        across = transact(place, {"then": steps}, {"Idempotency-Key": f"{session}.{serial + 1}"})
+        return [put.status, across.status, put.headers.get("ETag"), across.json()]
+
+    first = write(1)
+    ask(place, "DELETE", f"/v1/leases/{lease}")
+    check(first[:2] == [200, 200] and write(1) == first, "a retry gets its response after the lease has ended", first)
+    check(write(3)[:2] == write(3)[:2] == [404, 404], "a new write is refused, and so is its retry")
+    unused = transact(place, {"then": [{"get": "e"}, {"get": "w/e"}], "else": steps})
+    check(unused.json().get("results") == [{"outcome": "missing"}] * 2, "an unused branch may name the lease", unused)
+
+
 def check_waiter_hangs_up(place):
     holder, waiter, third = (lease_for(place, 600) for _ in range(3))
     ask(place, "POST", f"/v1/locks/wait?lease={holder}")
@@ -102,7 +119,7 @@ def main():
             Cluster(pathlib.Path(sys.argv[1]) / "lockstepd", pathlib.Path(name), words=lambda node: words) as cluster:
         place = cluster.api[settle(cluster)]
         check(until(lambda: ask(place, "GET", "/v1/kv").status == 200), "the cluster serves keys", cluster.log(1))
-        for one in (check_no_leaks, check_leases_in_use_stay, check_fencing, check_waiter_hangs_up):
+        for one in (check_no_leaks, check_leases_in_use_stay, check_fencing, check_ended_lease, check_waiter_hangs_up):
             one(place)
         check_cut_link(cluster)
     return report()
