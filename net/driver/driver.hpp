@@ -96,14 +96,14 @@ class Driver {
     stepping_ = true;
     step_once(event);
     while (!waiting_.empty()) {
-      const Event<A> next = std::move(waiting_.front());
+      Event<A> next = std::move(waiting_.front());
       waiting_.pop_front();
       step_once(next);
     }
     stepping_ = false;
   }
 
-  void step_once(const Event<A>& event) {
+  void step_once(Event<A>& event) {
     effects_.clear();
     const Instant at = now();
     if (observer_ != nullptr) observer_->before_step(at, event);
