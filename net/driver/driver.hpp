@@ -108,7 +108,11 @@ class Driver {
     const Instant at = now();
     if (observer_ != nullptr) observer_->before_step(at, event);
     try {
-      machine_.step(at, event, effects_);
+      // Nothing reads the event afterwards, so a machine may move large values out of it.
+      if constexpr (requires { &M::step_consuming; })
+        machine_.step_consuming(at, event, effects_);
+      else
+        machine_.step(at, event, effects_);
     } catch (...) {
       if (observer_ != nullptr) observer_->after_step(nullptr);
       throw;
