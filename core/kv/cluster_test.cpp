@@ -11,6 +11,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/base/random.hpp"
+#include "core/journal/store_state.hpp"
 #include "core/kv/client.hpp"
 #include "core/kv/replica.hpp"
 #include "core/wire/codec.hpp"
@@ -119,9 +120,20 @@ class Small {
     if (random_.chance(weather_.duplicate)) at(now_ + latency(), arrive);
     at(now_ + latency(), arrive);
   }
+  // The server goes on from a journal checkpoint of itself.
+  static void restore_from_checkpoint(Replica& server) {
+    std::string bytes;
+    journal::save_replica(server, [&](std::string_view piece) { bytes += piece; });
+    Replica restored(raft::Member{NodeId(99), raft::FolderId(99)}, Config(), 0);
+    CHECK_FALSE(journal::restore_replica(bytes.substr(0, bytes.size() / 2), restored));
+    REQUIRE(journal::restore_replica(bytes, restored));
+    CHECK(restored == server);
+    server = std::move(restored);
+  }
   void step_server(std::uint32_t n, NodeEvent event) {
     Effects<Replica::Alphabet> out;
     servers_[n].step(now_, event, out);
+    if (++steps_ % 97 == 0) restore_from_checkpoint(servers_[n]);
     if (weather_.snapshots)
       compare_with_others(servers_[n]);
     else
@@ -197,6 +209,7 @@ class Small {
     return *back;
   }
 
+  std::uint64_t steps_ = 0;
   Weather weather_;
   Random random_;
   Instant now_;
