@@ -78,6 +78,7 @@ endforeach()
 sim_part(sim_registry COLD TAKES "protocols/")
 
 sim_part(sim_fuzz TAKES "fuzz/" USES sim_world)
+sim_part(sim_journal COLD TAKES "journal/" USES protocol_raft core_journal core_store_state)
 sim_part(sim_topology TAKES "topology/")
 sim_part(sim_overview COLD TAKES "report/")
 set(program_sources ${sources})

@@ -13,6 +13,7 @@
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/run/first_difference.hpp"
 #include "sim/program/run/kept_scenario.hpp"
+#include "sim/program/run/replay_journals.hpp"
 #include "sim/program/run/state_at.hpp"
 #include "sim/program/sweep/replay_runs.hpp"
 #include "sim/program/words.hpp"
@@ -26,7 +27,8 @@ struct ReplayFlags {
   std::vector<std::string> runs;
   std::string until, fabric = "loop";
   std::optional<std::uint64_t> run;  // of a sweep
-  std::optional<std::string> out;    // of a bundle
+  std::optional<std::string> out;    // of a bundle or journals
+  JournalFlags journal;
   unsigned jobs = 2;
   bool diff = false, json = false;
 };
@@ -100,8 +102,21 @@ Standstill::Until read_until(const std::string& text) {
 }
 
 int replay(const ReplayFlags& flags) {
+  const JournalFlags& journal = flags.journal;
+  if (const auto directories = journals_named(flags.runs); !directories.empty()) {
+    if (flags.run) throw BadUsage("--run applies only to a sweep folder");
+    const auto until = flags.until.empty() ? Standstill::Until() : read_until(flags.until);
+    return replay_journals_command(directories, journal, until, flags.out.value_or("results"),
+                                   flags.json);
+  }
   if (flags.runs.size() != 1)
-    throw BadUsage("expected one RUN or FILE; to compare two runs, add --diff");
+    throw BadUsage(
+        "expected one RUN or FILE, or directories that hold journals; to compare two runs, add "
+        "--diff");
+  if (journal.scenario || journal.trace_steps || journal.allow_torn || journal.no_write)
+    throw BadUsage(flags.runs.front() +
+                   " holds no journal; --allow-torn, --no-write, --scenario and --trace-steps "
+                   "apply only to a directory that was given to --journal");
   std::optional<Standstill> standstill;
   if (!flags.until.empty()) standstill.emplace(read_until(flags.until));
   const std::string& place = flags.runs.front();
@@ -230,9 +245,11 @@ Word replay_word() {
   Word word("replay",
             "Rerun a recorded run, sweep or bundle and check that the result is identical. Exit 0 "
             "if the digest matches, 3 if it differs. With --diff RUN RUN, print the first step at "
-            "which two runs diverge, and exit 1 if there is one.");
+            "which two runs diverge, and exit 1 if there is one. With the journal directories of "
+            "real nodes, repeat their steps, check the invariants and draw the nodes together.");
   auto& flags = word.keep<ReplayFlags>();
-  word.argument("RUN", flags.runs, "run folder, sweep folder, scenario file or bundle");
+  word.argument("RUN", flags.runs,
+                "run folder, sweep folder, scenario file, bundle or journal directories");
   word.flag("--until WHEN", flags.until,
             "stop at a time (such as \"5 s\") or step number, and print every node's state and the "
             "messages in flight");
@@ -241,7 +258,16 @@ Word replay_word() {
   word.flag("--run N", flags.run, "for a sweep: replay only run number N of runs.csv");
   word.flag("--jobs N", within(flags.jobs, 1, 1024), "for a sweep: number of worker processes");
   word.flag("--out FOLDER", flags.out,
-            "for a bundle: folder to unpack into (default: results/bundles/<name>)");
+            "for a bundle: folder to unpack into (default: results/bundles/<name>); for journals: "
+            "folder for the report (default: results)");
+  word.flag("--trace-steps N", flags.journal.trace_steps,
+            "for journals: number of steps to draw before --until, the first problem or the end "
+            "(default: 20000)");
+  word.flag("--scenario FILE", flags.journal.scenario,
+            "for journals: where the scenario is now, if the files that it names have moved");
+  word.flag("--allow-torn", flags.journal.allow_torn,
+            "for journals: replay the intact part of a torn or damaged file");
+  word.flag("--no-write", flags.journal.no_write, "for journals: do not write a report");
   word.flag("--diff", flags.diff, "compare the traces of two run folders");
   word.flag("--json", flags.json, "print only one JSON object");
   word.runs([&] { return flags.diff ? diff(flags) : replay(flags); });

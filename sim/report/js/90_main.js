@@ -134,6 +134,13 @@ function watchControls() {
 
 // First: a broken rule, else the first election that a fault led up to, else the first election, else the whole run.
 function showFirst() {
+  const focus = placeOfNumber(run.manifest?.focus_step ?? 0);  // set by a replay of journals
+  if (focus >= 0) {
+    const length = Math.max(steps.at[focus] - steps.at[Math.max(0, focus - 60)], 1e5);
+    view.set(steps.at[focus] - length, steps.at[focus] + length / 10);
+    choose(focus);
+    return;
+  }
   const broken = violations.find((v) => !v.judgedLate);
   const fault = faults.find((f) => reigns.some((r) => r.from > f.at && r.from - f.at < duration / 5));
   const reign = fault ? reigns.find((r) => r.from > fault.at) : reigns[0];
