@@ -35,7 +35,7 @@ node_library(messages FOLDERS services/messages LINKS ${service})
 node_library(files FOLDERS services/files LINKS ${service} OpenSSL::Crypto)
 node_library(server FOLDERS api auth server services services/agenda store
              LINKS lockstep_node_membership lockstep_node_election lockstep_node_messages lockstep_node_files
-                   lockstep_node_pages EXPAT::EXPAT)
+                   lockstep_node_pages lockstep_net_journal EXPAT::EXPAT)
 # Three small folders that include the same large headers share one unit.
 compile_apart(lockstep_node_server node_server "/node/(auth|server|services)/[^/]*$")
 # Every list and watch uses this file of config.

@@ -12,6 +12,7 @@
 #include "node/services/records.hpp"
 #include "node/store/disk_room.hpp"
 #include "node/store/driver_memory.hpp"
+#include "node/store/store_journal.hpp"
 #include "node/system/true_random.hpp"
 
 namespace lockstep::node {
@@ -129,8 +130,11 @@ StoreDriver::StoreDriver(net::asio::io_context& io, const Config& config, net::S
       dial_again_(io),
       idle_guard_(config.keep_awake),
       pings_(true_random() / 2, [this](NodeId to, Ping ping) { send(to, ping); }) {
-  load({raft::Member{config.id, identity_.start().folder}, replica_config(config.kv, identity_),
-        true_random()});
+  const kv::Config settings = replica_config(config.kv, identity_);
+  const std::uint64_t seed = true_random();
+  load({raft::Member{config.id, identity_.start().folder}, settings, seed});
+  journal_ = open_store_journal(config, machine(), settings, seed, log);
+  driver_.value().observe(journal_.get());
   keep_memory_for(config.body_bytes);
   transport_.on_part([this](NodeId from) { hear_part(from); });
 }

@@ -173,6 +173,7 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   Room room_ = Room::ample;                                  // as the machine was told
   std::deque<std::pair<raft::LogIndex, Instant>> proposed_;  // not committed yet; while it leads
   std::optional<Instant> standing_since_;
+  std::unique_ptr<net::StepObserver<kv::Replica::Alphabet>> journal_;  // null: none is recorded
 };
 
 }  // namespace lockstep::node

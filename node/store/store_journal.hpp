@@ -1,0 +1,23 @@
+// Records the steps of the store's replica in the directory of the `journal` setting.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "core/kv/replica.hpp"
+#include "net/driver/driver.hpp"
+#include "net/log/log.hpp"
+#include "node/config/config.hpp"
+
+namespace lockstep::node {
+
+using StoreObserver = net::StepObserver<kv::Replica::Alphabet>;
+
+// Returns null if no journal is configured. The replica was constructed with `settings` and `seed`,
+// and has taken no step yet. Throws ConfigError.
+[[nodiscard]] std::unique_ptr<StoreObserver> open_store_journal(const Config& config,
+                                                                const kv::Replica& replica,
+                                                                const kv::Config& settings,
+                                                                std::uint64_t seed, net::Log& log);
+
+}  // namespace lockstep::node
