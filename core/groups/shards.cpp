@@ -115,8 +115,7 @@ Outcome Shards::perform(const kv::ClientRequest& request, Feed& feed) {
     tables_.belongings.transactions.insert(id, {request});
     return Underway{id};
   }
-  kv::Reply reply = apply_unjudged(store_, ++tables_.revision, request, feed.inlet());
-  feed.take_in();
+  kv::Reply reply = apply_unjudged(store_, ++tables_.revision, request, &feed);
   for (const std::string& key : keys) changed(key);
   remember(request, keys.front(), std::get<kv::Completed>(reply).result);
   return reply;

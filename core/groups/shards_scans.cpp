@@ -136,9 +136,11 @@ std::optional<Outcome> Shards::settled_end(kv::LeaseId lease) const {
 
 Outcome Shards::perform(const EndLease& asked, Feed& feed) {
   ++tables_.revision;
-  for (std::string& key : writable_keys_of(asked.lease))
-    write({std::move(key), std::nullopt, tables_.revision}, feed.inlet());
-  feed.take_in(asked.has_expired ? kv::Happened::expire : kv::Happened::erase);
+  const kv::Happened how = asked.has_expired ? kv::Happened::expire : kv::Happened::erase;
+  for (std::string& key : writable_keys_of(asked.lease)) {
+    write({key, std::nullopt, tables_.revision});
+    feed.add({tables_.revision, how, std::move(key)});
+  }
   if (!store_.leases().keys_of(asked.lease, 1).empty()) return Pending{};
   apply_unjudged(store_, tables_.revision,
                  {{}, {}, {}, kv::Authorized{.action = kv::RevokeLease{asked.lease}}}, nullptr);

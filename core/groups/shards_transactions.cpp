@@ -75,10 +75,8 @@ Outcome Shards::perform(const Commit& asked, Feed& feed) {
     if (lock == nullptr || *lock != Lock{asked.id, intent.ticket}) continue;
     tables_.belongings.locks.erase(intent.key);
     tables_.revision = std::max(tables_.revision.next(), intent.revision);
-    if (intent.writes)
-      write({intent.key, intent.value, intent.revision, intent.lease}, feed.inlet());
+    if (intent.writes) write({intent.key, intent.value, intent.revision, intent.lease}, &feed);
   }
-  feed.take_in();
   return confirmed;
 }
 

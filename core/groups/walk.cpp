@@ -1,21 +1,9 @@
 #include "core/groups/walk.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 namespace lockstep::groups {
-namespace {
-
-KeyRange range_of(const kv::Span& span) {
-  if (!span.is_prefix) return {span.key, span.key + '\0'};
-  std::string to = span.key;
-  while (to.ends_with('\xff')) to.pop_back();
-  if (!to.empty()) to.back() = static_cast<char>(static_cast<unsigned char>(to.back()) + 1);
-  return {span.key, std::move(to)};
-}
-
-}  // namespace
 
 Walk::Walk(KeyRange range, Question question)
     : range_(std::move(range)), question_(std::move(question)), from_(range_.from) {}
@@ -108,17 +96,10 @@ void Walk::add(kv::Page page) {
 }
 
 void Walk::add(kv::Followed followed) {
-  if (!followed_) {
+  if (followed_)
+    merge(*followed_, std::move(followed));
+  else
     followed_ = std::move(followed);
-    return;
-  }
-  std::vector<kv::Change>& all = followed_->changes;
-  const auto added = all.insert(all.end(), std::make_move_iterator(followed.changes.begin()),
-                                std::make_move_iterator(followed.changes.end()));
-  std::inplace_merge(all.begin(), added, all.end(),
-                     [](const auto& a, const auto& b) { return a.revision < b.revision; });
-  followed_->upto = std::min(followed_->upto, followed.upto);
-  shorten(*followed_);
 }
 
 kv::Result Walk::result() {

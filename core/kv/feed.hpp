@@ -1,17 +1,40 @@
-// Feed: the latest changes of a server's store, for those who watch.
+// Feed: the latest changes of a replica's keys, in the order of their revisions, for watches.
 //
-// Promises every change above its horizon, in the order of the log. It is no part of the
-// replicated state: the horizon rises when the changes outgrow their bytes, and to a snapshot that
-// replaces the store.
+// The feed has every change of a key above that key's horizon. A horizon rises when the changes
+// outgrow their limit, and when a snapshot replaces the store. A range that arrives from another
+// group brings its own horizon. The feed is not part of the replicated state.
 #pragma once
 
 #include <cstdint>
 #include <deque>
+#include <optional>
+#include <string_view>
 #include <utility>
+#include <vector>
 
+#include "core/kv/key_range.hpp"
 #include "core/kv/operation.hpp"
 
 namespace lockstep::kv {
+
+// All that happened to a range above its horizon.
+struct History {
+  kv::Revision horizon;
+  std::vector<kv::Change> changes;
+  static constexpr std::string_view name = "history";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("horizon", self.horizon);
+    visit("changes", self.changes);
+  }
+  friend bool operator==(const History&, const History&) = default;
+};
+
+[[nodiscard]] KeyRange range_of(const Span& span);
+[[nodiscard]] std::uint64_t size_of(const Change& change);
+// Cuts the changes at `upto` or after about a page, but never within a revision.
+void shorten(Followed& followed);
+// Adds the changes of further keys. The result ends where the shorter of the two ends.
+void merge(Followed& into, Followed other);
 
 class Feed {
  public:
@@ -19,27 +42,44 @@ class Feed {
 
   explicit Feed(std::uint64_t bytes) : limit_(bytes) {}
 
-  // REQUIRES: revisions do not fall.
+  // The revision may be below earlier ones, as that of a transaction across groups can be.
   void add(Change change);
   // What happened up to there is not known.
   void begin_after(Revision revision);
+  // Forgets the oldest changes until no more than `bytes` are left.
+  void trim(std::uint64_t bytes);
   // Hands each change over, oldest first, and is as a new one then.
   void drain(const auto& take) {
     for (Change& change : changes_) take(std::move(change));
     begin_after({});
   }
 
-  [[nodiscard]] Revision horizon() const { return horizon_; }
+  [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
+  // The highest horizon of any key, or of the keys in a range.
+  [[nodiscard]] Revision horizon() const {
+    return inherited_.starts.empty() ? horizon_ : horizon_of({});
+  }
+  [[nodiscard]] Revision horizon_of(const KeyRange& range) const;
   [[nodiscard]] Changes::const_iterator after(Revision revision) const;
   [[nodiscard]] Changes::const_iterator end() const { return changes_.end(); }
-  // About a page of them, and never a part of a revision. `applied`: how far the store is.
-  [[nodiscard]] Result follow(const Follow& asked, Revision applied) const;
+  // Followed, with about a page of changes and never part of a revision, or Refused as too_old.
+  // REQUIRES: no change of those keys is still to come at or below `upto`.
+  [[nodiscard]] Result follow(const KeyRange& range, Revision position, Revision upto) const;
+  [[nodiscard]] Result follow(const Follow& asked, Revision upto) const {
+    return follow(range_of(asked.span), asked.after, upto);
+  }
+
+  // The newest changes of a range that fit into `bytes`.
+  [[nodiscard]] History history_of(const KeyRange& range, std::uint64_t bytes) const;
+  // Replaces everything that the feed knows about the range.
+  void inherit(const KeyRange& range, const History& history);
 
   friend bool operator==(const Feed&, const Feed&) = default;
 
  private:
   Changes changes_;
-  Revision horizon_;
+  Intervals<std::optional<Revision>> inherited_;  // the horizons of ranges that have arrived
+  Revision horizon_;                              // of all other keys
   std::uint64_t bytes_ = 0, limit_;
 };
 
