@@ -119,10 +119,11 @@ struct ClusterLevel {
 
 // The first two as a kv::Client sends them. TakeSnapshot is for all groups here, and a Roster says
 // which nodes there are; neither is answered. KeysOf has a kv::Reply.
-using Request =
-    std::variant<kv::ClientRequest, kv::OpenSession, ChangeMap, ReadMap, HandOver,
-                 raft::TakeSnapshot, Roster, Survey, KeysOf, EndLease, Abort, ClusterLevel>;
-using Reply = std::variant<kv::Reply, MapChanged, ShardMap, Done, HandedOver, Unanswered, Report>;
+using Request = std::variant<kv::ClientRequest, kv::OpenSession, ChangeMap, ReadMap, HandOver,
+                             raft::TakeSnapshot, Roster, Survey, KeysOf, EndLease, Abort,
+                             ClusterLevel, AwaitChanges, Tick>;
+using Reply =
+    std::variant<kv::Reply, MapChanged, ShardMap, Done, HandedOver, Unanswered, Report, Ticked>;
 
 struct Alphabet {
   using Message = groups::Message;

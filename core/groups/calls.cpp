@@ -6,6 +6,15 @@
 
 namespace lockstep::groups {
 
+std::optional<LoggedCall> decode_entry(std::string_view command) {
+  std::optional<LoggedCall> entry(std::in_place);
+  wire::Reader reader(command);
+  reader.get(entry->call);
+  if (!reader.complete()) reader.get(entry->floor);
+  if (!reader.complete()) entry.reset();
+  return entry;
+}
+
 Destination destination_of(const Call& call) {
   const auto first_of = [](const auto& all, const auto& key_of) {
     return all.empty() ? Destination(map_group) : Destination(key_of(all.front()));

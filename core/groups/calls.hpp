@@ -13,6 +13,7 @@
 #include "core/groups/moves.hpp"
 #include "core/groups/placement.hpp"
 #include "core/groups/scans.hpp"
+#include "core/groups/watch_calls.hpp"
 #include "core/wire/instantiate.hpp"
 
 namespace lockstep::groups {
@@ -50,10 +51,19 @@ struct Touch {
 };
 
 // In the log an alternative is its place here: add at the end only.
-using Call = std::variant<kv::ClientRequest, kv::OpenSession, Found, Touch, ReadMap, ChangeMap,
-                          Take, Lend, ReadPiece, Install, Freeze, Publish, Drop, EndMove, Prepare,
-                          Decide, Abort, Commit, Forget, Inquire, Release, Scan, Raise, EndLease,
-                          Weigh, Place, Placed, AskPlace, Survey>;
+using Call =
+    std::variant<kv::ClientRequest, kv::OpenSession, Found, Touch, ReadMap, ChangeMap, Take, Lend,
+                 ReadPiece, Install, Freeze, Publish, Drop, EndMove, Prepare, Decide, Abort, Commit,
+                 Forget, Inquire, Release, Scan, Raise, EndLease, Weigh, Place, Placed, AskPlace,
+                 Survey, Tick, ReserveRevisions, Subscribe>;
+
+// A command in a group's log. The group is raised to `floor` before it applies the call
+// (revision_clock.hpp). The floor is encoded after the call, and omitted if it is 0.
+struct LoggedCall {
+  Call call;
+  kv::Revision floor;
+};
+[[nodiscard]] std::optional<LoggedCall> decode_entry(std::string_view command);
 
 // The key whose owner a call is for, or else the group. A call without any key names the map group.
 using Destination = std::variant<std::string, GroupId>;
@@ -130,7 +140,7 @@ struct Underway {
 
 using Outcome =
     std::variant<NotLeader, Elsewhere, Later, kv::Reply, Done, Pending, Gone, ShardMap, MapChanged,
-                 Piece, Prepared, Confirmed, Underway, Scanned, SplitShard, Report>;
+                 Piece, Prepared, Confirmed, Underway, Scanned, SplitShard, Report, Ticked>;
 
 }  // namespace lockstep::groups
 

@@ -22,13 +22,14 @@ struct Config {
   std::vector<NodeId> map_members;  // whom it asks for the first map; not empty
   std::vector<NodeId> nodes = {};   // and whom else, until a Roster says so
   SessionLimits limits;
-  std::uint64_t watch_bytes = std::uint64_t{1024} * 1024;  // of each group's latest changes
-  bool holds_groups = true;                                // false: it is a coordinator for good
+  // Of the latest changes of all groups together. Each group may keep 1 MiB of them in any case.
+  std::uint64_t watch_bytes = std::uint64_t{1024} * 1024;
+  bool holds_groups = true;  // false: it is a coordinator for good
   // Of a shard that moves, and of a snapshot. A larger value still travels, alone.
   std::uint64_t piece_bytes = std::uint64_t{64} * 1024;
   // Of each move while it copies and while it drops, at most; 0: any.
   std::uint64_t move_bytes_per_s = 0;
-  bool spreads_leaders = true;  // a leader hands over to its group's first member
+  bool spreads_leaders = true;            // a leader hands over to its group's first member
   std::uint32_t level = one_store_level;  // of the cluster, until a ClusterLevel raises it
   friend bool operator==(const Config&, const Config&) = default;
 

@@ -40,7 +40,8 @@ std::vector<Duty> duties_of(GroupId group, const State& state, kv::Revision old_
   return duties;
 }
 
-Errand::Errand(Duty duty, const State& state) : duty_(std::move(duty)) {
+Errand::Errand(Duty duty, const State& state, std::uint32_t level)
+    : duty_(std::move(duty)), level_(level) {
   using enum Duty::Kind;
   const Tables& tables = state.shards().tables();
   const MapNumber number(duty_.number);
@@ -155,7 +156,8 @@ std::optional<Call> Errand::gather(const std::optional<Outcome>& outcome) {
   keys_.erase(keys_.begin(),
               keys_.begin() + std::min(std::ssize(keys_), std::ssize(prepared->keys)));
   if (!keys_.empty()) return first();
-  return last(decide(duty_.transaction, std::move(transaction_.request), std::move(locked_)));
+  return last(decide(duty_.transaction, std::move(transaction_.request), std::move(locked_),
+                     level_ >= one_store_level));
 }
 
 // A group that does not answer keeps no other one's keys locked.

@@ -47,7 +47,7 @@ struct Duty {
 class Errand {
  public:
   // REQUIRES: a duty of that state, to touch the group, or to divide a shard of its map.
-  Errand(Duty duty, const State& state);
+  Errand(Duty duty, const State& state, std::uint32_t level = 0);
 
   [[nodiscard]] const Duty& duty() const { return duty_; }
   [[nodiscard]] Call first() const;
@@ -68,7 +68,8 @@ class Errand {
   [[nodiscard]] std::optional<Call> complete(const std::optional<Outcome>& outcome);
 
   Duty duty_;
-  bool ends_ = false;  // with the latest call
+  std::uint32_t level_;  // of the cluster
+  bool ends_ = false;    // with the latest call
 
   Call only_;  // of those that have no more than it and what follows from its outcome
 

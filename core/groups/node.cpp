@@ -140,15 +140,22 @@ void Node::receive(Turn& turn, NodeId from, const Message& message) {
     for (const GroupMessage& one : parcel->messages) receive(turn, from, one);
   } else if (const auto* ask = std::get_if<Ask>(&message)) {
     receive(turn, from, *ask);
+  } else if (const auto* reading = std::get_if<Ticked>(&std::get<Told>(message).answer);
+             reading != nullptr && reading->origin != nobody && reading->origin != self_) {
+    send(turn, reading->origin, message);
   } else {
     router_.hear(turn.now, from, std::get<Told>(message), turn.routed);
   }
 }
 
-void Node::receive(Turn& turn, NodeId from, const Ask& ask) {
+void Node::receive(Turn& turn, NodeId from, const Ask& ask, std::optional<kv::Revision> floor) {
   Hosted* const found = hosted_.find(ask.group);
   if (found == nullptr) return send(turn, from, Told{ask.ticket, ask.group, NotLeader{}});
   Hosted& hosted = *found;
+  if (std::holds_alternative<Subscribe>(ask.word))
+    return subscribe(turn, from, ask, hosted.replica);
+  if (!floor && is_taken_by_clock(turn, from, ask, hosted.replica)) return;
+  const kv::Revision above = floor.value_or(kv::Revision{});
   const auto* const request = std::get_if<kv::ClientRequest>(&ask.word);
   if (request != nullptr) has_clients_until_ = turn.now + config_.attempt_timeout();
   const auto* const asked =
@@ -157,9 +164,9 @@ void Node::receive(Turn& turn, NodeId from, const Ask& ask) {
     kv::ClientRequest narrower = *request;
     std::get<kv::Authorized>(narrower.operation).capacity -=
         std::min(asked->capacity - 1, weight_ - hosted.weight);
-    hosted.replica.ask(turn.now, {from, ask.ticket}, std::move(narrower), turn.said);
+    hosted.replica.ask(turn.now, {from, ask.ticket}, std::move(narrower), turn.said, above);
   } else {
-    hosted.replica.ask(turn.now, {from, ask.ticket}, ask.word, turn.said);
+    hosted.replica.ask(turn.now, {from, ask.ticket}, ask.word, turn.said, above);
   }
   collect(turn, ask.group, hosted.replica);
 }
@@ -196,7 +203,8 @@ void Node::collect(Turn& turn, GroupId group, const Replica& replica) {
                effect);
   }
   for (auto& [asker, outcome] : turn.said.answers)
-    send(turn, asker.first, Told{asker.second, group, std::move(outcome)});
+    send_answer(turn, asker.first, {asker.second, group, std::move(outcome)}, replica);
+  push_changes(turn, group, replica);
   if (std::exchange(turn.said.has_errands, false)) turn.with_errands.push_back(group);
   turn.said.raft.clear();
   turn.said.answers.clear();
@@ -233,7 +241,9 @@ void Node::send(Turn& turn, NodeId to, Message message) const {
 // What the router and the groups of this node have for one another takes no time.
 void Node::settle(Turn& turn) {
   while (!turn.with_errands.empty() || !turn.routed.asks.empty() || !turn.routed.ended.empty() ||
-         !turn.to_itself.empty()) {
+         !turn.to_itself.empty() || clock_queue_.is_tick_due(turn.now)) {
+    if (clock_queue_.is_tick_due(turn.now))
+      clock_queue_.send_tick(turn.now, self_, replica(map_group), router_, turn.routed);
     for (const GroupId group : std::exchange(turn.with_errands, {})) begin_errands(turn, group);
     for (auto& [ticket, outcome] : std::exchange(turn.routed.ended, {}))
       ended(turn, ticket, std::move(outcome));

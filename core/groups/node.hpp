@@ -19,12 +19,15 @@
 #include <vector>
 
 #include "core/groups/alarms.hpp"
+#include "core/groups/change_collector.hpp"
 #include "core/groups/errands.hpp"
 #include "core/groups/group_table.hpp"
 #include "core/groups/log_shares.hpp"
 #include "core/groups/replica.hpp"
+#include "core/groups/revision_clock.hpp"
 #include "core/groups/router.hpp"
 #include "core/groups/snapshot_pace.hpp"
+#include "core/groups/subscriptions.hpp"
 #include "core/groups/walk.hpp"
 
 namespace lockstep::groups {
@@ -57,6 +60,7 @@ class Node {
     Instant heard;                    // a leader's append, or that it leads itself
     std::optional<Ticket> asks = {};  // whether it is a member, and has heard none since
     // Marks that the upkeep leaves for its next turn.
+    NodeId leader = {};
     raft::LogIndex commit = {};
     std::uint64_t weight = 0;
     kv::Revision old_locks = {}, newer_locks = {};
@@ -91,7 +95,8 @@ class Node {
                const std::vector<raft::Record>& records);
   void persisted(Turn& turn, RecordSeq upto);
   void fill_disk(Turn& turn, bool full);
-  void receive(Turn& turn, NodeId from, const Ask& ask);
+  // `floor` is set for a write that has already waited for the revision clock.
+  void receive(Turn& turn, NodeId from, const Ask& ask, std::optional<kv::Revision> floor = {});
   void ring(Turn& turn);
   void collect(Turn& turn, GroupId group, const Replica& replica);
   void write(Turn& turn, Record record);
@@ -108,6 +113,24 @@ class Node {
   void answer(Turn& turn, Client client, std::optional<Outcome> outcome);
   void begin_errands(Turn& turn, GroupId group);
   void begin_errand(Turn& turn, const Duty& duty);
+
+  // node_clock.cpp
+  [[nodiscard]] bool uses_clock(GroupId group) const {
+    return group != map_group && level() >= one_store_level;
+  }
+  bool is_taken_by_clock(Turn& turn, NodeId from, const Ask& ask, const Replica& replica);
+  void send_answer(Turn& turn, NodeId to, Told told, const Replica& replica);
+  void end_tick(Turn& turn, Ticket ticket, const std::optional<Outcome>& outcome);
+  void reserve_revisions(Turn& turn, const Replica& map);
+  void tend_clock(Turn& turn);
+
+  // node_watches.cpp
+  void await_changes(Turn& turn, RequestId id, const AwaitChanges& request);
+  void subscribe(Turn& turn, NodeId from, const Ask& ask, const Replica& replica);
+  void push_changes(Turn& turn, GroupId group, const Replica& replica, bool checks_time = false);
+  void send_changes(Turn& turn, GroupId group, const Replica& replica, Subscriptions::Out& out);
+  void tend_watches(Turn& turn);
+  void trim_feeds();
 
   // node_upkeep.cpp
   void keep_up(Turn& turn);
@@ -140,6 +163,12 @@ class Node {
   std::map<Ticket, Client> clients_;
   std::map<Ticket, Errand> errands_;
   std::set<Duty> duties_;  // of those
+
+  RevisionClock clock_;  // while this node leads the map group
+  Ticket reserving_;     // its latest ReserveRevisions
+  ClockQueue clock_queue_{config_.raft.heartbeat / 25};
+  std::map<GroupId, Subscriptions> subscriptions_;
+  ChangeCollector collector_;
 
   // By the map's leader, one shard after another: the latest, when, and how many there were then.
   std::string weighed_;

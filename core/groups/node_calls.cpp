@@ -59,6 +59,7 @@ void Node::serve(Turn& turn, RequestId id, const Request& request) {
                         [&](const ClusterLevel& reached) {
                           config_.level = std::max(config_.level, reached.level);
                         },
+                        [&](const AwaitChanges& asked) { await_changes(turn, id, asked); },
                         [&](const Roster& roster) { router_.know(roster.nodes()); },
                         [&](const HandOver& /*asked*/) {
                           leaving_.push_back(id);
@@ -100,6 +101,12 @@ void Node::answer(Turn& turn, Client client, std::optional<Outcome> outcome) {
 void Node::ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome) {
   if (auto client = clients_.extract(ticket)) {
     answer(turn, std::move(client.mapped()), std::move(outcome));
+  } else if (clock_queue_.awaits(ticket)) {
+    end_tick(turn, ticket, outcome);
+  } else if (collector_.awaits(ticket)) {
+    if (auto done =
+            collector_.end_call(ticket, std::move(outcome), {turn.now, router_, turn.routed}))
+      turn.out.emplace_back(*std::move(done));
   } else if (auto errand = errands_.extract(ticket)) {
     const Duty& duty = errand.mapped().duty();
     const Replica* const own = replica(duty.group);
@@ -126,7 +133,7 @@ void Node::begin_errands(Turn& turn, GroupId group) {
 
 void Node::begin_errand(Turn& turn, const Duty& duty) {
   if (!duties_.insert(duty).second) return;
-  Errand errand(duty, hosted_.at(duty.group).replica.state());
+  Errand errand(duty, hosted_.at(duty.group).replica.state(), level());
   const Ticket ticket = router_.call(turn.now, for_one_group(errand.first(), router_), turn.routed);
   errands_.emplace(ticket, std::move(errand));
 }

@@ -189,6 +189,87 @@ TEST_CASE_FIXTURE(ThreeNodes, "a group's log gets the commits of its own keys al
   CHECK(keys == std::map<GroupId, std::string>{{GroupId(1), "ab"}, {GroupId(2), "x"}});
 }
 
+// Keys below "m" are in group 1 and the others in group 2. The two have different leaders.
+struct WatchedNodes : ThreeNodes {
+  kv::Serial serial;
+
+  WatchedNodes() {
+    ask(ChangeMap{SplitShard{"m"}});
+    ask(ChangeMap{MoveShard{"m", GroupId(2)}}, seconds(1));
+  }
+  static const kv::Result& result_of(const Reply& reply) {
+    return std::get<kv::Completed>(std::get<kv::Reply>(reply)).result;
+  }
+  // No time passes.
+  kv::Revision write(std::vector<kv::Step> steps) {
+    ++serial;
+    const kv::Authorized wish{.action = kv::Transaction{.then = std::move(steps)}};
+    waiting.emplace_back(
+        0, Requested<Request>{RequestId(1),
+                              kv::ClientRequest{kv::SessionId(1), serial, serial, wish}});
+    run({});
+    const auto reply = std::find_if(replies.begin(), replies.end(), [](const Reply& one) {
+      return std::holds_alternative<kv::Reply>(one) &&
+             std::holds_alternative<kv::Committed>(result_of(one));
+    });
+    REQUIRE(reply != replies.end());
+    const kv::Revision revision = std::get<kv::Committed>(result_of(*reply)).revision;
+    replies.erase(reply);
+    return revision;
+  }
+  kv::Revision put(const std::string& key, std::size_t size = 1) {
+    return write({{kv::Verb::put, key, std::string(size, 'v')}});
+  }
+  void await(const kv::Span& span, kv::Revision after) {
+    replies.clear();
+    waiting.emplace_back(0, Requested<Request>{RequestId(2), AwaitChanges{{}, {span, after}}});
+    run({});
+  }
+  [[nodiscard]] std::string changes() const {
+    if (replies.empty()) return "waits";
+    std::string text;
+    for (const kv::Change& one : std::get<kv::Followed>(result_of(replies.front())).changes)
+      text += std::string(name_of(one.what)) + " " + one.key + "=" + one.value + ";";
+    return text;
+  }
+};
+
+TEST_CASE_FIXTURE(WatchedNodes, "revisions follow real time across groups and leaders of the map") {
+  const kv::Revision first = put("a");
+  for (const char* key : {"b", "c", "x"}) put(key);
+  ask(HandOver{}, config.patience() / 2);
+  for (const char* key : {"d", "y"}) put(key);
+  await({"", true}, first);
+  CHECK(changes() == "put b=v;put c=v;put x=v;put d=v;put y=v;");
+}
+
+TEST_CASE_FIXTURE(WatchedNodes, "a change is pushed without waiting for any timer") {
+  put("x");
+  await({"", true}, put("a"));
+  CHECK(changes() == "waits");
+  const kv::Revision last = write({{kv::Verb::erase, "a"}, {kv::Verb::append, "x", "w"}});
+  CHECK(changes() == "delete a=;append x=w;");
+  await({"", true}, last);
+  put("y");
+  CHECK(changes() == "put y=v;");
+}
+
+TEST_CASE_FIXTURE(WatchedNodes, "an idle watch outlives the feed of its group") {
+  await({"idle"}, put("a"));
+  for (int turn = 0; turn < 9; ++turn) put("a", 200'000);
+  CHECK(changes() == "waits");
+  put("idle");
+  CHECK(changes() == "put idle=v;");
+}
+
+TEST_CASE_FIXTURE(WatchedNodes, "a position in the future raises no group") {
+  const kv::Revision future(std::uint64_t{1} << 60);
+  await({"", true}, future);
+  run(config.patience() * 2);
+  CHECK(changes().empty());
+  CHECK(put("x") < future);
+}
+
 TEST_CASE("a part of a snapshot is due after its time, or after as many bytes of entries") {
   SnapshotPace pace({.raft = {},
                      .map_members = {},

@@ -28,6 +28,8 @@ void Node::keep_up(Turn& turn) {
   if (const Replica* const map = replica(map_group); map != nullptr && map->leads())
     weigh_shard(turn, map->state().map());
   if (!leaving_.empty()) hand_over(turn);
+  tend_clock(turn);
+  tend_watches(turn);
   shorten_log(turn);
 }
 

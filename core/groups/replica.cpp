@@ -95,7 +95,7 @@ void Replica::order(Instant now, const raft::Request& request, Out& out) {
   finish(now, out);
 }
 
-void Replica::ask(Instant now, Asker asker, const Call& call, Out& out) {
+void Replica::ask(Instant now, Asker asker, const Call& call, Out& out, kv::Revision floor) {
   const Way way = way_of(call);
   if (way != Way::any_state && !leads()) return answer(asker, NotLeader{raft_.leader()}, out);
   if (way == Way::any_state || way == Way::own_state) return answer(asker, look(call), out);
@@ -104,12 +104,12 @@ void Replica::ask(Instant now, Asker asker, const Call& call, Out& out) {
     const auto pending = [&] { return std::pair(asker, call); };
     begin_read(now, pending, out.raft);
   } else {
-    write(now, asker, call, out);
+    write(now, asker, call, floor, out);
   }
   finish(now, out);
 }
 
-void Replica::write(Instant now, Asker asker, const Call& call, Out& out) {
+void Replica::write(Instant now, Asker asker, const Call& call, kv::Revision floor, Out& out) {
   writes_term_ = raft_.term();
   if (proposed_.contains(asker)) return;
   const auto* const place = std::get_if<Place>(&call);
@@ -117,7 +117,9 @@ void Replica::write(Instant now, Asker asker, const Call& call, Out& out) {
       !change_to_make())
     return answer(asker, Done{}, out);
   if (auto outcome = state_.settled(call)) return answer(asker, *std::move(outcome), out);
-  const auto index = propose(now, call, out.raft);
+  const std::pair<const Call&, kv::Revision> logged(call, floor);
+  const auto index =
+      floor == kv::Revision{} ? propose(now, call, out.raft) : propose(now, logged, out.raft);
   if (!index) return answer(asker, Later{Delay::busy}, out);
   wait_for(*index, asker);
   proposed_.insert(asker);
@@ -149,12 +151,13 @@ void Replica::fail_waiting_if_deposed(Out& out) {
 
 void Replica::apply(Out& out) {
   const auto execute = [&](std::string_view bytes) -> std::optional<Outcome> {
-    const auto call = wire::decode<Call>(bytes);
-    check(call.has_value(), "a group's log holds calls of this version");
-    Outcome outcome = state_.apply(applied_, *call);
+    const auto logged = decode_entry(bytes);
+    check(logged.has_value(), "a group's log holds calls of this version");
+    const Call& call = logged->call;
+    Outcome outcome = state_.apply(applied_, call, logged->floor);
     if (!leads()) return std::nullopt;
-    out.has_errands = out.has_errands || may_call_for_errand(*call, outcome);
-    if (!waiting_.empty()) tell_waiting(*call, outcome, out);
+    out.has_errands = out.has_errands || may_call_for_errand(call, outcome);
+    if (!waiting_.empty()) tell_waiting(call, outcome, out);
     return outcome;
   };
   apply_committed(execute, [&](Asker asker, std::optional<Outcome>& outcome) {

@@ -37,7 +37,9 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
   void fire(Instant now, raft::Timer timer, TimerEpoch epoch, Out& out);
   void persisted(Instant now, RecordSeq upto, Out& out);
   void disk_filled(Instant now, bool full, Out& out);
-  void ask(Instant now, Asker asker, const Call& call, Out& out);
+  // A write gets a revision above `floor`.
+  void ask(Instant now, Asker asker, const Call& call, Out& out, kv::Revision floor = {});
+  void trim_feed(std::uint64_t bytes) { state_.trim_feed(bytes); }
   // What comes of it shows in raft().
   void order(Instant now, const raft::Request& request, Out& out);
   // Of a snapshot that is not urgent, where Config::move_bytes_per_s sets a pace.
@@ -53,7 +55,7 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
 
  private:
   [[nodiscard]] Outcome look(const Call& call) const;
-  void write(Instant now, Asker asker, const Call& call, Out& out);
+  void write(Instant now, Asker asker, const Call& call, kv::Revision floor, Out& out);
   void answer(Asker asker, Outcome outcome, Out& out);
   void finish(Instant now, Out& out);
   void apply(Out& out);

@@ -34,6 +34,33 @@ void Router::cancel(Ticket ticket) {
   if (const auto open = open_.extract(ticket)) agenda_.erase({open.mapped().due, ticket});
 }
 
+void Router::replace(Instant now, Ticket ticket, Call call, Out& out) {
+  const auto open = open_.find(ticket);
+  if (open == open_.end()) return;
+  open->second.call = std::move(call);
+  attempt(now, ticket, out);
+}
+
+void Router::learn_leader(Instant now, GroupId group, NodeId leader, Out& out) {
+  if (!groups_.contains(group) || !is_among(groups_[group].all, leader)) return;
+  groups_[group].target = leader;
+  if (group == map_group) relays_until_.reset();
+  for (const auto& [ticket, open] : open_) {
+    if (open.group == group && open.at != nobody && open.at != leader) attempt(now, ticket, out);
+  }
+}
+
+std::vector<KeyRange> Router::split_by_owner(const KeyRange& range) const {
+  std::vector<KeyRange> parts;
+  owners_.each(range, [&](const KeyRange& part, Owner owner) {
+    if (!parts.empty() && owner_of(parts.back().from).group == owner.group)
+      parts.back().to = part.to;
+    else
+      parts.push_back(part);
+  });
+  return parts;
+}
+
 std::optional<GroupId> Router::group_for(const Destination& destination) const {
   const auto* const key = std::get_if<std::string>(&destination);
   const Owner owner = key != nullptr ? owners_.at(*key) : Owner{};
@@ -50,9 +77,17 @@ void Router::attempt(Instant now, Ticket ticket, Out& out) {
     return back_off(now, ticket);
   }
   open.group = *group;
-  open.at = groups_[*group].target;
-  out.asks.emplace_back(open.at, Ask{ticket, *group, open.call});
-  wait(ticket, now + attempt_timeout_);
+  const bool is_relayed = now < relays_until_ && std::holds_alternative<Tick>(open.call);
+  open.at = is_relayed ? relay_ : groups_[*group].target;
+  Ask& ask = out.asks.emplace_back(open.at, Ask{ticket, *group, open.call}).second;
+  if (auto* const tick = std::get_if<Tick>(&ask.word); tick != nullptr && !is_relayed)
+    tick->origin = nobody;
+  // Only the first attempt of a subscription waits for a change, so a failure is noticed soon.
+  auto* const subscribe = std::get_if<Subscribe>(&open.call);
+  const bool waits = subscribe != nullptr && std::exchange(subscribe->waits, false);
+  const Duration held = waits ? patience_ + heartbeat_ : Duration();
+  open.deadline = open.deadline + held;
+  wait(ticket, now + held + attempt_timeout_);
 }
 
 void Router::wait(Ticket ticket, Instant until) {
@@ -81,6 +116,13 @@ void Router::pass_over(GroupId group, NodeId member) {
   members.target = wraps ? members.all.front() : *std::next(place);
 }
 
+void Router::change_relay(const Open& failed) {
+  if (!std::holds_alternative<Tick>(failed.call) || failed.at != relay_) return;
+  const std::vector<NodeId>& all = groups_[map_group].all;
+  const auto place = std::find(all.begin(), all.end(), relay_);
+  relay_ = all.end() - place <= 1 ? all.front() : *std::next(place);
+}
+
 void Router::hear(Instant now, NodeId from, Told told, Out& out) {
   if (const auto* map = std::get_if<ShardMap>(&told.answer)) learn(now, *map, out);
   const auto* const elsewhere = std::get_if<Elsewhere>(&told.answer);
@@ -102,6 +144,7 @@ void Router::refused(Instant now, Ticket ticket, const Outcome& refusal, Out& ou
   if (group_for(open.destination) != open.group) return attempt(now, ticket, out);
   if (std::holds_alternative<Elsewhere>(refusal)) read_map(now, out);
   if (const auto* other = std::get_if<NotLeader>(&refusal)) {
+    change_relay(open);
     const std::vector<NodeId>& members = groups_[open.group].all;
     const bool has_hint = other->leader != open.at && is_among(members, other->leader);
     if (has_hint) {
@@ -125,6 +168,11 @@ void Router::fire(Instant now, Out& out) {
     const Ticket ticket = agenda_.begin()->second;
     Open& open = open_.at(ticket);
     if (open.at != nobody) {
+      if (now >= relays_until_ && std::holds_alternative<Tick>(open.call)) {
+        relays_until_ = now + patience_ * 8;
+        relay_ = open.at;
+      }
+      change_relay(open);
       pass_over(open.group, open.at);
       read_map(now, out);
     }

@@ -35,6 +35,11 @@ class Router {
   // It ends in a later step, once, unless it is cancelled.
   [[nodiscard]] Ticket call(Instant now, Call call, Out& out, Duration after = {});
   void cancel(Ticket ticket);
+  [[nodiscard]] bool is_open(Ticket ticket) const { return open_.contains(ticket); }
+  // Continues an open call as another one with the same destination. Either may be answered.
+  void replace(Instant now, Ticket ticket, Call call, Out& out);
+  // Calls that wait at another member of the group are sent to the leader.
+  void learn_leader(Instant now, GroupId group, NodeId leader, Out& out);
   void hear(Instant now, NodeId from, Told told, Out& out);
   // Call fire() then; earlier does no harm.
   [[nodiscard]] std::optional<Instant> due() const;
@@ -44,6 +49,7 @@ class Router {
   void know(std::vector<NodeId> nodes) { nodes_ = std::move(nodes); }
 
   [[nodiscard]] Owner owner_of(const std::string& key) const { return owners_.at(key); }
+  [[nodiscard]] std::vector<KeyRange> split_by_owner(const KeyRange& range) const;
 
   friend bool operator==(const Router&, const Router&) = default;
 
@@ -70,6 +76,7 @@ class Router {
   void wait(Ticket ticket, Instant until);
   void back_off(Instant now, Ticket ticket, bool for_lock = false);
   void pass_over(GroupId group, NodeId member);
+  void change_relay(const Open& failed);
   void refused(Instant now, Ticket ticket, const Outcome& refusal, Out& out);
   void learn(const KeyRange& range, Owner owner);
   void learn(Instant now, const ShardMap& map, Out& out);
@@ -88,6 +95,10 @@ class Router {
   std::vector<NodeId> nodes_;
   std::optional<Instant> map_asked_;
   std::uint64_t map_reads_ = 0;
+  // All writes need ticks, so one broken link must not stop them. For a while after a tick got no
+  // answer, ticks go to another member of the map group, which relays them.
+  NodeId relay_;
+  std::optional<Instant> relays_until_;
 };
 
 }  // namespace lockstep::groups

@@ -4,7 +4,8 @@
 // Revisions are Lamport's clocks: a group counts its own, and goes on above any that a key or a
 // transaction brings along. So those of a key ascend wherever it goes, and a transaction has one
 // for all its writes. A position in several groups is one revision too: each of them is raised to
-// it, and all that they do afterwards is above it.
+// it, and all that they do afterwards is above it. The revision clock (revision_clock.hpp) also
+// orders the revisions of different groups by real time.
 #pragma once
 
 #include <cstdint>

@@ -7,6 +7,7 @@
 // A key keeps its revision and its lease when it moves (scans.hpp).
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -56,7 +57,7 @@ struct Arrival {
 
 // All but the store and the tails.
 struct Tables {
-  kv::Revision revision;
+  kv::Revision revision;  // in the map group: the limit of the revision clock
   Intervals<Holding> holdings;
   FlatMap<MapNumber, Arrival> arrivals;
   Belongings belongings;
@@ -83,12 +84,17 @@ class Shards {
   [[nodiscard]] Outcome look(const Call& call, std::size_t bytes, const Feed& feed) const;
   // A call that is not for such a group changes nothing.
   Outcome apply(const Call& call, Feed& feed);
+  void raise_to(kv::Revision floor) { tables_.revision = std::max(tables_.revision, floor); }
 
   [[nodiscard]] const Tables& tables() const { return tables_; }
   [[nodiscard]] const kv::Store& store() const { return store_; }
   [[nodiscard]] bool serves(const std::string& key) const {
     return tables_.holdings.at(key).is_served();
   }
+  // The range up to its first key that is not served. REQUIRES: serves(range.from).
+  [[nodiscard]] KeyRange served_part(const KeyRange& range) const;
+  // The lowest ticket in the range. A lock's transaction may have any revision above its ticket.
+  [[nodiscard]] std::optional<kv::Revision> oldest_lock(const KeyRange& range) const;
   [[nodiscard]] Belongings belongings_of(const KeyRange& range) const;
   // That it has keys of, or has had; ascending.
   [[nodiscard]] std::vector<kv::LeaseId> leases() const;
@@ -138,7 +144,6 @@ class Shards {
   Outcome perform(const Release& asked);
 
   // shards_scans.cpp
-  [[nodiscard]] KeyRange served_part(const KeyRange& range) const;
   [[nodiscard]] KeyRange unlocked_part(const KeyRange& range) const;
   [[nodiscard]] Outcome scan(const Scan& asked, const Feed& feed) const;
   [[nodiscard]] Outcome list(const KeyRange& part, const kv::Range& wish) const;

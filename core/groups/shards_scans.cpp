@@ -12,7 +12,6 @@ constexpr std::size_t any_number = std::numeric_limits<std::size_t>::max();
 
 }  // namespace
 
-// REQUIRES: its first key is served.
 KeyRange Shards::served_part(const KeyRange& range) const {
   std::string to = tables_.holdings.around(range.from).to;
   while (!range.ends_by(to) && serves(to)) to = tables_.holdings.around(to).to;
@@ -24,6 +23,15 @@ KeyRange Shards::unlocked_part(const KeyRange& range) const {
   const auto lock = tables_.belongings.locks.lower_bound(range.from);
   const bool ends_there = lock != tables_.belongings.locks.end() && range.has(lock->first);
   return {range.from, ends_there ? lock->first : range.to};
+}
+
+std::optional<kv::Revision> Shards::oldest_lock(const KeyRange& range) const {
+  std::optional<kv::Revision> oldest;
+  const auto& locks = tables_.belongings.locks;
+  for (auto lock = locks.lower_bound(range.from); lock != locks.end() && range.has(lock->first);
+       ++lock)
+    oldest = std::min(oldest.value_or(tables_.revision), lock->second.ticket);
+  return oldest;
 }
 
 Outcome Shards::scan(const Scan& asked, const Feed& feed) const {
@@ -40,12 +48,7 @@ Outcome Shards::scan(const Scan& asked, const Feed& feed) const {
     return keys != nullptr ? list(unlocked_part(part), *keys)
                            : list(unlocked_part(part), std::get<KeysOf>(asked.question));
   }
-  // A lock's transaction may have any revision above its ticket.
-  kv::Revision closed = tables_.revision;
-  const auto& locks = tables_.belongings.locks;
-  for (auto lock = locks.lower_bound(part.from); lock != locks.end() && part.has(lock->first);
-       ++lock)
-    closed = std::min(closed, lock->second.ticket);
+  const kv::Revision closed = oldest_lock(part).value_or(tables_.revision);
   return Scanned{self_, part.to, tables_.revision, feed.follow(part, wish->after, closed)};
 }
 

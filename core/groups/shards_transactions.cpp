@@ -75,7 +75,14 @@ Outcome Shards::perform(const Commit& asked, Feed& feed) {
     if (lock == nullptr || *lock != Lock{asked.id, intent.ticket}) continue;
     tables_.belongings.locks.erase(intent.key);
     tables_.revision = std::max(tables_.revision.next(), intent.revision);
-    if (intent.writes) write({intent.key, intent.value, intent.revision, intent.lease}, &feed);
+    Row row{intent.key, intent.value, intent.revision, intent.lease};
+    if (intent.appends()) {
+      row.value->insert(0, store_.item(intent.key).value);
+      write(std::move(row));
+      feed.add({intent.revision, kv::Happened::append, intent.key, *intent.value});
+    } else if (intent.writes) {
+      write(std::move(row), &feed);
+    }
   }
   return confirmed;
 }

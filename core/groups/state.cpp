@@ -23,8 +23,9 @@ Way way_of(const Call& call) {
                  },
                  [](const ReadMap& one) { return one.is_fresh ? Way::read_index : Way::any_state; },
                  []<class Kind>(const Kind& /*one*/) {
-                   if (is_one_of<Kind, ReadPiece, Weigh, Survey>) return Way::own_state;
-                   return is_one_of<Kind, Inquire, Scan, AskPlace> ? Way::read_index : Way::entry;
+                   if (is_one_of<Kind, ReadPiece, Weigh, Survey, Subscribe>) return Way::own_state;
+                   return is_one_of<Kind, Inquire, Scan, AskPlace, Tick> ? Way::read_index
+                                                                         : Way::entry;
                  }},
       call);
 }
@@ -40,12 +41,14 @@ std::optional<Outcome> State::settled(const Call& call) const {
 
 Outcome State::look(const Call& call, std::size_t bytes) const {
   if (seat() == nobody) return Later{Delay::busy};
+  if (const auto* tick = std::get_if<Tick>(&call))
+    return Ticked{tick->floor, tick->count, tick->origin};
   const auto* const read = std::get_if<ReadMap>(&call);
   if (read == nullptr) return shards_.look(call, bytes, feed_);
   return read->known < map_.number ? Outcome(map_) : Done{};
 }
 
-Outcome State::apply(raft::LogIndex index, const Call& call) {
+Outcome State::apply(raft::LogIndex index, const Call& call, kv::Revision floor) {
   const auto* const found = std::get_if<Found>(&call);
   if ((found == nullptr) == (seat() == nobody) || way_of(call) != Way::entry) return Gone{};
   if (found != nullptr) {
@@ -56,6 +59,7 @@ Outcome State::apply(raft::LogIndex index, const Call& call) {
     if (!settled(call)) place_ = *place;
     return Pending{};
   }
+  shards_.raise_to(floor);
   return self_ == map_group ? apply_to_map(index, call) : shards_.apply(call, feed_);
 }
 
@@ -66,6 +70,7 @@ Outcome State::apply_to_map(raft::LogIndex index, const Call& call) {
     const auto refusal = change(map_, *asked);
     return MapChanged{*asked, map_.number, refusal};
   }
+  if (const auto* reserve = std::get_if<ReserveRevisions>(&call)) shards_.raise_to(reserve->upto);
   if (const auto* step = std::get_if<Publish>(&call)) publish(map_, step->move);
   if (const auto* step = std::get_if<EndMove>(&call)) end_move(map_, step->move);
   if (const auto* step = std::get_if<Placed>(&call)) end_change(map_, step->group, step->number);

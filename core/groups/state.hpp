@@ -44,7 +44,7 @@ class State {
   // and is not about Raft's members.
   [[nodiscard]] std::optional<Outcome> settled(const Call& call) const;
   [[nodiscard]] Outcome look(const Call& call, std::size_t bytes) const;
-  Outcome apply(raft::LogIndex index, const Call& call);
+  Outcome apply(raft::LogIndex index, const Call& call, kv::Revision floor = {});
 
   // Nobody until it is founded.
   [[nodiscard]] NodeId seat() const {
@@ -53,6 +53,8 @@ class State {
   [[nodiscard]] const Place& place() const { return place_; }
   [[nodiscard]] const ShardMap& map() const { return map_; }
   [[nodiscard]] const Shards& shards() const { return shards_; }
+  [[nodiscard]] const Feed& feed() const { return feed_; }
+  void trim_feed(std::uint64_t bytes) { feed_.trim(bytes); }
   [[nodiscard]] Head head() const { return {place_, map_, shards_.tables(), shards_.tails()}; }
 
   // The state as it is now, in parts of about so many bytes, while it goes on.

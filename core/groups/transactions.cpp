@@ -47,6 +47,17 @@ kv::Store store_of(std::vector<LockedKey>& locked) {
   return store;
 }
 
+// What was appended to the key, if nothing else happened to it.
+std::optional<std::string> appended_to(const std::string& key, const kv::Feed& feed) {
+  std::optional<std::string> suffix;
+  for (auto change = feed.after({}); change != feed.end(); ++change) {
+    if (change->key != key) continue;
+    if (change->what != kv::Happened::append) return std::nullopt;
+    suffix = std::move(suffix).value_or("") + change->value;
+  }
+  return suffix;
+}
+
 }  // namespace
 
 std::vector<std::string> keys_of(const kv::Operation& operation) {
@@ -82,7 +93,8 @@ void write_unjudged(kv::Store& store, kv::Revision revision, kv::Step step, kv::
               feed);
 }
 
-Decide decide(const TransactionId& id, kv::ClientRequest request, std::vector<LockedKey> locked) {
+Decide decide(const TransactionId& id, kv::ClientRequest request, std::vector<LockedKey> locked,
+              bool keeps_appends) {
   kv::Store store = store_of(locked);
   kv::Revision revision;
   std::uint64_t fullest = 0;
@@ -93,21 +105,27 @@ Decide decide(const TransactionId& id, kv::ClientRequest request, std::vector<Lo
   // It may grow by what the fullest of its groups may.
   if (std::uint64_t& capacity = std::get<kv::Authorized>(request.operation).capacity; capacity != 0)
     capacity = store.stamps().weight() + capacity - std::min(capacity - 1, fullest);
+  kv::Feed changes(~std::uint64_t{0});
+  const bool may_append = keeps_appends && std::holds_alternative<kv::Transaction>(
+                                               std::get<kv::Authorized>(request.operation).action);
+  kv::Feed* const feed = may_append ? &changes : nullptr;
   Decide decision{
-      id, std::get<kv::Completed>(apply_unjudged(store, revision, request, nullptr)).result, {}};
+      id, std::get<kv::Completed>(apply_unjudged(store, revision, request, feed)).result, {}};
   std::uint64_t bytes = 0;
   for (const LockedKey& one : locked) {
     kv::Item after = store.item(one.item.key);
     Intent& intent = decision.intents.emplace_back(Intent{
         one.item.key, one.ticket, after.revision != one.item.revision, {}, revision, after.lease});
     if (!intent.writes || after.revision == kv::Revision{}) continue;
-    bytes += after.value.size();
-    intent.value = std::move(after.value);
+    intent.value = appended_to(intent.key, changes);
+    intent.writes = !intent.value;
+    if (intent.writes) intent.value = std::move(after.value);
+    bytes += intent.value->size();
   }
   if (const auto* committed = std::get_if<kv::Committed>(&decision.result)) {
     for (const kv::Item& item : committed->found) bytes += item.value.size();
   }
-  // The decision is one entry, and holds whole values: an append to a long one makes it long.
+  // The decision is one entry, and holds all values that are read or written.
   if (bytes <= kv::largest_value) return decision;
   decision.result = kv::Refused{kv::Why::too_large};
   for (Intent& intent : decision.intents) intent = {intent.key, intent.ticket};

@@ -65,6 +65,9 @@ struct Intent {
     visit("lease", self.lease);
   }
   friend bool operator==(const Intent&, const Intent&) = default;
+
+  // A value without `writes` is appended to the key.
+  [[nodiscard]] bool appends() const { return !writes && value.has_value(); }
 };
 
 struct OpenTransaction {
@@ -182,7 +185,8 @@ kv::Reply apply_unjudged(kv::Store& store, kv::Revision revision, const kv::Clie
 void write_unjudged(kv::Store& store, kv::Revision revision, kv::Step step, kv::Feed* feed);
 
 // What the transaction comes to, as one store would have it. REQUIRES: `locked` are its keys.
+// Unless `keeps_appends` is set, an append becomes a write of the whole value, for older members.
 [[nodiscard]] Decide decide(const TransactionId& id, kv::ClientRequest request,
-                            std::vector<LockedKey> locked);
+                            std::vector<LockedKey> locked, bool keeps_appends = false);
 
 }  // namespace lockstep::groups

@@ -21,11 +21,12 @@ std::vector<std::string> rules() {
   std::erase_if(of_raft, [](const std::string& rule) {
     return rule == "stale lease" || rule == "steady leader" || rule == "follower left behind";
   });
-  return united(of_raft, {"two groups serve", "number falls", "lost in transit", "stray key",
-                          "torn transaction", "list anomaly", "dependency cycle", "move never ends",
-                          "lock never ends", "change never ends", "revision falls", "wrong page",
-                          "wrong changes", "lease outlives", "room sold twice", "answer lost",
-                          "wrong notice", "free room refused", "wrong view"});
+  return united(of_raft,
+                {"two groups serve", "number falls",      "lost in transit",   "stray key",
+                 "torn transaction", "list anomaly",      "dependency cycle",  "move never ends",
+                 "lock never ends",  "change never ends", "revision falls",    "wrong page",
+                 "wrong changes",    "watch order",       "lease outlives",    "room sold twice",
+                 "answer lost",      "wrong notice",      "free room refused", "wrong view"});
 }
 
 }  // namespace

@@ -239,7 +239,11 @@ void Rules::follow_lock(Instant now, const GroupView& group, const std::string& 
     const auto promise = promised_.extract(key);
     const auto found = group.data.find(key);
     const auto value = found == group.data.end() ? std::nullopt : std::optional(found->second);
-    if (promise && promise.mapped().writes && value != promise.mapped().value)
+    const auto is_carried_out = [&](const groups::Intent& intent) {
+      if (intent.appends()) return value && value->ends_with(*intent.value);
+      return !intent.writes || value == intent.value;
+    };
+    if (promise && !is_carried_out(promise.mapped()))
       findings_.broke("torn transaction",
                       fmt::format("{} is unlocked without the write of {}", cited(key),
                                   to_text(held->second.lock.holder)),

@@ -35,18 +35,21 @@ void Visitors::ask(std::size_t who) {
   const kv::Serial serial = visitor.awaited = ++serial_;
   const NodeId at = plan_.coordinators[random_.below(plan_.coordinators.size())];
   const bool is_up = console_.machine(at.value() - 1) != nullptr;
+  const auto* const follow = std::get_if<kv::Follow>(&visitor.next);
+  const bool awaits = follow != nullptr && random_.below(4) != 0;
+  const Duration timeout = plan_.node.patience() * (awaits ? 2 : 1);
+  if (is_up && awaits) console_.request(at.value() - 1, groups::AwaitChanges{serial, *follow});
   // The first entry of the map's log opens no session.
-  if (is_up)
+  if (is_up && !awaits)
     console_.request(at.value() - 1, kv::ClientRequest{kv::SessionId(1), serial, serial,
                                                        kv::Authorized{.action = visitor.next}});
-  console_.at(console_.now() + (is_up ? plan_.node.patience() : plan_.node.raft.heartbeat),
-              [this, who, serial] {
-                if (visitors_[who].awaited != serial) return;
-                // That write may yet take effect.
-                if (std::holds_alternative<kv::Transaction>(visitors_[who].next))
-                  visitors_[who].next = new_lease();
-                ask(who);
-              });
+  console_.at(console_.now() + (is_up ? timeout : plan_.node.raft.heartbeat), [this, who, serial] {
+    if (visitors_[who].awaited != serial) return;
+    // That write may yet take effect.
+    if (std::holds_alternative<kv::Transaction>(visitors_[who].next))
+      visitors_[who].next = new_lease();
+    ask(who);
+  });
 }
 
 void Visitors::hears(const groups::Reply& reply) {

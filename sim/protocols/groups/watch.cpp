@@ -107,6 +107,7 @@ void Watch::stepped(Instant now, NodeId node, const groups::Node& machine,
     if (const auto* const replica = machine.replica(group))
       look_at(now, node, group, *replica, done);
   }
+  order_.stepped(now, node, machine.level(), event, effects);
   if (has_visitors_) follow_visitors(now, event, effects);
   take_findings();
 }
@@ -117,6 +118,8 @@ void Watch::follow_visitors(Instant now, const Event<groups::Alphabet>& event,
     const auto* const asked = std::get_if<kv::ClientRequest>(&requested->request);
     if (asked != nullptr && asked->serial > visitors_serials)
       ledger_.asked(asked->serial, std::get<kv::Authorized>(asked->operation).action);
+    if (const auto* awaits = std::get_if<groups::AwaitChanges>(&requested->request))
+      ledger_.asked(awaits->serial, awaits->follow);
   }
   for (const auto& effect : effects) {
     const auto* const answer = std::get_if<Answer<groups::Reply>>(&effect);
@@ -180,11 +183,12 @@ void Watch::catch_up(Instant now, GroupId group, const raft::Raft& raft) {
   // Who is ahead of its log has broken a rule of Raft.
   while (twin.applied < raft.commit() && twin.applied >= raft.log().base()) {
     const raft::Entry& entry = raft.log().entry(++twin.applied);
-    const auto call = entry.kind == raft::EntryKind::command
-                          ? wire::decode<groups::Call>(entry.command.view())
-                          : std::nullopt;
-    if (!call) continue;
-    twin.state.apply(twin.applied, *call);
+    const auto logged = entry.kind == raft::EntryKind::command
+                            ? groups::decode_entry(entry.command.view())
+                            : std::nullopt;
+    if (!logged) continue;
+    const groups::Call* const call = &logged->call;
+    twin.state.apply(twin.applied, *call, logged->floor);
     const groups::Shards& shards = twin.state.shards();
     if (group == groups::map_group)
       rules_.mapped(now, twin.state.map());

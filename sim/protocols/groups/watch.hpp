@@ -15,6 +15,7 @@
 #include "sim/protocols/groups/ledger.hpp"
 #include "sim/protocols/groups/plan.hpp"
 #include "sim/protocols/groups/rules.hpp"
+#include "sim/protocols/groups/write_order.hpp"
 #include "sim/protocols/raft/rules.hpp"
 #include "sim/protocols/store/check/journal.hpp"
 #include "sim/world/nodes.hpp"
@@ -86,6 +87,7 @@ class Watch : public PlainWatch {
   std::vector<std::deque<std::pair<GroupId, FolderId>>> waiting_;
   std::vector<RecordSeq> durable_;  // of each node
   Rules rules_;
+  WriteOrder order_{rules_.findings()};
   Ledger ledger_{rules_.findings()};
   std::size_t reported_ = 0;  // of its violations
   store::Journal journal_;

@@ -1,0 +1,83 @@
+// The calls that order writes across groups (revision_clock.hpp) and that push changes to watches
+// (subscriptions.hpp). Nodes send them from one_store_level on.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "core/groups/keys.hpp"
+#include "core/kv/operation.hpp"
+#include "core/raft/configuration.hpp"
+
+namespace lockstep::groups {
+
+// Asks the leader of the map group for `count` revisions above `floor` and above all earlier ones.
+struct Tick {
+  kv::Revision floor;
+  std::uint64_t count = 0;
+  raft::Member voter = {};  // the caller's replica of the map group, if it has one
+  raft::Term term = {};     // of that replica
+  NodeId origin = {};       // if set, a follower relays the call, and the answer back to this node
+  static constexpr std::string_view name = "tick";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("floor", self.floor);
+    visit("count", self.count);
+    visit("voter", self.voter);
+    visit("term", self.term);
+    visit("origin", self.origin);
+  }
+  friend bool operator==(const Tick&, const Tick&) = default;
+};
+// The revisions above `base`, up to `base + count`.
+struct Ticked {
+  kv::Revision base;
+  std::uint64_t count = 0;
+  NodeId origin = {};
+  static constexpr std::string_view name = "ticked";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("base", self.base);
+    visit("count", self.count);
+    visit("origin", self.origin);
+  }
+  friend bool operator==(const Ticked&, const Ticked&) = default;
+};
+// An entry of the map group. The clock may run up to here, and the next leader starts here.
+struct ReserveRevisions {
+  kv::Revision upto;
+  static constexpr std::string_view name = "reserve_revisions";
+  static constexpr void fields(auto& self, auto&& visit) { visit("upto", self.upto); }
+  friend bool operator==(const ReserveRevisions&, const ReserveRevisions&) = default;
+};
+
+// Asks the owner of the first key for the changes of a range. The answer is a Scanned.
+struct Subscribe {
+  KeyRange range;
+  std::string prefix;  // of all keys in the range
+  kv::Revision after;
+  kv::Revision floor = {};  // the group is raised to it; an empty answer waits for that
+  bool waits = false;       // for a change, up to Config::patience()
+  static constexpr std::string_view name = "subscribe";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("range", self.range);
+    visit("prefix", self.prefix);
+    visit("after", self.after);
+    visit("floor", self.floor);
+    visit("waits", self.waits);
+  }
+  friend bool operator==(const Subscribe&, const Subscribe&) = default;
+};
+
+// A request that is answered like a kv::Follow, once there is a change or after Config::patience().
+struct AwaitChanges {
+  kv::Serial serial;
+  kv::Follow follow;
+  static constexpr std::string_view name = "await_changes";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("serial", self.serial);
+    visit("follow", self.follow);
+  }
+  friend bool operator==(const AwaitChanges&, const AwaitChanges&) = default;
+};
+
+}  // namespace lockstep::groups

@@ -1,0 +1,41 @@
+#include "sim/protocols/groups/write_order.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace lockstep::sim::sharded {
+
+void WriteOrder::stepped(Instant now, NodeId node, std::uint32_t level,
+                         const Event<groups::Alphabet>& event, const groups::Node::Out& effects) {
+  if (const auto* requested = std::get_if<Requested<groups::Request>>(&event)) {
+    attempts_.erase({node, requested->id});
+    const auto* const asked = std::get_if<kv::ClientRequest>(&requested->request);
+    if (asked != nullptr && !kv::is_read(asked->operation)) {
+      const WriteId id{asked->session, asked->serial};
+      writes_.emplace(id, Beginning{finished_, old_steps_});
+      attempts_[{node, requested->id}] = id;
+    }
+  }
+  if (level < groups::one_store_level) ++old_steps_;
+  for (const auto& effect : effects) {
+    const auto* const answer = std::get_if<Answer<groups::Reply>>(&effect);
+    if (answer == nullptr) continue;
+    const auto attempt = attempts_.extract({node, answer->id});
+    const auto* const done = std::get_if<kv::Completed>(std::get_if<kv::Reply>(&answer->reply));
+    if (!attempt || done == nullptr || done->serial != attempt.mapped().second) continue;
+    const auto* const write = std::get_if<kv::Committed>(&done->result);
+    const Beginning& begun = writes_.at(attempt.mapped());
+    if (write == nullptr || write->revision == kv::Revision{} || begun.old_steps != old_steps_)
+      continue;
+    if (write->revision <= begun.finished)
+      findings_.broke("watch order",
+                      fmt::format("a write got revision {}, although the write with revision {} "
+                                  "had finished before it began",
+                                  write->revision.value(), begun.finished.value()),
+                      now);
+    finished_ = std::max(finished_, write->revision);
+  }
+}
+
+}  // namespace lockstep::sim::sharded
