@@ -55,20 +55,20 @@ void Api::watch(std::optional<kv::Span> span, Exchange& exchange) {
     if (!first.span) return open_watch(first, by, is_websocket, answer);
     if (const auto no = replica.store().tokens().refusal(by, kv::Follow{*first.span, {}}))
       return answer(response_of(*no));
-    if (first.after) return open_watch(first, by, is_websocket, answer);
-    watchers_.source().present(*first.span, [this, first, by, is_websocket,
-                                             answer](std::optional<kv::Revision> present) mutable {
-      first.after = present;
-      present ? open_watch(first, by, is_websocket, answer) : answer(answers::failed("no_leader"));
-    });
+    watchers_.source().find_start(
+        *first.span, first.after,
+        [this, first, by, is_websocket, answer](std::optional<kv::Revision> start) mutable {
+          first.after = start;
+          start ? open_watch(first, by, is_websocket, answer)
+                : answer(answers::failed("no_leader"));
+        });
   });
 }
 
 void Api::open_watch(const WatchRequest& first, kv::TokenId by, bool is_websocket,
                      const net::HttpAnswer& answer) {
   if (first.span && first.after) {
-    if (first.after->value() == ETags::foreign || watchers_.source().is_forgotten(*first.after))
-      return answer(response_of(kv::Refused{kv::Why::too_old}));
+    if (first.after == Changes::too_old) return answer(response_of(kv::Refused{kv::Why::too_old}));
     if (!watchers_.has_room(by))
       return answer(
           answers::failed("too many watches: this member has reached limits.watches, or this token "

@@ -78,7 +78,7 @@ void Api::run_encoded(Exchange& exchange) {
   const auto* const follow = std::get_if<kv::Follow>(&asked.action);
   if (follow == nullptr && (range == nullptr || !range->span.is_prefix))
     return ask_encoded(at, *std::move(request), plain, answer);
-  if (follow == nullptr || !driver_.leads() || !service().needs_leader() || retired_ ||
+  if (follow == nullptr || (!driver_.leads() && service().needs_leader()) || retired_ ||
       !watchers_.has_room(asked.by))
     return ask_in_turn(*request, answer);
   watchers_.await(asked.by, follow->span, follow->after, net::now() + follow_patience,

@@ -70,7 +70,8 @@ std::string entry_text(const raft::Entry& entry) {
   const auto command = wire::decode<kv::Command>(entry.command.view());
   if (!command) return fmt::format("{} bytes", entry.command.size());
   const auto* request = std::get_if<kv::ClientRequest>(&*command);
-  return request == nullptr ? lockstep::to_text(*command) : lockstep::to_text(kv::plain_form(request->operation));
+  return request == nullptr ? lockstep::to_text(*command)
+                            : lockstep::to_text(kv::plain_form(request->operation));
 }
 
 }  // namespace
@@ -202,7 +203,8 @@ net::HttpResponse Api::ready(const Request& request) const {
            line(!behind, "log", "keeps up", "behind the leader and not catching up") +
            line(!retired_, "running", "yes", "shutting down");
     if (replicated) text += line(takes_posts, "messages", "leader known", "no leader known");
-    if (routes) text += line(*routes, "groups", "known", "not known yet");
+    if (routes)
+      text += line(*routes, "groups", "known", "the leader of the shard map is not reached");
   }
   return {good ? 200U : 503U, "text/plain", std::move(text), {}};
 }

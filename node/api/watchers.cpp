@@ -21,6 +21,9 @@ constexpr std::uint64_t most_ticks_without_leader = 3;
 constexpr const char* too_many =
     "too many watches: the limits are 1000 per WebSocket and limits.watches per member";
 
+static_assert(Changes::too_old.value() == ETags::foreign,
+              "a position of another cluster is too old");
+
 bool takes_more(const net::HttpStream& stream) {
   return stream.open() && stream.backlog() < full_backlog;
 }
@@ -28,6 +31,15 @@ bool takes_more(const net::HttpStream& stream) {
 std::chrono::nanoseconds as_chrono(Duration time) { return std::chrono::nanoseconds(time.ns()); }
 
 }  // namespace
+
+void Watchers::use(std::unique_ptr<Changes> source) {
+  for (const auto& [number, owner] : owners_) {
+    const kv::WatchId id(number);
+    source->add(id, owner.span, source_->position(id));
+    make_due(id);
+  }
+  source_ = std::move(source);
+}
 
 bool Watchers::has_room(kv::TokenId by) const {
   const auto count = counts_.find(by);
@@ -37,6 +49,7 @@ bool Watchers::has_room(kv::TokenId by) const {
 
 kv::WatchId Watchers::add(kv::Span span, kv::Revision after, Owner owner) {
   ++counts_[owner.by];
+  owner.span = span;
   source_->add(++last_watch_, std::move(span), after);
   owners_.emplace(last_watch_.value(), std::move(owner));
   make_due(last_watch_);
@@ -104,10 +117,10 @@ void Watchers::hear(std::uint64_t number, const std::string& message) {
   if (listener.due.size() > 2 * most_of_a_stream)
     std::erase_if(listener.due, [this](kv::WatchId id) { return !owners_.contains(id.value()); });
   listener.beginning.erase(wish.name);
-  if (wish.span) wish.after ? begin(number, wish) : begin_at_present(number, std::move(wish));
+  if (wish.span) find_start(number, std::move(wish));
 }
 
-void Watchers::begin_at_present(std::uint64_t number, WatchRequest wish) {
+void Watchers::find_start(std::uint64_t number, WatchRequest wish) {
   Listener& listener = listeners_.at(number);
   const kv::Span span = wish.span.value();
   if (listener.beginning.size() >= most_of_a_stream)
@@ -115,18 +128,20 @@ void Watchers::begin_at_present(std::uint64_t number, WatchRequest wish) {
   if (const auto no = replica_.store().tokens().refusal(listener.by, kv::Follow{span, {}}))
     return say_why(listener, wish.name, "ended", advice_on(no->why));
   const kv::WatchId id = listener.beginning[wish.name] = ++last_watch_;
-  source_->present(span, [this, number, id,
-                          later = std::move(wish)](std::optional<kv::Revision> present) mutable {
-    const auto found = listeners_.find(number);
-    if (found == listeners_.end()) return;
-    const auto waiting = found->second.beginning.find(later.name);
-    if (waiting == found->second.beginning.end() || waiting->second != id) return;
-    found->second.beginning.erase(waiting);
-    later.after = present;
-    present ? begin(number, later)
-            : say_why(found->second, later.name, "ended",
-                      "a group that holds these keys has no leader; request the watch again");
-  });
+  const std::optional<kv::Revision> after = wish.after;
+  source_->find_start(
+      span, after,
+      [this, number, id, later = std::move(wish)](std::optional<kv::Revision> start) mutable {
+        const auto found = listeners_.find(number);
+        if (found == listeners_.end()) return;
+        const auto waiting = found->second.beginning.find(later.name);
+        if (waiting == found->second.beginning.end() || waiting->second != id) return;
+        found->second.beginning.erase(waiting);
+        later.after = start;
+        start ? begin(number, later)
+              : say_why(found->second, later.name, "ended",
+                        "a group that holds these keys has no leader; request the watch again");
+      });
 }
 
 void Watchers::begin(std::uint64_t number, const WatchRequest& wish) {
@@ -137,7 +152,7 @@ void Watchers::begin(std::uint64_t number, const WatchRequest& wish) {
     say_why(listener, wish.name, "ended", advice_on(no->why));
   } else if (listener.named.size() >= most_of_a_stream || !has_room(listener.by)) {
     say_why(listener, wish.name, "ended", too_many);
-  } else if (after.value() == ETags::foreign || source_->is_forgotten(after)) {
+  } else if (after == Changes::too_old || source_->is_forgotten(after)) {
     say_why(listener, wish.name, "too_old", advice_on(kv::Why::too_old));
   } else {
     say(listener, wish.name, "watching", after);
@@ -275,12 +290,23 @@ void Watchers::tick() {
   });
 }
 
+void Watchers::end_stalled(Listener& listener) {
+  for (auto next = listener.named.begin(); next != listener.named.end();) {
+    if (const kv::WatchId id = next++->second; source_->is_stalled(id))
+      say_why(listener, remove(id).name, "ended",
+              "this member cannot reach a group that the watch needs; resume the watch on another "
+              "member");
+  }
+}
+
 void Watchers::look_after(std::uint64_t number, bool tells_progress) {
-  const Listener& listener = listeners_.at(number);
+  Listener& listener = listeners_.at(number);
   if (replica_.store().tokens().roles_of(listener.by) == nullptr)
     return end(number, advice_on(kv::Why::unknown_token));
   if (ticks_without_leader_ >= most_ticks_without_leader)
     return end(number, "this member has no leader; resume the watch on another member");
+  end_stalled(listener);
+  if (!listener.is_websocket && listener.named.empty()) return close(number);
   const bool is_full = listener.stream->backlog() >= full_backlog;
   if (!is_full && !tells_progress) return;
   bool is_lost = false;

@@ -31,8 +31,8 @@ class Watchers {
       : replica_(replica), most_(most), ticker_(io), rest_(io), alarm_(io) {}
 
   [[nodiscard]] std::size_t size() const { return owners_.size(); }
-  // In place of the store's own. REQUIRES: there is no watch yet.
-  void use(std::unique_ptr<Changes> source) { source_ = std::move(source); }
+  // Replaces the source. Open watches continue from their positions.
+  void use(std::unique_ptr<Changes> source);
   [[nodiscard]] Changes& source() { return *source_; }
   [[nodiscard]] std::uint64_t dropped() const { return dropped_; }
   // For one more of that token.
@@ -57,7 +57,7 @@ class Watchers {
     std::map<std::string, kv::WatchId, std::less<>> named = {};
     std::deque<kv::WatchId> due = {};  // some may be cancelled
     bool is_queued = false;
-    // Wishes that wait for the present, by name; each has a number.
+    // Wishes that wait for their start position, by name; each has a number.
     std::map<std::string, kv::WatchId, std::less<>> beginning = {};
   };
   // A listener's watch, or a wait.
@@ -67,6 +67,7 @@ class Watchers {
     std::string name = {};
     std::function<void()> then = {};
     Instant until = {};
+    kv::Span span = {};
   };
 
   [[nodiscard]] ETags etags() const { return ETags(replica_.raft().configuration().cluster); }
@@ -74,7 +75,7 @@ class Watchers {
   Owner remove(kv::WatchId id);
   void hear(std::uint64_t number, const std::string& message);
   void begin(std::uint64_t number, const WatchRequest& wish);
-  void begin_at_present(std::uint64_t number, WatchRequest wish);
+  void find_start(std::uint64_t number, WatchRequest wish);
   void close(std::uint64_t number);
   void end(std::uint64_t number, std::string_view reason);
   void make_due(kv::WatchId id);
@@ -87,6 +88,7 @@ class Watchers {
                std::string_view reason);
   [[nodiscard]] const std::string& text_of(const kv::Change& change);
   void end_waits();
+  void end_stalled(Listener& listener);
   void tick();
   void look_after(std::uint64_t number, bool tells_progress);
 

@@ -13,16 +13,19 @@ namespace lockstep::node {
 
 class Changes {
  public:
-  // Nothing: it cannot be found out.
-  using Present = std::function<void(std::optional<kv::Revision>)>;
+  // Receives a position, too_old, or nothing if the keys are unavailable.
+  using Start = std::function<void(std::optional<kv::Revision>)>;
+  static constexpr kv::Revision too_old{~std::uint64_t{0}};
 
   Changes() = default;
   Changes(const Changes&) = delete;
   Changes& operator=(const Changes&) = delete;
   virtual ~Changes() = default;
 
-  // The position of the present, perhaps at once.
-  virtual void present(const kv::Span& span, Present then) = 0;
+  // Checks the position `after`, or finds the current one. `then` may be called at once.
+  virtual void find_start(const kv::Span& span, std::optional<kv::Revision> after, Start then) = 0;
+  // Whether the watch's keys have been unavailable for longer than an election takes.
+  [[nodiscard]] virtual bool is_stalled(kv::WatchId /*id*/) const { return false; }
   // As far as is known without asking.
   [[nodiscard]] virtual bool is_forgotten(kv::Revision after) const = 0;
   // Whether two watches that are told the same change are told it at the same address.
@@ -41,7 +44,10 @@ class OwnChanges final : public Changes {
  public:
   explicit OwnChanges(const kv::Replica& replica) : replica_(replica) {}
 
-  void present(const kv::Span& /*span*/, Present then) override { then(replica_.applied()); }
+  void find_start(const kv::Span& /*span*/, std::optional<kv::Revision> after,
+                  Start then) override {
+    then(after && is_forgotten(*after) ? too_old : after.value_or(replica_.applied()));
+  }
   [[nodiscard]] bool is_forgotten(kv::Revision after) const override {
     return after < replica_.feed().horizon();
   }

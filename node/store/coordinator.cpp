@@ -6,7 +6,7 @@
 
 #include "core/kv/plain.hpp"
 #include "node/auth/authenticator.hpp"
-#include "node/store/polled_changes.hpp"
+#include "node/store/group_changes.hpp"
 #include "node/system/true_random.hpp"
 
 namespace lockstep::node {
@@ -205,9 +205,24 @@ void Coordinator::read(groups::Request&& request, Then<kv::Result> then) {
 }
 
 std::unique_ptr<Changes> Coordinator::changes() {
-  return std::make_unique<PolledChanges>(io_, [this](kv::Action action, Then<kv::Result> then) {
-    read(kv::ClientRequest{{}, {}, {}, kv::Authorized{.action = std::move(action)}},
-         std::move(then));
+  const auto ask = [this](groups::Request&& request, Then<kv::Result> then) {
+    read(std::move(request), std::move(then));
+  };
+  return std::make_unique<GroupChanges>(io_, ask, [this] { return reaches_groups() == true; });
+}
+
+std::optional<bool> Coordinator::reaches_groups() const { return net::now() < connected_until_; }
+
+// Heartbeats do not show that this member can send, so it asks the leader of the map group.
+void Coordinator::probe_groups(Instant now) {
+  if (now < probes_next_) return;
+  probes_next_ = now + longest_silence_of_groups / 6;
+  groups::Request probe = groups::ReadMap{groups::MapNumber(~std::uint64_t{0}), true};
+  if (part_.machine().level() >= groups::one_store_level)
+    probe = groups::Tick{.floor = {}, .origin = config_.id};
+  ask_groups(std::move(probe), [this](groups::Reply&& reply) {
+    if (!std::holds_alternative<groups::Unanswered>(reply))
+      connected_until_ = net::now() + longest_silence_of_groups;
   });
 }
 

@@ -37,7 +37,7 @@ class Coordinator final : public KeyValueService {
   void read_map(bool is_fresh, Then<groups::ShardMap> then) override;
   void read(groups::Request&& request, Then<kv::Result> then) override;  // without token or session
   void ask_groups(groups::Request&& request, GroupsService::Then then) override;
-  [[nodiscard]] std::optional<bool> reaches_groups() const override { return part_.runs(); }
+  [[nodiscard]] std::optional<bool> reaches_groups() const override;
   void add_status(Json& status) const override;
 
   void end_of_burst();
@@ -52,6 +52,7 @@ class Coordinator final : public KeyValueService {
   void carry_out_now(kv::Authorized asked, const Perform& perform, Gateway::Done done);
   void ask_in_session(kv::ClientRequest request, Gateway::DoneOnce done);
   void send(At at, kv::Request&& request, Gateway::DoneOnce done);
+  void probe_groups(Instant now);
   Gateway& lane_for(const kv::Operation& operation);
   Gateway& lane_of(groups::GroupId group);
 
@@ -81,6 +82,7 @@ class Coordinator final : public KeyValueService {
   std::set<std::string> unheld_;        // of groups.hold
   LeaseCollector leases_;
   Instant looks_next_;
+  Instant probes_next_, connected_until_;
 };
 
 }  // namespace lockstep::node

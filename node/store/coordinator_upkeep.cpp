@@ -12,6 +12,7 @@ void Coordinator::end_of_burst() {
   if (!part_.is_founded()) return found();
   const Instant now = net::now();
   if (!part_.runs() || now < looks_next_) return;
+  probe_groups(now);
   leases_.collect(now);
   if (!unheld_.empty() && !asks_) ask_for_replicas();
   // It looks at every lease, and takes no more than a twentieth of the time for that.

@@ -25,7 +25,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "clients/python"), str(ROOT / "tests/ctl"), str(ROOT / "tests/node")]
 import lockstep_client as lc  # noqa: E402
 from checks import check, verdict  # noqa: E402
-from cluster import SHARDED, Cluster, environment, free_ports, until  # noqa: E402
+from cluster import Cluster, environment, free_ports, until  # noqa: E402
 from lockstep_client import Client, Do, If  # noqa: E402
 from node_test import leader_of  # noqa: E402
 
@@ -302,8 +302,7 @@ def check_closed(build, folder):
                 for _ in range(12):
                     shop.append("shop/b", "x", fence=lock)
             check(shop.get("shop/b").text == "x" * 12, "beyond its rate it waits")
-            kind = "put" if SHARDED else "append"  # the lock and the key are in different groups
-            check([next(watch).changes[0].kind for _ in range(12)] == [kind] * 12, "a watch over HTTPS")
+            check([next(watch).changes[0].kind for _ in range(12)] == ["append"] * 12, "a watch over HTTPS")
             admin("DELETE", "tokens/shop")
             raises(lc.Refused, "ends with its token", next, watch)
 

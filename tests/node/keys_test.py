@@ -15,7 +15,7 @@ import tempfile
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
-from cluster import SHARDED, TOKEN, Cluster, Ctl, until  # noqa: E402
+from cluster import TOKEN, Cluster, Ctl, until  # noqa: E402
 from node_test import ask, check, report, settle  # noqa: E402
 from streams import Events, WebSocket  # noqa: E402
 
@@ -109,7 +109,7 @@ def check_watches(place, follower):
         check(told == [("b", "watching"), ("gone", "watching"), ("wrong", "ended"), ("", "ended"), ("old", "too_old")],
               "each wish of a WebSocket is answered", told)
         transact(place, {"then": [{"delete": "w/a"}, {"put": "x", "value": ""}, {"append": "w/b", "value": "2"}]})
-        appended = {"put" if SHARDED else "append": "w/b", "value": "2"}  # across groups, the whole value is reported
+        appended = {"append": "w/b", "value": "2"}
         check(all_of.next().get("changes") == [{"delete": "w/a"}, appended], "an event an entry")
         event = ws.next()
         check(event.get("watch") == "b" and event.get("changes") == [appended], "a key", event)
@@ -120,9 +120,6 @@ def check_watches(place, follower):
     check(ask(place, "GET", "/v1/kv/w/a?watch&after=7").status == 400, "a number is no position")
     for _ in range(3):
         ask(place, "PUT", "/v1/kv/u", b"x" * 400_000)
-    if SHARDED:  # the member finds out only when it asks the group
-        with Events(place, f"/v1/kv/w/a?watch&after={before}") as late:
-            return check([late.next().get("event") for _ in range(2)] == ["watching", "too_old"], "what is forgotten")
     forgotten = ask(place, "GET", f"/v1/kv/w/a?watch&after={before}")
     check(forgotten.status == 410 and forgotten.json().get("outcome") == "too_old", "what is forgotten", forgotten)
 
