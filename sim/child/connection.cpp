@@ -11,6 +11,7 @@
 #include <system_error>
 #include <utility>
 
+#include "core/base/check.hpp"
 #include "sim/hosted/machine.hpp"
 #include "sim/scenario/document.hpp"
 
