@@ -143,17 +143,23 @@ class Writer {
   std::vector<Message> messages() const {
     std::vector<Message> all;
     std::unordered_map<std::uint64_t, std::size_t> places;
+    // The sender does not know the time of arrival on a real network, in a flow or behind a clog.
+    const auto arrived = [&](std::uint64_t id, Instant at) -> Message* {
+      const auto found = places.find(id);
+      if (id == 0 || found == places.end()) return nullptr;
+      Message& message = all[found->second];
+      if (message.arrives == absent) message.arrives = at.ns();
+      return &message;
+    };
     std::int64_t place = 0;
     for (std::size_t i = 0; i < lines_.size(); ++i) {
       if (const auto* drop = std::get_if<TracedDrop>(&lines_[i])) {
-        if (const auto it = places.find(drop->message); it != places.end())
-          all[it->second].dropped = true;
+        if (Message* message = arrived(drop->message, drop->at)) message->dropped = true;
       }
       const auto* step = std::get_if<TracedStep>(&lines_[i]);
       if (step == nullptr) continue;
       const std::int64_t here = selected_[i] ? place++ : absent;
-      if (const auto it = places.find(step->message); step->message != 0 && it != places.end())
-        all[it->second].got_step = here;
+      if (Message* message = arrived(step->message, step->at)) message->got_step = here;
       for (const TracedSend& send : step->sent) {
         places.emplace(send.id, all.size());
         all.push_back({static_cast<std::uint32_t>(rows_.row(step->node)), rows_.row(send.to),
@@ -174,7 +180,7 @@ class Writer {
       sent.push_back(message.sent);
       flight.push_back(message.arrives == absent ? absent : message.arrives - message.sent);
       kind.push_back(text(message.send->name));
-      lost.push_back(message.send->arrives ? absent : text(message.send->lost));
+      lost.push_back(message.arrives != absent ? absent : text(message.send->lost));
       sent_step.push_back(message.sent_step);
       got_step.push_back(message.got_step);
       dropped.push_back(message.dropped ? 1 : 0);
