@@ -21,6 +21,7 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 include(cmake/libraries.cmake)
+include(tools/LockstepProtocol.cmake)
 
 # Every target builds with the same warnings, and with nothing that could let two builds compute different numbers or
 # say of a failed check where this machine keeps its sources.
@@ -68,9 +69,11 @@ if(LOCKSTEP_TESTS)
 endif()
 
 # The same names for who takes this by FetchContent and by find_package.
-foreach(library core program)
-  add_library(Lockstep::${library} ALIAS lockstep_${library})
-  set_target_properties(lockstep_${library} PROPERTIES EXPORT_NAME ${library})
+foreach(library core program author author_main serve serve_main)
+  if(TARGET lockstep_${library})
+    add_library(Lockstep::${library} ALIAS lockstep_${library})
+    set_target_properties(lockstep_${library} PROPERTIES EXPORT_NAME ${library})
+  endif()
 endforeach()
 if(PROJECT_IS_TOP_LEVEL)
   include(packaging/install.cmake)

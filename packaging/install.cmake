@@ -12,6 +12,9 @@ install(TARGETS lockstep RUNTIME DESTINATION lib/lockstep COMPONENT lockstep)
 install(PROGRAMS packaging/lockstep.sh DESTINATION share/lockstep RENAME lockstep COMPONENT lockstep)
 install_link(bin/lockstep ../share/lockstep/lockstep lockstep)
 install(PROGRAMS tools/study.sh DESTINATION share/lockstep/tools COMPONENT lockstep)
+install(PROGRAMS tools/new.py DESTINATION share/lockstep/tools COMPONENT lockstep)
+install(DIRECTORY tools/new DESTINATION share/lockstep/tools COMPONENT lockstep PATTERN __pycache__ EXCLUDE)
+install(FILES sim/child/lockstep_machine.py DESTINATION share/lockstep/python COMPONENT lockstep)
 install(DIRECTORY scenarios plots DESTINATION share/lockstep COMPONENT lockstep PATTERN __pycache__ EXCLUDE PATTERN .gitignore EXCLUDE)
 install(FILES README.md CITATION.cff DESTINATION share/doc/lockstep COMPONENT lockstep)
 install(DIRECTORY docs DESTINATION share/doc/lockstep COMPONENT lockstep)
@@ -21,7 +24,7 @@ if(LOCKSTEP_SIMGRID)
 endif()
 
 if(LOCKSTEP_NODE)
-  install(TARGETS lockstep-processes RUNTIME DESTINATION lib/lockstep COMPONENT lockstep)
+  install(TARGETS lockstep-processes lockstep-serve RUNTIME DESTINATION lib/lockstep COMPONENT lockstep)
   install(TARGETS lockstepd lockstepctl RUNTIME DESTINATION bin COMPONENT lockstep-node)
   # lockstep-processes starts what lies beside it.
   install_link(lib/lockstep/lockstepd ../../bin/lockstepd lockstep-node)
@@ -33,14 +36,21 @@ if(LOCKSTEP_NODE)
           FILES_MATCHING PATTERN "*.py" PATTERN __pycache__ EXCLUDE)
 endif()
 
-# For programs with protocols of their own in them (docs/tutorials/add_a_protocol.md): find_package(Lockstep), and link Lockstep::program.
+# For programs with protocols of their own in them (docs/tutorials/add_a_protocol.md): find_package(Lockstep).
 include(CMakePackageConfigHelpers)
 set(package lib/cmake/Lockstep)
 install(TARGETS lockstep_flags lockstep_core lockstep_command_line lockstep_json lockstep_sim lockstep_results lockstep_program
+                lockstep_author lockstep_author_main
         EXPORT Lockstep ARCHIVE DESTINATION lib/lockstep COMPONENT lockstep-dev)
+if(LOCKSTEP_NODE)
+  install(TARGETS lockstep_serve lockstep_serve_main lockstep_asio lockstep_net_driver lockstep_net_journal lockstep_net_storage
+                  lockstep_net_transport
+          EXPORT Lockstep ARCHIVE DESTINATION lib/lockstep COMPONENT lockstep-dev)
+  install(FILES processes/serve/program.hpp DESTINATION include/lockstep/processes/serve COMPONENT lockstep-dev)
+endif()
 install(EXPORT Lockstep NAMESPACE Lockstep:: FILE LockstepTargets.cmake DESTINATION ${package} COMPONENT lockstep-dev)
 install(DIRECTORY core command_line sim DESTINATION include/lockstep COMPONENT lockstep-dev
         FILES_MATCHING PATTERN "*.hpp" PATTERN "*.ipp" PATTERN "*_for_tests*" EXCLUDE)
 write_basic_package_version_file(LockstepConfigVersion.cmake COMPATIBILITY SameMinorVersion)
-install(FILES tools/LockstepConfig.cmake ${CMAKE_CURRENT_BINARY_DIR}/LockstepConfigVersion.cmake DESTINATION ${package}
-        COMPONENT lockstep-dev)
+install(FILES tools/LockstepConfig.cmake tools/LockstepProtocol.cmake ${CMAKE_CURRENT_BINARY_DIR}/LockstepConfigVersion.cmake
+        DESTINATION ${package} COMPONENT lockstep-dev)

@@ -1,6 +1,6 @@
 # A scenario against lockstepd processes on this machine: the one place that sees sim, net and node.
 room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR})
-list(FILTER sources EXCLUDE REGEX "/main\\.cpp$|/bench/")
+list(FILTER sources EXCLUDE REGEX "/main\\.cpp$|/bench/|/serve/")
 add_library(lockstep_processes_parts STATIC ${sources})
 target_link_libraries(lockstep_processes_parts PUBLIC lockstep_results lockstep_node_client lockstep_node_config lockstep_node_audit
                       lockstep_node_crypto lockstep_net_storage)
@@ -18,5 +18,22 @@ target_precompile_headers(lockstep-bench-node REUSE_FROM node_headers)
 compile_together(ACROSS_FOLDERS lockstep_processes_parts lockstep-bench-node)
 compile_lightly(lockstep_processes_parts lockstep-processes)
 
+# The generic node. Its main() is a library, so that an author's project only has to link it.
+room_sources(serve ${CMAKE_CURRENT_SOURCE_DIR}/serve)
+list(FILTER serve EXCLUDE REGEX "/main\\.cpp$")
+add_library(lockstep_serve STATIC ${serve})
+target_link_libraries(lockstep_serve PUBLIC lockstep_results
+                      PRIVATE lockstep_command_line lockstep_net_transport lockstep_net_storage lockstep_net_journal)
+target_precompile_headers(lockstep_serve REUSE_FROM node_cold_headers)
+add_library(lockstep_serve_main STATIC serve/main.cpp)
+target_link_libraries(lockstep_serve_main PUBLIC lockstep_serve)
+target_precompile_headers(lockstep_serve_main REUSE_FROM sim_cold_headers)
+compile_together(lockstep_serve)
+compile_lightly(lockstep_serve lockstep_serve_main)
+add_executable(lockstep-serve $<TARGET_OBJECTS:lockstep_serve_main>)
+target_link_libraries(lockstep-serve PRIVATE lockstep_serve)
+set_target_properties(lockstep-serve PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+
 # Everything that ./lockstep starts beside the simulator.
-add_custom_target(programs DEPENDS lockstep lockstepd lockstepctl lockstep-processes lockstep-bench-node)
+add_custom_target(programs DEPENDS lockstep lockstepd lockstepctl lockstep-processes lockstep-bench-node lockstep-serve
+                                   lockstep_author_main)

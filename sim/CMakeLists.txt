@@ -45,6 +45,7 @@ target_link_libraries(lockstep_sim_scenario PRIVATE ZLIB::ZLIB)
 
 # The simulator for type-erased machines, and such machines in child processes.
 sim_part(sim_hosted TAKES "hosted/" USES sim_world)
+sim_part(sim_author TAKES "author/" USES sim_hosted)
 sim_part(sim_child COLD TAKES "child/" USES sim_hosted)
 set(python_library ${CMAKE_CURRENT_SOURCE_DIR}/child/lockstep_machine.py)
 set(python_example ${PROJECT_SOURCE_DIR}/tools/new/python/ring_election.py)
@@ -79,6 +80,7 @@ sim_part(sim_registry COLD TAKES "protocols/")
 
 sim_part(sim_fuzz TAKES "fuzz/" USES sim_world)
 sim_part(sim_journal COLD TAKES "journal/" USES protocol_raft core_journal core_store_state)
+sim_part(sim_real COLD TAKES "real/" USES sim_world)
 sim_part(sim_topology TAKES "topology/")
 sim_part(sim_overview COLD TAKES "report/")
 set(program_sources ${sources})
@@ -137,6 +139,16 @@ target_link_libraries(lockstep_program PUBLIC lockstep_results lockstep_command_
 # What others are measured against is compiled as they are.
 set_source_files_properties(program/bench/bare_loop.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>
                             SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
+
+# For an author's project (tools/LockstepProtocol.cmake): <lockstep.hpp>, and the simulator's main().
+add_library(lockstep_author INTERFACE)
+target_link_libraries(lockstep_author INTERFACE lockstep_sim)
+target_include_directories(lockstep_author INTERFACE $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/author>
+                                                     $<INSTALL_INTERFACE:include/lockstep/sim/author>)
+add_library(lockstep_author_main STATIC program/main_author.cpp)
+target_link_libraries(lockstep_author_main PUBLIC lockstep_program)
+compile_lightly(lockstep_author_main)
+target_precompile_headers(lockstep_author_main REUSE_FROM sim_cold_headers)
 
 function(sim_program name)
   target_link_libraries(${name} PRIVATE lockstep_allocator)

@@ -204,6 +204,7 @@ cluster_test(agenda.recurrence full agenda/recurrence_test.py PACKAGES agenda TI
 cluster_test(agenda.failover default agenda/failover_test.py CORES 2 TIMEOUT 600)
 cluster_test(agenda.thunderbird full agenda/thunderbird_test.py PACKAGES agenda thunderbird TIMEOUT 600)
 simulator_test(worlds default processes/worlds.py BUILDS lockstepd lockstep-processes)
+add_subdirectory(author)
 
 lockstep_test(dashboard full PACKAGES browser RUN dashboard/page_test.sh)
 foreach(script nodes roster_nodes election_nodes messages_nodes files_nodes groups_nodes agenda_nodes front_end closed_nodes)
@@ -214,6 +215,6 @@ endforeach()
 
 # Tests that follow the manual.
 simulator_test(pages.commands full pages/commands_test.py BUILDS programs lockstep-demo PACKAGES pages plot report TIMEOUT 1200)
-lockstep_test(outside full ALONE TIMEOUT 900 BUILDS programs RUN outside/follow.py)
+lockstep_test(outside full ALONE TIMEOUT 900 BUILDS programs PACKAGES pages RUN outside/follow.py)
 lockstep_test(packages default ALONE TIMEOUT 900 BUILDS programs PACKAGES package RUN deploy/packages_test.py check_packages)
 lockstep_test(packages.fetch_content full CORES 2 TIMEOUT 900 RUN deploy/packages_test.py check_fetch_content)

@@ -5,7 +5,11 @@ find_dependency(fmt)
 find_dependency(ZLIB)
 find_dependency(xtensor)
 find_dependency(Boost COMPONENTS program_options)
+# Only the generic node needs these, so a project without it must not fail here.
+find_package(OpenSSL 3 QUIET)
+find_package(Threads QUIET)
 include(${CMAKE_CURRENT_LIST_DIR}/LockstepTargets.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/LockstepProtocol.cmake)
 
 # Programs find SimGrid's module where it was installed.
 get_filename_component(lockstep_modules ${CMAKE_CURRENT_LIST_DIR}/../../lockstep ABSOLUTE)

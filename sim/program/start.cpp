@@ -15,6 +15,7 @@
 #include "sim/program/sweep/engines.hpp"
 #include "sim/program/sweep/opened.hpp"
 #include "sim/protocols/registry.hpp"
+#include "sim/real/run.hpp"
 #include "sim/scenario/document.hpp"
 
 namespace lockstep::sim {
@@ -50,6 +51,8 @@ int exit_code_of_failure() {
   } catch (const OutputError& error) {
     return report(error, exit_cannot_create);
   } catch (const EngineError& error) {
+    return report(error, exit_internal);
+  } catch (const real::RunFailed& error) {
     return report(error, exit_internal);
   } catch (const Interrupted&) {
     fmt::print(stderr, "lockstep: interrupted; nothing was finished\n");

@@ -138,6 +138,8 @@ for case in demo:lockstep-demo node:lockstepd 'ctl status:lockstepctl' list:lock
   "run $folder/raft.json:lockstep-demo" "run $folder/bully.json:lockstep" \
   "run $folder/raft.json --set protocol=store:lockstep" \
   "run $folder/raft.json --on processes:lockstep lockstepd lockstep-processes" \
+  "run $folder/bully.json --on processes:lockstep lockstep-serve" \
+  "run $folder/raft.json --on hosts list:lockstep lockstep-serve" \
   'test core.raft:core_raft_tests' 'test tidy:' 'test -N:' 'test quick:core_raft_tests core_kv_tests' \
   'test:core_raft_tests core_kv_tests lockstepd lockstepctl'; do
   fresh "${case%:*} builds only what it needs"

@@ -1,8 +1,11 @@
 // run: one scenario, once; what it leaves is in its folder.
+#include "sim/program/run/run.hpp"
+
 #include <fmt/core.h>
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstring>
@@ -13,7 +16,7 @@
 #include "sim/program/run/results.hpp"
 #include "sim/program/scenario_flags.hpp"
 #include "sim/program/terminal.hpp"
-#include "sim/program/words.hpp"
+#include "sim/protocols/in_lockstepd.hpp"
 #include "sim/trace/json_text.hpp"
 #include "sim/trace/story.hpp"
 
@@ -24,6 +27,8 @@ struct RunFlags {
   ScenarioFlags scenario;
   std::string out = "results/runs";
   std::string on = "simulator";
+  std::optional<std::string> hosts, ssh;
+  RealRunner on_generic_nodes = nullptr;
   bool trace = false, json = false, quiet = false, twice = false, no_write = false;
   std::uint64_t trace_steps = 100'000;
   std::optional<std::uint64_t> shiviz_events;
@@ -46,16 +51,32 @@ void announce_on_interrupt(const std::string& note) {
   signal(SIGTERM, on_interrupt);
 }
 
-// The same words for the program that runs scenarios against lockstepd processes. Returns only when
-// it cannot be started.
-int run_on_processes(const RunFlags& flags) {
+void check_placement(RunFlags& flags) {
+  if (flags.on == "hosts" && !flags.hosts)
+    throw BadUsage("--on hosts needs a list of hosts; write run FILE --on hosts HOSTS");
+  if (flags.on != "hosts" && flags.hosts)
+    throw BadUsage("unexpected extra argument '" + *flags.hosts +
+                   "'; only --on hosts takes a second file");
+  if (flags.on != "hosts" && flags.ssh) throw BadUsage("--ssh applies only to --on hosts");
+  // `run --on hosts HOSTS FILE` names the files in the other order.
+  if (flags.hosts && flags.hosts->ends_with(".json") && !flags.scenario.file.ends_with(".json"))
+    std::swap(*flags.hosts, flags.scenario.file);
+  if (flags.on == "simulator") return;
   const std::pair<bool, const char*> simulator_only[] = {
       {flags.trace, "--trace"}, {flags.twice, "--twice"}, {flags.no_write, "--no-write"}};
   for (const auto& [given, name] : simulator_only) {
     if (!given) continue;
     throw BadUsage(
-        fmt::format("{} applies only to the simulator; leave it out with --on processes", name));
+        fmt::format("{} applies only to the simulator; leave it out with --on {}", name, flags.on));
   }
+}
+
+// The same words for the program that runs scenarios against lockstepd processes. Returns only when
+// it cannot be started.
+int run_on_lockstepd(const RunFlags& flags) {
+  if (access(sibling("lockstepd").c_str(), X_OK) != 0)
+    throw real::RunFailed("this protocol needs " + sibling("lockstepd") +
+                          "; use the installed lockstep, with the package lockstep-node");
   std::vector<std::string> words{"lockstep-processes", "run", flags.scenario.file, "--out",
                                  flags.out};
   if (flags.scenario.seed)
@@ -66,6 +87,23 @@ int run_on_processes(const RunFlags& flags) {
   if (flags.json) words.emplace_back("--json");
   if (flags.quiet) words.emplace_back("--quiet");
   return become_sibling(words);
+}
+
+// Also notes in the record where and how the scenario ran.
+Outcome run_on_generic_nodes(const RunFlags& flags, const RunFolder& folder,
+                             const Listener& listener, RunRecord& record) {
+  if (flags.on_generic_nodes == nullptr)
+    throw BadUsage("the demo cannot start generic nodes; use ./lockstep run FILE");
+  real::Result result = flags.on_generic_nodes(
+      *record.scenario, {folder.partial(), flags.hosts, flags.ssh.value_or("ssh")}, listener);
+  record.fabric = "processes";
+  record.command += " --on " + flags.on + (flags.hosts ? " " + shell_word(*flags.hosts) : "");
+  record.more["differences"] = result.differences;
+  if (flags.hosts) record.more["hosts"] = result.hosts;
+  for (const std::string& line : result.differences) {
+    if (!flags.quiet && !flags.json) fmt::print("differs from the simulator: {}\n", line);
+  }
+  return std::move(result.outcome);
 }
 
 // The digest of the same run in another process.
@@ -91,8 +129,11 @@ void print_story(const Scenario& scenario, const Recording& recording, const Out
 }
 
 int run(const RunFlags& flags) {
-  if (flags.on == "processes") return run_on_processes(flags);
   const Scenario scenario = flags.scenario.load();
+  const bool simulated = flags.on == "simulator";
+  const auto& served = protocols_in_lockstepd;
+  if (flags.on == "processes" && std::count(served.begin(), served.end(), scenario.protocol) > 0)
+    return run_on_lockstepd(flags);
   const FabricKind kind = flags.scenario.kind();
   std::optional<RunFolder> folder;
   if (!flags.no_write) {
@@ -113,21 +154,17 @@ int run(const RunFlags& flags) {
   }
   const auto start = std::chrono::steady_clock::now();
   Outcome outcome;
+  RunRecord record{&scenario, &outcome, &recording, std::string(name_of(kind)), {}, 0, {}};
+  record.command = flags.scenario.repeating("run");
   try {
-    outcome = execute(scenario, kind, options);
+    outcome = simulated ? execute(scenario, kind, options)
+                        : run_on_generic_nodes(flags, *folder, options.listener, record);
   } catch (...) {
     if (folder) folder->abandon();
     throw;
   }
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;
-
-  RunRecord record{&scenario,
-                   &outcome,
-                   &recording,
-                   std::string(name_of(kind)),
-                   flags.scenario.repeating("run"),
-                   wall.count(),
-                   {}};
+  record.wall_seconds = wall.count();
   if (flags.shiviz_events) record.shiviz = {*flags.shiviz_events, most_shiviz_bytes};
   std::string path;
   if (folder) {
@@ -164,23 +201,28 @@ int run(const RunFlags& flags) {
   }
   fmt::print(
       "verdict: {}  digest: {}  seed: {}  fabric: {}  steps: {}{}\n",
-      coloured_verdict(outcome.verdict), digest_text(outcome.digest), scenario.seed, name_of(kind),
-      outcome.steps,
+      coloured_verdict(outcome.verdict), simulated ? digest_text(outcome.digest) : "none",
+      scenario.seed, record.fabric, outcome.steps,
       flags.twice ? (code == exit_not_deterministic ? "  twice: DIFFERENT" : "  twice: same") : "");
   return code;
 }
 
 }  // namespace
 
-Word run_word() {
+Word run_word() { return run_word(nullptr); }
+
+Word run_word(RealRunner on_generic_nodes) {
   Word word("run",
             "Run a scenario once, print its timeline and verdict, and write a report. Exit 0 for "
             "pass, 1 for violated, 2 for undecided.");
   auto& flags = word.keep<RunFlags>();
   flags.scenario.add_to(word, "simgrid");
+  flags.on_generic_nodes = on_generic_nodes;
+  word.argument("[HOSTS]", flags.hosts, "with --on hosts: file with one ssh destination per line");
   word.flag("--out FOLDER", flags.out, "write results to FOLDER/<scenario>/<stamp>/");
-  word.flag("--on", one_of(flags.on, {"simulator", "processes"}),
-            "where to run; processes starts real lockstepd processes on this machine");
+  word.flag("--on", one_of(flags.on, {"simulator", "processes", "hosts"}),
+            "where to run; processes starts real nodes on this machine, and hosts on HOSTS");
+  word.flag("--ssh COMMAND", flags.ssh, "with --on hosts: use this command instead of ssh");
   word.flag("--trace", flags.trace, "print every step as it happens (to stderr with --json)");
   word.flag("--trace-steps N", flags.trace_steps,
             "number of steps to record in full for trace.ndjson and the report");
@@ -192,7 +234,10 @@ Word run_word() {
   word.flag("--twice", flags.twice,
             "check determinism by running again in another process; exit 3 if the digests differ");
   word.flag("--no-write", flags.no_write, "do not write a results folder");
-  word.runs([&] { return run(flags); });
+  word.runs([&] {
+    check_placement(flags);
+    return run(flags);
+  });
   return word;
 }
 

@@ -1,0 +1,32 @@
+// Applies a scenario's network and disk, and the faults that its runner injects, on one real node.
+// The decisions come from the simulator's own model (sim/world/channels.hpp).
+#pragma once
+
+#include <memory>
+
+#include "sim/real/control.hpp"
+#include "sim/world/channels.hpp"
+#include "sim/world/encoded_machine.hpp"
+
+namespace lockstep::serve {
+
+class Emulation {
+ public:
+  Emulation(const sim::Scenario& scenario, NodeId self, std::uint64_t seed);
+
+  void set_network(const real::NetworkState& network);
+  // Fills in all but the tag and the size.
+  [[nodiscard]] real::Fate fate_of(Instant now, const sim::EncodedEffect& send);
+  // The least time that a sync takes. `slow` replaces the scenario's disk latency.
+  [[nodiscard]] Duration sync_time(std::uint64_t bytes, std::optional<Duration> slow);
+
+ private:
+  const sim::Scenario scenario_;
+  const NodeId self_;
+  const std::unique_ptr<sim::Fabric> routes_;
+  sim::Agenda unused_agenda_;
+  sim::Channels channels_;
+  Random disk_random_;
+};
+
+}  // namespace lockstep::serve

@@ -1,0 +1,110 @@
+// Hosts the state machine of any protocol on the transport and the write-ahead log. One thread does
+// everything, including the syncs.
+//
+// A step reaches the journal and the observer before its messages leave or its records are written,
+// so after a crash there is a record of every step that had a consequence.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "net/driver/alarm.hpp"
+#include "net/journal/journal_writer.hpp"
+#include "net/transport/transport.hpp"
+#include "processes/serve/emulation.hpp"
+#include "processes/serve/record_store.hpp"
+#include "sim/faults/clock.hpp"
+
+namespace lockstep::serve {
+
+class StepObserver {
+ public:
+  virtual void stepped(real::Step step, const std::vector<sim::EncodedEffect>& effects) = 0;
+  virtual void flush() = 0;
+
+ protected:
+  ~StepObserver() = default;
+};
+
+struct NodeOptions {
+  real::Configure settings;  // without a journal if settings.journal is empty
+  std::uint64_t journal_bytes = net::JournalOptions().max_bytes;
+  std::optional<net::TlsFiles> tls;
+  bool emulates = false;  // apply the scenario's network and disk
+};
+
+class GenericNode {
+ public:
+  // Opens the log and listens. Here and in all steps, a failure throws and must end the process.
+  GenericNode(net::asio::io_context& io, const sim::Scenario& scenario, NodeOptions options,
+              StepObserver& observer, net::Log& log);
+
+  [[nodiscard]] const sim::EncodedMachine& machine() const { return *machine_; }
+  [[nodiscard]] std::uint16_t port() const { return transport_.port(); }
+  [[nodiscard]] bool is_connected() const;
+
+  void apply(const real::Connect& connect);
+  void apply(const real::Start& start);
+  void apply(const real::Deliver& deliver);
+  void apply(const real::NetworkState& network);
+  void apply(const real::NodeState& state);
+  void apply(const real::ChangeClock& change);
+
+ private:
+  struct Input {
+    std::string event;
+    NodeId from = {};
+    std::uint64_t cause = 0, message = 0;  // as in real::Step
+  };
+  struct Timer {
+    std::string name;
+    TimerEpoch epoch;
+  };
+  using Inbox = std::multimap<Instant, Input>;   // by the time of delivery
+  using Timers = std::multimap<Instant, Timer>;  // by the time on the node's clock
+  // The time at which the next work of a kind is due, and the function that does it.
+  using Work = std::pair<Instant, void (GenericNode::*)()>;
+
+  [[nodiscard]] net::TransportOptions transport_options() const;
+  [[nodiscard]] Instant now() const;
+  bool receive(NodeId from, std::string_view envelope);
+  [[nodiscard]] std::optional<Work> next_work() const;
+  void schedule();
+  void work();
+  void deliver_next();
+  void fire_next();
+  void finish_sync();
+  void step(Input input);
+  void perform(const sim::EncodedEffect& effect, real::Step& step);
+  [[nodiscard]] real::Fate send(Instant at, const sim::EncodedEffect& effect);
+  void record(real::Step step, NodeId from);
+  void flush();
+
+  const NodeOptions options_;
+  const NodeId self_;
+  const sim::Scenario scenario_;  // with this node's own config
+  StepObserver& observer_;
+  net::Log& log_;
+  const std::unique_ptr<sim::EncodedMachine> machine_;
+  RecordStore records_;
+  net::Transport transport_;
+  net::Alarm alarm_;
+  std::optional<net::JournalWriter> journal_;
+  std::optional<Emulation> emulation_;
+
+  std::optional<real::Start> start_;
+  real::NetworkState network_;
+  real::NodeState state_;
+  sim::NodeClock clock_;
+  Inbox inbox_, clogged_;
+  Timers timers_;
+  std::map<std::string, Timers::iterator> timers_by_name_;
+  std::optional<Instant> sync_due_;
+  std::uint64_t last_tag_ = 0;
+  std::vector<sim::EncodedEffect> effects_;
+};
+
+}  // namespace lockstep::serve

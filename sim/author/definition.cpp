@@ -1,0 +1,165 @@
+#include "sim/author/definition.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "sim/author/json.hpp"
+#include "sim/protocols/protocol.hpp"
+#include "sim/scenario/suggest.hpp"
+
+namespace lockstep::author {
+namespace {
+
+auto evaluate(const auto& check, const void* cluster) {
+  try {
+    return check.second(cluster);
+  } catch (const std::exception& error) {
+    fail("the check '" + check.first + "' threw an exception", error);
+  }
+}
+
+void require_unique(const std::vector<std::string>& names, const std::string& plural) {
+  std::set<std::string> seen;
+  for (const std::string& name : names) {
+    if (!seen.insert(name).second)
+      throw std::invalid_argument("two " + plural + " are called '" + name + "'; rename one");
+  }
+}
+
+hosted::Description complete_description(const Declaration& declaration) {
+  hosted::Description description = declaration.description;
+  const std::string& name = description.name;
+  if (name.empty() || name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != name.npos)
+    throw std::invalid_argument(
+        "'" + name + "' cannot name a protocol; use lower-case letters, digits and underscores");
+  const auto add_names = [](const auto& checks, std::vector<std::string>& names) {
+    for (const auto& check : checks) names.push_back(check.first);
+  };
+  add_names(declaration.checks.always, description.invariants);
+  add_names(declaration.checks.at_end, description.invariants);
+  add_names(declaration.checks.eventually, description.liveness);
+  add_names(declaration.checks.sometimes, description.coverage);
+  std::vector<std::string> rules = description.invariants;
+  add_names(declaration.checks.eventually, rules);
+  require_unique(rules, "invariants of " + name);
+  for (const auto& types : declaration.type_names) require_unique(types, "types of " + name);
+  // Without a bound the fuzzer would never check liveness.
+  auto& bound = description.fuzzing.recovers_within;
+  if (!bound && !description.liveness.empty()) bound = description.fuzzing.timescale * 10;
+  return description;
+}
+
+}  // namespace
+
+CheckingSession::CheckingSession(const Checks& checks) : checks_(checks) {}
+CheckingSession::~CheckingSession() = default;
+
+void CheckingSession::check_step(const void* cluster, Instant now, NodeId node) {
+  std::erase_if(checks_.always, [&](const auto& check) {
+    const std::string problem = evaluate(check, cluster);
+    if (!problem.empty()) violations.push_back({check.first, problem, node, now});
+    return !problem.empty();
+  });
+  std::erase_if(checks_.sometimes, [&](const auto& check) {
+    const bool seen = evaluate(check, cluster);
+    if (seen) covered.push_back(check.first);
+    return seen;
+  });
+}
+
+std::optional<sim::Violation> CheckingSession::check_liveness(const void* cluster, Instant now) {
+  for (const auto& check : checks_.eventually) {
+    if (const std::string problem = evaluate(check, cluster); !problem.empty())
+      return sim::Violation{check.first, problem, nobody, now};
+  }
+  return std::nullopt;
+}
+
+void CheckingSession::check_end(const void* cluster, Instant now) {
+  for (const auto& check : checks_.at_end) {
+    if (const std::string problem = evaluate(check, cluster); !problem.empty())
+      violations.push_back({check.first, problem, nobody, now});
+  }
+  for (const auto& metric : checks_.metrics)
+    metrics.emplace_back(metric.first, evaluate(metric, cluster));
+}
+
+Declaration::Declaration(std::string name) { description.name = std::move(name); }
+Declaration::Declaration(const Declaration&) = default;
+Declaration::~Declaration() = default;
+
+void Declaration::set_examples(std::string_view path, std::vector<std::string> values) {
+  std::vector<std::string> paths;
+  hosted::Field* found = nullptr;
+  const auto search = [&](const std::string& prefix, std::vector<hosted::Field>& fields) {
+    for (hosted::Field& field : fields) {
+      if (paths.emplace_back(prefix + field.name) == path) found = &field;
+    }
+  };
+  search("", description.settings);
+  for (auto& request : description.requests) search(request.name + ".", request.fields);
+  if (found == nullptr)
+    throw std::invalid_argument("examples: there is no setting or argument " +
+                                sim::in_quotes(path) + "; " + sim::suggestion(path, paths));
+  for (std::string& value : values) {
+    if (found->kind == hosted::Field::Kind::text || !JsonTree::parse(value))
+      value = hosted::json_string(value);
+  }
+  found->examples = std::move(values);
+}
+
+class Definition final : public hosted::Definition {
+ public:
+  explicit Definition(const Declaration& declared)
+      : hosted::Definition(complete_description(declared)), declaration(declared) {}
+
+  std::unique_ptr<hosted::Session> open(const hosted::SessionOptions& options) const override {
+    return declaration.open(declaration.checks, options.nodes);
+  }
+  std::string config_error(const std::string& config, std::uint32_t nodes) const override {
+    try {
+      return declaration.config_error(config, nodes);
+    } catch (const Mismatch& error) {
+      return error.what();
+    }
+  }
+
+  const Declaration declaration;
+};
+
+std::shared_ptr<const Definition> define(const Declaration& declaration) {
+  return std::make_shared<Definition>(declaration);
+}
+
+sim::Protocol protocol_of(const std::shared_ptr<const Definition>& definition) {
+  sim::Protocol protocol = hosted::protocol_of(definition);
+  // Arguments that do not fit their C++ types are an error in the scenario, with a position.
+  protocol.format.read_arguments = [definition, read = protocol.format.read_arguments](
+                                       const std::string& verb, sim::Reader& arguments,
+                                       std::uint32_t nodes) {
+    std::string json = read(verb, arguments, nodes);
+    try {
+      if (!json.empty()) definition->declaration.check_request({verb, json});
+    } catch (const Mismatch& error) {
+      arguments.fail(error.what());
+    }
+    return json;
+  };
+  return protocol;
+}
+
+void fail(const std::string& what, const std::exception& error) {
+  throw hosted::MachineFailed(hosted::machine_failure, what + ": " + error.what());
+}
+
+hosted::Timer timer_of_payload(const hosted::Payload& payload) {
+  return {payload.body == "{}" ? payload.type : payload.type + payload.body};
+}
+
+hosted::Payload payload_of_timer(const hosted::Timer& timer) {
+  const std::size_t brace = timer.label.find('{');
+  if (brace == std::string::npos) return {timer.label};
+  return {timer.label.substr(0, brace), timer.label.substr(brace)};
+}
+
+}  // namespace lockstep::author

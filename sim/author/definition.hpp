@@ -1,0 +1,74 @@
+// The parts of an author's protocol that do not depend on its types, and so are compiled only once.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sim/hosted/definition.hpp"
+
+namespace lockstep::author {
+
+// The author's functions. Each takes a pointer to the protocol's Cluster.
+struct Checks {
+  template <class Result>
+  using Named = std::vector<std::pair<std::string, std::function<Result(const void*)>>>;
+  Named<std::string> always, eventually, at_end;  // return a description of the violation
+  Named<bool> sometimes;
+  Named<double> metrics;
+};
+
+// Runs the checks of one run.
+class CheckingSession : public hosted::Session {
+ public:
+  explicit CheckingSession(const Checks& checks);
+  ~CheckingSession() override;
+
+ protected:
+  void check_step(const void* cluster, Instant now, NodeId node);
+  [[nodiscard]] std::optional<sim::Violation> check_liveness(const void* cluster, Instant now);
+  void check_end(const void* cluster, Instant now);
+
+ private:
+  Checks checks_;  // a copy, so that each run has its own captured variables
+};
+
+// All that a Protocol<M> knows.
+struct Declaration {
+  explicit Declaration(std::string name);
+  Declaration(const Declaration&);
+  ~Declaration();
+
+  // As Protocol::examples. Throws std::invalid_argument if there is no such field.
+  void set_examples(std::string_view path, std::vector<std::string> values);
+
+  hosted::Description description;
+  Checks checks;
+  std::vector<std::vector<std::string>> type_names;  // for each part of the Alphabet
+  std::unique_ptr<hosted::Session> (*open)(const Checks&, std::uint32_t nodes) = nullptr;
+  // Both may throw Mismatch. The first returns an error message or an empty string.
+  std::function<std::string(const std::string& config, std::uint32_t nodes)> config_error;
+  void (*check_request)(const hosted::Payload&) = nullptr;
+};
+
+class Definition;
+// Throws std::invalid_argument if names are invalid or not unique.
+[[nodiscard]] std::shared_ptr<const Definition> define(const Declaration& declaration);
+// Returns the record for sim::add_protocol.
+[[nodiscard]] sim::Protocol protocol_of(const std::shared_ptr<const Definition>& definition);
+
+// A static object of this class adds a protocol to the programs' main() (main.hpp).
+struct Registration {
+  using Define = std::shared_ptr<const Definition> (*)();
+  explicit Registration(Define function);
+};
+
+// Throws hosted::MachineFailed for an exception of the author's code.
+[[noreturn]] void fail(const std::string& what, const std::exception& error);
+
+// A timer that is a struct is labelled with its name and fields: retry{"peer":2}.
+[[nodiscard]] hosted::Timer timer_of_payload(const hosted::Payload& payload);
+[[nodiscard]] hosted::Payload payload_of_timer(const hosted::Timer& timer);
+
+}  // namespace lockstep::author

@@ -1,0 +1,99 @@
+// An author's protocol: the type of its state machine, its invariants and its fuzzer settings.
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/author/cluster.hpp"
+#include "sim/author/description.hpp"
+
+namespace lockstep {
+
+// Each check is a function of a `const Cluster<M>&`. Every run gets its own copy of the function,
+// so a mutable lambda can keep state in the variables that it captures by value.
+template <class M>
+class Protocol {
+  static_assert(Described<M>, "add LOCKSTEP_FIELDS to the state machine");
+  static_assert(std::copyable<M> && std::equality_comparable<M>,
+                "all members of a state machine must support copying, assignment and ==");
+  static_assert(!std::copyable<M> || !std::equality_comparable<M> || Machine<M>,
+                "a state machine needs a member type Alphabet, and "
+                "void step(Instant, const Event<Alphabet>&, Effects<Alphabet>&)");
+  using Config = typename author::ConfigOf<M>::type;
+
+ public:
+  // Scenarios name the protocol in their key `protocol`.
+  explicit Protocol(std::string name) : declared_(std::move(name)) {
+    author::describe<M>(declared_);
+    declared_.open = [](const author::Checks& checks, std::uint32_t nodes) {
+      return std::unique_ptr<hosted::Session>(new author::TypedSession<M>(checks, nodes));
+    };
+    declared_.check_request = [](const hosted::Payload& request) {
+      (void)author::value_of<typename M::Alphabet::Request>(request);
+    };
+    validate([](const Config&, std::uint32_t) { return ""; });
+  }
+
+  // An invariant returns whether it holds, or a description of its violation ("" if it holds).
+  // Safety: checked after every step.
+  void always(std::string name, auto invariant) {
+    declared_.checks.always.emplace_back(std::move(name), erase<std::string>(invariant));
+  }
+  // Liveness: must hold from `expect.recovers_within` after the last fault or request.
+  void eventually(std::string name, auto invariant) {
+    declared_.checks.eventually.emplace_back(std::move(name), erase<std::string>(invariant));
+  }
+  // Checked once, when the run ends.
+  void at_end(std::string name, auto invariant) {
+    declared_.checks.at_end.emplace_back(std::move(name), erase<std::string>(invariant));
+  }
+
+  // A coverage condition for `expect.sometimes`. It is met if it is true after some step.
+  void sometimes(std::string name, auto condition) {
+    declared_.checks.sometimes.emplace_back(std::move(name), erase<bool>(condition));
+  }
+  // A number for results and sweeps, computed when the run ends.
+  void metric(std::string name, std::string meaning, auto value) {
+    declared_.description.metrics.emplace_back(name, std::move(meaning));
+    declared_.checks.metrics.emplace_back(std::move(name), erase<double>(value));
+  }
+
+  // `error_of(config, nodes)` returns why a scenario is rejected, or "".
+  void validate(auto error_of) {
+    declared_.config_error = [error_of](const std::string& json, std::uint32_t nodes) {
+      return std::string(
+          error_of(author::value_of<Config>({std::string(Config::name), json}), nodes));
+    };
+  }
+  // The values of role(), if that returns text.
+  void roles(std::vector<std::string> names) { declared_.description.roles = std::move(names); }
+
+  [[nodiscard]] hosted::Fuzzing& fuzzing() { return declared_.description.fuzzing; }
+  // Values from which the fuzzer picks a setting ("heartbeat") or an argument ("put.key"), as a
+  // scenario writes them.
+  void examples(std::string_view path, std::vector<std::string> values) {
+    declared_.set_examples(path, std::move(values));
+  }
+
+  [[nodiscard]] std::shared_ptr<const author::Definition> definition() const {
+    return author::define(declared_);
+  }
+
+ private:
+  template <class Result>
+  static std::function<Result(const void*)> erase(auto function) {
+    return [function](const void* cluster) mutable -> Result {
+      auto result = function(*static_cast<const Cluster<M>*>(cluster));
+      if constexpr (std::same_as<Result, std::string> && std::same_as<decltype(result), bool>) {
+        return result ? "" : "the invariant does not hold";
+      } else {
+        return static_cast<Result>(std::move(result));
+      }
+    };
+  }
+
+  author::Declaration declared_;
+};
+
+}  // namespace lockstep

@@ -1,0 +1,152 @@
+#include "sim/real/hosts.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+
+#include "core/text/one_line.hpp"
+#include "sim/process/programs.hpp"
+#include "sim/program/run/keep_inputs.hpp"
+
+namespace lockstep::real {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Arguments: the parent directory, and the size of the archive on the standard input.
+constexpr const char* session_script =
+    R"sh(set -e; cd -- {}; d=$(mktemp -d "$PWD/lockstep.XXXXXXXX"); trap 'rm -rf "$d"' EXIT; )sh"
+    R"sh(trap exit HUP INT PIPE TERM; cd "$d"; head -c {} >files.tar; tar -xmof files.tar; )sh"
+    R"sh(rm files.tar; mkdir nodes; echo "ready $SSH_CONNECTION"; echo "$d"; )sh"
+    R"sh(read -r unwanted; tar -cf - -C nodes --exclude "$unwanted" .)sh";
+
+std::string local_node_program() {
+  std::string path = sibling(node_program);
+  if (access(path.c_str(), X_OK) != 0)
+    throw RunFailed(
+        fmt::format("the generic node {} is missing; build it as "
+                    "docs/how-to/run_on_real_nodes.md describes",
+                    path));
+  return path;
+}
+
+}  // namespace
+
+Hosts::Hosts(const sim::Scenario& scenario, Placement placement,
+             const std::vector<HostEntry>& entries)
+    : placement_(std::move(placement)), nodes_folder_(fs::absolute(placement_.folder / "nodes")) {
+  for (std::uint32_t n = 0; n < scenario.nodes; ++n) {
+    const std::string name = fmt::format("n{}", n + 1);
+    fs::create_directories(nodes_folder_ / name);
+    Site& site = sites_.emplace_back();
+    site.log = nodes_folder_ / name / "log.txt";
+    if (entries.empty()) {
+      site.command = {local_node_program(), "--controlled"};
+      site.address = site.listen.host = "127.0.0.1";
+      site.scenario_file = scenario.file;
+      site.directory = nodes_folder_ / name;
+      continue;
+    }
+    if (n < entries.size()) sessions_.push_back(open_session(entries[n]));
+    const auto& [host, process, directory] = sessions_[n % entries.size()];
+    const auto program = host.program.empty() ? directory + "/" + node_program : host.program;
+    site.host = host.destination;
+    site.command = over_ssh(host, "exec " + shell_word(program) + " --controlled");
+    site.address = host.address;
+    site.listen.host = host.listen.empty() ? host.address : host.listen;
+    if (host.port != 0)
+      site.listen.port = static_cast<std::uint16_t>(host.port + n / entries.size());
+    site.scenario_file = fs::path(directory) / sim::inputs_name / "scenario.json";
+    site.directory = directory + "/nodes/" + name;
+  }
+}
+
+// ssh takes the first value of each option, so the user's command can override these.
+std::vector<std::string> Hosts::over_ssh(const HostEntry& host, const std::string& script) const {
+  return {"sh", "-c",
+          fmt::format("exec {} -T -o BatchMode=yes -o ConnectTimeout=20 -o ServerAliveInterval=10 "
+                      "{} {}",
+                      placement_.ssh, shell_word(host.destination),
+                      shell_word("exec sh -c " + shell_word(script)))};
+}
+
+std::string Hosts::archive_for(const HostEntry& host) const {
+  const fs::path folder = nodes_folder_.parent_path();
+  std::vector<std::string> tar{"tar", "-chf", "-", "--files-from=/dev/null"};
+  if (fs::exists(folder / sim::inputs_name))
+    tar.insert(tar.end(), {"-C", folder.string(), std::string(sim::inputs_name)});
+  if (host.program.empty())
+    tar.insert(tar.end(), {"-C", fs::path(local_node_program()).parent_path(), node_program});
+  Finished packed = run_tool(tar);
+  if (packed.end != End{})
+    throw RunFailed(fmt::format("cannot pack the files for {}: tar ended with {}: {}",
+                                host.destination, packed.end.text(), text::one_line(packed.err)));
+  return std::move(packed.out);
+}
+
+Hosts::Session Hosts::open_session(const HostEntry& host) const {
+  const std::string archive = archive_for(host);
+  const std::string parent =
+      host.directory.empty() ? R"("${TMPDIR:-/tmp}")" : shell_word(host.directory);
+  const auto command = over_ssh(host, fmt::format(session_script, parent, archive.size()));
+  Session session{host, std::make_unique<PipedProcess>(command, nodes_folder_ / "ssh.txt"), {}};
+  PipedProcess& ssh = *session.process;
+  ssh.write(archive);
+  while (std::count(ssh.received.begin(), ssh.received.end(), '\n') < 2) {
+    if (ssh.read()) continue;
+    const std::string end = ssh.wait().text();
+    throw RunFailed(fmt::format(
+        "cannot prepare the host {0} ({1}{2}); check that `{3} {0} true` works without a prompt, "
+        "and that the host's directory is writable",
+        host.destination, end, ssh.last_words(), placement_.ssh));
+  }
+  std::istringstream lines(std::exchange(ssh.received, {}));
+  std::string first, word, client, client_port, server;
+  std::getline(lines, first);
+  std::getline(lines, session.directory);
+  std::istringstream(first) >> word >> client >> client_port >> server;
+  if (word != "ready")
+    throw RunFailed(
+        fmt::format("the login on {} prints '{}'; make the shell's startup files "
+                    "silent for non-interactive sessions",
+                    host.destination, text::one_line(first)));
+  if (host.address.empty()) session.host.address = server;
+  if (session.host.address.empty())
+    throw RunFailed(fmt::format("cannot determine the address of {}; add address=... to its line",
+                                host.destination));
+  return session;
+}
+
+// Returns the reason for a failure.
+std::string Hosts::download(Session& session, bool with_data) const {
+  PipedProcess& ssh = *session.process;
+  const fs::path archive = nodes_folder_ / "download.tar";
+  std::ofstream file(archive, std::ios::binary);
+  fs::permissions(archive, fs::perms::owner_read | fs::perms::owner_write);
+  ssh.write(with_data ? "nothing\n" : "data\n");
+  while (ssh.read()) file << std::exchange(ssh.received, {});
+  file.close();
+  const Finished unpacked = run_tool({"tar", "-xmof", archive, "-C", nodes_folder_});
+  fs::remove(archive);
+  if (const End end = ssh.wait(); end != End{}) return end.text() + ssh.last_words();
+  if (!file) return "cannot write " + archive.string();
+  return unpacked.end == End{} ? "" : unpacked.end.text() + ": " + text::one_line(unpacked.err);
+}
+
+std::vector<std::string> Hosts::collect(bool with_data) {
+  std::vector<std::string> problems;
+  for (Session& session : sessions_) {
+    if (const std::string reason = download(session, with_data); !reason.empty())
+      problems.push_back("cannot fetch the journals from " + session.host.destination + ": " +
+                         reason);
+  }
+  for (const Site& site : sites_) {
+    if (!with_data) fs::remove_all(site.log.parent_path() / "data");
+  }
+  return problems;
+}
+
+}  // namespace lockstep::real

@@ -1,0 +1,82 @@
+#include "sim/real/hosts_file.hpp"
+
+#include <cerrno>
+#include <charconv>
+#include <cstring>
+#include <fstream>
+#include <sstream>
+
+#include "core/text/saved_text.hpp"
+#include "sim/scenario/document.hpp"
+#include "sim/scenario/suggest.hpp"
+
+namespace lockstep::real {
+namespace {
+
+std::string read_hosts_text(const std::string& path) {
+  constexpr std::size_t most_bytes = 1 << 20;
+  std::ifstream file(path, std::ios::binary);
+  std::string bytes(most_bytes + 1, '\0');
+  file.read(bytes.data(), most_bytes + 1);
+  if (!file.is_open() || file.bad())
+    throw std::invalid_argument("cannot read the file: " + std::string(std::strerror(errno)) +
+                                "; check the name");
+  bytes.resize(static_cast<std::size_t>(file.gcount()));
+  if (bytes.size() > most_bytes)
+    throw std::invalid_argument("the file is larger than 1 MiB; name a list of hosts");
+  text::Utf8 converted = text::to_utf8(bytes);
+  if (!converted.flaw.empty()) throw std::invalid_argument(std::string(converted.flaw));
+  return std::move(converted.text);
+}
+
+void read_host_setting(const std::string& word, HostEntry& host) {
+  const std::size_t equals = word.find('=');
+  if (equals == std::string::npos || equals + 1 == word.size())
+    throw std::invalid_argument(sim::in_quotes(word) +
+                                " is not KEY=VALUE; write one host on each line");
+  const std::string key = word.substr(0, equals), value = word.substr(equals + 1);
+  if (key == "address") {
+    host.address = value;
+  } else if (key == "listen") {
+    host.listen = value;
+  } else if (key == "directory") {
+    host.directory = value;
+  } else if (key == "program") {
+    host.program = value;
+  } else if (key == "port") {
+    const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), host.port);
+    if (error != std::errc() || *end != '\0' || host.port == 0 || host.port > 65500)
+      throw std::invalid_argument(sim::in_quotes(value) + " is not a port; use 1 to 65500");
+  } else {
+    throw std::invalid_argument(
+        "unknown key " + sim::in_quotes(key) + "; " +
+        sim::suggestion(key, {"address", "listen", "port", "directory", "program"}));
+  }
+}
+
+}  // namespace
+
+std::vector<HostEntry> read_hosts_file(const std::string& path) {
+  std::vector<HostEntry> hosts;
+  text::Position position;
+  try {
+    std::istringstream lines(read_hosts_text(path));
+    for (std::string line; std::getline(lines, line); ++position.line) {
+      std::istringstream words(line.substr(0, line.find('#')));
+      HostEntry host;
+      if (!(words >> host.destination)) continue;
+      if (host.destination[0] == '-' || host.destination.find_first_of("={\"") != std::string::npos)
+        throw std::invalid_argument(sim::in_quotes(host.destination) +
+                                    " is not an ssh destination; write HOST or USER@HOST");
+      for (std::string word; words >> word;) read_host_setting(word, host);
+      hosts.push_back(std::move(host));
+    }
+    if (hosts.empty())
+      throw std::invalid_argument("the list is empty; write one ssh destination on each line");
+  } catch (const std::invalid_argument& error) {
+    throw sim::ScenarioError(path, position, "hosts", error.what());
+  }
+  return hosts;
+}
+
+}  // namespace lockstep::real

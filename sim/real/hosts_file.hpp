@@ -1,0 +1,25 @@
+// The list of machines for `run --on hosts`. Each line has an ssh destination and optional
+// settings, and `#` starts a comment:
+//
+//   alice@lab1 address=10.0.0.1 port=7100
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace lockstep::real {
+
+struct HostEntry {
+  std::string destination;
+  std::string address;     // for the other nodes; empty: the address that ssh connected to
+  std::string listen;      // empty: `address`
+  std::uint16_t port = 0;  // of the host's first node; 0: any free ports
+  std::string directory;   // for the temporary files; empty: $TMPDIR or /tmp
+  std::string program;     // a generic node on the host; empty: ours is copied there
+};
+
+// Returns at least one host. Throws ScenarioError.
+[[nodiscard]] std::vector<HostEntry> read_hosts_file(const std::string& path);
+
+}  // namespace lockstep::real

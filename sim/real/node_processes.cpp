@@ -1,0 +1,158 @@
+#include "sim/real/node_processes.hpp"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/random.h>
+
+#include "core/base/check.hpp"
+#include "core/base/overloaded.hpp"
+#include "sim/journal/setup.hpp"
+
+namespace lockstep::real {
+namespace {
+
+constexpr Duration response_timeout = seconds(30);
+// By default, sshd begins to refuse connections at 10 logins in progress.
+constexpr std::uint32_t concurrent_starts = 8;
+
+// The transport refuses nodes of another cluster, such as those of another run.
+std::string unique_cluster_name() {
+  std::uint64_t number = 0;
+  check(getrandom(&number, sizeof number, 0) == sizeof number, "the kernel has random numbers");
+  return fmt::format("run-{:016x}", number);
+}
+
+}  // namespace
+
+NodeProcesses::NodeProcesses(const sim::Scenario& scenario, const Hosts& hosts)
+    : hosts_(hosts), nodes_(scenario.nodes) {
+  const std::string cluster = unique_cluster_name();
+  for (std::uint32_t n = 0; n < scenario.nodes; ++n) {
+    const Site& site = hosts.site_of(n);
+    nodes_[n].settings = {.scenario_file = site.scenario_file,
+                          .scenario_text = scenario.effective,
+                          .node = NodeId(n + 1),
+                          .cluster = cluster,
+                          .listen = site.listen,
+                          .data = {},
+                          .wiped = 0,
+                          .journal = site.directory + "/journal",
+                          .journal_setup = sim::journal_setup(scenario)};
+    if (n >= concurrent_starts) await_listening(n - concurrent_starts);
+    respawn(n, false);
+  }
+  for (std::uint32_t n = 0; n < scenario.nodes; ++n) {
+    await_listening(n);
+    members_.members.push_back({hosts.site_of(n).address, nodes_[n].settings.listen.port});
+  }
+  for (std::uint32_t n = 0; n < scenario.nodes; ++n) send(n, members_);
+  for (std::uint32_t n = 0; n < scenario.nodes; ++n) {
+    if (!await(n, [&] { return nodes_[n].connected; }))
+      throw RunFailed(
+          fmt::format("{} cannot reach all other nodes{}; check the firewalls, and "
+                      "address= and port= in the list of hosts",
+                      name_of(n), nodes_[n].process->last_words()));
+    measure_clock(n);
+  }
+}
+
+void NodeProcesses::respawn(std::uint32_t n, bool wipe) {
+  Node& node = nodes_[n];
+  const Site& site = hosts_.site_of(n);
+  if (wipe) ++node.settings.wiped;
+  node.settings.data = fmt::format("{}/data/{}", site.directory, node.settings.wiped);
+  node.process.reset();  // frees the port and the data directory
+  node.steps.clear();
+  node.process = std::make_unique<PipedProcess>(site.command, site.log);
+  send(n, node.settings);
+  if (!members_.members.empty()) send(n, members_);
+}
+
+void NodeProcesses::await_listening(std::uint32_t n) {
+  if (!await(n, [&] { return nodes_[n].listening; }))
+    throw RunFailed("cannot start the nodes: " + trouble(n));
+}
+
+// Cristian's algorithm: each round trip bounds the offset from both sides.
+void NodeProcesses::measure_clock(std::uint32_t n) {
+  constexpr int round_trips = 5;
+  Node& node = nodes_[n];
+  Duration least(INT64_MIN), most(INT64_MAX);
+  for (int i = 0; i < round_trips; ++i) {
+    node.clock_reading.reset();
+    const Instant asked = host_clock();
+    send(n, ReadClock{});
+    if (!await(n, [&] { return node.clock_reading.has_value(); })) throw RunFailed(trouble(n));
+    least = std::max(least, *node.clock_reading - host_clock());
+    most = std::min(most, *node.clock_reading - asked);
+    if (least <= Duration() && Duration() <= most) return;  // it shares our clock
+  }
+  node.offset = (least + most) / 2;
+}
+
+void NodeProcesses::send(std::uint32_t n, const Command& command) {
+  std::string frame;
+  append_frame(command, frame);
+  nodes_[n].process->write(frame);
+}
+
+void NodeProcesses::receive(Duration timeout) {
+  std::vector<pollfd> outputs;
+  for (std::uint32_t n = 0; n < nodes_.size(); ++n)
+    outputs.push_back({has_ended(n) ? -1 : nodes_[n].process->descriptor(), POLLIN, 0});
+  const std::int64_t ns = std::max(timeout, Duration()).ns();
+  const timespec limit{ns / seconds(1).ns(), ns % seconds(1).ns()};
+  if (ppoll(outputs.data(), outputs.size(), &limit, nullptr) <= 0) return;
+  for (std::uint32_t n = 0; n < nodes_.size(); ++n) {
+    if (outputs[n].revents != 0 && nodes_[n].process->read()) read_reports(n);
+  }
+}
+
+void NodeProcesses::read_reports(std::uint32_t n) {
+  Node& node = nodes_[n];
+  try {
+    for (Report& report : take_reports(node.process->received)) {
+      std::visit(Overloaded{[&](Listening& listening) {
+                              node.listening = true;
+                              node.settings.listen.port = listening.port;
+                            },
+                            [&](Connected&) { node.connected = true; },
+                            [&](ClockReading& reading) { node.clock_reading = reading.host_time; },
+                            [&](Step& step) { node.steps.push_back(std::move(step)); }},
+                 report);
+    }
+  } catch (const BadFrame& error) {
+    throw RunFailed(fmt::format("{} sent {}; use the {} that was built with this program",
+                                name_of(n), error.what(), node_program));
+  }
+}
+
+bool NodeProcesses::await(std::uint32_t n, const std::function<bool()>& done) {
+  const Instant deadline = host_clock() + response_timeout;
+  while (!done()) {
+    if (has_ended(n) || host_clock() >= deadline) return false;
+    receive(deadline - host_clock());
+  }
+  return true;
+}
+
+bool NodeProcesses::has_ended(std::uint32_t n) const {
+  return !nodes_[n].process || !nodes_[n].process->is_open();
+}
+
+std::string NodeProcesses::trouble(std::uint32_t n) {
+  PipedProcess& process = *nodes_[n].process;
+  if (process.is_open())
+    return fmt::format("{} did not respond within {}; look for an endless loop in its step",
+                       name_of(n), to_text(response_timeout));
+  const End end = process.wait();
+  return fmt::format("{} exited unexpectedly with {}{}", name_of(n), end.text(),
+                     process.last_words());
+}
+
+std::string NodeProcesses::name_of(std::uint32_t n) const {
+  const std::string& host = hosts_.site_of(n).host;
+  return fmt::format("n{}{}{}", n + 1, host.empty() ? "" : " on ", host);
+}
+
+}  // namespace lockstep::real

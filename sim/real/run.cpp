@@ -1,0 +1,35 @@
+#include "sim/real/run.hpp"
+
+#include "sim/protocols/registry.hpp"
+#include "sim/real/limits.hpp"
+#include "sim/real/runner.hpp"
+
+namespace lockstep::real {
+
+Result run(const sim::Scenario& scenario, const Placement& placement,
+           const sim::Listener& listener) {
+  std::vector<HostEntry> entries;
+  if (placement.hosts_file) entries = read_hosts_file(*placement.hosts_file);
+  require_possible(scenario, std::max<std::size_t>(entries.size(), 1));
+  Result result;
+  const sim::Scenario adapted = adapt(scenario, result.differences);
+
+  Hosts hosts(scenario, placement, entries);
+  {
+    NodeProcesses processes(scenario, hosts);
+    Runner runner(adapted, processes);
+    sim::RunOptions options;
+    options.listener = listener;
+    options.digest = false;
+    options.real = &runner;
+    result.outcome = sim::runner_of(scenario.protocol)(adapted, runner, options);
+  }
+  result.outcome.digest = 0;
+  for (std::string& problem : hosts.collect(result.outcome.verdict != sim::RunVerdict::pass))
+    result.outcome.reasons.push_back(std::move(problem));
+  for (std::uint32_t n = 0; n < scenario.nodes && !entries.empty(); ++n)
+    result.hosts.push_back(hosts.site_of(n).host);
+  return result;
+}
+
+}  // namespace lockstep::real

@@ -1,0 +1,36 @@
+// Runs a scenario of any protocol on generic nodes: processes on this machine, or on other hosts
+// over ssh. docs/how-to/run_on_real_nodes.md describes what is real and what is emulated.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "sim/world/outcome.hpp"
+
+namespace lockstep::real {
+
+// The nodes could not be started or reached. This says nothing about the protocol.
+struct RunFailed : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+struct Placement {
+  std::filesystem::path folder;           // the run's results, with its inputs already in it
+  std::optional<std::string> hosts_file;  // none: this machine
+  std::string ssh;                        // a shell command
+};
+
+struct Result {
+  sim::Outcome outcome;
+  std::vector<std::string> differences;  // from a simulation, one sentence each
+  std::vector<std::string> hosts;        // by node; empty on this machine
+};
+
+// Throws ScenarioError for what real nodes cannot do, and RunFailed.
+[[nodiscard]] Result run(const sim::Scenario& scenario, const Placement& placement,
+                         const sim::Listener& listener);
+
+}  // namespace lockstep::real

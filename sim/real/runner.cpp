@@ -1,0 +1,258 @@
+#include "sim/real/runner.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/journal/describe.hpp"
+#include "sim/real/limits.hpp"
+#include "sim/world/channels.hpp"
+#include "sim/world/purpose.hpp"
+
+namespace lockstep::real {
+
+Runner::Runner(const sim::Scenario& scenario, NodeProcesses& processes)
+    : scenario_(scenario),
+      processes_(processes),
+      routes_(sim::make_loop_fabric(scenario)),
+      nodes_(scenario.nodes) {}
+
+sim::Route Runner::route(std::uint32_t from, std::uint32_t to) { return routes_->route(from, to); }
+
+void Runner::start_flow(Instant now, std::uint32_t from, std::uint32_t to, std::uint64_t bytes,
+                        Duration late, sim::Slot slot) {
+  const sim::Route way = route(from, to);
+  stepper_->agenda().add(now + way.latency + sim::transmission_time(bytes, way.bandwidth) + late,
+                         slot);
+}
+
+void Runner::run(sim::Stepper& stepper) {
+  stepper_ = &stepper;
+  world_->at(Instant() + scenario_.duration, [] {});  // the run lasts until then
+  zero_ = host_clock();
+  start_together();
+  while (!stepper.finished()) {
+    if (!next_to_step()) processes_.receive(stepper.agenda().next().at - real_now());
+    // Read the clock first, so that all steps up to the horizon are among those received.
+    const Instant horizon = real_now();
+    processes_.receive(Duration());
+    catch_up(horizon);
+    for (std::uint32_t n = 0; n < nodes_.size(); ++n) {
+      if (processes_.has_ended(n) && processes_.steps(n).empty()) report_trouble(n);
+    }
+  }
+  stop_nodes();
+}
+
+// The World starts one node after the other, which would put a round trip between their starts.
+void Runner::start_together() {
+  constexpr auto purpose = static_cast<std::uint64_t>(sim::Purpose::machine);
+  for (std::uint32_t n = 0; n < nodes_.size(); ++n) {
+    if (std::count(scenario_.down.begin(), scenario_.down.end(), NodeId(n + 1)) == 0)
+      send_start(n, mix_seed(scenario_.seed, purpose, n + 1, 1));
+  }
+}
+
+void Runner::catch_up(Instant horizon) {
+  while (!stepper_->finished()) {
+    const Instant planned = stepper_->agenda().next().at;
+    const auto n = next_to_step();
+    const Instant stepped = n ? std::max(processes_.steps(*n).front().at, world_->now()) : planned;
+    if (std::min(stepped, planned) > horizon) return;
+    if (stepped < planned) world_->at(stepped, [this, n] { repeat_step(*n); });
+    stepper_->perform();
+  }
+}
+
+// Returns the node with the earliest step whose cause the World has already seen.
+std::optional<std::uint32_t> Runner::next_to_step() {
+  std::optional<std::uint32_t> earliest;
+  for (std::uint32_t n = 0; n < nodes_.size(); ++n) {
+    if (!nodes_[n].up || processes_.steps(n).empty()) continue;
+    const Step& step = processes_.steps(n).front();
+    if (step.cause != 0 && !in_flight_.contains(step.cause)) continue;
+    if (!earliest || step.at < processes_.steps(*earliest).front().at) earliest = n;
+  }
+  return earliest;
+}
+
+void Runner::take_step(std::uint32_t n) {
+  stepping_ = n;
+  step_ = std::move(processes_.steps(n).front());
+  processes_.steps(n).pop_front();
+  next_fate_ = 0;
+  nodes_[n].unsynced = step_.unsynced;
+}
+
+void Runner::repeat_step(std::uint32_t n) {
+  take_step(n);
+  const std::uint64_t message =
+      step_.cause == 0 ? step_.message : in_flight_.extract(step_.cause).mapped().message;
+  if (step_.event.empty()) return world_->drop(n, message);
+  world_->repeat(n, step_.event, message);
+}
+
+bool Runner::confirm(std::uint64_t digest) {
+  const std::uint64_t no_effects = journal::digest_of(std::vector<Nothing>());
+  if (digest == step_.digest.value_or(no_effects)) return true;
+  world_->abort(stepping_,
+                fmt::format("a step of n{} had other effects when it was repeated; either the "
+                            "state machine is not deterministic, or {} must be built again",
+                            stepping_ + 1, node_program));
+  return false;
+}
+
+std::span<const sim::TracedSend> Runner::sent(std::uint32_t to, std::string_view name,
+                                              std::uint64_t& last_message) {
+  check(to < nodes_.size(), "a message goes to a node of the scenario");
+  const Fate& fate = step_.sent.at(next_fate_++);
+  auto& counts = world_->channels().counts;
+  ++counts.sent;
+  counts.bytes += fate.bytes;
+  copies_.clear();
+  if (!fate.lost.empty()) {
+    ++counts.lost;
+    if (fate.lost == "corrupt") ++counts.damaged;
+    if (fate.lost != "cut") counts.last_loss = world_->now();
+    copies_.push_back({++last_message, NodeId(to + 1), std::string(name), {}, fate.lost});
+  }
+  for (std::size_t copy = 0; copy < fate.due.size(); ++copy) {
+    if (copy > 0) ++counts.doubled;
+    if (fate.clogged) ++counts.clogged;
+    copies_.push_back({++last_message, NodeId(to + 1), std::string(name), {}, {}});
+    in_flight_[fate.tag + copy] = {last_message, to, fate.due[copy]};
+    if (!nodes_[to].seed) drop_if_down(fate.tag + copy);
+  }
+  return copies_;
+}
+
+// A node that is down cannot report what it misses.
+void Runner::drop_if_down(std::uint64_t tag) {
+  world_->at(std::max(in_flight_.at(tag).due, world_->now()), [this, tag] {
+    const auto found = in_flight_.find(tag);
+    if (found == in_flight_.end() || nodes_[found->second.to].seed) return;
+    world_->drop(found->second.to, found->second.message);
+    in_flight_.erase(found);
+  });
+}
+
+void Runner::send_start(std::uint32_t n, std::uint64_t seed) {
+  nodes_[n].seed = seed;
+  processes_.send(n, network_of(n));
+  processes_.send(n, nodes_[n].state);
+  for (const ChangeClock& change : nodes_[n].clock_changes) processes_.send(n, change);
+  processes_.send(n, Start{seed, zero_ + processes_.clock_offset(n), world_->now()});
+}
+
+std::optional<std::string> Runner::start(std::uint32_t n, std::uint64_t seed) {
+  if (!nodes_[n].seed) send_start(n, seed);
+  check(nodes_[n].seed == seed, "start_together() derives seeds as the World does");
+  if (!processes_.await(n, [&] { return !processes_.steps(n).empty(); })) {
+    report_trouble(n);
+    return std::nullopt;
+  }
+  nodes_[n].up = true;
+  take_step(n);
+  return std::move(step_.event);
+}
+
+bool Runner::crash(std::uint32_t n) {
+  processes_.send(n, Exit{.crash = true});
+  if (!processes_.await(n, [&] { return processes_.has_ended(n); })) report_trouble(n);
+  // The node's last steps may depend on steps of other nodes that are still on their way here.
+  while (!world_->stopped() && !processes_.steps(n).empty()) {
+    if (const auto next = next_to_step()) {
+      repeat_step(*next);
+      continue;
+    }
+    for (std::uint32_t other = 0; other < nodes_.size(); ++other) {
+      if (other != n && processes_.has_ended(other)) report_trouble(other);
+    }
+    processes_.receive(milliseconds(100));
+  }
+  Node& node = nodes_[n];
+  node.seed.reset();
+  node.up = node.state.paused = false;
+  for (const auto& [tag, message] : in_flight_) {
+    if (message.to == n) drop_if_down(tag);
+  }
+  processes_.respawn(n, false);
+  return node.unsynced;
+}
+
+void Runner::deliver(std::uint32_t n, std::string event, std::uint64_t message) {
+  processes_.send(n, Deliver{std::move(event), message});
+}
+
+void Runner::set_paused(std::uint32_t n, bool paused) {
+  nodes_[n].state.paused = paused;
+  processes_.send(n, nodes_[n].state);
+}
+
+void Runner::slow_disk(std::uint32_t n, std::optional<Duration> latency) {
+  nodes_[n].state.disk_latency = latency;
+  processes_.send(n, nodes_[n].state);
+}
+
+void Runner::stall_disk(std::uint32_t n, bool stalls) {
+  nodes_[n].state.disk_stalled = stalls;
+  processes_.send(n, nodes_[n].state);
+}
+
+void Runner::change_clock(std::uint32_t n, Duration jump, std::optional<std::int32_t> ppm) {
+  nodes_[n].clock_changes.push_back({world_->now(), jump, ppm});
+  if (nodes_[n].seed) processes_.send(n, nodes_[n].clock_changes.back());
+}
+
+void Runner::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
+  routes_->throttle(endpoint, bandwidth);
+  if (endpoint < nodes_.size()) nodes_[endpoint].throttle = bandwidth;
+  network_changed(false);
+}
+
+void Runner::network_changed(bool calm) {
+  calm_ = calm_ || calm;
+  for (std::uint32_t n = 0; n < nodes_.size(); ++n) processes_.send(n, network_of(n));
+}
+
+NetworkState Runner::network_of(std::uint32_t n) const {
+  NetworkState network;
+  network.calm = calm_;
+  const sim::Links& links = world_->channels().links();
+  for (std::uint32_t peer = 0; peer < nodes_.size(); ++peer) {
+    network.links.push_back({.cut_out = links.is_cut(n, peer),
+                             .cut_in = peer != n && links.is_cut(peer, n),
+                             .clogged_out = links.is_clogged(n, peer),
+                             .clogged_in = links.is_clogged(peer, n),
+                             .extra = links.extra(n, peer),
+                             .throttle = nodes_[peer].throttle});
+  }
+  for (const auto& rule : world_->channels().bursts().rules()) {
+    std::vector<std::uint32_t> to;
+    for (std::uint32_t peer = 0; peer < nodes_.size(); ++peer) {
+      if (rule.from[n] && rule.to[peer]) to.push_back(peer);
+    }
+    if (to.empty()) continue;
+    network.bursts.push_back({static_cast<std::uint8_t>(rule.kind), rule.ratio,
+                              static_cast<std::uint8_t>(rule.by.shape), rule.by.low, rule.by.high,
+                              rule.by.sigma_permille, std::move(to), rule.messages});
+  }
+  return network;
+}
+
+void Runner::refuse(const char* what) const {
+  refuse_key(scenario_, "faults", fmt::format("{} needs the simulator; leave it out", what));
+}
+
+void Runner::report_trouble(std::uint32_t n) {
+  if (!world_->stopped()) world_->abort(n, processes_.trouble(n));
+}
+
+void Runner::stop_nodes() {
+  for (std::uint32_t n = 0; n < nodes_.size(); ++n) processes_.send(n, Exit{});
+  for (std::uint32_t n = 0; n < nodes_.size(); ++n) {
+    if (!processes_.await(n, [&] { return processes_.has_ended(n); })) return report_trouble(n);
+  }
+}
+
+}  // namespace lockstep::real

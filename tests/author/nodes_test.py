@@ -1,0 +1,95 @@
+#!/usr/bin/env python3
+"""The generic node on this machine: started by `run --on processes`, and by hand."""
+
+import socket
+import subprocess
+
+from common import LOST_WRITE, PROGRAMS, Case, add, main, steps_of
+
+REAL = ("--on", "processes")
+
+
+def flawed(flaw, duration="60 s"):
+    return {"nodes": 1, "duration": duration, "config": {"flaw": flaw}, "faults": [add("0 s", "n1", 5)]}
+
+
+class Runner(Case):
+    def test_recovery_and_replay(self):
+        summary = self.check_recovery(*REAL)
+        self.assertEqual((summary["fabric"], summary["digest"]), ("processes", None))
+        self.assertEqual(list(summary["path"].glob("nodes/*/data")), [])
+        self.lockstep("replay", *summary["path"].glob("nodes/*/journal"))
+
+    def test_the_same_invariant_fails(self):
+        self.assertEqual(self.violation(LOST_WRITE, *REAL), "durability: n1 has lost added{value=42}")
+
+    def test_faults_take_effect(self):
+        # The commands for one node keep their order, so n1 has its faults before it has a value to spread.
+        faults = [{"cut": {"from": "n1", "to": "n2"}}, {"lose": {"from": "n1", "to": "n3", "ratio": "1/1"}},
+                  {"delay": {"from": "n1", "to": "n4", "by": "1 h"}}, {"clog": {"from": "n1", "to": "n5"}, "for": "1 h"},
+                  {"pause": "n6"}, {"clock": {"who": "n1", "jump": "1000 s"}}, {"cut": {"from": "n7", "to": "rest"}}]
+        summary = self.summary({"nodes": 7, "duration": "1500 ms",
+                                "faults": [{"at": "0 s", **fault} for fault in faults] + [add("200 ms", "n1", 9)]}, *REAL)
+        self.assertEqual([n for n in range(1, 8) if "[9]" in steps_of(summary, f"n{n}")[-1]["state"]], [1, 7])
+        self.assertRegex(steps_of(summary, "n1")[-1]["state"], r"clock=100\d{10}\b")
+
+    def test_failing_machines(self):
+        self.assertIn("the ledger is closed", self.violation(flawed("throws"), *REAL))
+        self.assertIn("n1 exited unexpectedly with exit code 3", self.violation(flawed("aborts"), *REAL))
+        self.assertIn("not deterministic", self.violation(flawed("uses_process_id"), *REAL))
+
+    def test_a_machine_may_print(self):
+        self.lockstep("run", self.write(flawed("prints", "100 ms")), *REAL)
+        self.assertIn("debugging output", next(self.folder.glob("results/runs/*/latest/nodes/n1/log.txt")).read_text())
+
+    def test_the_plain_bully(self):
+        summary = self.summary({"protocol": "bully", "duration": "3 s", "faults": [{"at": "200 ms", "crash": "n3"}]}, *REAL)
+        self.assertEqual(steps_of(summary, "n2")[-1]["role"], "coordinator")
+
+    def test_refusals(self):
+        for scenario, key in (({"nodes": 33}, "nodes"), ({"disk": {"lies": True, "latency": "1 ms"}}, "disk.lies"),
+                              ({"faults": [{"at": "1 s", "flip": "n1"}]}, "faults[0].flip")):
+            self.assertIn(f"{key}: real processes cannot", self.lockstep("run", self.write(scenario), *REAL, code=65))
+
+
+class ByHand(Case):
+    def setUp(self):
+        super().setUp()
+        self.scenario = self.write({"nodes": 2})
+        self.members = ",".join(self.reserve_address() for _ in range(2))
+
+    def reserve_address(self):
+        reserved = socket.socket()
+        self.addCleanup(reserved.close)
+        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reserved.bind(("127.0.0.1", 0))
+        return "%s:%d" % reserved.getsockname()
+
+    def serve(self, number, data):
+        node = subprocess.Popen([PROGRAMS / "lockstep-serve", self.scenario, "--id", str(number), "--members", self.members,
+                                 "--data", data, "--journal", f"journal{number}"], cwd=self.folder, text=True, bufsize=1,
+                                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        self.addCleanup(node.__exit__, None, None, None)
+        self.addCleanup(node.kill)
+        return node
+
+    def test_a_request_survives_a_crash(self):
+        first = self.serve(1, "one")
+        first.stdin.write('ad {}\nadd {"value": -1}\n\nadd {"value": 42}\n')
+        self.assertEqual(first.stdout.readline(), "notify holds{values=[42]}\n")
+        self.assertEqual(first.stdout.readline(), "answer #3 added{value=42}\n")
+        first.kill()
+        self.assertRegex(first.communicate()[1], r"(?s)request #1: .*did you mean 'add'.*request #2: .*from 0 to 65535")
+
+        self.assertEqual(self.serve(2, "one").wait(60), 73, "the data belongs to another node")
+        self.assertEqual(self.serve(3, "three").wait(60), 64)
+        nodes = [self.serve(1, "one"), self.serve(2, "two")]
+        self.assertEqual(nodes[1].stdout.readline(), "notify holds{values=[42]}\n")
+        for node in nodes:
+            node.terminate()
+            self.assertEqual(node.wait(60), 0)
+        self.lockstep("replay", "journal1", "journal2")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,40 @@
+#!/usr/bin/env python3
+"""A protocol that is written with <lockstep.hpp>, in the simulator."""
+
+from common import LOST_WRITE, Case, add, main
+
+
+class Simulator(Case):
+    def test_requests_records_and_timers(self):
+        self.check_recovery("--twice")
+
+    def test_safety(self):
+        self.assertEqual(self.violation(LOST_WRITE), "durability: n1 has lost added{value=42}")
+        self.summary({**LOST_WRITE, "config": {}})
+
+    def test_liveness(self):
+        slow = {"config": {"interval": "1 h"}, "faults": [add("1 s", "n1", 1)], "expect": {"recovers_within": "1 s"}}
+        self.assertIn("convergence", self.violation(slow))
+
+    def test_a_traitor_reaches_the_fields(self):
+        lie = {"at": "0 s", "traitor": {"who": "n1", "does": [{"lie": {"field": "values", "add": 1}}]}}
+        self.assertIn("nothing invented", self.violation({"duration": "1 s", "faults": [lie, add("10 ms", "n1", 1)]}))
+
+    def test_an_exception_names_its_step(self):
+        self.assertRegex(self.violation({"config": {"flaw": "throws"}, "faults": [add("1 s", "n2", 5)]}),
+                         r"machine failure: n2 threw an exception: the ledger is closed .*add\{value=5\}")
+
+    def test_wrong_scenarios(self):
+        for scenario, error in (({"faults": [add("1 s", "n1", 65536)]}, "value: expected an integer from 0 to 65535"),
+                                ({"faults": [{"at": "1 s", "add": "n1"}]}, "needs arguments"),
+                                ({"config": {"flaw": "some"}}, "flaw: expected one of none, answers_early"),
+                                ({"config": {"intervall": "1 s"}}, "did you mean 'interval'"),
+                                ({"config": {"interval": "1 us"}}, "interval must be at least 1 ms")):
+            self.assertIn(error, self.lockstep("run", self.write(scenario), code=65))
+
+    def test_fuzzing(self):
+        self.assertIn("findings: 0", self.lockstep("fuzz", "ledger", "--seeds", "1..20"))
+
+
+if __name__ == "__main__":
+    main()
