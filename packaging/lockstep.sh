@@ -26,6 +26,8 @@ case ${1:-} in
   help | -h | --help)
     "$program" --help | sed '/^Subcommands (each/a\
   demo                      Simulate a partitioned Raft leader and write a report.\
+  new                       Create a protocol of your own, in C++ or Python.\
+  serve                     Run one real node of any protocol.\
   plot                      Plot results.\
   study                     Run a prepared experiment and plot its results.'
     ;;
@@ -43,18 +45,19 @@ case ${1:-} in
     PYTHONPATH=$share exec python3 -B -P -m plots "$@"
     ;;
   study) exec "$share/tools/study.sh" "${@:2}" ;;
+  new) exec python3 -B "$share/tools/new.py" "${@:2}" ;;
+  serve) exec "$program-serve" "${@:2}" ;;
   node | ctl)
     needs_node
     exec "$prefix/bin/lockstep${1/node/d}" "${@:2}"
     ;;
-  --completion) exec "$program" "$@" demo plot study node ctl ;;
-  test | new | install | package | mutants | reproduce | agenda)
+  --completion) exec "$program" "$@" demo new serve plot study node ctl ;;
+  test | install | package | mutants | reproduce | agenda)
     refuse 64 "$1 needs the source code; run ./lockstep $1 in a checkout"
     ;;
   *)
     [[ ! "${1:-} ${2:-}" =~ ^bench\ (node|files|sharing|watches|lasting|groups|agenda)$ ]] ||
       refuse 64 "bench $2 is not installed; run ./lockstep bench $2 in a checkout"
-    [[ ! "$*" =~ --on[\ =]processes ]] || needs_node
     exec "$program" "$@"
     ;;
 esac

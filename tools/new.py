@@ -1,20 +1,32 @@
 #!/usr/bin/env python3
 """Create a protocol of your own from a small template that builds and runs as it is.
 
-  ./lockstep new NAME                   in this checkout
-  ./lockstep new NAME --outside FOLDER  in a separate project, which uses an installed Lockstep
+  ./lockstep new NAME                   in C++, as part of this checkout; without a checkout, in the folder NAME
+  ./lockstep new NAME --outside FOLDER  in C++, as a separate project that uses an installed Lockstep
+  ./lockstep new NAME --python          in Python, in the folder NAME or in that of --outside
 
 NAME consists of lower-case letters, digits and underscores. docs/tutorials/add_a_protocol.md has the next steps.
 """
 
+import argparse
+import ast
+import keyword
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
 from pathlib import Path
+from typing import NoReturn
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parent.parent  # a checkout, or share/lockstep of an installation
+INSTALLED = not (ROOT / "CMakeLists.txt").exists()
+PREFIX = ROOT.parent.parent
+COMMAND = "lockstep" if INSTALLED else "./lockstep"
+HEADERS = PREFIX / "include" / "lockstep" if INSTALLED else ROOT
+MANUAL = PREFIX / "share" / "doc" / "lockstep" / "docs" if INSTALLED else ROOT / "docs"
+PYTHON_LIBRARY = ROOT / ("python" if INSTALLED else "sim/child") / "lockstep_machine.py"
 TEMPLATES = ROOT / "tools" / "new"
 REGISTRY = ROOT / "sim" / "protocols" / "registry.cpp"
 SCHEMA = ROOT / "scenarios" / "scenario.schema.json"
@@ -26,7 +38,8 @@ const consteval constexpr constinit continue decltype default delete do double e
 export extern false float for friend goto if inline int long mutable namespace new noexcept not
 not_eq nullptr operator or or_eq private protected public register requires return short signed
 sizeof static struct switch template this throw true try typedef typeid typename union unsigned
-using virtual void volatile wchar_t while xor xor_eq main std""".split())
+using virtual void volatile wchar_t while xor xor_eq main std linux unix""".split())
+NAMESPACES = {"author", "hosted", "net", "real", "serve"}
 
 
 class Refused(Exception):
@@ -45,19 +58,30 @@ def code_of(path: Path) -> str:
 def meaning_of(name: str) -> str:
     """Where a word or its class name means something already that the new protocol would collide with."""
     word = re.compile(rf"\b(?:{name}|{class_name(name)})\b")
-    shared = [path for part in ("base", "text", "wire") for path in (ROOT / "core" / part).glob("*.hpp")]
+    shared = [path for part in ("base", "text", "wire") for path in (HEADERS / "core" / part).glob("*.hpp")]
+    shared.append(HEADERS / "sim" / "author" / "lockstep.hpp")
     own = [path for path in TEMPLATES.rglob("*") if path.suffix in (".hpp", ".cpp")]
     for path in sorted(shared) + sorted(own):
         if word.search(code_of(path).replace("ring_election", "").replace("RingElection", "")):
-            return str(path.relative_to(ROOT))
+            return str(path.relative_to(ROOT if path in own else HEADERS))
     return ""
 
 
-def refuse_bad_name(name: str) -> None:
-    if not re.fullmatch(r"[a-z][a-z0-9]*(_[a-z0-9]+)*", name) or name in KEYWORDS:
+def refuse_bad_spelling(name: str, keywords: set[str], language: str) -> None:
+    if not re.fullmatch(r"[a-z][a-z0-9]*(_[a-z0-9]+)*", name) or name in keywords:
         raise Refused(f"'{name}' cannot name a protocol: use lower-case letters, digits and single underscores, as "
-                      "in ring_election, and no C++ keyword")
-    if (ROOT / name).is_dir() or (ROOT / "core" / name).is_dir() or f"ours({name})" in REGISTRY.read_text():
+                      f"in ring_election, and no {language} keyword")
+
+
+def refuse_built_in(name: str) -> None:
+    if (HEADERS / "sim" / "protocols" / name).is_dir():
+        raise Refused(f"there is a '{name}' already: choose another name")
+
+
+def refuse_bad_name(name: str) -> None:
+    refuse_bad_spelling(name, KEYWORDS, "C++")
+    refuse_built_in(name)
+    if name in NAMESPACES or (HEADERS / name).is_dir() or (HEADERS / "core" / name).is_dir():
         raise Refused(f"there is a '{name}' already: choose another name")
     place = meaning_of(name)
     if place:
@@ -77,7 +101,7 @@ def write_all(files: dict[Path, str]) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text, encoding="utf-8")
     cpp = [str(path) for path in files if path.suffix in (".cpp", ".hpp")]
-    if shutil.which("clang-format"):  # other names, other line breaks
+    if cpp and not INSTALLED and shutil.which("clang-format"):  # other names, other line breaks
         subprocess.run(["clang-format", f"--style=file:{ROOT / '.clang-format'}", "-i", *cpp], check=True)
 
 
@@ -107,7 +131,8 @@ def with_tables(page: str, name: str) -> str:
               f"[{name}.md]({name}.md). The protocol takes no `setup`.\n\n")
     page = page.replace("\n## Per-node settings\n", f"\n{config}## Per-node settings\n", 1)
     page = page.replace("| all except `bully`", f"| all except `bully`, `{name}`", 1)  # it has no durable state
-    rows = [f"| `{name}` | `leader_changed` |\n", f"| `{name}` | `greatest leads`, `recovery`, `internal check` |\n"]
+    rules = "`no lower leader`, `greatest leads`, `recovery`, `internal check`, `machine failure`, `message storm`"
+    rows = [f"| `{name}` | `leader_changed` |\n", f"| `{name}` | {rules} |\n"]
     tables = re.compile(r"(^\| `bully` \| .*\n(?:\|.*\n)*)", re.MULTILINE)
     return tables.sub(lambda table: table[1] + (rows.pop(0) if rows else ""), page)
 
@@ -120,15 +145,38 @@ def with_story(page: str, name: str) -> str:
     return page.replace(end, f"## `{name}`\n\n| Scenario | Title |\n|---|---|\n{row}\n{end}", 1)
 
 
+def with_libraries(cmake: str, name: str) -> str:
+    """sim/CMakeLists.txt, with what the protocol's own fuzzer links."""
+    return cmake.replace("subfolders(protocols ", f"set({name}_uses sim_author)\nsubfolders(protocols ", 1)
+
+
+def for_inside(text: str) -> str:
+    """A built-in protocol does not register itself. It defines the function that the registry calls."""
+    registration = "LOCKSTEP_REGISTER(define_protocol);\n"
+    if registration not in text:
+        return text
+    header = '#include "sim/author/lockstep.hpp"\n'
+    return text.replace(registration, "").replace(header, header + '#include "sim/protocols/protocol.hpp"\n') + """
+namespace lockstep::sim {
+
+Protocol ring_election_protocol() {
+  return author::protocol_of(lockstep::ring_election::define_protocol().definition());
+}
+
+}  // namespace lockstep::sim
+"""
+
+
 def templates() -> list[Path]:
     """The files that are copied, by their places in the tree."""
     return sorted(path.relative_to(TEMPLATES) for path in TEMPLATES.rglob("*")
-                  if path.is_file() and path != SCHEMA_RULE)
+                  if path.is_file() and path != SCHEMA_RULE and TEMPLATES / "python" not in path.parents)
 
 
 # Where protocols are listed, and how one more gets in.
 LISTS = {
     REGISTRY: with_protocol,
+    ROOT / "sim" / "CMakeLists.txt": with_libraries,
     SCHEMA: with_rule,
     ROOT / "docs" / "reference" / "scenarios.md": with_tables,
     ROOT / "scenarios" / "README.md": with_story,
@@ -136,7 +184,8 @@ LISTS = {
 
 
 def make_inside(name: str) -> str:
-    files = {ROOT / renamed(str(place), name): renamed((TEMPLATES / place).read_text(encoding="utf-8"), name)
+    refuse_bad_name(name)
+    files = {ROOT / renamed(str(place), name): renamed(for_inside((TEMPLATES / place).read_text("utf-8")), name)
              for place in templates() if place.parts[0] != "outside"}
     changed = {path: change(path.read_text(encoding="utf-8"), name) for path, change in LISTS.items()}
     write_all(files)
@@ -149,36 +198,82 @@ def make_inside(name: str) -> str:
             f"read:    docs/reference/{name}.md, docs/tutorials/add_a_protocol.md")
 
 
-def make_outside(name: str, folder: Path) -> str:
-    """All files side by side, so that their paths lose the folders."""
+def refuse_used_folder(folder: Path) -> None:
     if folder.exists() and any(folder.iterdir()):
         raise Refused(f"{folder} is not empty: name a folder that is not there yet")
+
+
+def for_outside(text: str) -> str:
+    """A template for a project whose files lie side by side, and include only <lockstep.hpp> of our headers."""
+    text = re.sub(r"(?:core|sim/protocols|scenarios)/ring_election/", "", text)
+    return re.sub(r'(?:#include "(?:core|sim)/.*\n)+', "#include <lockstep.hpp>\n", text)
+
+
+def make_outside(name: str, folder: Path) -> str:
+    if not HEADERS.is_dir():
+        raise Refused("a protocol in C++ needs Lockstep's headers: install the package lockstep-dev, or use --python")
+    refuse_bad_name(name)
+    refuse_used_folder(folder)
+    configure = "cmake -S . -B build" if INSTALLED else (
+        "# The prefix is the folder that you gave to `lockstep install`.\n"
+        'cmake -S . -B build -DCMAKE_PREFIX_PATH="$HOME/lockstep"')
     files = {}
     for place in templates():
-        text = re.sub(r"(?:core|sim/protocols|scenarios)/ring_election/", "",
-                      (TEMPLATES / place).read_text(encoding="utf-8"))
+        text = for_outside((TEMPLATES / place).read_text(encoding="utf-8"))
         if place.suffix == ".md":
-            text = text.replace("./lockstep test core.ring_election sim",
-                                "# The prefix is the folder that you gave to `lockstep install`.\n"
-                                'cmake -S . -B build -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$HOME/lockstep"\n'
-                                "cmake --build build\nctest --test-dir build")
+            text = text.replace("./lockstep test core.ring_election",
+                                f"{configure}\ncmake --build build -j\nctest --test-dir build")
             place = Path("README.md")
-        files[folder / renamed(place.name, name)] = renamed(text.replace("./lockstep", "build/lockstep"), name)
+        text = renamed(text.replace("./lockstep", "build/lockstep"), name)
+        if INSTALLED and PREFIX != Path("/usr"):
+            text = text.replace("(Lockstep REQUIRED)", f"(Lockstep REQUIRED HINTS [=[{PREFIX}]=])")
+        files[folder / renamed(place.name, name)] = text
     write_all(files)
-    return f"made {folder}: its README.md says how to build and run it"
+    return (f"made {folder}: its README.md says how to build and run it\n"
+            f"read: {MANUAL / 'tutorials' / 'add_a_protocol.md'}")
+
+
+def make_python(name: str, folder: Path) -> str:
+    texts = {path.name: path.read_text(encoding="utf-8") for path in sorted((TEMPLATES / "python").glob("*.*"))}
+    refuse_bad_spelling(name, set(keyword.kwlist), "Python")
+    refuse_built_in(name)
+    identifiers = {node.id for node in ast.walk(ast.parse(texts["ring_election.py"])) if isinstance(node, ast.Name)}
+    taken = (identifiers | set(keyword.kwlist)) - {"RingElection"}
+    if name in sys.stdlib_module_names or name == PYTHON_LIBRARY.stem or class_name(name) in taken:
+        raise Refused(f"'{name}' means something else in Python or in the template: choose another name")
+    refuse_used_folder(folder)
+    files = {folder / renamed(file, name): renamed(text, name) for file, text in texts.items()}
+    files[folder / PYTHON_LIBRARY.name] = PYTHON_LIBRARY.read_text(encoding="utf-8")  # for editors and mypy
+    write_all(files)
+    scenario = shlex.quote(os.path.relpath(folder / "first.json"))
+    return f"made {folder}, with the protocol in {name}.py\nrun it: {COMMAND} run {scenario}"
+
+
+class Parser(argparse.ArgumentParser):
+    def error(self, message: str) -> NoReturn:
+        raise Refused(f"usage: {COMMAND} new NAME [--python] [--outside FOLDER]")
+
+
+def make(arguments: list[str]) -> str:
+    parser = Parser(add_help=False, allow_abbrev=False)
+    parser.add_argument("name")
+    parser.add_argument("--python", action="store_true")
+    parser.add_argument("--outside")
+    flags = parser.parse_args(arguments)
+    folder = Path(os.path.abspath(flags.outside or flags.name))
+    if flags.python:
+        return make_python(flags.name, folder)
+    if INSTALLED or flags.outside is not None:
+        return make_outside(flags.name, folder)
+    return make_inside(flags.name)
 
 
 def main(arguments: list[str]) -> int:
-    if arguments in (["-h"], ["--help"]):
-        print((__doc__ or "").strip())
+    if "-h" in arguments or "--help" in arguments:
+        print((__doc__ or "").strip().replace("./lockstep", COMMAND))
         return 0
-    words = [word for word in arguments if word != "--outside"]
-    if len(words) != 1 + (len(arguments) - len(words)) or arguments[0] == "--outside" or words[0].startswith("-"):
-        print("lockstep new: usage: ./lockstep new NAME, or ./lockstep new NAME --outside FOLDER", file=sys.stderr)
-        return 64
     try:
-        refuse_bad_name(words[0])
-        print(make_inside(words[0]) if len(words) == 1 else make_outside(words[0], Path(os.path.abspath(words[1]))))
+        print(make(arguments))
     except (Refused, OSError) as error:
         print(f"lockstep new: {error}", file=sys.stderr)
         return 64 if isinstance(error, Refused) else 73

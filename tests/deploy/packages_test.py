@@ -36,7 +36,12 @@ def check_packages(folder):
     (home / "mine.json").write_text((ROOT / "scenarios/lamport/paper_regions.json").read_text())
     check(lockstep("validate", "mine.json").returncode == 0, "one's own finds the platforms")
     check("failover" in lockstep("study").stdout, "the studies are there")
-    check("lockstep-node" in lockstep("run", story, "--on", "processes").stderr, "real nodes are another package")
+    check("lockstep-node" in lockstep("run", story, "--on", "processes").stderr, "lockstepd is another package")
+    check("lockstep-dev" in lockstep("new", "my_ring").stderr, "so are the headers")
+    check(lockstep("new", "my_ring", "--python").returncode == 0, "a protocol in Python needs neither")
+    real = lockstep("run", "my_ring/first.json", "--on", "processes", "--set", "duration=1 s", "--set", "faults=[]",
+                    "--set", "expect={}")
+    check("verdict: pass" in real.stdout, "and runs on real nodes", real)
     check(lockstep("test").returncode == lockstep("no-such-word").returncode == 64, "what cannot be is refused")
     unpack("lockstep-node")
     check(lockstep("ctl", "--servers", "127.0.0.1:1", "ready").returncode == 1, "nobody is ready at port 1")

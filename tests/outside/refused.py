@@ -34,10 +34,14 @@ def main():
             failures.append((name, wrong_with(new(name, "--outside", own), why, folder)))
         for words in ([], ["a", "b"], ["a", "--outside"], ["--inside", "a"]):
             failures.append((words, wrong_with(new(*words), "usage: ./lockstep new NAME", folder)))
+        for name, why in (("random", "something else"), ("machine", "something else"), ("pass", "Python keyword")):
+            failures.append((name, wrong_with(new(name, "--python", "--outside", own), why, folder)))
         made = new("token_bus", "--outside", own)
         text = "".join(open(os.path.join(own, name), encoding="utf-8").read() for name in os.listdir(own))
         if made.returncode or "class TokenBus {" not in text or "ring_election" in text or "RingElection" in text:
             failures.append(("token_bus", f"names inside do not follow it: {made.stderr}"))
+        if '#include "core/' in text or '#include "sim/' in text:
+            failures.append(("token_bus", "includes more of our headers than <lockstep.hpp>"))
         again = new("token_bus", "--outside", own)
         if again.returncode != 64 or "is not empty" not in again.stderr:
             failures.append(("token_bus, twice", again.stderr))

@@ -1,10 +1,16 @@
 cmake_minimum_required(VERSION 3.25)
 project(ring_election LANGUAGES CXX)
+if(NOT CMAKE_BUILD_TYPE)
+  add_compile_options(-O1)  # compiles quickly, and runs almost as fast as a Release build
+endif()
 find_package(Lockstep REQUIRED)
-add_executable(lockstep main.cpp protocol.cpp ring_election.cpp)
-target_link_libraries(lockstep PRIVATE Lockstep::program)
 
+# The simulator build/lockstep and the real node build/lockstep-serve.
+file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
+lockstep_protocol(${sources})
+
+# `ctest --test-dir build` builds and runs the unit tests.
+file(GLOB tests CONFIGURE_DEPENDS *_test.cpp)
 enable_testing()
-add_executable(unit_tests tests.cpp ring_election_test.cpp rules_test.cpp ring_election.cpp)
-target_link_libraries(unit_tests PRIVATE Lockstep::program)
-add_test(NAME unit_tests COMMAND unit_tests)
+lockstep_unit_tests(${tests})

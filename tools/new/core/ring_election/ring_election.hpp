@@ -19,12 +19,13 @@
 
 namespace lockstep::ring_election {
 
+// The keys of a scenario's `config`.
 struct Config {
   Duration heartbeat = milliseconds(100);      // interval of the leader's announcements, > 0
   Duration answer_timeout = milliseconds(20);  // wait before a silent node is skipped, > 0
   // Wait before an election starts. Must exceed heartbeat plus one trip around the ring.
   Duration leader_timeout = milliseconds(500);
-  friend bool operator==(const Config&, const Config&) = default;
+  LOCKSTEP_FIELDS(Config, heartbeat, answer_timeout, leader_timeout);
 };
 
 // Returns an error message, or an empty string if the configuration is valid.
@@ -39,6 +40,7 @@ struct Config {
 class RingElection {
  public:
   using Alphabet = ring_election::Alphabet;
+  using Config = ring_election::Config;
 
   // REQUIRES: 1 <= self <= count, refusal(config) is empty.
   RingElection(NodeId self, std::uint32_t count, Config config);
@@ -51,12 +53,8 @@ class RingElection {
     return leader_ == self_ ? "leader" : leader_ == nobody ? "candidate" : "follower";
   }
 
-  static constexpr std::string_view name = "ring_election";
-  static constexpr void fields(auto& self, auto&& visit) {
-    visit("self", self.self_);
-    visit("leader", self.leader_);
-  }
-  friend bool operator==(const RingElection&, const RingElection&) = default;
+  // What traces show, and what scenarios can assert.
+  LOCKSTEP_FIELDS(RingElection, self_, leader_);
 
  private:
   // A forwarded message that has not been acknowledged yet.
