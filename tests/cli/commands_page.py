@@ -10,7 +10,7 @@ import subprocess
 import sys
 
 PAGE = pathlib.Path(__file__).resolve().parent.parent.parent / "docs/reference/commands.md"
-SIBLINGS = {"ctl": "lockstepctl", "node": "lockstepd", "bench node": "lockstep-bench-node"}
+SIBLINGS = {"ctl": "lockstepctl", "node": "lockstepd", "serve": "lockstep-serve", "bench node": "lockstep-bench-node"}
 # A heading, and the first block of text before the next one.
 BLOCK = re.compile(r"^(?P<head>##+ (?P<word>.+)\n(?:(?!#|```).*\n)*)```text\n(?:(?!```).*\n)*```\n", re.M)
 

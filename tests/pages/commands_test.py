@@ -27,10 +27,11 @@ from support import Checks, program_from_arguments  # noqa: E402
 
 SKIPPED = 77
 PAGE_SECONDS = 600
-FOLLOWED_ELSEWHERE = ("docs/tutorials/add_a_protocol.md", "docs/how-to/operate.md", "docs/how-to/install.md")
+FOLLOWED_ELSEWHERE = ("docs/tutorials/add_a_protocol.md", "docs/how-to/operate.md", "docs/how-to/install.md",
+                      "docs/reference/built_in_protocols.md")
 # Words of ./lockstep that are none of the program.
 OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl",
-               "agenda")
+               "agenda", "serve")
 # The set-up's tools: all is built, and what is not installed stays so.
 TOOLS = {"cmake": "", "ninja": "", "dpkg": "", "sudo": 'exec "$@"',
          "apt-get": '[[ $* != *" install "* ]] || { printf "%s\\n" "${@: -1}" >>"$NOTES/missing"; exit 1; }'}

@@ -52,7 +52,7 @@ def check_blocks(checks, page):
         checks.that(block.tag in TAGS, f"{block}: the block says what it is",
                     f"{block.tag!r} is none of {' '.join(TAGS)}")
         if block.tag != "sh":
-            found = re.search(r"^(\$ )?(\./)?lockstep", block.text, re.M)
+            found = re.search(r"^(\$ )?(\./)?lockstep(?!_)", block.text, re.M)
             checks.that(not found, f"{block}: commands stand in blocks of sh")
 
 
