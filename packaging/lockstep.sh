@@ -56,7 +56,7 @@ case ${1:-} in
     refuse 64 "$1 needs the source code; run ./lockstep $1 in a checkout"
     ;;
   *)
-    [[ ! "${1:-} ${2:-}" =~ ^bench\ (node|files|sharing|watches|lasting|groups|agenda)$ ]] ||
+    [[ ! "${1:-} ${2:-}" =~ ^bench\ (node|files|sharing|watches|lasting|journal|groups|agenda)$ ]] ||
       refuse 64 "bench $2 is not installed; run ./lockstep bench $2 in a checkout"
     exec "$program" "$@"
     ;;
