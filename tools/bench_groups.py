@@ -216,10 +216,10 @@ ROWS = (("idle_percent", "one node with 64 groups: idle", "% of a core", "below 
         ("restart_s", "  restart with 1 GiB", "s", "below 15"),
         ("ratio_eight_groups", "simulated: 8 groups on 24 disks versus 1 on 3", "times", "above 6"),
         ("thousand_groups_s", "  60 s of 1000 groups on 30 nodes take", "s", "below 60"),
-        ("move_s", "three nodes: a shard of 100 MB moves in", "s", ""),
+        ("move_s", "three nodes: a shard of 100 MB moves in", "s", "below 30"),
         ("p99_ms", "  p99 of 1000 writes/s to another shard, no move", "ms", ""),
-        ("p99_ratio", "  p99 during the move, relative to no move", "times", "below 1.2"),
-        ("turn_p99_ratio", "  the same ratio, median of 0.5 s rounds", "times", "below 1.2"),
+        ("p99_ratio", "  p99 during the move, relative to no move", "times", "below 2"),
+        ("turn_p99_ratio", "  the same ratio, median of 0.5 s rounds", "times", "below 2"),
         ("pause_ms", "  slowest write to the moving shard", "ms", "below 500"),
         ("failed_writes", "  writes that failed", "", "below 1"))
 

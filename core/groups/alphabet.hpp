@@ -58,7 +58,18 @@ struct Told {
   }
   friend bool operator==(const Told&, const Told&) = default;
 };
-using Message = std::variant<Parcel, Ask, Told>;
+// Asks which of these leases have ended, or answers that (lease_expiry.hpp).
+struct LeaseInquiry {
+  std::vector<kv::LeaseId> leases;
+  bool have_ended = false;
+  static constexpr std::string_view name = "lease_inquiry";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("leases", self.leases);
+    visit("have_ended", self.have_ended);
+  }
+  friend bool operator==(const LeaseInquiry&, const LeaseInquiry&) = default;
+};
+using Message = std::variant<Parcel, Ask, Told, LeaseInquiry>;
 
 struct Record {
   GroupId group;

@@ -10,8 +10,8 @@
 
 namespace lockstep::groups {
 
-// Beside clients these go at so many times less than Config::move_bytes_per_s. A piece of a move
-// costs more than a part of a snapshot: it is also sent, applied and kept.
+// Beside clients, a piece of a move is followed by a rest of at most so many times
+// Config::time_for_piece(), and snapshots go so many times slower than their full rate.
 inline constexpr std::int64_t move_slower_beside_clients = 16, snapshot_slower_beside_clients = 8;
 
 // The cluster level from which nodes may send the calls that older versions cannot read.

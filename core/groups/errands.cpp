@@ -21,8 +21,10 @@ bool is_time_to_freeze(const Piece& piece) {
 std::vector<Duty> duties_of(GroupId group, const State& state, kv::Revision old_locks) {
   using enum Duty::Kind;
   std::vector<Duty> duties;
-  for (const PendingMove& one : state.map().moves)
-    duties.push_back({group, one.published ? clean : steer, one.move.number.value()});
+  for (const PendingMove& one : state.map().moves) {
+    const Duty::Kind first_step = state.map().is_reversal(one) ? recall : steer;
+    duties.push_back({group, one.published ? clean : first_step, one.move.number.value()});
+  }
   for (const auto& [id, one] : state.map().groups) {
     if (one.changed != MapNumber{}) duties.push_back({group, place, id.value()});
   }
@@ -40,18 +42,22 @@ std::vector<Duty> duties_of(GroupId group, const State& state, kv::Revision old_
   return duties;
 }
 
-Errand::Errand(Duty duty, const State& state, std::uint32_t level)
+Errand::Errand(Duty duty, const State& state, std::uint32_t level, NodeId self)
     : duty_(std::move(duty)), level_(level) {
   using enum Duty::Kind;
   const Tables& tables = state.shards().tables();
   const MapNumber number(duty_.number);
-  if (duty_.kind == steer || duty_.kind == clean) {
+  if (duty_.kind == steer || duty_.kind == clean || duty_.kind == recall) {
     for (const PendingMove& one : state.map().moves) {
       if (one.move.number == number) move_ = one.move;
     }
+    if (duty_.kind == recall) only_ = Recall{state.map().move_of(move_.range.from)->move, number};
   } else if (duty_.kind == place) {
     const GroupId id(static_cast<std::uint32_t>(duty_.number));
     only_ = Place{id, state.map().groups.find(id)->changed, state.map().groups.find(id)->members};
+    if (state.map().is_forming(id)) claim_ = ChangeMap{ClaimGroup{id, self}};
+    ends_ = claim_ && state.map().groups.find(id)->leaving.empty();
+    if (ends_) only_ = *claim_;
   } else if (duty_.kind == divide) {
     only_ = Weigh{state.map().shard_of(duty_.key), state.map().split_bytes};
   } else if (duty_.kind == fetch) {
@@ -74,6 +80,7 @@ Call Errand::first() const {
     case Duty::Kind::complete: return Commit{duty_.transaction, transaction_.decision};
     case Duty::Kind::inquire: return Inquire{duty_.transaction};
     case Duty::Kind::place:
+    case Duty::Kind::recall:
     case Duty::Kind::divide: return only_;
     case Duty::Kind::touch: break;
   }
@@ -88,6 +95,7 @@ std::optional<Call> Errand::last(Call call) {
 std::optional<Call> Errand::next(const std::optional<Outcome>& outcome) {
   if (ends_) return std::nullopt;
   switch (duty_.kind) {
+    case Duty::Kind::recall:
     case Duty::Kind::steer:
       if (told<Done>(outcome) != nullptr) return last(Publish{move_.number});
       break;
@@ -104,6 +112,7 @@ std::optional<Call> Errand::next(const std::optional<Outcome>& outcome) {
     case Duty::Kind::place:
       if (told<Done>(outcome) != nullptr)
         return last(Placed{std::get<Place>(only_).group, std::get<Place>(only_).number});
+      if (!outcome && claim_) return last(*claim_);
       break;
     case Duty::Kind::divide:
       if (const auto* split = told<SplitShard>(outcome)) return ChangeMap{*split};
@@ -114,31 +123,34 @@ std::optional<Call> Errand::next(const std::optional<Outcome>& outcome) {
   return std::nullopt;
 }
 
-// None in the tail, which grows meanwhile. A copy that yielded to the writers whom it chases might
-// never reach the end of its range.
-Duration Errand::rest_before(const Call& next, const Config& config, bool has_clients) const {
-  const bool copies =
-      std::holds_alternative<ReadPiece>(next) && cursor_.pieces > 0 && cursor_.copied == 0;
-  if (!copies && !std::holds_alternative<Drop>(next)) return {};
-  return config.time_for_piece(fetched_bytes_) *
-         (has_clients && !chases_ ? move_slower_beside_clients : 1);
+// The tail is not paced, because it grows meanwhile.
+bool Errand::is_paced(const Call& next) const {
+  return std::holds_alternative<Drop>(next) ||
+         (std::holds_alternative<ReadPiece>(next) && cursor_.pieces > 0 && cursor_.copied == 0);
 }
 
-void Errand::weigh(const Piece& piece) {
-  if (begun_ == kv::Revision{}) begun_ = piece.revision;
-  std::size_t newer = 0;
-  fetched_bytes_ = 0;
-  for (const Row& row : piece.rows) {
-    fetched_bytes_ += row.value ? row.value->size() : 0;
-    newer += row.revision > begun_ ? 1U : 0U;
-  }
-  chases_ = 2 * newer > piece.rows.size();
+// Beside clients, a move works a third of the time. Pieces take longer on busy nodes, so the move
+// then yields more, up to a limit that guarantees progress.
+Duration Errand::rest_before(const Call& next, const Config& config, bool has_clients,
+                             Duration worked) const {
+  if (!is_paced(next)) return {};
+  const Duration at_full_rate = config.time_for_piece(fetched_bytes_);
+  const Duration for_clients = std::min(worked * 2, at_full_rate * move_slower_beside_clients);
+  return std::max(at_full_rate - worked, has_clients ? for_clients : Duration());
+}
+
+Duration Errand::pace(Instant now, const Call& next, const Config& config, bool has_clients) {
+  const Duration worked = std::max(now - resumed_.value_or(now), Duration());
+  const Duration rest = rest_before(next, config, has_clients, worked);
+  if (is_paced(next)) resumed_ = now + rest;
+  return rest;
 }
 
 std::optional<Call> Errand::fetch(const std::optional<Outcome>& outcome) {
   if (const auto* piece = told<Piece>(outcome)) {
     cursor_ = piece->to;
-    weigh(*piece);
+    fetched_bytes_ = 0;
+    for (const Row& row : piece->rows) fetched_bytes_ += row.value ? row.value->size() : 0;
     freezes_ = is_time_to_freeze(*piece);
     ends_ = piece->last.has_value();
     return Install{move_, *piece};

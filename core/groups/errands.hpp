@@ -29,6 +29,7 @@ struct Duty {
     inquire,
     touch,
     place,
+    recall,
     divide
   };
   GroupId group;
@@ -47,22 +48,26 @@ struct Duty {
 class Errand {
  public:
   // REQUIRES: a duty of that state, to touch the group, or to divide a shard of its map.
-  Errand(Duty duty, const State& state, std::uint32_t level = 0);
+  Errand(Duty duty, const State& state, std::uint32_t level = 0, NodeId self = nobody);
 
   [[nodiscard]] const Duty& duty() const { return duty_; }
   [[nodiscard]] Call first() const;
   // After the outcome of the latest call, or none; nothing: it has ended.
   [[nodiscard]] std::optional<Call> next(const std::optional<Outcome>& outcome);
 
-  // No time, unless that call is one more piece of bulk, which nobody waits for.
-  [[nodiscard]] Duration rest_before(const Call& next, const Config& config,
-                                     bool has_clients) const;
+  // No time, unless that call is one more piece of bulk, which nobody waits for. `worked` is how
+  // long the previous piece took.
+  [[nodiscard]] Duration rest_before(const Call& next, const Config& config, bool has_clients,
+                                     Duration worked = {}) const;
+  // Like rest_before(), and measures the time of each piece.
+  [[nodiscard]] Duration pace(Instant now, const Call& next, const Config& config,
+                              bool has_clients);
 
   friend bool operator==(const Errand&, const Errand&) = default;
 
  private:
   [[nodiscard]] std::optional<Call> last(Call call);
-  void weigh(const Piece& piece);
+  [[nodiscard]] bool is_paced(const Call& next) const;
   [[nodiscard]] std::optional<Call> fetch(const std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> gather(const std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> complete(const std::optional<Outcome>& outcome);
@@ -73,11 +78,12 @@ class Errand {
 
   Call only_;  // of those that have no more than it and what follows from its outcome
 
+  std::optional<ChangeMap> claim_;  // of a forming group
+
   Move move_;
   Cursor cursor_;
-  kv::Revision begun_;               // the old owner's, at the first piece of this errand
+  std::optional<Instant> resumed_;   // after the latest rest
   std::uint64_t fetched_bytes_ = 0;  // of the latest piece's values
-  bool chases_ = false;              // most of them were written since `begun_`
   bool freezes_ = false;             // after the latest call
 
   OpenTransaction transaction_;    // of its decision, what is not handed out yet

@@ -7,6 +7,25 @@
 #include "core/wire/codec.hpp"
 
 namespace lockstep::groups {
+namespace {
+
+raft::Record first_record(std::vector<raft::Member> voters, const Found& found) {
+  raft::Configuration first;
+  first.level = raft::revisions_level;
+  first.voters = std::move(voters);
+  std::sort(first.voters.begin(), first.voters.end());
+  raft::Record record = raft::founding_record(first);
+  std::string command;
+  wire::encode(Call(found), command);
+  record.entries.push_back({record.term, raft::EntryKind::command, std::move(command)});
+  return record;
+}
+
+}  // namespace
+
+Record founding_record(GroupId group, raft::Member founder) {
+  return {group, founder.folder, first_record({founder}, {founder.node, {}, {}})};
+}
 
 std::vector<std::vector<Record>> founding_records(ShardMap map,
                                                   const std::vector<raft::Member>& nodes) {
@@ -14,25 +33,20 @@ std::vector<std::vector<Record>> founding_records(ShardMap map,
   FlatMap<GroupId, std::vector<KeyRange>> ranges;
   for (auto& [first, owner] : map.shards) {
     owner.since = map.number;
-    ranges[owner.group].push_back(map.shard_of(first));
+    if (map.move_of(first) == nullptr) ranges[owner.group].push_back(map.shard_of(first));
   }
   FlatMap<NodeId, std::size_t> places;
   for (std::size_t place = 0; place < nodes.size(); ++place) places[nodes[place].node] = place;
 
   std::vector<std::vector<Record>> records(nodes.size());
   for (const auto& [id, group] : map.groups) {
-    raft::Configuration first;
-    first.level = raft::revisions_level;
+    std::vector<raft::Member> voters;
     for (const NodeId member : group.members) {
       check(places.contains(member), "a member of a group is a node");
-      first.voters.push_back(nodes[places[member]]);
+      voters.push_back(nodes[places[member]]);
     }
-    std::sort(first.voters.begin(), first.voters.end());
-    raft::Record record = raft::founding_record(first);
-    std::string command;
-    wire::encode(Call(Found{group.members.front(), ranges[id], id == map_group ? map : ShardMap{}}),
-                 command);
-    record.entries.push_back({record.term, raft::EntryKind::command, std::move(command)});
+    const raft::Record record = first_record(
+        std::move(voters), {group.members.front(), ranges[id], id == map_group ? map : ShardMap{}});
     for (const NodeId member : group.members)
       records[places[member]].push_back({id, nodes[places[member]].folder, record});
   }

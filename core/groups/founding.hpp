@@ -15,6 +15,9 @@ namespace lockstep::groups {
 [[nodiscard]] std::vector<std::vector<Record>> founding_records(
     ShardMap map, const std::vector<raft::Member>& nodes);
 
+// The first record of a group that is created later, with its founder as the only voter.
+[[nodiscard]] Record founding_record(GroupId group, raft::Member founder);
+
 // Gives so many members to each group that has none, the map group last: nodes in turn, and each
 // seat to who has fewest. REQUIRES: 0 < replicas <= nodes.size().
 void deal(ShardMap& map, const std::vector<NodeId>& nodes, std::size_t replicas);

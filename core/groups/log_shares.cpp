@@ -11,6 +11,11 @@ void LogShares::end(GroupId group) {
   find_oldest();
 }
 
+void LogShares::restart(GroupId group) {
+  Share& share = shares_.at(group);
+  share = {{}, {}, {}, share.kept.front()};
+}
+
 bool LogShares::is_down(GroupId group) const {
   return std::find(waiting_.begin(), waiting_.end(), group) == waiting_.end();
 }
@@ -30,7 +35,7 @@ FlatMap<GroupId, RecordSeq> LogShares::persisted(RecordSeq upto) {
 }
 
 LogShares::Place LogShares::oldest_of(const Share& share) const {
-  if (share.released == RecordSeq{}) return {};
+  if (share.released == RecordSeq{}) return share.start;
   if (!share.kept.empty()) return share.kept.front();
   return {RecordSeq(durable_.value() + waiting_.size() + 1), bytes_};
 }

@@ -20,6 +20,8 @@ class LogShares {
   void found(GroupId group) { shares_[group]; }
   // A group that has no records so far, and one that needs none any more.
   void begin(GroupId group) { shares_[group].released = RecordSeq(1); }
+  // The group's replica starts from the one durable record that the group has, and counts from 1.
+  void restart(GroupId group);
   void end(GroupId group);  // REQUIRES: is_down(group)
   [[nodiscard]] bool is_down(GroupId group) const;
   void wrote(GroupId group, std::uint64_t bytes);
@@ -45,6 +47,7 @@ class LogShares {
     RecordSeq durable;
     RecordSeq released;
     std::deque<Place> kept;  // its records of this incarnation, from `released` on
+    Place start = {};        // of the records that it was started with
     friend bool operator==(const Share&, const Share&) = default;
   };
   [[nodiscard]] Place oldest_of(const Share& share) const;

@@ -145,6 +145,18 @@ struct Drop {
   static constexpr void fields(auto& self, auto&& visit) { visit("move", self.move); }
   friend bool operator==(const Drop&, const Drop&) = default;
 };
+// Cancels a move at its source, which decides between this call and Freeze: Done, or Gone if the
+// range is frozen. After Done, the map publishes the reversal, and the target drops its copy.
+struct Recall {
+  Move move;
+  MapNumber reversal;
+  static constexpr std::string_view name = "recall";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("move", self.move);
+    visit("reversal", self.reversal);
+  }
+  friend bool operator==(const Recall&, const Recall&) = default;
+};
 struct EndMove {
   MapNumber move;
   static constexpr std::string_view name = "end_move";

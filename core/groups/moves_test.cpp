@@ -30,29 +30,73 @@ TEST_CASE_FIXTURE(TwoGroups, "a range is served while it is copied, and by nobod
   CHECK(left.shards().store().data() == kv::Data{{"b", "old"}, {"f", "old"}});
 }
 
-TEST_CASE_FIXTURE(TwoGroups,
-                  "a copy rests by its bytes, and longer beside clients unless it chases") {
+TEST_CASE_FIXTURE(
+    TwoGroups, "a copy keeps to its rate, and yields to clients by the time that a piece takes") {
   const Config config{
       .raft = {}, .map_members = {}, .limits = {}, .piece_bytes = 10, .move_bytes_per_s = 1000};
   ask(left, write_of(1, kv::Put{"c", "small"}));
   ask(left, write_of(2, kv::Put{"d", std::string(50, 'v')}));
+  ask(left, write_of(3, kv::Put{"e", ""}));
   ask(right, Take{out});
   Errand fetch(duties_of(right_id, right, {}).front(), right);
   Call call = fetch.first();
   const auto go_on = [&] { call = fetch.next(ask(owner_for(call), call)).value(); };
-  const auto rests_after_piece = [&] {
-    go_on();
-    CHECK(fetch.rest_before(call, config, true) == Duration());
-    go_on();
-    return std::pair(fetch.rest_before(call, config, false), fetch.rest_before(call, config, true));
+  const auto rest = [&](bool has_clients, int worked_ms) {
+    return fetch.rest_before(call, config, has_clients, milliseconds(worked_ms));
   };
   go_on();
-  CHECK(rests_after_piece() == std::pair(milliseconds(10), milliseconds(160)));
-  ask(left, write_of(3, kv::Put{"e1", "late"}));
-  ask(left, write_of(4, kv::Put{"e2", "late"}));
-  CHECK(rests_after_piece() == std::pair(milliseconds(50), milliseconds(800)));
-  CHECK(rests_after_piece() == std::pair(milliseconds(10), milliseconds(10)));
-  CHECK(rests_after_piece() == std::pair(Duration(), Duration()));
+  go_on();
+  CHECK(rest(true, 4) == Duration());  // before Install
+  go_on();
+  CHECK(rest(false, 4) == milliseconds(6));
+  CHECK(rest(false, 30) == Duration());
+  CHECK(rest(true, 30) == milliseconds(60));
+  CHECK(rest(true, 500) == milliseconds(160));
+  go_on();
+  go_on();
+  CHECK(rest(false, 0) == milliseconds(50));  // a large value
+  go_on();
+  go_on();
+  CHECK(rest(true, 30) == Duration());  // the tail
+}
+
+TEST_CASE_FIXTURE(TwoGroups, "a move ends although writers add keys ahead of the copy") {
+  std::uint64_t serial = 0;
+  const auto add_keys = [&] {
+    for (const std::uint64_t end = serial + 3; serial < end;) {
+      ++serial;
+      ask(left, write_of(serial, kv::Put{"d" + std::to_string(10'000 + serial), ""}));
+    }
+  };
+  add_keys();
+  ask(right, Take{out});
+  run_errand(right, right_id, [&](const Call& /*call*/) {
+    REQUIRE(serial < 2000);
+    add_keys();
+  });
+  CHECK(right.shards().store().data() == left.shards().store().data());
+}
+
+TEST_CASE_FIXTURE(TwoGroups, "a recalled move stays cancelled, and leaves nothing at its target") {
+  ask(left, write_of(1, kv::Put{"d", "1"}));
+  ask(right, Take{out});
+  ask(left, Lend{out});
+  const Install first{out, std::get<Piece>(ask(left, ReadPiece{out, {}}))};
+  ask(right, first);
+  CHECK(ask(left, Recall{out, back.number}) == Outcome(Done{}));
+  CHECK(ask(right, Drop{back}) == Outcome(Done{}));
+  for (const Call& late : std::vector<Call>{Take{out}, Lend{out}, first, Freeze{out}, Drop{out}})
+    ask(owner_for(late), late);
+  CHECK(get(left, "d") == "1");
+  CHECK(left.shards().tails().empty());
+  CHECK(right.shards().store().data().empty());
+  CHECK(right.shards().tables().arrivals.empty());
+}
+
+TEST_CASE_FIXTURE(TwoGroups, "a frozen range cannot be recalled") {
+  ask(left, Lend{out});
+  ask(left, Freeze{out});
+  CHECK(ask(left, Recall{out, back.number}) == Outcome(Gone{}));
 }
 
 TEST_CASE_FIXTURE(TwoGroups,

@@ -6,6 +6,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/groups/bulk.hpp"
 #include "core/groups/founding.hpp"
+#include "core/groups/system_group.hpp"
 
 namespace lockstep::groups {
 namespace {
@@ -96,6 +97,9 @@ void Node::persisted(Turn& turn, RecordSeq upto) {
     if (Hosted* const hosted = hosted_.find(group)) {
       hosted->replica.persisted(turn.now, own, turn.said);
       collect(turn, group, hosted->replica);
+    } else if (const auto founded = founded_.extract(group)) {
+      log_.restart(group);
+      host(turn, group, founded.mapped().folder, {founded.mapped().record});
     } else if (log_.is_down(group)) {
       log_.end(group);
       dropped_.erase(group);
@@ -118,6 +122,7 @@ void Node::receive(Turn& turn, NodeId from, const GroupMessage& one) {
   Hosted* const found = hosted_.find(one.group);
   if (found == nullptr) {
     if (!is_leaders || !config_.holds_groups || is_full_ || dropped_.contains(one.group)) return;
+    if (router_.is_deleted(one.group)) return;
     log_.begin(one.group);
   }
   Hosted& hosted = found != nullptr
@@ -140,6 +145,8 @@ void Node::receive(Turn& turn, NodeId from, const Message& message) {
     for (const GroupMessage& one : parcel->messages) receive(turn, from, one);
   } else if (const auto* ask = std::get_if<Ask>(&message)) {
     receive(turn, from, *ask);
+  } else if (is_for_system_group(message)) {
+    return;  // this driver has none
   } else if (const auto* reading = std::get_if<Ticked>(&std::get<Told>(message).answer);
              reading != nullptr && reading->origin != nobody && reading->origin != self_) {
     send(turn, reading->origin, message);
@@ -232,7 +239,8 @@ void Node::pack(Turn& turn, NodeId to, GroupMessage message) const {
 }
 
 void Node::send(Turn& turn, NodeId to, Message message) const {
-  if (to == self_)
+  // The driver answers for the system group, even on this node.
+  if (to == self_ && !is_for_system_group(message))
     turn.to_itself.push_back(std::move(message));
   else
     turn.out.emplace_back(Send<Message>{to, std::move(message)});

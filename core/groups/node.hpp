@@ -138,6 +138,9 @@ class Node {
   void spread(Turn& turn, GroupId group, Hosted& hosted);
   void mind_members(Turn& turn, GroupId group, Hosted& hosted);
   void drop(Turn& turn, Ticket asked);
+  void drop(Turn& turn, GroupId group);
+  void found_group(Turn& turn, const MapChanged& changed);
+  void drop_deleted_groups(Turn& turn);
   void weigh_shard(Turn& turn, const ShardMap& map);
   void hand_over(Turn& turn);
   void shorten_log(Turn& turn);
@@ -148,6 +151,8 @@ class Node {
   std::uint64_t seed_;
   GroupTable<Hosted> hosted_;
   std::set<GroupId> dropped_;  // until that is durable
+  std::map<GroupId, Record> founded_;  // likewise
+  Instant map_checked_;                // for deleted groups
   std::uint64_t made_ = 0;     // replicas
   bool is_full_ = false;
   std::uint64_t weight_ = 0;  // of all its groups' keys, at the latest upkeep

@@ -48,6 +48,11 @@ void Node::serve(Turn& turn, RequestId id, const kv::ClientRequest& request) {
 }
 
 void Node::serve(Turn& turn, RequestId id, const Request& request) {
+  if (const auto* change = std::get_if<ChangeMap>(&request);
+      change != nullptr && needs_one_store_level(change->wish) && level() < one_store_level) {
+    turn.out.emplace_back(Answer<Reply>{id, MapChanged{*change, {}, NoChange::low_level}});
+    return;
+  }
   const auto route = [&](Call call, std::optional<kv::Serial> serial) {
     clients_.emplace(router_.call(turn.now, std::move(call), turn.routed), Client{id, serial});
   };
@@ -108,6 +113,8 @@ void Node::ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome) {
             collector_.end_call(ticket, std::move(outcome), {turn.now, router_, turn.routed}))
       turn.out.emplace_back(*std::move(done));
   } else if (auto errand = errands_.extract(ticket)) {
+    if (const auto* changed = outcome ? std::get_if<MapChanged>(&*outcome) : nullptr)
+      found_group(turn, *changed);
     const Duty& duty = errand.mapped().duty();
     const Replica* const own = replica(duty.group);
     auto call = own != nullptr && own->leads() ? errand.mapped().next(outcome) : std::nullopt;
@@ -116,7 +123,7 @@ void Node::ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome) {
       return;
     }
     const Duration rest =
-        errand.mapped().rest_before(*call, config_, turn.now < has_clients_until_);
+        errand.mapped().pace(turn.now, *call, config_, turn.now < has_clients_until_);
     errand.key() =
         router_.call(turn.now, for_one_group(*std::move(call), router_), turn.routed, rest);
     errands_.insert(std::move(errand));
@@ -133,7 +140,7 @@ void Node::begin_errands(Turn& turn, GroupId group) {
 
 void Node::begin_errand(Turn& turn, const Duty& duty) {
   if (!duties_.insert(duty).second) return;
-  Errand errand(duty, hosted_.at(duty.group).replica.state(), level());
+  Errand errand(duty, hosted_.at(duty.group).replica.state(), level(), self_);
   const Ticket ticket = router_.call(turn.now, for_one_group(errand.first(), router_), turn.routed);
   errands_.emplace(ticket, std::move(errand));
 }

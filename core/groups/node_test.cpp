@@ -152,7 +152,7 @@ TEST_CASE("snapshots keep the pace of moves while a node is written, and hurry w
   CHECK_FALSE(raft.writes_snapshot());
 }
 
-TEST_CASE("a move yields while there are clients, and no snapshot repeats what is arriving") {
+TEST_CASE("a move keeps its rate, and no snapshot repeats what is arriving") {
   ThreeNodes nodes(100'000);
   for (kv::Serial serial(1); serial <= kv::Serial(60); ++serial) {
     const kv::Put put{std::to_string(serial.value()), std::string(900, 'v')};
@@ -161,11 +161,11 @@ TEST_CASE("a move yields while there are clients, and no snapshot repeats what i
   nodes.ask(ChangeMap{MoveShard{"", GroupId(4)}});
   const Replica& target = *nodes.seats[0].node.replica(GroupId(4));
   const kv::Data& arrived = target.state().shards().store().data();
-  for (int turn = 0; turn < 40; ++turn) nodes.ask(kv::ClientRequest{{}, {}, {}, kv::Get{"1"}});
-  CHECK(arrived.size() == 5);  // in 800 ms
+  nodes.run(milliseconds(100));
+  const std::size_t before = arrived.size();
   const raft::LogIndex snapshot = target.raft().snapshot_index();
-  nodes.run(milliseconds(500));
-  CHECK(arrived.size() == 42);
+  nodes.run(milliseconds(300));
+  CHECK(arrived.size() == before + 30);
   CHECK(target.raft().snapshot_index() == snapshot);
   nodes.run(seconds(1));
   CHECK(target.state().shards().serves("1"));
@@ -304,6 +304,26 @@ TEST_CASE_FIXTURE(ThreeNodes, "a replica that is removed is dropped, and comes b
   CHECK(again.state().shards().store().data().at("k") == "v");
   CHECK(std::get<ShardMap>(ask(ReadMap{{}, true})).groups[group].changed == MapNumber{});
   CHECK(flaw_in(seats[1].disk).empty());
+}
+
+TEST_CASE_FIXTURE(ThreeNodes,
+                  "a new group receives a shard, and a deleted group leaves no replica") {
+  const auto refusal_of = [&](Wish wish) {
+    return std::get<MapChanged>(ask(ChangeMap{std::move(wish)}, seconds(3))).refusal;
+  };
+  ask(kv::ClientRequest{kv::SessionId(1), kv::Serial(1), {}, kv::Put{"k", "v"}});
+  CHECK_FALSE(refusal_of(CreateGroup{"new", {NodeId(2), NodeId(3)}}));
+  const GroupId created = seats[2].node.groups().back();
+  CHECK(seats[0].node.replica(created) == nullptr);  // although that node founded the group
+  CHECK(refusal_of(DeleteGroup{GroupId(1)}) == NoChange::owns_shards);
+  CHECK_FALSE(refusal_of(MoveShard{"", created}));
+  CHECK(seats[2].node.replica(created)->state().shards().store().data().at("k") == "v");
+  CHECK(seats[2].node.router().label_of(created) == "new");
+  CHECK_FALSE(refusal_of(DeleteGroup{GroupId(1)}));
+  for (const Seat& seat : seats) {
+    CHECK_FALSE(by_group(seat.disk).contains(GroupId(1)));
+    CHECK(flaw_in(seat.disk).empty());
+  }
 }
 
 TEST_CASE("the replicas of a node that is vacated go to who has fewest, or away") {

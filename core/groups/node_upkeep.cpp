@@ -2,6 +2,7 @@
 // the leaders sit, the weight of shards, and the length of the log.
 #include <algorithm>
 
+#include "core/groups/founding.hpp"
 #include "core/groups/node.hpp"
 
 namespace lockstep::groups {
@@ -17,6 +18,7 @@ constexpr std::uint32_t most_doublings = 6;
 }  // namespace
 
 void Node::keep_up(Turn& turn) {
+  drop_deleted_groups(turn);
   weight_ = 0;
   for (auto& [group, hosted] : hosted_) {
     weight_ += hosted.weight = hosted.replica.state().shards().store().stamps().weight();
@@ -59,15 +61,44 @@ void Node::mind_members(Turn& turn, GroupId group, Hosted& hosted) {
 void Node::drop(Turn& turn, Ticket asked) {
   const auto hosted = std::find_if(hosted_.begin(), hosted_.end(),
                                    [asked](const auto& one) { return one.second.asks == asked; });
-  if (hosted == hosted_.end()) return;
-  const GroupId group = hosted->first;
-  hosted_.erase(hosted->first);
+  if (hosted != hosted_.end()) drop(turn, hosted->first);
+}
+
+void Node::drop(Turn& turn, GroupId group) {
+  hosted_.erase(group);
   std::erase(turn.with_errands, group);
   for (const raft::Timer timer : {raft::Timer::election, raft::Timer::heartbeat})
     alarms_.cancel(group, timer);
   dropped_.insert(group);
   log_.wrote(group, 0);
   turn.records.push_back({group, {}, {}});
+}
+
+// A claim succeeds once and its call ends once, so the group gets exactly one first record.
+void Node::found_group(Turn& turn, const MapChanged& changed) {
+  if (changed.refusal || !std::holds_alternative<ClaimGroup>(changed.asked.wish) || is_full_)
+    return;
+  const GroupId group = group_created_at(changed.number);
+  log_.begin(group);
+  write(turn,
+        founded_[group] = founding_record(group, {self_, FolderId(mix_seed(~seed_, ++made_) | 1)}));
+}
+
+// Nobody tells a group that it is deleted, so a node polls the map while it has a group without
+// shards. The same poll brings the name of a new group.
+void Node::drop_deleted_groups(Turn& turn) {
+  if (turn.now < map_checked_ + config_.patience()) return;
+  map_checked_ = turn.now;
+  for (const GroupId group : groups()) {
+    const auto& ranges = replica(group)->state().shards().tables().holdings.starts;
+    const bool serves = std::any_of(ranges.begin(), ranges.end(),
+                                    [](const auto& one) { return one.second.is_served(); });
+    const bool lacks_name = group.value() > created_ids && router_.label_of(group).empty();
+    if (router_.is_deleted(group))
+      drop(turn, group);
+    else if (group != map_group && (!serves || lacks_name))
+      router_.read_map(turn.now, turn.routed);
+  }
 }
 
 // Weighing walks over keys, so it is rare unless the last one was too heavy.

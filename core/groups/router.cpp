@@ -13,11 +13,16 @@ Router::Router(const Config& config, std::uint64_t seed)
       random_(seed),
       // An answer to an earlier incarnation must not be taken for one to this.
       map_ticket_(random_.below(std::uint64_t{1} << 62)),
-      last_(map_ticket_),
-      nodes_(config.nodes) {
+      last_(map_ticket_) {
+  know(config.nodes);
   check(!config.map_members.empty(), "a router knows whom to ask for the map");
   groups_[map_group] = {config.map_members, config.map_members.front()};
   map_reads_ = random_.below(config.map_members.size());
+}
+
+void Router::know(std::vector<NodeId> nodes) {
+  nodes_ = std::move(nodes);
+  if (!nodes_.empty()) groups_[system_group] = {nodes_, nodes_.front()};
 }
 
 Ticket Router::call(Instant now, Call call, Out& out, Duration after) {
@@ -109,6 +114,7 @@ void Router::back_off(Instant now, Ticket ticket, bool for_lock) {
 
 // Unless another call has found a better one meanwhile.
 void Router::pass_over(GroupId group, NodeId member) {
+  if (!groups_.contains(group)) return;
   Members& members = groups_[group];
   if (members.target != member) return;
   const auto place = std::find(members.all.begin(), members.all.end(), member);
@@ -207,11 +213,20 @@ void Router::learn(const KeyRange& range, Owner owner) {
 void Router::learn(Instant now, const ShardMap& map, Out& out) {
   if (map.number <= number_) return;
   const bool is_first = std::exchange(number_, map.number) == MapNumber{};
+  std::vector<GroupId> deleted;
+  for (const auto& [id, members] : groups_) {
+    if (id != system_group && id != map_group && !map.groups.contains(id)) deleted.push_back(id);
+  }
+  for (const GroupId id : deleted) groups_.erase(id);
   for (const auto& [id, group] : map.groups) {
     if (group.members.empty()) continue;
     Members& known = groups_[id];
+    known.label = group.label;
     known.all = group.members;
-    known.all.insert(known.all.end(), group.leaving.begin(), group.leaving.end());
+    for (const NodeId node : group.leaving) {
+      if (!is_among(known.all, node)) known.all.push_back(node);
+      if (known.target == nobody && map.is_forming(id)) known.target = node;
+    }
     if (!is_among(known.all, known.target)) known.target = known.all.front();
   }
   for (const auto& [first, owner] : map.shards) learn(map.shard_of(first), owner);

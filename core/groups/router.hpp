@@ -46,7 +46,16 @@ class Router {
   void fire(Instant now, Out& out);
 
   // Who else may have the map: its members may all be others than it knows.
-  void know(std::vector<NodeId> nodes) { nodes_ = std::move(nodes); }
+  void know(std::vector<NodeId> nodes);
+  // Asks for a newer map, at most once per heartbeat.
+  void read_map(Instant now, Out& out);
+  // Empty unless the latest map that was read has the group.
+  [[nodiscard]] std::string label_of(GroupId group) const {
+    return groups_.contains(group) ? groups_.find(group)->label : std::string();
+  }
+  [[nodiscard]] bool is_deleted(GroupId group) const {
+    return created_at(group) <= number_ && !groups_.contains(group);
+  }
 
   [[nodiscard]] Owner owner_of(const std::string& key) const { return owners_.at(key); }
   [[nodiscard]] std::vector<KeyRange> split_by_owner(const KeyRange& range) const;
@@ -68,6 +77,7 @@ class Router {
   struct Members {
     std::vector<NodeId> all;
     NodeId target;  // is asked next
+    std::string label = {};
     friend bool operator==(const Members&, const Members&) = default;
   };
 
@@ -80,7 +90,6 @@ class Router {
   void refused(Instant now, Ticket ticket, const Outcome& refusal, Out& out);
   void learn(const KeyRange& range, Owner owner);
   void learn(Instant now, const ShardMap& map, Out& out);
-  void read_map(Instant now, Out& out);
 
   Duration attempt_timeout_, patience_, heartbeat_;
   Random random_;

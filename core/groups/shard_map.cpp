@@ -31,6 +31,7 @@ bool can_begin_shard(const std::string& key) {
 
 std::optional<NoChange> grant(ShardMap& map, const MoveShard& wish) {
   if (!holds_shards(map, wish.to)) return NoChange::no_such_group;
+  if (map.is_forming(wish.to)) return NoChange::forming;
   const std::string first = map.shard_of(wish.key).from;
   if (const PendingMove* const pending = map.move_of(first))
     return pending->move.to == wish.to ? std::nullopt : std::optional(NoChange::moving);
@@ -70,6 +71,7 @@ std::optional<NoChange> grant(ShardMap& map, const Balance& /*wish*/) {
 
 std::optional<NoChange> share(ShardMap& map, GroupId group, bool joined) {
   if (!holds_shards(map, group)) return NoChange::no_such_group;
+  if (joined && map.is_forming(group)) return NoChange::forming;
   const auto has_share = [group](const auto& one) {
     return one.first != map_group && one.first != group && one.second.joined;
   };
@@ -98,6 +100,7 @@ void place(ShardMap& map, Group& group, std::vector<NodeId> members) {
 std::optional<NoChange> grant(ShardMap& map, const AddReplica& wish) {
   Group* const group = map.groups.find(wish.group);
   if (group == nullptr) return NoChange::no_such_group;
+  if (map.is_forming(wish.group)) return NoChange::forming;
   std::vector<NodeId> members = group->members;
   if (!is_among(members, wish.node)) members.push_back(wish.node);
   place(map, *group, std::move(members));
@@ -107,6 +110,7 @@ std::optional<NoChange> grant(ShardMap& map, const AddReplica& wish) {
 std::optional<NoChange> grant(ShardMap& map, const RemoveReplica& wish) {
   Group* const group = map.groups.find(wish.group);
   if (group == nullptr) return NoChange::no_such_group;
+  if (map.is_forming(wish.group)) return NoChange::forming;
   std::vector<NodeId> members = group->members;
   std::erase(members, wish.node);
   if (members.empty()) return NoChange::last_replica;
@@ -114,14 +118,33 @@ std::optional<NoChange> grant(ShardMap& map, const RemoveReplica& wish) {
   return std::nullopt;
 }
 
+FlatMap<NodeId, std::size_t> replicas_by_node(const ShardMap& map) {
+  FlatMap<NodeId, std::size_t> held;
+  for (const auto& [id, group] : map.groups) {
+    for (const NodeId member : group.members) ++held[member];
+  }
+  return held;
+}
+
+void add_forming(ShardMap& map, Group group) {
+  group.changed = ++map.number;
+  map.groups.insert(group_created_at(map.number), std::move(group));
+}
+
+// While a group is forming, `leaving` names its founder, if it has one.
+void form_again(ShardMap& map, GroupId id, std::vector<NodeId> founder) {
+  Group group = *map.groups.find(id);
+  map.groups.erase(id);
+  group.leaving = std::move(founder);
+  add_forming(map, std::move(group));
+}
+
 std::optional<NoChange> grant(ShardMap& map, const Vacate& wish) {
   const auto is_another = [&](NodeId node) { return node != wish.node; };
   if (std::none_of(wish.others.begin(), wish.others.end(), is_another))
     return NoChange::last_replica;
-  FlatMap<NodeId, std::size_t> held;
-  for (const auto& one : map.groups) {
-    for (const NodeId member : one.second.members) ++held[member];
-  }
+  FlatMap<NodeId, std::size_t> held = replicas_by_node(map);
+  std::vector<GroupId> forming;
   for (auto& one : map.groups) {
     std::vector<NodeId> members = one.second.members;
     if (!is_among(members, wish.node)) continue;
@@ -133,8 +156,69 @@ std::optional<NoChange> grant(ShardMap& map, const Vacate& wish) {
     ++held[heir];
     std::replace(members.begin(), members.end(), wish.node, heir);
     std::erase(members, nobody);
+    if (map.is_forming(one.first)) forming.push_back(one.first);
     place(map, one.second, std::move(members));
   }
+  for (const GroupId id : forming) form_again(map, id, {});
+  return std::nullopt;
+}
+
+std::optional<NoChange> grant(ShardMap& map, const CancelMove& wish) {
+  const KeyRange shard = map.shard_of(wish.key);
+  const auto is_cancelled = [&](const PendingMove& one) {
+    return one.move.range == shard && map.is_reversal(one);
+  };
+  if (std::any_of(map.moves.begin(), map.moves.end(), is_cancelled)) return std::nullopt;
+  const PendingMove* const pending = map.move_of(shard.from);
+  if (pending == nullptr || pending->published || pending->move.from == system_group)
+    return NoChange::not_cancellable;
+  map.moves.push_back({{++map.number, shard, pending->move.to, pending->move.from}});
+  map.balancing = false;
+  return std::nullopt;
+}
+
+std::optional<NoChange> grant(ShardMap& map, const CreateGroup& wish) {
+  FlatMap<NodeId, std::size_t> held = replicas_by_node(map), led;
+  for (const auto& [id, group] : map.groups) {
+    if (group.label == wish.label) return std::nullopt;
+    ++led[group.members.front()];
+  }
+  if (map.groups.size() > group_limit) return NoChange::too_many_groups;
+  if (wish.nodes.empty() || wish.replicas == 0) return NoChange::last_replica;
+  std::vector<NodeId> members = wish.nodes;
+  const auto sort_by = [&members](FlatMap<NodeId, std::size_t>& counts) {
+    for (const NodeId member : members) counts.insert(member, 0);
+    std::stable_sort(members.begin(), members.end(),
+                     [&](NodeId a, NodeId b) { return counts[a] < counts[b]; });
+  };
+  sort_by(held);
+  members.resize(std::min<std::size_t>(members.size(), wish.replicas));
+  sort_by(led);
+  add_forming(map, {wish.label, std::move(members), false});
+  return std::nullopt;
+}
+
+std::optional<NoChange> grant(ShardMap& map, const ClaimGroup& wish) {
+  if (!map.is_forming(wish.group)) return NoChange::no_such_group;
+  form_again(map, wish.group, {wish.founder});
+  return std::nullopt;
+}
+
+// A copy that the group has yet to drop disappears with the group.
+std::optional<NoChange> grant(ShardMap& map, const DeleteGroup& wish) {
+  if (wish.group == map_group) return NoChange::no_such_group;
+  if (!map.groups.contains(wish.group)) return std::nullopt;
+  const auto owns = [&](const auto& shard) { return shard.second.group == wish.group; };
+  const auto receives = [&](const PendingMove& one) { return one.move.to == wish.group; };
+  if (std::any_of(map.shards.begin(), map.shards.end(), owns) ||
+      std::any_of(map.moves.begin(), map.moves.end(), receives))
+    return NoChange::owns_shards;
+  const bool was_balancing = map.balancing;
+  if (const auto refusal = share(map, wish.group, false)) return refusal;
+  map.balancing = was_balancing;
+  std::erase_if(map.moves, [&](const PendingMove& one) { return one.move.from == wish.group; });
+  map.groups.erase(wish.group);
+  ++map.number;
   return std::nullopt;
 }
 
@@ -164,6 +248,23 @@ const PendingMove* ShardMap::move_of(const std::string& first) const {
   return found == moves.end() ? nullptr : &*found;
 }
 
+// A reversal leads to the group that owned the shard before the reversal began.
+bool ShardMap::is_reversal(const PendingMove& pending) const {
+  const Owner& owner = *shards.find(pending.move.range.from);
+  return owner.group == pending.move.to && owner.since < pending.move.number;
+}
+
+bool ShardMap::is_forming(GroupId group) const {
+  const Group* const found = groups.find(group);
+  return found != nullptr && found->changed == created_at(group);
+}
+
+std::string ShardMap::label_of(GroupId group) const {
+  return group == system_group ? "store" : groups.find(group)->label;
+}
+
+bool needs_one_store_level(const Wish& wish) { return wish.index() >= Wish(CancelMove{}).index(); }
+
 std::string_view name_of(NoChange reason) {
   switch (reason) {
     case NoChange::other_number: return "other_number";
@@ -174,6 +275,11 @@ std::string_view name_of(NoChange reason) {
     case NoChange::last_group: return "last_group";
     case NoChange::too_many_shards: return "too_many_shards";
     case NoChange::last_replica: return "last_replica";
+    case NoChange::low_level: return "low_level";
+    case NoChange::not_cancellable: return "not_cancellable";
+    case NoChange::forming: return "forming";
+    case NoChange::owns_shards: return "owns_shards";
+    case NoChange::too_many_groups: return "too_many_groups";
   }
   return "?";
 }
@@ -181,22 +287,27 @@ std::string_view name_of(NoChange reason) {
 std::optional<NoChange> change(ShardMap& map, const ChangeMap& asked) {
   if (asked.expected != MapNumber{} && asked.expected != map.number) return NoChange::other_number;
   const auto refusal = std::visit([&](const auto& wish) { return grant(map, wish); }, asked.wish);
-  if (!refusal) keep_balancing(map);
+  // After a claim, the map's number must still identify the new group.
+  if (!refusal && !std::holds_alternative<ClaimGroup>(asked.wish)) keep_balancing(map);
   return refusal;
 }
 
 void publish(ShardMap& map, MapNumber move) {
   const auto pending = pending_move(map, move);
   if (pending == map.moves.end() || std::exchange(pending->published, true)) return;
-  map.shards[pending->move.range.from] = {pending->move.to, move};
+  const KeyRange shard = pending->move.range;
+  if (!map.is_reversal(*pending)) map.shards[shard.from] = {pending->move.to, move};
+  // Of a move and its reversal, only one succeeds.
+  std::erase_if(map.moves,
+                [&](const PendingMove& one) { return one.move.range == shard && !one.published; });
   ++map.number;
 }
 
 void end_move(ShardMap& map, MapNumber move) {
   const auto pending = pending_move(map, move);
   if (pending == map.moves.end() || !pending->published) return;
+  if (!map.is_reversal(*pending)) ++map.moved;
   map.moves.erase(pending);
-  ++map.moved;
   ++map.number;
   keep_balancing(map);
 }

@@ -20,6 +20,16 @@ namespace lockstep::groups {
 
 // Each coordinator holds the whole map, and a message carries it.
 inline constexpr std::size_t most_shards = 16384;
+inline constexpr std::size_t group_limit = 4096;  // not counting the map's group
+
+// A group that is created after bootstrap takes its id from the map's number, so no id is reused.
+inline constexpr std::uint32_t created_ids = 1U << 16;
+[[nodiscard]] constexpr GroupId group_created_at(MapNumber number) {
+  return GroupId(created_ids + static_cast<std::uint32_t>(number.value()));
+}
+[[nodiscard]] constexpr MapNumber created_at(GroupId group) {
+  return MapNumber(group.value() > created_ids ? group.value() - created_ids : 1);
+}
 
 struct Group {
   std::string label;
@@ -101,6 +111,12 @@ struct ShardMap {
   [[nodiscard]] bool needs(NodeId node) const;
   // Null where the shard with this first key is not moving.
   [[nodiscard]] const PendingMove* move_of(const std::string& first) const;
+  // Whether this entry of `moves` undoes a cancelled move. Its `from` is that move's target.
+  [[nodiscard]] bool is_reversal(const PendingMove& pending) const;
+  // Whether the group was created and does not have its members yet. It cannot receive shards.
+  [[nodiscard]] bool is_forming(GroupId group) const;
+  // REQUIRES: a group of the map, or the system group.
+  [[nodiscard]] std::string label_of(GroupId group) const;
 };
 
 // What an operator wishes. Asking again for what is so already changes nothing, and is no error.
@@ -180,8 +196,51 @@ struct Vacate {
   }
   friend bool operator==(const Vacate&, const Vacate&) = default;
 };
-using Wish = std::variant<MoveShard, SplitShard, MergeShards, JoinGroup, LeaveGroup, Balance,
-                          AddReplica, RemoveReplica, Vacate>;
+// The remaining changes need one_store_level.
+
+// Also stops balancing. A move whose shard is already frozen finishes instead.
+struct CancelMove {
+  std::string key;  // any key of the shard
+  static constexpr std::string_view name = "cancel_move";
+  static constexpr void fields(auto& self, auto&& visit) { visit("key", self.key); }
+  friend bool operator==(const CancelMove&, const CancelMove&) = default;
+};
+// Adds a spare group, on those of `nodes` that hold the fewest replicas.
+struct CreateGroup {
+  std::string label;
+  std::vector<NodeId> nodes;
+  std::uint32_t replicas = 3;
+  static constexpr std::string_view name = "create_group";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("label", self.label);
+    visit("nodes", self.nodes);
+    visit("replicas", self.replicas);
+  }
+  friend bool operator==(const CreateGroup&, const CreateGroup&) = default;
+};
+// Sent by the map's leader, which then starts the forming group with itself as the only voter. The
+// group gets a new id, so that no id is ever started twice and a failed attempt counts as deleted.
+struct ClaimGroup {
+  GroupId group;
+  NodeId founder;
+  static constexpr std::string_view name = "claim_group";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("group", self.group);
+    visit("founder", self.founder);
+  }
+  friend bool operator==(const ClaimGroup&, const ClaimGroup&) = default;
+};
+// The group must own no shard. It need not be available.
+struct DeleteGroup {
+  GroupId group;
+  static constexpr std::string_view name = "delete_group";
+  static constexpr void fields(auto& self, auto&& visit) { visit("group", self.group); }
+  friend bool operator==(const DeleteGroup&, const DeleteGroup&) = default;
+};
+using Wish =
+    std::variant<MoveShard, SplitShard, MergeShards, JoinGroup, LeaveGroup, Balance, AddReplica,
+                 RemoveReplica, Vacate, CancelMove, CreateGroup, ClaimGroup, DeleteGroup>;
+[[nodiscard]] bool needs_one_store_level(const Wish& wish);
 
 struct ChangeMap {
   Wish wish;
@@ -202,10 +261,15 @@ enum class NoChange : std::uint8_t {
   apart,          // the two shards are in different groups: move one first
   last_group,     // that has a share
   too_many_shards,
-  last_replica
+  last_replica,
+  low_level,  // of the cluster
+  not_cancellable,
+  forming,
+  owns_shards,
+  too_many_groups
 };
 [[nodiscard]] std::string_view name_of(NoChange reason);
-constexpr std::size_t enumerator_count(NoChange /*any*/) { return 8; }
+constexpr std::size_t enumerator_count(NoChange /*any*/) { return 13; }
 
 // REQUIRES, of all four: map.number > 0.
 [[nodiscard]] std::optional<NoChange> change(ShardMap& map, const ChangeMap& asked);

@@ -71,6 +71,13 @@ struct Tables {
   friend bool operator==(const Tables&, const Tables&) = default;
 };
 
+// Of the changes that go with a range: nobody serves it while they travel.
+inline constexpr std::uint64_t history_bytes = std::uint64_t{512} * 1024;
+
+// The rows of a move's next piece, from a store that is at `revision`.
+[[nodiscard]] Piece next_piece(const kv::Store& store, const Tail& tail, kv::Revision revision,
+                               const ReadPiece& asked, std::size_t bytes);
+
 class Shards {
  public:
   using SavedTails = FlatMap<MapNumber, std::vector<Tail::Change>>;
@@ -122,15 +129,13 @@ class Shards {
   [[nodiscard]] bool has_reached(const Move& move, Stage stage) const;
   [[nodiscard]] std::optional<Outcome> settled_step(const Call& call) const;
   [[nodiscard]] Outcome piece(const ReadPiece& asked, std::size_t bytes, const Feed& feed) const;
-  [[nodiscard]] Row row_of(const std::string& key) const;
-  void copy_keys(const KeyRange& range, std::size_t bytes, Piece& piece) const;
-  void copy_tail(const Tail& tail, std::size_t bytes, Piece& piece) const;
   void enter(const Move& move, Stage stage);
   Outcome perform(const Take& asked);
   Outcome perform(const Lend& asked);
   Outcome perform(const Install& asked, Feed& feed);
   Outcome perform(const Freeze& asked);
   Outcome perform(const Drop& asked);
+  Outcome perform(const Recall& asked);
 
   // shards_transactions.cpp
   [[nodiscard]] const TransactionId* underway(const kv::ClientRequest& request,

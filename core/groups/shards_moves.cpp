@@ -9,8 +9,6 @@ namespace {
 
 // By one entry, so that nobody waits long for it.
 constexpr std::size_t most_dropped = 128;
-// Of the changes that go with a range: nobody serves it while they travel.
-constexpr std::uint64_t history_bytes = std::uint64_t{512} * 1024;
 
 std::size_t size_of(const Row& row) {
   constexpr std::size_t around = 8;
@@ -29,7 +27,58 @@ void erase_where(auto& table, const auto& goes) {
   table.erase(std::remove_if(table.begin(), table.end(), goes), table.end());
 }
 
+Row row_of(const kv::Store& store, const std::string& key) {
+  kv::Item item = store.item(key);
+  if (item.revision == kv::Revision{}) return {key, std::nullopt};
+  return {key, std::move(item.value), item.revision, item.lease};
+}
+
+void copy_keys(const kv::Store& store, const Tail& tail, const KeyRange& range, std::size_t bytes,
+               Piece& piece) {
+  const kv::Data& data = store.data();
+  std::size_t size = 0;
+  auto next = data.lower_bound(std::max(range.from, piece.from.key));
+  for (; next != data.end() && range.has(next->first); ++next) {
+    // The tail brings these keys, so writers cannot prolong this phase.
+    if (tail.contains(next->first)) continue;
+    Row row = row_of(store, next->first);
+    size += size_of(row);
+    if (size > bytes && !piece.rows.empty()) {
+      piece.to.key = next->first;
+      return;
+    }
+    piece.rows.push_back(std::move(row));
+  }
+  piece.to = {piece.to.pieces, piece.to.pieces, {}, {}};
+}
+
+void copy_tail(const kv::Store& store, const Tail& tail, std::size_t bytes, Piece& piece) {
+  std::size_t size = 0;
+  auto next = tail.changes().lower_bound({piece.from.revision, piece.from.key});
+  for (; next != tail.changes().end(); ++next) {
+    const auto& [revision, key] = *next;
+    Row row = row_of(store, key);
+    size += size_of(row);
+    if (size > bytes && !piece.rows.empty()) return;
+    piece.rows.push_back(std::move(row));
+    piece.to.revision = revision;
+    piece.to.key = key + '\0';  // the next one there can be
+  }
+  piece.caught_up = true;
+}
+
 }  // namespace
+
+Piece next_piece(const kv::Store& store, const Tail& tail, kv::Revision revision,
+                 const ReadPiece& asked, std::size_t bytes) {
+  Piece piece{asked.cursor, asked.cursor, {}, revision};
+  ++piece.to.pieces;
+  if (asked.cursor.copied == 0)
+    copy_keys(store, tail, asked.move.range, bytes, piece);
+  else
+    copy_tail(store, tail, bytes_in_tail(bytes, asked.cursor), piece);
+  return piece;
+}
 
 // The first key tells for all: the map begins no move of any of them before this one has ended.
 bool Shards::has_reached(const Move& move, Stage stage) const {
@@ -55,7 +104,13 @@ std::optional<Outcome> Shards::settled_step(const Call& call) const {
   } else if (const auto* freeze = std::get_if<Freeze>(&call)) {
     return turn(freeze->move, Stage::leaving, Stage::frozen);
   } else if (const auto* drop = std::get_if<Drop>(&call)) {
+    // The target of a cancelled move drops a range that it has never served.
+    if (!serves(drop->move.range.from) && !has_reached(drop->move, Stage::absent))
+      return std::nullopt;
     return turn(drop->move, Stage::frozen, Stage::absent);
+  } else if (const auto* recall = std::get_if<Recall>(&call)) {
+    if (tables_.holdings.at(recall->move.range.from).number >= recall->reversal) return Done{};
+    if (has_reached(recall->move, Stage::frozen)) return Gone{};
   }
   return std::nullopt;
 }
@@ -76,54 +131,12 @@ Outcome Shards::piece(const ReadPiece& asked, std::size_t bytes, const Feed& fee
   if (!has_reached(asked.move, Stage::leaving)) return Later{Delay::moving};
   const Tail* const tail = tails_.find(asked.move.number);
   if (tail == nullptr) return Gone{};
-  Piece piece{asked.cursor, asked.cursor, {}, tables_.revision};
-  ++piece.to.pieces;
-  if (asked.cursor.copied == 0)
-    copy_keys(asked.move.range, bytes, piece);
-  else
-    copy_tail(*tail, bytes_in_tail(bytes, asked.cursor), piece);
+  Piece piece = next_piece(store_, *tail, tables_.revision, asked, bytes);
   if (piece.caught_up && has_reached(asked.move, Stage::frozen)) {
     piece.last = belongings_of(asked.move.range);
     piece.history = feed.history_of(asked.move.range, history_bytes);
   }
   return piece;
-}
-
-Row Shards::row_of(const std::string& key) const {
-  kv::Item item = store_.item(key);
-  if (item.revision == kv::Revision{}) return {key, std::nullopt};
-  return {key, std::move(item.value), item.revision, item.lease};
-}
-
-void Shards::copy_keys(const KeyRange& range, std::size_t bytes, Piece& piece) const {
-  const kv::Data& data = store_.data();
-  std::size_t size = 0;
-  auto next = data.lower_bound(std::max(range.from, piece.from.key));
-  for (; next != data.end() && range.has(next->first); ++next) {
-    Row row = row_of(next->first);
-    size += size_of(row);
-    if (size > bytes && !piece.rows.empty()) {
-      piece.to.key = next->first;
-      return;
-    }
-    piece.rows.push_back(std::move(row));
-  }
-  piece.to = {piece.to.pieces, piece.to.pieces, {}, {}};
-}
-
-void Shards::copy_tail(const Tail& tail, std::size_t bytes, Piece& piece) const {
-  std::size_t size = 0;
-  auto next = tail.changes().lower_bound({piece.from.revision, piece.from.key});
-  for (; next != tail.changes().end(); ++next) {
-    const auto& [revision, key] = *next;
-    Row row = row_of(key);
-    size += size_of(row);
-    if (size > bytes && !piece.rows.empty()) return;
-    piece.rows.push_back(std::move(row));
-    piece.to.revision = revision;
-    piece.to.key = key + '\0';  // the next one there can be
-  }
-  piece.caught_up = true;
 }
 
 Belongings Shards::belongings_of(const KeyRange& range) const {
@@ -142,8 +155,17 @@ Outcome Shards::perform(const Freeze& asked) {
   return Done{};
 }
 
+// The higher number makes every later step of the move void.
+Outcome Shards::perform(const Recall& asked) {
+  tables_.holdings.assign(asked.move.range, {Stage::serving, asked.reversal, self_});
+  tails_.erase(asked.move.number);
+  return Done{};
+}
+
 Outcome Shards::perform(const Drop& asked) {
   const KeyRange& range = asked.move.range;
+  tables_.arrivals.erase(tables_.holdings.at(range.from).number);
+  enter(asked.move, Stage::frozen);
   for (std::size_t dropped = 0;; ++dropped) {
     const auto next = store_.data().lower_bound(range.from);
     if (next == store_.data().end() || !range.has(next->first)) break;

@@ -22,7 +22,7 @@ class SnapshotPace {
  public:
   explicit SnapshotPace(const Config& config)
       : piece_bytes_(config.piece_bytes),
-        step_(config.time_for_piece() * snapshot_slower_beside_clients),
+        step_(step_of(config)),
         quiet_(config.raft.election_timeout_low) {}
 
   void begun(GroupId group) {
@@ -53,6 +53,13 @@ class SnapshotPace {
   friend bool operator==(const SnapshotPace&, const SnapshotPace&) = default;
 
  private:
+  // Nobody waits for these snapshots, so they gain nothing from a high rate for moves.
+  [[nodiscard]] static Duration step_of(Config config) {
+    constexpr std::uint64_t highest_rate = std::uint64_t{4} * 1024 * 1024;
+    config.move_bytes_per_s = std::min(config.move_bytes_per_s, highest_rate);
+    return config.time_for_piece() * snapshot_slower_beside_clients;
+  }
+
   std::uint64_t piece_bytes_;
   Duration step_, quiet_;
   std::set<GroupId> writers_;

@@ -1,33 +1,10 @@
-// Tail: the keys of a range that have changed since it began to move, in the order of their latest
-// change. It grows with the keys, not with how often they are written.
+// The keys of a moving range that have changed; see core/kv/tail.hpp.
 #pragma once
 
-#include <map>
-#include <set>
-#include <string>
-#include <utility>
-
-#include "core/kv/ids.hpp"
+#include "core/kv/tail.hpp"
 
 namespace lockstep::groups {
 
-class Tail {
- public:
-  using Change = std::pair<kv::Revision, std::string>;
-
-  // REQUIRES: no later change of that key was noted.
-  void note(const std::string& key, kv::Revision at) {
-    kv::Revision& latest = latest_[key];
-    changes_.erase({std::exchange(latest, at), key});
-    changes_.emplace(at, key);
-  }
-  [[nodiscard]] const std::set<Change>& changes() const { return changes_; }
-
-  friend bool operator==(const Tail&, const Tail&) = default;
-
- private:
-  std::map<std::string, kv::Revision> latest_;
-  std::set<Change> changes_;
-};
+using kv::Tail;
 
 }  // namespace lockstep::groups

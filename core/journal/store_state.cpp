@@ -83,7 +83,10 @@ LOCKSTEP_STRUCT(kv::Replica::Backup, name, parts, index, term, asked)
 LOCKSTEP_CLASS(kv::Underway, x.places_)
 LOCKSTEP_CLASS(kv::Feed, x.changes_, x.inherited_, x.horizon_, x.bytes_, x.limit_)
 LOCKSTEP_CLASS(kv::Store, x.limits_, x.data_, x.versions_, x.fences_, x.guarded_, x.sessions_,
-               x.owners_, x.answers_, x.stamps_, x.leases_, x.tokens_, x.time_, x.scans_)
+               x.owners_, x.answers_, x.stamps_, x.leases_, x.tokens_, x.handover_, x.time_,
+               x.scans_)
+LOCKSTEP_STRUCT(kv::Handover, bootstrap, frozen_at, tail)
+LOCKSTEP_CLASS(kv::Tail, x.latest_, x.changes_)
 LOCKSTEP_STRUCT(kv::Limits, sessions, answers, deduplicate)
 LOCKSTEP_CLASS(kv::Versions, x.versions_, x.present_, x.last_, x.kept_)
 LOCKSTEP_STRUCT(kv::Versions::Version, key, content, longest, sights)

@@ -85,9 +85,35 @@ struct ReadBackup {
   friend bool operator==(const ReadBackup&, const ReadBackup&) = default;
 };
 inline constexpr Duration backup_patience = seconds(10);
+// The steps by which a store hands its keys over to groups (handover.hpp), from level 5 on. Each is
+// an entry of the log, may be repeated, and is answered with Completed when it is applied.
+struct BeginHandover {
+  std::string bootstrap;  // describes the groups; not empty
+  static constexpr std::string_view name = "begin_handover";
+  static constexpr void fields(auto& self, auto&& visit) { visit("bootstrap", self.bootstrap); }
+  friend bool operator==(const BeginHandover&, const BeginHandover&) = default;
+};
+struct FreezeKeys {
+  static constexpr std::string_view name = "freeze_keys";
+  static constexpr void fields(auto& /*self*/, auto&& /*visit*/) {}
+  friend bool operator==(const FreezeKeys&, const FreezeKeys&) = default;
+};
+// Deletes some of the frozen keys.
+struct DropKeys {
+  static constexpr std::string_view name = "drop_keys";
+  static constexpr void fields(auto& /*self*/, auto&& /*visit*/) {}
+  friend bool operator==(const DropKeys&, const DropKeys&) = default;
+};
+struct HandoverStep {
+  std::variant<BeginHandover, FreezeKeys, DropKeys> step;
+  static constexpr std::string_view name = "handover_step";
+  static constexpr void fields(auto& self, auto&& visit) { visit("step", self.step); }
+  friend bool operator==(const HandoverStep&, const HandoverStep&) = default;
+};
+
 using Request = std::variant<ClientRequest, OpenSession, Campaign, TransferLeadership,
                              ChangeMembers, ListMembers, NameMembers, TakeSnapshot, AskReadIndex,
-                             ReadBackup, Consent, RaiseLevel>;
+                             ReadBackup, Consent, RaiseLevel, HandoverStep>;
 
 // A leader's entry, at level 2: the log's time goes on. It carries the limits, so that it does the
 // same on every server, whatever each is configured with.
@@ -121,7 +147,8 @@ struct BeginBoundLeases {
 
 // What the log holds. The first two are at their places in Request, so such a request is its own
 // command.
-using Command = std::variant<ClientRequest, OpenSession, Tick, BeginRevisions, BeginBoundLeases>;
+using Command =
+    std::variant<ClientRequest, OpenSession, Tick, BeginRevisions, BeginBoundLeases, HandoverStep>;
 
 // Replies. Each echoes the serial it answers; 0 where the request has none.
 

@@ -108,6 +108,8 @@ void Replica::ask(Instant now, RequestId id, const Request& request, Out& out) {
       answer(out, id, read_backup(now, wish));
     else if constexpr (std::is_same_v<Wish, AskReadIndex>)
       begin_read(now, index_only, said_);
+    else if constexpr (std::is_same_v<Wish, HandoverStep>)
+      hand_over(now, id, wish, out);
     else if constexpr (!is_client)
       raft_.request(now, RequestId{}, wish, said_);
     return !is_client;
@@ -122,13 +124,32 @@ void Replica::ask(Instant now, RequestId id, const Request& request, Out& out) {
     return answer(out, id, Busy{serial});
   if (asked != nullptr && is_read(asked->operation))
     return read(now, id, serial, asked->operation, out);
-  if (std::exchange(writes_term_, raft_.term()) != raft_.term() && config_.sessions)
-    underway_.gather(raft_.log(), applied_);
+  begin_writing();
   if (asked != nullptr && settle(id, *asked, out)) return;
   const auto index = propose(now, request, said_);
   if (!index) return answer(out, id, Busy{serial});
   wait_for(*index, {id, serial});
   if (asked != nullptr && config_.sessions) underway_.add(*index, *asked);
+}
+
+void Replica::begin_writing() {
+  if (std::exchange(writes_term_, raft_.term()) != raft_.term() && config_.sessions)
+    underway_.gather(raft_.log(), applied_);
+}
+
+void Replica::hand_over(Instant now, RequestId id, const HandoverStep& step, Out& out) {
+  if (!leads()) return answer(out, id, NotLeader{{}, raft_.leader()});
+  // Leases are bound from the same level on.
+  if (!state_.leases().binds()) return answer(out, id, Busy{});
+  begin_writing();
+  const auto index = propose(now, Command(step), said_);
+  if (!index) return answer(out, id, Busy{});
+  wait_for(*index, {id, Serial{}});
+}
+
+Reply Replica::reply_to_read(Serial serial, const Operation& read) const {
+  if (state_.has_handed_over(read)) return Busy{serial};
+  return Completed{serial, look(read)};
 }
 
 bool Replica::settle(RequestId id, const ClientRequest& request, Out& out) {
@@ -146,7 +167,7 @@ bool Replica::settle(RequestId id, const ClientRequest& request, Out& out) {
 
 void Replica::read(Instant now, RequestId id, Serial serial, const Operation& read, Out& out) {
   if (config_.reads == Reads::local) {
-    answer(out, id, Completed{serial, look(read)});
+    answer(out, id, reply_to_read(serial, read));
     return;
   }
   const auto pending = [&] { return PendingRead{id, serial, read}; };
@@ -325,8 +346,7 @@ void Replica::answer_reads(Out& out) {
     const auto taken = take_read(id);
     check(!taken.empty(), "Raft confirms a read once");
     const PendingRead& read = taken.mapped();
-    answer(out, read.id,
-           read.read ? Reply(Completed{read.serial, look(*read.read)}) : ReadReady{applied_});
+    answer(out, read.id, read.read ? reply_to_read(read.serial, *read.read) : ReadReady{applied_});
   }
   confirmed_.clear();
 }

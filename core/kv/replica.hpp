@@ -78,6 +78,9 @@ class Replica : public raft::ReplicatedStateMachine<Store, PendingWrite, Pending
   void tend_snapshot(Instant now, Out& out);
   void answer_reads(Out& out);
   void tick(Instant now);
+  void begin_writing();
+  void hand_over(Instant now, RequestId id, const HandoverStep& step, Out& out);
+  [[nodiscard]] Reply reply_to_read(Serial serial, const Operation& read) const;
   void begin_revisions(Instant now, Out& out);
   [[nodiscard]] Reply read_backup(Instant now, const ReadBackup& asked);
   void end_backup();

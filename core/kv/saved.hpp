@@ -241,9 +241,31 @@ struct SavedBoundLeases {
   friend bool operator==(const SavedBoundLeases&, const SavedBoundLeases&) = default;
 };
 
-using Saved =
-    std::variant<SavedValue, SavedSession, SavedVersion, SavedTime, Fences, SavedGuarded, TakenOver,
-                 SavedRevisions, SavedStamp, SavedLease, SavedToken, SavedOwner, SavedBoundLeases>;
+// Written once a handover has begun (handover.hpp).
+struct SavedHandover {
+  std::string bootstrap;
+  Revision frozen_at;
+  static constexpr std::string_view name = "saved_handover";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("bootstrap", self.bootstrap);
+    visit("frozen_at", self.frozen_at);
+  }
+  friend bool operator==(const SavedHandover&, const SavedHandover&) = default;
+};
+struct SavedTailKey {
+  std::string key;
+  Revision changed_at;
+  static constexpr std::string_view name = "saved_tail_key";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("key", self.key);
+    visit("changed_at", self.changed_at);
+  }
+  friend bool operator==(const SavedTailKey&, const SavedTailKey&) = default;
+};
+
+using Saved = std::variant<SavedValue, SavedSession, SavedVersion, SavedTime, Fences, SavedGuarded,
+                           TakenOver, SavedRevisions, SavedStamp, SavedLease, SavedToken,
+                           SavedOwner, SavedBoundLeases, SavedHandover, SavedTailKey>;
 
 }  // namespace lockstep::kv
 

@@ -10,6 +10,7 @@ std::size_t size_of(const Saved& saved) {
   constexpr std::size_t around = 16;
   if (const auto* value = std::get_if<SavedValue>(&saved))
     return around + value->key.size() + value->value.size();
+  if (const auto* changed = std::get_if<SavedTailKey>(&saved)) return around + changed->key.size();
   if (const auto* session = std::get_if<SavedSession>(&saved))
     return around * (1 + session->session.answers.size());
   if (const auto* token = std::get_if<SavedToken>(&saved)) {

@@ -50,6 +50,8 @@ Reply Store::apply(raft::LogIndex index, const Command& command, Feed* feed) {
   if (std::holds_alternative<OpenSession>(command)) return open(index);
   if (const auto* tick = std::get_if<Tick>(&command)) {
     pass_time(turn, *tick);
+  } else if (const auto* step = std::get_if<HandoverStep>(&command)) {
+    hand_over(index, *step);
   } else if (!has_revisions()) {
     begin_revisions(index);
     if (feed != nullptr) feed->begin_after(index);
@@ -69,7 +71,8 @@ void Store::pass_time(const Turn& turn, const Tick& tick) {
 
 void Store::end_idle_sessions(Duration limit) {
   const auto has_ended = [&](const auto& one) {
-    return limit > Duration{} && time_ - *one.second.idle_since >= limit;
+    return limit > Duration{} && time_ - *one.second.idle_since >= limit &&
+           !handover_.predates_freeze(one.first);
   };
   for (auto& one : sessions_) {
     if (!one.second.idle_since) one.second.idle_since = time_;
@@ -133,6 +136,7 @@ std::optional<Reply> Store::turned_away(const ClientRequest& request) const {
 }
 
 Reply Store::execute(Turn turn, const ClientRequest& request) {
+  if (has_handed_over(request.operation)) return Busy{request.serial};
   if (auto no = has_revisions() ? turned_away(request) : std::nullopt) return std::move(*no);
   if (!limits_.deduplicate || is_read(request.operation)) {
     return Completed{request.serial, perform(turn, request.operation)};
@@ -271,6 +275,7 @@ void Store::begin_scan(Purpose purpose) {
   leases_.save(others);
   if (purpose == for_snapshot) leases_.save_bound(others);  // a restore ends all leases
   tokens_.save(others);
+  if (purpose == for_snapshot) save_handover(others);
   stamps_.begin_scan(purpose);
   // Told from the back: in ascending order restore() appends each session, and moves none.
   std::reverse(others.begin(), others.end());
@@ -300,6 +305,10 @@ void Store::restore(std::vector<Saved>&& part) {
                    [&](SavedStamp& one) { restore_stamp(one); },
                    [&](SavedLease& one) { add_lease(one.id, one.lease); },
                    [&](SavedBoundLeases& some) { leases_.restore(some); },
+                   [&](SavedHandover& one) {
+                     handover_ = {std::move(one.bootstrap), one.frozen_at, {}};
+                   },
+                   [&](SavedTailKey& one) { handover_.tail.note(one.key, one.changed_at); },
                    [&](SavedToken& one) { tokens_.restore(std::move(one)); },
                    [&](SavedOwner& one) { owners_[one.session] = one.owner; },
                    [&](SavedVersion& version) { versions_.restore(std::move(version)); }},

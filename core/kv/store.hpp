@@ -21,6 +21,7 @@
 #include "core/base/flat_map.hpp"
 #include "core/kv/feed.hpp"
 #include "core/kv/guarded.hpp"
+#include "core/kv/handover.hpp"
 #include "core/kv/leases.hpp"
 #include "core/kv/protocol.hpp"
 #include "core/kv/saved.hpp"
@@ -69,6 +70,12 @@ class Store {
   [[nodiscard]] const Stamps& stamps() const { return stamps_; }
   [[nodiscard]] const Leases& leases() const { return leases_; }
   [[nodiscard]] const Tokens& tokens() const { return tokens_; }
+  [[nodiscard]] const Handover& handover() const { return handover_; }
+  [[nodiscard]] bool has_handed_over(const Operation& operation) const {
+    return handover_.is_frozen() && touches_keys(operation);
+  }
+  // The reply to a write that must not go to the groups, because this store may have applied it.
+  [[nodiscard]] std::optional<Reply> answer_before_freeze(const ClientRequest& request) const;
   [[nodiscard]] std::size_t session_count() const { return sessions_.size(); }
   [[nodiscard]] bool has_session(SessionId id) const { return sessions_.contains(id); }
   [[nodiscard]] std::size_t cached_answers(SessionId id) const;
@@ -125,6 +132,10 @@ class Store {
   void forget(Answers& answers, Answers::iterator end);  // those before `end`
   void change(const std::string& key);                   // is about to happen to its value
 
+  // handover.cpp
+  void hand_over(Revision revision, const HandoverStep& asked);
+  void save_handover(std::vector<Saved>& pieces) const;
+
   // store_actions.cpp
   void begin_revisions(Revision since);
   void restore_stamp(const SavedStamp& saved);
@@ -159,6 +170,7 @@ class Store {
   Stamps stamps_;
   Leases leases_;
   Tokens tokens_;
+  Handover handover_;
   Duration time_;
   std::array<std::optional<Scan>, 2> scans_;  // by Purpose
 };

@@ -159,6 +159,7 @@ std::optional<Refused> Store::steps_refusal(const Authorized& asked, const std::
 
 void Store::write(const Turn& turn, const Step& step, TokenId by, LeaseId lease) {
   change(step.key);
+  if (handover_.is_copying()) handover_.tail.note(step.key, turn.revision);
   auto at = data_.lower_bound(Sought{step.key});
   const bool is_new = at == data_.end() || at->first != step.key;
   if (is_new) at = data_.try_emplace(at, step.key);
@@ -185,6 +186,7 @@ void Store::erase(const Turn& turn, const std::string& key, Happened how) {
   const auto at = data_.find(key);
   if (at == data_.end()) return;
   change(key);
+  if (handover_.is_copying()) handover_.tail.note(key, turn.revision);
   let_go(key, at->second, stamps_.erase(key));
   versions_.leave(key, at->second);
   data_.erase(at);
@@ -201,8 +203,9 @@ void Store::add_lease(LeaseId id, const Lease& lease) {
 }
 
 void Store::end_lease(const Turn& turn, LeaseId id, Happened how) {
-  for (const std::string& key : leases_.keys_of(id, std::numeric_limits<std::size_t>::max()))
-    erase(turn, key, how);
+  // Frozen keys are deleted by the group that receives them.
+  const std::size_t most = handover_.is_frozen() ? 0 : std::numeric_limits<std::size_t>::max();
+  for (const std::string& key : leases_.keys_of(id, most)) erase(turn, key, how);
   stamps_.refund(leases_.remove(id).owner, lease_weight);
 }
 

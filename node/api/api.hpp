@@ -182,6 +182,8 @@ class Api final : public Streams {
   void run_guarded(kv::Guard guard, const net::HttpAnswer& answer);
 
   // api_groups.cpp
+  [[nodiscard]] bool lacks_map(const Exchange& exchange);
+  void shard_cluster(const Json& asked, const Exchange& exchange);
   void hand_groups_over(const Exchange& exchange);
   void survey(const net::HttpAnswer& answer, const std::function<Json(const Overview&)>& show,
               bool is_fresh = true);

@@ -4,13 +4,19 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/groups/config.hpp"
+#include "core/groups/system_group.hpp"
 #include "node/api/api.hpp"
 #include "node/api/groups_requests.hpp"
 #include "node/api/groups_responses.hpp"
 #include "node/services/answers.hpp"
+#include "node/store/groups_bootstrap.hpp"
 
 namespace lockstep::node {
 namespace {
+
+constexpr const char* already_sharded =
+    "this cluster is already sharded; add groups with lockstepctl groups create";
 
 net::HttpResponse no_map() {
   return answers::failed("no member of the group map answers; start a majority of them");
@@ -31,9 +37,13 @@ struct Surveying {
 
 }  // namespace
 
+bool Api::lacks_map(const Exchange& exchange) {
+  return !driver_.replica().store().handover().has_begun() && lacks(Feature::groups, exchange);
+}
+
 void Api::survey(const net::HttpAnswer& answer, const std::function<Json(const Overview&)>& show,
                  bool is_fresh) {
-  service().read_map(
+  service().map_service().read_map(
       is_fresh, [this, answer, show, is_fresh](std::optional<groups::ShardMap>&& map) {
         if (!map) return is_fresh ? survey(answer, show, false) : answer(no_map());
         const auto tell = [answer, show](const Overview& all) {
@@ -46,22 +56,23 @@ void Api::survey(const net::HttpAnswer& answer, const std::function<Json(const O
             std::chrono::nanoseconds(config_.kv.raft.election_timeout_high.ns() * 3 / 2));
         all->deadline.async_wait([all](const net::ErrorCode& /*or_cancelled*/) { all->end(); });
         for (const auto& one : map->groups) {
-          service().ask_groups(groups::Survey{one.first},
-                               [all, group = one.first](groups::Reply&& reply) {
-                                 if (auto* const report = std::get_if<groups::Report>(&reply))
-                                   all->overview.reports[group] = std::move(*report);
-                                 if (--all->open == 0) all->end();
-                               });
+          service().map_service().ask_groups(
+              groups::Survey{one.first}, [all, group = one.first](groups::Reply&& reply) {
+                if (auto* const report = std::get_if<groups::Report>(&reply))
+                  all->overview.reports[group] = std::move(*report);
+                if (--all->open == 0) all->end();
+              });
         }
       });
 }
 
 void Api::show_groups(Exchange& exchange) {
-  if (lacks(Feature::groups, exchange)) return;
+  if (lacks_map(exchange)) return;
   if (exchange.request.parameter("map") == nullptr) return survey(exchange.answer, groups_json);
-  service().read_map(false, [answer = exchange.answer](std::optional<groups::ShardMap>&& map) {
-    answer(map ? answers::json(200, groups_json({*std::move(map), {}})) : no_map());
-  });
+  service().map_service().read_map(
+      false, [answer = exchange.answer](std::optional<groups::ShardMap>&& map) {
+        answer(map ? answers::json(200, groups_json({*std::move(map), {}})) : no_map());
+      });
 }
 
 void Api::show_leaders(Exchange& exchange) {
@@ -80,15 +91,59 @@ void Api::show_cluster(Exchange& exchange) {
   });
 }
 
+void Api::shard_cluster(const Json& asked, const Exchange& exchange) {
+  const auto refuse = [&](const std::string& reason) { exchange.answer(refused(409, reason)); };
+  const auto request = shard_request_in(asked);
+  if (!request)
+    return exchange.answer(refused(
+        400,
+        R"(the body must be {"shard":COUNT}, with 1 to 4096 groups, and may have "force":true)"));
+  if (go_elsewhere(exchange) || lacks_actions(exchange)) return;
+  const raft::Configuration& cluster = driver_.raft().configuration();
+  if (has_groups(cluster.cluster)) return refuse(already_sharded);
+  if (cluster.level < groups::one_store_level)
+    return refuse(advice_on(groups::NoChange::low_level));
+  if (cluster.is_joint() || !cluster.wanted.empty())
+    return refuse("the members are changing; wait until lockstepctl members shows no change");
+  if (config_.election.mode && !request->force)
+    return refuse(
+        "this cluster runs an election, whose Fencing-Token a sharded cluster accepts only for "
+        "guarded values; if no client sends it with other writes, add --force");
+  if (driver_.raft().leader() == nobody) return exchange.answer(answers::failed("no_leader"));
+  GroupsConfig wanted;
+  wanted.count = request->count;
+  wanted.replicas = config_.groups.replicas;
+  wanted.split_bytes = config_.groups.split_bytes;
+  Founding founding = founding_of(wanted, cluster.voters);
+  groups::begin_with_conversion(founding.map);
+  kv::BeginHandover begin;
+  wire::encode(founding, begin.bootstrap);
+  // Only the first request takes effect, and the store shows which one that was.
+  const auto outcome = [this, count = founding.map.groups.size()] {
+    const auto first = wire::decode<Founding>(driver_.replica().store().handover().bootstrap);
+    if (!first) return answers::failed("the store did not take the request; it is safe to retry");
+    if (first->map.groups.size() != count) return refused(409, already_sharded);
+    return answers::json(202, {{"outcome", "begun"}, {"number", 1}});
+  };
+  gateway_.ask_once(
+      driver_.raft().leader(), kv::HandoverStep{std::move(begin)},
+      [this, outcome, answer = exchange.answer](std::optional<kv::Reply>&& reply) {
+        if (!reply || std::holds_alternative<kv::LeadershipLost>(*reply))
+          return answer(answers::unknown("the store has lost its leader; it is safe to retry"));
+        read_here(answer, outcome);
+      });
+}
+
 void Api::change_groups(Exchange& exchange) {
-  if (lacks(Feature::groups, exchange)) return;
   const Json asked = json_of_client(exchange.request.body);
-  service().read_map(false, [this, asked,
-                             answer = exchange.answer](std::optional<groups::ShardMap>&& map) {
+  if (asked.contains("shard")) return shard_cluster(asked, exchange);
+  if (lacks_map(exchange)) return;
+  service().map_service().read_map(true, [this, asked, answer = exchange.answer](
+                                             std::optional<groups::ShardMap>&& map) {
     if (!map) return answer(no_map());
-    auto wish = map_change_in(asked, *map, driver_.raft().roster().nodes());
+    auto wish = map_change_in(asked, *map, driver_.raft().roster(), config_.groups.replicas);
     if (const auto* wrong = std::get_if<std::string>(&wish)) return answer(refused(400, *wrong));
-    service().ask_groups(
+    service().map_service().ask_groups(
         groups::ChangeMap{std::get<groups::Wish>(std::move(wish))},
         [answer](groups::Reply&& reply) {
           const auto* const changed = std::get_if<groups::MapChanged>(&reply);
@@ -101,12 +156,13 @@ void Api::change_groups(Exchange& exchange) {
 }
 
 void Api::hand_groups_over(const Exchange& exchange) {
-  if (lacks(Feature::groups, exchange)) return;
-  service().ask_groups(groups::HandOver{}, [answer = exchange.answer](groups::Reply&& reply) {
-    const auto* const done = std::get_if<groups::HandedOver>(&reply);
-    if (done == nullptr) return answer(no_map());
-    answer(answers::json(200, {{"outcome", "done"}, {"still_leads", done->left}}));
-  });
+  if (lacks_map(exchange)) return;
+  service().map_service().ask_groups(
+      groups::HandOver{}, [answer = exchange.answer](groups::Reply&& reply) {
+        const auto* const done = std::get_if<groups::HandedOver>(&reply);
+        if (done == nullptr) return answer(no_map());
+        answer(answers::json(200, {{"outcome", "done"}, {"still_leads", done->left}}));
+      });
 }
 
 // Nobody is asked before a learner goes, as the services are before a voter does.
@@ -118,8 +174,8 @@ void Api::unless_replicas_stay(std::vector<NodeId> leaving, const net::HttpAnswe
                         [id](const raft::Member& one) { return one.node == id; });
   });
   if (leaving.empty()) return then();
-  service().read_map(true, [leaving, answer,
-                            next = std::move(then)](std::optional<groups::ShardMap>&& map) {
+  service().map_service().read_map(true, [leaving, answer, next = std::move(then)](
+                                             std::optional<groups::ShardMap>&& map) {
     if (!map) return answer(no_map());
     for (const NodeId id : leaving) {
       if (map->needs(id))

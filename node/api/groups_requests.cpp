@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "node/config/groups.hpp"
 #include "node/config/json_bytes.hpp"
 
 namespace lockstep::node {
@@ -11,13 +12,16 @@ namespace {
 constexpr const char* no_map_change =
     R"(a change is {"split":KEY}, {"merge":KEY}, {"move":KEY,"to":GROUP}, {"balance":true}, )"
     R"({"join":GROUP}, {"leave":GROUP}, {"add_replica":ID,"of":GROUP}, )"
-    R"({"remove_replica":ID,"of":GROUP} or {"vacate":ID})";
+    R"({"remove_replica":ID,"of":GROUP}, {"vacate":ID}, {"cancel":KEY}, )"
+    R"({"create":GROUP}, {"delete":GROUP} or {"shard":COUNT})";
 
 // Keeps the first thing that is wrong.
 struct MapChangeReader {
   const Json& json;
   const groups::ShardMap& map;
-  const std::vector<NodeId>& nodes;
+  const Roster& members;
+  std::uint32_t replicas;
+  std::vector<NodeId> nodes = members.nodes();
   std::string wrong = {};
 
   groups::GroupId group(const char* field) {
@@ -36,7 +40,18 @@ struct MapChangeReader {
     return id;
   }
 
+  groups::CreateGroup new_group() {
+    const std::string label = json["create"].is_string() ? json["create"].get<std::string>() : "";
+    if (!is_group_name(label) || label == "map")
+      wrong =
+          "create: not a valid group name; use up to 64 letters, digits, _ and -, and neither map "
+          "nor store";
+    return {label, Roster{{}, members.voters, {}, {}}.nodes(), replicas};
+  }
   std::optional<groups::Wish> of_one_field() {
+    if (auto key = bytes_in(json, "cancel")) return groups::CancelMove{*key};
+    if (json.contains("create")) return new_group();
+    if (json.contains("delete")) return groups::DeleteGroup{group("delete")};
     if (auto key = bytes_in(json, "split")) return groups::SplitShard{*key};
     if (auto key = bytes_in(json, "merge")) return groups::MergeShards{*key};
     if (json.contains("balance") && json["balance"] == true) return groups::Balance{};
@@ -63,13 +78,22 @@ struct MapChangeReader {
 }  // namespace
 
 std::variant<std::string, groups::Wish> map_change_in(const Json& json, const groups::ShardMap& map,
-                                                      const std::vector<NodeId>& nodes) {
+                                                      const Roster& members,
+                                                      std::uint32_t replicas) {
   if (!json.is_object() || json.empty() || json.size() > 2) return no_map_change;
-  MapChangeReader reader{json, map, nodes};
+  MapChangeReader reader{json, map, members, replicas};
   const auto wish = json.size() == 1 ? reader.of_one_field() : reader.of_two_fields();
   if (!wish) return no_map_change;
   if (!reader.wrong.empty()) return reader.wrong;
   return *wish;
+}
+
+std::optional<ShardRequest> shard_request_in(const Json& json) {
+  const Json count = json["shard"], force = json.value("force", Json(false));
+  if (!count.is_number_unsigned() || count == 0 || count > groups::group_limit ||
+      !force.is_boolean() || json.size() != 1 + json.count("force"))
+    return std::nullopt;
+  return ShardRequest{count.get<std::uint32_t>(), force.get<bool>()};
 }
 
 std::string advice_on(groups::NoChange refusal) {
@@ -84,6 +108,18 @@ std::string advice_on(groups::NoChange refusal) {
     case last_group: return "no other group accepts shards; run lockstepctl groups join first";
     case too_many_shards: return "there are 16384 shards; merge some first";
     case last_replica: return "a group would have no replica left; add another one first";
+    case low_level:
+      return "this needs a cluster at level 5; with all members running, run lockstepctl upgrade "
+             "--finish";
+    case not_cancellable:
+      return "that shard is not being copied between two groups; lockstepctl groups lists the "
+             "moves";
+    case forming:
+      return "that group is still being created; start all of its members, or delete it";
+    case owns_shards:
+      return "that group owns or is receiving shards; run lockstepctl groups leave or groups "
+             "cancel first";
+    case too_many_groups: return "there are 4096 groups; delete one first";
   }
   return "the map has changed meanwhile; look at it again";
 }

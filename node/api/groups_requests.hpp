@@ -5,14 +5,24 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/roster.hpp"
 #include "core/groups/shard_map.hpp"
 #include "node/config/json.hpp"
 
 namespace lockstep::node {
 
-// Or what is wrong with it. `nodes`: the members of the cluster.
-[[nodiscard]] std::variant<std::string, groups::Wish> map_change_in(
-    const Json& json, const groups::ShardMap& map, const std::vector<NodeId>& nodes);
+// Or what is wrong with it. A new group gets so many `replicas`.
+[[nodiscard]] std::variant<std::string, groups::Wish> map_change_in(const Json& json,
+                                                                    const groups::ShardMap& map,
+                                                                    const Roster& members,
+                                                                    std::uint32_t replicas);
+
+struct ShardRequest {
+  std::uint32_t count = 0;  // of groups
+  bool force = false;
+};
+// Empty if the body is malformed. REQUIRES: it has the field "shard".
+[[nodiscard]] std::optional<ShardRequest> shard_request_in(const Json& json);
 
 // Why, and what to do.
 [[nodiscard]] std::string advice_on(groups::NoChange refusal);

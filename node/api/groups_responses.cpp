@@ -45,18 +45,30 @@ Json group_json(const groups::Group& group, const groups::Report* report) {
 
 Json groups_json(const Overview& all) {
   const groups::ShardMap& map = all.map;
-  const auto label_of = [&](groups::GroupId id) { return map.groups.find(id)->label; };
+  const auto label_of = [&](groups::GroupId id) { return map.label_of(id); };
   Json groups = Json::array(), shards = Json::array(), moves = Json::array();
   for (const auto& [id, group] : map.groups)
     groups.push_back(group_json(group, all.reports.find(id)));
   for (const auto& [first, owner] : map.shards)
     shards.emplace_back(range_json(map.shard_of(first)))["group"] = label_of(owner.group);
-  for (const auto& [move, published] : map.moves)
+  for (const groups::PendingMove& pending : map.moves) {
+    // A reversal is shown as a step of the move that it undoes.
+    const groups::Move& move = pending.move;
+    const bool undoes = map.is_reversal(pending);
+    if (undoes && !pending.published) {
+      for (Json& shown : moves) {
+        if (bytes_in(shown, "from") == move.range.from) shown["step"] = "cancelling";
+      }
+      continue;
+    }
     moves.emplace_back(range_json(move.range))
         .update({{"number", move.number.value()},
-                 {"source", label_of(move.from)},
-                 {"target", label_of(move.to)},
-                 {"step", published ? "dropping" : "copying"}});
+                 {"source", label_of(undoes ? move.to : move.from)},
+                 {"target", label_of(undoes ? move.from : move.to)},
+                 {"step", undoes              ? "cancelled"
+                          : pending.published ? "dropping"
+                                              : "copying"}});
+  }
   return {{"number", map.number.value()}, {"balancing", map.balancing},
           {"moved", map.moved},           {"groups", std::move(groups)},
           {"shards", std::move(shards)},  {"moves", std::move(moves)}};

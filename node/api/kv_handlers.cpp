@@ -239,16 +239,24 @@ void Api::route(kv::Operation&& operation, Exchange& exchange, Show show) {
 
 // A value may be stale where the client says so; that its token is good may not.
 void Api::read_locally(kv::Operation read, const Exchange& exchange, bool may_be_stale, Show show) {
-  auto look = [this, may_be_stale, asked = std::move(read), shown = std::move(show)] {
+  auto look = [this, may_be_stale, asked = std::move(read), shown = std::move(show),
+               answer = exchange.answer] {
+    // The cluster may have become sharded while the read was waiting.
+    if (!service().is_in_system_group(asked)) return run(kv::Operation(asked), answer, shown);
     net::HttpResponse response = shown(driver_.replica().look(asked));
     if (may_be_stale)
       response.headers.emplace_back("Lockstep-Applied",
                                     std::to_string(driver_.replica().applied().value()));
-    return response;
+    answer(std::move(response));
   };
   if (exchange.is_current || (may_be_stale && !Authenticator::is_revocable(exchange.by)))
-    return exchange.answer(look());
-  read_here(exchange.answer, std::move(look));
+    return look();
+  reads_.wait([this, answer = exchange.answer, then = std::move(look),
+               begun = net::now()](bool is_current) {
+    if (!is_current) return answer(answers::failed("timed_out"));
+    record(true, begun);
+    then();
+  });
 }
 
 bool Api::takes_fence(const Exchange& exchange, std::optional<kv::Fence>& fence) const {

@@ -66,6 +66,7 @@ std::string Api::members_json() const {
        {"cluster_id", named ? Json(fmt::format("{:016x}", is.cluster.value())) : Json()},
        {"level", named ? is.level : 1},
        {"newest_level", raft::newest_level},
+       {"sharded", service().unsupported(Feature::groups).empty()},
        {"index", raft.configured_at().value()},
        {"committed", raft.commit() >= raft.configured_at()},
        {"changing", is.is_joint() || !is.wanted.empty()},

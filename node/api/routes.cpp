@@ -119,7 +119,7 @@ constexpr Route table[] = {
     {"POST", "/v1/admin/members", Caller::admin, any_body, "Add and remove members",
      [](Api& api, Exchange& e) { api.change_members(e); }},
     {"POST", "/v1/admin/groups", Caller::admin, any_body,
-     "Split, merge or move shards, or add or remove replicas",
+     "Shard the cluster, or change its shards, groups or replicas",
      [](Api& api, Exchange& e) { api.change_groups(e); }},
     {"POST", "/v1/admin/upgrade", Caller::admin, no_body,
      "Raise the cluster feature level; older versions can no longer read the log",

@@ -14,14 +14,6 @@ constexpr auto of_groups = [](auto member) {
   return [member](auto& c) -> auto& { return c.groups.*member; };
 };
 
-bool is_group_name(const std::string& name) {
-  const auto fits = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';
-  };
-  return !name.empty() && name.size() <= 64 && name != "store" &&
-         std::all_of(name.begin(), name.end(), fits);
-}
-
 // What a file has as a list or an object; in a word "A,B" or "NAME=A,NAME=B".
 std::vector<Value> parts_of(const Value& value, char between, bool named) {
   if (value.kind == Value::Kind::list || value.kind == Value::Kind::object) return value.children;
@@ -119,24 +111,33 @@ Key hold_key() {
 
 }  // namespace
 
+bool is_group_name(const std::string& name) {
+  const auto fits = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';
+  };
+  return !name.empty() && name.size() <= 64 && name != "store" &&
+         std::all_of(name.begin(), name.end(), fits);
+}
+
 std::vector<Key> group_keys() {
-  return {shards_key(),
-          whole_key("groups.count", 0, 4096, of_groups(&GroupsConfig::count),
-                    "Number of groups to bootstrap, as an alternative to groups.shards; shards "
-                    "spread over the groups as they grow; 0 keeps the store in one Raft group"),
-          whole_key("groups.split_bytes", 4096, std::uint64_t{1} << 30,
-                    of_groups(&GroupsConfig::split_bytes),
-                    "Size above which a shard is split automatically; applies with groups.count"),
-          whole_key("groups.replicas", 1, 9, of_groups(&GroupsConfig::replicas),
-                    "Number of replicas per group at bootstrap, limited to the number of members"),
-          group_members_key(),
-          hold_key(),
-          whole_key("groups.piece_bytes", 1, kv::page_bytes, of_groups(&GroupsConfig::piece_bytes),
-                    "Size of the pieces in which a moving shard or a group's snapshot is sent"),
-          whole_key("groups.move_bytes_per_s", 0, std::uint64_t{1} << 40,
-                    of_groups(&GroupsConfig::move_bytes_per_s),
-                    "Maximum rate of each shard move; under client load, moves use 1/16 of this "
-                    "rate and snapshots 1/8; 0 means unlimited")};
+  return {
+      shards_key(),
+      whole_key("groups.count", 0, 4096, of_groups(&GroupsConfig::count),
+                "Number of groups to bootstrap, as an alternative to groups.shards; shards "
+                "spread over the groups as they grow; 0 keeps the store in one Raft group"),
+      whole_key("groups.split_bytes", 4096, std::uint64_t{1} << 30,
+                of_groups(&GroupsConfig::split_bytes),
+                "Size above which a shard is split automatically; applies with groups.count"),
+      whole_key("groups.replicas", 1, 9, of_groups(&GroupsConfig::replicas),
+                "Number of replicas of each new group, limited to the number of members"),
+      group_members_key(),
+      hold_key(),
+      whole_key("groups.piece_bytes", 1, kv::page_bytes, of_groups(&GroupsConfig::piece_bytes),
+                "Size of the pieces in which a moving shard or a group's snapshot is sent"),
+      whole_key(
+          "groups.move_bytes_per_s", 0, std::uint64_t{1} << 40,
+          of_groups(&GroupsConfig::move_bytes_per_s),
+          "Maximum rate of each shard move; moves slow down under client load; 0 means unlimited")};
 }
 
 }  // namespace lockstep::node

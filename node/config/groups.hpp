@@ -17,12 +17,14 @@ struct GroupsConfig {
   std::map<std::string, std::vector<NodeId>> members;  // of some groups; the others are dealt
   std::uint32_t replicas = 3;
   std::uint64_t split_bytes = std::uint64_t{64} * 1024 * 1024;
-  std::uint64_t piece_bytes = std::uint64_t{8} * 1024;
-  std::uint64_t move_bytes_per_s = std::uint64_t{4} * 1024 * 1024;
+  std::uint64_t piece_bytes = std::uint64_t{32} * 1024;
+  std::uint64_t move_bytes_per_s = std::uint64_t{128} * 1024 * 1024;
   std::vector<std::string> hold;
   bool is_coordinator = false;  // by lockstepd's flag
 
   [[nodiscard]] bool is_on() const { return count > 0 || !shards.empty(); }
 };
+
+[[nodiscard]] bool is_group_name(const std::string& name);
 
 }  // namespace lockstep::node

@@ -27,6 +27,7 @@ struct Listing {
   Joined joined;
   std::string cluster_id;
   bool has_self = false;
+  bool says_sharded = false;  // older versions do not say
 };
 
 // Of an answer to GET /v1/members; nothing where it is none, or its log names nobody.
@@ -35,6 +36,7 @@ std::optional<Listing> listing_in(const std::string& text, NodeId self) {
     const Json json = Json::parse(text);
     Listing listing{{json.at("cluster").get<std::string>(), ""},
                     json.at("cluster_id").get<std::string>()};
+    listing.says_sharded = json.value("sharded", false);
     std::string& members = listing.joined.members;
     for (const Json& member : json.at("members")) {
       const auto id = member.at("id").get<std::uint32_t>();
@@ -198,7 +200,8 @@ NodeId id_to_join_with(const Config& config) {
         "join: no cluster answers at {}; give the API address of a running member", at));
   if (!told)
     throw ConfigError(fmt::format("join: {} asks for a token; set LOCKSTEP_ADMIN_TOKEN", at));
-  if (!has_groups(raft::ClusterId(std::strtoull(told->cluster_id.c_str(), nullptr, 16))))
+  if (!told->says_sharded &&
+      !has_groups(raft::ClusterId(std::strtoull(told->cluster_id.c_str(), nullptr, 16))))
     throw ConfigError(fmt::format(
         "--coordinator: the cluster at {} is not sharded; send requests directly to its members",
         at));

@@ -98,7 +98,7 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
       gateway_(std::make_unique<Gateway>(
           io_, config_, static_cast<std::uint64_t>(net::now().ns()) ^ config.id.value(),
           [this](NodeId at, std::uint64_t number, kv::Request&& request) {
-            driver_.ask(at, number, std::move(request));
+            ask_store(at, number, std::move(request));
           })),
       driver_(io_, config_, store_, events_, log,
               [this](NodeId from, std::uint64_t number, kv::Reply&& reply) {
@@ -122,6 +122,7 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
       signals_(io_, SIGTERM, SIGINT),
       last_call_(io_),
       certificate_watch_(io_) {
+  plain_service_.set_successor(coordinator_);
   had_terminal_ = !is_ignored(SIGHUP) && has_terminal();
   signals_.add(SIGHUP);
   api_.use_counters([this] { return http_.counters(); });
@@ -151,8 +152,9 @@ void Node::start() {
   driver_.start();
   api_.doorkeeper().start();
   look_at_exposure();
-  look_at_groups();
+  services_.find<GroupsService>()->reach(driver_.raft().configuration().level);
   services_.start();
+  look_at_groups();
   for (const auto& [key, reason] : flaws_in_certificate(config_, std::time(nullptr)))
     log_.warning("TLS between members will fail", {{"key", key}, {"reason", reason}});
   look_at_certificate();
@@ -185,26 +187,47 @@ void Node::look_at_exposure() {
 KeyValueService& Node::select_service() {
   const raft::ClusterId id = driver_.raft().configuration().cluster;
   const bool is_configured = config_.groups.is_on() || config_.groups.is_coordinator;
-  return (id != raft::ClusterId() ? has_groups(id) : is_configured) ? coordinator_ : plain_service_;
+  return (id != raft::ClusterId() ? is_sharded(id, driver_.replica().store()) : is_configured)
+             ? coordinator_
+             : plain_service_;
+}
+
+// An operation that began before the cluster became sharded continues in the groups, under the same
+// session and serial.
+void Node::ask_store(NodeId at, std::uint64_t number, kv::Request&& request) {
+  const auto* const asked = std::get_if<kv::ClientRequest>(&request);
+  if (asked == nullptr || !driver_.replica().store().has_handed_over(asked->operation))
+    return driver_.ask(at, number, std::move(request));
+  coordinator_.ask_once(at, std::move(request),
+                        [this, at, number](std::optional<kv::Reply>&& reply) {
+                          if (reply) gateway_->heard(at, number, *std::move(reply));
+                        });
 }
 
 void Node::look_at_groups() const {
   const raft::ClusterId id = driver_.raft().configuration().cluster;
-  const bool is_one = id != raft::ClusterId()
-                          ? !has_groups(id)
-                          : !has_groups(driver_.membership().new_id(driver_.raft()));
-  if (config_.groups.is_on() && is_one)
+  const bool wants_groups = config_.groups.is_on();
+  if (id != raft::ClusterId()) {
+    if ((wants_groups || config_.listen_agenda) && !has_groups(id) &&
+        !services_.find<GroupsService>()->is_founded())
+      log_.warning(
+          "groups.* and listen.agenda have no effect until the cluster is sharded; run lockstepctl "
+          "shard");
+  } else if (wants_groups && !has_groups(driver_.membership().new_id(driver_.raft()))) {
     throw ConfigError(
-        "groups: this cluster was bootstrapped as one group and cannot be sharded; remove "
-        "groups.*, or bootstrap a new cluster with empty data directories and copy the keys");
+        "groups: this cluster was bootstrapped as one group; remove groups.*, then run lockstepctl "
+        "upgrade --finish and lockstepctl shard");
+  } else if (config_.listen_agenda && !wants_groups && !config_.groups.is_coordinator &&
+             !config_.join) {
+    throw ConfigError(
+        "listen.agenda: the calendar needs a sharded cluster; set groups.count, and see "
+        "docs/tutorials/calendar.md");
+  }
 }
 
 void Node::serve_agenda() {
   if (!config_.listen_agenda) return;
   const Address& at = *config_.listen_agenda;
-  if (!config_.groups.is_on() && !config_.groups.is_coordinator && !config_.join)
-    throw ConfigError(
-        "listen.agenda: the calendar needs a sharded cluster; see docs/tutorials/calendar.md");
   if (!is_here(at) && !config_.https.enabled && !config_.insecure)
     throw ConfigError(
         "listen.agenda: other hosts would send passwords in clear text; set https.certificate with "

@@ -59,6 +59,7 @@ class Node {
   void reload();
   void look_at_exposure();
   void look_at_groups() const;
+  void ask_store(NodeId at, std::uint64_t number, kv::Request&& request);
   void serve_agenda();
   void note_founding();
   void look_at_certificate();

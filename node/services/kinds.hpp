@@ -22,8 +22,8 @@ inline constexpr ServiceKind kinds[] = {
     {"messages", "this node keeps no messages; messages.mode turns them on"},
     {"files", "this node shares no files; files.mode turns that on"},
     {"groups",
-     "this cluster is not sharded; set groups.shards or groups.count when you bootstrap a "
-     "cluster"}};
+     "this cluster is not sharded; run lockstepctl shard, or set groups.shards or groups.count "
+     "when you bootstrap a cluster"}};
 }  // namespace services
 
 constexpr std::size_t enumerator_count(ServiceId) { return std::size(services::kinds); }

@@ -46,7 +46,10 @@ class OwnChanges final : public Changes {
 
   void find_start(const kv::Span& /*span*/, std::optional<kv::Revision> after,
                   Start then) override {
-    then(after && is_forgotten(*after) ? too_old : after.value_or(replica_.applied()));
+    // After a handover, the groups continue from the freeze.
+    const kv::Handover& handover = replica_.store().handover();
+    const kv::Revision now = handover.is_frozen() ? handover.frozen_at : replica_.applied();
+    then(after && is_forgotten(*after) ? too_old : after.value_or(now));
   }
   [[nodiscard]] bool is_forgotten(kv::Revision after) const override {
     return after < replica_.feed().horizon();

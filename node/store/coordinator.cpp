@@ -20,7 +20,11 @@ Coordinator::Coordinator(net::asio::io_context& io, const Config& config, StoreD
       part_(part),
       log_(log),
       unheld_(config.groups.hold.begin(), config.groups.hold.end()),
-      leases_(host, gateway, part) {}
+      leases_(host, gateway, part) {
+  part_.on_system_message([this](NodeId from, groups::Message&& message) {
+    serve_system_group(from, std::move(message));
+  });
+}
 
 std::string_view Coordinator::unsupported(Feature feature) const {
   if (feature == Feature::token_bytes)
@@ -35,11 +39,8 @@ std::string_view Coordinator::unsupported(Feature feature) const {
 
 bool Coordinator::is_in_system_group(const kv::Operation& operation) const {
   const auto* const asked = std::get_if<kv::Authorized>(&operation);
-  if (asked == nullptr) return kv::plain_kind(operation) == kv::Plain::none;
-  if (const auto* wish = std::get_if<kv::Transaction>(&asked->action))
-    return wish->conditions.empty() && wish->then.empty() && wish->otherwise.empty();
-  return !kv::is_read(operation) && !std::holds_alternative<kv::RevokeLease>(asked->action) &&
-         !std::holds_alternative<kv::Procedure>(asked->action);
+  return !kv::touches_keys(operation) &&
+         (asked == nullptr || !std::holds_alternative<kv::RevokeLease>(asked->action));
 }
 
 void Coordinator::run(kv::Operation&& operation, Gateway::Done&& done) {
@@ -90,6 +91,8 @@ void Coordinator::ask_once(NodeId at, kv::Request&& any, Gateway::DoneOnce done)
   if (given == nullptr || is_in_system_group(given->operation))
     return gateway_.ask_once(leader != nobody ? leader : at, std::move(any), std::move(done));
   auto& request = std::get<kv::ClientRequest>(any);
+  if (auto known = driver_.replica().store().answer_before_freeze(request))
+    return done(std::move(known));
   const auto was_opened = [this, id = request.session] {
     return id.value() <= driver_.replica().applied().value();
   };

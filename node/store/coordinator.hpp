@@ -68,6 +68,7 @@ class Coordinator final : public KeyValueService {
 
   // coordinator_upkeep.cpp
   void found();
+  void serve_system_group(NodeId from, groups::Message&& message);
   void ask_for_replicas();
 
   net::asio::io_context& io_;

@@ -2,27 +2,47 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/groups/system_group.hpp"
 #include "core/wire/codec.hpp"
 #include "node/store/coordinator.hpp"
 
 namespace lockstep::node {
 
 void Coordinator::end_of_burst() {
-  if (!node::has_groups(driver_.raft().configuration().cluster)) return;
+  const raft::Configuration& cluster = driver_.raft().configuration();
+  const kv::Handover& handover = driver_.replica().store().handover();
+  // The log names a level only when all members can read it, even before that entry is committed.
+  part_.reach(cluster.level);
+  if (!has_groups(cluster.cluster) && !handover.has_begun()) return;
   if (!part_.is_founded()) return found();
   const Instant now = net::now();
   if (!part_.runs() || now < looks_next_) return;
   probe_groups(now);
-  leases_.collect(now);
+  if (!handover.is_copying()) leases_.collect(now);
   if (!unheld_.empty() && !asks_) ask_for_replicas();
   // It looks at every lease, and takes no more than a twentieth of the time for that.
   looks_next_ = now + std::max(config_.kv.raft.heartbeat, (net::now() - now) * 20);
 }
 
+void Coordinator::serve_system_group(NodeId from, groups::Message&& message) {
+  if (auto* const inquiry = std::get_if<groups::LeaseInquiry>(&message))
+    return leases_.hear(from, std::move(*inquiry));
+  const auto& ask = std::get<groups::Ask>(message);
+  const auto answer = [this, from, ask](const std::optional<kv::Reply>& reply) {
+    part_.send(from, groups::answer_of_system_group(driver_.replica(), ask,
+                                                    config_.groups.piece_bytes, reply));
+  };
+  if (const auto step = groups::handover_step_for(driver_.replica(), ask.word))
+    gateway_.ask_once(config_.id, *step, answer);
+  else
+    answer(std::nullopt);
+}
+
 void Coordinator::found() {
   const kv::Store& store = driver_.replica().store();
-  if (const auto kept = store.data().find(founding_key); kept != store.data().end()) {
-    part_.found(kept->second);
+  if (const kv::Handover& handover = store.handover();
+      handover.has_begun() || store.data().contains(founding_key)) {
+    part_.found(handover.has_begun() ? handover.bootstrap : store.data().at(founding_key));
     return net::asio::post(io_, [] {});
   }
   if (founds_ || !config_.groups.is_on() || !store.has_revisions()) return;

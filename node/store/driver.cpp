@@ -106,7 +106,8 @@ kv::Reply for_asker(kv::Reply&& reply, std::uint64_t number) {
 bool writes(const kv::Request& request) {
   const auto* asked = std::get_if<kv::ClientRequest>(&request);
   return asked != nullptr ? !kv::is_read(asked->operation)
-                          : std::holds_alternative<kv::OpenSession>(request);
+                          : std::holds_alternative<kv::OpenSession>(request) ||
+                                std::holds_alternative<kv::HandoverStep>(request);
 }
 
 }  // namespace
@@ -350,7 +351,6 @@ bool StoreDriver::deliver(NodeId from, std::string_view bytes) {
                         },
                         [&](LeadsLog) { on_leads_log_(from); },
                         [&](const Traced& write) { on_traced_(write); },
-                        [&](LeaseInquiry& one) { on_lease_inquiry_(from, std::move(one)); },
                         [&](Ping ping) { pings_.hear(net::now(), from, ping); },
                         [&](Poll& poll) { on_poll_(from, std::move(poll)); }, [](const Parcel&) {}},
              *envelope);

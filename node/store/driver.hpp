@@ -79,9 +79,6 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   // To all others, and from them.
   void announce(const Envelope& word);
   void send(NodeId to, const Envelope& envelope, net::Channel channel = net::Channel::reliable);
-  void on_lease_inquiry(std::function<void(NodeId from, LeaseInquiry&&)> hear) {
-    on_lease_inquiry_ = std::move(hear);
-  }
   void on_traced(std::function<void(const Traced&)> hear) { on_traced_ = std::move(hear); }
   void on_leads_log(std::function<void(NodeId from)> hear) { on_leads_log_ = std::move(hear); }
 
@@ -152,7 +149,6 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   std::function<void(NodeId from, Poll&&)> on_poll_;
   std::function<void(NodeId from)> on_leads_log_ = [](NodeId) {};
   std::function<void(const Traced&)> on_traced_ = [](const Traced&) {};
-  std::function<void(NodeId from, LeaseInquiry&&)> on_lease_inquiry_;
   net::Transport transport_;
   net::asio::steady_timer look_again_;  // whether there is a cluster, while it knows none
   net::asio::steady_timer dial_again_;  // elsewhere, whoever does not answer

@@ -91,22 +91,8 @@ struct Traced {
   friend bool operator==(const Traced&, const Traced&) = default;
 };
 
-// Asks which of these leases have ended, or names those that have (lease_collector.hpp). Sent only
-// to members that know level 5.
-struct LeaseInquiry {
-  std::vector<kv::LeaseId> leases;
-  bool have_ended = false;
-  static constexpr std::string_view name = "lease_inquiry";
-  static constexpr void fields(auto& self, auto&& visit) {
-    visit("leases", self.leases);
-    visit("have_ended", self.have_ended);
-  }
-  friend bool operator==(const LeaseInquiry&, const LeaseInquiry&) = default;
-};
-
 // On the wire an alternative is its place here: add at the end only.
-using Envelope =
-    std::variant<raft::Message, Asked, Replied, Parcel, Poll, Ping, LeadsLog, Traced, LeaseInquiry>;
+using Envelope = std::variant<raft::Message, Asked, Replied, Parcel, Poll, Ping, LeadsLog, Traced>;
 
 // A parcel without a copy of its message, which may be large.
 struct ParcelView {

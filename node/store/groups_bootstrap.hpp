@@ -2,12 +2,15 @@
 //
 // Its id is even, so every member knows from the first configuration on that its keys are not in
 // the store. The store's one key is the Founding, which whoever is first writes there.
+//
+// A cluster that is sharded later keeps its odd id, and has the Founding in kv::Handover.
 #pragma once
 
 #include <string_view>
 #include <vector>
 
 #include "core/groups/shard_map.hpp"
+#include "core/kv/store.hpp"
 #include "core/raft/configuration.hpp"
 #include "node/config/groups.hpp"
 
@@ -15,6 +18,11 @@ namespace lockstep::node {
 
 [[nodiscard]] constexpr bool has_groups(raft::ClusterId id) {
   return id != raft::ClusterId() && id.value() % 2 == 0;
+}
+
+// Whether clients' keys are in groups, as far as this replica of the store knows.
+[[nodiscard]] inline bool is_sharded(raft::ClusterId id, const kv::Store& store) {
+  return has_groups(id) || store.handover().is_frozen();
 }
 
 inline constexpr const char* founding_key = "groups";

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/groups/founding.hpp"
+#include "core/groups/system_group.hpp"
 #include "net/storage/folder.hpp"
 #include "node/services/records.hpp"
 #include "node/services/store_options.hpp"
@@ -17,12 +18,13 @@ namespace {
 constexpr const char* first_map = "first_map";
 
 // What is configured for one log and one feed is shared by the groups.
-groups::Config machine_config(const Config& config, const Founding& founding) {
+groups::Config machine_config(const Config& config, const Founding& founding, std::uint32_t level) {
   const auto share_of = [&](std::uint64_t bytes) {
     constexpr std::uint64_t least = std::uint64_t{1024} * 1024;
     return std::min(bytes, std::max(least, bytes / (founding.map.groups.size() - 1)));
   };
   groups::Config own;
+  own.level = level;
   own.raft = config.kv.raft;
   own.raft.snapshot_bytes = share_of(own.raft.snapshot_bytes);
   own.map_members = founding.map.groups.find(groups::map_group)->members;
@@ -84,7 +86,7 @@ void GroupsService::found(const std::string& bytes) {
 }
 
 void GroupsService::run() {
-  load({node_.config.id, machine_config(node_.config, founding_.value()), true_random()});
+  load({node_.config.id, machine_config(node_.config, founding_.value(), level_), true_random()});
   begin(std::exchange(recovered_, {}));
   follow(roster_);
 }
@@ -103,6 +105,31 @@ void GroupsService::end_of_burst(Duration sync) {
   }
   if (const bool full = is_full(); std::exchange(is_full_, full) != full) report_disk(full);
   if (synced(sync)) release(machine().released());
+}
+
+bool GroupsService::deliver(NodeId from, std::string_view bytes) {
+  auto message = wire::decode<groups::Message>(bytes);
+  if (message) dispatch(from, std::move(*message));
+  return message.has_value();
+}
+
+void GroupsService::dispatch(NodeId from, groups::Message&& message) {
+  if (groups::is_for_system_group(message))
+    to_system_(from, std::move(message));
+  else if (runs())
+    receive(from, std::move(message));
+}
+
+void GroupsService::send(NodeId to, groups::Message&& message) {
+  if (to != node_.config.id) return ServiceDriver::send(to, std::move(message));
+  net::asio::post(io_,
+                  [this, to, own = std::move(message)]() mutable { dispatch(to, std::move(own)); });
+}
+
+void GroupsService::reach(std::uint32_t level) {
+  if (level <= level_) return;
+  level_ = level;
+  if (runs()) ask(groups::ClusterLevel{level});
 }
 
 void GroupsService::follow(const Roster& roster) {
@@ -152,10 +179,10 @@ GroupsService::Sums GroupsService::sums() const {
   return sums;
 }
 
-const std::string& GroupsService::label_of(groups::GroupId group) const {
-  static const std::string unknown = "?";
+std::string GroupsService::label_of(groups::GroupId group) const {
   const groups::Group* const found = founding_.value().map.groups.find(group);
-  return found != nullptr ? found->label : unknown;
+  const std::string label = found != nullptr ? found->label : machine().router().label_of(group);
+  return label.empty() ? fmt::format("#{}", group.value()) : label;
 }
 
 void GroupsService::add_metrics(Exposition& out) const {

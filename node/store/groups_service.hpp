@@ -36,12 +36,15 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   // It runs when the records that this makes are durable. Throws net::LogDamaged.
   void found(const std::string& encoded);
   [[nodiscard]] Sums sums() const;
+  // Sets the receiver of the messages for the system group (core/groups/system_group.hpp).
+  using Receiver = std::function<void(NodeId from, groups::Message&& message)>;
+  void on_system_message(Receiver receiver) { to_system_ = std::move(receiver); }
   [[nodiscard]] bool hands_over() const { return hands_over_; }
 
   void start() override;
-  bool deliver(NodeId from, std::string_view message) override {
-    return ServiceDriver::deliver(from, message);
-  }
+  bool deliver(NodeId from, std::string_view bytes) override;
+  void send(NodeId to, groups::Message&& message) override;
+  void reach(std::uint32_t level) override;
   void end_of_burst(Duration sync) override;
   void follow(const Roster& roster) override;
   // The map's leader moves the replicas off a voter that leaves, and consents when that is done.
@@ -55,7 +58,8 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
  private:
   void read(const std::string& encoded);
   void run();
-  [[nodiscard]] const std::string& label_of(groups::GroupId group) const;
+  [[nodiscard]] std::string label_of(groups::GroupId group) const;
+  void dispatch(NodeId from, groups::Message&& message);
 
   // groups::Node itself drops messages that a full disk cannot take.
   [[nodiscard]] bool fills_disk(const groups::Message&) const override { return false; }
@@ -70,6 +74,8 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   std::optional<Founding> founding_;
   bool is_full_ = false, hands_over_ = false;
   Roster roster_;
+  std::uint32_t level_ = 0;
+  Receiver to_system_;
   Streams* streams_ = nullptr;
 };
 

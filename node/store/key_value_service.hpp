@@ -49,6 +49,13 @@ class KeyValueService {
     return feature == Feature::groups ? kind_of(ServiceId::groups).missing : "";
   }
 
+  // While a plain cluster is being sharded, it serves the keys, but its successor has the shard
+  // map.
+  void set_successor(KeyValueService& successor) { successor_ = &successor; }
+  [[nodiscard]] KeyValueService& map_service() {
+    return successor_ != nullptr && driver_.replica().store().handover().has_begun() ? *successor_
+                                                                                     : *this;
+  }
   // Without data groups, the shard map is empty and no group answers.
   virtual void read_map(bool /*is_fresh*/, Then<groups::ShardMap> then) {
     then(groups::ShardMap());
@@ -63,6 +70,7 @@ class KeyValueService {
  protected:
   StoreDriver& driver_;
   Gateway& gateway_;
+  KeyValueService* successor_ = nullptr;
 };
 
 }  // namespace lockstep::node

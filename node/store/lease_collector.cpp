@@ -5,76 +5,34 @@
 namespace lockstep::node {
 namespace {
 
-constexpr std::size_t deletions_in_flight = 1024, examinations_in_flight = 256;
-constexpr std::size_t leases_in_an_inquiry = 16'384;
-// While any lease exists, the store's leader writes at least one entry per second.
-constexpr Duration store_is_stalled_after = milliseconds(1250);
-constexpr Duration between_inquiries = milliseconds(250);
+constexpr std::size_t examinations_in_flight = 256;
 
 }  // namespace
 
 LeaseCollector::LeaseCollector(StoreDriver& host, Gateway& gateway, GroupsService& part)
-    : driver_(host), gateway_(gateway), part_(part) {
-  driver_.on_lease_inquiry([this](NodeId from, LeaseInquiry&& one) { hear(from, std::move(one)); });
-}
+    : driver_(host), gateway_(gateway), part_(part) {}
 
-// A lease's id is the index of its grant, so a store that is further and lacks it has ended it.
 bool LeaseCollector::has_ended(kv::LeaseId lease) const {
-  const kv::Replica& store = driver_.replica();
-  return lease.value() <= store.applied().value() && store.store().leases().find(lease) == nullptr;
+  return groups::has_ended(driver_.replica(), lease);
 }
 
 void LeaseCollector::collect(Instant now) {
-  const std::set<kv::LeaseId> ended_before = std::exchange(ended_, {});
-  const std::set<InGroup> keyless_before = std::exchange(keyless_, {});
-  const bool inquires = should_inquire(now);
-  LeaseInquiry inquiry;
-  for (const groups::GroupId group : part_.machine().groups()) {
-    const groups::Replica* const replica = part_.machine().replica(group);
-    if (replica == nullptr || !replica->leads()) continue;
-    const groups::Shards& shards = replica->state().shards();
-    for (const kv::LeaseId lease : shards.leases()) {
-      if (ended_before.contains(lease) || has_ended(lease)) {
-        // A client that revokes a lease has until the next look to delete the keys itself, so that
-        // watches do not report them as expired.
-        ended_.insert(lease);
-        if (ended_before.contains(lease)) delete_keys({group, lease});
-      } else if (inquires) {
-        inquiry.leases.push_back(lease);
-        if (inquiry.leases.size() == leases_in_an_inquiry)
-          driver_.announce(std::exchange(inquiry, {}));
-      } else if (!shards.store().leases().has_keys(lease) &&
-                 driver_.replica().store().leases().is_bound(lease)) {
-        // Once is enough: if another group still has keys, that group will notice when they go.
-        keyless_.emplace(group, lease);
-        if (!keyless_before.contains({group, lease})) suspect(lease);
-      }
+  const groups::LeaseExpiry::Work work =
+      expiry_.look(now, driver_.replica(), part_.machine(), driver_.membership().common_level());
+  for (const groups::EndLease& deletion : work.deletions)
+    part_.ask(deletion, [this, deletion](groups::Reply&& /*any*/) { expiry_.finished(deletion); });
+  for (const groups::LeaseInquiry& inquiry : work.inquiries) {
+    for (const Member& member : driver_.members()) {
+      if (member.id != driver_.raft().self()) part_.send(member.id, inquiry);
     }
   }
-  if (!inquiry.leases.empty()) driver_.announce(std::move(inquiry));
+  suspects_.insert(work.keyless.begin(), work.keyless.end());
   examine_suspects();
 }
 
-bool LeaseCollector::should_inquire(Instant now) {
-  const raft::LogIndex applied = driver_.replica().applied();
-  if (std::exchange(applied_, applied) != applied) inquires_at_ = now + store_is_stalled_after;
-  if (now < inquires_at_) return false;
-  inquires_at_ = now + between_inquiries;
-  return driver_.membership().common_level() >= raft::bound_leases_level;
-}
-
-void LeaseCollector::hear(NodeId from, LeaseInquiry&& inquiry) {
-  std::vector<kv::LeaseId>& leases = inquiry.leases;
-  if (inquiry.have_ended) return ended_.insert(leases.begin(), leases.end());
-  std::erase_if(leases, [this](kv::LeaseId lease) { return !has_ended(lease); });
-  if (!leases.empty()) driver_.send(from, LeaseInquiry{std::move(leases), true});
-}
-
-// Whatever the reply is, the next look finds the keys that are left.
-void LeaseCollector::delete_keys(InGroup lease) {
-  if (deleting_.size() >= deletions_in_flight || !deleting_.insert(lease).second) return;
-  part_.ask(groups::EndLease{lease.first, lease.second, true},
-            [this, lease](groups::Reply&& /*any*/) { deleting_.erase(lease); });
+void LeaseCollector::hear(NodeId from, groups::LeaseInquiry inquiry) {
+  if (auto ended = expiry_.hear(driver_.replica(), std::move(inquiry)))
+    part_.send(from, *std::move(ended));
 }
 
 void LeaseCollector::examine_suspects() {

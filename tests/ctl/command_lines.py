@@ -35,7 +35,9 @@ LOCKSTEPCTL = [
     ("tokens revoke", "shop", {}),
     *((word, given, {"--detach": SWITCH}) for word, given in (
         ("groups add", "g1 2"), ("groups remove", "g1 2"), ("groups vacate", "2"), ("groups join", "g1"),
+        ("groups create", "g1"), ("groups delete", "g1"), ("groups cancel", "k"),
         ("groups leave", "g1"), ("split", "k"), ("merge", "k"), ("move", "k g1"), ("balance", ""))),
+    ("shard", "2", {"--detach": SWITCH, "--force": SWITCH}),
     ("transfer", "2", {}),
     ("campaign", "2", {}),
     ("faults", "2", {

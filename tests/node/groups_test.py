@@ -241,7 +241,7 @@ def check_growth_and_backup(build, folder):
         stop(anew, 1)
         anew.words = lambda node: words
         anew.start(1)
-        check(anew.processes[1].wait(30) == 78, "whose keys are not hidden by groups.* later", anew.log(1)[-300:])
+        check(until(lambda: ask(anew.api[1], "GET", "/v1/kv/k000").status == 200), "groups.* hides no keys later")
 
 
 def check_example(build, folder):

@@ -23,13 +23,15 @@ using MapJson = node::Json;
 
 struct MapWords {
   std::string key, group;
-  std::uint32_t member = 0;
-  bool detach = false;
+  std::uint32_t member = 0, count = 0;
+  bool detach = false, force = false;
 };
 
-MapJson ask_of_map(const Common& common, const std::vector<Known>& all, Order order) {
+MapJson ask_of_map(const Common& common, const std::vector<Known>& all, Order order,
+                   bool may_lag = false) {
   order.place = anybody(all);
   const Answer answer = give_patiently(common, all, order);
+  if (may_lag && answer.status == 404) return {{"number", 0}};  // it is not sharded yet
   if (answer.status == 504) throw Stop(exit_unknown, order.place.text() + ": " + reason_in(answer));
   expect_done(order, answer);
   MapJson said = MapJson::parse(answer.body, nullptr, false);
@@ -87,16 +89,35 @@ int show_groups(const Common& common) {
                                                                                : exit_failed;
 }
 
+bool has_key(const MapJson& range, const MapJson& cancellation) {
+  const std::string key = node::bytes_in(cancellation, "cancel").value();
+  const auto to = node::bytes_in(range, "to");
+  return node::bytes_in(range, "from") <= key && (!to || key < *to);
+}
+
+std::string owner_of(const MapJson& map, const MapJson& cancellation) {
+  for (const MapJson& shard : map.at("shards")) {
+    if (has_key(shard, cancellation)) return shard.at("group");
+  }
+  return "";
+}
+
 // Of what was begun up to that number, and of what balancing begins after it.
 std::string still_to_do(const MapJson& map, const MapJson& wish, std::uint64_t number) {
   if (map.at("number") < number) return "the map is behind";
   const bool balances = wish.contains("balance") || wish.contains("join") || wish.contains("leave");
   for (const MapJson& move : map.at("moves")) {
+    if (wish.contains("shard") && move.at("source") == "store")
+      return "the keys move to the first group";
+    if (node::bytes_in(wish, "cancel") && move.at("step") == "cancelling" && has_key(move, wish))
+      return "the move's source has to confirm";
     if (balances ||
         (wish.contains("to") && move.at("target") == wish["to"] && move.at("number") <= number))
       return fmt::format("{} move to {}", keys_text(move), move.value("target", ""));
   }
   for (const MapJson& group : map.at("groups")) {
+    if (group.at("changing") == true && wish.value("create", "") == group.value("name", ""))
+      return group.value("name", "") + " is waiting for its members";
     if (group.at("changing") == true &&
         (wish.contains("vacate") || wish.value("of", "") == group.value("name", "")))
       return group.value("name", "") + " changes its members";
@@ -108,6 +129,12 @@ int change_map(const Common& common, const MapWords& words, const MapJson& wish)
   constexpr auto before_a_word = std::chrono::seconds(2);
   require_token(common);
   const std::vector<Known> all = discover(common);
+  const auto read_map = [&] {
+    return ask_of_map(common, all, {.place = {}, .target = "/v1/groups?map", .method = "GET"},
+                      wish.contains("shard"));
+  };
+  const bool cancels = node::bytes_in(wish, "cancel").has_value();
+  const std::string source = cancels ? owner_of(read_map(), wish) : "";
   const std::uint64_t number =
       ask_of_map(common, all,
                  {.place = {}, .target = "/v1/admin/groups", .body = node::dumped(wish)})
@@ -115,9 +142,12 @@ int change_map(const Common& common, const MapWords& words, const MapJson& wish)
   const auto begun = std::chrono::steady_clock::now();
   for (std::string told; !words.detach;
        std::this_thread::sleep_for(std::chrono::milliseconds(50))) {
-    const MapJson map =
-        ask_of_map(common, all, {.place = {}, .target = "/v1/groups?map", .method = "GET"});
+    const MapJson map = read_map();
     const std::string rest = still_to_do(map, wish, number);
+    if (rest.empty() && cancels && owner_of(map, wish) != source)
+      throw Stop(
+          exit_failed,
+          "the move finished before it could be cancelled; move the shard back to " + source);
     if (rest.empty()) break;
     if (rest != told && std::chrono::steady_clock::now() > begun + before_a_word)
       fmt::print(stderr, "lockstepctl: {}; the change continues in the background\n", told = rest);
@@ -153,6 +183,20 @@ Word change_word(const Common& common, const MapChange& change) {
   return word;
 }
 
+Word shard_word(const Common& common) {
+  Word word("shard", "Convert an unsharded cluster to a sharded one; this cannot be undone");
+  auto& words = word.keep<MapWords>();
+  word.argument("COUNT", command_line::within(words.count, 1, 4096), "Number of groups");
+  word.flag("--force", words.force,
+            "Convert a cluster that runs an election, although writes to keys can then no longer "
+            "carry the election's fencing token");
+  word.flag("--detach", words.detach, "Return without waiting for the change to finish");
+  asks_servers(word, common, [&common, &words] {
+    return change_map(common, words, {{"shard", words.count}, {"force", words.force}});
+  });
+  return word;
+}
+
 }  // namespace
 
 std::vector<Word> group_words(const Common& common) {
@@ -162,6 +206,10 @@ std::vector<Word> group_words(const Common& common) {
   groups.stands_alone = true;
   asks_servers(groups, common, [&] { return show_groups(common); });
   groups.words = {
+      change_word(common, {"create", "Create a spare group", nullptr, "create"}),
+      change_word(common, {"delete", "Delete a group that owns no shard", nullptr, "delete"}),
+      change_word(common,
+                  {"cancel", "Cancel the move of the shard that contains this key", "cancel"}),
       change_word(common,
                   {"add", "Add a replica of a group on a member", nullptr, "of", "add_replica"}),
       change_word(common, {"remove", "Remove a group's replica from a member", nullptr, "of",
@@ -171,6 +219,7 @@ std::vector<Word> group_words(const Common& common) {
       change_word(common,
                   {"leave", "Move all of a group's shards to other groups", nullptr, "leave"})};
   return {std::move(groups),
+          shard_word(common),
           change_word(common,
                       {"split", "Split a shard so that a new shard begins at this key", "split"}),
           change_word(common,

@@ -50,7 +50,8 @@ std::string body_of(const groups::Wish& wish, const groups::ShardMap& map) {
                  },
                  [](const groups::Vacate& one) {
                    return Json{{"vacate", one.node.value()}};
-                 }},
+                 },
+                 [](const auto& /*only_simulated*/) { return Json(); }},
              wish)
       .dump();
 }
@@ -96,12 +97,15 @@ std::string GroupsProtocol::path_of(const std::string& key) const {
 std::vector<Obstacle> GroupsProtocol::obstacles() const {
   const std::vector<std::string> verbs = sim::sharded::format().verbs;
   Names known(verbs.begin(), verbs.end());
-  known.erase("abort");
+  for (const char* verb : {"abort", "cancel_move", "create_group", "delete_group"})
+    known.erase(verb);
   std::vector<Obstacle> found = verbs_beyond(whole_, known);
   const auto unless = [&](bool holds, const char* path, const char* why) {
     if (!holds) found.push_back({path, why});
   };
   unless(whole_.down.empty(), "down", "all nodes must be up when the groups are bootstrapped");
+  unless(!plan_.setup.system, "setup.system",
+         "checking the system group requires its internal state");
   unless(plan_.setup.watchers == 0 && !plan_.setup.leases, "setup",
          "checking watchers and leases requires the groups' internal state");
   unless(plan_.map.split_bytes == 0, "config.split_bytes",

@@ -67,7 +67,7 @@ function drawGroups(now) {
   put(byId('groups-headline'), 'data-tone', verdict.tone);
   if (!map) return;
   list(byId('moves'), map.moves, (move) => move.number, () => make('li'), (item, move) => say(item,
-    `${keysWords(move)}: ${move.step === 'copying' ? `copied from ${move.source} to ${move.target}` : `served by ${move.target}, and deleted in ${move.source}`}`));
+    `${keysWords(move)}: ${move.step.startsWith('cancel') ? `move from ${move.source} to ${move.target}, ${move.step}` : move.step === 'copying' ? `copied from ${move.source} to ${move.target}` : `served by ${move.target}, and deleted in ${move.source}`}`));
   const ids = [...new Set(map.groups.flatMap((group) => [...group.members, ...group.leaving]))].sort((a, b) => a - b);
   list(byId('groups-head'), ['Group', ...ids.map((id) => `Node ${id}`), 'Shards', 'Keys', 'Weight', 'Load'], (title) => title, (title) => make('th', {scope: 'col'}, title));
   const shards = new Map(map.groups.map((group) => [group.name, []]));
