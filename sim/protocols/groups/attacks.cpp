@@ -18,7 +18,41 @@ const Attacks& of_raft() {
   return attacks;
 }
 
+// One link stays cut and nothing else goes wrong, so every group can commit and keys must expire.
+void draw_partial_partition(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  const std::uint32_t nodes = sketch.stage.nodes, one = dice.between(1, nodes);
+  const std::uint32_t other = 1 + (one + dice.between(0, nodes - 2)) % nodes;
+  sketch.still = true;
+  sketch.owes = false;
+  sketch.stage.beat = raft::Config().election_timeout_low;
+  sketch.calm = seconds(6);
+  sketch.scenario["config"] = {{"groups", nodes}};
+  sketch.scenario["setup"]["system"] = {{"lease_ttl", dice.span(milliseconds(300), seconds(1))},
+                                        {"keys_expire_within", "3 s"}};
+  sketch.scenario["workload"] = {{"clients", 1}, {"keys", nodes}, {"think", "200 ms"}};
+  const std::string at = dice.span(seconds(1), seconds(2));
+  for (const auto& [from, to] : {std::pair(one, other), std::pair(other, one)})
+    sketch.scenario["faults"].push_back(
+        {{"at", at}, {"cut", {{"from", node_name(from)}, {"to", node_name(to)}}}});
+}
+
+// Replies are lost and retries are late, so that some retry crosses the switch to groups.
+void draw_lossy_conversion(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  sketch.still = true;
+  sketch.owes = false;
+  sketch.stage.beat = raft::Config().election_timeout_low;
+  sketch.calm = seconds(2);
+  sketch.scenario["network"] = {{"loss", dice.pick({"1/30", "1/10"})}};
+  sketch.scenario["setup"]["system"] = {{"shard_at", dice.span(milliseconds(600), seconds(1))}};
+  sketch.scenario["workload"] = {
+      {"clients", 5}, {"keys", 4}, {"think", "20 ms"}, {"mix", {{"append", 3}, {"get", 1}}}};
+}
+
 void draw_settings(Sketch& sketch) {
+  if (sketch.stage.nodes >= 3 && sketch.dice.one_in(16)) return draw_partial_partition(sketch);
+  if (sketch.dice.one_in(16)) return draw_lossy_conversion(sketch);
   of_raft().draw_settings(sketch);
   Dice& dice = sketch.dice;
   Stage& stage = sketch.stage;
@@ -69,6 +103,30 @@ void draw_meetings(Sketch& sketch) {
   sketch.scenario["setup"] = {{"rooms", sketch.dice.between(1, 3)}};
 }
 
+void draw_reshaping(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  for (std::uint32_t left = dice.pick({0U, 0U, 2U, 6U}); left > 0; --left) {
+    const Duration at = sketch.calm * dice.between(1, 1000) / 1000;
+    const std::string verb =
+        dice.pick({"move_shard", "move_shard", "create_group", "delete_group"});
+    sketch.scenario["faults"].push_back({{"at", to_text(at)}, {verb, "random"}});
+    if (verb != "move_shard") continue;
+    const Duration soon = at + dice.duration(sketch.stage.beat / 50, sketch.stage.beat * 2);
+    sketch.scenario["faults"].push_back({{"at", to_text(soon)}, {"cancel_move", "random"}});
+  }
+}
+
+// A plain store runs no procedures.
+void draw_system_group(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  if (!dice.one_in(3) || sketch.scenario["workload"]["mix"].contains("meet")) return;
+  const auto some_time = [&] { return to_text(sketch.calm * dice.between(1, 800) / 1000); };
+  Json& system = sketch.scenario["setup"]["system"];
+  system["lease_ttl"] = dice.span(sketch.stage.beat, sketch.stage.beat * 8);
+  if (dice.one_in(2)) system["upgrade_at"] = some_time();
+  if (!dice.one_in(3)) system["shard_at"] = some_time();
+}
+
 void draw_workload(Sketch& sketch) {
   Dice& dice = sketch.dice;
   const Duration beat = sketch.stage.beat;
@@ -95,6 +153,8 @@ void draw_workload(Sketch& sketch) {
     sketch.scenario["faults"].push_back({{"at", to_text(at)}, {verb, "random"}});
   }
   draw_meetings(sketch);
+  draw_reshaping(sketch);
+  draw_system_group(sketch);
 }
 
 // Whoever is lost may be of the smallest group, or the only coordinator.
@@ -102,7 +162,8 @@ bool goes_on(const Scenario& scenario, std::size_t lost) {
   const Plan plan = plan_of(scenario);
   const auto changes_members = [](const Fault& fault) {
     const auto* const said = std::get_if<Tell>(&fault.action);
-    return said != nullptr && (said->verb.ends_with("_replica") || said->verb == "vacate");
+    return said != nullptr && (said->verb.ends_with("_replica") || said->verb == "vacate" ||
+                               said->verb == "create_group");
   };
   if (std::any_of(scenario.faults.begin(), scenario.faults.end(), changes_members))
     return lost == 0;

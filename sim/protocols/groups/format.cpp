@@ -26,7 +26,8 @@ std::vector<std::string> rules() {
                  "torn transaction", "list anomaly",      "dependency cycle",  "move never ends",
                  "lock never ends",  "change never ends", "revision falls",    "wrong page",
                  "wrong changes",    "watch order",       "lease outlives",    "room sold twice",
-                 "answer lost",      "wrong notice",      "free room refused", "wrong view"});
+                 "answer lost",      "wrong notice",      "free room refused", "wrong view",
+                 "above the level",  "lease ends early"});
 }
 
 }  // namespace
@@ -55,7 +56,8 @@ ProtocolFormat format() {
       .has_records = true,
       .roles = {"leader", "follower"},
       .verbs = {"move_shard", "split_shard", "merge_shards", "join_group", "leave_group", "balance",
-                "add_replica", "remove_replica", "vacate", "abort", "hand_over", "snapshot"},
+                "add_replica", "remove_replica", "vacate", "cancel_move", "create_group",
+                "delete_group", "abort", "hand_over", "snapshot"},
       .messages = {{"parcel", {}}, {"ask", {"group", "ticket"}}, {"told", {"group", "ticket"}}},
       .operations = {"put", "get", "delete", "append", "cas", "transact", "meet"},
       .witnesses = with_those_of_the_world(
@@ -66,7 +68,9 @@ ProtocolFormat format() {
            "snapshot_installed",  "quiet_group_renewed", "leadership_transferred",
            "client_retried",      "members_changed",     "replica_made",
            "replica_dropped",     "listed_over_groups",  "followed_over_move",
-           "lease_ended",         "room_refused",        "answer_read"},
+           "lease_ended",         "room_refused",        "answer_read",
+           "move_cancelled",      "group_created",       "group_deleted",
+           "level_raised",        "became_sharded",      "lease_expired"},
           true),
       .rules = rules(),
       .other_roles = {"coordinator"},

@@ -8,7 +8,7 @@
 
 namespace lockstep::sim::sharded {
 
-Operator::Operator(Console<groups::Node>& console, const Scenario& scenario, const Plan& plan)
+Operator::Operator(Console<Member>& console, const Scenario& scenario, const Plan& plan)
     : console_(console),
       scenario_(scenario),
       plan_(plan),
@@ -16,6 +16,7 @@ Operator::Operator(Console<groups::Node>& console, const Scenario& scenario, con
       visitors_(console, scenario, plan) {}
 
 void Operator::begin() {
+  system_users_.begin();
   visitors_.begin();
   go_on();
 }
@@ -37,6 +38,7 @@ void Operator::ask_at(Instant when) {
 
 void Operator::hears(std::uint32_t /*node*/, const groups::Reply& reply) {
   visitors_.hears(reply);
+  system_users_.hears(reply);
   const auto* const told = std::get_if<groups::MapChanged>(&reply);
   if (told == nullptr || next_ == plan_.setup.changes.size()) return;
   const PlannedChange& change = plan_.setup.changes[next_];
@@ -94,19 +96,30 @@ const groups::ShardMap* Operator::newest_map() const {
 groups::Wish draw_wish(std::string_view verb, const groups::ShardMap& map, const Scenario& scenario,
                        const Plan& plan, Random& random) {
   const auto count = static_cast<std::uint32_t>(map.groups.size() - 1);
-  const GroupId group(1 + static_cast<std::uint32_t>(random.below(count)));
+  const auto group_at = [&map](std::uint64_t place) {
+    return std::next(map.groups.begin(), static_cast<std::ptrdiff_t>(place))->first;
+  };
+  const std::uint64_t place = 1 + random.below(count);
+  const GroupId group = group_at(place);
   std::string key = "k" + std::to_string(1 + random.below(std::max(scenario.workload.keys, 1U)));
   if (random.below(2) == 0) key += "/";  // before its lists
   if (verb == "move_shard") {
     const bool stays = map.shards.find(map.shard_of(key).from)->group == group;
-    return groups::MoveShard{key, stays ? GroupId(1 + group.value() % count) : group};
+    return groups::MoveShard{key, stays ? group_at(1 + place % count) : group};
   }
   if (verb == "split_shard") return groups::SplitShard{key};
   if (verb == "merge_shards") return groups::MergeShards{map.shard_of(key).from};
   if (verb == "join_group") return groups::JoinGroup{group};
   if (verb == "leave_group") return groups::LeaveGroup{group};
   const std::vector<NodeId>& nodes = plan.node.nodes;
-  const GroupId any(static_cast<std::uint32_t>(random.below(count + 1)));
+  if (verb == "cancel_move")
+    return groups::CancelMove{map.moves.empty() ? key : map.moves.back().move.range.from};
+  if (verb == "delete_group") return groups::DeleteGroup{group};
+  if (verb == "create_group")
+    return groups::CreateGroup{
+        "new" + std::to_string(map.number.value()), nodes,
+        static_cast<std::uint32_t>(plan.map.groups.find(groups::map_group)->members.size())};
+  const GroupId any = group_at(random.below(count + 1));
   const std::vector<NodeId>& members = map.groups.find(any)->members;
   if (verb == "add_replica") return groups::AddReplica{any, nodes[random.below(nodes.size())]};
   if (verb == "remove_replica")

@@ -9,6 +9,7 @@
 
 #include "core/groups/node.hpp"
 #include "sim/protocols/groups/plan.hpp"
+#include "sim/protocols/groups/system_users.hpp"
 #include "sim/protocols/groups/visitors.hpp"
 #include "sim/world/console.hpp"
 
@@ -20,7 +21,7 @@ namespace lockstep::sim::sharded {
 
 class Operator {
  public:
-  Operator(Console<groups::Node>& console, const Scenario& scenario, const Plan& plan);
+  Operator(Console<Member>& console, const Scenario& scenario, const Plan& plan);
 
   void begin();
   bool takes(std::uint32_t node, std::string_view verb);
@@ -32,10 +33,11 @@ class Operator {
   void ask_at(Instant when);
   [[nodiscard]] const groups::ShardMap* newest_map() const;
 
-  Console<groups::Node>& console_;
+  Console<Member>& console_;
   const Scenario& scenario_;
   const Plan& plan_;
   Random random_;
+  SystemUsers system_users_{console_, scenario_, plan_};
   Visitors visitors_;
   std::size_t next_ = 0;        // of the changes
   std::uint64_t attempts_ = 0;  // so far; a later one makes those void that are planned

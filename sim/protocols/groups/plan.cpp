@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/groups/founding.hpp"
+#include "core/groups/system_group.hpp"
 #include "core/kv/actions.hpp"
 #include "sim/protocols/raft/format.hpp"
 #include "sim/scenario/parse_parts.hpp"
@@ -154,6 +155,20 @@ groups::Wish read_wish(Reader& line, const groups::ShardMap* map, std::uint32_t 
   return said.front();
 }
 
+SystemSetup read_system(const Value& value) {
+  Reader system = value.object();
+  const auto duration = [&](const char* key) {
+    const auto given = system.take(key);
+    return given ? std::optional(given->duration()) : std::nullopt;
+  };
+  const SystemSetup read{duration("upgrade_at"), duration("shard_at"), duration("lease_ttl"),
+                         duration("keys_expire_within")};
+  if (read.lease_ttl && !kv::is_well_formed(kv::GrantLease{*read.lease_ttl}))
+    system.fail("lease_ttl", "must be longer than 0 and at most a year");
+  system.finish();
+  return read;
+}
+
 Plan read_config_of(const Scenario& scenario) {
   const Document document = Document::from_text(scenario.file, scenario.config);
   Reader config(document);
@@ -202,6 +217,7 @@ Setup read_setup(Reader& setup, const groups::ShardMap* map, std::uint32_t nodes
       changes.push_back({at, read_wish(line, map, nodes)});
     }
   }
+  if (const auto system = setup.take("system")) read.system = read_system(*system);
   setup.finish();
   return read;
 }
@@ -212,6 +228,10 @@ Plan plan_of(const Scenario& scenario) {
   const Document document = Document::from_text(scenario.file, scenario.setup);
   Reader setup(document);
   plan.setup = read_setup(setup, &plan.map, scenario.nodes);
+  if (const auto& system = plan.setup.system) {
+    if (system->upgrade_at) plan.node.level = raft::revisions_level;
+    if (system->shard_at) groups::begin_with_conversion(plan.map);
+  }
   return plan;
 }
 

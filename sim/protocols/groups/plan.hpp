@@ -18,11 +18,20 @@ struct PlannedChange {
   groups::Wish wish;
 };
 
+// Every node also runs a replica of the system group (member.hpp).
+struct SystemSetup {
+  std::optional<Duration> upgrade_at;  // the cluster begins at level 4
+  std::optional<Duration> shard_at;    // the cluster begins as a plain one
+  std::optional<Duration> lease_ttl, keys_expire_within;
+  friend bool operator==(const SystemSetup&, const SystemSetup&) = default;
+};
+
 struct Setup {
   std::vector<PlannedChange> changes;
   std::uint32_t watchers = 0;  // visitors.hpp
   bool leases = false;
   std::uint32_t rooms = 0;  // meetings.hpp
+  std::optional<SystemSetup> system = {};
 };
 
 struct Plan {

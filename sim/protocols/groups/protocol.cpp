@@ -24,7 +24,7 @@ std::size_t snapshot_bytes_of(groups::State state) {
 }
 
 struct SimulatedGroups {
-  using Machine = groups::Node;
+  using Machine = sharded::Member;
   using Client = sharded::Client;
   using Config = sharded::Plan;
   using Watch = sharded::Watch;
@@ -35,9 +35,7 @@ struct SimulatedGroups {
   static Config config(const Scenario& scenario) { return sharded::plan_of(scenario); }
   static Machine make(NodeId node, const Scenario& /*scenario*/, const Config& plan,
                       std::uint64_t seed) {
-    groups::Config own = plan.node;
-    own.holds_groups = groups::is_among(own.nodes, node);
-    return {node, std::move(own), seed};
+    return {node, plan, seed};
   }
   // The machine sorts out what is in a parcel.
   static constexpr bool hears_full_disk = true;
@@ -51,8 +49,14 @@ struct SimulatedGroups {
     return std::nullopt;
   }
   static std::vector<std::vector<groups::Record>> initial_records(const Scenario& scenario) {
-    return groups::founding_records(config(scenario).map,
-                                    first_members(scenario.nodes, scenario.nodes).voters);
+    const Config plan = config(scenario);
+    raft::Configuration first = first_members(scenario.nodes, scenario.nodes);
+    first.level = plan.node.level;
+    auto disks = groups::founding_records(plan.map, first.voters);
+    for (std::size_t node = 0; plan.setup.system && node < disks.size(); ++node)
+      disks[node].push_back(
+          {groups::system_group, first.voters[node].folder, raft::founding_record(first)});
+    return disks;
   }
   static std::string flaw_in(const std::vector<groups::Record>& records) {
     return groups::flaw_in(records);

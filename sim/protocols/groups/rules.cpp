@@ -170,8 +170,13 @@ void Rules::mapped(Instant now, const groups::ShardMap& map) {
     tell(fmt::format("there are {} shards", map.shards.size()));
   }
   for (const groups::PendingMove& one : map_.moves) {
-    const auto* const still = map.move_of(one.move.range.from);
-    if (still != nullptr && still->move == one.move) continue;
+    const auto is_same = [&](const groups::PendingMove& other) { return other.move == one.move; };
+    if (std::any_of(map.moves.begin(), map.moves.end(), is_same)) continue;
+    if (!one.published || map_.is_reversal(one)) {
+      moving_.erase(one.move.number);
+      if (one.published) findings_.witnesses.insert("move_cancelled");
+      continue;
+    }
     ++counts_.moves;
     counts_.longest_move = std::max(counts_.longest_move, now - moving_[one.move.number]);
     moving_.erase(one.move.number);
@@ -180,18 +185,36 @@ void Rules::mapped(Instant now, const groups::ShardMap& map) {
   }
   for (const groups::PendingMove& one : map.moves) {
     if (!moving_.emplace(one.move.number, now).second) continue;
-    tell(fmt::format("{} begin to move from {} to {}", text_of(one.move.range),
-                     map.groups.find(one.move.from)->label, map.groups.find(one.move.to)->label));
+    tell(fmt::format("{} {} from {} to {}", text_of(one.move.range),
+                     map.is_reversal(one) ? "are recalled" : "begin to move",
+                     map.label_of(one.move.from), map.label_of(one.move.to)));
   }
   for (const auto& [id, group] : map.groups) {
     if (group.changed != groups::MapNumber{}) {
       changing_.emplace(id, now);
     } else if (changing_.erase(id) > 0) {
-      findings_.witnesses.insert("members_changed");
+      findings_.witnesses.insert(map_.is_forming(id) ? "group_created" : "members_changed");
       tell(fmt::format("{} has the members {}", group.label, to_text(group.members)));
     }
   }
+  follow_deletions(now, map);
   map_ = map;
+}
+
+// The map forgets no group that serves a key. A forming group is replaced under another id.
+void Rules::follow_deletions(Instant now, const groups::ShardMap& map) {
+  for (const auto& one : map_.groups) {
+    if (map.groups.contains(one.first)) continue;
+    const auto change = changing_.extract(one.first);
+    const GroupId successor = groups::group_created_at(map.number);
+    if (change && map.is_forming(successor)) changing_[successor] = change.mapped();
+    if (!map_.is_forming(one.first)) findings_.witnesses.insert("group_deleted");
+    servers_.each({}, [&](const KeyRange& range, GroupId server) {
+      if (server == one.first)
+        findings_.broke("lost in transit",
+                        one.second.label + " is deleted while it serves " + text_of(range), now);
+    });
+  }
 }
 
 // All or nothing: a decision is made under all its locks, and forgotten when each has gone.

@@ -60,6 +60,7 @@ class Rules {
                groups::MapNumber move);
   void follow_transaction(Instant now, const GroupView& group, const groups::TransactionId& id);
   void follow_lock(Instant now, const GroupView& group, const std::string& key);
+  void follow_deletions(Instant now, const groups::ShardMap& map);
   void tell(const std::string& news);
 
   std::map<GroupId, groups::Intervals<groups::Holding>> holdings_;

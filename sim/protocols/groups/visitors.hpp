@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/groups/node.hpp"
+#include "sim/protocols/groups/member.hpp"
 #include "sim/protocols/groups/plan.hpp"
 #include "sim/world/console.hpp"
 
@@ -17,7 +18,7 @@ inline constexpr kv::Serial visitors_serials{std::uint64_t{1} << 40};
 
 class Visitors {
  public:
-  Visitors(Console<groups::Node>& console, const Scenario& scenario, const Plan& plan);
+  Visitors(Console<Member>& console, const Scenario& scenario, const Plan& plan);
 
   void begin();
   void hears(const groups::Reply& reply);
@@ -34,7 +35,7 @@ class Visitors {
   [[nodiscard]] kv::Action new_lease();
   [[nodiscard]] std::string any_key();
 
-  Console<groups::Node>& console_;
+  Console<Member>& console_;
   const Scenario& scenario_;
   const Plan& plan_;
   Random random_;

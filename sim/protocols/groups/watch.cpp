@@ -32,19 +32,23 @@ bool are_equal(const groups::State& a, const groups::State& b) {
 Watch::Watch(const Scenario& scenario, const Plan& plan)
     : scenario_(scenario),
       has_visitors_(plan.setup.watchers > 0 || plan.setup.leases),
+      limits_(plan.node.limits),
       waiting_(scenario.nodes),
       durable_(scenario.nodes) {
-  for (const auto& one : plan.map.groups)
-    twins_.push_back({RaftRules(scenario.nodes), groups::State(one.first, plan.node.limits)});
+  for (const auto& one : plan.map.groups) add_twin(one.first);
+  if (plan.setup.system) system_.emplace(plan, rules_.findings(), ledger_);
+}
+
+void Watch::add_twin(GroupId group) {
+  twins_.emplace(group, Twin{RaftRules(scenario_.nodes), groups::State(group, limits_)});
 }
 
 void Watch::started(Instant now, NodeId node, const std::vector<groups::Record>& durable) {
   waiting_[node.value() - 1].clear();
   durable_[node.value() - 1] = {};
   const auto kept = groups::by_group(durable);
-  for (std::uint32_t id = 0; id < twins_.size(); ++id) {
-    Twin& twin = twins_[id];
-    if (const groups::Kept* const own = kept.find(GroupId(id))) {
+  for (auto& [id, twin] : twins_) {
+    if (const groups::Kept* const own = kept.find(id)) {
       twin.rules.started(now, node, own->records, own->folder);
       twin.members[node] = {own->folder};
     } else if (twin.members.erase(node)) {
@@ -66,9 +70,11 @@ FlatMap<GroupId, Watch::Deeds> Watch::sort_out(NodeId node, const Event<groups::
     for (RecordSeq& durable = durable_[node.value() - 1]; durable < down->upto; ++durable) {
       const auto [group, folder] = waiting.front();
       waiting.pop_front();
-      if (folder == FolderId{}) continue;
-      Twin& twin = twins_[group.value()];
-      twin.rules.told_durable(node, ++twin.members[node].durable);
+      if (folder == FolderId{} || group == groups::system_group) continue;
+      Twin& twin = twins_.at(group);
+      // A founder starts its replica only when the first record is durable.
+      if (twin.members[node].folder == folder)
+        twin.rules.told_durable(node, ++twin.members[node].durable);
       deeds[group];
     }
   }
@@ -76,6 +82,10 @@ FlatMap<GroupId, Watch::Deeds> Watch::sort_out(NodeId node, const Event<groups::
     if (const auto* persist = std::get_if<Persist<groups::Record>>(&effect)) {
       for (const groups::Record& one : persist->records) {
         waiting.emplace_back(one.group, one.folder);
+        if (one.group != groups::system_group && !twins_.contains(one.group)) {
+          add_twin(one.group);
+          twins_.at(one.group).founding = one;
+        }
         if (one.folder == FolderId{}) rules_.findings().witnesses.insert("replica_dropped");
         deeds[one.group].persisted.push_back(one.record);
       }
@@ -97,8 +107,9 @@ FlatMap<GroupId, Watch::Deeds> Watch::sort_out(NodeId node, const Event<groups::
   return deeds;
 }
 
-void Watch::stepped(Instant now, NodeId node, const groups::Node& machine,
+void Watch::stepped(Instant now, NodeId node, const Member& machine,
                     const Event<groups::Alphabet>& event, const groups::Node::Out& effects) {
+  if (system_) system_->stepped(now, *machine.system(), effects);
   auto deeds = sort_out(node, event, effects);
   if (std::holds_alternative<Started<groups::Record>>(event)) {
     for (const GroupId group : machine.groups()) deeds[group];
@@ -136,7 +147,7 @@ void Watch::look_at(const groups::Notice& notice) {
   const auto* const down = std::get_if<raft::SteppedDown>(&notice.notice);
   if (down != nullptr && down->reason == raft::StepDown::transferred)
     witnesses.insert("leadership_transferred");
-  const groups::State& state = twins_[notice.group.value()].state;
+  const groups::State& state = twins_.at(notice.group).state;
   if (std::holds_alternative<raft::BecameLeader>(notice.notice) &&
       !(state.map().moves.empty() && state.shards().tables().arrivals.empty()))
     witnesses.insert("mover_changed");
@@ -145,9 +156,11 @@ void Watch::look_at(const groups::Notice& notice) {
 void Watch::look_at(Instant now, NodeId node, GroupId group, const groups::Replica& replica,
                     const Deeds& deeds) {
   const raft::Raft& raft = replica.raft();
-  Twin& twin = twins_[group.value()];
+  Twin& twin = twins_.at(group);
   if (twin.members[node].folder != raft.folder()) {
-    twin.rules.started(now, node, {}, raft.folder());
+    std::vector<raft::Record> records;
+    if (twin.founding && twin.founding->folder == raft.folder()) records = {twin.founding->record};
+    twin.rules.started(now, node, records, raft.folder());
     twin.members[node] = {raft.folder()};
     rules_.findings().witnesses.insert("replica_made");
   }
@@ -179,7 +192,7 @@ void Watch::look_at(Instant now, NodeId node, GroupId group, const groups::Repli
 }
 
 void Watch::catch_up(Instant now, GroupId group, const raft::Raft& raft) {
-  Twin& twin = twins_[group.value()];
+  Twin& twin = twins_.at(group);
   // Who is ahead of its log has broken a rule of Raft.
   while (twin.applied < raft.commit() && twin.applied >= raft.log().base()) {
     const raft::Entry& entry = raft.log().entry(++twin.applied);
@@ -195,13 +208,15 @@ void Watch::catch_up(Instant now, GroupId group, const raft::Raft& raft) {
     else
       rules_.applied(now, {group, shards.tables(), shards.store().data()}, *call);
     if (has_visitors_ && group != groups::map_group) ledger_.applied(now, group, shards, *call);
+    if (system_ && group != groups::map_group) system_->applied(now, shards, *call);
+    changed_ = changed_ || std::holds_alternative<groups::ChangeMap>(*call);
     if (std::holds_alternative<groups::Touch>(*call))
       rules_.findings().witnesses.insert("quiet_group_renewed");
   }
 }
 
 void Watch::compare(Instant now, NodeId node, GroupId group, const groups::Replica& replica) {
-  const Twin& twin = twins_[group.value()];
+  const Twin& twin = twins_.at(group);
   if (are_equal(replica.state(), twin.state)) return;
   report(group, {{"state machine safety",
                   fmt::format("the state of n{} after entry {} differs from a replay of the log",
@@ -228,7 +243,7 @@ void Watch::client_stepped(Instant now, NodeId client, const Client::Out& effect
   }
 }
 
-bool Watch::settled(const Cluster<groups::Node>& cluster) const {
+bool Watch::settled(const Cluster<Member>& cluster) const {
   std::set<GroupId> led;
   for (const groups::Node* const node : cluster.machines) {
     if (node == nullptr) continue;
@@ -238,17 +253,20 @@ bool Watch::settled(const Cluster<groups::Node>& cluster) const {
         led.insert(group);
     }
   }
-  return led.size() == twins_.size();
+  const groups::ShardMap& map = twins_.at(groups::map_group).state.map();
+  return led.contains(groups::map_group) &&
+         std::all_of(map.groups.begin(), map.groups.end(),
+                     [&](const auto& one) { return led.contains(one.first); });
 }
 
-void Watch::finished(Instant now, const Cluster<groups::Node>& cluster) {
+void Watch::finished(Instant now, const Cluster<Member>& cluster) {
   for (std::uint32_t n = 0; n < cluster.machines.size(); ++n) {
     const groups::Node* const node = cluster.machines[n];
     if (node == nullptr) continue;
     most_led_ = std::max(most_led_, node->groups_led());
     for (const GroupId group : node->groups()) {
       const groups::Replica& replica = *node->replica(group);
-      if (replica.raft().commit() == twins_[group.value()].applied)
+      if (replica.raft().commit() == twins_.at(group).applied)
         compare(now, NodeId(n + 1), group, replica);
     }
   }
@@ -258,7 +276,10 @@ void Watch::judge_clients(Instant now, Instant calm_since,
                           const std::vector<HistoryOperation>& history, const RunOptions& options,
                           Outcome& outcome) {
   const auto& bound = scenario_.expect.recovers_within;
-  if (bound && now - calm_since >= *bound) rules_.overdue(now, now - *bound);
+  if (bound && now - calm_since >= *bound) {
+    rules_.overdue(now, now - *bound);
+    if (system_) system_->overdue(now, now - *bound);
+  }
   ledger_.judge();
   check_calls(journal_.calls(), rules_.findings());
   take_findings();

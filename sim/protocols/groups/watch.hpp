@@ -15,6 +15,7 @@
 #include "sim/protocols/groups/ledger.hpp"
 #include "sim/protocols/groups/plan.hpp"
 #include "sim/protocols/groups/rules.hpp"
+#include "sim/protocols/groups/system_rules.hpp"
 #include "sim/protocols/groups/write_order.hpp"
 #include "sim/protocols/raft/rules.hpp"
 #include "sim/protocols/store/check/journal.hpp"
@@ -31,13 +32,13 @@ class Watch : public PlainWatch {
   Watch& operator=(const Watch&) = delete;
 
   void started(Instant now, NodeId node, const std::vector<groups::Record>& durable);
-  void stepped(Instant now, NodeId node, const groups::Node& machine,
+  void stepped(Instant now, NodeId node, const Member& machine,
                const Event<groups::Alphabet>& event, const groups::Node::Out& effects);
   void crashed(Instant now, NodeId node, const groups::Node& machine);
   void client_stepped(Instant now, NodeId client, const Client::Out& effects);
   // Every group has a leader that has committed in its term.
-  [[nodiscard]] bool settled(const Cluster<groups::Node>& cluster) const;
-  void finished(Instant now, const Cluster<groups::Node>& cluster);
+  [[nodiscard]] bool settled(const Cluster<Member>& cluster) const;
+  void finished(Instant now, const Cluster<Member>& cluster);
   void judge_clients(Instant now, Instant calm_since, const std::vector<HistoryOperation>& history,
                      const RunOptions& options, Outcome& outcome);
 
@@ -59,6 +60,7 @@ class Watch : public PlainWatch {
     groups::State state;
     raft::LogIndex applied = {};
     FlatMap<NodeId, Seen> members = {};
+    std::optional<groups::Record> founding = {};  // of a group that is created during the run
   };
   // What one step did in one group.
   struct Deeds {
@@ -79,16 +81,19 @@ class Watch : public PlainWatch {
   void compare(Instant now, NodeId node, GroupId group, const groups::Replica& replica);
   void report(GroupId group, std::vector<Violation> found);
   void take_findings();
+  void add_twin(GroupId group);
 
   const Scenario& scenario_;
   bool has_visitors_;
-  std::vector<Twin> twins_;  // by the group's id
+  groups::SessionLimits limits_;
+  std::map<GroupId, Twin> twins_;
   // Of each node: whose the records are that are not down.
   std::vector<std::deque<std::pair<GroupId, FolderId>>> waiting_;
   std::vector<RecordSeq> durable_;  // of each node
   Rules rules_;
   WriteOrder order_{rules_.findings()};
   Ledger ledger_{rules_.findings()};
+  std::optional<SystemRules> system_;
   std::size_t reported_ = 0;  // of its violations
   store::Journal journal_;
   std::uint64_t parcels_ = 0;

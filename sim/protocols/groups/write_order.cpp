@@ -11,7 +11,7 @@ void WriteOrder::stepped(Instant now, NodeId node, std::uint32_t level,
   if (const auto* requested = std::get_if<Requested<groups::Request>>(&event)) {
     attempts_.erase({node, requested->id});
     const auto* const asked = std::get_if<kv::ClientRequest>(&requested->request);
-    if (asked != nullptr && !kv::is_read(asked->operation)) {
+    if (asked != nullptr && !kv::is_read(asked->operation) && kv::touches_keys(asked->operation)) {
       const WriteId id{asked->session, asked->serial};
       writes_.emplace(id, Beginning{finished_, old_steps_});
       attempts_[{node, requested->id}] = id;
