@@ -1,0 +1,78 @@
+#!/usr/bin/env python3
+"""Clusters of released programs upgrade one member at a time under load: rolling_upgrade_test.py BUILD_FOLDER.
+
+The programs lie beside the checkout in ../shared/released; without them the test is skipped.
+"""
+
+import pathlib
+import platform
+import sys
+
+from groups_test import Appends, is_ready, started  # sets the path for cluster.py
+from cluster import TOKEN, Ctl, until
+from keys_test import transact
+from members_test import stop
+from node_test import ask, check, report
+from released_kit_test import RELEASED, SKIPPED, unpacked
+from reshape_test import Counter, change, fill, listed
+
+
+def upgrade(build, cluster, node):
+    stop(cluster, node)
+    cluster.program = str(build / "lockstepd")
+    cluster.start(node)
+    check(until(lambda: all(map(is_ready, cluster.api.values()))), f"member {node} is upgraded", cluster.log(node))
+
+
+def new_ctl(build, cluster):
+    return lambda *words: Ctl(build / "lockstepctl", cluster.api.values())(*words, "--token", TOKEN)
+
+
+def check_sharded(build, released):
+    words = ("--groups.shards", "=a,m=b", "--raft.snapshot_bytes", "20000")
+    with started(released, released, *words) as (cluster, old_ctl), Appends(list(cluster.api.values())) as load:
+        ctl, place = new_ctl(build, cluster), cluster.api[1]
+        fill(place, 200)
+        keys = listed(place)
+        for node, target in zip(cluster.api, "bab"):
+            upgrade(build, cluster, node)
+            both = transact(place, {"then": [{"put": "a", "value": ""}, {"put": "z", "value": ""}], "ttl": 1})
+            change(old_ctl, "move", "k", target)
+            check(both.status == 200 and load.go_on(), "members of both versions serve clients", both)
+            refused = ask(place, "POST", "/v1/admin/groups", '{"create":"c"}', {"Authorization": f"Bearer {TOKEN}"})
+            check(b"upgrade --finish" in refused.body, "a new group has to wait for the new level", refused)
+        for step in (("upgrade", "--finish"), ("groups", "create", "c"), ("move", "k", "c"), ("groups", "delete", "a")):
+            change(ctl, *step)
+        check(len(keys) == 200 and listed(place) == keys, "all keys keep their ETags")
+        check(until(lambda: ask(place, "GET", "/v1/kv/z").status == 404), "a lease from before expires")
+
+
+def check_plain(build, released):
+    with started(released, released) as (cluster, _):
+        ctl, place = new_ctl(build, cluster), cluster.api[1]
+        until(lambda: ask(place, "GET", "/v1/kv?forward=1").status == 200)
+        change(ctl, "put", "k", "v")
+        keys = listed(place)
+        for node in cluster.api:
+            upgrade(build, cluster, node)
+        check("upgrade --finish" in ctl("shard", 2).err, "sharding has to wait for the new level")
+        with Counter(place, "count"):
+            change(ctl, "upgrade", "--finish")
+            change(ctl, "shard", 2)
+        check(keys and listed(place) == keys, "the key keeps its ETag")
+
+
+def main():
+    build = pathlib.Path(sys.argv[1]).resolve()
+    archive = RELEASED / "18bf908" / "programs.tar.xz"
+    if not archive.exists() or platform.machine() != "x86_64":
+        print(f"skipped: no released programs for this processor in {RELEASED}")
+        return SKIPPED
+    for one in (check_sharded, check_plain):
+        with unpacked(archive) as released:
+            one(build, released)
+    return report()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
