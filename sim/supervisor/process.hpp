@@ -1,0 +1,62 @@
+// Runs an unmodified program in steps: it receives input and the time, and returns its output.
+//
+// In virtual time, a supervisor makes the program's output a function of its input and a seed. In
+// real time, the program runs freely and the steps only wait for the clock and move the bytes.
+// Neither is a security boundary: the program keeps all the rights of the user.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.hpp"
+
+namespace lockstep::sim::supervisor {
+
+struct Command {
+  std::vector<std::string> arguments;  // the first one is the program's path
+  std::string directory;               // the working directory
+  Duration cpu_limit = seconds(5);     // computing this long without waiting is an endless loop
+};
+
+// What the program would otherwise get from the host.
+struct VirtualHost {
+  std::uint64_t seed = 0;  // for random bytes, process ids and the order of threads
+  Duration epoch;          // the time since 1970 at instant 0
+};
+
+struct Step {
+  enum class State : std::uint8_t { running, exited, stuck };
+  std::string output, errors;   // what the program wrote to stdout and stderr
+  std::optional<Instant> wake;  // when the next step is due if there is no input before
+  State state = State::running;
+  std::string reason;         // unless running: a predicate, such as "exited with code 3"
+  bool may_be_stuck = false;  // the program is busy and has not looked at its input
+  bool repeatable = true;     // false if the step depended on the speed of the host
+};
+
+// The destructor kills the program and every process that the program started.
+class Process {
+ public:
+  virtual ~Process() = default;
+  // REQUIRES: all earlier steps left the program running.
+  virtual Step step(Instant now, std::string_view input) = 0;
+};
+
+// Why this host cannot run programs in virtual time, or nothing if it can.
+[[nodiscard]] std::optional<std::string> virtual_time_obstacle();
+// Whether this host lets a program have the same memory addresses in every run.
+[[nodiscard]] bool can_fix_addresses();
+
+// Both throw std::system_error if no process can be started.
+[[nodiscard]] std::unique_ptr<Process> start_in_virtual_time(const Command& command,
+                                                             const VirtualHost& host);
+// A step waits until the real time is `origin` plus the step's instant.
+[[nodiscard]] std::unique_ptr<Process> start_in_real_time(
+    const Command& command, std::chrono::steady_clock::time_point origin);
+
+}  // namespace lockstep::sim::supervisor
