@@ -18,7 +18,7 @@ constexpr std::uint64_t other_seeds = 5;  // 1 and up, tried where nothing helps
 std::size_t list_size(const Json& scenario, const Json::json_pointer& place) {
   return scenario.contains(place) ? scenario.at(place).size() : 0;
 }
-const Json::json_pointer faults_at("/faults"), script_at("/workload/script");
+const Json::json_pointer faults_at("/faults");
 
 std::uint64_t count_values(const Json& json) {
   if (!json.is_structured()) return 1;
@@ -36,7 +36,7 @@ Size size_of(const Json& scenario) {
   for (const char* key : {"title", "why", "seed", "duration"}) text.erase(key);
   const std::string dumped = text.dump();
   return {makes_load(scenario) ? 1u : 0u,
-          list_size(scenario, faults_at) + list_size(scenario, script_at) +
+          list_size(scenario, faults_at) + list_size(scenario, script_place(scenario)) +
               scenario.value("nodes", 3u) + load.value("clients", 0u),
           count_values(text),
           static_cast<std::uint64_t>(duration.value_or(Duration(0)).ns()),
@@ -118,7 +118,7 @@ class Shrinker {
     bool progress = cut_short();
     progress = reduce(faults_at) || progress;
     progress = script() || progress;
-    progress = reduce(script_at) || progress;
+    progress = reduce(script_place(scenario_)) || progress;
     progress = accept_all(fewer_nodes) || progress;
     progress = accept_all(fewer_clients) || progress;
     progress = accept_all(fewer_keys) || progress;
@@ -210,7 +210,7 @@ std::vector<std::vector<Json>> simpler(const Json& scenario, const std::optional
   add_without(faults_at);
   const auto script = seen ? scripted(scenario, seen->history) : std::nullopt;
   add(script ? Candidates{*script} : Candidates());
-  add_without(script_at);
+  add_without(script_place(scenario));
   for (const auto& edit : {fewer_nodes, fewer_clients, fewer_keys, joined_faults, plainer_faults,
                            plainer_script, rounder})
     add(edit(scenario));

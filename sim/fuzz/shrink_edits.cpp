@@ -199,6 +199,7 @@ Candidates fewer_keys(const Json& scenario) {
   for (const char* part :
        {"setup", "network", "disk", "config", "down", "budget", "until", "source", "sweep"}) {
     if (!scenario.contains(part)) continue;
+    if (tests_program(scenario) && part == std::string_view("config")) continue;
     out.push_back(scenario);
     out.back().erase(part);
     if (!scenario[part].is_object()) continue;
@@ -232,7 +233,8 @@ Candidates shorter(const Json& scenario, const std::optional<Instant>& broke) {
     if (duration <= Duration(0) || duration >= *before) return;
     out.push_back(scenario);
     out.back()["duration"] = to_text(duration);
-    for (const char* list : {"/faults", "/workload/script"}) end_list(out.back(), list, duration);
+    end_list(out.back(), "/faults", duration);
+    end_list(out.back(), script_place(scenario).to_string().c_str(), duration);
   };
   if (broke) {
     for (const std::int64_t grain : {1'000'000'000, 100'000'000, 10'000'000, 1'000'000, 1})

@@ -23,6 +23,11 @@ using Candidates = std::vector<Json>;
 // Without one optional key, or a whole part.
 [[nodiscard]] Candidates fewer_keys(const Json& scenario);
 
+// Whether the nodes are an outside program. Then `config` holds the clients' requests, as a `rate`
+// or a `script`, and the rest of `config` defines the test and must stay as it is.
+[[nodiscard]] bool tests_program(const Json& scenario);
+[[nodiscard]] Json::json_pointer script_place(const Json& scenario);
+
 // Whether operations are made beside those of a script.
 [[nodiscard]] bool makes_load(const Json& scenario);
 // The load as a script of the operations it made; nothing where it is one.

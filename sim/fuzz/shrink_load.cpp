@@ -28,9 +28,31 @@ void add_plain_puts(const Json& scenario, Candidates& out) {
   out.push_back(std::move(all));
 }
 
+// The history holds each request as JSON. Requests after `duration` are made in any case.
+Json with_scripted_requests(Json scenario, const std::vector<HistoryOperation>& history) {
+  const auto duration = parse_duration(scenario.value("duration", "10 s"));
+  Json script = Json::array();
+  for (const HistoryOperation& operation : history) {
+    if (operation.invoked.since_start() >= duration) continue;
+    script.push_back({{"at", to_text(operation.invoked)},
+                      {"client", operation.client.value() - client_base},
+                      {"request", Json::parse(operation.value)}});
+  }
+  scenario["config"].erase("rate");
+  scenario["config"]["script"] = std::move(script);
+  return scenario;
+}
+
 }  // namespace
 
+bool tests_program(const Json& scenario) { return scenario.value("protocol", "") == "maelstrom"; }
+
+Json::json_pointer script_place(const Json& scenario) {
+  return Json::json_pointer(tests_program(scenario) ? "/config/script" : "/workload/script");
+}
+
 bool makes_load(const Json& scenario) {
+  if (tests_program(scenario)) return scenario["config"].contains("rate");
   const Json load = scenario.value("workload", Json::object());
   if (load.empty()) return false;
   return load.contains("rate") || load.contains("think") || load.contains("operations") ||
@@ -39,6 +61,7 @@ bool makes_load(const Json& scenario) {
 
 std::optional<Json> scripted(const Json& scenario, const std::vector<HistoryOperation>& history) {
   if (!makes_load(scenario) || history.empty() || history.size() > 3000) return std::nullopt;
+  if (tests_program(scenario)) return with_scripted_requests(scenario, history);
   Json script = Json::array();
   for (const HistoryOperation& operation : history) {
     if (operation.reason == "never sent") continue;

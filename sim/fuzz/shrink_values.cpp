@@ -137,8 +137,13 @@ std::uint64_t count_figures(std::string_view text) {
 Candidates rounder(const Json& scenario) {
   Candidates out;
   for (const char* part : {"faults", "workload", "network", "disk", "config"}) {
-    if (scenario.contains(part))
+    if (tests_program(scenario) && part == std::string_view("config")) {
+      const std::size_t lines = scenario["config"].value("script", Json::array()).size();
+      for (std::size_t line = 0; line < lines; ++line)
+        add_rounder(scenario, script_place(scenario) / line / "at", out);
+    } else if (scenario.contains(part)) {
       add_rounder(scenario, Json::json_pointer("/" + std::string(part)), out);
+    }
   }
   return out;
 }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/maelstrom/protocol.hpp"
 #include "sim/program/run/run.hpp"
 #include "sim/program/start.hpp"
 
@@ -11,12 +12,14 @@ namespace {
 std::vector<Word> all_subcommands() {
   return {run_word(real::run), validate_word(), list_word(),  show_word(),   sweep_word(),
           merge_word(),        compare_word(),  fuzz_word(),  shrink_word(), replay_word(),
-          bench_word(),        lin_word(),      stats_word(), report_word(), bundle_word()};
+          bench_word(),        lin_word(),      stats_word(), report_word(), bundle_word(),
+          maelstrom_word()};
 }
 
 }  // namespace
 
 int program(int argc, char** argv, std::vector<Protocol> more) {
+  more.push_back(maelstrom::maelstrom_protocol());
   return start_program(argc, argv, all_subcommands, std::move(more));
 }
 

@@ -27,5 +27,6 @@ Word lin_word();
 Word stats_word();
 Word report_word();
 Word bundle_word();
+Word maelstrom_word();
 
 }  // namespace lockstep::sim

@@ -50,6 +50,18 @@ LOCKSTEP = [
     ("stats", "x", {"--csv": SWITCH}),
     ("report", "x y", {"--out": One("x"), "--template": One("ieee", "acm"), "--column": Many("x"), **BOOTSTRAP}),
     ("bundle", "x y", {"--out": One("x.tar.zst"), "--license": One("x")}),
+    ("maelstrom test", "", {"--bin": One("x")}),
+    ("maelstrom test", "--bin x", {
+        "--workload": One("echo", "x"), "--latency-dist": One("uniform", "x"), "--topology": One("line", "x"),
+        "--nemesis": One("kill,pause", "kill,x"), "--consistency-models": One("serializable", "x"),
+        "--availability": One("total", "2"), "--concurrency": One("2n"), "--out": One("x"),
+        "--fault": Many("{}"), "--set": Many("nodes=3"),
+        **dict.fromkeys(["--rate", "--latency", "--seed"], One("0", "x", "-1")),
+        **dict.fromkeys(["--node-count", "--time-limit", "--nemesis-interval", "--key-count", "--max-txn-length",
+                         "--max-writes-per-key", "--test-count", "--timeout", "--cpu-limit", "--message-limit"],
+                        One("5", "0", "x")),
+        **dict.fromkeys(["--log-stderr", "--log-net-send", "--log-net-recv", "--real-time", "--no-write", "--json"],
+                        SWITCH)}),
     ("bench sim", "", {"--json": SWITCH, "--quick": SWITCH, "--runs": One("5", "0", "100", "x")}),
     ("bench fuzz", "", {
         "--json": SWITCH, "--batches": One("5", "0", "100"), "--runs": One("5", "0", "1000001"),

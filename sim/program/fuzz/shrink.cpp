@@ -7,6 +7,7 @@
 #include "sim/fuzz/anchor.hpp"
 #include "sim/fuzz/pretty.hpp"
 #include "sim/fuzz/shrink.hpp"
+#include "sim/fuzz/shrink_edits.hpp"
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/fuzz/campaign.hpp"
 #include "sim/program/interrupts.hpp"
@@ -71,8 +72,12 @@ HistoryOperation operation_from(const Json& told) {
   return o;
 }
 
+Json load_of(const Json& scenario) {
+  return scenario.value(script_place(scenario).parent_pointer(), Json::object());
+}
+
 std::string count_text(const Json& scenario) {
-  const Json load = scenario.value("workload", Json::object());
+  const Json load = load_of(scenario);
   const bool script = load.contains("script");
   return fmt::format("{} nodes, {} faults, {}", scenario.value("nodes", 3),
                      scenario.value("faults", Json::array()).size(),
@@ -263,9 +268,8 @@ int shrink_file(const ShrinkFlags& flags) {
         {"text", last->text},
         {"nodes", result.value("nodes", 3)},
         {"faults", result.value("faults", Json::array()).size()},
-        {"operations",
-         result.value("workload", Json::object()).value("script", Json::array()).size()},
-        {"generated_load", result.contains("workload") && !result["workload"].contains("script")},
+        {"operations", load_of(result).value("script", Json::array()).size()},
+        {"generated_load", !load_of(result).empty() && !load_of(result).contains("script")},
         {"runs", laboratory.runs()},
         {"seconds", spent.count()},
         {"complete", complete}};

@@ -1,0 +1,17 @@
+// The neighbours that the broadcast workload suggests to the nodes.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/maelstrom/message.hpp"
+
+namespace lockstep::sim::maelstrom {
+
+// The default comes first.
+[[nodiscard]] const std::vector<std::string>& topology_names();
+// An object with the list of neighbours for each node's name.
+[[nodiscard]] Body make_topology(const std::string& name, std::uint32_t nodes);
+
+}  // namespace lockstep::sim::maelstrom

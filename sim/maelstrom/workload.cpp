@@ -1,0 +1,85 @@
+#include "sim/maelstrom/workload.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace lockstep::sim::maelstrom {
+
+namespace {
+
+const auto& workload_factories() {
+  static const std::map<std::string, std::unique_ptr<Workload> (*)(const Settings&)> factories{
+      {"echo", echo_workload},           {"unique-ids", unique_ids_workload},
+      {"broadcast", set_workload},       {"g-set", set_workload},
+      {"g-counter", counter_workload},   {"pn-counter", counter_workload},
+      {"lin-kv", lin_kv_workload},       {"kafka", kafka_workload},
+      {"txn-rw-register", txn_workload}, {"txn-list-append", txn_workload}};
+  return factories;
+}
+
+}  // namespace
+
+const std::string& Rpc::type() const { return request.at("type").get_ref<const std::string&>(); }
+Body Rpc::replied(std::string_view key) const { return Body::parse(member_text(reply, key)); }
+std::string Rpc::origin() const { return node_name(node) + " at " + time_text(invoked); }
+
+HistoryOperation history_operation(const Rpc& rpc, std::uint64_t id) {
+  HistoryOperation operation;
+  operation.id = id;
+  operation.client = NodeId(client_base + 1 + rpc.client);
+  operation.verb = rpc.type();
+  operation.value = rpc.request.dump();
+  operation.invoked = rpc.invoked;
+  operation.returned = rpc.returned;
+  operation.outcome = rpc.result;
+  operation.swapped = rpc.replied("type") == "cas_ok";
+  if (rpc.ok())
+    operation.found = rpc.reply;
+  else if (!rpc.reply.empty())
+    operation.reason = rpc.reply;
+  else
+    operation.reason = rpc.result == Rpc::Result::failed ? "the node was down" : "no reply";
+  return operation;
+}
+
+void Findings::report(std::string rule, Instant at, std::string text) {
+  const auto same_rule = [&](const Violation& known) { return known.rule == rule; };
+  if (std::none_of(violations.begin(), violations.end(), same_rule))
+    violations.push_back({std::move(rule), std::move(text), nobody, at});
+}
+
+std::optional<Body> Workload::final_request(std::uint32_t, const Rpc* previous) {
+  if (previous != nullptr) return std::nullopt;
+  return Body{{"type", "read"}};
+}
+
+const std::vector<std::string>& workload_names() {
+  static const std::vector<std::string> names = [] {
+    std::vector<std::string> all;
+    for (const auto& [name, factory] : workload_factories()) all.push_back(name);
+    return all;
+  }();
+  return names;
+}
+
+std::unique_ptr<Workload> make_workload(const Settings& settings) {
+  return workload_factories().at(settings.workload)(settings);
+}
+
+KeyPool::KeyPool(std::uint64_t count, std::uint64_t writes_per_key)
+    : writes_per_key_(writes_per_key) {
+  while (next_key_ < count) entries_.push_back({next_key_++});
+}
+
+// The first entries are chosen most often, so that requests conflict.
+KeyPool::Entry& KeyPool::pick(Random& random) {
+  return entries_[random.below(1 + random.below(entries_.size()))];
+}
+
+std::pair<std::uint64_t, std::uint64_t> KeyPool::for_write(Random& random) {
+  Entry& entry = pick(random);
+  if (entry.writes == writes_per_key_) entry = {next_key_++};
+  return {entry.key, ++entry.writes};
+}
+
+}  // namespace lockstep::sim::maelstrom

@@ -1,0 +1,187 @@
+"""Programs run in virtual time and repeatably; a broken program ends the run with one line and leaves no process."""
+
+import ctypes
+import json
+import os
+import pathlib
+import select
+import shlex
+import struct
+import subprocess
+import tempfile
+import textwrap
+import unittest
+import uuid
+
+from harness import NODE, PYTHON, command, main, run
+
+ONE_REQUEST = "-w unique-ids --node-count 1 --time-limit 0.101"
+
+
+def generating(code):
+    """A node whose reply to `generate` is what the code returns."""
+    return [*PYTHON, "-c", f"""
+import json, os, sys, time
+def send(dest, **body):
+    print(json.dumps(dict(src="n0", dest=dest, body=body)), flush=True)
+def generate():
+{textwrap.indent(textwrap.dedent(code), "    ")}
+for message in map(json.loads, sys.stdin):
+    kind = message["body"]["type"]
+    send(message["src"], type=kind + "_ok", in_reply_to=message["body"].get("msg_id"), id=kind != "init" and generate())
+"""]
+
+
+def processes_with(mark):
+    found = []
+    for file in pathlib.Path("/proc").glob("[0-9]*/cmdline"):
+        try:
+            found += [int(file.parent.name)] if mark.encode() in file.read_bytes() else []
+        except OSError:
+            continue  # the process has ended
+    return found
+
+
+def refuse_ptrace():
+    """Installs a seccomp filter under which ptrace fails with EPERM, as in some containers."""
+    load_number, if_ptrace, fail, allow = (0x20, 0, 0, 0), (0x15, 0, 1, 101), (6, 0, 0, 0x50001), (6, 0, 0, 0x7fff0000)
+    code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *x) for x in (load_number, if_ptrace, fail, allow)))
+    set_no_new_privs, set_seccomp, prctl = 38, 22, ctypes.CDLL(None).prctl
+    assert prctl(set_no_new_privs, 1, 0, 0, 0) == 0
+    assert prctl(set_seccomp, 2, struct.pack("HP", 4, ctypes.addressof(code))) == 0
+
+
+class VirtualTime(unittest.TestCase):
+    def result(self, code, options=""):
+        with tempfile.TemporaryDirectory() as out:
+            summary = run(f"{ONE_REQUEST} --timeout 10000 --out {out} {options}", generating(code))
+            self.assertEqual(summary["verdict"], "pass", summary["reasons"])
+            reply = json.loads(pathlib.Path(summary["path"], "history.ndjson").read_text().splitlines()[-1])
+            self.log = pathlib.Path(summary["path"], "node-logs/n0.log").read_text()
+            return json.loads(reply["found"])["id"]
+
+    def test_every_way_to_wait_takes_its_virtual_time(self):
+        waits = self.result("""
+            import ctypes, select, signal, struct, subprocess, threading
+            def alarm():
+                signal.signal(signal.SIGALRM, lambda *_: None)
+                signal.alarm(7)
+                signal.pause()
+            def thread():
+                other = threading.Timer(8, list)
+                other.start()
+                other.join()
+            def timerfd():
+                timer = ctypes.CDLL(None).timerfd_create(time.CLOCK_MONOTONIC, 0)
+                ctypes.CDLL(None).timerfd_settime(timer, 0, struct.pack("4q", 0, 0, 9, 0), None)
+                os.read(timer, 8)
+            def busy():
+                end = time.time() + 1
+                while time.time() < end:
+                    select.select([0], [], [], 0)
+            def killed_child():
+                child = subprocess.Popen(["sleep", "100"])
+                time.sleep(2)
+                child.kill()
+                assert child.wait() == -9
+            def seconds(wait):
+                start = time.time()
+                wait()
+                return round(time.time() - start, 1)
+            return [seconds(wait) for wait in (
+                lambda: time.sleep(3600), busy, killed_child, lambda: select.select([0], [], [], 3),
+                lambda: select.poll().poll(4000), lambda: select.epoll().poll(5),
+                lambda: os.system("sleep 4 & sleep 1 | cat; wait; timeout 2 sleep 50"), alarm, thread, timerfd)]
+        """)
+        self.assertEqual(waits, [3600, 1, 2, 3, 4, 5, 6, 7, 8, 9])
+
+    def test_the_seed_determines_all_randomness(self):
+        code = """
+            import _thread, random
+            order = []
+            for number in range(8):
+                _thread.start_new_thread(order.append, (number,))
+            time.sleep(1)
+            return [random.random(), open("/dev/urandom", "rb").read(8).hex(), hash("a"), os.getpid(), time.time_ns(),
+                    time.monotonic_ns(), order]
+        """
+        first = self.result(code)
+        self.assertEqual(self.result(code), first)
+        for ours, theirs in zip(first, self.result(code, "--seed 2")):
+            self.assertNotEqual(ours, theirs)
+
+    def test_long_messages_and_logs_arrive_whole(self):
+        self.assertEqual(self.result("""
+            assert os.write(2, b"e" * 200000) == 200000
+            send("lin-kv", type="write", key=1, value="v" * 300000)
+            send("lin-kv", type="read", key=1)
+            return [json.loads(sys.stdin.readline())["body"].get("value") for _ in range(2)]
+        """), [None, "v" * 300000])
+        self.assertEqual(self.log, "e" * 200000)
+
+    def test_a_wrapper_with_a_pipeline_repeats(self):
+        program = ["/bin/bash", "-c", f"cat | {shlex.join([*NODE, 'g-set'])} 2> >(cat >&2) | tee log$RANDOM"]
+        first, second = (run("-w g-set --node-count 2 --time-limit 3 --nemesis partition", program) for _ in range(2))
+        self.assertEqual((first["verdict"], first["digest"]), ("pass", second["digest"]))
+
+    def test_files_outlive_a_crash_but_not_the_run(self):
+        program = generating("""
+            with open("count", "a") as file:
+                file.write("x")
+                return file.tell()
+        """)
+        first, second = (run("-w unique-ids --node-count 1 --time-limit 5 --nemesis kill", program) for _ in range(2))
+        self.assertEqual((first["verdict"], first["digest"]), ("pass", second["digest"]))
+
+    def test_without_ptrace_the_run_is_in_real_time_and_says_so(self):
+        summary = run("-w echo --node-count 2 --time-limit 3 --timeout 60", [*NODE, "echo"], preexec_fn=refuse_ptrace)
+        self.assertEqual((summary["verdict"], summary["digest"]), ("pass", None))
+        self.assertRegex(summary["reasons"][0], "real time.*cannot be repeated.*ptrace is refused")
+
+
+class BrokenPrograms(unittest.TestCase):
+    def test_one_line_names_the_node_and_no_process_is_left(self):
+        for code, options, line in [
+            ("print('hello')", "", 'malformed message: n0 .* wrote "hello" to stdout, which is not JSON'),
+            ("send('n7')", "", 'malformed message: n0 .* no node or client "n7"'),
+            ("while True: os.write(1, bytes(65536))", "", "malformed message: n0 .* 16 MiB"),
+            ("1 / 0", "", "node exited: n0 .* code 1; stderr has .ZeroDivisionError"),
+            ("1 / 0", "--real-time --timeout 60", "node exited: n0 .* code 1"),
+            ("import _thread; _thread.start_new_thread(time.sleep, (9,)); os.abort()", "",
+             "node exited: n0 .* signal 6"),
+            ("while True: pass", "--cpu-limit 0.3", "node stuck: n0 .* without waiting"),
+            ("while True: pass", "--cpu-limit 0.5 --real-time --timeout 60 --concurrency 9 --set duration=5s",
+             "node stuck: n0 "),
+            ("while True: os.sched_yield()", "", "node stuck: n0 .* without reading its input"),
+            ("while True: send('n0', type='a', n=time.time())", "--message-limit 500", "message storm: n0 .* 500 "),
+            ("send('n0', type='a')", "--message-limit 500 --set duration=1s", "message storm: n0 .* 35 times"),
+        ]:
+            with self.subTest(code=code, options=options):
+                mark = uuid.uuid4().hex
+                child = "if message['src'] == 'c1' and os.fork() == 0: time.sleep(1000)\n"
+                summary = run(f"{ONE_REQUEST} {options}", [*generating(child + code), mark])
+                reasons = [reason for reason in summary["reasons"] if not reason.startswith("note: ")]
+                self.assertEqual((summary["verdict"], len(reasons)), ("violated", 1), reasons)
+                self.assertRegex(reasons[0], line)
+                self.assertEqual(processes_with(mark), [])
+
+    def test_a_node_that_does_not_answer_init(self):
+        self.assertRegex(run(ONE_REQUEST, ["/bin/sleep", "1000"])["reasons"][0], "startup: n0 .* has not answered init")
+
+    def test_the_nodes_end_when_lockstep_is_killed(self):
+        for options in ("", "--real-time"):
+            mark = uuid.uuid4().hex
+            program = generating("os.fork() and os.write(2, b'forked\\n')\nwhile True: time.sleep(0.001)")
+            words = command(f"{ONE_REQUEST} --timeout 1000000 --no-write --log-stderr {options}", [*program, mark])
+            with tempfile.TemporaryDirectory() as scratch, \
+                    subprocess.Popen(words, stderr=subprocess.PIPE, env={"TMPDIR": scratch}) as lockstep:
+                line = lockstep.stderr.readline()
+                handles = [os.pidfd_open(number) for number in processes_with(mark)]
+                lockstep.kill()
+            self.assertIn(b"n0: forked", line)
+            self.assertGreaterEqual(len(handles), 3)
+            for handle in handles:
+                self.assertTrue(select.select([handle], [], [], 60)[0])
+
+
+main()
