@@ -201,7 +201,8 @@ void Watch::catch_up(Instant now, GroupId group, const raft::Raft& raft) {
                             : std::nullopt;
     if (!logged) continue;
     const groups::Call* const call = &logged->call;
-    twin.state.apply(twin.applied, *call, logged->floor);
+    const groups::Outcome outcome = twin.state.apply(twin.applied, *call, logged->floor);
+    order_.applied(*call, outcome, twin.state.shards().tables().revision);
     const groups::Shards& shards = twin.state.shards();
     if (group == groups::map_group)
       rules_.mapped(now, twin.state.map());

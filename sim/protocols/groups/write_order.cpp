@@ -26,16 +26,27 @@ void WriteOrder::stepped(Instant now, NodeId node, std::uint32_t level,
     if (!attempt || done == nullptr || done->serial != attempt.mapped().second) continue;
     const auto* const write = std::get_if<kv::Committed>(&done->result);
     const Beginning& begun = writes_.at(attempt.mapped());
-    if (write == nullptr || write->revision == kv::Revision{} || begun.old_steps != old_steps_)
-      continue;
-    if (write->revision <= begun.finished)
+    const kv::Revision revision = write != nullptr ? write->revision : begun.applied;
+    if (revision == kv::Revision{} || begun.old_steps != old_steps_) continue;
+    if (revision <= begun.finished)
       findings_.broke("watch order",
                       fmt::format("a write got revision {}, although the write with revision {} "
                                   "had finished before it began",
-                                  write->revision.value(), begun.finished.value()),
+                                  revision.value(), begun.finished.value()),
                       now);
-    finished_ = std::max(finished_, write->revision);
+    finished_ = std::max(finished_, revision);
   }
+}
+
+void WriteOrder::applied(const groups::Call& call, const groups::Outcome& outcome,
+                         kv::Revision revision) {
+  const auto* const request = std::get_if<kv::ClientRequest>(&call);
+  if (request == nullptr || std::holds_alternative<kv::Authorized>(request->operation) ||
+      std::get_if<kv::Completed>(std::get_if<kv::Reply>(&outcome)) == nullptr)
+    return;
+  const auto write = writes_.find({request->session, request->serial});
+  if (write != writes_.end() && write->second.applied == kv::Revision{})
+    write->second.applied = revision;
 }
 
 }  // namespace lockstep::sim::sharded

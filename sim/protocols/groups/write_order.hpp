@@ -19,12 +19,15 @@ class WriteOrder {
   // Notes the writes that begin and finish at a coordinator, which knows of that cluster level.
   void stepped(Instant now, NodeId node, std::uint32_t level, const Event<groups::Alphabet>& event,
                const groups::Node::Out& effects);
+  // Notes the revision of a plain write, whose reply does not name it.
+  void applied(const groups::Call& call, const groups::Outcome& outcome, kv::Revision revision);
 
  private:
   using WriteId = std::pair<kv::SessionId, kv::Serial>;
   struct Beginning {
     kv::Revision finished;
     std::uint64_t old_steps = 0;
+    kv::Revision applied = {};
   };
 
   store::Findings& findings_;
