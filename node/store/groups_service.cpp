@@ -17,7 +17,7 @@ namespace {
 
 constexpr const char* first_map = "first_map";
 
-// What is configured for one log and one feed is shared by the groups.
+// What is configured for one log is shared by the groups.
 groups::Config machine_config(const Config& config, const Founding& founding, std::uint32_t level) {
   const auto share_of = [&](std::uint64_t bytes) {
     constexpr std::uint64_t least = std::uint64_t{1024} * 1024;
@@ -28,7 +28,7 @@ groups::Config machine_config(const Config& config, const Founding& founding, st
   own.raft = config.kv.raft;
   own.raft.snapshot_bytes = share_of(own.raft.snapshot_bytes);
   own.map_members = founding.map.groups.find(groups::map_group)->members;
-  own.watch_bytes = share_of(config.kv.watch_bytes);
+  own.watch_bytes = config.kv.watch_bytes;
   own.holds_groups = !config.groups.is_coordinator;
   own.piece_bytes = config.groups.piece_bytes;
   own.move_bytes_per_s = config.groups.move_bytes_per_s;

@@ -26,6 +26,8 @@ def put(place, key, value=b""):
 
 def keys_until(events, last):
     """The keys that change, up to `last`. Any other event ends the list."""
+    if events.status != 200:
+        return [events.status]
     keys = []
     while last not in keys:
         event = events.next()
