@@ -132,9 +132,9 @@ struct ClusterLevel {
 // which nodes there are; neither is answered. KeysOf has a kv::Reply.
 using Request = std::variant<kv::ClientRequest, kv::OpenSession, ChangeMap, ReadMap, HandOver,
                              raft::TakeSnapshot, Roster, Survey, KeysOf, EndLease, Abort,
-                             ClusterLevel, AwaitChanges, Tick>;
-using Reply =
-    std::variant<kv::Reply, MapChanged, ShardMap, Done, HandedOver, Unanswered, Report, Ticked>;
+                             ClusterLevel, AwaitChanges, Tick, CutCall, AskUsage>;
+using Reply = std::variant<kv::Reply, MapChanged, ShardMap, Done, HandedOver, Unanswered, Report,
+                           Ticked, CutReply, Usage>;
 
 struct Alphabet {
   using Message = groups::Message;

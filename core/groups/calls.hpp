@@ -10,9 +10,11 @@
 #include <variant>
 #include <vector>
 
+#include "core/groups/cut.hpp"
 #include "core/groups/moves.hpp"
 #include "core/groups/placement.hpp"
 #include "core/groups/scans.hpp"
+#include "core/groups/usage.hpp"
 #include "core/groups/watch_calls.hpp"
 #include "core/wire/instantiate.hpp"
 
@@ -55,7 +57,7 @@ using Call =
     std::variant<kv::ClientRequest, kv::OpenSession, Found, Touch, ReadMap, ChangeMap, Take, Lend,
                  ReadPiece, Install, Freeze, Publish, Drop, EndMove, Prepare, Decide, Abort, Commit,
                  Forget, Inquire, Release, Scan, Raise, EndLease, Weigh, Place, Placed, AskPlace,
-                 Survey, Tick, ReserveRevisions, Subscribe, Recall>;
+                 Survey, Tick, ReserveRevisions, Subscribe, Recall, CutCall, AskUsage>;
 
 // A command in a group's log. The group is raised to `floor` before it applies the call
 // (revision_clock.hpp). The floor is encoded after the call, and omitted if it is 0.
@@ -138,9 +140,9 @@ struct Underway {
   friend bool operator==(const Underway&, const Underway&) = default;
 };
 
-using Outcome =
-    std::variant<NotLeader, Elsewhere, Later, kv::Reply, Done, Pending, Gone, ShardMap, MapChanged,
-                 Piece, Prepared, Confirmed, Underway, Scanned, SplitShard, Report, Ticked>;
+using Outcome = std::variant<NotLeader, Elsewhere, Later, kv::Reply, Done, Pending, Gone, ShardMap,
+                             MapChanged, Piece, Prepared, Confirmed, Underway, Scanned, SplitShard,
+                             Report, Ticked, CutReply, Usage>;
 
 }  // namespace lockstep::groups
 

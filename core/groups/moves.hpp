@@ -47,12 +47,13 @@ struct Row {
   std::optional<std::string> value;  // none: it is deleted
   kv::Revision revision = {};
   kv::LeaseId lease = {};
+  kv::TokenId owner = {};
   static constexpr std::string_view name = "row";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("key", self.key);
     visit("value", self.value);
     visit("revision", self.revision);
-    visit("lease", self.lease);
+    kv::visit_extended(visit, "lease", self.lease, "owner", self.owner);
   }
   friend bool operator==(const Row&, const Row&) = default;
 };

@@ -163,11 +163,23 @@ void Node::receive(Turn& turn, NodeId from, const Ask& ask, std::optional<kv::Re
     return subscribe(turn, from, ask, hosted.replica);
   if (!floor && is_taken_by_clock(turn, from, ask, hosted.replica)) return;
   const kv::Revision above = floor.value_or(kv::Revision{});
+  Admission::Context context = admission_context(turn, hosted.replica);
+  if (!admission_.submit(context, from, ask, above)) return pass_on(turn, from, ask, above);
+  for (const Admission::Write& one : context.admitted) pass_on(turn, one.from, one.ask, one.floor);
+}
+
+Admission::Context Node::admission_context(Turn& turn, const Replica& replica) {
+  return {turn.now, config_, replica, weight_, level(), router_, turn.routed};
+}
+
+void Node::pass_on(Turn& turn, NodeId from, const Ask& ask, kv::Revision above) {
+  Hosted& hosted = hosted_.at(ask.group);
   const auto* const request = std::get_if<kv::ClientRequest>(&ask.word);
   if (request != nullptr) has_clients_until_ = turn.now + config_.attempt_timeout();
   const auto* const asked =
       request != nullptr ? std::get_if<kv::Authorized>(&request->operation) : nullptr;
-  if (asked != nullptr && asked->capacity != 0 && weight_ > asked->capacity / 2) {
+  // Below one_store_level there is no admission, and this estimate stands in for it.
+  if (asked != nullptr && !asked->budget && asked->capacity != 0 && weight_ > asked->capacity / 2) {
     kv::ClientRequest narrower = *request;
     std::get<kv::Authorized>(narrower.operation).capacity -=
         std::min(asked->capacity - 1, weight_ - hosted.weight);
@@ -209,9 +221,14 @@ void Node::collect(Turn& turn, GroupId group, const Replica& replica) {
                           [](Answer<raft::Reply>& /*taken*/) {}},
                effect);
   }
-  for (auto& [asker, outcome] : turn.said.answers)
+  for (auto& [asker, outcome] : turn.said.answers) {
+    if (const auto* cut = std::get_if<CutReply>(&outcome))
+      outcome = hosted_.at(group).replica.answer_cut(turn.now, config_, cut->call);
+    admission_.answered(group, asker, outcome);
     send_answer(turn, asker.first, {asker.second, group, std::move(outcome)}, replica);
+  }
   push_changes(turn, group, replica);
+  if (!replica.leads()) admission_.forget(group, router_);
   if (std::exchange(turn.said.has_errands, false)) turn.with_errands.push_back(group);
   turn.said.raft.clear();
   turn.said.answers.clear();

@@ -8,7 +8,7 @@
 //
 // To a kv::Client every node is a server that leads. What is neither about certain keys
 // (keys_of()) nor for a Walk is refused as malformed. While its disk is full it takes no entries.
-// The capacity of a write is that of all groups of its leader's node.
+// The capacity of a write limits the sum of the groups on any one node (admission.hpp).
 #pragma once
 
 #include <cstdint>
@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/groups/admission.hpp"
 #include "core/groups/alarms.hpp"
 #include "core/groups/change_collector.hpp"
 #include "core/groups/errands.hpp"
@@ -50,6 +51,7 @@ class Node {
   [[nodiscard]] std::uint32_t groups_led() const;
   [[nodiscard]] std::uint32_t level() const { return config_.level; }
   [[nodiscard]] const Router& router() const { return router_; }
+  [[nodiscard]] const Admission& admission() const { return admission_; }
   [[nodiscard]] RecordSeq released() const { return log_.released(); }
 
   friend bool operator==(const Node&, const Node&) = default;
@@ -97,6 +99,8 @@ class Node {
   void fill_disk(Turn& turn, bool full);
   // `floor` is set for a write that has already waited for the revision clock.
   void receive(Turn& turn, NodeId from, const Ask& ask, std::optional<kv::Revision> floor = {});
+  [[nodiscard]] Admission::Context admission_context(Turn& turn, const Replica& replica);
+  void pass_on(Turn& turn, NodeId from, const Ask& ask, kv::Revision above);
   void ring(Turn& turn);
   void collect(Turn& turn, GroupId group, const Replica& replica);
   void write(Turn& turn, Record record);
@@ -150,10 +154,10 @@ class Node {
   Config config_;
   std::uint64_t seed_;
   GroupTable<Hosted> hosted_;
-  std::set<GroupId> dropped_;  // until that is durable
+  std::set<GroupId> dropped_;          // until that is durable
   std::map<GroupId, Record> founded_;  // likewise
   Instant map_checked_;                // for deleted groups
-  std::uint64_t made_ = 0;     // replicas
+  std::uint64_t made_ = 0;             // replicas
   bool is_full_ = false;
   std::uint64_t weight_ = 0;  // of all its groups' keys, at the latest upkeep
   LogShares log_;
@@ -165,6 +169,7 @@ class Node {
   TimerEpoch epoch_;
 
   Router router_;
+  Admission admission_;
   std::map<Ticket, Client> clients_;
   std::map<Ticket, Errand> errands_;
   std::set<Duty> duties_;  // of those

@@ -127,6 +127,11 @@ void Node::ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome) {
     errand.key() =
         router_.call(turn.now, for_one_group(*std::move(call), router_), turn.routed, rest);
     errands_.insert(std::move(errand));
+  } else if (const auto group = admission_.group_of(ticket)) {
+    Admission::Context context = admission_context(turn, hosted_.at(*group).replica);
+    admission_.hear(context, ticket, std::move(outcome));
+    for (const Admission::Write& one : context.admitted)
+      pass_on(turn, one.from, one.ask, one.floor);
   } else if (outcome == Outcome(Gone{})) {
     drop(turn, ticket);
   }

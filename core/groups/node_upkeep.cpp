@@ -23,6 +23,7 @@ void Node::keep_up(Turn& turn) {
   for (auto& [group, hosted] : hosted_) {
     weight_ += hosted.weight = hosted.replica.state().shards().store().stamps().weight();
     mark_locks(turn.now, hosted);
+    hosted.replica.expire_cut(turn.now);
     if (hosted.replica.leads()) begin_errands(turn, group);
     mind_members(turn, group, hosted);
     if (config_.spreads_leaders) spread(turn, group, hosted);
@@ -67,6 +68,7 @@ void Node::drop(Turn& turn, Ticket asked) {
 void Node::drop(Turn& turn, GroupId group) {
   hosted_.erase(group);
   std::erase(turn.with_errands, group);
+  admission_.forget(group, router_);
   for (const raft::Timer timer : {raft::Timer::election, raft::Timer::heartbeat})
     alarms_.cancel(group, timer);
   dropped_.insert(group);

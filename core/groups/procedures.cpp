@@ -25,9 +25,12 @@ kv::Result apply_procedure(kv::Store& store, kv::Revision revision, const kv::Au
     if (value) added += kv::weight_of(key, value->size());
     if (const auto old = values.at(key)) freed += kv::weight_of(key, old->size());
   }
-  if (asked.capacity != 0 && added > freed &&
-      store.stamps().weight() + added - freed > asked.capacity)
-    return kv::Refused{kv::Why::store_full};
+  const std::uint64_t weight = store.stamps().weight();
+  const bool is_full =
+      asked.budget && asked.budget->growth
+          ? added > freed + asked.budget->growth->store
+          : asked.capacity != 0 && added > freed && weight + added - freed > asked.capacity;
+  if (is_full) return kv::Refused{kv::Why::store_full};
   // One by one: they may be more than a transaction has steps.
   for (auto& [key, value] : writes) {
     const kv::Verb verb = value ? kv::Verb::put : kv::Verb::erase;

@@ -90,6 +90,11 @@ Outcome Replica::look(const Call& call) const {
   return report;
 }
 
+Outcome Replica::answer_cut(Instant now, const Config& config, const CutCall& call) {
+  const bool is_idle = leads() && applied_ == raft_.log().last_index();
+  return state_.answer_cut({now, config, raft_.self(), applied_, is_idle}, call);
+}
+
 void Replica::order(Instant now, const raft::Request& request, Out& out) {
   raft_.request(now, RequestId{}, request, out.raft);
   finish(now, out);
@@ -117,6 +122,10 @@ void Replica::write(Instant now, Asker asker, const Call& call, kv::Revision flo
       !change_to_make())
     return answer(asker, Done{}, out);
   if (auto outcome = state_.settled(call)) return answer(asker, *std::move(outcome), out);
+  if (state_.is_paused()) return answer(asker, Later{Delay::locked}, out);
+  // Admission finds a decision's limits in the state, so the state must be current.
+  if (std::holds_alternative<Decide>(call) && !knows_all_committed())
+    return answer(asker, Later{Delay::locked}, out);
   const std::pair<const Call&, kv::Revision> logged(call, floor);
   const auto index =
       floor == kv::Revision{} ? propose(now, call, out.raft) : propose(now, logged, out.raft);

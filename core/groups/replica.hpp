@@ -40,6 +40,8 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
   // A write gets a revision above `floor`.
   void ask(Instant now, Asker asker, const Call& call, Out& out, kv::Revision floor = {});
   void trim_feed(std::uint64_t bytes) { state_.trim_feed(bytes); }
+  [[nodiscard]] Outcome answer_cut(Instant now, const Config& config, const CutCall& call);
+  void expire_cut(Instant now) { state_.expire_cut(now); }
   // What comes of it shows in raft().
   void order(Instant now, const raft::Request& request, Out& out);
   // Of a snapshot that is not urgent, where Config::move_bytes_per_s sets a pace.

@@ -12,6 +12,16 @@ Outcome completed(const kv::ClientRequest& request, kv::Result result) {
   return kv::Reply(kv::Completed{request.serial, std::move(result)});
 }
 
+// The budget of a write that was refused for needing more than its leader had allowed, or null.
+const kv::Budget* overrun_budget(const kv::ClientRequest& request, const kv::Reply& reply) {
+  const auto* const refused = std::get_if<kv::Refused>(&std::get<kv::Completed>(reply).result);
+  if (refused == nullptr ||
+      (refused->why != kv::Why::store_full && refused->why != kv::Why::over_quota))
+    return nullptr;
+  const auto& budget = std::get<kv::Authorized>(request.operation).budget;
+  return budget && budget->growth ? &*budget : nullptr;
+}
+
 }  // namespace
 
 std::string_view name_of(Stage stage) {
@@ -71,6 +81,9 @@ Outcome Shards::look(const Call& call, std::size_t bytes, const Feed& feed) cons
   if (const auto* asked = std::get_if<ReadPiece>(&call)) return piece(*asked, bytes, feed);
   if (const auto* asked = std::get_if<Scan>(&call)) return scan(*asked, feed);
   if (const auto* asked = std::get_if<Weigh>(&call)) return weigh(*asked);
+  if (const auto* asked = std::get_if<AskUsage>(&call)) return usage_of(*this, *asked);
+  // The node completes this reply with State::answer_cut().
+  if (const auto* asked = std::get_if<CutCall>(&call)) return CutReply{*asked};
   const TransactionId& id = std::get<Inquire>(call).id;
   if (auto refused = refusal(id.home)) return *std::move(refused);
   return tables_.belongings.transactions.contains(id) ? Outcome(Pending{}) : Gone{};
@@ -116,6 +129,10 @@ Outcome Shards::perform(const kv::ClientRequest& request, Feed& feed) {
     return Underway{id};
   }
   kv::Reply reply = apply_unjudged(store_, ++tables_.revision, request, &feed);
+  if (const kv::Budget* const budget = overrun_budget(request, reply)) {
+    if (!budget->refusal) return Later{Delay::locked};
+    reply = kv::Completed{request.serial, kv::Refused{*budget->refusal}};
+  }
   for (const std::string& key : keys) changed(key);
   remember(request, keys.front(), std::get<kv::Completed>(reply).result);
   return reply;
@@ -125,7 +142,7 @@ void Shards::write(Row row, kv::Feed* feed) {
   write_unjudged(store_, row.revision,
                  row.value ? kv::Step{kv::Verb::put, row.key, *std::move(row.value), row.lease}
                            : kv::Step{kv::Verb::erase, row.key},
-                 feed);
+                 feed, row.owner);
   changed(row.key);
 }
 

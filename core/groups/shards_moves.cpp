@@ -30,7 +30,7 @@ void erase_where(auto& table, const auto& goes) {
 Row row_of(const kv::Store& store, const std::string& key) {
   kv::Item item = store.item(key);
   if (item.revision == kv::Revision{}) return {key, std::nullopt};
-  return {key, std::move(item.value), item.revision, item.lease};
+  return {key, std::move(item.value), item.revision, item.lease, store.stamps().of(key).owner};
 }
 
 void copy_keys(const kv::Store& store, const Tail& tail, const KeyRange& range, std::size_t bytes,

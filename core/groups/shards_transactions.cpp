@@ -60,8 +60,8 @@ Outcome Shards::perform(const Prepare& asked) {
     if (bytes > kv::largest_value) break;  // the answer is one message
     item.key = key;
     tables_.belongings.locks.insert(key, {asked.id, tables_.revision});
-    prepared.keys.push_back(
-        {std::move(item), tables_.belongings.locks[key].ticket, store_.stamps().weight()});
+    prepared.keys.push_back({std::move(item), tables_.belongings.locks[key].ticket,
+                             store_.stamps().weight(), store_.stamps().of(key).owner});
   }
   return prepared;
 }
@@ -75,7 +75,7 @@ Outcome Shards::perform(const Commit& asked, Feed& feed) {
     if (lock == nullptr || *lock != Lock{asked.id, intent.ticket}) continue;
     tables_.belongings.locks.erase(intent.key);
     tables_.revision = std::max(tables_.revision.next(), intent.revision);
-    Row row{intent.key, intent.value, intent.revision, intent.lease};
+    Row row{intent.key, intent.value, intent.revision, intent.lease, intent.charge.owner};
     if (intent.appends()) {
       row.value->insert(0, store_.item(intent.key).value);
       write(std::move(row));

@@ -22,10 +22,14 @@ Way way_of(const Call& call) {
                    return kv::is_read(one.operation) ? Way::read_index : Way::entry;
                  },
                  [](const ReadMap& one) { return one.is_fresh ? Way::read_index : Way::any_state; },
+                 [](const CutCall& one) {
+                   if (one.step == CutStep::pause) return Way::own_state;
+                   return one.step <= CutStep::resume ? Way::read_index : Way::any_state;
+                 },
                  []<class Kind>(const Kind& /*one*/) {
                    if (is_one_of<Kind, ReadPiece, Weigh, Survey, Subscribe>) return Way::own_state;
-                   return is_one_of<Kind, Inquire, Scan, AskPlace, Tick> ? Way::read_index
-                                                                         : Way::entry;
+                   return is_one_of<Kind, Inquire, Scan, AskPlace, Tick, AskUsage> ? Way::read_index
+                                                                                   : Way::entry;
                  }},
       call);
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/groups/cut_source.hpp"
 #include "core/groups/shards.hpp"
 
 namespace lockstep::groups {
@@ -64,6 +65,13 @@ class State {
   // Takes them in their order. False: it is none of them.
   [[nodiscard]] bool restore(std::string_view part);
 
+  // As those of CutSource.
+  [[nodiscard]] Outcome answer_cut(const CutSource::Context& context, const CutCall& call) {
+    return cut_.answer(context, call, shards_);
+  }
+  [[nodiscard]] bool is_paused() const { return cut_.is_paused(); }
+  void expire_cut(Instant now) { cut_.expire(now, shards_); }
+
   friend bool operator==(const State&, const State&) = default;
 
  private:
@@ -74,6 +82,7 @@ class State {
   ShardMap map_;
   Shards shards_;
   Feed feed_;
+  CutSource cut_;
   std::string untold_head_;  // of the scan
   bool has_head_ = false;    // of what is restored
 };

@@ -32,6 +32,16 @@ void introduce(kv::Store& store, kv::LeaseId lease) {
     store.restore({kv::SavedLease{lease, {kv::longest_ttl, kv::anybody}}});
 }
 
+// Only tokens that can have a quota own keys.
+kv::TokenId owner_for(const kv::Authorized& write) {
+  return write.budget && write.by > kv::the_members ? write.by : kv::anybody;
+}
+
+std::uint64_t weight_in(const kv::Store& store, const std::string& key) {
+  const auto found = store.data().find(key);
+  return found == store.data().end() ? 0 : kv::weight_of(key, found->second.size());
+}
+
 // Takes their values.
 kv::Store store_of(std::vector<LockedKey>& locked) {
   std::vector<kv::Saved> values, stamps{kv::SavedRevisions{kv::Revision(1)}};
@@ -76,21 +86,23 @@ kv::Reply apply_unjudged(kv::Store& store, kv::Revision revision, const kv::Clie
   kv::Command command = request;
   if (auto* const asked =
           std::get_if<kv::Authorized>(&std::get<kv::ClientRequest>(command).operation)) {
-    asked->by = kv::anybody;
+    asked->by = owner_for(*asked);
     if (const auto* wish = std::get_if<kv::Transaction>(&asked->action)) {
       for (const kv::Step& step : wish->then) introduce(store, step.lease);
       for (const kv::Step& step : wish->otherwise) introduce(store, step.lease);
+      if (asked->budget)
+        return kv::Completed{request.serial, store.apply_trusted(revision, *asked, feed)};
     }
   }
   return store.apply(revision, command, feed);
 }
 
-void write_unjudged(kv::Store& store, kv::Revision revision, kv::Step step, kv::Feed* feed) {
+void write_unjudged(kv::Store& store, kv::Revision revision, kv::Step step, kv::Feed* feed,
+                    kv::TokenId owner) {
   introduce(store, step.lease);
   kv::Transaction wish;
   wish.then.push_back(std::move(step));
-  store.apply(revision, kv::ClientRequest{{}, {}, {}, kv::Authorized{.action = std::move(wish)}},
-              feed);
+  store.apply_trusted(revision, {.by = owner, .action = std::move(wish)}, feed);
 }
 
 Decide decide(const TransactionId& id, kv::ClientRequest request, std::vector<LockedKey> locked,
@@ -98,16 +110,21 @@ Decide decide(const TransactionId& id, kv::ClientRequest request, std::vector<Lo
   kv::Store store = store_of(locked);
   kv::Revision revision;
   std::uint64_t fullest = 0;
+  std::vector<std::uint64_t> old_weights;
   for (const LockedKey& one : locked) {
     revision = std::max(revision, one.ticket.next());
     fullest = std::max(fullest, one.weight);
+    old_weights.push_back(weight_in(store, one.item.key));
   }
-  // It may grow by what the fullest of its groups may.
-  if (std::uint64_t& capacity = std::get<kv::Authorized>(request.operation).capacity; capacity != 0)
-    capacity = store.stamps().weight() + capacity - std::min(capacity - 1, fullest);
+  auto& write = std::get<kv::Authorized>(request.operation);
+  if (write.budget) {  // the limits are checked when the decision is admitted
+    write.budget->growth.reset();
+    write.capacity = 0;
+  } else if (write.capacity != 0) {  // it may grow by what the fullest of its groups may
+    write.capacity += store.stamps().weight() - std::min(write.capacity - 1, fullest);
+  }
   kv::Feed changes(~std::uint64_t{0});
-  const bool may_append = keeps_appends && std::holds_alternative<kv::Transaction>(
-                                               std::get<kv::Authorized>(request.operation).action);
+  const bool may_append = keeps_appends && std::holds_alternative<kv::Transaction>(write.action);
   kv::Feed* const feed = may_append ? &changes : nullptr;
   Decide decision{
       id, std::get<kv::Completed>(apply_unjudged(store, revision, request, feed)).result, {}};
@@ -116,6 +133,12 @@ Decide decide(const TransactionId& id, kv::ClientRequest request, std::vector<Lo
     kv::Item after = store.item(one.item.key);
     Intent& intent = decision.intents.emplace_back(Intent{
         one.item.key, one.ticket, after.revision != one.item.revision, {}, revision, after.lease});
+    if (intent.writes && write.budget) {
+      const std::uint64_t freed = old_weights[decision.intents.size() - 1];
+      intent.charge = {store.stamps().of(intent.key).owner,
+                       weight_in(store, intent.key),
+                       {freed, one.owner == write.by ? freed : 0}};
+    }
     if (!intent.writes || after.revision == kv::Revision{}) continue;
     intent.value = appended_to(intent.key, changes);
     intent.writes = !intent.value;
@@ -126,10 +149,13 @@ Decide decide(const TransactionId& id, kv::ClientRequest request, std::vector<Lo
     for (const kv::Item& item : committed->found) bytes += item.value.size();
   }
   // The decision is one entry, and holds all values that are read or written.
-  if (bytes <= kv::largest_value) return decision;
-  decision.result = kv::Refused{kv::Why::too_large};
-  for (Intent& intent : decision.intents) intent = {intent.key, intent.ticket};
+  if (bytes > kv::largest_value) refuse(decision, kv::Why::too_large);
   return decision;
+}
+
+void refuse(Decide& decision, kv::Why why) {
+  decision.result = kv::Refused{why};
+  for (Intent& intent : decision.intents) intent = {intent.key, intent.ticket};
 }
 
 }  // namespace lockstep::groups

@@ -47,6 +47,20 @@ struct Lock {
   friend bool operator==(const Lock&, const Lock&) = default;
 };
 
+// How a write with a kv::Budget changes the space that one key takes.
+struct Charge {
+  kv::TokenId owner;
+  std::uint64_t added = 0;
+  kv::Amount freed = {};
+  static constexpr std::string_view name = "charge";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("owner", self.owner);
+    visit("added", self.added);
+    visit("freed", self.freed);
+  }
+  friend bool operator==(const Charge&, const Charge&) = default;
+};
+
 // What becomes of one locked key.
 struct Intent {
   std::string key;
@@ -55,6 +69,7 @@ struct Intent {
   std::optional<std::string> value = {};  // none: it is deleted
   kv::Revision revision = {};             // of the transaction: above all its tickets
   kv::LeaseId lease = {};
+  Charge charge = {};
   static constexpr std::string_view name = "intent";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("key", self.key);
@@ -62,7 +77,7 @@ struct Intent {
     visit("writes", self.writes);
     visit("value", self.value);
     visit("revision", self.revision);
-    visit("lease", self.lease);
+    kv::visit_extended(visit, "lease", self.lease, "charge", self.charge);
   }
   friend bool operator==(const Intent&, const Intent&) = default;
 
@@ -96,11 +111,12 @@ struct LockedKey {
   kv::Item item;  // with its key
   kv::Revision ticket;
   std::uint64_t weight = 0;  // of all that its group has
+  kv::TokenId owner = {};
   static constexpr std::string_view name = "locked_key";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("item", self.item);
     visit("ticket", self.ticket);
-    visit("weight", self.weight);
+    kv::visit_extended(visit, "weight", self.weight, "owner", self.owner);
   }
   friend bool operator==(const LockedKey&, const LockedKey&) = default;
 };
@@ -182,11 +198,14 @@ struct Release {
 // Tokens and leases are judged before a group is asked: its store takes any.
 kv::Reply apply_unjudged(kv::Store& store, kv::Revision revision, const kv::ClientRequest& request,
                          kv::Feed* feed);
-void write_unjudged(kv::Store& store, kv::Revision revision, kv::Step step, kv::Feed* feed);
+void write_unjudged(kv::Store& store, kv::Revision revision, kv::Step step, kv::Feed* feed,
+                    kv::TokenId owner = kv::anybody);
 
 // What the transaction comes to, as one store would have it. REQUIRES: `locked` are its keys.
 // Unless `keeps_appends` is set, an append becomes a write of the whole value, for older members.
 [[nodiscard]] Decide decide(const TransactionId& id, kv::ClientRequest request,
                             std::vector<LockedKey> locked, bool keeps_appends = false);
+// Turns the decision into one that writes nothing.
+void refuse(Decide& decision, kv::Why why);
 
 }  // namespace lockstep::groups

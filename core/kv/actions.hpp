@@ -12,6 +12,8 @@
 
 #include "core/base/describe.hpp"
 #include "core/base/time.hpp"
+#include "core/kv/budget.hpp"
+#include "core/kv/extended_field.hpp"
 #include "core/kv/fence.hpp"
 #include "core/kv/ids.hpp"
 #include "core/kv/token.hpp"
@@ -240,11 +242,12 @@ struct Authorized {
   bool own_session = false;    // the session is this token's, and not one that the member shares
   std::uint64_t capacity = 0;  // bytes beyond which the store does not grow by this; 0: any
   Action action;
+  std::optional<Budget> budget = {};  // for a data group, from cluster level 5 on
   static constexpr std::string_view name = "authorized";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("by", self.by);
     visit("own_session", self.own_session);
-    visit("capacity", self.capacity);
+    visit_extended(visit, "capacity", self.capacity, "budget", self.budget);
     visit("action", self.action);
   }
   friend bool operator==(const Authorized&, const Authorized&) = default;

@@ -32,7 +32,7 @@ raft::Record Refounding::begin(raft::Member member, raft::ClusterId cluster,
   return record_of(raft::SnapshotBegin{index_, term_, index_, alone, true});
 }
 
-raft::Record Refounding::add(std::vector<Saved>&& part) {
+raft::Record Refounding::add(std::vector<Saved>&& part, const std::set<LeaseId>& kept) {
   std::erase_if(part, [](const Saved& saved) {
     return std::holds_alternative<SavedSession>(saved) ||
            std::holds_alternative<SavedVersion>(saved) ||
@@ -43,7 +43,8 @@ raft::Record Refounding::add(std::vector<Saved>&& part) {
     // A token took an entry, so the old cluster's numbers are below this index.
     if (auto* fences = std::get_if<Fences>(&saved)) fences->begin_anew(index_.value());
     // A lock may have changed hands since: its earlier holder must not go on with it.
-    if (auto* one = std::get_if<SavedLease>(&saved)) one->lease = {Duration{}, one->lease.owner};
+    if (auto* one = std::get_if<SavedLease>(&saved); one != nullptr && !kept.contains(one->id))
+      one->lease = {Duration{}, one->lease.owner};
   }
   std::string state;
   wire::encode(part, state);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -28,7 +29,8 @@ class Refounding {
   [[nodiscard]] raft::Record bar() const { return record_of(raft::SnapshotPart{}); }
   [[nodiscard]] raft::Record begin(raft::Member member, raft::ClusterId cluster,
                                    std::uint32_t level = raft::naming_level) const;
-  [[nodiscard]] raft::Record add(std::vector<Saved>&& part);
+  // All leases end, except those in `kept`.
+  [[nodiscard]] raft::Record add(std::vector<Saved>&& part, const std::set<LeaseId>& kept = {});
   [[nodiscard]] raft::Record finish() const;
 
  private:

@@ -161,7 +161,7 @@ struct TakenOver {
 
 // What follows is written from raft::revisions_level on.
 
-// It stands behind all values, and before all stamps.
+// It precedes all stamps. Below cluster level 5 it must also follow all values.
 struct SavedRevisions {
   Revision since;
   static constexpr std::string_view name = "saved_revisions";

@@ -43,6 +43,7 @@ class Stamps {
   void refund(TokenId owner, std::uint64_t weight);
   [[nodiscard]] std::uint64_t weight() const { return weight_; }
   [[nodiscard]] std::uint64_t weight(TokenId owner) const;
+  [[nodiscard]] const FlatMap<TokenId, std::uint64_t>& weights() const { return weights_; }
 
   // As those of Store.
   void begin_scan(std::size_t purpose);

@@ -291,28 +291,28 @@ std::vector<Saved> Store::next_part(std::size_t bytes, Purpose purpose) {
 
 void Store::restore(std::vector<Saved>&& part) {
   for (Saved& saved : part) {
-    std::visit(
-        Overloaded{[&](SavedValue& value) { data_[std::move(value.key)] = std::move(value.value); },
-                   [&](SavedSession& one) {
-                     for (const KeptAnswer& kept : one.session.answers) answers_ += shares_of(kept);
-                     sessions_[one.id] = std::move(one.session);
-                   },
-                   [&](SavedTime& time) { time_ = time.time; },
-                   [&](Fences& fences) { fences_ = std::move(fences); },
-                   [&](SavedGuarded& one) { guarded_.write(one.key, one.kept); },
-                   [&](TakenOver& taken) { guarded_.restore(std::move(taken)); },
-                   [&](SavedRevisions& revisions) { begin_revisions(revisions.since); },
-                   [&](SavedStamp& one) { restore_stamp(one); },
-                   [&](SavedLease& one) { add_lease(one.id, one.lease); },
-                   [&](SavedBoundLeases& some) { leases_.restore(some); },
-                   [&](SavedHandover& one) {
-                     handover_ = {std::move(one.bootstrap), one.frozen_at, {}};
-                   },
-                   [&](SavedTailKey& one) { handover_.tail.note(one.key, one.changed_at); },
-                   [&](SavedToken& one) { tokens_.restore(std::move(one)); },
-                   [&](SavedOwner& one) { owners_[one.session] = one.owner; },
-                   [&](SavedVersion& version) { versions_.restore(std::move(version)); }},
-        saved);
+    std::visit(Overloaded{[&](SavedValue& value) { restore_value(std::move(value)); },
+                          [&](SavedSession& one) {
+                            for (const KeptAnswer& kept : one.session.answers)
+                              answers_ += shares_of(kept);
+                            sessions_[one.id] = std::move(one.session);
+                          },
+                          [&](SavedTime& time) { time_ = time.time; },
+                          [&](Fences& fences) { fences_ = std::move(fences); },
+                          [&](SavedGuarded& one) { guarded_.write(one.key, one.kept); },
+                          [&](TakenOver& taken) { guarded_.restore(std::move(taken)); },
+                          [&](SavedRevisions& revisions) { begin_revisions(revisions.since); },
+                          [&](SavedStamp& one) { restore_stamp(one); },
+                          [&](SavedLease& one) { add_lease(one.id, one.lease); },
+                          [&](SavedBoundLeases& some) { leases_.restore(some); },
+                          [&](SavedHandover& one) {
+                            handover_ = {std::move(one.bootstrap), one.frozen_at, {}};
+                          },
+                          [&](SavedTailKey& one) { handover_.tail.note(one.key, one.changed_at); },
+                          [&](SavedToken& one) { tokens_.restore(std::move(one)); },
+                          [&](SavedOwner& one) { owners_[one.session] = one.owner; },
+                          [&](SavedVersion& version) { versions_.restore(std::move(version)); }},
+               saved);
   }
 }
 

@@ -53,6 +53,11 @@ class Store {
   // `feed` is told what changes, once revisions have begun.
   Reply apply(raft::LogIndex index, const Command& command, Feed* feed = nullptr);
 
+  // For a data group, which has no tokens or sessions. REQUIRES: a well-formed Transaction.
+  Result apply_trusted(Revision revision, const Authorized& asked, Feed* feed) {
+    return transact({revision, feed}, asked, std::get<Transaction>(asked.action));
+  }
+
   // What apply would answer without changing anything, as far as that is certain: Completed for an
   // operation applied before, Stale below the acknowledged ones.
   [[nodiscard]] std::optional<Reply> known(const ClientRequest& request) const;
@@ -138,6 +143,7 @@ class Store {
 
   // store_actions.cpp
   void begin_revisions(Revision since);
+  void restore_value(SavedValue&& saved);
   void restore_stamp(const SavedStamp& saved);
   Result act(const Turn& turn, const Authorized& asked);
   Result act_plainly(const Turn& turn, const Operation& operation);

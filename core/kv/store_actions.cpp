@@ -27,6 +27,11 @@ void Store::begin_revisions(Revision since) {
   for (const auto& [key, value] : data_) stamps_.charge(anybody, weight_of(key, value.size()));
 }
 
+void Store::restore_value(SavedValue&& saved) {
+  if (has_revisions()) stamps_.charge(anybody, weight_of(saved.key, saved.value.size()));
+  data_[std::move(saved.key)] = std::move(saved.value);
+}
+
 void Store::restore_stamp(const SavedStamp& saved) {
   const auto found = data_.find(saved.key);
   if (found == data_.end()) return;  // damaged on its way: the snapshot's print will not be right
@@ -104,6 +109,12 @@ std::optional<Refused> Store::lease_refusal(TokenId by, LeaseId id) const {
 
 // What frees as much as it takes is always done, so that a full store can be emptied.
 std::optional<Refused> Store::room_refusal(const Authorized& asked, const Growth& growth) const {
+  if (asked.budget && asked.budget->growth) {
+    const Amount allowed = *asked.budget->growth;
+    if (growth.added > growth.freed + allowed.store) return Refused{Why::store_full};
+    if (growth.added > growth.freed_own + allowed.token) return Refused{Why::over_quota};
+    return std::nullopt;
+  }
   if (asked.capacity != 0 && growth.added > growth.freed &&
       stamps_.weight() + growth.added - growth.freed > asked.capacity)
     return Refused{Why::store_full};
