@@ -155,6 +155,9 @@ void draw_workload(Sketch& sketch) {
   draw_meetings(sketch);
   draw_reshaping(sketch);
   draw_system_group(sketch);
+  if (dice.one_in(3)) sketch.scenario["setup"]["backups"] = true;
+  if (dice.one_in(4)) sketch.scenario["setup"]["token_bytes"] = dice.pick({1500, 4000});
+  if (dice.one_in(8)) sketch.scenario["setup"]["store_bytes"] = 20'000;
 }
 
 // Whoever is lost may be of the smallest group, or the only coordinator.

@@ -22,12 +22,12 @@ std::vector<std::string> rules() {
     return rule == "stale lease" || rule == "steady leader" || rule == "follower left behind";
   });
   return united(of_raft,
-                {"two groups serve", "number falls",      "lost in transit",   "stray key",
-                 "torn transaction", "list anomaly",      "dependency cycle",  "move never ends",
-                 "lock never ends",  "change never ends", "revision falls",    "wrong page",
-                 "wrong changes",    "watch order",       "lease outlives",    "room sold twice",
-                 "answer lost",      "wrong notice",      "free room refused", "wrong view",
-                 "above the level",  "lease ends early"});
+                {"two groups serve", "number falls",      "lost in transit",     "stray key",
+                 "torn transaction", "list anomaly",      "dependency cycle",    "move never ends",
+                 "lock never ends",  "change never ends", "revision falls",      "wrong page",
+                 "wrong changes",    "watch order",       "lease outlives",      "room sold twice",
+                 "answer lost",      "wrong notice",      "free room refused",   "wrong view",
+                 "above the level",  "lease ends early",  "inconsistent backup", "limit exceeded"});
 }
 
 }  // namespace
@@ -70,7 +70,8 @@ ProtocolFormat format() {
            "replica_dropped",     "listed_over_groups",  "followed_over_move",
            "lease_ended",         "room_refused",        "answer_read",
            "move_cancelled",      "group_created",       "group_deleted",
-           "level_raised",        "became_sharded",      "lease_expired"},
+           "level_raised",        "became_sharded",      "lease_expired",
+           "backup_taken",        "store_full",          "over_quota"},
           true),
       .rules = rules(),
       .other_roles = {"coordinator"},

@@ -18,6 +18,8 @@ Operator::Operator(Console<Member>& console, const Scenario& scenario, const Pla
 void Operator::begin() {
   system_users_.begin();
   visitors_.begin();
+  backups_.begin();
+  writers_.begin();
   go_on();
 }
 
@@ -36,9 +38,11 @@ void Operator::ask_at(Instant when) {
   });
 }
 
-void Operator::hears(std::uint32_t /*node*/, const groups::Reply& reply) {
+void Operator::hears(std::uint32_t node, const groups::Reply& reply) {
   visitors_.hears(reply);
   system_users_.hears(reply);
+  backups_.hears(node, reply);
+  writers_.hears(reply);
   const auto* const told = std::get_if<groups::MapChanged>(&reply);
   if (told == nullptr || next_ == plan_.setup.changes.size()) return;
   const PlannedChange& change = plan_.setup.changes[next_];

@@ -8,6 +8,8 @@
 #include <string_view>
 
 #include "core/groups/node.hpp"
+#include "sim/protocols/groups/backups.hpp"
+#include "sim/protocols/groups/limited_writers.hpp"
 #include "sim/protocols/groups/plan.hpp"
 #include "sim/protocols/groups/system_users.hpp"
 #include "sim/protocols/groups/visitors.hpp"
@@ -39,6 +41,8 @@ class Operator {
   Random random_;
   SystemUsers system_users_{console_, scenario_, plan_};
   Visitors visitors_;
+  Backups backups_{console_, plan_, scenario_.seed};
+  LimitedWriters writers_{console_, scenario_, plan_};
   std::size_t next_ = 0;        // of the changes
   std::uint64_t attempts_ = 0;  // so far; a later one makes those void that are planned
 };

@@ -207,6 +207,9 @@ Setup read_setup(Reader& setup, const groups::ShardMap* map, std::uint32_t nodes
              static_cast<std::uint32_t>(setup.integer("watchers", 0, 0, 100)),
              setup.boolean("leases", false),
              static_cast<std::uint32_t>(setup.integer("rooms", 20, 1, 10000))};
+  read.backups = setup.boolean("backups", false);
+  read.limits = {static_cast<std::uint64_t>(setup.integer("store_bytes", 0, 0, 1'000'000)),
+                 static_cast<std::uint64_t>(setup.integer("token_bytes", 0, 0, 1'000'000))};
   std::vector<PlannedChange>& changes = read.changes;
   if (const auto list = setup.take("changes")) {
     for (const Value& item : list->items()) {
@@ -232,6 +235,9 @@ Plan plan_of(const Scenario& scenario) {
     if (system->upgrade_at) plan.node.level = raft::revisions_level;
     if (system->shard_at) groups::begin_with_conversion(plan.map);
   }
+  plan.node.backup_timeout = plan.node.patience() * 2;
+  if (plan.setup.backups || plan.setup.limits != kv::Amount{})
+    plan.model = std::make_shared<StoreModel>(plan.setup.limits);
   return plan;
 }
 

@@ -3,10 +3,12 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "core/groups/config.hpp"
 #include "core/groups/shard_map.hpp"
+#include "sim/protocols/groups/store_model.hpp"
 #include "sim/scenario/reader.hpp"
 
 namespace lockstep::sim::sharded {
@@ -32,6 +34,8 @@ struct Setup {
   bool leases = false;
   std::uint32_t rooms = 0;  // meetings.hpp
   std::optional<SystemSetup> system = {};
+  bool backups = false;    // backups.hpp
+  kv::Amount limits = {};  // limited_writers.hpp
 };
 
 struct Plan {
@@ -40,6 +44,8 @@ struct Plan {
   std::uint32_t even_shards = 0;     // > 0: the map lacks them; so many divide the workload's keys
   std::vector<NodeId> coordinators;  // whom clients ask
   Setup setup;
+  // The checker updates it, and backups are compared with it. Null if the setup needs none.
+  std::shared_ptr<StoreModel> model = {};
 };
 
 // These refuse what is wrong, with its place. Without a map, names of groups are not looked up.

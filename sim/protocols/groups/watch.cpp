@@ -33,6 +33,7 @@ Watch::Watch(const Scenario& scenario, const Plan& plan)
     : scenario_(scenario),
       has_visitors_(plan.setup.watchers > 0 || plan.setup.leases),
       limits_(plan.node.limits),
+      model_(plan.model),
       waiting_(scenario.nodes),
       durable_(scenario.nodes) {
   for (const auto& one : plan.map.groups) add_twin(one.first);
@@ -110,6 +111,7 @@ FlatMap<GroupId, Watch::Deeds> Watch::sort_out(NodeId node, const Event<groups::
 void Watch::stepped(Instant now, NodeId node, const Member& machine,
                     const Event<groups::Alphabet>& event, const groups::Node::Out& effects) {
   if (system_) system_->stepped(now, *machine.system(), effects);
+  if (model_ && machine.admission().estimates() > 0) model_->ignore_store_limit();
   auto deeds = sort_out(node, event, effects);
   if (std::holds_alternative<Started<groups::Record>>(event)) {
     for (const GroupId group : machine.groups()) deeds[group];
@@ -211,6 +213,7 @@ void Watch::catch_up(Instant now, GroupId group, const raft::Raft& raft) {
     if (has_visitors_ && group != groups::map_group) ledger_.applied(now, group, shards, *call);
     if (system_ && group != groups::map_group) system_->applied(now, shards, *call);
     changed_ = changed_ || std::holds_alternative<groups::ChangeMap>(*call);
+    if (model_) model_->applied(now, twin.state, *call, rules_.findings());
     if (std::holds_alternative<groups::Touch>(*call))
       rules_.findings().witnesses.insert("quiet_group_renewed");
   }

@@ -86,6 +86,7 @@ class Watch : public PlainWatch {
   const Scenario& scenario_;
   bool has_visitors_;
   groups::SessionLimits limits_;
+  std::shared_ptr<StoreModel> model_;
   std::map<GroupId, Twin> twins_;
   // Of each node: whose the records are that are not down.
   std::vector<std::deque<std::pair<GroupId, FolderId>>> waiting_;
