@@ -104,7 +104,7 @@ Verdict verify(const std::string& folder) {
   return verdict;
 }
 
-Contents contents(const std::string& folder) {
+Contents contents(const std::string& folder, MachineId machine) {
   Contents found;
   std::error_code error;
   if (!std::filesystem::is_directory(folder, error))
@@ -116,7 +116,7 @@ Contents contents(const std::string& folder) {
   });
   found.log = all.log;
   found.records = SortedRecords(folder, std::move(found.records), all.log.first, all.format_2_from)
-                      .take(first_machine);
+                      .take(machine);
   return found;
 }
 

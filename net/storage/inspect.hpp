@@ -25,12 +25,12 @@ struct Verdict {
 // writing may look torn: its last write is under way.
 [[nodiscard]] Verdict verify(const std::string& folder);
 
-// What the first machine needs of it. Throws what opening the log would, and nothing is changed.
+// What one machine needs of it. Throws what opening the log would, and nothing is changed.
 struct Contents {
   Header log;
   std::vector<std::string> records;
 };
-[[nodiscard]] Contents contents(const std::string& folder);
+[[nodiscard]] Contents contents(const std::string& folder, MachineId machine = first_machine);
 
 using Describe = std::function<std::string(std::string_view record)>;
 using Line = std::function<void(std::string_view line)>;

@@ -94,6 +94,9 @@ class SharedLog {
   void begin_format_2();  // for good; again does nothing
   [[nodiscard]] bool is_format_2() const { return format_2_; }
 
+  // The next batch makes all releases durable, even if they free no segment.
+  void record_releases() { needed_due_ = format_2_; }
+
   // The three, in turn, while there is. write() syncs; it and written() throw StorageFailed.
   [[nodiscard]] bool has_work() const;
   [[nodiscard]] Batch take();

@@ -17,11 +17,12 @@ bool read_parameter(const net::HttpRequest& request, const char* name, std::uint
 
 net::HttpResponse backup_response(const std::optional<kv::Reply>& reply) {
   if (!reply || std::holds_alternative<kv::Busy>(*reply))
-    return refused(
-        503, "this member is lagging, or is serving another backup; retry, or use another member");
+    return refused(503,
+                   "this member is lagging, a group is unavailable, or another backup is running; "
+                   "retry, or use another member");
   if (std::holds_alternative<kv::Stale>(*reply))
     return refused(410,
-                   "this backup was aborted: it was not read for ten seconds, or the member "
+                   "this backup was aborted: it was not read for ten seconds, or a member "
                    "restarted or installed a leader's snapshot; start a new backup");
   return response_of(*reply);
 }
@@ -74,8 +75,9 @@ void Api::read_backup(Exchange& exchange) {
         503,
         "this member has not learned the commit index from a leader since it started; use another "
         "member, or stop this one and copy its data directory for lockstepctl recover"));
-  gateway_.ask_once(config_.id, kv::ReadBackup{name, part, raft::LogIndex(after)},
-                    [answer](std::optional<kv::Reply>&& reply) { answer(backup_response(reply)); });
+  const kv::ReadBackup asked{name, part, raft::LogIndex(after)};
+  const auto done = [answer](std::optional<kv::Reply>&& reply) { answer(backup_response(reply)); };
+  wants_keys ? service().read_backup(asked, done) : gateway_.ask_once(config_.id, asked, done);
 }
 
 }  // namespace lockstep::node

@@ -153,7 +153,7 @@ std::string Api::metrics_text() const {
   out.value(static_cast<double>(driver_.replica().store().session_count()));
   const kv::Store& store = driver_.replica().store();
   out.metric("lockstep_store_bytes", "gauge", "Size of keys and leases; 0 below feature level 4.");
-  out.value(static_cast<double>(store.stamps().weight()));
+  out.value(static_cast<double>(service().local_bytes()));
   out.metric("lockstep_store_capacity_bytes", "gauge", "Size above which new data gets 507.");
   out.value(static_cast<double>(capacity_));
   out.metric("lockstep_kv_leases", "gauge", "Leases in the store.");

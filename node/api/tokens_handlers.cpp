@@ -8,7 +8,7 @@
 namespace lockstep::node {
 namespace {
 
-Json tokens_json(const kv::Store& store) {
+Json tokens_json(const kv::Store& store, KeyValueService::TokenBytes used) {
   Json list = Json::array();
   for (const auto& [id, token] : store.tokens().all()) {
     const kv::Roles& roles = token.roles;
@@ -22,7 +22,7 @@ Json tokens_json(const kv::Store& store) {
                     {"rate", token.rate},
                     {"connections", token.connections},
                     {"bytes", token.bytes},
-                    {"bytes_used", store.stamps().weight(id)}});
+                    {"bytes_used", used[id]}});
   }
   return {{"closed", store.tokens().is_closed()}, {"tokens", std::move(list)}};
 }
@@ -31,8 +31,15 @@ Json tokens_json(const kv::Store& store) {
 
 void Api::list_tokens(Exchange& exchange) {
   if (lacks_actions(exchange)) return;
-  const auto show = [this] { return answers::json(200, tokens_json(driver_.replica().store())); };
-  exchange.is_current ? exchange.answer(show()) : read_here(exchange.answer, show);
+  const auto list = [this, answer = exchange.answer] {
+    service().read_token_bytes([this, answer](KeyValueService::TokenBytes&& used) {
+      answer(answers::json(200, tokens_json(driver_.replica().store(), std::move(used))));
+    });
+  };
+  if (exchange.is_current) return list();
+  reads_.wait([list, answer = exchange.answer](bool is_current) {
+    is_current ? list() : answer(answers::failed("timed_out"));
+  });
 }
 
 // These two go through the member's own session, whatever the request says: a repeat would be told

@@ -27,11 +27,10 @@ Coordinator::Coordinator(net::asio::io_context& io, const Config& config, StoreD
 }
 
 std::string_view Coordinator::unsupported(Feature feature) const {
-  if (feature == Feature::token_bytes)
-    return "a sharded cluster does not support a token's bytes limit; omit it";
-  if (feature == Feature::backup_with_keys)
-    return "this cluster is sharded, so this endpoint does not return its keys; use lockstepctl "
-           "backup of this version";
+  if ((feature == Feature::token_bytes || feature == Feature::backup_with_keys) &&
+      !has_one_store_level())
+    return "a sharded cluster needs feature level 5 for this; with all members running, run "
+           "lockstepctl upgrade --finish";
   if (feature != Feature::election_fences) return {};
   return "a sharded cluster accepts only the Fencing-Token of a lock; use a lock, or a guarded "
          "value";
@@ -44,6 +43,10 @@ bool Coordinator::is_in_system_group(const kv::Operation& operation) const {
 }
 
 void Coordinator::run(kv::Operation&& operation, Gateway::Done&& done) {
+  if (is_grant(operation))
+    return limit_grant(std::get<kv::Authorized>(operation), [this, done](kv::Authorized grant) {
+      gateway_.run(std::move(grant), Gateway::Done(done));
+    });
   if (is_in_system_group(operation)) return gateway_.run(std::move(operation), std::move(done));
   const auto perform = [this](At at, kv::Operation&& one, Gateway::Done then) {
     (at == At::store ? gateway_ : lane_for(one)).run(std::move(one), std::move(then));
@@ -77,6 +80,7 @@ void Coordinator::send(At at, kv::Request&& request, Gateway::DoneOnce done) {
   if (at == At::store ? leader == nobody : !part_.runs())
     return done(kv::Busy{asked != nullptr ? asked->serial : kv::Serial{}});
   if (at == At::store) return gateway_.ask_once(leader, std::move(request), std::move(done));
+  limit_write(std::get<kv::ClientRequest>(request).operation);
   part_.ask(std::get<kv::ClientRequest>(std::move(request)),
             [then = std::move(done)](groups::Reply&& reply) {
               then(std::get<kv::Reply>(std::move(reply)));
@@ -88,6 +92,12 @@ void Coordinator::send(At at, kv::Request&& request, Gateway::DoneOnce done) {
 void Coordinator::ask_once(NodeId at, kv::Request&& any, Gateway::DoneOnce done) {
   const NodeId leader = driver_.raft().leader();
   const auto* const given = std::get_if<kv::ClientRequest>(&any);
+  if (given != nullptr && is_grant(given->operation))
+    return limit_grant(std::get<kv::Authorized>(given->operation),
+                       [this, limited = *given, done](kv::Authorized grant) mutable {
+                         limited.operation = std::move(grant);
+                         send(At::store, std::move(limited), done);
+                       });
   if (given == nullptr || is_in_system_group(given->operation))
     return gateway_.ask_once(leader != nobody ? leader : at, std::move(any), std::move(done));
   auto& request = std::get<kv::ClientRequest>(any);

@@ -19,6 +19,8 @@
 
 namespace lockstep::node {
 
+class ShardedBackup;
+
 class Coordinator final : public KeyValueService {
  public:
   Coordinator(net::asio::io_context& io, const Config& config, StoreDriver& host, Gateway& gateway,
@@ -39,6 +41,9 @@ class Coordinator final : public KeyValueService {
   void ask_groups(groups::Request&& request, GroupsService::Then then) override;
   [[nodiscard]] std::optional<bool> reaches_groups() const override;
   void add_status(Json& status) const override;
+  [[nodiscard]] std::uint64_t local_bytes() const override;
+  void read_token_bytes(std::function<void(TokenBytes&&)> then) override;
+  void read_backup(const kv::ReadBackup& asked, Gateway::DoneOnce done) override;
 
   void end_of_burst();
 
@@ -66,6 +71,12 @@ class Coordinator final : public KeyValueService {
   void write_with_ttl(kv::Authorized write, const Perform& perform, Gateway::Done done);
   static void revoke(const kv::Authorized& asked, const Perform& perform, Gateway::Done done);
 
+  // coordinator_storage.cpp
+  [[nodiscard]] bool has_one_store_level() const;
+  [[nodiscard]] static bool is_grant(const kv::Operation& operation);
+  void limit_write(kv::Operation& operation) const;
+  void limit_grant(kv::Authorized grant, std::function<void(kv::Authorized)> then);
+
   // coordinator_upkeep.cpp
   void found();
   void serve_system_group(NodeId from, groups::Message&& message);
@@ -84,6 +95,7 @@ class Coordinator final : public KeyValueService {
   LeaseCollector leases_;
   Instant looks_next_;
   Instant probes_next_, connected_until_;
+  std::shared_ptr<ShardedBackup> backup_;
 };
 
 }  // namespace lockstep::node

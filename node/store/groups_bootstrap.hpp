@@ -26,6 +26,8 @@ namespace lockstep::node {
 }
 
 inline constexpr const char* founding_key = "groups";
+// The file in a data directory that keeps a copy of the Founding.
+inline constexpr const char* first_map = "first_map";
 
 struct Founding {
   groups::ShardMap map;

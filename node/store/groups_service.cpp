@@ -15,8 +15,6 @@
 namespace lockstep::node {
 namespace {
 
-constexpr const char* first_map = "first_map";
-
 // What is configured for one log is shared by the groups.
 groups::Config machine_config(const Config& config, const Founding& founding, std::uint32_t level) {
   const auto share_of = [&](std::uint64_t bytes) {

@@ -56,6 +56,18 @@ class KeyValueService {
     return successor_ != nullptr && driver_.replica().store().handover().has_begun() ? *successor_
                                                                                      : *this;
   }
+  // Sizes as the limits count them: on this member, and of each token in the groups that answer.
+  using TokenBytes = FlatMap<kv::TokenId, std::uint64_t>;
+  [[nodiscard]] virtual std::uint64_t local_bytes() const {
+    return driver_.replica().store().stamps().weight();
+  }
+  virtual void read_token_bytes(std::function<void(TokenBytes&&)> then) {
+    then(TokenBytes(driver_.replica().store().stamps().weights()));
+  }
+  virtual void read_backup(const kv::ReadBackup& asked, Gateway::DoneOnce done) {
+    gateway_.ask_once(driver_.raft().self(), asked, std::move(done));
+  }
+
   // Without data groups, the shard map is empty and no group answers.
   virtual void read_map(bool /*is_fresh*/, Then<groups::ShardMap> then) {
     then(groups::ShardMap());

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The agenda's JSON API (docs/reference/agenda_api.md), its files, and what rubbish does to it."""
 
+import contextlib
 import http.client
 import json
 import random
@@ -11,7 +12,7 @@ import ssl
 import subprocess
 import sys
 
-from common import (PASSWORD, ROOT, Caller, Cluster, Ctl, Site, WebSocket, by_password, check, free_ports, ics, run,
+from common import (PASSWORD, ROOT, Caller, Ctl, Site, WebSocket, by_password, check, free_ports, ics, run,
                     shown, until)
 
 MAKE_CERTIFICATES = ROOT / "deploy/make-certificates.sh"
@@ -193,18 +194,24 @@ def check_backup(site):
     ana, _ = site.enrol("ana"), site.enrol("zoe")
     site.admin.must("POST", "/rooms", {"name": "hall"})
     ana.must("POST", "/events", {"start": "2030-01-01T09:00", "room": "hall", "people": ["zoe"]})
-    (site.folder / "anew").mkdir()
-    restored = Cluster(site.build / "lockstepd", site.folder / "anew", size=1)
+    restored, other = (Site(site.build, site.folder / name, 1, 0) for name in ("restored", "other"))
+    restored.folder.mkdir()
+    other.folder.mkdir()
     ctl = Ctl(site.build / "lockstepctl", [site.api[1]])
     check(ctl("backup", site.folder / "backup", "--token", site.token).code == 0
-          and ctl("restore", site.folder / "backup", "--data", restored.data(1), "--id", 1).code == 0, "a backup")
-    (site.folder / "other").mkdir()
-    with restored, Site(site.build, site.folder / "other", 1, 0) as other:
+          and ctl("restore", site.folder / "backup", "--data", restored.folder / "data-1").code == 0, "a backup")
+    with other, contextlib.ExitStack() as stack:
+        stack.push(restored)
+        restored.start(1)
+        ctl = Ctl(site.build / "lockstepctl", [restored.api[1]])
+        check(until(lambda: ctl("shard", "--token", restored.token).code == 0), "is restored and sharded")
+        restored.wait_for(1)
         command = [sys.executable, "-B", ROOT / "deploy/groups/copy_keys.py", restored.api[1], other.api[1]]
         check([subprocess.run(command, check=False).returncode for _ in range(2)] == [0, 0], "is copied, also twice")
-        again = Caller(other.place, ana.authorization)
-        check(shown(again) == shown(ana), "and has the calendars")
-        check(again.ask("POST", "/events", {"start": "2030-01-01T09:00", "room": "hall"}).status == 409, "and rooms")
+        for again in (Caller(one.place, ana.authorization) for one in (restored, other)):
+            check(shown(again) == shown(ana), "and has the calendars")
+            booking = {"start": "2030-01-01T09:00", "room": "hall"}
+            check(again.ask("POST", "/events", booking).status == 409, "and rooms")
 
 
 def check_https(site):

@@ -13,7 +13,7 @@ from typing import Any
 sys.dont_write_bytecode = True
 
 from checks import check, expect, verdict  # noqa: E402
-from cluster import SHARDED, TOKEN, Cluster, Ctl, until  # noqa: E402
+from cluster import TOKEN, Cluster, Ctl, until  # noqa: E402
 from running import Running  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -72,11 +72,10 @@ def every_word(admin: Caller, folder: pathlib.Path) -> None:
 
 
 def tokens(admin: Caller) -> Caller:
-    quota = [] if SHARDED else ["--bytes", 5000]
-    shop = admin.add("shop", "--write", "shop/", "--write", "locks/shop/", "--read", "k", *quota)
+    shop = admin.add("shop", "--write", "shop/", "--write", "locks/shop/", "--read", "k", "--bytes", 5000)
     expect(admin("tokens", "add", "shop"), 77, "a name that is taken", "")
     rows = [line.split() for line in admin("tokens").out.splitlines()]
-    check(["shop", "-", "-", "-" if SHARDED else "5000", "0", "read", '"k",', "write", '"shop/",', "write",
+    check(["shop", "-", "-", "5000", "0", "read", '"k",', "write", '"shop/",', "write",
            '"locks/shop/"'] in rows, "tokens are listed", rows)
     expect(shop("put", "shop/a", "1"), 0, "a token writes its keys")
     expect(shop("put", "shop/brief", "1", "--ttl", "1h"), 0, "also with a time to live")
@@ -86,10 +85,7 @@ def tokens(admin: Caller) -> Caller:
                   ["bench", "--clients", "4"],
                   ["lock", "job", "echo"], ["messages", "post", "x"], ["messages", "bench"], ["transfer"]):
         expect(shop(*words), 77, f"{words} without the role", "")
-    if SHARDED:
-        expect(admin("tokens", "add", "small", "--bytes", 5000), 77, "a quota is refused", "", "sharded cluster")
-    else:
-        expect(shop("put", "shop/large", "x" * 5000), 77, "beyond its bytes", "", "has used its bytes")
+    expect(shop("put", "shop/large", "x" * 5000), 77, "beyond its bytes", "", "has used its bytes")
 
     slow = admin.add("slow", "--write", "slow", "--rate", 2)
     answers = [slow("--timeout", "20s", "append", "slow", "x") for _ in range(3)] + [slow("list", "slow", "--values")]
@@ -126,11 +122,8 @@ def upkeep(admin: Caller, shop: Caller, cluster: Cluster, folder: pathlib.Path) 
           and "not a valid command" not in dump.out and str(shop.token) not in dump.out, "the log can be read", dump)
     recovered = admin("recover", "--from", cluster.data(1), "--yes")
     cluster.joins[1] = ["--members", f"1={cluster.peer[1]}/{cluster.api[1]}"]
-    if SHARDED:
-        check(recovered.code != 0 and "sharded cluster" in recovered.err, "recover is refused", recovered)
-    else:
-        expect(recovered, 0, "recover")
-        survives(shop, cluster, "a recovery")
+    expect(recovered, 0, "recover")
+    survives(shop, cluster, "a recovery")
     cluster.data(1).rename(folder / "recovered")
     expect(admin("restore", folder / "backup", "--data", cluster.data(1)), 0, "restore")
     survives(shop, cluster, "a restore")

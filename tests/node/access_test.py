@@ -110,10 +110,9 @@ def check_limits(place, monitor):
     slow = add_token(place, "slow", rate=2)
     told = [ask(place, "GET", "/v1/status", None, slow) for _ in range(20)]
     check(told[0].status == 200 and any(one.status == 429 and one.headers["Retry-After"] for one in told), "a rate")
-    if not SHARDED:  # a sharded cluster refuses such a token, as ctl.access checks
-        small = add_token(place, "small", write=[""], bytes=1000)
-        puts = [ask(place, "PUT", f"/v1/kv/q{i}", b"x" * 200, small).status for i in range(3)]
-        check(puts == [200, 200, 507], "a token's bytes", puts)
+    small = add_token(place, "small", write=[""], bytes=1000)
+    puts = [ask(place, "PUT", f"/v1/kv/q{i}", b"x" * 200, small).status for i in range(3)]
+    check(puts == [200, 200, 507], "a token's bytes", puts)
     puts = [ask(place, "PUT", f"/v1/kv/big{i}", b"x" * 40_000, bearer(TOKEN)).status for i in range(3)]
     check(puts == [200, 200, 507], "the store's", puts)
     after = [ask(place, method, f"/v1/kv/big{i}", b"x" * size, bearer(TOKEN)).status

@@ -173,7 +173,6 @@ def check_tokens(place, ctl):
     check(tags[0] == tags[1] != tags[2], "a session's answers are its token's", tags)
     ctl("tokens", "revoke", "p")
     check(ask(place, "GET", "/v1/kv/x", None, one).status == 401, "a revoked token is refused at once")
-    check("bytes" in ctl("tokens", "add", "r", "--bytes", "5").err, "a limit that would not hold is refused")
 
 
 def check_machines(build, folder):
@@ -226,10 +225,6 @@ def check_growth_and_backup(build, folder):
         ask(place, "PUT", "/v1/kv/leased?ttl=600", b"")
         with Appends([place]):
             check(ctl("backup", folder / "backup").code == 0, "a backup is made under load")
-        check(ask(place, "POST", "/v1/admin/backup?name=1&after=0&part=0", None, ADMIN).status == 409,
-              "none without keys")
-        stop(cluster, 1)
-        check("sharded cluster" in ctl("recover", "--from", cluster.data(1), "--yes").err, "recover loses no keys")
     (folder / "anew").mkdir()
     anew = Cluster(build / "lockstepd", folder / "anew", size=1)
     Ctl(build / "lockstepctl", [])("restore", folder / "backup", "--data", anew.data(1), "--id", 1)

@@ -1,4 +1,4 @@
-// All keys of a cluster of many groups at one position, for its backup: the pages of a list, each
+// All keys of a sharded cluster below feature level 5, for its backup: the pages of a list, each
 // brought up to date by the changes since the first. It holds them in memory.
 #pragma once
 

@@ -5,6 +5,7 @@
 #include <ctime>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -18,6 +19,7 @@
 #include "node/cmd/lockstepctl/order.hpp"
 #include "node/cmd/lockstepctl/servers.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
+#include "node/services/backup_page.hpp"
 #include "node/system/true_random.hpp"
 
 namespace lockstep::ctl {
@@ -26,19 +28,24 @@ namespace {
 struct BackupWords {
   std::string file, at, data;
   std::uint32_t id = 1;
-  bool local = false;
+  bool local = false, keeps_leases = false;
 };
 
 // Asks again while the member says that it cannot yet.
-std::string insist(const Common& common, const Place& place, const std::string& target) {
+Answer insist(const Common& common, Order order) {
   require_token(common);
-  Order order{.place = place, .target = target};
   const auto end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(common.timeout.ns());
   Answer answer = give(common, order);
   while (answer.status == 503 && std::chrono::steady_clock::now() < end) {
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
     answer = give(common, order);
   }
+  return answer;
+}
+
+std::string insist(const Common& common, const Place& place, const std::string& target) {
+  const Order order{.place = place, .target = target};
+  Answer answer = insist(common, order);
   expect_taken(order, answer);
   return std::move(answer.body);
 }
@@ -61,20 +68,23 @@ void print_summary(const Common& common, const std::string& file, const BackupSu
                               {"index", is.origin.index.value()},
                               {"time", is.origin.time},
                               {"keys", is.keys},
+                              {"messages", is.messages},
+                              {"audit_events", is.audit_events},
                               {"bytes", is.bytes}};
     fmt::print("{}\n", json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
   } else {
     fmt::print("{} is intact: {} keys of cluster {} after entry {}, {} bytes\n", file, is.keys,
                json_text(is.origin.cluster), is.origin.index.value(), is.bytes);
+    if (is.messages + is.audit_events > 0)
+      fmt::print("It also holds {} messages and {} audit events\n", is.messages, is.audit_events);
   }
 }
 
-AllKeys keys_of_groups(const Common& common, const BackupWords& words) {
-  require_token(common);
-  if (words.local)
-    throw Stop(exit_usage,
-               "cannot use --local on a sharded cluster, because one node may not hold every key; "
-               "omit --local");
+AllKeys keys_of_groups(const Common& common) {
+  fmt::print(
+      stderr,
+      "warning: this sharded cluster is below feature level 5, so the backup may hold a write "
+      "without an earlier one in another group; stop the writers, or finish the upgrade\n");
   try {
     node::RemoteStore store(members(common), common.timeout);
     return read_all_keys(store);
@@ -116,6 +126,50 @@ void write_without_keys(BackupWriter& writer, std::string_view state, const Plac
   if (!part->empty()) writer.add(encoded);
 }
 
+// False: the cluster is sharded and cannot take a consistent cut yet, so `keys` must be given.
+bool copy_store(const Common& common, const BackupWords& words, const Place& place,
+                const std::string& cluster, BackupWriter& writer, std::optional<AllKeys> keys) {
+  const std::string target =
+      fmt::format("/v1/admin/backup?name={}&after={}{}", node::true_random(),
+                  words.local ? 0 : read_index(common, place), keys ? "&without_keys" : "");
+  for (std::uint64_t number = 0;; ++number) {
+    const Order order{.place = place, .target = fmt::format("{}&part={}", target, number)};
+    const Answer answer = insist(common, order);
+    if (answer.status == 409 && number == 0 && !keys) return false;
+    expect_taken(order, answer);
+    const auto part = wire::decode<kv::BackupPart>(answer.body);
+    if (!part) throw no_member_at(place);
+    if (number == 0) {
+      const raft::LogIndex index = keys ? std::max(part->index, keys->position) : part->index;
+      writer.begin({cluster, index, part->term, std::time(nullptr)});
+      if (keys) write_keys(writer, std::exchange(*keys, {}));
+    }
+    if (part->state.empty()) return true;
+    keys ? write_without_keys(writer, part->state.view(), place) : writer.add(part->state.view());
+  }
+}
+
+void copy_service(const Common& common, const Place& place, const std::string& name,
+                  BackupWriter::Section section, BackupWriter& writer) {
+  Order order{place, "/v1/admin/backup/" + name, {}, "application/octet-stream"};
+  do {
+    const Answer answer = insist(common, order);
+    if (answer.status == 404 && order.body.empty()) return;  // the member does not run it
+    // A damaged audit database must not cost the operator the backup of the store.
+    if (answer.status == 409 && section == BackupWriter::Section::audit)
+      return fmt::print(stderr,
+                        "warning: the backup's audit trail is incomplete; run lockstepctl audit "
+                        "verify on {}, or choose another member with --at\n",
+                        place.text());
+    expect_taken(order, answer);
+    auto page = wire::decode<node::BackupPage>(answer.body);
+    if (!page || page->records.empty()) throw no_member_at(place);
+    writer.enter(section);
+    writer.add(page->records);
+    order.body = std::move(page->cursor);
+  } while (!order.body.empty());
+}
+
 int backup(const Common& common, const BackupWords& words) {
   BackupWriter writer(words.file);
   const Place place = words.at.empty() ? anybody(common) : place_of(common, words.at);
@@ -123,25 +177,33 @@ int backup(const Common& common, const BackupWords& words) {
       parse_status(ask({.place = place, .target = "/v1/status"}, common.timeout).body);
   if (!status) throw no_member_at(place);
   const bool has_groups = nlohmann::json::parse(status->json).value("groups", false);
-  AllKeys keys = has_groups ? keys_of_groups(common, words) : AllKeys();
-  const std::string target =
-      fmt::format("/v1/admin/backup?name={}&after={}{}", node::true_random(),
-                  words.local ? 0 : read_index(common, place), has_groups ? "&without_keys" : "");
-  for (std::uint64_t number = 0;; ++number) {
-    const auto part = wire::decode<kv::BackupPart>(
-        insist(common, place, fmt::format("{}&part={}", target, number)));
-    if (!part) throw no_member_at(place);
-    if (number == 0) {
-      writer.begin(
-          {status->cluster, std::max(part->index, keys.position), part->term, std::time(nullptr)});
-      write_keys(writer, std::exchange(keys, {}));
-    }
-    if (part->state.empty()) break;
-    has_groups ? write_without_keys(writer, part->state.view(), place)
-               : writer.add(part->state.view());
-  }
+  if (has_groups && words.local)
+    throw Stop(exit_usage,
+               "cannot use --local on a sharded cluster, because one node may not hold every key; "
+               "omit --local");
+  if (!copy_store(common, words, place, status->cluster, writer, std::nullopt))
+    copy_store(common, words, place, status->cluster, writer, keys_of_groups(common));
+  else if (has_groups)
+    writer.require_format_2();
+  copy_service(common, place, "messages", BackupWriter::Section::messages, writer);
+  copy_service(common, place, "audit", BackupWriter::Section::audit, writer);
   print_summary(common, words.file, writer.finish());
   return exit_ok;
+}
+
+// A lock may have changed hands since the backup, so its earlier holder must not get it back.
+std::set<kv::LeaseId> leases_without_locks(const std::string& file) {
+  std::set<kv::LeaseId> leases, of_locks;
+  read_backup(file, [&](std::vector<kv::Saved>&& part) {
+    for (const kv::Saved& saved : part) {
+      if (const auto* lease = std::get_if<kv::SavedLease>(&saved)) leases.insert(lease->id);
+      const auto* const one = std::get_if<kv::SavedStamp>(&saved);
+      if (one != nullptr && one->key.starts_with(kv::lock_prefix))
+        of_locks.insert(one->stamp.lease);
+    }
+  });
+  for (const kv::LeaseId lease : of_locks) leases.erase(lease);
+  return leases;
 }
 
 void refuse_used_folder(const std::string& folder) {
@@ -157,11 +219,16 @@ int restore(const Common& common, const BackupWords& words) {
   refuse_used_folder(words.data);
   const BackupSummary summary = read_backup(words.file);
   if (!words.data.empty()) {
+    const auto kept =
+        words.keeps_leases ? leases_without_locks(words.file) : std::set<kv::LeaseId>();
     try {
       NewCluster cluster(words.data, NodeId(words.id), summary.origin);
-      read_backup(words.file, [&](std::vector<kv::Saved>&& part) { cluster.add(std::move(part)); });
+      read_backup(
+          words.file, [&](std::vector<kv::Saved>&& part) { cluster.add(std::move(part), kept); },
+          [&](std::vector<lamport::Record>&& part) { cluster.add_messages(std::move(part)); },
+          [&](const std::vector<audit::Record>& part) { cluster.add_audit(part); });
       cluster.finish();
-    } catch (const net::StorageFailed& error) {
+    } catch (const std::runtime_error& error) {
       throw Stop(exit_cannot_write,
                  fmt::format("{}; but first empty {} and restore again", error.what(), words.data));
     }
@@ -175,6 +242,7 @@ int restore(const Common& common, const BackupWords& words) {
         "{} is member {} of a new cluster of that name. Start it, then add the other members, each "
         "with an empty data directory: lockstepctl members add ID=PEER/API ID=PEER/API\n",
         words.data, words.id);
+    fmt::print("The new cluster is not sharded. To shard it afterwards: lockstepctl shard\n");
   }
   return exit_ok;
 }
@@ -200,6 +268,8 @@ Word restore_word(const Common& common) {
             "Data directory of the first member, which must be empty or absent; without this flag, "
             "the backup is only verified");
   word.flag("--id N", command_line::within(words.id, 1, 1000), "ID of the first member");
+  word.flag("--keep-leases", words.keeps_leases,
+            "Keep leases and their keys, except leases that hold a lock");
   word.runs([&] { return restore(common, words); });
   return word;
 }

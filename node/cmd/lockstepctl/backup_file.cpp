@@ -16,7 +16,7 @@
 namespace lockstep::ctl {
 namespace {
 
-constexpr std::string_view first_line = "lockstep backup 1\n";
+constexpr std::string_view first_line = "lockstep backup 1\n", first_line_2 = "lockstep backup 2\n";
 
 template <class Work>
 void writing(Work work) {
@@ -33,10 +33,20 @@ class BackupFrames {
   explicit BackupFrames(const std::string& path) : path_(path), file_(path, std::ios::binary) {
     if (!file_)
       throw Stop(exit_no_input, path + ": cannot be opened; check its path and its permissions");
-    if (!fill(first_line.size()) || buffer_ != first_line)
+    if (!fill(first_line.size()) || (buffer_ != first_line && buffer_ != first_line_2))
       throw Stop(exit_no_input, path +
                                     ": not a backup, or written by a newer version; use a file "
                                     "that lockstepctl backup wrote");
+    is_format_2_ = buffer_ == first_line_2;
+  }
+
+  [[nodiscard]] bool is_format_2() const { return is_format_2_; }
+  template <class Record>
+  void read_section(Digest& digest, const auto& take) {
+    for (std::string_view bytes = next(); !bytes.empty(); bytes = next()) {
+      digest.bytes(bytes);
+      take(decode<std::vector<Record>>(bytes));
+    }
   }
 
   // Valid until the next call.
@@ -73,23 +83,52 @@ class BackupFrames {
   std::ifstream file_;
   std::string buffer_;
   std::uint64_t offset_ = 0;  // of what buffer_ holds
+  bool is_format_2_ = false;
 };
+
+template <class Kind>
+std::uint64_t count_kind(const auto& records) {
+  std::uint64_t count = 0;
+  for (const auto& record : records) count += std::holds_alternative<Kind>(record) ? 1U : 0U;
+  return count;
+}
+
+bool extend_trail(audit::Trail& trail, const audit::Record& record) {
+  if (const auto* beginning = std::get_if<audit::Snapshot>(&record))
+    return std::exchange(trail, audit::Trail(*beginning)).last() == audit::Sequence();
+  if (!trail.followed_by(std::get<audit::Event>(record))) return false;
+  trail.take(std::get<audit::Event>(record));
+  return true;
+}
 
 }  // namespace
 
-BackupSummary read_backup(const std::string& path,
-                          const std::function<void(std::vector<kv::Saved>&&)>& take) {
+BackupSummary read_backup(
+    const std::string& path, const std::function<void(std::vector<kv::Saved>&&)>& take,
+    const std::function<void(std::vector<lamport::Record>&&)>& take_messages,
+    const std::function<void(const std::vector<audit::Record>&)>& take_audit) {
   BackupFrames frames(path);
   Digest digest;
   const std::string_view head = frames.next();
   digest.bytes(head);
   BackupSummary summary{frames.decode<Origin>(head)};
-  for (std::string_view bytes = frames.next(); !bytes.empty(); bytes = frames.next()) {
-    digest.bytes(bytes);
-    auto part = frames.decode<std::vector<kv::Saved>>(bytes);
-    for (const kv::Saved& saved : part)
-      summary.keys += std::holds_alternative<kv::SavedValue>(saved) ? 1 : 0;
+  frames.read_section<kv::Saved>(digest, [&](std::vector<kv::Saved>&& part) {
+    summary.keys += count_kind<kv::SavedValue>(part);
     if (take) take(std::move(part));
+  });
+  if (frames.is_format_2()) {
+    frames.read_section<lamport::Record>(digest, [&](std::vector<lamport::Record>&& part) {
+      summary.messages += count_kind<lamport::Entry>(part);
+      if (take_messages) take_messages(std::move(part));
+    });
+    audit::Trail trail;
+    frames.read_section<audit::Record>(digest, [&](const std::vector<audit::Record>& part) {
+      for (const audit::Record& record : part) {
+        if (!extend_trail(trail, record)) frames.damaged("the audit trail is broken");
+      }
+      summary.audit_events += count_kind<audit::Event>(part);
+      if (take_audit) take_audit(part);
+    });
   }
   if (frames.decode<std::uint64_t>(frames.next()) != digest.value())
     frames.damaged("parts are missing or belong to another backup");
@@ -129,6 +168,18 @@ void BackupWriter::begin(const Origin& origin) {
   add(head);
 }
 
+void BackupWriter::require_format_2() {
+  if (!std::exchange(is_format_2_, true)) writing([&] { file_->write(0, first_line_2); });
+}
+
+void BackupWriter::enter(Section section) {
+  require_format_2();
+  std::string ends;
+  for (; ended_sections_ < static_cast<int>(section); ++ended_sections_)
+    wire::append_frame("", ends);
+  if (!ends.empty()) write(ends);
+}
+
 void BackupWriter::add(std::string_view part) {
   digest_.bytes(part);
   std::string frame;
@@ -137,6 +188,7 @@ void BackupWriter::add(std::string_view part) {
 }
 
 BackupSummary BackupWriter::finish() {
+  if (is_format_2_) enter(Section::audit);
   std::string print, end;
   wire::encode(digest_.value(), print);
   wire::append_frame("", end);

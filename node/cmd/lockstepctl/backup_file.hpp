@@ -1,5 +1,5 @@
-// The file of a backup (docs/reference/storage.md): a head, the parts of a store's state, and an
-// end that vouches for them.
+// The file of a backup (docs/reference/storage.md): a head, the parts of the store, the message log
+// and the audit trail, and a digest of them all.
 //
 // Both ways it takes the memory of one part. Everything here throws Stop.
 #pragma once
@@ -11,8 +11,10 @@
 #include <string_view>
 #include <vector>
 
+#include "core/audit/trail.hpp"
 #include "core/base/digest.hpp"
 #include "core/kv/saved.hpp"
+#include "core/lamport/alphabet.hpp"
 #include "net/storage/files.hpp"
 
 namespace lockstep::ctl {
@@ -34,12 +36,14 @@ struct Origin {
 
 struct BackupSummary {
   Origin origin;
-  std::uint64_t keys = 0, bytes = 0;
+  std::uint64_t keys = 0, bytes = 0, messages = 0, audit_events = 0;
 };
 
 // Hands over each part. That the file is whole is known only when this returns.
-BackupSummary read_backup(const std::string& path,
-                          const std::function<void(std::vector<kv::Saved>&&)>& take = nullptr);
+BackupSummary read_backup(
+    const std::string& path, const std::function<void(std::vector<kv::Saved>&&)>& take = nullptr,
+    const std::function<void(std::vector<lamport::Record>&&)>& take_messages = nullptr,
+    const std::function<void(const std::vector<audit::Record>&)>& take_audit = nullptr);
 
 // Writes PATH.partial, for its owner alone, and removes that unless it is finished.
 class BackupWriter {
@@ -49,7 +53,12 @@ class BackupWriter {
   BackupWriter(const BackupWriter&) = delete;
   BackupWriter& operator=(const BackupWriter&) = delete;
 
+  // The file has format 1, which older versions read, unless it needs format 2.
   void begin(const Origin& origin);
+  void require_format_2();
+  // In this order. Parts belong to the store until another section begins.
+  enum class Section : std::uint8_t { store, messages, audit };
+  void enter(Section section);
   void add(std::string_view part);  // not empty
   // Syncs, reads everything back, and gives the file its name.
   BackupSummary finish();
@@ -61,6 +70,8 @@ class BackupWriter {
   std::unique_ptr<net::File> file_;
   std::uint64_t size_ = 0;
   Digest digest_;
+  bool is_format_2_ = false;
+  int ended_sections_ = 0;
 };
 
 }  // namespace lockstep::ctl

@@ -6,9 +6,11 @@
 // a reader of the log where it was.
 //
 // Until finish() a folder that had a log is what it was, and one that had none starts no node.
-// Throws net::StorageFailed.
+// The new cluster is not sharded. Throws net::StorageFailed, or an error of the audit database.
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,21 +18,37 @@
 #include "net/storage/shared_log.hpp"
 #include "node/cmd/lockstepctl/backup_file.hpp"
 #include "node/cmd/lockstepctl/quiet_log.hpp"
+#include "node/services/election/audit/database.hpp"
+#include "node/services/kinds.hpp"
 
 namespace lockstep::ctl {
 
 class NewCluster {
  public:
   NewCluster(const std::string& folder, NodeId member, const Origin& old);
-  void add(std::vector<kv::Saved>&& part);
+  void add(std::vector<kv::Saved>&& part, const std::set<kv::LeaseId>& kept_leases = {});
+  // These two are for an empty folder.
+  void add_messages(std::vector<lamport::Record>&& part);
+  void add_audit(const std::vector<audit::Record>& part);
   void finish();
 
  private:
   void write(const raft::Record& record);
+  void flush();
+  [[nodiscard]] net::MachineLog& open(node::ServiceId service);
+  void drop_groups();
 
+  std::string folder_;
+  NodeId member_;
+  Origin old_;
+  std::uint64_t elapsed_seconds_;  // since the old state, generously
   QuietLog log_;
   net::SharedLog disk_;
   net::MachineLog& store_ = disk_.open();
+  net::MachineLog& election_ = open(node::ServiceId::election);
+  net::MachineLog& messages_ = open(node::ServiceId::messages);
+  net::MachineLog& groups_ = open(node::ServiceId::groups);
+  std::optional<node::AuditDatabase> audit_;
   kv::Refounding records_;
 };
 

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "core/kv/refounding.hpp"
-#include "core/raft/quorum.hpp"
 #include "core/raft/recovery.hpp"
 #include "core/wire/codec.hpp"
 #include "net/storage/inspect.hpp"
@@ -17,6 +16,7 @@
 #include "node/cmd/lockstepctl/everybody.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/new_cluster.hpp"
+#include "node/cmd/lockstepctl/surviving_groups.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
 #include "node/config/value.hpp"
 #include "node/services/records.hpp"
@@ -45,12 +45,7 @@ Survivor read(const std::string& folder) {
     Survivor one{folder, std::move(found.log), {}, {}};
     one.state = raft::recover(node::decode_records<raft::Record>(std::move(found.records)));
     if (!one.state.flaw.empty()) throw Stop(exit_no_input, folder + ": " + one.state.flaw);
-    one.members = one.state.snapshot.configuration;
-    const raft::Log& log = one.state.log;
-    for (raft::LogIndex i = log.base().next(); i <= log.last_index(); ++i) {
-      if (log.entry(i).kind == raft::EntryKind::configuration)
-        one.members = *raft::configuration_in(log.entry(i));
-    }
+    one.members = members_in(one.state);
     return one;
   } catch (const Stop&) {
     throw;
@@ -74,37 +69,57 @@ void refuse_others(const std::vector<Survivor>& all) {
   }
 }
 
-bool is_older(const Survivor& a, const Survivor& b) {
-  return std::pair(a.state.log.last_term(), a.state.log.last_index()) <
-         std::pair(b.state.log.last_term(), b.state.log.last_index());
-}
+bool is_older(const Survivor& a, const Survivor& b) { return has_older_log(a.state, b.state); }
 
 // Whatever was acknowledged is on a majority of the voters.
 bool is_majority(const std::vector<Survivor>& all, const Survivor& newest) {
-  const auto& voters = newest.members.voters;
-  const auto there = std::count_if(voters.begin(), voters.end(), [&](const raft::Member& voter) {
-    return std::any_of(all.begin(), all.end(),
-                       [&](const Survivor& one) { return one.member() == voter; });
-  });
-  return !voters.empty() && static_cast<std::size_t>(there) >= raft::majority(voters.size());
+  std::set<raft::Member> survivors;
+  for (const Survivor& one : all) survivors.insert(one.member());
+  return is_majority_of(newest.members, survivors);
 }
 
-void found_anew(const Survivor& from) {
-  constexpr std::size_t part_bytes = 1 << 20;
-  struct stat folder {};  // changed when a segment was made, so before the last write
-  if (stat(from.folder.c_str(), &folder) != 0) throw Stop(exit_no_input, from.folder + " is gone");
+kv::Store system_store_of(const Survivor& from) {
   auto read = kv::store_of(from.state);
   if (const auto* what = std::get_if<std::string>(&read))
     throw Stop(exit_no_input,
                fmt::format("{}: {} was written by another version; recover with that version",
                            from.folder, *what));
-  auto& store = std::get<kv::Store>(read);
-  NewCluster cluster(
-      from.folder, NodeId(from.log.node),
-      {from.log.cluster, from.state.log.last_index(), from.state.term, folder.st_mtime});
-  store.begin_scan();
-  for (auto part = store.next_part(part_bytes); !part.empty(); part = store.next_part(part_bytes))
+  return std::get<kv::Store>(std::move(read));
+}
+
+// True if the groups can go on as they are.
+bool report_groups(const SurvivingGroups& replicas) {
+  replicas.print();
+  const auto lost = replicas.merged().uncovered();
+  for (const groups::KeyRange& range : lost)
+    fmt::print(
+        "No surviving group holds the keys from {} to {}; give a data directory that has them, or "
+        "they are lost\n",
+        json_text(range.from), range.to.empty() ? "the end" : json_text(range.to));
+  if (lost.empty() && replicas.have_majorities()) return true;
+  fmt::print(
+      "A group without a majority may lack its latest writes, including its part of a "
+      "transaction\n");
+  return false;
+}
+
+void found_anew(const Survivor& from, kv::Store& store, SurvivingGroups& replicas) {
+  constexpr std::size_t part_bytes = 1 << 20;
+  constexpr auto purpose = kv::Store::for_backup;
+  struct stat folder {};  // changed when a segment was made, so before the last write
+  if (stat(from.folder.c_str(), &folder) != 0) throw Stop(exit_no_input, from.folder + " is gone");
+  const raft::LogIndex index = std::max(from.state.log.last_index(), replicas.merged().revision());
+  NewCluster cluster(from.folder, NodeId(from.log.node),
+                     {from.log.cluster, index, from.state.term, folder.st_mtime});
+  if (node::has_groups(from.members.cluster))
+    groups::write_unjudged(store, index, {kv::Verb::erase, node::founding_key}, nullptr);
+  store.begin_scan(purpose);
+  for (auto part = store.next_part(part_bytes, purpose); !part.empty();
+       part = store.next_part(part_bytes, purpose)) {
+    replicas.merged().filter_system(part);
     cluster.add(std::move(part));
+  }
+  replicas.read_keys([&](std::vector<kv::Saved>&& part) { cluster.add(std::move(part)); });
   cluster.finish();
 }
 
@@ -114,10 +129,6 @@ int recover(const RecoverWords& words) {
   std::vector<Survivor> all;
   for (const std::string& folder : words.folders) all.push_back(read(folder));
   refuse_others(all);
-  if (node::has_groups(all.front().members.cluster))
-    throw Stop(exit_no_input,
-               "a sharded cluster cannot be recovered from data directories; start a majority of "
-               "each group, or restore a backup");
   const Survivor& newest = *std::max_element(all.begin(), all.end(), is_older);
   std::vector<std::vector<std::string>> rows{{"MEMBER", "LAST ENTRY", "OF TERM", "FOLDER"}};
   for (const Survivor& one : all)
@@ -126,7 +137,10 @@ int recover(const RecoverWords& words) {
                     fmt::format("{}", one.state.log.last_term().value()), one.folder});
   print_columns(rows);
   const std::uint64_t last = newest.state.log.last_index().value();
-  if (is_majority(all, newest)) {
+  kv::Store store = system_store_of(newest);
+  SurvivingGroups replicas(words.folders);
+  const bool is_sharded = node::is_sharded(newest.members.cluster, store);
+  if ((!is_sharded || report_groups(replicas)) && is_majority(all, newest)) {
     fmt::print(
         "These are a majority, so they hold every acknowledged write. Start the members as they "
         "are; nothing has to be recovered\n");
@@ -150,14 +164,18 @@ int recover(const RecoverWords& words) {
     return exit_ok;
   }
   try {
-    found_anew(newest);
-  } catch (const net::StorageFailed& error) {
+    found_anew(newest, store, replicas);
+  } catch (const Stop&) {
+    throw;
+  } catch (const std::runtime_error& error) {
     throw Stop(exit_failed, error.what());
   }
   fmt::print(
       "Member {} is now a single-node cluster. Start it, then add the other members, each with an "
       "empty data directory: lockstepctl members add ID=PEER/API ID=PEER/API\n",
       newest.log.node);
+  if (is_sharded)
+    fmt::print("The new cluster is not sharded. To shard it afterwards: lockstepctl shard\n");
   return exit_ok;
 }
 

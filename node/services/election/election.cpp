@@ -68,9 +68,9 @@ void Election::open_audit(const std::vector<Record>& records) {
   }
   try {
     AuditDatabase database(config_.data + "/audit.db", {config_.cluster, config_.id});
-    // Records that begin with a checkpoint bring back only what came after it.
+    // Records that begin with a checkpoint or a restore bring back only what came after it.
     const auto* const base =
-        store_.begins_late() ? std::get_if<audit::Snapshot>(&records.at(0)) : nullptr;
+        records.empty() ? nullptr : std::get_if<audit::Snapshot>(&records.front());
     if (base != nullptr && database.trail().last() == audit::Sequence() &&
         base->sequence != audit::Sequence()) {
       log_.warning("the audit database is new, and the log no longer has the earlier events",

@@ -12,7 +12,8 @@ constexpr std::uint64_t largest_segment = 4 * 1024 * 1024;
 }  // namespace
 
 ElectionService::ElectionService(const Setting& node, quorum::Keyring keyring, Carry carry)
-    : election_(node.io, node.config, std::move(keyring), node.folder(),
+    : audit_file_(node.config.data + "/audit.db"),
+      election_(node.io, node.config, std::move(keyring), node.folder(),
                 open_service_log(node.disk, node.config, kind, largest_segment), node.log,
                 std::move(carry)),
       api_(node.config, node.members, election_) {}

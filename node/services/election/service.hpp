@@ -16,6 +16,8 @@ class ElectionService final : public Service {
   static constexpr ServiceId kind = ServiceId::election;
   [[nodiscard]] ServiceId service() const override { return kind; }
   [[nodiscard]] ElectionApi& api() { return api_; }
+  // Returns a BackupPage.
+  [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const;
   [[nodiscard]] Election& election() { return election_; }
 
   void start() override { election_.start(); }
@@ -38,6 +40,7 @@ class ElectionService final : public Service {
   void tell(Streams& streams) override;
 
  private:
+  std::string audit_file_;
   Election election_;
   ElectionApi api_;
 };

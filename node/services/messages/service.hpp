@@ -15,6 +15,8 @@ class MessagesService final : public Service {
   static constexpr ServiceId kind = ServiceId::messages;
   [[nodiscard]] ServiceId service() const override { return kind; }
   [[nodiscard]] MessagesApi& api() { return api_; }
+  // Returns a BackupPage.
+  [[nodiscard]] net::HttpResponse read_backup(std::string_view cursor) const;
   // Of the messages that it keeps, as messages.keep_bytes counts them.
   [[nodiscard]] std::uint64_t kept_bytes() const { return host_.machine().log().bytes(); }
   // See lamport::Appoint. REQUIRES: start() was called.

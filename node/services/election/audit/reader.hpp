@@ -14,12 +14,12 @@
 namespace lockstep::node {
 
 struct AuditVerdict {
-  std::string wrong;     // empty: nothing; a name of audit::Wrong, or "other_state", "damaged"
-  std::string sentence;  // what is wrong, for a person
-  audit::Sequence at;    // the first event that it is about; 0 where it is about none
+  std::string wrong;        // empty: nothing; a name of audit::Wrong, or "other_state", "damaged"
+  std::string sentence;     // what is wrong, for a person
+  audit::Sequence at;       // the first event that it is about; 0 where it is about none
   audit::Sequence dropped;  // up to this one the file says that it has none
-  audit::Sequence last;  // of the events that hold
-  Hash head;             // of that one
+  audit::Sequence last;     // of the events that hold
+  Hash head;                // of that one
   std::optional<audit::Sequence> noted;  // the event with the noted head
 };
 
@@ -29,6 +29,8 @@ class AuditReader {
   explicit AuditReader(std::string file);
 
   [[nodiscard]] const AuditOwner& owner() const { return owner_; }
+  // The state before the first event. Throws SqliteError.
+  [[nodiscard]] audit::Snapshot beginning() { return beginning_of(database_); }
 
   // Calls `visit` with each event from `from` on, in order; stops when it answers false. Throws
   // AuditRefused at what cannot be read. Checks nothing else: that is verify's.
