@@ -92,7 +92,7 @@ std::optional<Call> Errand::last(Call call) {
   return call;
 }
 
-std::optional<Call> Errand::next(const std::optional<Outcome>& outcome) {
+std::optional<Call> Errand::next(std::optional<Outcome> outcome) {
   if (ends_) return std::nullopt;
   switch (duty_.kind) {
     case Duty::Kind::recall:
@@ -160,11 +160,11 @@ std::optional<Call> Errand::fetch(const std::optional<Outcome>& outcome) {
   return ReadPiece{move_, cursor_};
 }
 
-std::optional<Call> Errand::gather(const std::optional<Outcome>& outcome) {
-  const auto* const prepared = told<Prepared>(outcome);
+std::optional<Call> Errand::gather(std::optional<Outcome>& outcome) {
+  auto* const prepared = outcome ? std::get_if<Prepared>(&*outcome) : nullptr;
   // The keys that it has are needed by others.
   if (prepared == nullptr) return last(Abort{duty_.transaction});
-  locked_.insert(locked_.end(), prepared->keys.begin(), prepared->keys.end());
+  for (LockedKey& key : prepared->keys) locked_.push_back(std::move(key));
   keys_.erase(keys_.begin(),
               keys_.begin() + std::min(std::ssize(keys_), std::ssize(prepared->keys)));
   if (!keys_.empty()) return first();

@@ -53,7 +53,7 @@ class Errand {
   [[nodiscard]] const Duty& duty() const { return duty_; }
   [[nodiscard]] Call first() const;
   // After the outcome of the latest call, or none; nothing: it has ended.
-  [[nodiscard]] std::optional<Call> next(const std::optional<Outcome>& outcome);
+  [[nodiscard]] std::optional<Call> next(std::optional<Outcome> outcome);
 
   // No time, unless that call is one more piece of bulk, which nobody waits for. `worked` is how
   // long the previous piece took.
@@ -69,7 +69,7 @@ class Errand {
   [[nodiscard]] std::optional<Call> last(Call call);
   [[nodiscard]] bool is_paced(const Call& next) const;
   [[nodiscard]] std::optional<Call> fetch(const std::optional<Outcome>& outcome);
-  [[nodiscard]] std::optional<Call> gather(const std::optional<Outcome>& outcome);
+  [[nodiscard]] std::optional<Call> gather(std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> complete(const std::optional<Outcome>& outcome);
 
   Duty duty_;

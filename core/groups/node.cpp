@@ -75,6 +75,19 @@ void Node::step(Instant now, const Event<Alphabet>& event, Out& out) {
   finish(turn);
 }
 
+void Node::step_consuming(Instant now, Event<Alphabet>& event, Out& out) {
+  auto* const received = std::get_if<Received<Message>>(&event);
+  auto* const told = received != nullptr ? std::get_if<Told>(&received->message) : nullptr;
+  const bool has_values = told != nullptr && (std::holds_alternative<kv::Reply>(told->answer) ||
+                                              std::holds_alternative<Prepared>(told->answer));
+  if (!has_values) return step(now, event, out);
+  Turn turn{now, out};
+  router_.hear(now, received->from, std::move(*told), turn.routed);
+  settle(turn);
+  write_part(turn);
+  finish(turn);
+}
+
 void Node::start(Turn& turn, const std::vector<Record>& records) {
   for (const Record& one : records) log_.found(payload_of(one.record.entries));
   const auto kept = by_group(records);

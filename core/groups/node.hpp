@@ -45,6 +45,8 @@ class Node {
   Node(NodeId self, Config config, std::uint64_t seed);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
+  // The same step, but the values that a group has read are moved out of the event.
+  void step_consuming(Instant now, Event<Alphabet>& event, Out& out);
 
   [[nodiscard]] std::vector<GroupId> groups() const;
   [[nodiscard]] const Replica* replica(GroupId group) const;  // null: it is no member

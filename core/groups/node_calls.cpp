@@ -117,11 +117,14 @@ void Node::ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome) {
       found_group(turn, *changed);
     const Duty& duty = errand.mapped().duty();
     const Replica* const own = replica(duty.group);
-    auto call = own != nullptr && own->leads() ? errand.mapped().next(outcome) : std::nullopt;
+    auto call =
+        own != nullptr && own->leads() ? errand.mapped().next(std::move(outcome)) : std::nullopt;
     if (!call) {
       duties_.erase(duty);
       return;
     }
+    if (auto* const decision = std::get_if<Decide>(&*call))
+      hosted_.at(duty.group).replica.withhold_large_result(*decision);
     const Duration rest =
         errand.mapped().pace(turn.now, *call, config_, turn.now < has_clients_until_);
     errand.key() =

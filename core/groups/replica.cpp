@@ -156,6 +156,7 @@ void Replica::fail_waiting_if_deposed(Out& out) {
   if (!fail_writes_if_deposed(fail)) return;
   for (const auto& one : std::exchange(waiting_, {})) fail(one.second);
   proposed_.clear();
+  withheld_.clear();
 }
 
 void Replica::apply(Out& out) {
@@ -175,17 +176,36 @@ void Replica::apply(Out& out) {
   });
 }
 
+void Replica::withhold_large_result(Decide& decision) {
+  const TransactionId& id = decision.id;
+  if (weight_of(id.home, decision.result) <= limits_.answer_bytes) return;
+  const OpenTransaction* const open = state_.shards().tables().belongings.transactions.find(id);
+  const auto client = waiting_.lower_bound({id, {}});
+  if (open != nullptr && may_drop_results(open->request) && client != waiting_.end() &&
+      client->first == id)
+    withheld_[id] = std::exchange(decision.result, DroppedResult{});
+}
+
 // After an abort, and when the home has left, they ask again.
 void Replica::tell_waiting(const Call& call, const Outcome& outcome, Out& out) {
-  const auto tell = [&](const auto& is_concerned, const Outcome& told) {
+  const auto tell = [&](const auto& is_concerned, Outcome told) {
+    std::optional<Asker> last;  // gets the original
     std::erase_if(waiting_, [&](const auto& one) {
-      if (is_concerned(one.first)) out.answers.emplace_back(one.second, told);
-      return is_concerned(one.first);
+      if (!is_concerned(one.first)) return false;
+      if (const auto other = std::exchange(last, one.second))
+        out.answers.emplace_back(*other, told);
+      withheld_.erase(one.first);
+      return true;
     });
+    if (last) out.answers.emplace_back(*last, std::move(told));
   };
   if (const auto* decide = std::get_if<Decide>(&call)) {
-    if (std::holds_alternative<kv::Reply>(outcome))
-      tell([&](const TransactionId& id) { return id == decide->id; }, outcome);
+    if (!std::holds_alternative<kv::Reply>(outcome)) return;
+    kv::Reply reply = std::get<kv::Reply>(outcome);
+    const auto result = withheld_.extract(decide->id);
+    if (const auto* stale = std::get_if<kv::Stale>(&reply); stale != nullptr && result)
+      reply = kv::Completed{stale->serial, std::move(result.mapped())};
+    tell([&](const TransactionId& id) { return id == decide->id; }, std::move(reply));
   } else if (const auto* abort = std::get_if<Abort>(&call)) {
     tell([&](const TransactionId& id) { return id == abort->id; }, Later{Delay::locked});
   } else if (std::holds_alternative<Freeze>(call)) {

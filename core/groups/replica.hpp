@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -42,6 +43,9 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
   void trim_feed(std::uint64_t bytes) { state_.trim_feed(bytes); }
   [[nodiscard]] Outcome answer_cut(Instant now, const Config& config, const CutCall& call);
   void expire_cut(Instant now) { state_.expire_cut(now); }
+  // Takes a result that is too large for a session out of a decision, so that it is not logged. The
+  // clients that wait here get the result when the decision is applied.
+  void withhold_large_result(Decide& decision);
   // What comes of it shows in raft().
   void order(Instant now, const raft::Request& request, Out& out);
   // Of a snapshot that is not urgent, where Config::move_bytes_per_s sets a pace.
@@ -73,6 +77,7 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
 
   std::set<Asker> proposed_;                           // whose entries are not applied yet
   std::set<std::pair<TransactionId, Asker>> waiting_;  // for a decision
+  std::map<TransactionId, kv::Result> withheld_;       // for those clients
 
   std::uint64_t operations_ = 0;
 };

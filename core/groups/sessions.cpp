@@ -1,6 +1,7 @@
 #include "core/groups/sessions.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "core/kv/store.hpp"
@@ -9,17 +10,26 @@ namespace lockstep::groups {
 namespace {
 
 std::uint64_t weight_of(const KeptAnswer& answer) {
+  return groups::weight_of(answer.key, answer.result);
+}
+
+}  // namespace
+
+std::uint64_t weight_of(std::string_view key, const kv::Result& result) {
   constexpr std::uint64_t around = 32;
-  std::uint64_t bytes = around + answer.key.size();
-  if (const auto* refused = std::get_if<kv::NotSwapped>(&answer.result))
+  std::uint64_t bytes = around + key.size();
+  if (const auto* refused = std::get_if<kv::NotSwapped>(&result))
     bytes += refused->found ? refused->found->size() : 0;
-  if (const auto* committed = std::get_if<kv::Committed>(&answer.result)) {
+  if (const auto* committed = std::get_if<kv::Committed>(&result)) {
     for (const kv::Item& item : committed->found) bytes += around + item.value.size();
   }
   return bytes;
 }
 
-}  // namespace
+bool may_drop_results(const kv::ClientRequest& request) {
+  const auto* const write = std::get_if<kv::Authorized>(&request.operation);
+  return write != nullptr && write->budget.has_value();
+}
 
 SessionName session_of(const kv::ClientRequest& request) {
   const auto* const asked = std::get_if<kv::Authorized>(&request.operation);
@@ -33,6 +43,7 @@ std::optional<kv::Reply> Sessions::recall(const kv::ClientRequest& request) cons
   if (request.serial < session->acknowledged_below) return kv::Stale{request.serial};
   const KeptAnswer* const answer = session->answers.find(request.serial);
   if (answer == nullptr) return std::nullopt;
+  if (std::holds_alternative<DroppedResult>(answer->result)) return kv::Stale{request.serial};
   return kv::Completed{request.serial, answer->result};
 }
 
@@ -72,6 +83,21 @@ void Sessions::drop(const KeyRange& range) {
     auto& answers = one.second.answers;
     for (const auto& answer : answers) bytes -= goes(answer) ? weight_of(answer.second) : 0;
     answers.erase(std::remove_if(answers.begin(), answers.end(), goes), answers.end());
+  }
+}
+
+void Sessions::drop_results(std::uint64_t limit) {
+  std::multimap<std::uint64_t, kv::Result*, std::greater<>> by_saving;
+  for (auto& session : open) {
+    for (auto& [serial, answer] : session.second.answers) {
+      const std::uint64_t saving = weight_of(answer) - weight_of(answer.key, DroppedResult{});
+      if (saving > 0) by_saving.emplace(saving, &answer.result);
+    }
+  }
+  for (const auto& [saving, result] : by_saving) {
+    if (bytes <= limit) return;
+    bytes -= saving;
+    *result = DroppedResult{};
   }
 }
 

@@ -40,6 +40,13 @@ struct SessionName {
 };
 [[nodiscard]] SessionName session_of(const kv::ClientRequest& request);
 
+// Takes the place of a result that was dropped for its size. No write has this result.
+using DroppedResult = kv::Missing;
+// Whether room for this write's result is made by dropping results instead of ending sessions.
+// Entries from before one_store_level, which have no budget, must replay as they did then.
+[[nodiscard]] bool may_drop_results(const kv::ClientRequest& request);
+[[nodiscard]] std::uint64_t weight_of(std::string_view key, const kv::Result& result);
+
 struct KeptAnswer {
   std::string key;
   kv::Result result;
@@ -83,6 +90,9 @@ struct Sessions {
   [[nodiscard]] Sessions of(const KeyRange& range) const;
   void absorb(const Sessions& other);
   void drop(const KeyRange& range);
+  // Drops the largest results until the answers take `limit` bytes or only small ones are left.
+  // A retry of such a write is Stale.
+  void drop_results(std::uint64_t limit);
   // Ends the oldest sessions until the rest is within the limits.
   void trim(const SessionLimits& limits);
 

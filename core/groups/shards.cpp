@@ -152,9 +152,17 @@ void Shards::changed(const std::string& key) {
   if (holding.stage == Stage::leaving) tails_[holding.number].note(key, tables_.revision);
 }
 
-void Shards::remember(const kv::ClientRequest& request, const std::string& key, kv::Result result) {
-  tables_.belongings.sessions.remember(request, {key, std::move(result)});
-  tables_.belongings.sessions.trim(limits_);
+void Shards::remember(const kv::ClientRequest& request, const std::string& key,
+                      const kv::Result& result) {
+  Sessions& sessions = tables_.belongings.sessions;
+  const std::uint64_t limit = limits_.answer_bytes;
+  const bool may_drop = may_drop_results(request);
+  const bool is_too_large = may_drop && weight_of(key, result) > limit;
+  sessions.remember(request,
+                    {key, is_too_large ? kv::Result(DroppedResult{}) : kv::Result(result)});
+  // Well below the limit, so that the next write need not look at every answer again.
+  if (may_drop && sessions.bytes > limit) sessions.drop_results(limit - limit / 4);
+  sessions.trim(limits_);
 }
 
 Shards::SavedTails Shards::tails() const {

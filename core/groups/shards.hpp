@@ -123,7 +123,7 @@ class Shards {
   Outcome perform(const kv::ClientRequest& request, Feed& feed);
   void write(Row row, kv::Feed* feed = nullptr);
   void changed(const std::string& key);
-  void remember(const kv::ClientRequest& request, const std::string& key, kv::Result result);
+  void remember(const kv::ClientRequest& request, const std::string& key, const kv::Result& result);
 
   // shards_moves.cpp
   [[nodiscard]] bool has_reached(const Move& move, Stage stage) const;

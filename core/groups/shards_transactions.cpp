@@ -27,6 +27,8 @@ Outcome Shards::perform(const Decide& asked) {
   if (open == nullptr || !open->decision.empty()) return Gone{};
   open->decision = asked.intents;
   remember(open->request, asked.id.home, asked.result);
+  if (std::holds_alternative<DroppedResult>(asked.result))
+    return kv::Reply(kv::Stale{open->request.serial});
   return kv::Reply(kv::Completed{open->request.serial, asked.result});
 }
 

@@ -130,7 +130,9 @@ Decide decide(const TransactionId& id, kv::ClientRequest request, std::vector<Lo
       id, std::get<kv::Completed>(apply_unjudged(store, revision, request, feed)).result, {}};
   std::uint64_t bytes = 0;
   for (const LockedKey& one : locked) {
-    kv::Item after = store.item(one.item.key);
+    const auto value = store.data().find(one.item.key);
+    const kv::Stamp after =
+        value == store.data().end() ? kv::Stamp{} : store.stamps().of(one.item.key);
     Intent& intent = decision.intents.emplace_back(Intent{
         one.item.key, one.ticket, after.revision != one.item.revision, {}, revision, after.lease});
     if (intent.writes && write.budget) {
@@ -142,7 +144,7 @@ Decide decide(const TransactionId& id, kv::ClientRequest request, std::vector<Lo
     if (!intent.writes || after.revision == kv::Revision{}) continue;
     intent.value = appended_to(intent.key, changes);
     intent.writes = !intent.value;
-    if (intent.writes) intent.value = std::move(after.value);
+    if (intent.writes) intent.value = value->second;
     bytes += intent.value->size();
   }
   if (const auto* committed = std::get_if<kv::Committed>(&decision.result)) {

@@ -47,6 +47,29 @@ TEST_CASE_FIXTURE(TwoGroups, "conditions in one group decide what is written in 
   CHECK(right.shards().store().item("x").revision == revision);
 }
 
+TEST_CASE("large results are dropped, and only entries of older versions end sessions") {
+  State group(GroupId(1), {.answer_bytes = 3000});
+  group.apply({}, Found{NodeId(1), {{"", ""}}, {}});
+  const auto reply_to = [&](const kv::ClientRequest& request) {
+    return alternative_name(std::get<kv::Reply>(group.apply({}, request)));
+  };
+  const auto reading = [](std::uint64_t serial, std::size_t gets, bool is_old = false) {
+    kv::Authorized read{.action = kv::Transaction{{}, {gets, kv::Step{kv::Verb::get, "k"}}}};
+    if (!is_old) read.budget.emplace();
+    return write_of(serial, read);
+  };
+  const auto put = write_of(1, kv::Put{"k", std::string(1000, 'v')});
+  for (const auto& request : {put, reading(2, 4), reading(3, 2), reading(4, 1)})
+    CHECK(reply_to(request) == "completed");
+  CHECK(reply_to(put) == "completed");
+  CHECK(reply_to(reading(2, 4)) == "stale");
+  CHECK(reply_to(reading(3, 2)) == "stale");
+  CHECK(reply_to(reading(4, 1)) == "completed");
+  CHECK(group.shards().tables().belongings.sessions.bytes == 4 * 33 + 1032);
+  CHECK(reply_to(reading(5, 4, true)) == "completed");
+  CHECK(reply_to(put) == "session_expired");
+}
+
 TEST_CASE_FIXTURE(TwoGroups, "late copies of its calls write nothing again, and their lock goes") {
   ask(left, appending(1, "d", "x"));
   std::vector<Call> calls;

@@ -223,6 +223,15 @@ def check_large_reads(build, folder):
         most = int(told.split("VmHWM:")[1].split()[0]) // 1024
         check(most < 1000, "large reads take turns, and answers that nobody reads go", f"{most} MiB")
         check(len(ask(place, "GET", "/v1/kv/large").body) == 16 << 20, "who reads gets all of it")
+        session = ask(place, "POST", "/v1/sessions").json()["session"]
+        for serial, other in enumerate(("large-too", "a"), 1):  # in one group, and across groups
+            once = {"Idempotency-Key": f"{session}.{serial}"}
+            first = ask(place, "PUT", "/v1/kv/large-too", b"1", once)
+            read = transact(place, {"then": [{"get": "large"}, {"put": other, "value": "2"}]})
+            check(read.status == 200 and len(read.body) > 16 << 20, "a transaction reads 16 MiB", read.status)
+            again = ask(place, "PUT", "/v1/kv/large-too", b"1", once)
+            check(again.status == 200 and etag_of(again) == etag_of(first), "other sessions go on", again)
+            check(ask(place, "GET", f"/v1/kv/{other}").body == b"2", "and its write stays")
 
 
 def main():

@@ -142,7 +142,6 @@ def ask_for_much(probe, place):
     check(list(map(value_in, listed)) == [whole], "so does a list")
     found = probe.ask("8 MiB", place, "PUT", "/v1/kv/control?prev=other", "new").json()["found"]
     check(found.encode() == whole, "so does a compare-and-set")
-    # The last write, because a group ends its sessions when their stored responses exceed 16 MiB.
     keys = ["control"] + ["ascii", "binary"] * 11
     results = post("30 MiB", "/v1/kv:transaction", {"then": [{"get": key} for key in keys]}).json()["results"]
     check(list(map(value_in, results)) == [whole, *map(values.get, keys[1:])], "so does a transaction")
