@@ -14,7 +14,7 @@ import tempfile
 import time
 
 from checks import check, expect, verdict
-from cluster import SHARDED, TOKEN, Cluster, Ctl, FakeServers, free_ports, until
+from cluster import TOKEN, Cluster, Ctl, FakeServers, free_ports, until
 from command_lines import command_lines
 
 
@@ -219,7 +219,7 @@ def logs(ctl, cluster, folder):
     check(answer.code == 0 and 'ok: node 3 of cluster "lockstep"' in answer.out, "whole", answer)
     check(ctl("--json", "wal", "verify", copy).json().get("verdict") == "ok", "and as JSON")
     answer = ctl("wal", "dump", copy)
-    record = 'key="groups"' if SHARDED else ':put{key="k" value="hello"} of session'  # of the store's own group
+    record = ':put{key="k" value="hello"} of session'
     check(answer.code == 0 and "[" in answer.out and record in answer.out, "its records", answer)
     offsets = [line.split()[2] for line in answer.out.splitlines()]
     segment = copy / answer.out.split()[0]

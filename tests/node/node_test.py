@@ -338,8 +338,7 @@ def check_elections(cluster):
     check(status(cluster, leader)["disk"]["delay_ms"] == 3000, "and the status says so")
     other = next(n for n in cluster.api if n != leader)
     check(ask(cluster.api[other], "PUT", "/v1/kv/stall?forward=1", b"1").status == 200, "a write goes through all the same")
-    if SHARDED:  # that write did not reach the store's own group
-        check(ask(cluster.api[other], "POST", "/v1/leases?ttl=1").status == 200, "and so does a lease")
+    check(ask(cluster.api[other], "POST", "/v1/leases?ttl=1&forward=1").status == 200, "and so does a lease")
     check(until(lambda: leader_of(cluster) not in (None, leader)), "another member leads",
           cluster.log(leader)[-600:])
     reasons = [e["text"] for e in ask(cluster.api[leader], "GET", "/v1/events").json()["events"]

@@ -30,21 +30,28 @@ using net::storage::Verdict;
 constexpr std::size_t longest_text = 400;
 constexpr std::size_t shown_entries = 3;
 
-std::string entry_text(const raft::Entry& entry) {
+template <class Command>
+std::string command_text(const Command& command) {
+  const auto* request = std::get_if<kv::ClientRequest>(&command);
+  if (request == nullptr) return to_text(command);
+  return fmt::format("{} of session {} serial {}", to_text(kv::plain_form(request->operation)),
+                     request->session.value(), request->serial.value());
+}
+
+std::string entry_text(const raft::Entry& entry, bool is_of_group) {
   std::string text = fmt::format("{}:", entry.term.value());
   if (entry.kind == raft::EntryKind::noop) return text + "noop";
   if (entry.kind == raft::EntryKind::configuration) {
     const auto members = raft::configuration_in(entry);
     return text + (members ? to_text(*members) : "a configuration of another version");
   }
-  const auto command = wire::decode<kv::Command>(entry.command.view());
-  if (!command)
-    return text + fmt::format("{} bytes that are not a valid command", entry.command.size());
-  const auto* request = std::get_if<kv::ClientRequest>(&*command);
-  if (request == nullptr) return text + to_text(*command);
-  return text + fmt::format("{} of session {} serial {}",
-                            to_text(kv::plain_form(request->operation)), request->session.value(),
-                            request->serial.value());
+  const std::string_view bytes = entry.command.view();
+  if (is_of_group) {
+    if (const auto logged = groups::decode_entry(bytes)) return text + command_text(logged->call);
+  } else if (const auto command = wire::decode<kv::Command>(bytes)) {
+    return text + command_text(*command);
+  }
+  return text + fmt::format("{} bytes that are not a valid command", bytes.size());
 }
 
 // " snapshot up to 120", " part of 262144 bytes, the last one"
@@ -61,21 +68,24 @@ std::string snapshot_text(const raft::Record& record) {
 }
 
 // "term 3 vote n2 entries 7..9 [3:put{key=… value=…} of session 4 serial 1, …]"
-std::string describe(std::string_view bytes) {
-  const auto record = wire::decode<raft::Record>(bytes);
-  if (!record) return "is not a Raft record that this version can decode";
-  std::string text =
-      fmt::format("term {} vote {}", record->term.value(), display_name(record->vote));
-  const std::uint64_t first = record->first.value();
-  if (first == 0) return text + snapshot_text(*record);
-  const auto& entries = record->entries;
+std::string record_text(const raft::Record& record, bool is_of_group) {
+  std::string text = fmt::format("term {} vote {}", record.term.value(), display_name(record.vote));
+  const std::uint64_t first = record.first.value();
+  if (first == 0) return text + snapshot_text(record);
+  const auto& entries = record.entries;
   if (entries.empty()) return text + fmt::format(" log ends before {}", first);
   text += fmt::format(" entries {}..{} [", first, first + entries.size() - 1);
   for (std::size_t i = 0; i < entries.size() && i < shown_entries; ++i)
-    text += (i == 0 ? "" : ", ") + entry_text(entries[i]);
+    text += (i == 0 ? "" : ", ") + entry_text(entries[i], is_of_group);
   if (text.size() > longest_text) text = text.substr(0, longest_text) + "...";
   if (entries.size() > shown_entries) text += fmt::format(" ... {} in all", entries.size());
   return text + "]";
+}
+
+std::string describe(std::string_view bytes) {
+  const auto record = wire::decode<raft::Record>(bytes);
+  if (!record) return "is not a Raft record that this version can decode";
+  return record_text(*record, false);
 }
 
 std::string describe_election(std::string_view bytes) {
@@ -119,18 +129,12 @@ std::string describe_files(std::string_view bytes) {
                     *record);
 }
 
-// "group 2 term 3 vote n2 entries 7..9"
+// "group 2 term 3 vote n2 entries 7..9 […]"
 std::string describe_groups(std::string_view bytes) {
   const auto one = wire::decode<groups::Record>(bytes);
   if (!one) return "is not a Raft group record that this version can decode";
   if (one->folder == FolderId()) return fmt::format("group {} is dropped", one->group.value());
-  const raft::Record& record = one->record;
-  const std::uint64_t first = record.first.value();
-  return fmt::format(
-      "group {} term {} vote {}{}", one->group.value(), record.term.value(),
-      display_name(record.vote),
-      first == 0 ? snapshot_text(record)
-                 : fmt::format(" entries {}..{}", first, first + record.entries.size() - 1));
+  return fmt::format("group {} {}", one->group.value(), record_text(one->record, true));
 }
 
 // By their ids, from the first.
