@@ -61,16 +61,24 @@ Amount growth_of(const Call& call, const State& state) {
   if (const auto* one = std::get_if<kv::Transaction>(&write.action);
       one != nullptr && one->conditions.empty() && !one->fence && one->then.size() == 1)
     return growth_of(one->then.front(), write.by, store);
+  kv::ClientRequest without_gets = request;  // their values may be large, and add nothing
+  kv::Action& action = std::get<kv::Authorized>(without_gets.operation).action;
+  if (auto* const transaction = std::get_if<kv::Transaction>(&action)) {
+    for (auto* const steps : {&transaction->then, &transaction->otherwise})
+      std::erase_if(*steps, [](const kv::Step& step) { return step.verb == kv::Verb::get; });
+  }
   std::vector<LockedKey> keys;
   std::uint64_t at_most = kv::bytes_in(write.action);
   for (const std::string& key : keys_of(request.operation)) {
     if (!state.shards().serves(key)) return {};
+  }
+  for (const std::string& key : keys_of(without_gets.operation)) {
     keys.push_back(
         {store.item(key), state.shards().tables().revision, 0, store.stamps().of(key).owner});
     keys.back().item.key = key;
     at_most += kv::weight_of(key, keys.back().item.value.size());
   }
-  const Decide trial = decide({}, request, std::move(keys), true);
+  const Decide trial = decide({}, std::move(without_gets), std::move(keys), true);
   // One group accepts some transactions that are too large for a decision.
   const bool is_too_large = trial.result == kv::Result(kv::Refused{kv::Why::too_large});
   return is_too_large ? Amount{at_most, at_most} : growth_of(trial);
