@@ -137,7 +137,7 @@ constexpr Route table[] = {
      [](MessagesService& log, Exchange& e) { e.answer(log.read_backup(e.request.body)); }},
     {"POST", "/v1/admin/backup/audit", Caller::admin, any_body,
      "Read the next page of this member's audit trail for a backup",
-     [](ElectionService& election, Exchange& e) { e.answer(election.read_backup(e.request.body)); }},
+     [](ElectionService& part, Exchange& e) { e.answer(part.read_backup(e.request.body)); }},
     {"GET", "/v1/admin/tokens", Caller::admin, no_body, "List the tokens, without their secrets",
      [](Api& api, Exchange& e) { api.list_tokens(e); }},
     {"POST", "/v1/admin/tokens", Caller::admin, any_body, "Create a token and return its secret",

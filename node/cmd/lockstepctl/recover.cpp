@@ -45,7 +45,7 @@ Survivor read(const std::string& folder) {
     Survivor one{folder, std::move(found.log), {}, {}};
     one.state = raft::recover(node::decode_records<raft::Record>(std::move(found.records)));
     if (!one.state.flaw.empty()) throw Stop(exit_no_input, folder + ": " + one.state.flaw);
-    one.members = members_in(one.state);
+    one.members = latest_configuration(one.state);
     return one;
   } catch (const Stop&) {
     throw;

@@ -63,7 +63,7 @@ groups::State replay_group(groups::GroupId id, const Replicas& replicas) {
 
 }  // namespace
 
-raft::Configuration members_in(const raft::Recovered& state) {
+raft::Configuration latest_configuration(const raft::Recovered& state) {
   for (raft::LogIndex i = state.log.last_index(); i > state.log.base(); i = i.previous()) {
     if (state.log.entry(i).kind == raft::EntryKind::configuration)
       return raft::configuration_in(state.log.entry(i)).value();
@@ -88,7 +88,7 @@ SurvivingGroups::SurvivingGroups(const std::vector<std::string>& folders) {
   for (; !all.empty(); all.erase(all.begin())) {
     const auto& [id, replicas] = *all.begin();
     Group group{replay_group(id, replicas), replicas.folder, replicas.newest.log.last_index(),
-                is_majority_of(members_in(replicas.newest), replicas.members)};
+                is_majority_of(latest_configuration(replicas.newest), replicas.members)};
     merged_.add(id, group.state.shards().tables());
     groups_.emplace(id, std::move(group));
   }

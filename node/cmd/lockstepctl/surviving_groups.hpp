@@ -15,7 +15,7 @@
 namespace lockstep::ctl {
 
 // The latest configuration in the log, committed or not.
-[[nodiscard]] raft::Configuration members_in(const raft::Recovered& state);
+[[nodiscard]] raft::Configuration latest_configuration(const raft::Recovered& state);
 [[nodiscard]] bool has_older_log(const raft::Recovered& a, const raft::Recovered& b);
 [[nodiscard]] bool is_majority_of(const raft::Configuration& members,
                                   const std::set<raft::Member>& survivors);
