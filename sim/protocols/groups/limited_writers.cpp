@@ -33,7 +33,11 @@ void LimitedWriters::write(kv::TokenId token) {
   const groups::Node* const machine = console_.machine(node);
   if (machine == nullptr || machine->level() < groups::one_store_level) return;
   kv::Transaction transaction{.then = {draw_step()}};
-  if (random_.below(3) == 0) transaction.then.push_back(draw_step());
+  if (random_.below(3) == 0) {
+    // The Ledger cannot see a key that one transaction both creates and deletes.
+    kv::Step second = draw_step();
+    if (second.key != transaction.then.front().key) transaction.then.push_back(std::move(second));
+  }
   const kv::Amount limits = plan_.setup.limits;
   constexpr std::uint64_t window = 16;
   ++serial_;
