@@ -39,6 +39,11 @@ def bytes_used(place):
     return {one["name"]: one["bytes_used"] for one in admin(place, "GET", "/v1/admin/tokens").json()["tokens"]}
 
 
+def has_three_voters(place):
+    now = admin(place, "GET", "/v1/members").json()
+    return now["committed"] and not now["changing"] and [one["role"] for one in now["members"]] == ["voter"] * 3
+
+
 def value(place, key):
     return admin(place, "GET", f"/v1/kv/{key}?forward=1").body
 
@@ -106,7 +111,7 @@ def check_restore_and_recover(program, ctl_program, folder):
 
     def check_state(cluster, groups):
         place = cluster.api[1]
-        said = cluster.ctl("shard", groups)
+        said = cluster.ctl("shard", groups, "--force")
         check(said.code == 0, "the new cluster is sharded", said)
         await_groups(cluster)
         check(len(admin(place, "GET", "/v1/groups").json()["groups"]) == groups + 1, "into any number of groups")
@@ -144,7 +149,7 @@ def check_restore_and_recover(program, ctl_program, folder):
     with new:
         await_groups(new)
         new.join(new.ctl("members", "add", new.place(2), new.place(3)))
-        new.become([1, 2, 3])
+        check(until(lambda: has_three_voters(new.api[1])), "members are added", new.ctl("members"))
         check_state(new, groups=5)
         check(value(new.api[2], "rented") == b"kept", "--keep-leases keeps a key with a TTL")
 
