@@ -204,7 +204,7 @@ def check_backup(site):
         stack.push(restored)
         restored.start(1)
         ctl = Ctl(site.build / "lockstepctl", [restored.api[1]])
-        check(until(lambda: ctl("shard", "--token", restored.token).code == 0), "is restored and sharded")
+        check(until(lambda: ctl("shard", 3, "--token", restored.token).code == 0), "is restored and sharded")
         restored.wait_for(1)
         command = [sys.executable, "-B", ROOT / "deploy/groups/copy_keys.py", restored.api[1], other.api[1]]
         check([subprocess.run(command, check=False).returncode for _ in range(2)] == [0, 0], "is copied, also twice")

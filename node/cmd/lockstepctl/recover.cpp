@@ -175,7 +175,7 @@ int recover(const RecoverWords& words) {
       "empty data directory: lockstepctl members add ID=PEER/API ID=PEER/API\n",
       newest.log.node);
   if (is_sharded)
-    fmt::print("The new cluster is not sharded. To shard it afterwards: lockstepctl shard\n");
+    fmt::print("The new cluster is not sharded. To shard it: lockstepctl shard COUNT\n");
   return exit_ok;
 }
 
