@@ -80,7 +80,7 @@ Operation plain_form(const Operation& operation) {
                                 : std::visit([](const auto& one) { return Operation(one); }, write);
   Operation made = plain;
   make_action(made, *asked);
-  return made == operation ? plain : operation;
+  return std::get<Authorized>(made).action == asked->action ? plain : operation;
 }
 
 Result plain_result(Plain kind, Result result) {
