@@ -14,8 +14,9 @@ using sim::Json;
 
 const std::vector<std::string>& faults_of(const Fuzzing& fuzzing) {
   static const std::vector<std::string> usual{
-      "partition", "cut",   "isolate",   "swizzle",  "clog",  "lose",  "duplicate", "corrupt",
-      "reorder",   "delay", "slow_link", "throttle", "pause", "clock", "restart",   "crash"};
+      "partition", "cut",     "isolate", "swizzle", "clog",      "lose",
+      "duplicate", "corrupt", "reorder", "delay",   "slow_link", "throttle",
+      "pause",     "clock",   "restart", "crash",   "slow_disk"};
   return fuzzing.faults ? *fuzzing.faults : usual;
 }
 
@@ -49,6 +50,8 @@ void draw_settings(sim::Sketch& sketch) {
   const Duration longest = sketch.owes ? fuzzing.latency / 2 : fuzzing.timescale;
   sketch.scenario["network"]["latency"] = sim::draw_latency_up_to(sketch.dice, longest);
   sim::draw_noise(sketch, std::max(longest, milliseconds(1)));
+  if (description.durable)
+    sketch.scenario["disk"]["latency"] = sim::draw_latency_up_to(sketch.dice, longest);
   Json& network = sketch.scenario["network"];
   if (!allows(fuzzing, "lose")) network.erase("loss");
   if (!allows(fuzzing, "duplicate")) network.erase("duplicate");
@@ -96,6 +99,32 @@ Duration draw_request_time(sim::Sketch& sketch, const Fuzzing& fuzzing) {
   return Duration(at.ns() / 1000 * 1000);
 }
 
+// Keeps the faults in the order of their times, for the reader.
+void add_fault(Json& scenario, Duration at, const Json& action) {
+  Json fault{{"at", to_text(at)}};
+  fault.update(action);
+  auto& faults = scenario["faults"].get_ref<Json::array_t&>();
+  const auto is_later = [&](const Json& other) {
+    return parse_duration(other.value("at", "")) > at;
+  };
+  faults.insert(std::find_if(faults.begin(), faults.end(), is_later), std::move(fault));
+}
+
+// A brief crash while a request is being processed exposes state that should have been durable.
+void draw_crash_after(sim::Sketch& sketch, const Description& description, Duration request) {
+  sim::Dice& dice = sketch.dice;
+  const Fuzzing& fuzzing = description.fuzzing;
+  if (description.durable && dice.one_in(2) && allows(fuzzing, "slow_disk")) {
+    const std::string slow = to_text(fuzzing.latency * 8);
+    add_fault(sketch.scenario, request,
+              {{"slow_disk", {{"who", "all"}, {"latency", slow}}}, {"for", slow}});
+  }
+  const Duration at = request + dice.duration(fuzzing.latency / 20, fuzzing.latency * 4);
+  Json crash{{"crash", sim::draw_nodes(dice, sketch.stage)}};
+  crash["for"] = dice.span(milliseconds(1), fuzzing.timescale);
+  add_fault(sketch.scenario, at, crash);
+}
+
 void draw_workload(sim::Sketch& sketch) {
   const Description& description = description_in(sketch);
   remove_forbidden_faults(sketch.scenario, description.fuzzing);
@@ -104,16 +133,19 @@ void draw_workload(sim::Sketch& sketch) {
   if (types.empty()) return;
   sim::Dice& dice = sketch.dice;
   const std::uint32_t count = dice.between(1, dice.pick({3U, 20U}));
+  const bool crashes = allows(description.fuzzing, "crash") &&
+                       allows(description.fuzzing, "restart") && dice.one_in(2);
   for (std::uint32_t serial = 1; serial <= count; ++serial) {
     const PayloadType& type = dice.pick(types);
     Json request = Json::object();
-    request["at"] = to_text(draw_request_time(sketch, description.fuzzing));
+    const Duration at = draw_request_time(sketch, description.fuzzing);
+    if (crashes && dice.one_in(2)) draw_crash_after(sketch, description, at);
     request[type.name]["who"] = dice.one_in(2)
                                     ? sim::draw_node(dice, sketch.stage)
                                     : Json(sim::node_name(dice.between(1, sketch.stage.nodes)));
     for (const Field& field : type.fields)
       request[type.name][field.name] = draw_argument(sketch, field, serial);
-    sketch.scenario["faults"].push_back(std::move(request));
+    add_fault(sketch.scenario, at, request);
   }
 }
 
@@ -196,11 +228,14 @@ sim::Attacks attacks_of(const Description& description) {
   const Fuzzing& fuzzing = description.fuzzing;
   check_ranges(fuzzing);
   sim::Attacks attacks;
-  for (const std::string& name : faults_of(fuzzing))
-    attacks.survives.push_back(fault_kind(name, description));
+  for (const std::string& name : faults_of(fuzzing)) {
+    if (name != "slow_disk" || description.durable)
+      attacks.survives.push_back(fault_kind(name, description));
+  }
   if (!allows(fuzzing, "heal")) attacks.survives.push_back(fault_kind("heal", description));
+  const auto possible = sim::with_those_of_the_world({}, description.durable);
   for (const auto& [witness, fault] : causes) {
-    if (!allows(fuzzing, fault))
+    if (!allows(fuzzing, fault) && std::count(possible.begin(), possible.end(), witness) > 0)
       attacks.unreachable.push_back({witness, "the protocol does not list the fault"});
   }
   for (const std::string& role : description.roles) {
