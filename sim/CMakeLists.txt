@@ -46,7 +46,7 @@ target_link_libraries(lockstep_sim_scenario PRIVATE ZLIB::ZLIB)
 # The simulator for type-erased machines, and such machines in child processes.
 sim_part(sim_hosted TAKES "hosted/" USES sim_world)
 sim_part(sim_author TAKES "author/" USES sim_hosted)
-sim_part(sim_child COLD TAKES "child/" USES sim_hosted)
+sim_part(sim_child TAKES "child/" USES sim_hosted)
 set(python_library ${CMAKE_CURRENT_SOURCE_DIR}/child/lockstep_machine.py)
 set(python_example ${PROJECT_SOURCE_DIR}/tools/new/python/ring_election.py)
 set(python_sources ${CMAKE_CURRENT_BINARY_DIR}/python_sources.cpp)

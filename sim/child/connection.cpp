@@ -1,13 +1,13 @@
 #include "sim/child/connection.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <poll.h>
 #include <signal.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
 #include <system_error>
 #include <utility>
 
@@ -19,24 +19,21 @@ namespace lockstep::child {
 namespace {
 
 // Timeouts count slices, so the time during which this process is stopped does not count.
-constexpr Duration wait_slice = milliseconds(100);
+constexpr int wait_slice_ms = 100;
 
 }  // namespace
 
-Connection::Socket::Socket() {
+Connection::Pipe::Pipe() {
   int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    throw std::system_error(errno, std::generic_category(), "cannot create a socket");
-  ours = ends[0];
-  theirs = ends[1];
-  const timeval slice{0, wait_slice.ns() / 1000};
-  for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO})
-    check(setsockopt(ours, SOL_SOCKET, option, &slice, sizeof slice) == 0, "sockets time out");
+  if (pipe2(ends, O_CLOEXEC) != 0)
+    throw std::system_error(errno, std::generic_category(), "cannot create a pipe");
+  reader = ends[0];
+  writer = ends[1];
 }
 
-Connection::Socket::~Socket() {
-  close(ours);
-  if (theirs >= 0) close(theirs);
+Connection::Pipe::~Pipe() {
+  close(reader);
+  if (writer >= 0) close(writer);
 }
 
 Connection::Connection(std::vector<std::string> command) : owner_(getpid()) {
@@ -50,9 +47,9 @@ Connection::Connection(std::vector<std::string> command) : owner_(getpid()) {
     execvp(arguments[0], arguments.data());
     _exit(no_such_tool);
   };
-  process_ = std::make_unique<Child>(become, Streams{input_.theirs, output_.theirs});
-  close(std::exchange(input_.theirs, -1));
-  close(std::exchange(output_.theirs, -1));
+  process_ = std::make_unique<Child>(become, Streams{input_.reader, output_.writer});
+  check(fcntl(input_.writer, F_SETFL, O_NONBLOCK) == 0, "a pipe can be made non-blocking");
+  close(std::exchange(output_.writer, -1));
 }
 
 Connection::~Connection() {
@@ -82,25 +79,27 @@ void Connection::report_end() {
   for (int waited = 0; waited < 2000 && !has_ended(); ++waited) usleep(1000);
   const bool ended = has_ended();
   const End end = kill_group();
-  std::string message = ended ? "ended with " + end.text() : "closed its stdin or stdout";
+  std::string message = ended ? "ended with " + end.text() : "closed its stdout";
   message += " instead of answering";
   if (end.code == no_such_tool) message += "; check that its interpreter is installed";
   throw hosted::MachineFailed(hosted::machine_failure, message);
 }
 
-// After a system call has failed.
-bool Connection::may_wait(Duration& left) {
-  if (errno == EINTR) return true;
-  if (errno != EAGAIN || has_ended()) report_end();
-  left = left - wait_slice;
-  return left > Duration(0);
+// Returns false if the time runs out.
+bool Connection::wait_for(int file, short event, Duration& left) {
+  for (; left > Duration(0); left = left - milliseconds(wait_slice_ms)) {
+    pollfd wanted{file, event, 0};
+    if (poll(&wanted, 1, wait_slice_ms) > 0) return true;
+    if (has_ended()) report_end();  // a process that it started may keep the pipe open
+  }
+  return false;
 }
 
 bool Connection::write_line(std::string line, Duration timeout) {
   line += '\n';
   for (std::string_view rest = line; !rest.empty();) {
-    const ssize_t count = send(input_.ours, rest.data(), rest.size(), MSG_NOSIGNAL);
-    if (count < 0 && !may_wait(timeout)) return false;
+    const ssize_t count = write(input_.writer, rest.data(), rest.size());
+    if (count < 0 && !wait_for(input_.writer, POLLOUT, timeout)) return false;
     if (count > 0) rest.remove_prefix(static_cast<std::size_t>(count));
   }
   return true;
@@ -110,18 +109,14 @@ std::optional<std::string_view> Connection::read_line(Duration timeout) {
   line_.clear();
   char buffer[1 << 16];
   while (line_.size() <= max_line_bytes) {
-    const ssize_t count = recv(output_.ours, buffer, sizeof buffer, 0);
-    if (count == 0) report_end();
-    if (count < 0) {
-      if (!may_wait(timeout)) return std::nullopt;
-      continue;
-    }
+    if (!wait_for(output_.reader, POLLIN, timeout)) return std::nullopt;
+    const ssize_t count = read(output_.reader, buffer, sizeof buffer);
+    if (count <= 0) report_end();
     const std::size_t before = line_.size();
     line_.append(buffer, static_cast<std::size_t>(count));
     const std::size_t end = line_.find('\n', before);
     if (end == std::string::npos) {
       timeout = timeout - milliseconds(1);  // a trickle of bytes must time out too
-      if (timeout <= Duration(0)) return std::nullopt;
       continue;
     }
     const std::string_view first = std::string_view(line_).substr(0, end);

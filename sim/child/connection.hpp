@@ -33,21 +33,21 @@ class Connection {
   [[nodiscard]] bool is_ours() const;
 
  private:
-  struct Socket {
-    Socket();
-    ~Socket();
-    Socket(const Socket&) = delete;
-    Socket& operator=(const Socket&) = delete;
-    int ours, theirs;
+  struct Pipe {
+    Pipe();
+    ~Pipe();
+    Pipe(const Pipe&) = delete;
+    Pipe& operator=(const Pipe&) = delete;
+    int reader, writer;
   };
 
   [[nodiscard]] bool has_ended() const;
-  [[nodiscard]] bool may_wait(Duration& left);
+  [[nodiscard]] bool wait_for(int file, short event, Duration& left);
   End kill_group();
   [[noreturn]] void report_end();
 
-  // Sockets rather than pipes: they have timeouts, and a write need not raise SIGPIPE.
-  Socket input_, output_;
+  // Both ends of the input stay open here, so that a write never raises SIGPIPE.
+  Pipe input_, output_;
   pid_t owner_;
   std::unique_ptr<Child> process_;
   bool killed_ = false;

@@ -58,7 +58,7 @@ def seconds(count: float) -> Duration:
 class Fuzzing(NamedTuple):
     """The faults that the protocol tolerates, and the conditions under which it must make progress."""
 
-    faults: Sequence[str] | None = None  # None: network faults, crashes, restarts, pauses and clock faults
+    faults: Sequence[str] | None = None  # None: network faults, crashes, restarts, pauses, clocks and slow disks
     timescale: int = ms(500)  # the typical duration of a fault
     latency: int = ms(5)  # the longest latency under which liveness is required
     recovers_within: int | None = None  # the deadline of the @eventually checks; None: 20 times the timescale
@@ -115,12 +115,12 @@ class Machine:
         """Calls the @on_timer method `name` after `delay` nanoseconds. Replaces a timer with the same arguments."""
         label = self._lockstep.timer_label(name, arguments)
         self._lockstep.timers[label] = (name, arguments)
-        self._lockstep.emit(f'{{"effect":"set_timer","timer":{_dumps(label)},"at":{self.now + round(delay)}}}')
+        self._lockstep.emit(f'{{"effect":"set_timer","timer":{_quote(label)},"at":{self.now + round(delay)}}}')
 
     def cancel_timer(self, name: str, *arguments: object) -> None:
         label = self._lockstep.timer_label(name, arguments)
         self._lockstep.timers.pop(label, None)
-        self._lockstep.emit(f'{{"effect":"cancel_timer","timer":{_dumps(label)}}}')
+        self._lockstep.emit(f'{{"effect":"cancel_timer","timer":{_quote(label)}}}')
 
     def persist(self, record: object) -> int:
         """Appends a record to the node's log and returns its number. The record is not durable yet."""
@@ -232,6 +232,7 @@ def metric(measure: _F) -> _F:
 # Values and JSON. Type annotations decide how a field is encoded, so a tuple arrives as a tuple.
 
 _dumps = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False).encode
+_quote = functools.lru_cache(maxsize=1024)(_dumps)  # for names, which recur
 _KINDS: dict[Any, str] = {int: "integer", bool: "boolean", str: "text", Duration: "duration", NodeId: "node"}
 
 
@@ -311,11 +312,22 @@ class _Codec:
         self.fields = [(field, hints[field.name]) for field in dataclasses.fields(kind) if field.init]
         self.encoders = {field.name: _converter(hint, True) for field, hint in self.fields}
         self.decoders = {field.name: _converter(hint, False) for field, hint in self.fields}
+        self.is_plain = all(convert is _same for convert in self.decoders.values())
+
+    def payload(self, value: object) -> str:
+        """The keys `type` and `body` as JSON. Integers bypass the JSON encoder, which is slow to set up."""
+        body = ""
+        for name, convert in self.encoders.items():
+            field = getattr(value, name)
+            body += f',"{name}":{field if type(field) is int else _dumps(convert(field))}'
+        return f'"type":"{self.name}","body":{{{body[1:]}}}'
 
     def encode(self, value: object) -> _Json:
         return {name: convert(getattr(value, name)) for name, convert in self.encoders.items()}
 
     def decode(self, body: _Json) -> Any:
+        if self.is_plain:
+            return self.kind(**body)
         return self.kind(**{name: self.decoders[name](data) for name, data in body.items()})
 
     def describe(self) -> list[_Json]:
@@ -351,8 +363,7 @@ def _codec(kind: Any) -> _Codec:
 
 
 def _payload(value: Any) -> str:
-    codec = _codec(value.__class__)
-    return f'"type":"{codec.name}","body":{_dumps(codec.encode(value)) if codec.fields else "{}"}'
+    return _codec(value.__class__).payload(value)
 
 
 # The program's side of the step protocol (docs/reference/step_protocol.md).
@@ -405,9 +416,10 @@ class _Protocol:
                     raise TypeError(f"both '{other}' and '{name}' handle {codec.kind.__name__}; keep one")
 
     def encode(self, purpose: str, value: Any) -> str:
-        if _codec(value.__class__).name not in self.handlers[purpose]:
+        codec = _codec(value.__class__)
+        if codec.name not in self.handlers[purpose]:
             raise TypeError(f"no method handles {type(value).__name__}; add one with @{purpose}")
-        return _payload(value)
+        return codec.payload(value)
 
     def dispatch(self, machine: Machine, purpose: str, payload: _Json, *sender: int) -> Any:
         codec, method = self.handlers[purpose][payload["type"]]
@@ -531,7 +543,7 @@ class _Session:
             self.cluster = self.group(sorted(self.running))
 
     def group(self, nodes: list[int]) -> Cluster[Machine]:
-        return Cluster(self, [self.running[node] for node in nodes if node in self.running])
+        return Cluster(self, [self.running[node] for node in nodes])
 
     def deliver(self, machine: Machine, command: _Json) -> None:
         event, runtime = command["event"], machine._lockstep
@@ -565,7 +577,7 @@ class _Session:
         answer = f'{{"effects":[{",".join(runtime.effects)}]'
         runtime.effects.clear()
         if machine.roles:
-            answer += f',"role":{_dumps(getattr(machine, "role"))}'
+            answer += f',"role":{_quote(getattr(machine, "role"))}'
         for name in ("term", "commit"):
             number = getattr(machine, name, None)
             if type(number) is int and number > 0:
@@ -577,8 +589,9 @@ class _Session:
                                                     if name[0] != "_" and name not in Machine.__annotations__))
         if self.unviolated and (violations := self.violations(self.unviolated)):
             answer += f',"violations":{_dumps(violations)}'
-        if self.uncovered:
-            self.uncovered = {name: holds for name, holds in self.uncovered.items() if not holds(self.cluster)}
+        for name in tuple(self.uncovered):
+            if self.uncovered[name](self.cluster):
+                del self.uncovered[name]
         if "groups" in command:
             unsettled = self.op_check(command)["unsettled"]
             answer += f',"unsettled":{_dumps(unsettled) if unsettled else "null"}'
@@ -587,16 +600,17 @@ class _Session:
     def violations(self, checks: _Json) -> list[_Json]:
         """Runs the checks, and removes those that fail."""
         found = []
-        for name, check in list(checks.items()):
-            if violation := _violation(name, check, self.cluster):
+        for name in tuple(checks):
+            if violation := _violation(name, checks[name], self.cluster):
                 found.append(violation)
                 del checks[name]
         return found
 
     def op_check(self, command: _Json) -> _Json:
-        for group in map(self.group, command["groups"]):
+        for nodes in command["groups"]:
+            group = self.cluster if len(nodes) == len(self.running) else self.group(sorted(nodes))
             for name, check in self.protocol.checks["eventually"].items():
-                if group and (violation := _violation(name, check, group)):
+                if violation := _violation(name, check, group):
                     return {"unsettled": violation}
         return {"unsettled": None}
 
@@ -653,6 +667,8 @@ class _Program:
 
     def answer(self, command: _Json) -> _Json | str | None:
         op = command["op"]
+        if op == "step" and self.session:
+            return self.session.op_step(command)
         if op == "describe":
             return self.load().describe() | {"imports": sorted(self.imports().values())}
         if op == "configure":

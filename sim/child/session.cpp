@@ -144,7 +144,7 @@ class ChildSession final : public hosted::Session {
   // Sends the command before the next one, whose caller is able to report a failure.
   void defer(std::string command) {
     deferred_.push_back(std::move(command));
-    liveness_.known = false;
+    liveness_.known = liveness_.wanted = false;  // a node has started or crashed
   }
   JsonTree ask(std::string command) {
     for (std::string& earlier : std::exchange(deferred_, {})) client_.ask(std::move(earlier));

@@ -27,8 +27,10 @@ struct Run {
         options{.nodes = scenario.nodes,
                 .config = config_of(scenario),
                 .checks = false,
-                .traced = run_options.listener != nullptr,
-                .scenario = &scenario} {}
+                .traced = run_options.listener != nullptr || run_options.replay != nullptr,
+                .scenario = &scenario,
+                .real_time = run_options.real != nullptr},
+        in_world(run_options.encoded == nullptr && run_options.replay == nullptr) {}
 
   Session& session() {
     if (!opened) opened = definition.open(options);
@@ -46,10 +48,10 @@ struct Run {
 
   const Definition& definition;
   SessionOptions options;
+  bool in_world;  // false on a real node and in a replay, where a step that fails must throw
   std::unique_ptr<Session> opened;
   std::optional<MachineFailed> failure;  // ends the run
   std::uint64_t steps = 0;
-  bool replays = false;  // a journal, in which the other nodes go on after a failure
 };
 
 // Keeps the run alive, also for a real node or a replay, whose objects outlive simulate().
@@ -98,8 +100,7 @@ class MachineValue {
       const std::string message =
           fmt::format("{}{} (step {}: {})", what.starts_with(node) ? "" : node + " ", what,
                       run_->steps, to_text(event));
-      if (!run_->options.checks || run_->replays)
-        throw std::runtime_error(message + "\n" + failed.details);
+      if (!run_->in_world) throw std::runtime_error(message + "\n" + failed.details);
       run_->failure.emplace(failed.rule, message, failed.details);
     }
   }
@@ -267,9 +268,8 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
                       const sim::RunOptions& options) {
   const auto run = std::make_shared<Run>(scenario, options);
   Run::latest = run;
-  run->replays = options.replay != nullptr;
   sim::Outcome outcome = sim::run_in_world<Simulated>(scenario, fabric, options);
-  if (run->options.checks) run->session().amend(outcome);
+  if (run->in_world) run->session().amend(outcome);
   if (run->failure) {
     // What the scenario expects of the rest of the run is beside the point.
     std::erase_if(outcome.reasons,
