@@ -28,7 +28,7 @@ from support import Checks, program_from_arguments  # noqa: E402
 SKIPPED = 77
 PAGE_SECONDS = 600
 FOLLOWED_ELSEWHERE = ("docs/tutorials/add_a_protocol.md", "docs/how-to/operate.md", "docs/how-to/install.md",
-                      "docs/reference/built_in_protocols.md")
+                      "docs/reference/built_in_protocols.md", "docs/tutorials/python_protocol.md")
 # Words of ./lockstep that are none of the program.
 OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl",
                "agenda", "serve")
@@ -119,6 +119,8 @@ def follow(checks, space, programs, page):
 
 def check_scenarios(checks, program, page):
     for block in page.blocks:
+        if '.py"' in block.text and page.name in FOLLOWED_ELSEWHERE:
+            continue  # its protocol exists only while the page is followed
         if block.tag in ("json", "jsonc") and '"protocol":' in block.text and '"format":' in block.text:
             with tempfile.NamedTemporaryFile("w", suffix=".json", dir=ROOT / "scenarios/raft") as file:
                 file.write(block.text)
