@@ -120,7 +120,7 @@ def with_protocol(registry: str, name: str) -> str:
 def with_rule(schema: str, name: str) -> str:
     """The schema of scenario files, for editors, with one more protocol and what may be said of it."""
     rule = ",\n" + renamed(SCHEMA_RULE.read_text(encoding="utf-8"), name).rstrip("\n")
-    schema = re.sub(r'("protocol": \{"enum": \[[^]]*)\]', rf'\1, "{name}"]', schema, count=1)
+    schema = re.sub(r'("protocol": \{"anyOf": \[\{"enum": \[[^]]*)\]', rf'\1, "{name}"]', schema, count=1)
     end = schema.index('\n  ],\n  "definitions"')  # of allOf
     return schema[:end] + rule + schema[end:]
 
