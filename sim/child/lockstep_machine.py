@@ -244,7 +244,7 @@ def _optional_of(hint: Any) -> Any:
     """Returns X for `X | None`, and otherwise the annotation itself."""
     if typing.get_origin(hint) not in (typing.Union, types.UnionType):
         return hint
-    return typing.Union[tuple(option for option in typing.get_args(hint) if option is not types.NoneType)]
+    return typing.Union[tuple(option for option in typing.get_args(hint) if option not in [type(None)])]
 
 
 def _converter(hint: Any, encode: bool) -> _Convert:
