@@ -4,7 +4,7 @@
 #include <cctype>
 
 #include "sim/hosted/definition.hpp"
-#include "sim/protocols/registry.hpp"
+#include "sim/scenario/formats.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -12,29 +12,31 @@ namespace {
 bool is_digit(char c) { return std::isdigit(static_cast<unsigned char>(c)) != 0; }
 bool is_letter(char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0; }
 
-// An author's message may print whole states, which change while a scenario shrinks.
-bool is_hosted_check(std::string_view rule) {
-  return std::any_of(protocols().begin(), protocols().end(), [&](const Protocol& protocol) {
-    if (protocol.format.definition == nullptr) return false;
-    const hosted::Description& description = protocol.format.definition->description();
-    return std::count(description.invariants.begin(), description.invariants.end(), rule) > 0 ||
-           std::count(description.liveness.begin(), description.liveness.end(), rule) > 0;
-  });
-}
-
 // Which operation fits nowhere, and how long nothing happened, is chance.
 bool has_one_shape(std::string_view rule) {
-  return rule == "linearizability" || rule == "recovery" || is_hosted_check(rule);
+  return rule == "linearizability" || rule == "recovery";
 }
 
-RunEnd violated_end(std::string rule, std::string text) {
-  std::string fingerprint = has_one_shape(rule) ? rule : rule + ": " + shape_of(text);
-  if (rule == hosted::machine_failure) {  // "n3 raised KeyError at ring.py:45: 7 (step 9: …)"
-    const std::string cause = text.substr(0, std::min(text.find(": "), text.find(" (step ")));
-    const std::size_t raised = cause.find("raised ");
-    fingerprint =
-        rule + ": " + (raised == std::string::npos ? shape_of(cause) : cause.substr(raised));
-  }
+// An author's message may print whole states, which change while a scenario shrinks.
+bool is_hosted_check(std::string_view rule, const ProtocolFormat* format) {
+  if (format == nullptr || format->definition == nullptr) return false;
+  const hosted::Description& description = format->definition->description();
+  return std::count(description.invariants.begin(), description.invariants.end(), rule) > 0 ||
+         std::count(description.liveness.begin(), description.liveness.end(), rule) > 0;
+}
+
+// Of "n3 raised KeyError at ring.py:45: 7 (step 9: …)", the exception and its line.
+std::string shape_of_failure(const std::string& text) {
+  const std::string cause = text.substr(0, std::min(text.find(": "), text.find(" (step ")));
+  const std::size_t raised = cause.find("raised ");
+  return raised == std::string::npos ? shape_of(cause) : cause.substr(raised);
+}
+
+RunEnd violated_end(std::string rule, std::string text, const ProtocolFormat* format = nullptr) {
+  std::string fingerprint = rule;
+  if (!has_one_shape(rule) && !is_hosted_check(rule, format))
+    fingerprint +=
+        ": " + (rule == hosted::machine_failure ? shape_of_failure(text) : shape_of(text));
   return {RunEnd::Kind::violated, std::move(rule), std::move(text), std::move(fingerprint)};
 }
 
@@ -80,19 +82,19 @@ std::string shape_of(std::string_view text) {
   return shape;
 }
 
-RunEnd end_of(const Outcome& outcome) {
+RunEnd end_of(const Outcome& outcome, const ProtocolFormat* format) {
   if (outcome.verdict == RunVerdict::pass) return {};
   if (!outcome.violations.empty() && outcome.verdict == RunVerdict::violated)
-    return violated_end(outcome.violations.front().rule, outcome.violations.front().text);
+    return violated_end(outcome.violations.front().rule, outcome.violations.front().text, format);
   RunEnd end = violated_end("claim", outcome.reasons.empty() ? "" : outcome.reasons.front());
   if (outcome.verdict == RunVerdict::undecided) end.kind = RunEnd::Kind::undecided;
   return end;
 }
 
-std::vector<RunEnd> ends_of(const Outcome& outcome) {
+std::vector<RunEnd> ends_of(const Outcome& outcome, const ProtocolFormat* format) {
   std::vector<RunEnd> ends;
   for (const Violation& violation : outcome.violations)
-    ends.push_back(violated_end(violation.rule, violation.text));
+    ends.push_back(violated_end(violation.rule, violation.text, format));
   if (ends.empty() && outcome.verdict != RunVerdict::pass) ends.push_back(end_of(outcome));
   return ends;
 }

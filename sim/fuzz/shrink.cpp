@@ -244,7 +244,7 @@ Json stripped(Json scenario, const RunEnd& end) {
       scenario.contains("workload") && has_registers(scenario))
     expect["linearizable"] = false;
   const bool steady = end.rule == "steady leader" || end.rule == "follower left behind";
-  if ((rests_on_recovery(end.rule) || steady) && before.contains("recovers_within"))
+  if ((rests_on_recovery(scenario, end.rule) || steady) && before.contains("recovers_within"))
     expect["recovers_within"] = before["recovers_within"];
   if (steady) expect["steady"] = true;
   if (is_of_claim(end.rule)) expect.update(claim_told_of(before, end.rule, end.text));

@@ -35,6 +35,8 @@ struct Trial {
 
 // Whether a rule is judged only where recovery is claimed, after it is owed.
 [[nodiscard]] bool rests_on_recovery(std::string_view rule);
+// The same for the scenario's protocol, which may have rules of its own.
+[[nodiscard]] bool rests_on_recovery(const Json& scenario, std::string_view rule);
 
 // REQUIRES: `scenario` is accepted by the reader, and the trial says that it is the same.
 // `recovery`: the rule rests on recovery, so what is claimed is kept with care: it stays owed, were

@@ -57,14 +57,22 @@ bool claims_what_is_owed(const Json& scenario) {
 }
 
 bool rests_on_recovery(std::string_view rule) {
-  for (const Protocol& protocol : protocols()) {
-    const auto& rules = protocol.format.liveness_rules;
-    if (std::find(rules.begin(), rules.end(), rule) != rules.end()) return true;
-  }
   return rule == "recovery" || rule == "one coordinator" || rule == "highest coordinator" ||
          rule == "lease never ends" ||
          rule == "everyone knows" || rule == "message lost" || rule == "message twice" ||
          rule == "logs differ";
+}
+
+bool rests_on_recovery(const Json& scenario, std::string_view rule) {
+  const std::string named = scenario.value("protocol", "");
+  for (const Protocol& protocol : protocols()) {
+    const ProtocolFormat& format = protocol.format;
+    if (named != (format.program.empty() ? format.name : format.program)) continue;
+    const auto& own = format.liveness_rules;
+    if (std::find(own.begin(), own.end(), rule) != own.end()) return true;
+    if (format.definition != nullptr) return rule == "recovery";
+  }
+  return rests_on_recovery(rule);
 }
 
 bool bears(const Json& scenario, Care care) {

@@ -42,6 +42,10 @@ class Failures(Project):
             "Traceback (most recent call last):", f'  File "{self.folder}/p.py", line 15, in ping',
             "    raise KeyError(sender)", "KeyError: 1"])
 
+    def test_an_exception_is_shrunk_whatever_its_message_and_event(self):
+        self.on_ping("raise KeyError('x' * len(self.nodes))", nodes=5)
+        self.assertIn("after:  2 nodes", self.lockstep("shrink", "s.json"))
+
     def test_an_endless_loop_shows_where_it_is(self):
         self.environment["LOCKSTEP_STEP_TIMEOUT"] = "2 s"
         lines = self.on_ping("while True: __import__('time').sleep(1)")

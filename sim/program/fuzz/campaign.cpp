@@ -16,8 +16,8 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-Json answer_of(const Outcome& outcome) {
-  const RunEnd end = end_of(outcome);
+Json answer_of(const Scenario& scenario, const Outcome& outcome) {
+  const RunEnd end = end_of(outcome, scenario.format);
   Json struck = Json::array();
   for (const Struck& s : outcome.struck) struck.push_back({s.kind, s.role, s.phase, s.times});
   Json answer{{"end", static_cast<int>(end.kind)},
@@ -45,7 +45,7 @@ std::string perform(const CampaignPlan& plan, std::uint64_t seed) {
   RunOptions options;
   options.keep_history = false;
   options.search_steps = campaign_search_steps;
-  return answer_of(execute(scenario, FabricKind::loop, options)).dump();
+  return answer_of(scenario, execute(scenario, FabricKind::loop, options)).dump();
 }
 
 RunEnd end_from(const WorkerAnswer& answer, const Json& told) {

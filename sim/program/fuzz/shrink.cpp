@@ -51,7 +51,7 @@ std::string try_scenario(const std::string& task) {
   options.search_steps = campaign_search_steps;
   const Outcome outcome = execute(scenario, FabricKind::loop, options);
   Json ends = Json::array(), broke = Json::array(), history = Json::array();
-  for (const RunEnd& end : ends_of(outcome)) ends.push_back(json_of(end));
+  for (const RunEnd& end : ends_of(outcome, scenario.format)) ends.push_back(json_of(end));
   for (const Violation& violation : outcome.violations) broke.push_back(violation.at.ns());
   for (const HistoryOperation& o : outcome.history) {
     history.push_back({o.client.value(), o.verb, o.key, o.value,
@@ -240,7 +240,7 @@ int shrink_file(const ShrinkFlags& flags) {
     return exit_undecided;
   }
   laboratory.look_for(first->fingerprint);
-  const bool recovery = rests_on_recovery(first->rule);
+  const bool recovery = rests_on_recovery(plain, first->rule);
   const Json bare = stripped(plain, *first);
   const auto again = laboratory.wanted_of(laboratory.run(bare));
   const Trial trial{[&](const std::vector<Json>& some) { return laboratory.first_same(some); },
