@@ -7,6 +7,7 @@
 #include <cstring>
 #include <set>
 
+#include "core/text/one_line.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
 #include "core/wire/little_endian.hpp"
@@ -16,6 +17,17 @@ namespace lockstep::sim {
 namespace {
 
 namespace fs = std::filesystem;
+
+// A journal has no lines and columns, so the message names only the file.
+class JournalError final : public ScenarioError {
+ public:
+  JournalError(const std::string& place, const std::string& message)
+      : ScenarioError(place, {}, "", message), text_(place + ": " + message) {}
+  const char* what() const noexcept override { return text_.c_str(); }
+
+ private:
+  std::string text_;
+};
 
 std::set<std::uint64_t> segment_numbers(const fs::path& directory) {
   std::set<std::uint64_t> numbers;
@@ -95,7 +107,7 @@ void skip_to_checkpoint(std::vector<JournalSegment>& segments) {
 }  // namespace
 
 void refuse_journal(const fs::path& place, const std::string& message) {
-  throw ScenarioError(place.string(), {}, "", message);
+  throw JournalError(text::one_line(place.string()), text::one_line(message));
 }
 
 bool holds_journal(const fs::path& directory) {

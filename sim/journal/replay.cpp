@@ -23,6 +23,7 @@ std::unique_ptr<ReplayedCluster> cluster_for(const Scenario& scenario, const Nod
   std::unique_ptr<ReplayedCluster> cluster;
   RunOptions options;
   options.replay = &cluster;
+  options.listener = [](TraceLine&&) {};  // a child process reports its states only when traced
   runner_of(scenario.protocol)(scenario, *make_loop_fabric(scenario), options);
   if (!cluster) refuse_journal(first.directory, scenario.protocol + " cannot be replayed");
   return cluster;

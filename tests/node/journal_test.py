@@ -56,6 +56,8 @@ def check_failover(cluster, journals):
         check(path.stat().st_mode & 0o077 == 0, "only the owner has access", path)
     said = lockstep("replay", *journals, "--no-write", "--allow-torn", "--until", 50, "--trace-steps", 1, "--json")
     check(said.json()["until"]["step"] == 50, "--until shows the state at a step", said)
+    state = said.json()["until"]
+    check(all(one["arrives_ns"] > state["t_ns"] for one in state["messages"]), "no message in flight has arrived")
 
 
 def check_rotation(cluster, journals):

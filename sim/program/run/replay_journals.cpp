@@ -62,6 +62,22 @@ void write_replay(const RunFolder& folder, const Scenario& scenario, const Repla
   folder.write("report.html", render_report(input));
 }
 
+// The trace has only some steps, so it may lack the receipt of a message that has arrived.
+Standstill state_at_focus(const ReplayResult& result, Standstill::Until until) {
+  Instant focus;
+  for (const TraceLine& line : result.trace) {
+    const auto* step = std::get_if<TracedStep>(&line);
+    if (step != nullptr && step->number <= result.focus_step) focus = step->at;
+  }
+  Standstill standstill(until);
+  for (TraceLine line : result.trace) {
+    if (auto* step = std::get_if<TracedStep>(&line))
+      std::erase_if(step->sent, [focus](const TracedSend& sent) { return sent.arrives <= focus; });
+    standstill(line);
+  }
+  return standstill;
+}
+
 void print_replay(const ReplayResult& result, const std::string& path) {
   const Outcome& outcome = result.outcome;
   fmt::print("the journals cover {:.3f} s from {}\n", outcome.ended.since_start().seconds(),
@@ -122,8 +138,7 @@ int replay_journals_command(const std::vector<fs::path>& directories, const Jour
     write_replay(folder, scenario, result, summary);
     path = folder.complete().string();
   }
-  Standstill standstill(until);
-  for (const TraceLine& line : result.trace) standstill(line);
+  const Standstill standstill = state_at_focus(result, until);
   if (json) {
     summary["path"] = path;
     summary["until"] = stops ? standstill.json() : nlohmann::ordered_json();
