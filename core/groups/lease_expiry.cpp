@@ -21,18 +21,25 @@ LeaseExpiry::Work LeaseExpiry::look(Instant now, const kv::Replica& system, cons
   const std::set<kv::LeaseId> ended_before = std::exchange(ended_, {});
   const std::set<InGroup> keyless_before = std::exchange(keyless_, {});
   const bool inquires = should_inquire(now, system.applied()) && peers_level >= one_store_level;
+  std::map<kv::LeaseId, Duration> ends_before = std::exchange(earliest_ends_, {});
+  const Duration time = system.store().time();
   Work work;
   for (const GroupId group : node.groups()) {
     if (!node.replica(group)->leads()) continue;
     const Shards& shards = node.replica(group)->state().shards();
     for (const kv::LeaseId lease : shards.leases()) {
+      earliest_ends_.insert(ends_before.extract(lease));
+      Duration& end = earliest_ends_[lease];
+      if (const kv::Lease* const live = system.store().leases().find(lease))
+        end = live->ends.value_or(time + live->ttl);
       if (ended_before.contains(lease) || has_ended(system, lease)) {
-        // A client that revokes a lease has until the next look to delete the keys itself, so that
-        // watches do not report them as expired.
+        // Watches must not report the keys of a revoked lease as expired. In case this node never
+        // saw the lease, the revoking client has until the next look to delete the keys itself.
+        const bool was_revoked = time < end && has_ended(system, lease);
         ended_.insert(lease);
         if (ended_before.contains(lease) && deleting_.size() < deletions_in_flight &&
             deleting_.emplace(group, lease).second)
-          work.deletions.push_back({group, lease, true});
+          work.deletions.push_back({group, lease, !was_revoked});
       } else if (inquires) {
         if (work.inquiries.empty() || work.inquiries.back().leases.size() == leases_in_an_inquiry)
           work.inquiries.emplace_back();

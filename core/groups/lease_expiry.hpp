@@ -5,6 +5,7 @@
 // the other members which leases have ended. Any member's answer is safe, because an end is final.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -40,6 +41,8 @@ class LeaseExpiry {
 
   [[nodiscard]] bool should_inquire(Instant now, raft::LogIndex applied);
 
+  // The earliest time of the system group's log at which each lease can expire.
+  std::map<kv::LeaseId, Duration> earliest_ends_;
   std::set<kv::LeaseId> ended_;  // at the previous look, or according to another member
   std::set<InGroup> deleting_;   // requests in flight
   std::set<InGroup> keyless_;    // at the previous look

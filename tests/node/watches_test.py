@@ -83,6 +83,24 @@ def check_idle_key(places):
         check(keys_until(events, "w/d/idle") == ["w/d/idle"], "a busy group can use all of raft.watch_bytes")
 
 
+def put_leased_keys(places):
+    lease = ask(places[0], "POST", "/v1/leases?forward=1&ttl=600").json()["lease"]
+    keys = [f"w/{name}/leased" for name in "abcdefghijklmnop"]
+    for key in keys:
+        ask(places[0], "PUT", f"/v1/kv/{key}?forward=1&lease={lease}", b"")
+    return lease, keys
+
+
+def check_revoked_lease(places, lease, keys):
+    with Events(places[1], "/v1/kv?prefix=w/&watch") as events:
+        events.next()
+        ask(places[2], "DELETE", f"/v1/leases/{lease}?forward=1")
+        changes = []
+        while len(changes) < len(keys) and (more := events.next().get("changes")):
+            changes += more
+        check(sorted(changes, key=str) == [{"delete": key} for key in keys], "revoked is not expired", changes)
+
+
 def check_cut_off_member(cluster):
     leader = settle(cluster)
     member = leader % 3 + 1
@@ -112,8 +130,10 @@ def main():
         with cluster:
             places = list(cluster.api.values())
             until(lambda: all(ask(one, "GET", "/v1/kv?prefix=w/&forward=1").status == 200 for one in places))
+            leased = put_leased_keys(places)
             for one in (check_order, check_start_after_etag, check_shared_span, check_idle_key):
                 one(places)
+            check_revoked_lease(places, *leased)
             check_cut_off_member(cluster)
     return report()
 
