@@ -33,6 +33,11 @@ class Writer {
         leadership_(read_leadership(lines_)),
         selected_(select_steps(lines_, leadership_, {input.max_steps, input.max_text})) {
     rows_ = {input.nodes, input.clients};
+    // Some clients take no steps and appear only in the history.
+    for (const HistoryOperation& operation : *input.history) {
+      if (is_client(operation.client))
+        rows_.clients = std::max(rows_.clients, operation.client.value() - client_base);
+    }
     for (const TraceLine& line : lines_) {
       const auto* step = std::get_if<TracedStep>(&line);
       if (step == nullptr) continue;

@@ -6,8 +6,9 @@ namespace lockstep::sim {
 
 namespace {
 
+// An operation without a key holds its whole request and reply.
 std::string written(const HistoryOperation& operation) {
-  if (operation.verb == "cas")
+  if (operation.verb == "cas" && !operation.key.empty())
     return operation.expected.value_or("(absent)") + " \u2192 " + operation.value;
   return operation.value;
 }
@@ -16,7 +17,7 @@ std::string answered(const HistoryOperation& operation) {
   if (operation.verb == "cas") return operation.swapped ? "swapped" : "not swapped";
   if (operation.verb == "get" || operation.verb == "post")
     return operation.found.value_or("(absent)");
-  return "done";
+  return operation.key.empty() ? operation.found.value_or("done") : "done";
 }
 
 void write_operations(Members& page, StringTable& strings, const Rows& rows,

@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import re
 import subprocess
 import tempfile
 import unittest
@@ -89,7 +90,9 @@ class Workloads(unittest.TestCase):
         with tempfile.TemporaryDirectory() as out:
             failure = test("pn-counter", "unsigned", f"--nemesis partition --out {out}")
             folder = pathlib.Path(failure["path"])
-            self.assertIn("wrong sum", (folder / "report.html").read_text())
+            html = (folder / "report.html").read_text()
+            page = json.loads(re.search(r'id="data"[^>]*>(.*?)</script>', html, re.S)[1])
+            self.assertEqual((page["clients"], page["summary"]["violations"][0]["rule"]), (2, "wrong sum"))
             again = lockstep("run", folder / "scenario.json", "--fabric", "loop", "--no-write")
             self.assertEqual(again["digest"], failure["digest"])
             small = lockstep("shrink", folder, "--seconds", "200", "--patience", "60")

@@ -41,6 +41,7 @@ function gridLine(context, box, y, words) {
 function drawLatency() {
   const {context, box, x} = frame(document.getElementById('latency'));
   const known = operations.took.filter((took) => took > 0).concat(windows.most.filter((most) => most > 0));
+  if (known.length === 0 && operations.took.includes(0)) known.push(1);  // every answer came at once
   if (known.length === 0) return emptyChart(context, box);
   const low = 10 ** Math.floor(Math.log10(known.reduce((a, b) => Math.min(a, b))));
   const high = known.reduce((a, b) => Math.max(a, b)) * 1.15;
