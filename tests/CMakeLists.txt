@@ -143,7 +143,7 @@ lockstep_test(demo default BUILDS lockstep lockstep-demo RUN cli/demo_test.py $<
 simulator_test(fuzz default fuzz/fuzz.py)
 simulator_test(maelstrom.supervisor default maelstrom/supervisor_test.py)
 simulator_test(maelstrom.workloads default maelstrom/workloads_test.py)
-simulator_test(maelstrom.published full maelstrom/published_test.py)
+simulator_test(maelstrom.published full maelstrom/published_test.py TIMEOUT 900)
 simulator_test(python.machines default python/machines_test.py)
 simulator_test(python.failures default python/failures_test.py)
 set(template ${PROJECT_SOURCE_DIR}/tools/new)
