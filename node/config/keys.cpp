@@ -318,11 +318,6 @@ const std::vector<Key> table{
     whole_key("wal.checkpoint_bytes", 4096, tib, of_node(&Config::checkpoint_bytes),
               "Checkpoint and compact the records of the election or of file sharing after this "
               "many bytes are written, or after the size of the last checkpoint if that is larger"),
-    text_key(
-        "journal", of_node(&Config::journal),
-        "Directory in which to record the store's steps for lockstep replay; as secret as the data"),
-    whole_key("journal_bytes", mib, tib, of_node(&Config::journal_bytes),
-              "Maximum size of the journal; the oldest steps are deleted first"),
     tls_key("tls.certificate", &net::TlsFiles::certificate,
             "PEM certificate for peer TLS, issued for node-ID; set all three tls keys or none"),
     tls_key("tls.key", &net::TlsFiles::key, "PEM private key of tls.certificate"),
@@ -490,14 +485,14 @@ const std::vector<Key> table{
     time_key("files.chunk_timeout", of_transfer(&flood::TransferConfig::chunk_timeout),
              "Time after which a chunk is requested from another source"),
 };
-
 }  // namespace
 
 const std::vector<Key>& keys() {
   static const std::vector<Key> all = [] {
-    std::vector<Key> both = table;
-    for (auto of : {group_keys, agenda_keys}) std::ranges::move(of(), std::back_inserter(both));
-    return both;
+    std::vector<Key> list = table;
+    for (auto of : {group_keys, agenda_keys, journal_keys})
+      std::ranges::move(of(), std::back_inserter(list));
+    return list;
   }();
   return all;
 }
