@@ -82,17 +82,21 @@ def check_cut(program, ctl_program, folder, backups=12):
                        for node, key in ((1, "order"), (2, "paid")))
 
         def transfer(n):
-            steps = [{"put": key, "value": f"<{key} {n}>"} for key in ("from", "to")]
+            steps = [{"put": key, "value": f"<{key} {n}>"} for key in ("from", "onto")]
             return ask(cluster.api[3], "POST", "/v1/kv:transaction", json.dumps({"then": steps})).status == 200
-        with counting(order_then_pay, transfer):
+
+        def busy(_):  # the group of the orders counts its revisions faster than the group of the payments
+            batch = json.dumps({"operations": [{"put": "m", "value": ""}] * 20})
+            return ask(cluster.api[2], "POST", "/v1/kv:batch", batch).status == 200
+        with counting(order_then_pay, transfer, busy, busy):
             for number in range(backups):
-                if number % 4 == 3:
+                if number >= backups - 3:
                     ctl("move", "p", "abc"[number % 3], "--detach", "--token", TOKEN)
                 file = folder / f"backup-{number}"
                 said = ctl("backup", file, "--at", number % 3 + 1, "--token", TOKEN, "--timeout", "20s", "--json")
                 check(said.json().get("keys") == 7, "a backup has each key once", said)
                 state = {key.decode(): int(n) for key, n in re.findall(rb"<([a-z]+) (\d+)>", file.read_bytes())}
-                check(state["order"] - state["paid"] in (0, 1) and state["from"] == state["to"],
+                check(state["order"] - state["paid"] in (0, 1) and state["from"] == state["onto"],
                       "a backup holds a state that existed", state)
 
 
