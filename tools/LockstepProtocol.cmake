@@ -4,16 +4,21 @@ function(lockstep_protocol)
   add_library(protocol OBJECT ${ARGN})
   target_link_libraries(protocol PUBLIC Lockstep::author)
 
-  add_executable(simulator)
-  target_link_libraries(simulator PRIVATE protocol Lockstep::author_main)
-  set_target_properties(simulator PROPERTIES OUTPUT_NAME lockstep)
-
-  # Lockstep may have been built without its network code (LOCKSTEP_NODE).
-  if(TARGET Lockstep::serve_main)
-    add_executable(node)
-    target_link_libraries(node PRIVATE protocol Lockstep::serve_main)
-    set_target_properties(node PROPERTIES OUTPUT_NAME lockstep-serve)
+  # Where Lockstep itself is part of the build, its own programs have the plain target names.
+  set(prefix "")
+  if(TARGET lockstep)
+    set(prefix protocol-)
   endif()
+  set(programs lockstep lockstep-serve)
+  set(mains Lockstep::author_main Lockstep::serve_main)
+  foreach(program main IN ZIP_LISTS programs mains)
+    # There is no node if Lockstep was built without LOCKSTEP_NODE.
+    if(TARGET ${main})
+      add_executable(${prefix}${program})
+      target_link_libraries(${prefix}${program} PRIVATE protocol ${main})
+      set_target_properties(${prefix}${program} PROPERTIES OUTPUT_NAME ${program})
+    endif()
+  endforeach()
 endfunction()
 
 # lockstep_unit_tests(SOURCE...) links doctest cases with the protocol. ctest builds them, so they do not slow other builds.

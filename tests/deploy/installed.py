@@ -21,7 +21,6 @@ def check_bare_root(folder):
         must("mount", "--rbind", f"/{name}", root / name)
     shutil.copy("/etc/hosts", root / "etc")
     shutil.copytree(PACKAGES, root / "home/build/packages", ignore=shutil.ignore_patterns("*.tar"))
-    must(ROOT / "lockstep", "new", "my_ring", "--outside", root / "home/my_ring")
     (root / "etc/apt/apt.conf.d/small").write_text('APT::Install-Recommends "false";\n')
 
     def inside(commands):
@@ -35,9 +34,9 @@ def check_bare_root(folder):
           "a story runs on real nodes")
     inside("apt-get install -y cmake make g++ doctest-dev man-db")
     check("--servers" in inside("man lockstepctl") and "--seeds" in inside("man lockstep"), "the manual pages open")
-    built = inside("cd my_ring; cmake -S . -B build; cmake --build build -j2 --target lockstep\n"
-                   "build/lockstep run first.json")
-    check("verdict: pass" in built, "a protocol of one's own builds with lockstep-dev", built[-1500:])
+    built = inside("lockstep new my_ring; cd my_ring; cmake -S . -B build; cmake --build build -j2\n"
+                   "build/lockstep run first.json; build/lockstep run first.json --on processes")
+    check(built.count("verdict: pass") == 2, "a protocol of one's own builds with lockstep-dev", built[-1500:])
 
 
 def check_alerts(_):
