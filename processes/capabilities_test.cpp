@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "processes/protocols/protocol.hpp"
+#include "sim/protocols/in_lockstepd.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::processes {
@@ -20,6 +21,11 @@ std::string refusal(const sim::Scenario& scenario) {
     return error.what();
   }
   return "";
+}
+
+TEST_CASE("run --on processes starts lockstepd for exactly the protocols that it has") {
+  const auto& listed = sim::protocols_in_lockstepd;
+  CHECK(protocol_names() == std::vector<std::string>(listed.begin(), listed.end()));
 }
 
 TEST_CASE("what processes can do is let through") {

@@ -4,7 +4,6 @@
 
 #include <csignal>
 #include <cstdio>
-#include <filesystem>
 
 #include "processes/serve/generic_node.hpp"
 #include "processes/serve/input_thread.hpp"
@@ -34,15 +33,17 @@ class ControlledNode final : private StepObserver {
  private:
   void read(const std::string& bytes) {
     commands_ += bytes;
-    for (const real::Command& command : real::take_commands(commands_))
+    for (const real::Command& command : real::take_commands(commands_)) {
+      // A fault must not overtake a request.
+      if (node_ && !std::holds_alternative<real::Deliver>(command)) node_->work();
       std::visit([this](const auto& one) { this->obey(one); }, command);
+    }
   }
 
   void obey(const real::Configure& settings) {
     NodeOptions options;
     options.settings = settings;
     options.emulates = true;
-    std::filesystem::create_directories(std::filesystem::path(settings.data).parent_path());
     node_.emplace(io_, sim::parse_scenario(settings.scenario_file, settings.scenario_text), options,
                   static_cast<StepObserver&>(*this), log_);
     report(real::Listening{node_->port()});

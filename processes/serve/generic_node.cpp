@@ -11,6 +11,8 @@ namespace {
 
 using EffectKind = sim::EncodedEffect::Kind;
 
+constexpr unsigned steps_between_polls = 256;
+
 // The receiver holds a message until it is due. Thus the real latency counts towards the
 // scenario's, and a message in flight survives a crash of its sender.
 struct Envelope {
@@ -115,7 +117,9 @@ void GenericNode::apply(const real::Start& start) {
 
 void GenericNode::apply(const real::Deliver& deliver) {
   inbox_.emplace(now(), Input{.event = deliver.event, .message = deliver.message});
-  work();
+  // Requests that arrive together share a sync, but they must not pile up.
+  if (++requests_ % (steps_between_polls / 2) == 0) return work();
+  schedule();
 }
 
 void GenericNode::apply(const real::NetworkState& network) {
@@ -171,8 +175,7 @@ void GenericNode::schedule() {
 }
 
 void GenericNode::work() {
-  constexpr int steps_between_polls = 256;
-  for (int i = 0; i < steps_between_polls; ++i) {
+  for (unsigned i = 0; i < steps_between_polls; ++i) {
     const auto next = next_work();
     if (!next || next->first > now()) break;
     (this->*next->second)();

@@ -52,6 +52,8 @@ class GenericNode {
   void apply(const real::NetworkState& network);
   void apply(const real::NodeState& state);
   void apply(const real::ChangeClock& change);
+  // Takes the steps that are due, without waiting for the event loop.
+  void work();
 
  private:
   struct Input {
@@ -73,7 +75,6 @@ class GenericNode {
   bool receive(NodeId from, std::string_view envelope);
   [[nodiscard]] std::optional<Work> next_work() const;
   void schedule();
-  void work();
   void deliver_next();
   void fire_next();
   void finish_sync();
@@ -103,7 +104,7 @@ class GenericNode {
   Timers timers_;
   std::map<std::string, Timers::iterator> timers_by_name_;
   std::optional<Instant> sync_due_;
-  std::uint64_t last_tag_ = 0;
+  std::uint64_t last_tag_ = 0, requests_ = 0;
   std::vector<sim::EncodedEffect> effects_;
 };
 

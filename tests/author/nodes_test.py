@@ -26,12 +26,17 @@ class Runner(Case):
     def test_faults_take_effect(self):
         # The commands for one node keep their order, so n1 has its faults before it has a value to spread.
         faults = [{"cut": {"from": "n1", "to": "n2"}}, {"lose": {"from": "n1", "to": "n3", "ratio": "1/1"}},
-                  {"delay": {"from": "n1", "to": "n4", "by": "1 h"}}, {"clog": {"from": "n1", "to": "n5"}, "for": "1 h"},
+                  {"delay": {"from": "n1", "to": "n4", "by": "1 h"}},
+                  {"clog": {"from": "n1", "to": "n5"}, "for": "1 h"},
                   {"pause": "n6"}, {"clock": {"who": "n1", "jump": "1000 s"}}, {"cut": {"from": "n7", "to": "rest"}}]
-        summary = self.summary({"nodes": 7, "duration": "1500 ms",
-                                "faults": [{"at": "0 s", **fault} for fault in faults] + [add("200 ms", "n1", 9)]}, *REAL)
+        faults = [{"at": "0 s", **fault} for fault in faults] + [add("200 ms", "n1", 9)]
+        summary = self.summary({"nodes": 7, "duration": "1500 ms", "faults": faults}, *REAL)
         self.assertEqual([n for n in range(1, 8) if "[9]" in steps_of(summary, f"n{n}")[-1]["state"]], [1, 7])
         self.assertRegex(steps_of(summary, "n1")[-1]["state"], r"clock=100\d{10}\b")
+
+    def test_a_wiped_disk_is_empty(self):
+        faults = [add("0 s", "n1", 42), {"at": "300 ms", "wipe": "n1", "for": "10 ms"}]
+        self.assertIn("n1 has lost", self.violation({**LOST_WRITE, "faults": faults}, *REAL))
 
     def test_failing_machines(self):
         self.assertIn("the ledger is closed", self.violation(flawed("throws"), *REAL))
@@ -43,7 +48,8 @@ class Runner(Case):
         self.assertIn("debugging output", next(self.folder.glob("results/runs/*/latest/nodes/n1/log.txt")).read_text())
 
     def test_the_plain_bully(self):
-        summary = self.summary({"protocol": "bully", "duration": "3 s", "faults": [{"at": "200 ms", "crash": "n3"}]}, *REAL)
+        scenario = {"protocol": "bully", "duration": "3 s", "faults": [{"at": "200 ms", "crash": "n3"}]}
+        summary = self.summary(scenario, *REAL)
         self.assertEqual(steps_of(summary, "n2")[-1]["role"], "coordinator")
 
     def test_refusals(self):
@@ -66,9 +72,9 @@ class ByHand(Case):
         return "%s:%d" % reserved.getsockname()
 
     def serve(self, number, data):
-        node = subprocess.Popen([PROGRAMS / "lockstep-serve", self.scenario, "--id", str(number), "--members", self.members,
-                                 "--data", data, "--journal", f"journal{number}"], cwd=self.folder, text=True, bufsize=1,
-                                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        flags = ["--id", str(number), "--members", self.members, "--data", data, "--journal", f"journal{number}"]
+        node = subprocess.Popen([PROGRAMS / "lockstep-serve", self.scenario, *flags], cwd=self.folder, text=True,
+                                bufsize=1, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         self.addCleanup(node.__exit__, None, None, None)
         self.addCleanup(node.kill)
         return node

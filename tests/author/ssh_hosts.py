@@ -21,7 +21,11 @@ mkdir -m 700 /run/home /run/home/.ssh
 ssh-keygen -q -t ed25519 -N '' -f /run/client_key
 install -m 600 /run/client_key.pub /run/home/.ssh/authorized_keys
 dropbearkey -t ed25519 -f /run/host_key 2>/dev/null | sed -n 's/^ssh-/10.77.0.* ssh-/p' >/run/known_hosts
-printf '%s\\n' 'IdentityFile /run/client_key' 'IdentitiesOnly yes' 'UserKnownHostsFile /run/known_hosts' >/run/ssh_config
+cat >/run/ssh_config <<END
+IdentityFile /run/client_key
+IdentitiesOnly yes
+UserKnownHostsFile /run/known_hosts
+END
 ip link set lo up
 ip link add lan type bridge
 ip address add 10.77.0.254/24 dev lan
