@@ -43,7 +43,8 @@ std::unique_ptr<sim::EncodedMachine> machine_for(const sim::Scenario& scenario) 
 
 GenericNode::GenericNode(net::asio::io_context& io, const sim::Scenario& scenario,
                          NodeOptions options, StepObserver& observer, net::Log& log)
-    : options_(std::move(options)),
+    : io_(io),
+      options_(std::move(options)),
       self_(options_.settings.node),
       scenario_(with_own_config(scenario, self_)),
       observer_(observer),
@@ -160,7 +161,7 @@ std::optional<GenericNode::Work> GenericNode::next_work() const {
     if (!next || at < next->first) next = {at, what};
   };
   if (!inbox_.empty()) consider(inbox_.begin()->first, &GenericNode::deliver_next);
-  if (sync_due_ && !state_.disk_stalled) consider(*sync_due_, &GenericNode::finish_sync);
+  if (sync_due_ && !state_.disk_stalled) consider(*sync_due_, &GenericNode::write_records);
   if (!timers_.empty()) {
     // A timer in the distant future, such as the largest Instant, must not overflow the arithmetic.
     const Instant soon = sim::NodeClock(clock_).tell(now()) + seconds(3600);
@@ -213,10 +214,22 @@ void GenericNode::fire_next() {
   step({timer_event(timer.name, timer.epoch)});
 }
 
-void GenericNode::finish_sync() {
+void GenericNode::write_records() {
   flush();
   sync_due_.reset();
-  step({persisted_event(records_.finish_sync())});
+  net::asio::post(disk_thread_, [this] {
+    std::exception_ptr failure;
+    try {
+      records_.write();
+    } catch (...) {
+      failure = std::current_exception();
+    }
+    net::asio::post(io_, [this, failure] {
+      if (failure) std::rethrow_exception(failure);
+      inbox_.emplace(now(), Input{persisted_event(records_.finish_sync())});
+      work();
+    });
+  });
 }
 
 void GenericNode::step(Input input) {

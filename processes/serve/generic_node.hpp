@@ -1,5 +1,5 @@
-// Hosts the state machine of any protocol on the transport and the write-ahead log. One thread does
-// everything, including the syncs.
+// Hosts the state machine of any protocol on the transport and the write-ahead log. A second thread
+// does the syncs, so that a slow disk does not silence the node.
 //
 // A step reaches the journal and the observer before its messages leave or its records are written,
 // so after a crash there is a record of every step that had a consequence.
@@ -77,13 +77,14 @@ class GenericNode {
   void schedule();
   void deliver_next();
   void fire_next();
-  void finish_sync();
+  void write_records();
   void step(Input input);
   void perform(const sim::EncodedEffect& effect, real::Step& step);
   [[nodiscard]] real::Fate send(Instant at, const sim::EncodedEffect& effect);
   void record(real::Step step, NodeId from);
   void flush();
 
+  net::asio::io_context& io_;
   const NodeOptions options_;
   const NodeId self_;
   const sim::Scenario scenario_;  // with this node's own config
@@ -106,6 +107,7 @@ class GenericNode {
   std::optional<Instant> sync_due_;
   std::uint64_t last_tag_ = 0, requests_ = 0;
   std::vector<sim::EncodedEffect> effects_;
+  net::asio::thread_pool disk_thread_{1};  // last, so that it is joined first
 };
 
 }  // namespace lockstep::serve

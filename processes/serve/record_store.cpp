@@ -5,7 +5,7 @@ namespace {
 
 // Precedes every record, so that none is empty or looks like one of the log's own markers.
 constexpr char record_prefix = 'g';
-// Small, because the next segment is created by the thread that steps the state machine.
+// Small, because a write waits for the creation of the next segment.
 constexpr std::uint64_t segment_bytes = 1 << 20;
 
 }  // namespace
@@ -47,7 +47,6 @@ std::optional<std::uint64_t> RecordStore::begin_sync() {
 }
 
 RecordSeq RecordStore::finish_sync() {
-  store_.write(*batch_);
   const RecordSeq durable(batch_->last - initial_records_);
   batch_.reset();
   return durable;

@@ -24,7 +24,9 @@ class RecordStore {
   // Takes the waiting records for one sync and returns their size. Returns nothing if there are
   // none, or if a sync has already begun.
   [[nodiscard]] std::optional<std::uint64_t> begin_sync();
-  // Writes and syncs those records.
+  // Writes and syncs those records. Only this function may run on another thread.
+  void write() { store_.write(*batch_); }
+  // Returns the last record that is now durable.
   RecordSeq finish_sync();
 
  private:

@@ -66,7 +66,7 @@ sim::Scenario adapt(sim::Scenario scenario, std::vector<std::string>& difference
   }
   if (triggered)
     differences.emplace_back("faults: a node may take more steps before a triggered fault strikes");
-  if (torn) differences.emplace_back("crash: a write in progress is lost as a whole, never torn");
+  if (torn) differences.emplace_back("crash: torn writes are not injected");
   if (std::exchange(scenario.ties, sim::Ties::planned) != sim::Ties::planned)
     differences.emplace_back("ties: the operating system orders simultaneous steps");
   for (const char* condition : {"message_late", "torn_tail"}) {
