@@ -50,7 +50,7 @@ class Api final : public Streams {
   void handle(net::HttpRequest&& request, net::HttpAnswer answer);
   // At listen.monitor.
   void handle_monitor(net::HttpRequest&& request, const net::HttpAnswer& answer);
-  [[nodiscard]] Authenticator& doorkeeper() { return authenticator_; }
+  [[nodiscard]] Authenticator& authenticator() { return authenticator_; }
   [[nodiscard]] agenda::Reach agenda_reach();
   void use_counters(std::function<net::HttpCounters()> counters) {
     counters_ = std::move(counters);

@@ -1,7 +1,7 @@
-// The gate: in whose name a request is let in, by its token (docs/how-to/secure.md).
+// Admission: in whose name a request is let in, by its token (docs/how-to/secure.md).
 //
 // A member may lag, so what it knows of tokens may be old. Operations on keys are judged again by
-// the leader's store. For anything else that matters the gate says `confirm`: the caller waits
+// the leader's store. For anything else that matters the verdict is `confirm`: the caller waits
 // until this member has applied all that was acknowledged before the request came, and asks again.
 #pragma once
 

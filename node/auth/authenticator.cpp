@@ -81,7 +81,7 @@ void Authenticator::add_first_token() {
 }
 
 Admission Authenticator::admit(const net::HttpRequest& request, Caller caller) {
-  return ration(request, admission_of(request, caller, config_, knowledge()));
+  return limit_rate(request, admission_of(request, caller, config_, knowledge()));
 }
 
 Admission Authenticator::admit_current(const net::HttpRequest& request, Caller caller,
@@ -90,10 +90,10 @@ Admission Authenticator::admit_current(const net::HttpRequest& request, Caller c
   known.is_current = true;
   Admission admission = admission_of(request, caller, config_, known);
   return is_revocable(first) && admission.by == first ? admission
-                                                      : ration(request, std::move(admission));
+                                                      : limit_rate(request, std::move(admission));
 }
 
-Admission Authenticator::ration(const net::HttpRequest& request, Admission admission) {
+Admission Authenticator::limit_rate(const net::HttpRequest& request, Admission admission) {
   if (admission.refusal.status == 401) ++unauthorized_;
   if (admission.by == kv::anybody) return admission;
   const kv::Token* const token = driver_.replica().store().tokens().all().find(admission.by);

@@ -1,4 +1,4 @@
-// Authenticator: the gate (node/auth) with what this member knows, and each token's rations.
+// Authenticator: admits requests by the tokens that this member knows, within their rate limits.
 //
 // It also brings auth.first_token into the log, and finds out for a member that began empty when it
 // has caught up.
@@ -40,7 +40,7 @@ class Authenticator {
 
  private:
   [[nodiscard]] Knowledge knowledge() const;
-  [[nodiscard]] Admission ration(const net::HttpRequest& request, Admission admission);
+  [[nodiscard]] Admission limit_rate(const net::HttpRequest& request, Admission admission);
   void add_first_token();
 
   const Config& config_;

@@ -40,7 +40,7 @@ net::StorageOptions storage_options(const Config& config) {
   return options;
 }
 
-net::HttpOptions http_options(const Config& config, const Authenticator& door) {
+net::HttpOptions http_options(const Config& config, const Authenticator& authenticator) {
   net::HttpOptions options;
   const Address at = config.listen_api.value_or(config.self().api);
   options.host = at.host;
@@ -48,7 +48,7 @@ net::HttpOptions http_options(const Config& config, const Authenticator& door) {
   options.body_bytes = config.body_bytes;
   options.connections = config.connections;
   options.tls = certificate_for_clients(config);
-  options.makes_room = [&door] { return door.is_closed(); };
+  options.makes_room = [&authenticator] { return authenticator.is_closed(); };
   return options;
 }
 
@@ -114,7 +114,7 @@ Node::Node(const Config& config, std::optional<quorum::Keyring> keyring, AsyncLo
           leadership_.get(), [this](Duration time) { pause_ = time; },
           reads_, [this]() -> auto& { return select_service(); }),
       http_(
-          io_, http_options(config, api_.doorkeeper()),
+          io_, http_options(config, api_.authenticator()),
           [this](net::HttpRequest&& request, net::HttpAnswer answer) {
             api_.handle(std::move(request), std::move(answer));
           },
@@ -150,7 +150,7 @@ void Node::start() {
   await_signals();
   housekeeper_ = std::thread([this] { prepare_segments(); });
   driver_.start();
-  api_.doorkeeper().start();
+  api_.authenticator().start();
   look_at_exposure();
   services_.find<GroupsService>()->reach(driver_.raft().configuration().level);
   services_.start();
@@ -172,11 +172,11 @@ void Node::start() {
 void Node::look_at_exposure() {
   const bool is_founded = net::real_files().exists(config_.data + "/" + founded_with_tokens);
   may_see_founding_ = !is_founded && driver_.began_empty();
-  if (api_.doorkeeper().is_closed() && !config_.tls && !config_.insecure &&
+  if (api_.authenticator().is_closed() && !config_.tls && !config_.insecure &&
       !is_here(config_.listen_peer.value_or(config_.self().peer)))
     log_.warning(
         "anyone who can reach the peer port can act as a member without a token; set tls.*");
-  const std::string exposure = exposure_of(config_, api_.doorkeeper().is_closed());
+  const std::string exposure = exposure_of(config_, api_.authenticator().is_closed());
   if (exposure.empty()) return;
   if (is_founded || driver_.membership().means_to_found(driver_.raft()))
     throw ConfigError(exposure);
@@ -232,7 +232,7 @@ void Node::serve_agenda() {
     throw ConfigError(
         "listen.agenda: other hosts would send passwords in clear text; set https.certificate with "
         "https.key, or set insecure to true if this is intended");
-  net::HttpOptions options = http_options(config_, api_.doorkeeper());
+  net::HttpOptions options = http_options(config_, api_.authenticator());
   options.host = at.host;
   options.port = at.port;
   options.makes_room = [] { return true; };

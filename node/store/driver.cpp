@@ -142,8 +142,8 @@ StoreDriver::StoreDriver(net::asio::io_context& io, const Config& config, net::S
 
 net::Introductions StoreDriver::introductions() {
   return {[this] { return membership_.own_peer_info(raft()); },
-          [this](NodeId from, const std::optional<std::string>& card) {
-            auto reason = membership_.judge(raft(), from, card);
+          [this](NodeId from, const std::optional<std::string>& peer_info) {
+            auto reason = membership_.judge(raft(), from, peer_info);
             transport_.set_peers(membership_.peers());
             return reason;
           }};
