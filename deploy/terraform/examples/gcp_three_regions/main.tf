@@ -6,7 +6,7 @@ provider "google" {
 
 locals {
   regions  = { for place, region in var.regions : place + 1 => region if region != "" }
-  checkout = fileexists("${path.module}/../../../../lockstep") ? "../../../.." : "../../../../.." # or below node/deploy
+  checkout = fileexists("${path.module}/../../README.md") ? "../../../.." : "../../../../.." # the latter from node/deploy
   built    = "${path.module}/${local.checkout}/build/packages"
   package  = var.package != null ? var.package : "${local.built}/${coalesce(one(fileset(local.built, "lockstep-node_*_amd64.deb")), "NONE: say ./lockstep package")}"
   settings = merge(var.settings, { raft = merge({ profile = "wan" }, try(var.settings.raft, {})) })
