@@ -3,6 +3,7 @@
 
   test_records.py skipped RESULTS        print why each skipped test was skipped
   test_records.py passed RESULTS COMMIT  write the commit and the durations to tests/last_full_run.txt
+  test_records.py durations RESULTS      update only the durations in that file
   test_records.py changed                print the files changed since that commit; exit code 1 if git cannot tell
 """
 
@@ -13,7 +14,7 @@ from xml.etree import ElementTree
 
 ROOT = Path(__file__).resolve().parent.parent
 RECORD = Path("tests/last_full_run.txt")
-HEAD = """# Written by `./lockstep test full` when it passes. The default tier lints the files that changed since
+HEAD = """# Written by tools/test_records.py. The default tier lints the files that changed since
 # this commit, and ctest starts the tests that took the most seconds first.
 """
 # The default tier repeats these checks only for changed files, so they must have run.
@@ -44,6 +45,18 @@ def record_pass(results: Path, commit: str, root: Path = ROOT) -> str:
     return f"the full tier passed; commit {RECORD}, which records this run"
 
 
+def record_durations(results: Path, root: Path = ROOT) -> None:
+    """Keeps the commit, and the durations of the tests that did not pass in this run."""
+    lines = (root / RECORD).read_text(encoding="utf-8").splitlines()
+    seconds = dict(line.split() for line in lines if not line.startswith("#"))
+    commit = seconds.pop("commit")
+    for case in cases(results):
+        if case.find("failure") is None and case.find("skipped") is None:
+            seconds[case.attrib["name"]] = f"{float(case.attrib['time']):.1f}"
+    rows = "".join(f"{name} {time}\n" for name, time in sorted(seconds.items()))
+    (root / RECORD).write_text(f"{HEAD}commit {commit}\n{rows}", encoding="utf-8")
+
+
 def changed_files(root: Path = ROOT) -> list[str] | None:
     """Files that differ from the recorded commit, and new files. None if the history lacks that commit."""
     lines = (root / RECORD).read_text(encoding="utf-8").splitlines()
@@ -68,6 +81,8 @@ def main(arguments: list[str]) -> int:
                 print(f"skipped {name}: {reason}")
         case ["passed", results, commit]:
             print(f"lockstep: {record_pass(Path(results), commit)}")
+        case ["durations", results]:
+            record_durations(Path(results))
         case ["changed"]:
             names = changed_files()
             if names is None:

@@ -10,7 +10,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / "cli"), str(HERE.parent.parent / "tools")]
 
 from support import Checks  # noqa: E402
-from test_records import RECORD, changed_files, record_pass, skip_reasons  # noqa: E402
+from test_records import RECORD, changed_files, record_durations, record_pass, skip_reasons  # noqa: E402
 
 RESULTS = """<testsuite>
 <testcase name="sim" time="12.34"><system-out>skipped nothing</system-out></testcase>
@@ -42,6 +42,12 @@ def main():
         checks.equal(skip_reasons(results), {"sweeps.slurm": "no Slurm here"}, "the reason of a skipped test")
         record_pass(results, git("rev-parse", "HEAD"), root)
         checks.that("\nsim 12.3\n" in (root / RECORD).read_text(), "durations are recorded")
+
+        before = (root / RECORD).read_text()
+        results.write_text(RESULTS.replace("NAME", "sweeps.slurm").replace("12.34", "7").replace("0.01", "5"))
+        record_durations(results, root)
+        checks.equal((root / RECORD).read_text(), before.replace("sim 12.3", "sim 7.0"),
+                     "new durations change neither the commit nor a skipped test")
 
         (root / "committed later.py").write_text("changed\n")
         git("mv", "moved.py", "renamed.py")
