@@ -16,8 +16,9 @@ void Coordinator::end_of_burst() {
   if (!has_groups(cluster.cluster) && !handover.has_begun()) return;
   if (!part_.is_founded()) return found();
   const Instant now = net::now();
-  if (!part_.runs() || now < looks_next_) return;
+  if (!part_.runs()) return;
   probe_groups(now);
+  if (now < looks_next_) return;
   if (!handover.is_copying()) leases_.collect(now);
   if (!unheld_.empty() && !asks_) ask_for_replicas();
   // It looks at every lease, and takes no more than a twentieth of the time for that.
