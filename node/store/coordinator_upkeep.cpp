@@ -70,6 +70,8 @@ void Coordinator::ask_for_replicas() {
       unheld_.erase(label);
       return void(asks_ = false);
     }
+    // The map refuses new replicas until the group has its first members.
+    if (map->is_forming(found->first)) return void(asks_ = false);
     part_.ask(groups::ChangeMap{groups::AddReplica{found->first, config_.id}},
               [this, label](groups::Reply&& reply) {
                 if (std::holds_alternative<groups::MapChanged>(reply)) unheld_.erase(label);
