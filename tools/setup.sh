@@ -267,12 +267,13 @@ is_up_to_date() {
   done
 }
 
-# set_up TARGET…: packages, and a Release build of the targets in build/. `programs` stands for all programs.
+# set_up TARGET…: packages, and a Release build of the targets in build/. `programs` stands for all programs and
+# installed libraries, like the target of that name in processes/CMakeLists.txt.
 set_up() {
   local target targets=()
   for target in "$@"; do
     if [[ $target == programs ]]; then
-      targets+=(lockstep lockstepd lockstepctl lockstep-processes lockstep-bench-node)
+      targets+=(lockstep lockstepd lockstepctl lockstep-processes lockstep-bench-node lockstep-serve lockstep_author_main)
     else
       targets+=("$target")
     fi
