@@ -98,6 +98,14 @@ class Workloads(unittest.TestCase):
             small = lockstep("shrink", folder, "--seconds", "200", "--patience", "60")
             self.assertEqual([small[key] for key in ("rule", "nodes", "faults", "operations")], ["wrong sum", 1, 0, 1])
 
+    def test_a_bundle_does_not_run_the_program(self):
+        with tempfile.TemporaryDirectory() as out:
+            folder = test("echo", "", f"--node-count 1 --out {out}/runs")["path"]
+            subprocess.run([LOCKSTEP, "bundle", folder], cwd=out, stdout=subprocess.DEVNULL, check=True)
+            done = subprocess.run([LOCKSTEP, "replay", "study.tar.zst"], cwd=out, capture_output=True, text=True)
+            self.assertEqual(done.returncode, 2, done.stdout + done.stderr)
+            self.assertIn("if you trust the sender", done.stdout)
+
     def test_wrong_options_are_refused(self):
         for options, program, code, text in [
             ("", ["no-such-file"], 66, "is not a file"),

@@ -12,9 +12,11 @@
 #include "sim/program/run/crate.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/program/run/kept_scenario.hpp"
+#include "sim/program/run/replay_journals.hpp"
 #include "sim/program/stats/compared_run.hpp"
 #include "sim/program/version.hpp"
 #include "sim/protocols/registry.hpp"
+#include "sim/scenario/parse.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/trace/json_text.hpp"
 
@@ -28,12 +30,26 @@ struct Repeated {
   std::string text;
 };
 
+bool tests_maelstrom_program(const Scenario& scenario) {
+  if (scenario.protocol == "maelstrom") return true;
+  if (scenario.sweep.axes.empty()) return false;
+  for (const Overrides& point : sweep_points(scenario.sweep)) {
+    if (scenario_at(scenario, point).protocol == "maelstrom") return true;
+  }
+  return false;
+}
+
 // Why these results are not repeated here; "" where they are.
 std::string obstacle_to(const fs::path& folder, const Json& manifest) {
   try {
     (void)fabric_of("manifest.json", text_in(manifest, "/fabric"));
     const Scenario scenario = kept_scenario(folder, manifest);
     require_own_inputs(folder, scenario);
+    // A journal has a scenario of its own, which may name a program too.
+    if (tests_maelstrom_program(scenario) ||
+        !journals_named(std::vector<std::string>{folder.string()}).empty())
+      return "a replay could execute a program that this result names; if you trust the sender, "
+             "replay this folder directly";
     for (const NamedFile& file : files_named_by(scenario)) {
       if (file.key == "network.platform" &&
           (file.path.ends_with(".so") || file.path.ends_with(".dylib")))

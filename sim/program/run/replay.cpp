@@ -103,7 +103,8 @@ Standstill::Until read_until(const std::string& text) {
 
 int replay(const ReplayFlags& flags) {
   const JournalFlags& journal = flags.journal;
-  if (const auto directories = journals_named(flags.runs); !directories.empty()) {
+  if (const auto directories = journals_named(flags.runs);
+      !directories.empty() && !is_bundle(flags.runs.front())) {
     if (flags.run) throw BadUsage("--run applies only to a sweep folder");
     const auto until = flags.until.empty() ? Standstill::Until() : read_until(flags.until);
     return replay_journals_command(directories, journal, until, flags.out.value_or("results"),
