@@ -38,6 +38,8 @@ class Hosts(Case):
         summary = self.summary({"protocol": "ring_election.py", "nodes": 1, "duration": "100 ms"},
                                *flags(self.folder, [PREPARED]))
         self.assertEqual(steps_of(summary, "n1")[-1]["role"], "leader")
+        (self.folder / "ring_election.py").unlink()
+        self.lockstep("replay", summary["path"])
 
     def test_nothing_outlives_a_killed_runner(self):
         words = ["run", self.write({"nodes": 2, "duration": "1 h"}), *flags(self.folder, [PREPARED + " port=7100"])]

@@ -10,6 +10,7 @@
 #include "sim/faults/targets.hpp"
 #include "sim/journal/replay.hpp"
 #include "sim/program/exit_codes.hpp"
+#include "sim/program/run/keep_inputs.hpp"
 #include "sim/program/run/results.hpp"
 #include "sim/program/utc_text.hpp"
 #include "sim/report/report.hpp"
@@ -19,6 +20,16 @@
 namespace lockstep::sim {
 namespace fs = std::filesystem;
 namespace {
+
+// RUN/nodes/NODE/journal was recorded with the files in RUN/inputs. The originals may have changed.
+std::optional<std::string> scenario_in_results(const fs::path& directory) {
+  const fs::path folder = (fs::absolute(directory) / "../../..").lexically_normal();
+  std::error_code error;
+  if (!fs::exists(folder / "manifest.json", error) ||
+      !fs::is_directory(folder / inputs_name, error))
+    return std::nullopt;
+  return (folder / inputs_name / "scenario.json").string();
+}
 
 std::string origin_text(const ReplayResult& result) {
   std::string text =
@@ -116,7 +127,8 @@ int replay_journals_command(const std::vector<fs::path>& directories, const Jour
     journals.push_back(open_journal(directory, flags.allow_torn));
   std::sort(journals.begin(), journals.end(),
             [](auto& a, auto& b) { return a.header().node < b.header().node; });
-  const Scenario scenario = scenario_of_journals(journals, flags.scenario);
+  const Scenario scenario = scenario_of_journals(
+      journals, flags.scenario ? flags.scenario : scenario_in_results(directories.front()));
   if (!flags.no_write) require_writable(out);
 
   const bool stops = until.time || until.step;
