@@ -39,7 +39,7 @@ export extern false float for friend goto if inline int long mutable namespace n
 not_eq nullptr operator or or_eq private protected public register requires return short signed
 sizeof static struct switch template this throw true try typedef typeid typename union unsigned
 using virtual void volatile wchar_t while xor xor_eq main std linux unix""".split())
-NAMESPACES = {"author", "hosted", "net", "real", "serve"}
+NAMESPACES = {"author", "child", "hosted", "net", "real", "serve"}
 
 
 class Refused(Exception):
@@ -74,7 +74,7 @@ def refuse_bad_spelling(name: str, keywords: set[str], language: str) -> None:
 
 
 def refuse_built_in(name: str) -> None:
-    if (HEADERS / "sim" / "protocols" / name).is_dir():
+    if name == "maelstrom" or (HEADERS / "sim" / "protocols" / name).is_dir():
         raise Refused(f"there is a '{name}' already: choose another name")
 
 

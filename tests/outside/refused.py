@@ -11,7 +11,7 @@ REFUSED = {
     "raft": "there is a 'raft' already", "tests": "already", "Ring": "lower-case", "9lives": "lower-case",
     "ring-election": "lower-case", "a__b": "lower-case", "../x": "lower-case", "": "lower-case",
     "switch": "no C++ keyword", "seconds": "means something else in core/base/time.hpp",
-    "candidate": "means something else in tools/new/",
+    "candidate": "means something else in tools/new/", "maelstrom": "already", "child": "already",
 }
 
 
