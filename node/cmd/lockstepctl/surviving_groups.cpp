@@ -112,6 +112,20 @@ void SurvivingGroups::print() const {
                     group.folder});
   }
   print_columns(rows);
+  // A range stays frozen while its keys are deleted after a move, so the copy may be partial.
+  for (const auto& entry : groups_) {
+    entry.second.state.shards().tables().holdings.each(
+        {}, [&](const groups::KeyRange& range, const groups::Holding& holding) {
+          const auto owner = groups_.find(holding.to);
+          if (holding.stage != groups::Stage::frozen ||
+              (owner != groups_.end() && owner->second.has_majority))
+            return;
+          fmt::print(
+              "The keys from {} to {} were moving to a group without a majority, and some may be "
+              "missing; give more data directories, or compare these keys with a backup\n",
+              json_text(range.from), range.to.empty() ? "the end" : json_text(range.to));
+        });
+  }
 }
 
 void SurvivingGroups::read_keys(const std::function<void(std::vector<kv::Saved>&&)>& take) {
