@@ -138,6 +138,10 @@ std::vector<ReconfigurationVote> ServiceRegistry::opinions(const raft::Consent& 
   for (const auto& hosted : services_) {
     if (auto said = hosted->opinion(RosterNumber(step.after.value()), step.voters))
       all.push_back(*std::move(said));
+    // The groups start shortly after a conversion begins. Their silence until then is no consent.
+    else if (hosted->service() == ServiceId::groups &&
+             driver_.replica().store().handover().has_begun())
+      all.push_back({ServiceId::groups, false, 0, ""});
   }
   return all;
 }
