@@ -30,7 +30,10 @@ class StoreJournal final : public StoreObserver {
     if (effects != nullptr) journal::describe_effects(*effects, step_);
     if (omits_) step_.kind = journal::Kind::omitted;
     writer_.append(step_);
-    if (step_.event.size() > 4 * journal::frame_bytes) std::string().swap(step_.event);
+    if (step_.event.size() > 4 * journal::frame_bytes) {
+      step_.event.clear();
+      step_.event.shrink_to_fit();
+    }
   }
 
  private:
