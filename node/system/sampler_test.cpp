@@ -15,17 +15,17 @@ constexpr Vitals vitals(std::uint32_t cpu, std::uint32_t memory, std::uint32_t l
 }
 
 // A machine of two processors and 1000 kB, and a group "a/b".
-class Machine {
+class FakeProc {
  public:
-  Machine() {
+  FakeProc() {
     put("proc/self/cgroup", "0::/a/b\n");
     run(100, 100);
     put("proc/meminfo", "MemTotal: 1000 kB\nMemAvailable: 250 kB\n");
     put("proc/loadavg", "0.50 0.00 0.00 1/1 1\n");
   }
-  ~Machine() { std::filesystem::remove_all(root_); }
-  Machine(const Machine&) = delete;
-  Machine& operator=(const Machine&) = delete;
+  ~FakeProc() { std::filesystem::remove_all(root_); }
+  FakeProc(const FakeProc&) = delete;
+  FakeProc& operator=(const FakeProc&) = delete;
 
   void put(const std::string& name, const std::string& text) const {
     std::filesystem::create_directories((root_ / name).parent_path());
@@ -46,7 +46,7 @@ class Machine {
 };
 
 TEST_CASE("the processor is measured from one sample to the next") {
-  const Machine machine;
+  const FakeProc machine;
   VitalsSampler sampler = machine.sampler();
   CHECK(sampler.sample(at(0), Duration()) == vitals(0, 750, 250));  // too early for a share
   machine.run(130, 170);
@@ -58,7 +58,7 @@ TEST_CASE("the processor is measured from one sample to the next") {
 }
 
 TEST_CASE("load is per processor, and at most all of them") {
-  const Machine machine;
+  const FakeProc machine;
   VitalsSampler sampler = machine.sampler();
   machine.put("proc/loadavg", "1.99 0.00 0.00 1/1 1\n");
   CHECK(sampler.sample(at(1), Duration()).load_permille == 995);
@@ -67,7 +67,7 @@ TEST_CASE("load is per processor, and at most all of them") {
 }
 
 TEST_CASE("what cannot be read stays as it was") {
-  const Machine machine;
+  const FakeProc machine;
   VitalsSampler sampler = machine.sampler();
   machine.run(130, 170);
   const Vitals before = vitals(300, 750, 250);
@@ -91,14 +91,14 @@ TEST_CASE("what cannot be read stays as it was") {
 }
 
 TEST_CASE("a machine that says nothing is 0 of everything") {
-  const Machine machine;
+  const FakeProc machine;
   machine.lose("proc");
   VitalsSampler sampler = machine.sampler();
   CHECK(sampler.sample(at(1), milliseconds(1)) == Vitals{0, 0, 0, milliseconds(1)});
 }
 
 TEST_CASE("a control group's processor is measured against its quota") {
-  const Machine machine;
+  const FakeProc machine;
   machine.put("groups/a/cpu.max", "50000 100000\n");
   machine.put("groups/a/cpu.stat", "usage_usec 1000000\nuser_usec 5\n");
   VitalsSampler sampler = machine.sampler();
@@ -128,7 +128,7 @@ TEST_CASE("a control group's processor is measured against its quota") {
 }
 
 TEST_CASE("a control group's memory is measured against its limit") {
-  const Machine machine;
+  const FakeProc machine;
   VitalsSampler sampler = machine.sampler();
   const auto memory = [&] { return sampler.sample(at(1), Duration()).memory_permille; };
   machine.put("groups/memory.max", "512000\n");
@@ -159,7 +159,7 @@ TEST_CASE("this machine") {
 }
 
 TEST_CASE("shares are those of a control group of version 1") {
-  const Machine machine;
+  const FakeProc machine;
   machine.put("proc/self/cgroup", "4:memory:/a\n2:cpu,cpuacct:/a\n");
   machine.put("groups/memory/a/memory.limit_in_bytes", "1000\n");
   machine.put("groups/memory/a/memory.usage_in_bytes", "500\n");
