@@ -27,7 +27,7 @@ void draw_partial_partition(Sketch& sketch) {
   sketch.owes = false;
   sketch.stage.beat = raft::Config().election_timeout_low;
   sketch.calm = seconds(6);
-  sketch.scenario["config"] = {{"groups", nodes}};
+  sketch.scenario["config"] = {{"groups", nodes}, {"level", groups::one_store_level}};
   sketch.scenario["setup"]["system"] = {{"lease_ttl", dice.span(milliseconds(300), seconds(1))},
                                         {"keys_expire_within", "3 s"}};
   sketch.scenario["workload"] = {{"clients", 1}, {"keys", nodes}, {"think", "200 ms"}};
@@ -67,7 +67,7 @@ void draw_settings(Sketch& sketch) {
   stage.may_refound = stage.clocks_keep_time = false;
   stage.disks_are_named = !sketch.owes && dice.one_in(2);
   stage.always_told = nullptr;
-  Json& config = sketch.scenario["config"] = {{"raft", raft}};
+  Json& config = sketch.scenario["config"] = {{"raft", raft}, {"level", groups::one_store_level}};
   const std::uint32_t alone = stage.nodes > 3 && dice.one_in(3) ? 1 : 0;
   if (alone > 0) config["coordinators"] = alone;
   if (dice.one_in(4)) config["replicas"] = dice.between(1, stage.nodes - alone);

@@ -169,6 +169,13 @@ SystemSetup read_system(const Value& value) {
   return read;
 }
 
+bool uses_level_5(const Setup& setup) {
+  for (const PlannedChange& change : setup.changes) {
+    if (groups::needs_one_store_level(change.wish)) return true;
+  }
+  return setup.system || setup.backups || setup.limits != kv::Amount{};
+}
+
 Plan read_config_of(const Scenario& scenario) {
   const Document document = Document::from_text(scenario.file, scenario.config);
   Reader config(document);
@@ -181,6 +188,9 @@ Plan read_plan(Reader& config, std::uint32_t nodes) {
   Plan plan;
   groups::Config& node = plan.node;
   node.raft = read_raft(config);
+  // Level 5 changes which partitions stop writes, so a released scenario must stay at level 4.
+  node.level = static_cast<std::uint32_t>(config.integer(
+      "level", raft::revisions_level, raft::revisions_level, groups::one_store_level));
   node.piece_bytes = config.size("piece_bytes", node.piece_bytes);
   if (node.piece_bytes == 0 || node.piece_bytes > kv::page_bytes)
     config.fail("piece_bytes", "must be from 1 B to 4 MiB");
@@ -231,6 +241,7 @@ Plan plan_of(const Scenario& scenario) {
   const Document document = Document::from_text(scenario.file, scenario.setup);
   Reader setup(document);
   plan.setup = read_setup(setup, &plan.map, scenario.nodes);
+  if (uses_level_5(plan.setup)) plan.node.level = groups::one_store_level;
   if (const auto& system = plan.setup.system) {
     if (system->upgrade_at) plan.node.level = raft::revisions_level;
     if (system->shard_at) groups::begin_with_conversion(plan.map);
