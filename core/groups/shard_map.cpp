@@ -250,8 +250,8 @@ const PendingMove* ShardMap::move_of(const std::string& first) const {
 
 // A reversal leads to the group that owned the shard before the reversal began.
 bool ShardMap::is_reversal(const PendingMove& pending) const {
-  const Owner& owner = *shards.find(pending.move.range.from);
-  return owner.group == pending.move.to && owner.since < pending.move.number;
+  const Owner* const owner = shards.find(pending.move.range.from);
+  return owner != nullptr && owner->group == pending.move.to && owner->since < pending.move.number;
 }
 
 bool ShardMap::is_forming(GroupId group) const {
