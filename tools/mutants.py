@@ -25,7 +25,8 @@ PATCHES = ROOT / "property_tests" / "mutants"
 FORMATS = ROOT / "sim" / "protocols"
 SCRATCH = ROOT / "build" / "mutants"
 # What the program is built from.
-SOURCES = ("CMakeLists.txt", "cmake", "packaging/install.cmake", "core", "allocator", "command_line", "json", "sim")
+SOURCES = ("CMakeLists.txt", "cmake", "packaging/install.cmake", "tools/LockstepProtocol.cmake",
+           "core", "allocator", "command_line", "json", "sim")
 FIELDS = ("Title", "Kind", "Rule", "Source")
 OPTIONAL = {"Protocol": "raft"}  # which `lockstep fuzz` attacks it, and whose rules are checked
 KINDS = ("safety", "liveness")
