@@ -89,7 +89,8 @@ std::variant<std::string, groups::Wish> map_change_in(const Json& json, const gr
 }
 
 std::optional<ShardRequest> shard_request_in(const Json& json) {
-  const Json count = json["shard"], force = json.value("force", Json(false));
+  const Json& count = json["shard"];
+  const Json force = json.value("force", Json(false));
   if (!count.is_number_unsigned() || count == 0 || count > groups::group_limit ||
       !force.is_boolean() || json.size() != 1 + json.count("force"))
     return std::nullopt;

@@ -96,9 +96,9 @@ class Membership {
   const bool implied_;  // founding
   const std::uint64_t digest_;
   std::vector<Member> members_;
-  std::map<NodeId, Member> newcomers_;                // of a configuration that this one lacks
+  std::map<NodeId, Member> newcomers_;                    // of a configuration that this one lacks
   std::map<NodeId, std::optional<PeerInfo>> introduced_;  // none: of a version without cards
-  std::set<NodeId> by_configuration_;                 // dialled where that says
+  std::set<NodeId> by_configuration_;                     // dialled where that says
   bool asked_ = false;
   std::optional<Instant> since_;  // of the first look at whether it begins
 };

@@ -18,7 +18,7 @@ LOCKSTEP = [
     ("run", "STORY", {
         **SCENARIO, "--out": One("x"), "--on": One("simulator", "moon"), "--trace": SWITCH,
         "--trace-steps": One("10", "-1", "x"), "--shiviz-events": One("10", "-1"), "--json": SWITCH,
-        "--quiet": SWITCH, "--twice": SWITCH, "--no-write": SWITCH}),
+        "--quiet": SWITCH, "--twice": SWITCH, "--no-write": SWITCH, "--ssh": One("ssh")}),
     ("validate", "STORY STORY", {}),
     ("list", "scenarios", {}),
     ("show", "STORY", SCENARIO),
@@ -40,7 +40,8 @@ LOCKSTEP = [
         "--patience": PATIENCE, "--json": SWITCH}),
     ("replay", "x", {
         "--until": One("5 s"), "--fabric": One("simgrid", "pigeons"), "--run": One("5", "-1"),
-        "--jobs": JOBS, "--out": One("x"), "--diff": SWITCH, "--json": SWITCH}),
+        "--jobs": JOBS, "--out": One("x"), "--diff": SWITCH, "--json": SWITCH, "--scenario": One("x"),
+        "--trace-steps": One("10", "-1", "x"), "--allow-torn": SWITCH, "--no-write": SWITCH}),
     ("lin", "x y", {
         "--model": One("mutex", "fashion"), "--format": One("jepsen", "paper"), "--start": One("nil"),
         "--steps": One("10", "-1"), "--json": SWITCH, "--html": One("x")}),

@@ -234,19 +234,19 @@ void list_events(const SharedContext& context) {
 }
 
 void make_event(const SharedContext& context) {
-  work_on_calendar(context, [context,
-                             random = new_secret().substr(0, 20)](const Calendar& calendar) {
-    const Fields fields = event_fields(context->request.body);
-    if (!fields.has("start")) throw malformed("an event needs a start, as 2027-01-04T09:30");
-    const std::string id =
-        event_id(calendar.owner, fields.has("name") ? fields.text("name") : random);
-    Zones& zones = context->house.zones;
-    const Event blank{{.uid = id,
-                       .zone = zones.need(fields.text("zone", context->who->person.zone)),
-                       .length = 3600}};
-    const Save save = edit_series(fields, id, blank, zones);
-    return reporting(context, save, 201, saved_json(calendar, id, save));
-  });
+  work_on_calendar(
+      context, [context, random = new_secret().substr(0, 20)](const Calendar& calendar) {
+        const Fields fields = event_fields(context->request.body);
+        if (!fields.has("start")) throw malformed("an event needs a start, as 2027-01-04T09:30");
+        const std::string id =
+            event_id(calendar.owner, fields.has("name") ? fields.text("name") : random);
+        Zones& zones = context->house.zones;
+        const Event blank{{.uid = id,
+                           .zone = zones.need(fields.text("zone", context->who->person.zone)),
+                           .length = 3600}};
+        const Save save = edit_series(fields, id, blank, zones);
+        return reporting(context, save, 201, saved_json(calendar, id, save));
+      });
 }
 
 void show_event(const SharedContext& context) {
