@@ -202,8 +202,8 @@ class StateReader {
   template <class T>
   void add_element(T& container) {
     if constexpr (requires { typename T::mapped_type; }) {
-      container.insert(container.end(),
-                       next<std::pair<typename T::key_type, typename T::mapped_type>>());
+      auto key = next<typename T::key_type>();
+      container.insert(container.end(), std::pair(std::move(key), next<typename T::mapped_type>()));
     } else if constexpr (requires { typename T::key_type; }) {
       container.insert(container.end(), next<typename T::key_type>());
     } else {
