@@ -20,7 +20,7 @@ source "$root/tools/setup.sh"
 readonly flags='-Og -g1 -fno-omit-frame-pointer -DNDEBUG -D_GLIBCXX_ASSERTIONS'
 readonly frames=${LOCKSTEP_FUZZ_FRAMES:-1000000}
 readonly texts=${LOCKSTEP_FUZZ_TEXTS:-20000}
-readonly from_outside='ctl|node|node[.](addresses|abuse|limits|http|groups|leases.*)|agenda[.](api|caldav|failover|occurrences)'
+readonly from_outside='ctl|node|node[.](addresses|abuse|limits|http|groups|leases.*|watches.*|backup|reshape)|agenda[.](api|caldav|failover|occurrences)'
 readonly fuzzed='net_http|net_transport'
 readonly alone='core[.].*|sim|net_driver|net_storage|node_.*|processes'
 readonly threaded='net_driver|net_http|net_storage|net_transport|node_config|node_telemetry|node_client'
