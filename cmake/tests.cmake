@@ -8,13 +8,16 @@ foreach(line ${durations})
   list(GET line 1 seconds_of_${name})
 endforeach()
 
-# lockstep_test(NAME TIER [CORES N | ALONE] [TIMEOUT SECONDS] [BUILDS TARGET...] [PACKAGES GROUP...] RUN COMMAND...)
+# lockstep_test(NAME TIER [CORES N | WAITS | ALONE] [TIMEOUT SECONDS] [BUILDS TARGET...] [PACKAGES GROUP...]
+#               RUN COMMAND...)
 #
 # TIER is quick, default or full. CORES says how many cores the test keeps busy. BUILDS and PACKAGES (groups of
 # tools/packages.txt) are all that `./lockstep test NAME` sets up. A Python script runs without its interpreter being
 # named. A test that cannot run here prints the reason and exits with 77.
+#
+# A core counts as two of ctest's slots. WAITS marks a test that mostly waits for real nodes, and takes one slot.
 function(lockstep_test name tier)
-  cmake_parse_arguments(test ALONE "CORES;TIMEOUT" "BUILDS;PACKAGES;RUN" ${ARGN})
+  cmake_parse_arguments(test "ALONE;WAITS" "CORES;TIMEOUT" "BUILDS;PACKAGES;RUN" ${ARGN})
   list(GET test_RUN 0 program)
   if(program MATCHES "\\.(py|sh)$")
     list(TRANSFORM test_RUN PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ AT 0)
@@ -22,8 +25,12 @@ function(lockstep_test name tier)
   if(program MATCHES "\\.py$")
     list(PREPEND test_RUN ${Python3_EXECUTABLE} -B)
   endif()
-  if(NOT test_CORES)
-    set(test_CORES 1)
+  if(test_CORES)
+    math(EXPR slots "2 * ${test_CORES}")
+  elseif(test_WAITS AND NOT CMAKE_BUILD_TYPE STREQUAL "Sanitized")
+    set(slots 1)
+  else()
+    set(slots 2)
   endif()
   if(NOT test_TIMEOUT)
     set(test_TIMEOUT 300)
@@ -32,7 +39,7 @@ function(lockstep_test name tier)
     math(EXPR test_TIMEOUT "5 * ${test_TIMEOUT}")
   endif()
   add_test(NAME ${name} COMMAND ${test_RUN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(${name} PROPERTIES LABELS ${tier} PROCESSORS ${test_CORES} RUN_SERIAL ${test_ALONE}
+  set_tests_properties(${name} PROPERTIES LABELS ${tier} PROCESSORS ${slots} RUN_SERIAL ${test_ALONE}
                                           TIMEOUT ${test_TIMEOUT} SKIP_RETURN_CODE 77)
   if(DEFINED seconds_of_${name})
     set_tests_properties(${name} PROPERTIES COST ${seconds_of_${name}})

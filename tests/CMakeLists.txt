@@ -177,7 +177,7 @@ endif()
 # Real nodes from outside: SCRIPT BUILD_FOLDER. Most of these tests wait for elections more than they compute.
 
 function(cluster_test name tier script)
-  lockstep_test(${name} ${tier} BUILDS lockstepd lockstepctl RUN ${script} ${CMAKE_BINARY_DIR} ${ARGN})
+  lockstep_test(${name} ${tier} WAITS BUILDS lockstepd lockstepctl RUN ${script} ${CMAKE_BINARY_DIR} ${ARGN})
 endfunction()
 # Tests of the store's API and its clients run against a plain cluster and against a sharded one.
 function(store_test name)
@@ -219,7 +219,7 @@ endforeach()
 cluster_test(agenda.recurrence full agenda/recurrence_test.py PACKAGES agenda TIMEOUT 600)
 cluster_test(agenda.failover default agenda/failover_test.py CORES 2 TIMEOUT 600)
 cluster_test(agenda.thunderbird full agenda/thunderbird_test.py PACKAGES agenda thunderbird TIMEOUT 600)
-simulator_test(worlds default processes/worlds.py BUILDS lockstepd lockstep-processes)
+lockstep_test(worlds default BUILDS lockstep lockstepd lockstep-processes RUN processes/worlds.py $<TARGET_FILE:lockstep>)
 simulator_test(python.tutorial default python/tutorial_test.py BUILDS lockstep-processes lockstep-serve)
 add_subdirectory(author)
 

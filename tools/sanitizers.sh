@@ -34,7 +34,7 @@ sanitized() {
 
 # tests FOLDER PATTERN [CTEST-OPTION…]
 tests() {
-  "${fixed_addresses[@]}" "${build_env[@]}" ctest --test-dir "$root/$1" --output-on-failure -j2 \
+  "${fixed_addresses[@]}" "${build_env[@]}" ctest --test-dir "$root/$1" --output-on-failure -j4 \
     --no-tests=error -R "^($2)\$" "${@:3}" || status=1
 }
 

@@ -26,13 +26,19 @@ SHARDS = "=a,app/b=b,b=a,l/060=b,locks/=c,many/=b,s=a,t/b=b,w/b=c,x=a"
 
 
 def free_ports(count, host="127.0.0.1"):
-    """Ports that nobody listens on; an IPv6 address may have its brackets."""
+    """Ports that nobody listens on; an IPv6 address may have its brackets.
+
+    The ports stay bound until this process ends, so that the kernel does not give one to another test while its node
+    is down. A server that sets SO_REUSEADDR can listen on them."""
     family, kind, _, _, place = socket.getaddrinfo(host.strip("[]"), 0, type=socket.SOCK_STREAM)[0]
-    with contextlib.ExitStack() as stack:
-        sockets = [stack.enter_context(socket.socket(family, kind)) for _ in range(count)]
-        for one in sockets:
-            one.bind(place)
-        return [one.getsockname()[1] for one in sockets]
+    ports = []
+    for _ in range(count):
+        reservation = socket.socket(family, kind)
+        reservation.bind(place)
+        reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        ports.append(reservation.getsockname()[1])
+        reservation.detach()
+    return ports
 
 
 def until(holds, seconds=LIMIT_SECONDS):
