@@ -33,6 +33,15 @@ std::string local_node_program() {
   return path;
 }
 
+// Returns why the session failed, or an empty string. REQUIRES: !ssh.is_open().
+std::string failure_of(PipedProcess& ssh, const HostEntry& host) {
+  const End end = ssh.wait();
+  if (ssh.timed_out())
+    return fmt::format("no progress for {}{}; if the host is slow, raise timeout= on its line",
+                       to_text(host.timeout), ssh.last_words());
+  return end == End{} ? "" : end.text() + ssh.last_words();
+}
+
 }  // namespace
 
 Hosts::Hosts(const sim::Scenario& scenario, Placement placement,
@@ -55,6 +64,7 @@ Hosts::Hosts(const sim::Scenario& scenario, Placement placement,
     const auto program = host.program.empty() ? directory + "/" + node_program : host.program;
     site.host = host.destination;
     site.command = over_ssh(host, "exec " + shell_word(program) + " --controlled");
+    site.timeout = host.timeout;
     site.address = host.address;
     site.listen.host = host.listen.empty() ? host.address : host.listen;
     if (host.port != 0)
@@ -66,11 +76,12 @@ Hosts::Hosts(const sim::Scenario& scenario, Placement placement,
 
 // ssh takes the first value of each option, so the user's command can override these.
 std::vector<std::string> Hosts::over_ssh(const HostEntry& host, const std::string& script) const {
-  return {"sh", "-c",
-          fmt::format("exec {} -T -o BatchMode=yes -o ConnectTimeout=20 -o ServerAliveInterval=10 "
-                      "{} {}",
-                      placement_.ssh, shell_word(host.destination),
-                      shell_word("exec sh -c " + shell_word(script)))};
+  return {
+      "sh", "-c",
+      fmt::format("exec {} -T -o BatchMode=yes -o ConnectTimeout={} -o ServerAliveInterval=10 "
+                  "{} {}",
+                  placement_.ssh, host.timeout.ns() / seconds(1).ns(), shell_word(host.destination),
+                  shell_word("exec sh -c " + shell_word(script)))};
 }
 
 std::string Hosts::archive_for(const HostEntry& host) const {
@@ -92,16 +103,19 @@ Hosts::Session Hosts::open_session(const HostEntry& host) const {
   const std::string parent =
       host.directory.empty() ? R"("${TMPDIR:-/tmp}")" : shell_word(host.directory);
   const auto command = over_ssh(host, fmt::format(session_script, parent, archive.size()));
-  Session session{host, std::make_unique<PipedProcess>(command, nodes_folder_ / "ssh.txt"), {}};
+  Session session{
+      host, std::make_unique<PipedProcess>(command, nodes_folder_ / "ssh.txt", host.timeout), {}};
   PipedProcess& ssh = *session.process;
   ssh.write(archive);
-  while (std::count(ssh.received.begin(), ssh.received.end(), '\n') < 2) {
+  constexpr std::size_t longest_greeting = 8192;
+  while (ssh.received.size() < longest_greeting &&
+         std::count(ssh.received.begin(), ssh.received.end(), '\n') < 2) {
     if (ssh.read()) continue;
-    const std::string end = ssh.wait().text();
+    const std::string failure = failure_of(ssh, host);
     throw RunFailed(fmt::format(
-        "cannot prepare the host {0} ({1}{2}); check that `{3} {0} true` works without a prompt, "
+        "cannot prepare the host {0} ({1}); check that `{2} {0} true` works without a prompt, "
         "and that the host's directory is writable",
-        host.destination, end, ssh.last_words(), placement_.ssh));
+        host.destination, failure.empty() ? "the login ran no command" : failure, placement_.ssh));
   }
   std::istringstream lines(std::exchange(ssh.received, {}));
   std::string first, word, client, client_port, server;
@@ -112,7 +126,7 @@ Hosts::Session Hosts::open_session(const HostEntry& host) const {
     throw RunFailed(
         fmt::format("the login on {} prints '{}'; make the shell's startup files "
                     "silent for non-interactive sessions",
-                    host.destination, text::one_line(first)));
+                    host.destination, text::one_line(text::beginning_of(first, 200))));
   if (host.address.empty()) session.host.address = server;
   if (session.host.address.empty())
     throw RunFailed(fmt::format("cannot determine the address of {}; add address=... to its line",
@@ -131,7 +145,7 @@ std::string Hosts::download(Session& session, bool with_data) const {
   file.close();
   const Finished unpacked = run_tool({"tar", "-xmof", archive, "-C", nodes_folder_});
   fs::remove(archive);
-  if (const End end = ssh.wait(); end != End{}) return end.text() + ssh.last_words();
+  if (std::string failure = failure_of(ssh, session.host); !failure.empty()) return failure;
   if (!file) return "cannot write " + archive.string();
   return unpacked.end == End{} ? "" : unpacked.end.text() + ": " + text::one_line(unpacked.err);
 }

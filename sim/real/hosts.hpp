@@ -23,6 +23,7 @@ struct Site {
   Address listen;
   std::string scenario_file, directory;  // on the host
   std::filesystem::path log;             // on this machine
+  Duration timeout = default_timeout;
 };
 
 class Hosts {

@@ -47,10 +47,17 @@ void read_host_setting(const std::string& word, HostEntry& host) {
     const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), host.port);
     if (error != std::errc() || *end != '\0' || host.port == 0 || host.port > 65500)
       throw std::invalid_argument(sim::in_quotes(value) + " is not a port; use 1 to 65500");
+  } else if (key == "timeout") {
+    int count = 0;
+    const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), count);
+    if (error != std::errc() || *end != '\0' || count < 1 || count > 3600)
+      throw std::invalid_argument(sim::in_quotes(value) +
+                                  " is not a number of seconds; use 1 to 3600");
+    host.timeout = seconds(count);
   } else {
     throw std::invalid_argument(
         "unknown key " + sim::in_quotes(key) + "; " +
-        sim::suggestion(key, {"address", "listen", "port", "directory", "program"}));
+        sim::suggestion(key, {"address", "listen", "port", "directory", "program", "timeout"}));
   }
 }
 

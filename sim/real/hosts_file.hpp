@@ -8,7 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "core/base/time.hpp"
+
 namespace lockstep::real {
+
+inline constexpr Duration default_timeout = seconds(30);
 
 struct HostEntry {
   std::string destination;
@@ -17,6 +21,8 @@ struct HostEntry {
   std::uint16_t port = 0;  // of the host's first node; 0: any free ports
   std::string directory;   // for the temporary files; empty: $TMPDIR or /tmp
   std::string program;     // a generic node on the host; empty: ours is copied there
+  // The longest wait for a login, for a node's response, or for progress in a transfer.
+  Duration timeout = default_timeout;
 };
 
 // Returns at least one host. Throws ScenarioError.

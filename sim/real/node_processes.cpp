@@ -11,7 +11,6 @@
 namespace lockstep::real {
 namespace {
 
-constexpr Duration response_timeout = seconds(30);
 // By default, sshd begins to refuse connections at 10 logins in progress.
 constexpr std::uint32_t concurrent_starts = 8;
 
@@ -63,7 +62,7 @@ void NodeProcesses::respawn(std::uint32_t n, bool wipe) {
   node.settings.data = fmt::format("{}/data/{}", site.directory, node.settings.wiped);
   node.process.reset();  // frees the port and the data directory
   node.steps.clear();
-  node.process = std::make_unique<PipedProcess>(site.command, site.log);
+  node.process = std::make_unique<PipedProcess>(site.command, site.log, site.timeout);
   send(n, node.settings);
   if (!members_.members.empty()) send(n, members_);
 }
@@ -128,7 +127,7 @@ void NodeProcesses::read_reports(std::uint32_t n) {
 }
 
 bool NodeProcesses::await(std::uint32_t n, const std::function<bool()>& done) {
-  const Instant deadline = host_clock() + response_timeout;
+  const Instant deadline = host_clock() + hosts_.site_of(n).timeout;
   while (!done()) {
     if (has_ended(n) || host_clock() >= deadline) return false;
     receive(deadline - host_clock());
@@ -142,9 +141,11 @@ bool NodeProcesses::has_ended(std::uint32_t n) const {
 
 std::string NodeProcesses::trouble(std::uint32_t n) {
   PipedProcess& process = *nodes_[n].process;
-  if (process.is_open())
-    return fmt::format("{} did not respond within {}; look for an endless loop in its step",
-                       name_of(n), to_text(response_timeout));
+  const Site& site = hosts_.site_of(n);
+  if (process.is_open() || process.timed_out())
+    return fmt::format("{} did not respond within {}; look for an endless loop in its step{}",
+                       name_of(n), to_text(site.timeout),
+                       site.host.empty() ? "" : ", or raise timeout= on the host's line");
   const End end = process.wait();
   return fmt::format("{} exited unexpectedly with {}{}", name_of(n), end.text(),
                      process.last_words());

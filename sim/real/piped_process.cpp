@@ -16,8 +16,9 @@
 namespace lockstep::real {
 
 // A socket pair rather than two pipes, because writing to it need not raise SIGPIPE.
-PipedProcess::PipedProcess(std::vector<std::string> command, std::filesystem::path log)
-    : log_(std::move(log)) {
+PipedProcess::PipedProcess(std::vector<std::string> command, std::filesystem::path log,
+                           Duration timeout)
+    : log_(std::move(log)), timeout_(timeout) {
   int ends[2] = {-1, -1};
   const int errors = open(log_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
   try {
@@ -37,22 +38,48 @@ PipedProcess::~PipedProcess() {
   constexpr int timeout_ms = 2000;
   shutdown(descriptor_, SHUT_WR);
   pollfd closed{descriptor_, POLLRDHUP, 0};
-  poll(&closed, 1, timeout_ms);
+  poll(&closed, 1, timed_out_ ? 0 : timeout_ms);
   child_->kill();
   close(descriptor_);
 }
 
-void PipedProcess::write(std::string_view bytes) const {
-  while (!bytes.empty()) {
-    const ssize_t count = send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (count < 0 && errno != EINTR) return;
+void PipedProcess::give_up() {
+  timed_out_ = true;
+  open_ = false;
+  child_->kill();
+}
+
+bool PipedProcess::await(short event) {
+  const Instant deadline = host_clock() + timeout_;
+  pollfd ready{descriptor_, event, 0};
+  for (Duration left = timeout_; left > Duration(); left = deadline - host_clock()) {
+    if (poll(&ready, 1, static_cast<int>(left.milliseconds()) + 1) > 0) return true;
+  }
+  give_up();
+  return false;
+}
+
+void PipedProcess::write(std::string_view bytes) {
+  while (open_ && !bytes.empty()) {
+    const ssize_t count =
+        send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+    if (count < 0 && (errno != EAGAIN || !await(POLLOUT))) return;
     if (count > 0) bytes.remove_prefix(static_cast<std::size_t>(count));
   }
 }
 
 bool PipedProcess::read() {
-  open_ = open_ && read_some(descriptor_, received);
+  open_ = open_ && await(POLLIN) && read_some(descriptor_, received);
   return open_;
+}
+
+End PipedProcess::wait() {
+  const Instant deadline = host_clock() + timeout_;
+  while (!child_->ended()) {
+    if (host_clock() >= deadline) give_up();
+    poll(nullptr, 0, 1);
+  }
+  return child_->wait();
 }
 
 std::string PipedProcess::last_words() const {

@@ -51,12 +51,31 @@ class Hosts(Case):
                 runner.kill()
         wait_until(lambda: ":710" not in listening_ports())
 
+    def run_with_login(self, script, line, code):
+        """The script stands in for ssh. Its last argument is the command for the host."""
+        (self.folder / "login").write_text(script)
+        (self.folder / "hosts").write_text(f"lab address=127.0.0.1 directory=/run {line}")
+        return self.lockstep("run", self.write({"nodes": 1, "duration": "10 ms"}), "--on", "hosts", "hosts",
+                             "--ssh", "bash login", code=code)
+
+    def test_a_login_that_hangs(self):
+        # The upload stalls; no answer comes; the output ends but the process does not.
+        for script in ("exec sleep 1000", "exec cat >/dev/null", "exec sleep 1000 <&- >&-"):
+            self.assertIn("cannot prepare the host lab (no progress for 1 s",
+                          self.run_with_login(script, "timeout=1", 70))
+
+    def test_a_download_that_hangs(self):
+        stalling = 'set -- "${@/tar -cf/read -r never; tar -cf}"; exec sh -c "${@: -1}"'
+        self.assertIn("cannot fetch the journals from lab: no progress for 3 s",
+                      self.run_with_login(stalling, "timeout=3 program=/run/lockstep-serve", 0))
+
     def test_errors(self):
         for line, code, error in ((f"ssh://{ADDRESSES[0]}:23", 70, "Connection refused"),
                                   (PREPARED + " directory=/mnt/missing", 70, "cannot prepare the host"),
                                   (PREPARED + " program=/mnt/missing", 70, "n1 on 10.77.0.1 exited unexpectedly"),
                                   (PREPARED + " adress=x", 65, "hosts:2:1: hosts: unknown key 'adress'"),
                                   (PREPARED + " port=0", 65, "is not a port"),
+                                  (PREPARED + " timeout=0", 65, "is not a number of seconds"),
                                   ("-v", 65, "is not an ssh destination"), ("", 65, "the list is empty")):
             self.assertIn(error, self.lockstep("run", self.write({"nodes": 1}), *flags(self.folder, [line]), code=code))
         self.assertIn("needs a list of hosts", self.lockstep("run", "scenario.json", "--on", "hosts", code=64))
