@@ -15,8 +15,9 @@ SCENARIOS = {
     "store": "store/append",
     "groups": "groups/live_split",
 }
-# Whether the leader stays during the file transfers depends on the speed of the machine.
-OVERRIDES = {"raft_and_flood": ["--set", "expect.steady=false", "--set", "duration=20 s"]}
+# Hashing takes no time in the simulator, but five real nodes on a few cores can miss heartbeats over 20 MiB of files.
+OVERRIDES = {"raft_and_flood": ["--set=duration=20 s", "--set=config.raft.election_timeout=600..1200 ms",
+                                *(f"--set=setup.flood.files[{i}].size=256 KiB" for i in range(5))]}
 
 
 class BuiltIn(Case):
