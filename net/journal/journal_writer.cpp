@@ -19,8 +19,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t flush_bytes = std::size_t{64} * 1024;
-constexpr Duration flush_interval = milliseconds(20);
+// An append to a file has a fixed cost that can equal the cost of copying 100 KiB.
+constexpr std::uint64_t flush_bytes = std::uint64_t{256} * 1024;
+constexpr Duration flush_interval = milliseconds(100);
 // Deleting a larger file would pause the node for too long.
 constexpr std::uint64_t largest_segment = std::uint64_t{8} << 20;
 constexpr std::string_view partial_suffix = ".partial";
@@ -137,7 +138,8 @@ void JournalWriter::append(journal::Step& step) {
   }
   ++header_.steps_before;
   if (step.kind == journal::Kind::failed) save_ = nullptr;  // the state may be inconsistent
-  if (buffer_.size() >= flush_bytes || step.kind != journal::Kind::step ||
+  if (buffer_.size() >= std::min(flush_bytes, options_.max_bytes / 16) ||
+      step.kind != journal::Kind::step ||
       std::abs(step.wall_ns - flushed_ns_) >= flush_interval.ns()) {
     flushed_ns_ = step.wall_ns;
     flush();

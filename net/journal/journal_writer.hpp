@@ -37,7 +37,7 @@ class JournalWriter {
   // Sets the step's wall-clock time and buffers the step. Call it before the next step begins.
   void append(journal::Step& step);
   // Passes the buffer to the kernel, where it survives a crash of the process. append() does so
-  // after 64 KiB or 20 ms.
+  // after at most 256 KiB or 100 ms.
   void flush();
 
   [[nodiscard]] bool writes_checkpoint() const { return checkpoint_.has_value(); }

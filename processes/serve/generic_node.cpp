@@ -12,6 +12,10 @@ namespace {
 using EffectKind = sim::EncodedEffect::Kind;
 
 constexpr unsigned steps_between_polls = 256;
+// Above this many steps in a period, the journal is no longer written after every batch of steps,
+// which would cost up to a fifth of the node's time.
+constexpr unsigned most_quiet_steps = 20;
+constexpr Duration journal_period = milliseconds(100);
 
 // The receiver holds a message until it is due. Thus the real latency counts towards the
 // scenario's, and a message in flight survives a crash of its sender.
@@ -57,7 +61,8 @@ GenericNode::GenericNode(net::asio::io_context& io, const sim::Scenario& scenari
       transport_(
           io, transport_options(),
           [this](NodeId from, std::string_view envelope) { return receive(from, envelope); }, log),
-      alarm_(io, [this](TimerEpoch) { work(); }) {
+      alarm_(io, [this](TimerEpoch) { work(); }),
+      journal_alarm_(io, [this](TimerEpoch) { end_journal_period(); }) {
   network_.links.resize(scenario.nodes);
 }
 
@@ -215,6 +220,7 @@ void GenericNode::fire_next() {
 }
 
 void GenericNode::write_records() {
+  flush_journal();
   flush();
   sync_due_.reset();
   net::asio::post(disk_thread_, [this] {
@@ -299,10 +305,11 @@ real::Fate GenericNode::send(Instant at, const sim::EncodedEffect& effect) {
 
 void GenericNode::record(real::Step taken, NodeId from) {
   if (journal_) {
-    journal::Step entry;
+    journal::Step& entry = journal_entry_;
+    entry.sent.clear();
     entry.kind = taken.digest ? journal::Kind::step : journal::Kind::failed;
     entry.now = taken.clock;
-    entry.event = taken.event;
+    entry.event = std::move(taken.event);
     entry.from = from;
     entry.cause = taken.cause / 2 * 2;  // a journal does not tell duplicates apart
     entry.digest = taken.digest.value_or(0);
@@ -311,13 +318,26 @@ void GenericNode::record(real::Step taken, NodeId from) {
         entry.sent.push_back({effect.to, taken.sent[entry.sent.size()].tag});
     }
     journal_->append(entry);
+    taken.event = std::move(entry.event);
+    if (period_steps_ == 0 && !busy_) journal_alarm_.set({}, net::now() + journal_period);
+    if (++period_steps_ > most_quiet_steps) busy_ = true;
   }
   taken.unsynced = records_.has_unsynced();
   observer_.stepped(std::move(taken), effects_);
 }
 
-void GenericNode::flush() {
+void GenericNode::flush_journal() {
   if (journal_) journal_->flush();
+}
+
+void GenericNode::end_journal_period() {
+  flush_journal();
+  busy_ = std::exchange(period_steps_, 0) > most_quiet_steps;
+  if (busy_) journal_alarm_.set({}, net::now() + journal_period);
+}
+
+void GenericNode::flush() {
+  if (options_.emulates || !busy_) flush_journal();
   observer_.flush();
   transport_.flush();
 }

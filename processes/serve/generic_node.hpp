@@ -2,7 +2,8 @@
 // does the syncs, so that a slow disk does not silence the node.
 //
 // A step reaches the journal and the observer before its messages leave or its records are written,
-// so after a crash there is a record of every step that had a consequence.
+// so after a crash there is a record of every step that had a consequence. The exception: outside
+// of a scenario, a busy node lets its messages leave first, and writes the journal within 100 ms.
 #pragma once
 
 #include <map>
@@ -83,6 +84,8 @@ class GenericNode {
   [[nodiscard]] real::Fate send(Instant at, const sim::EncodedEffect& effect);
   void record(real::Step step, NodeId from);
   void flush();
+  void flush_journal();
+  void end_journal_period();
 
   net::asio::io_context& io_;
   const NodeOptions options_;
@@ -95,6 +98,10 @@ class GenericNode {
   net::Transport transport_;
   net::Alarm alarm_;
   std::optional<net::JournalWriter> journal_;
+  journal::Step journal_entry_;  // kept for its memory
+  net::Alarm journal_alarm_;
+  unsigned period_steps_ = 0;  // since journal_alarm_ was set
+  bool busy_ = false;          // this period or the one before had many steps
   std::optional<Emulation> emulation_;
 
   std::optional<real::Start> start_;

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """The generic node on this machine: started by `run --on processes`, and by hand."""
 
+import json
 import socket
 import subprocess
 
 from common import LOST_WRITE, PROGRAMS, Case, add, main, steps_of
+from ssh_hosts import wait_until
 
 REAL = ("--on", "processes")
 
@@ -95,6 +97,19 @@ class ByHand(Case):
             node.terminate()
             self.assertEqual(node.wait(60), 0)
         self.lockstep("replay", "journal1", "journal2")
+
+    def test_the_journal_catches_up_after_a_burst(self):
+        self.scenario = self.write({"nodes": 1, "config": {"interval": "1 h"}})
+        self.members = self.reserve_address()
+        node = self.serve(1, "one")
+        for value in range(30):
+            node.stdin.write(f'add {{"value": {value}}}\n')
+            next(line for line in node.stdout if line.startswith("answer"))
+
+        def recorded_steps():
+            replay = self.lockstep("replay", "journal1", "--json", "--no-write", "--allow-torn")
+            return json.loads(replay)["nodes"][0]["verified"]
+        wait_until(lambda: recorded_steps() == 1 + 30 * 2)  # the start, then each request and its sync
 
 
 if __name__ == "__main__":

@@ -42,6 +42,9 @@ def check_failover(cluster, journals):
     with cluster:
         write(cluster, 3)
         leader = settle(cluster)
+        segment = max(journals[leader - 1].glob("*.journal"))
+        size = segment.stat().st_size
+        check(until(lambda: segment.stat().st_size > size), "an idle leader writes its buffered steps")
         cluster.kill(leader)
         write(cluster, 3)
         cluster.start(leader)
