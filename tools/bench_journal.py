@@ -3,6 +3,7 @@
 
 import argparse
 import json
+import math
 import os
 import pathlib
 import re
@@ -18,7 +19,9 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "tests" / "ctl"))
 from cluster import Cluster, until  # noqa: E402
 
-LOADS = [("PUT", 64), ("PUT", 1), ("GET", 64), ("GET", 1)]
+# The first load meets a new cluster, which pauses until its log's second segment is ready. The length of that pause
+# varies widely, with or without journals, so the same load follows again.
+LOADS = [("PUT", 64), ("PUT", 64), ("PUT", 1), ("GET", 64), ("GET", 1)]
 
 
 def leads(address: str) -> bool:
@@ -47,7 +50,7 @@ def measure(flags: argparse.Namespace, folder: pathlib.Path, records: bool) -> l
             sys.exit(f"no leader was elected:\n{cluster.log(1)}")
         pids = [process.pid for process in cluster.processes.values()]
         script = folder / "load.lua"
-        for method, connections in LOADS:
+        for method, connections in LOADS[:flags.loads]:
             script.write_text(f'wrk.method = "PUT"; wrk.body = ("v"):rep({flags.bytes})' if method == "PUT" else "")
             before = cpu_seconds(pids)
             output = subprocess.check_output(["wrk", "-t1", f"-c{connections}", f"-d{flags.seconds}", f"-s{script}",
@@ -59,24 +62,38 @@ def measure(flags: argparse.Namespace, folder: pathlib.Path, records: bool) -> l
     return results
 
 
+def print_comparison(label: str, plain: list[float], recorded: list[float]) -> None:
+    """Prints the medians, and the mean change within pairs of runs with its standard error."""
+    changes = [math.log(after / before) for before, after in zip(plain, recorded)]
+    error = f" ± {statistics.stdev(changes) / math.sqrt(len(changes)):.1%}" if len(changes) > 1 else ""
+    print(f"{label} {statistics.median(plain):9.1f}  with journals {statistics.median(recorded):9.1f}  "
+          f"{math.expm1(statistics.mean(changes)):+.1%}{error}")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(prog="lockstep bench journal", description=__doc__)
     parser.add_argument("--program", default=ROOT / "build" / "lockstepd", help="the lockstepd to measure")
-    parser.add_argument("--runs", type=int, default=5, help="measurements of each load; medians are printed")
+    parser.add_argument("--runs", type=int, default=6,
+                        help="pairs of clusters; prints medians, and the mean change ± its standard error")
     parser.add_argument("--seconds", type=int, default=3, help="duration of one measurement")
     parser.add_argument("--bytes", type=int, default=256, help="size of a value")
+    parser.add_argument("--loads", type=int, default=len(LOADS), help="measure only this many loads, from the first")
     flags = parser.parse_args()
+    if min(flags.runs, flags.seconds, flags.loads) < 1:
+        parser.error("--runs, --seconds and --loads must be at least 1")
     if not shutil.which("wrk"):
         sys.exit("wrk is missing; install it with: apt-get install wrk")
-    runs = []
-    for records in [False, True] * flags.runs:
-        with tempfile.TemporaryDirectory() as folder:
-            runs.append(measure(flags, pathlib.Path(folder), records))
-    for load, (method, connections) in enumerate(LOADS):
+    runs: dict[bool, list[list[tuple[float, float]]]] = {False: [], True: []}
+    for pair in range(flags.runs):
+        # Taking turns to go first cancels a drift in the machine's speed.
+        for records in (True, False) if pair % 2 else (False, True):
+            with tempfile.TemporaryDirectory() as folder:
+                runs[records].append(measure(flags, pathlib.Path(folder), records))
+    for load, (method, connections) in enumerate(LOADS[:flags.loads]):
+        name = f"{method} {connections:2} connections{', new cluster' if load == 0 else ''}"
         for column, unit in enumerate(["operations/s", "CPU us/operation"]):
-            plain, recorded = (statistics.median(run[load][column] for run in runs[i::2]) for i in (0, 1))
-            print(f"{method} {connections:2} connections  {unit:16} {plain:9.1f}  "
-                  f"with journals {recorded:9.1f}  {recorded / plain - 1:+.1%}")
+            plain, recorded = ([run[load][column] for run in runs[records]] for records in (False, True))
+            print_comparison(f"{name:32} {unit:16}", plain, recorded)
 
 
 if __name__ == "__main__":
