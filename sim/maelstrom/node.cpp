@@ -209,7 +209,11 @@ void ProgramNode::handle_line(std::string_view line) {
 
 // Finds a message that is forwarded for ever long before the node reaches its limit.
 void ProgramNode::count_repetition(const Message& message) {
-  if (member_text(message.body, "in_reply_to") != "null") return;
+  // Acknowledgements of messages without an id all look the same.
+  if (member_text(message.body, "in_reply_to") != "null") {
+    const std::string type = member_text(message.body, "type");
+    if (type.ends_with(R"(_ok")") || type == R"("error")") return;
+  }
   std::string content = message.dest + message.body;
   const std::string id = R"("msg_id":)" + member_text(message.body, "msg_id");
   if (const auto place = content.find(id); place != std::string::npos)

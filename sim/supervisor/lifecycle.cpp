@@ -51,6 +51,7 @@ int Supervisor::await_stop(Thread& thread) {
       throw_errno("cannot wait for a supervised thread");
     } else if (ticks == 0) {
       cpu_before = cpu_time(thread.process_id);
+      watch_pace(thread.process_id, cpu_before);
     } else if (const char state = thread.state(); state == 'R') {
       watch_computation(thread, cpu_time(thread.process_id) - cpu_before);
     } else {
@@ -67,6 +68,20 @@ int Supervisor::await_stop(Thread& thread) {
                   ", which is not supported in virtual time; use --real-time"};
     }
   }
+}
+
+// Detects an endless loop that makes a system call now and then, such as for a garbage collection.
+// Virtual time then advances, but too slowly for the run to end.
+void Supervisor::watch_pace(pid_t process, Duration cpu_total) {
+  if (clock_ - pace_since_ >= seconds(1)) {
+    pace_since_ = clock_;
+    pace_cpu_.clear();
+  }
+  const Duration limit = cpu_limit_ * 4;
+  if (cpu_total - pace_cpu_.try_emplace(process, cpu_total).first->second <= limit) return;
+  throw Stuck{"computed for " + to_text(limit) +
+              " within one virtual second; unless that is an endless loop, raise --cpu-limit or "
+              "use --real-time"};
 }
 
 // `used` is the processor time since the thread's latest intercepted call.

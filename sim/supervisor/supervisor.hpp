@@ -117,6 +117,7 @@ class Supervisor final : public Process {
   Thread& add_thread(pid_t id, pid_t process, pid_t parent);
   int await_stop(Thread& thread);
   void watch_computation(Thread& thread, Duration used);
+  void watch_pace(pid_t process, Duration cpu_total);
   long attempt(Thread& thread);
   void on_clone(Thread& thread, bool is_vfork);
   void on_exec(Thread& thread);
@@ -177,6 +178,8 @@ class Supervisor final : public Process {
   std::optional<Instant> unresponsive_since_;
   bool polled_ = false;  // in this step, a thread looked for input and found none
   Duration spun_;        // processor time of preempted threads
+  Instant pace_since_;
+  std::map<pid_t, Duration> pace_cpu_;  // the first sample of each process since then
   Step step_;
   std::size_t calls_in_step_ = 0;
 };
