@@ -76,6 +76,12 @@ class Workloads(unittest.TestCase):
                 self.assertEqual(summary["verdict"], "violated")
                 self.assertIn(rule, [reason.split(":")[0] for reason in summary["reasons"]])
 
+    def test_a_latency_is_as_long_as_in_maelstrom(self):
+        for latency, one_way in [(0, 0.2), (10, 9.2), (2.5, 2.5)]:
+            summary = test("g-counter", "", f"--node-count 1 --latency {latency}")
+            # A request makes one or two round trips to a service.
+            self.assertIn(round(summary["figures"]["latency_p50_ms"] / one_way, 1), (2, 4))
+
     def test_a_run_without_a_successful_request_is_undecided(self):
         for *case, reason in [("unique-ids", "refuse", "--node-count 1", "no request succeeded"),
                               ("g-set", "", "--node-count 1 --rate 0", "no request was made")]:

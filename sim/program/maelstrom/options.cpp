@@ -55,6 +55,10 @@ std::string latency_text(const TestOptions& options) {
   const Duration mean = from_seconds(options.latency.value_or(0) / 1000);
   if (mean == Duration()) return to_text(least_latency);
   if (options.latency_dist == "uniform") return "uniform 0 ms.." + to_text(mean * 2);
+  // Maelstrom sleeps for the remaining time rounded down to milliseconds, which is always one less
+  // than the latency. Published results and the challenges' limits include this.
+  if (options.latency_dist == "constant" && mean.ns() % milliseconds(1).ns() == 0)
+    return "constant " + to_text(mean - milliseconds(1) + least_latency);
   return options.latency_dist + " " + to_text(mean);
 }
 
