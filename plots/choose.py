@@ -4,6 +4,7 @@ import pathlib
 
 from . import results, run_folder, spec
 from .errors import BadSpec
+from .installation import COMMAND
 from .kinds.roles import COLOURS, MOST_LANES
 
 
@@ -21,7 +22,7 @@ def what_is(path):
         if "round_trip" in content or "coverage" in content:
             return "matrix"
         if "protocol" in content:
-            raise BadSpec(f"{path}: a scenario; run it first: ./lockstep sweep {path}")
+            raise BadSpec(f"{path}: a scenario; run it first: {COMMAND} sweep {path}")
     raise BadSpec(f"{path}: kind: is missing; a plot spec names one of {', '.join(spec.KEYS)}")
 
 

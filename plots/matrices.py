@@ -11,6 +11,7 @@ import numpy as np
 
 from . import results, run_folder, units
 from .errors import BadSpec
+from .installation import COMMAND
 from .spec import parse_json
 
 NODE = re.compile(r"[nc]\d+")
@@ -54,7 +55,7 @@ def of_campaign(path, content):
         said = (f"{content['protocol']}, {content['runs']} runs, seeds {content['first_seed']} to "
                 f"{content['last_seed']}")
     except (KeyError, TypeError, AttributeError):
-        raise BadSpec(f"{path}: is not a fuzz campaign; make one with ./lockstep fuzz raft --json") from None
+        raise BadSpec(f"{path}: is not a fuzz campaign; make one with {COMMAND} fuzz raft --json") from None
     rows, columns = (list(dict.fromkeys(key[i] for key in found)) for i in (0, 1))
     return rows, columns, found, f"{said}. Cells: how often the fault was injected; blank: never", "times"
 

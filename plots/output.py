@@ -19,6 +19,7 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 
 from . import csv_cell, style
 from .errors import BadSpec, CannotWrite, why
+from .installation import COMMAND
 from .kinds import Drawn, common
 from .spec import Spec
 
@@ -186,4 +187,4 @@ def shown(path):
 
 
 def command_line(words):
-    return "./lockstep plot " + shlex.join(words)
+    return f"{COMMAND} plot " + shlex.join(words)

@@ -8,6 +8,7 @@ from typing import Any
 
 from . import choose, first_look, kinds, output, results, spec, tables
 from .errors import USAGE, BadSpec, NoInput, UserError
+from .installation import COMMAND
 from .kinds import common
 
 WITHOUT_SPEC = ("kind", "value", "broke", "x", "by", "panels")  # flags for what a spec says itself
@@ -122,7 +123,7 @@ def chosen(inputs, asked):
         name, made = choose.for_matrix(first)
     else:
         if rest:
-            raise BadSpec(f"{rest[0]}: one run at a time; ./lockstep compare shows two")
+            raise BadSpec(f"{rest[0]}: one run at a time; {COMMAND} compare shows two")
         name, made = choose.for_run(first, asked.get("kind"))
     return name, spec.read(str(first), made | {key: asked[key] for key in asked if key not in WITHOUT_SPEC}), inputs
 

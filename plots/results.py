@@ -15,6 +15,7 @@ import pandas as pd
 
 from . import saved_table, table_layout
 from .errors import BadSpec, NoInput, why
+from .installation import COMMAND
 
 Place = str | os.PathLike[str]
 
@@ -120,7 +121,7 @@ def files_of(path: pathlib.Path) -> list[pathlib.Path]:
     for pattern in ("runs.csv", "*/runs.csv", "*/*/runs.csv"):
         if found := sorted(path.glob(pattern)):
             return found
-    todo = "make one with ./lockstep sweep FILE"
+    todo = f"make one with {COMMAND} sweep FILE"
     if any(path.glob("**/runs.incomplete.csv")):
         todo = "runs.incomplete.csv is there: name it to plot an interrupted sweep"
     elif run := min(path.glob("*/*/summary.json"), default=None):

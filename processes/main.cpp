@@ -11,6 +11,7 @@
 #include "processes/world.hpp"
 #include "sim/process/programs.hpp"
 #include "sim/program/exit_codes.hpp"
+#include "sim/program/own_command.hpp"
 #include "sim/program/run/results.hpp"
 #include "sim/program/terminal.hpp"
 #include "sim/scenario/parse.hpp"
@@ -28,9 +29,10 @@ struct RunFlags {
 };
 
 std::string command_line(const RunFlags& flags) {
-  std::string line = "./lockstep run " + flags.file + " --on processes";
+  std::string line =
+      sim::recorded_command() + " run " + sim::command_argument(flags.file) + " --on processes";
   if (flags.seed) line += " --seed " + std::to_string(*flags.seed);
-  for (const auto& setting : flags.settings) line += " --set '" + setting + "'";
+  for (const auto& setting : flags.settings) line += " --set " + shell_word(setting);
   return line;
 }
 

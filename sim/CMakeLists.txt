@@ -121,7 +121,7 @@ target_link_libraries(lockstep_sim PUBLIC lockstep_core ${libraries} PRIVATE ZLI
 
 # The results folder, and the tables of sweeps, for every program that runs scenarios, and for their tests.
 sim_part(results_run COLD USES sim_world
-         TAKES "program/(files_below|interrupts|progress_log|terminal|version|whole_files|worker_pool|run/(crate|keep_inputs|metrics|recording|results|stamps))[.]")
+         TAKES "program/(files_below|interrupts|own_command|progress_log|terminal|version|whole_files|worker_pool|run/(crate|keep_inputs|metrics|recording|results|stamps))[.]")
 sim_part(results_tables COLD BY_FOLDER USES results_run sim_rest
          TAKES "program/(run/kept_scenario|stats/(compared_run|csv_text|grouped|rows)|sweep/(home|judged|plan|rows|shards))[.]")
 add_library(lockstep_results STATIC)

@@ -25,7 +25,7 @@ esac
 STUDY=$1
 [[ -f $STUDY/scenario.json ]] || STUDY=$root/scenarios/studies/$1
 if [[ ! -f $STUDY/scenario.json ]]; then
-  echo "lockstep: '$1' is neither a study nor a folder with a scenario.json; ./lockstep study lists the studies" >&2
+  echo "lockstep: '$1' is neither a study nor a folder with a scenario.json; lockstep study lists the studies" >&2
   exit 64
 fi
 STUDY=$(realpath -- "$STUDY")

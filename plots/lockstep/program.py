@@ -8,6 +8,7 @@ import subprocess
 from typing import Any, Iterable, Mapping
 
 from ..errors import UserError, why
+from ..installation import COMMAND, PROGRAM
 from ..output import ROOT
 from ..results import Place
 from .folders import Run, Sweep
@@ -29,7 +30,7 @@ def sweep(scenario: Place, axes: Mapping[str, Any] | None = None, /, *, repeat: 
     said = call("sweep", scenario, changes | own, "--quiet", out=out, fabric=fabric, jobs=jobs)
     table = re.search(r"not passed.*?: (.*runs\.csv)$", said, re.MULTILINE)
     if not table:
-        raise UserError(f"{os.fspath(scenario)}: the sweep left no table: {said.strip()}; try ./lockstep sweep")
+        raise UserError(f"{os.fspath(scenario)}: the sweep left no table: {said.strip()}; try {COMMAND} sweep")
     return Sweep(pathlib.Path(table[1]).resolve())
 
 
@@ -45,7 +46,7 @@ def plain(value: Any) -> Any:
 
 
 def call(word: str, scenario: Place, changes: Mapping[str, Any], output: str, **flags: Any) -> str:
-    program = os.environ.get("LOCKSTEP_PROGRAM") or str(ROOT / "build/lockstep")
+    program = os.environ.get("LOCKSTEP_PROGRAM") or str(PROGRAM)
     file = ROOT / scenario if not os.path.exists(scenario) and (ROOT / scenario).exists() else scenario
     words = [program, word, os.fspath(file), output]
     words += [f"--{flag.replace('_', '-')}={value}" for flag, value in flags.items() if value is not None]
@@ -59,7 +60,7 @@ def call(word: str, scenario: Place, changes: Mapping[str, Any], output: str, **
                         "LOCKSTEP_PROGRAM") from None
     if done.returncode not in JUDGED or not done.stdout:
         refusal = UserError(done.stderr.strip().removeprefix("lockstep: ") or
-                            f"{program}: ended with {done.returncode} and no output; try ./lockstep {word} {file}")
+                            f"{program}: ended with {done.returncode} and no output; try {COMMAND} {word} {file}")
         refusal.code = done.returncode
         raise refusal
     return done.stdout

@@ -1,5 +1,7 @@
 #include "sim/program/scenario_flags.hpp"
 
+#include "sim/process/programs.hpp"
+#include "sim/program/own_command.hpp"
 #include "sim/scenario/document.hpp"
 
 namespace lockstep::sim {
@@ -27,9 +29,10 @@ FabricKind ScenarioFlags::kind() const {
 }
 
 std::string ScenarioFlags::repeating(const std::string& word) const {
-  std::string line = "./lockstep " + word + " " + file + " --fabric " + fabric;
+  std::string line =
+      recorded_command() + " " + word + " " + command_argument(file) + " --fabric " + fabric;
   if (seed) line += " --seed " + std::to_string(*seed);
-  for (const auto& setting : settings) line += " --set '" + setting + "'";
+  for (const auto& setting : settings) line += " --set " + shell_word(setting);
   return line;
 }
 

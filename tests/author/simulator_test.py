@@ -1,6 +1,11 @@
 #!/usr/bin/env python3
 """A protocol that is written with <lockstep.hpp>, in the simulator."""
 
+import json
+import re
+import shlex
+import subprocess
+
 from common import LOST_WRITE, Case, add, main
 
 
@@ -34,6 +39,20 @@ class Simulator(Case):
 
     def test_fuzzing(self):
         self.assertIn("findings: 0", self.lockstep("fuzz", "ledger", "--seeds", "1..20"))
+
+    def test_printed_commands_start_this_program(self):
+        scenario = self.write({"config": {"flaw": "throws"}, "faults": [add("1 s", "n2", 5)], "sweep": {"repeat": 1}})
+        for words, hint in ((["fuzz", "ledger", "--seeds", "1..5", "--from"], "again: (.*)"),
+                            (["sweep"], r"did not pass \(.*?\): (.*)")):
+            command = re.search(hint, self.lockstep(*words, scenario, "--out", "Ann's results", code=1))[1]
+            repeated = subprocess.run(command, shell=True, cwd=self.folder, capture_output=True, text=True)
+            self.assertIn("machine failure", repeated.stdout, repeated)
+
+    def test_the_recorded_command_keeps_its_arguments(self):
+        manifest = self.summary({"duration": "1 s"}, "--set", "title=Ann's run")["path"] / "manifest.json"
+        self.assertEqual(shlex.split(json.loads(manifest.read_text())["command"]),
+                         ["author/lockstep", "run", str(self.folder / "scenario.json"), "--fabric", "loop",
+                          "--set", "title=Ann's run"])
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 """The short part of `./lockstep test deploy`: the packages are built and unpacked, and their programs work outside of
 the checkout; a project takes the library from a git URL. It needs no root and no network."""
 
+import json
 import pathlib
 import re
 import shutil
@@ -42,6 +43,11 @@ def check_packages(folder):
     real = lockstep("run", "my_ring/first.json", "--on", "processes", "--set", "duration=1 s", "--set", "faults=[]",
                     "--set", "expect={}")
     check("verdict: pass" in real.stdout, "and runs on real nodes", real)
+    commands = [json.loads(file.read_text())["command"] for file in home.glob("results/runs/*/latest/manifest.json")]
+    check({command.split()[0] for command in commands} == {"lockstep"}, "results name the installed command", commands)
+    found = must(sys.executable, "-Bc", "from plots.installation import *; print(COMMAND, PROGRAM.is_file())",
+                 cwd=root / "usr/share/lockstep")
+    check(found.split() == ["lockstep", "True"], "plots and notebooks use the installed program", found)
     check(lockstep("test").returncode == lockstep("no-such-word").returncode == 64, "what cannot be is refused")
     unpack("lockstep-node")
     check(lockstep("ctl", "--servers", "127.0.0.1:1", "ready").returncode == 1, "nobody is ready at port 1")

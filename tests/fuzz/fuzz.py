@@ -92,7 +92,7 @@ def deaths(program, checks):
         checks.that("raft: 60 runs" in answer.out, "the campaign goes on", answer.out)
         for seed in (7, 20):
             path = pathlib.Path(folder) / "raft" / f"seed-{seed}.json"
-            again = f"./lockstep run {path} --fabric loop"
+            again = f" run {path} --fabric loop"
             checks.that(again in answer.out, f"seed {seed}: the line that repeats it is printed")
             checks.equal(program.run("validate", path).code, 0, f"seed {seed}: it is a scenario")
 

@@ -15,6 +15,7 @@
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/fuzz/campaign.hpp"
+#include "sim/program/own_command.hpp"
 #include "sim/program/progress_log.hpp"
 #include "sim/program/run/results.hpp"
 #include "sim/program/words.hpp"
@@ -95,7 +96,9 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
     const Scenario base = load_scenario(flags.from);
     if (base.format != &format) {
       const std::string& own = base.format->program.empty() ? base.protocol : base.format->program;
-      throw ScenarioError(flags.from, {}, "protocol", "is " + own + "; call lockstep fuzz " + own);
+      throw ScenarioError(
+          flags.from, {}, "protocol",
+          "is " + own + "; call " + own_command() + " fuzz " + command_argument(own));
     }
     require_loop(base);
     plan.written = Json::parse(base.resolved);
@@ -192,11 +195,12 @@ class Findings {
     fmt::print("seed {}: {}: {}: {}\n", finding.seed, name_of(finding.end.kind), finding.end.rule,
                finding.end.text);
     if (file.empty()) {
-      fmt::print("  again: ./lockstep fuzz {} --seeds {}{}{}\n", flags_.protocol, finding.seed,
+      fmt::print("  again: {} fuzz {} --seeds {}{}{}\n", own_command(),
+                 command_argument(flags_.protocol), finding.seed,
                  plan_.budget == Budget::none ? " --budget none" : "",
-                 flags_.from.empty() ? "" : " --from " + flags_.from);
+                 flags_.from.empty() ? "" : " --from " + command_argument(flags_.from));
     } else {
-      fmt::print("  again: ./lockstep run {} --fabric loop\n", file);
+      fmt::print("  again: {} run {} --fabric loop\n", own_command(), command_argument(file));
     }
     std::fflush(stdout);
   }

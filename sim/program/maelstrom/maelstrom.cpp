@@ -10,6 +10,7 @@
 #include "sim/maelstrom/settings.hpp"
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/maelstrom/node_logs.hpp"
+#include "sim/program/own_command.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/program/terminal.hpp"
 #include "sim/program/words.hpp"
@@ -55,7 +56,8 @@ void print_verdict(const RunRecord& record, const std::string& path) {
   if (!path.empty()) {
     fmt::print("report: {0}/report.html\nlogs: {0}/node-logs\n", path);
     if (outcome.verdict == RunVerdict::violated && outcome.digest != 0)
-      fmt::print("to find a smaller failing test: lockstep shrink {}/scenario.json\n", path);
+      fmt::print("to find a smaller failing test: {} shrink {}\n", own_command(),
+                 command_argument(path + "/scenario.json"));
   }
   for (const std::string& reason : outcome.reasons) fmt::print("{}\n", reason);
   fmt::print("verdict: {}  digest: {}  seed: {}  steps: {}\n", coloured_verdict(outcome.verdict),
@@ -93,7 +95,7 @@ int test_seed(const TestOptions& options, std::uint64_t seed, bool is_last) {
                          &outcome,
                          &recording,
                          outcome.digest == 0 ? "real time" : "loop",
-                         "./lockstep run scenario.json --fabric loop",
+                         recorded_command() + " run scenario.json --fabric loop",
                          wall.count(),
                          {}};
   const bool in_full = is_last || outcome.verdict != RunVerdict::pass;

@@ -49,11 +49,8 @@ int written(const std::string& file) {
   return exit_pass;
 }
 
-int missing(const char* what) {
-  fmt::print(stderr,
-             "lockstep: {} is missing; ./lockstep report installs Debian's "
-             "(tools/packages.txt, group report)\n",
-             what);
+int missing(const char* what, const char* package) {
+  fmt::print(stderr, "lockstep: {} is missing; run apt-get install {}\n", what, package);
   return exit_internal;
 }
 
@@ -77,7 +74,8 @@ int write_pdf(Overview overview, const std::string& file) {
     return error ? cannot_write(file) : written(file);
   }
   fs::remove(partial, error);
-  if (end.code == no_weasyprint || end.code == no_such_tool) return missing("WeasyPrint");
+  if (end.code == no_weasyprint || end.code == no_such_tool)
+    return missing("WeasyPrint", "weasyprint");
   fmt::print(stderr, "{}: WeasyPrint cannot print the page; write report.html and print that\n",
              file);
   return exit_internal;
@@ -95,7 +93,7 @@ int write_ieee(const Overview& overview, const std::string& folder) {
                               "--output", path},
                              svg)
                         .end;
-    if (end.code == no_such_tool) return missing("rsvg-convert");
+    if (end.code == no_such_tool) return missing("rsvg-convert", "librsvg2-bin");
     if (end == End{}) continue;
     fmt::print(stderr, "{}: rsvg-convert cannot draw it; leave it out or draw it again\n", name);
     return exit_bad_scenario;

@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "sim/program/exit_codes.hpp"
+#include "sim/program/own_command.hpp"
 #include "sim/program/run/results.hpp"
 #include "sim/program/sweep/engines.hpp"
 #include "sim/program/sweep/judged.hpp"
@@ -71,7 +72,7 @@ void tell_in_words(const OpenedSweep& sweep, const ShardSurvey& found, const std
   fmt::print("failed:  {} shards\n", found.failed.size());
   for (const auto& [shard, why] : found.failed) fmt::print("  shard {}: {}", shard, why);
   if (!job.empty()) fmt::print("{}\n", job);
-  fmt::print("lockstep sweep {} {}\n", sweep.folder.string(),
+  fmt::print("{} sweep {} {}\n", own_command(), command_argument(sweep.folder),
              found.missing.empty() ? "writes the result tables" : "resumes the sweep");
 }
 

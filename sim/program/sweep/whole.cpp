@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "sim/program/exit_codes.hpp"
+#include "sim/program/own_command.hpp"
 #include "sim/program/run/crate.hpp"
 #include "sim/program/run/keep_inputs.hpp"
 #include "sim/program/run/results.hpp"
@@ -113,8 +114,9 @@ int leave_incomplete(const OpenedSweep& sweep, const ShardSurvey& survey, Perfor
   if (performed.elsewhere) tell_failures(survey);
   fmt::print(stderr,
              "lockstep: {} of {} shards are missing; to run only those, repeat the command or run "
-             "lockstep sweep {}\n",
-             survey.missing.size(), sweep.plan.shards, sweep.folder.string());
+             "{} sweep {}\n",
+             survey.missing.size(), sweep.plan.shards, own_command(),
+             command_argument(sweep.folder));
   if (const fs::path logs = sweep.shards().log_folder(); fs::exists(logs))
     fmt::print(stderr, "lockstep: the output of the slurm tasks is in {}\n", logs.string());
   return code;
@@ -126,9 +128,9 @@ void tell_first_not_passed(const std::string& runs, const fs::path& folder) {
   const auto row = std::find_if_not(lines.begin() + 1, lines.end(), row_passed);
   if (row == lines.end()) return;
   const auto cells = csv_fields(*row);
-  fmt::print("to replay the first run that did not pass ({}): lockstep replay {} --run {}\n",
+  fmt::print("to replay the first run that did not pass ({}): {} replay {} --run {}\n",
              *(cells.begin() + (std::find(names.begin(), names.end(), "broke") - names.begin())),
-             folder.string(), cells.front());
+             own_command(), command_argument(folder), cells.front());
 }
 
 int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_passed,
@@ -216,9 +218,10 @@ int sweep_whole(const SweepFlags& flags) {
   }
   if (!performed.left_to.empty()) {
     fmt::print(
-        "{} of {} shards submitted as {}; check progress with lockstep sweep {} --status, then run "
+        "{} of {} shards submitted as {}; check progress with {} sweep {} --status, then run "
         "it without --status to write the tables\n",
-        before.missing.size(), sweep.plan.shards, performed.left_to, sweep.folder.string());
+        before.missing.size(), sweep.plan.shards, performed.left_to, own_command(),
+        command_argument(sweep.folder));
     return exit_pass;
   }
   const ShardSurvey after = shards.survey();
