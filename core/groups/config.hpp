@@ -7,6 +7,7 @@
 
 #include "core/groups/sessions.hpp"
 #include "core/raft/config.hpp"
+#include "core/raft/configuration.hpp"
 
 namespace lockstep::groups {
 
@@ -29,9 +30,9 @@ struct Config {
   std::uint64_t piece_bytes = std::uint64_t{64} * 1024;
   // Of each move while it copies and while it drops, at most; 0: any.
   std::uint64_t move_bytes_per_s = 0;
-  bool spreads_leaders = true;            // a leader hands over to its group's first member
-  std::uint32_t level = one_store_level;  // of the cluster, until a ClusterLevel raises it
-  Duration backup_timeout = seconds(12);  // after which a scan that nobody reads is dropped
+  bool spreads_leaders = true;                  // a leader hands over to its group's first member
+  std::uint32_t level = raft::revisions_level;  // of the cluster, until a ClusterLevel raises it
+  Duration backup_timeout = seconds(12);        // after which a scan that nobody reads is dropped
   friend bool operator==(const Config&, const Config&) = default;
 
   // `bytes` count where a large value has made it more than piece_bytes.

@@ -30,6 +30,7 @@ struct ThreeNodes {
   Instant now;
 
   explicit ThreeNodes(std::uint64_t move_bytes_per_s = 0) {
+    config.level = one_store_level;
     config.move_bytes_per_s = move_bytes_per_s;
     if (move_bytes_per_s != 0) config.piece_bytes = 1000;
     config.raft.snapshot_bytes = 4096;
@@ -361,6 +362,10 @@ TEST_CASE("each group hears in its own numbers what is durable, and the oldest n
   CHECK(log.released() == RecordSeq(2));
   log.release(b, RecordSeq(2));
   CHECK(log.released() == RecordSeq(4));
+}
+
+TEST_CASE("a program that names no cluster level keeps the released one") {
+  CHECK(Config().level == 4);
 }
 
 }  // namespace

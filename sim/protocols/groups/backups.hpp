@@ -5,15 +5,14 @@
 #include <cstdint>
 
 #include "core/groups/cut_reader.hpp"
-#include "sim/protocols/groups/member.hpp"
+#include "sim/protocols/groups/node_console.hpp"
 #include "sim/protocols/groups/plan.hpp"
-#include "sim/world/console.hpp"
 
 namespace lockstep::sim::sharded {
 
 class Backups {
  public:
-  Backups(Console<Member>& console, const Plan& plan, std::uint64_t seed)
+  Backups(NodeConsole console, const Plan& plan, std::uint64_t seed)
       : console_(console), plan_(plan), random_(mix_seed(seed, 1)) {}
 
   void begin();
@@ -26,7 +25,7 @@ class Backups {
   void after(Duration delay, void (Backups::*action)());
   void give_up();
 
-  Console<Member>& console_;
+  NodeConsole console_;
   const Plan& plan_;
   Random random_;
   std::uint64_t cuts_ = 0, timers_ = 0;

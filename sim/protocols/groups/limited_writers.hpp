@@ -5,15 +5,14 @@
 #include <cstdint>
 #include <set>
 
-#include "sim/protocols/groups/member.hpp"
+#include "sim/protocols/groups/node_console.hpp"
 #include "sim/protocols/groups/plan.hpp"
-#include "sim/world/console.hpp"
 
 namespace lockstep::sim::sharded {
 
 class LimitedWriters {
  public:
-  LimitedWriters(Console<Member>& console, const Scenario& scenario, const Plan& plan)
+  LimitedWriters(NodeConsole console, const Scenario& scenario, const Plan& plan)
       : console_(console), scenario_(scenario), plan_(plan), random_(mix_seed(scenario.seed, 2)) {}
 
   void begin();
@@ -23,7 +22,7 @@ class LimitedWriters {
   void write(kv::TokenId token);
   [[nodiscard]] kv::Step draw_step();
 
-  Console<Member>& console_;
+  NodeConsole console_;
   const Scenario& scenario_;
   const Plan& plan_;
   Random random_;

@@ -8,7 +8,7 @@
 
 namespace lockstep::sim::sharded {
 
-Operator::Operator(Console<Member>& console, const Scenario& scenario, const Plan& plan)
+Operator::Operator(NodeConsole console, const Scenario& scenario, const Plan& plan)
     : console_(console),
       scenario_(scenario),
       plan_(plan),

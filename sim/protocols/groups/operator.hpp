@@ -13,7 +13,6 @@
 #include "sim/protocols/groups/plan.hpp"
 #include "sim/protocols/groups/system_users.hpp"
 #include "sim/protocols/groups/visitors.hpp"
-#include "sim/world/console.hpp"
 
 namespace lockstep::sim::sharded {
 
@@ -23,7 +22,10 @@ namespace lockstep::sim::sharded {
 
 class Operator {
  public:
-  Operator(Console<Member>& console, const Scenario& scenario, const Plan& plan);
+  Operator(NodeConsole console, const Scenario& scenario, const Plan& plan);
+  template <class Machine>
+  Operator(Console<Machine>& console, const Scenario& scenario, const Plan& plan)
+      : Operator(NodeConsole(console), scenario, plan) {}
 
   void begin();
   bool takes(std::uint32_t node, std::string_view verb);
@@ -35,7 +37,7 @@ class Operator {
   void ask_at(Instant when);
   [[nodiscard]] const groups::ShardMap* newest_map() const;
 
-  Console<Member>& console_;
+  NodeConsole console_;
   const Scenario& scenario_;
   const Plan& plan_;
   Random random_;

@@ -2,10 +2,21 @@
 
 #include <doctest/doctest.h>
 
+#include "sim/protocols/groups/operator.hpp"
+#include "sim/protocols/groups/watch.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::sim::sharded {
 namespace {
+
+// Released programs simulate a plain groups::Node with these classes.
+static_assert(std::constructible_from<Operator, Console<groups::Node>&, Scenario&, Plan&>);
+static_assert(std::constructible_from<Visitors, Console<groups::Node>&, Scenario&, Plan&>);
+static_assert(requires(Watch & watch, groups::Node& node, Cluster<groups::Node>& cluster) {
+  watch.stepped({}, {}, node, Persisted{}, {});
+  watch.settled(cluster);
+  watch.finished({}, cluster);
+});
 
 Plan planned(const std::string& keys) {
   return plan_of(parse_scenario(

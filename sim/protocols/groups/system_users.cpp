@@ -2,7 +2,7 @@
 
 namespace lockstep::sim::sharded {
 
-SystemUsers::SystemUsers(Console<Member>& console, const Scenario& scenario, const Plan& plan)
+SystemUsers::SystemUsers(NodeConsole console, const Scenario& scenario, const Plan& plan)
     : console_(console),
       scenario_(scenario),
       plan_(plan),
@@ -25,8 +25,7 @@ void SystemUsers::insist(Instant when, const groups::Request& request,
                          bool (*is_done)(const kv::Replica&)) {
   console_.at(when, [this, request, is_done] {
     for (std::uint32_t node = 0; node < scenario_.nodes; ++node) {
-      const Member* const member = console_.machine(node);
-      const kv::Replica* const system = member != nullptr ? member->system() : nullptr;
+      const kv::Replica* const system = console_.system(node);
       if (system == nullptr || system->raft().role() != raft::RoleName::leader) continue;
       if (is_done(*system)) return;
       console_.request(node, request);

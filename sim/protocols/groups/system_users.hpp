@@ -2,14 +2,13 @@
 // cluster's level and shards the cluster, and a client puts keys under leases that then expire.
 #pragma once
 
-#include "sim/protocols/groups/member.hpp"
-#include "sim/world/console.hpp"
+#include "sim/protocols/groups/node_console.hpp"
 
 namespace lockstep::sim::sharded {
 
 class SystemUsers {
  public:
-  SystemUsers(Console<Member>& console, const Scenario& scenario, const Plan& plan);
+  SystemUsers(NodeConsole console, const Scenario& scenario, const Plan& plan);
 
   void begin();
   void hears(const groups::Reply& reply);
@@ -21,7 +20,7 @@ class SystemUsers {
   void ask(groups::Request request);
   void write(kv::Action action);
 
-  Console<Member>& console_;
+  NodeConsole console_;
   const Scenario& scenario_;
   const Plan& plan_;
   Random random_;

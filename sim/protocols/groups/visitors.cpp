@@ -5,7 +5,7 @@
 
 namespace lockstep::sim::sharded {
 
-Visitors::Visitors(Console<Member>& console, const Scenario& scenario, const Plan& plan)
+Visitors::Visitors(NodeConsole console, const Scenario& scenario, const Plan& plan)
     : console_(console), scenario_(scenario), plan_(plan), random_(~scenario.seed) {}
 
 void Visitors::begin() {

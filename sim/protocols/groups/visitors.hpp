@@ -7,9 +7,8 @@
 #include <vector>
 
 #include "core/groups/node.hpp"
-#include "sim/protocols/groups/member.hpp"
+#include "sim/protocols/groups/node_console.hpp"
 #include "sim/protocols/groups/plan.hpp"
-#include "sim/world/console.hpp"
 
 namespace lockstep::sim::sharded {
 
@@ -18,7 +17,10 @@ inline constexpr kv::Serial visitors_serials{std::uint64_t{1} << 40};
 
 class Visitors {
  public:
-  Visitors(Console<Member>& console, const Scenario& scenario, const Plan& plan);
+  Visitors(NodeConsole console, const Scenario& scenario, const Plan& plan);
+  template <class Machine>
+  Visitors(Console<Machine>& console, const Scenario& scenario, const Plan& plan)
+      : Visitors(NodeConsole(console), scenario, plan) {}
 
   void begin();
   void hears(const groups::Reply& reply);
@@ -35,7 +37,7 @@ class Visitors {
   [[nodiscard]] kv::Action new_lease();
   [[nodiscard]] std::string any_key();
 
-  Console<Member>& console_;
+  NodeConsole console_;
   const Scenario& scenario_;
   const Plan& plan_;
   Random random_;

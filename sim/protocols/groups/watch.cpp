@@ -27,6 +27,10 @@ bool are_equal(const groups::State& a, const groups::State& b) {
          });
 }
 
+Cluster<groups::Node> as_nodes(const Cluster<Member>& cluster) {
+  return {{cluster.machines.begin(), cluster.machines.end()}, cluster.groups};
+}
+
 }  // namespace
 
 Watch::Watch(const Scenario& scenario, const Plan& plan)
@@ -111,6 +115,11 @@ FlatMap<GroupId, Watch::Deeds> Watch::sort_out(NodeId node, const Event<groups::
 void Watch::stepped(Instant now, NodeId node, const Member& machine,
                     const Event<groups::Alphabet>& event, const groups::Node::Out& effects) {
   if (system_) system_->stepped(now, *machine.system(), effects);
+  stepped(now, node, static_cast<const groups::Node&>(machine), event, effects);
+}
+
+void Watch::stepped(Instant now, NodeId node, const groups::Node& machine,
+                    const Event<groups::Alphabet>& event, const groups::Node::Out& effects) {
   if (model_ && machine.admission().estimates() > 0) model_->ignore_store_limit();
   auto deeds = sort_out(node, event, effects);
   if (std::holds_alternative<Started<groups::Record>>(event)) {
@@ -247,7 +256,9 @@ void Watch::client_stepped(Instant now, NodeId client, const Client::Out& effect
   }
 }
 
-bool Watch::settled(const Cluster<Member>& cluster) const {
+bool Watch::settled(const Cluster<Member>& cluster) const { return settled(as_nodes(cluster)); }
+
+bool Watch::settled(const Cluster<groups::Node>& cluster) const {
   std::set<GroupId> led;
   for (const groups::Node* const node : cluster.machines) {
     if (node == nullptr) continue;
@@ -264,6 +275,10 @@ bool Watch::settled(const Cluster<Member>& cluster) const {
 }
 
 void Watch::finished(Instant now, const Cluster<Member>& cluster) {
+  finished(now, as_nodes(cluster));
+}
+
+void Watch::finished(Instant now, const Cluster<groups::Node>& cluster) {
   for (std::uint32_t n = 0; n < cluster.machines.size(); ++n) {
     const groups::Node* const node = cluster.machines[n];
     if (node == nullptr) continue;

@@ -34,10 +34,14 @@ class Watch : public PlainWatch {
   void started(Instant now, NodeId node, const std::vector<groups::Record>& durable);
   void stepped(Instant now, NodeId node, const Member& machine,
                const Event<groups::Alphabet>& event, const groups::Node::Out& effects);
+  void stepped(Instant now, NodeId node, const groups::Node& machine,
+               const Event<groups::Alphabet>& event, const groups::Node::Out& effects);
   void crashed(Instant now, NodeId node, const groups::Node& machine);
   void client_stepped(Instant now, NodeId client, const Client::Out& effects);
   // Every group has a leader that has committed in its term.
   [[nodiscard]] bool settled(const Cluster<Member>& cluster) const;
+  [[nodiscard]] bool settled(const Cluster<groups::Node>& cluster) const;
+  void finished(Instant now, const Cluster<groups::Node>& cluster);
   void finished(Instant now, const Cluster<Member>& cluster);
   void judge_clients(Instant now, Instant calm_since, const std::vector<HistoryOperation>& history,
                      const RunOptions& options, Outcome& outcome);
