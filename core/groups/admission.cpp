@@ -56,6 +56,7 @@ Amount growth_of(const Call& call, const State& state) {
   if (state.settled(call)) return {};
   if (const auto* decision = std::get_if<Decide>(&call)) return growth_of(*decision);
   const auto& request = std::get<kv::ClientRequest>(call);
+  if (granted_fence_of(request.operation) != nullptr) return {};
   const auto& write = std::get<kv::Authorized>(request.operation);
   const kv::Store& store = state.shards().store();
   if (const auto* one = std::get_if<kv::Transaction>(&write.action);

@@ -29,7 +29,7 @@ Destination destination_of(const Call& call) {
                                [](const Release& one) { return Destination(one.key); },
                                [](const Raise& one) { return Destination(one.key); },
                                [](const Placed& /*one*/) { return Destination(map_group); },
-
+                               [](const CheckFence& /*one*/) { return Destination(system_group); },
                                [](const Take& one) { return Destination(one.move.to); },
                                [](const Install& one) { return Destination(one.move.to); },
                                []<class Other>(const Other& one) {

@@ -57,7 +57,7 @@ using Call =
     std::variant<kv::ClientRequest, kv::OpenSession, Found, Touch, ReadMap, ChangeMap, Take, Lend,
                  ReadPiece, Install, Freeze, Publish, Drop, EndMove, Prepare, Decide, Abort, Commit,
                  Forget, Inquire, Release, Scan, Raise, EndLease, Weigh, Place, Placed, AskPlace,
-                 Survey, Tick, ReserveRevisions, Subscribe, Recall, CutCall, AskUsage>;
+                 Survey, Tick, ReserveRevisions, Subscribe, Recall, CutCall, AskUsage, CheckFence>;
 
 // A command in a group's log. The group is raised to `floor` before it applies the call
 // (revision_clock.hpp). The floor is encoded after the call, and omitted if it is 0.

@@ -104,7 +104,7 @@ std::optional<Call> Errand::next(std::optional<Outcome> outcome) {
       if (told<Pending>(outcome) != nullptr) return first();
       break;
     case Duty::Kind::fetch: return fetch(outcome);
-    case Duty::Kind::gather: return gather(outcome);
+    case Duty::Kind::gather: return keys_.empty() ? check_fence(outcome) : gather(outcome);
     case Duty::Kind::complete: return complete(outcome);
     case Duty::Kind::inquire:
       if (told<Gone>(outcome) != nullptr) return last(Release{duty_.transaction, duty_.key});
@@ -168,6 +168,30 @@ std::optional<Call> Errand::gather(std::optional<Outcome>& outcome) {
   keys_.erase(keys_.begin(),
               keys_.begin() + std::min(std::ssize(keys_), std::ssize(prepared->keys)));
   if (!keys_.empty()) return first();
+  if (granted_fence_of(transaction_.request.operation) == nullptr) return conclude();
+  // The clock passes the transaction's revision first, so writes under a later grant get higher
+  // ones.
+  Tick tick;
+  for (const LockedKey& key : locked_) tick.floor = std::max(tick.floor, key.ticket.next());
+  return tick;
+}
+
+std::optional<Call> Errand::check_fence(const std::optional<Outcome>& outcome) {
+  kv::Action& action = std::get<kv::Authorized>(transaction_.request.operation).action;
+  std::optional<kv::Fence>& fence = std::get<kv::Transaction>(action).fence;
+  if (told<Ticked>(outcome) != nullptr) return CheckFence{fence.value()};
+  if (told<Done>(outcome) != nullptr) {
+    fence.reset();
+    return conclude();
+  }
+  const auto* const refusal = std::get_if<kv::Completed>(told<kv::Reply>(outcome));
+  if (refusal == nullptr) return last(Abort{duty_.transaction});
+  Decide decision{duty_.transaction, refusal->result, {}};
+  for (const LockedKey& key : locked_) decision.intents.push_back({key.item.key, key.ticket});
+  return last(std::move(decision));
+}
+
+std::optional<Call> Errand::conclude() {
   return last(decide(duty_.transaction, std::move(transaction_.request), std::move(locked_),
                      level_ >= one_store_level));
 }

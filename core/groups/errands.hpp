@@ -70,6 +70,8 @@ class Errand {
   [[nodiscard]] bool is_paced(const Call& next) const;
   [[nodiscard]] std::optional<Call> fetch(const std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> gather(std::optional<Outcome>& outcome);
+  [[nodiscard]] std::optional<Call> check_fence(const std::optional<Outcome>& outcome);
+  [[nodiscard]] std::optional<Call> conclude();
   [[nodiscard]] std::optional<Call> complete(const std::optional<Outcome>& outcome);
 
   Duty duty_;

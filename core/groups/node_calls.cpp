@@ -7,9 +7,11 @@
 namespace lockstep::groups {
 namespace {
 
-std::optional<kv::Reply> refusal_of(const kv::ClientRequest& request) {
+std::optional<kv::Reply> refusal_of(const kv::ClientRequest& request, std::uint32_t level) {
   if (kv::value_size(request.operation) > kv::largest_value) return kv::TooLarge{request.serial};
-  if (!keys_of(request.operation).empty()) return std::nullopt;
+  const bool is_supported =
+      level >= one_store_level || granted_fence_of(request.operation) == nullptr;
+  if (is_supported && !keys_of(request.operation).empty()) return std::nullopt;
   return kv::Completed{request.serial, kv::Refused{kv::Why::malformed}};
 }
 
@@ -41,7 +43,7 @@ Call for_one_group(Call call, const Router& router) {
 void Node::serve(Turn& turn, RequestId id, const kv::ClientRequest& request) {
   if (auto wide = Walk::of(request.operation))
     return walk(turn, {id, request.serial, std::move(wide)});
-  if (auto refusal = refusal_of(request))
+  if (auto refusal = refusal_of(request, level()))
     turn.out.emplace_back(Answer<Reply>{id, *std::move(refusal)});
   else
     clients_.emplace(router_.call(turn.now, request, turn.routed), Client{id, request.serial});

@@ -123,7 +123,7 @@ Outcome Shards::perform(const Found& found) {
 
 Outcome Shards::perform(const kv::ClientRequest& request, Feed& feed) {
   const std::vector<std::string> keys = keys_of(request.operation);
-  if (!serves_all(keys)) {
+  if (!serves_all(keys) || granted_fence_of(request.operation) != nullptr) {
     const TransactionId id{keys.front(), self_, ++tables_.revision};
     tables_.belongings.transactions.insert(id, {request});
     return Underway{id};

@@ -32,6 +32,12 @@ bool is_for_system_group(const Message& message) {
                         : std::holds_alternative<LeaseInquiry>(message);
 }
 
+Outcome answer_to(const CheckFence& call, const kv::Fences& fences) {
+  if (const auto refusal = fences.refusal(call.fence))
+    return kv::Reply(kv::Completed{{}, *refusal});
+  return Done{};
+}
+
 void begin_with_conversion(ShardMap& map) {
   map.shards.erase(std::next(map.shards.begin()), map.shards.end());
   map.moves = {{{MapNumber(1), {}, system_group, map.shards.begin()->second.group}}};

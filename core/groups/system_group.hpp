@@ -16,6 +16,9 @@ namespace lockstep::groups {
 // them to its own id.
 [[nodiscard]] bool is_for_system_group(const Message& message);
 
+// REQUIRES: the store has applied everything that was committed when the call arrived.
+[[nodiscard]] Outcome answer_to(const CheckFence& call, const kv::Fences& fences);
+
 // Changes a bootstrap map so that one group receives all keys from the system group.
 void begin_with_conversion(ShardMap& map);
 

@@ -17,8 +17,8 @@ std::vector<std::string> keys_in(const kv::Action& action) {
   const auto* const wish = std::get_if<kv::Transaction>(&action);
   if (wish == nullptr || wish->ttl != Duration{}) return {};
   std::vector<std::string> keys;
-  if (wish->fence && !wish->fence->issuer.starts_with(kv::lock_prefix)) return {};
-  if (wish->fence) keys.push_back(wish->fence->issuer);
+  if (wish->fence && wish->fence->issuer.starts_with(kv::lock_prefix))
+    keys.push_back(wish->fence->issuer);
   for (const kv::Condition& one : wish->conditions) keys.push_back(one.key);
   for (const kv::Step& step : wish->then) keys.push_back(step.key);
   for (const kv::Step& step : wish->otherwise) keys.push_back(step.key);
@@ -69,6 +69,15 @@ std::optional<std::string> appended_to(const std::string& key, const kv::Feed& f
 }
 
 }  // namespace
+
+const kv::Fence* granted_fence_of(const kv::Operation& operation) {
+  const auto* const asked = std::get_if<kv::Authorized>(&operation);
+  const auto* const wish =
+      asked != nullptr ? std::get_if<kv::Transaction>(&asked->action) : nullptr;
+  if (wish == nullptr || !wish->fence || wish->fence->issuer.starts_with(kv::lock_prefix))
+    return nullptr;
+  return &*wish->fence;
+}
 
 std::vector<std::string> keys_of(const kv::Operation& operation) {
   if (const auto* asked = std::get_if<kv::Authorized>(&operation)) return keys_in(asked->action);

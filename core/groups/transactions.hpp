@@ -127,6 +127,19 @@ struct Prepared {
   friend bool operator==(const Prepared&, const Prepared&) = default;
 };
 
+// To the system group, which grants the election's fencing tokens. The home asks while it holds all
+// locks, so the transaction takes effect at the moment of this linearizable read. The answer is
+// Done, or a kv::Reply with FencedOut.
+struct CheckFence {
+  kv::Fence fence;
+  static constexpr std::string_view name = "check_fence";
+  static constexpr void fields(auto& self, auto&& visit) { visit("fence", self.fence); }
+  friend bool operator==(const CheckFence&, const CheckFence&) = default;
+};
+// The operation's fencing token unless it is a lock's, or null. Such an operation uses two-phase
+// commit even if one group has all its keys.
+[[nodiscard]] const kv::Fence* granted_fence_of(const kv::Operation& operation);
+
 // To the home. Of several Decide and Abort the first one counts.
 struct Decide {
   TransactionId id;
@@ -192,7 +205,7 @@ struct Release {
 };
 
 // The keys of an operation, ascending, each once, with the lock that fences it. Empty for what is
-// not about certain keys, asks for a new lease, has another fence, or is malformed.
+// not about certain keys, asks for a new lease, or is malformed.
 [[nodiscard]] std::vector<std::string> keys_of(const kv::Operation& operation);
 
 // Tokens and leases are judged before a group is asked: its store takes any.

@@ -1,6 +1,7 @@
 #include "core/groups/transactions.hpp"
 
 #include "core/groups/shards_for_tests.hpp"
+#include "core/groups/system_group.hpp"
 
 namespace lockstep::groups {
 namespace {
@@ -119,6 +120,38 @@ TEST_CASE_FIXTURE(TwoGroups, "what groups do not serve is refused") {
     CHECK(ask(left, write_of(1, operation)) ==
           Outcome(kv::Reply(kv::Completed{kv::Serial(1), kv::Refused{kv::Why::malformed}})));
   }
+}
+
+TEST_CASE_FIXTURE(TwoGroups, "an election's token is checked while the write's key is locked") {
+  const kv::Fence fence{"election", {Epoch(1), 1}}, newer{"election", {Epoch(2), 1}};
+  kv::Fences fences;
+  fences.grant({fence, NodeId(1)});
+  kv::Transaction write{.then = {{kv::Verb::put, "d", "v"}}};
+  write.fence = fence;
+  const auto request = write_of(1, kv::Authorized{.action = write});
+  REQUIRE(std::holds_alternative<Underway>(ask(left, request)));
+  Errand errand(duties_of(left_id, left, {}).at(0), left, one_store_level);
+  const Tick tick = std::get<Tick>(errand.next(ask(left, errand.first())).value());
+  const auto check = std::get<CheckFence>(errand.next(Ticked{}).value());
+  CHECK(get(left, "d") == "later");
+  const auto finish = [&](const std::optional<Outcome>& answer) {
+    ask(left, errand.next(answer).value());
+    run_errand(left, left_id);
+    return get(left, "d");
+  };
+  const auto retried = [&] {
+    return std::get<kv::Completed>(std::get<kv::Reply>(ask(left, request))).result;
+  };
+  SUBCASE("valid") {
+    CHECK(finish(answer_to(check, fences)) == "v");
+    CHECK(retried() == kv::Result(kv::Committed{tick.floor}));
+  }
+  SUBCASE("replaced after the write was logged") {
+    fences.grant({newer, NodeId(2)});
+    CHECK(finish(answer_to(check, fences)) == "none");
+    CHECK(retried() == kv::Result(kv::FencedOut{newer.token}));
+  }
+  SUBCASE("no answer") { CHECK(finish(std::nullopt) == "none"); }
 }
 
 }  // namespace

@@ -93,11 +93,10 @@ void Api::show_cluster(Exchange& exchange) {
 
 void Api::shard_cluster(const Json& asked, const Exchange& exchange) {
   const auto refuse = [&](const std::string& reason) { exchange.answer(refused(409, reason)); };
-  const auto request = shard_request_in(asked);
-  if (!request)
-    return exchange.answer(refused(
-        400,
-        R"(the body must be {"shard":COUNT}, with 1 to 4096 groups, and may have "force":true)"));
+  const auto wanted_count = shard_count_in(asked);
+  if (!wanted_count)
+    return exchange.answer(
+        refused(400, R"(the body must be {"shard":COUNT}, with 1 to 4096 groups)"));
   if (go_elsewhere(exchange) || lacks_actions(exchange)) return;
   const raft::Configuration& cluster = driver_.raft().configuration();
   if (has_groups(cluster.cluster)) return refuse(already_sharded);
@@ -105,13 +104,9 @@ void Api::shard_cluster(const Json& asked, const Exchange& exchange) {
     return refuse(advice_on(groups::NoChange::low_level));
   if (cluster.is_joint() || !cluster.wanted.empty())
     return refuse("the members are changing; wait until lockstepctl members shows no change");
-  if (config_.election.mode && !request->force)
-    return refuse(
-        "this cluster runs an election, whose Fencing-Token a sharded cluster accepts only for "
-        "guarded values; if no client sends it with other writes, add --force");
   if (driver_.raft().leader() == nobody) return exchange.answer(answers::failed("no_leader"));
   GroupsConfig wanted;
-  wanted.count = request->count;
+  wanted.count = *wanted_count;
   wanted.replicas = config_.groups.replicas;
   wanted.split_bytes = config_.groups.split_bytes;
   Founding founding = founding_of(wanted, cluster.voters);

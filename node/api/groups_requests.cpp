@@ -88,13 +88,11 @@ std::variant<std::string, groups::Wish> map_change_in(const Json& json, const gr
   return *wish;
 }
 
-std::optional<ShardRequest> shard_request_in(const Json& json) {
+std::optional<std::uint32_t> shard_count_in(const Json& json) {
   const Json& count = json["shard"];
-  const Json force = json.value("force", Json(false));
-  if (!count.is_number_unsigned() || count == 0 || count > groups::group_limit ||
-      !force.is_boolean() || json.size() != 1 + json.count("force"))
+  if (!count.is_number_unsigned() || count == 0 || count > groups::group_limit || json.size() != 1)
     return std::nullopt;
-  return ShardRequest{count.get<std::uint32_t>(), force.get<bool>()};
+  return count.get<std::uint32_t>();
 }
 
 std::string advice_on(groups::NoChange refusal) {

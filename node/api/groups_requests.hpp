@@ -17,12 +17,8 @@ namespace lockstep::node {
                                                                     const Roster& members,
                                                                     std::uint32_t replicas);
 
-struct ShardRequest {
-  std::uint32_t count = 0;  // of groups
-  bool force = false;
-};
 // Empty if the body is malformed. REQUIRES: it has the field "shard".
-[[nodiscard]] std::optional<ShardRequest> shard_request_in(const Json& json);
+[[nodiscard]] std::optional<std::uint32_t> shard_count_in(const Json& json);
 
 // Why, and what to do.
 [[nodiscard]] std::string advice_on(groups::NoChange refusal);

@@ -27,13 +27,9 @@ Coordinator::Coordinator(net::asio::io_context& io, const Config& config, StoreD
 }
 
 std::string_view Coordinator::unsupported(Feature feature) const {
-  if ((feature == Feature::token_bytes || feature == Feature::backup_with_keys) &&
-      !has_one_store_level())
-    return "a sharded cluster needs feature level 5 for this; with all members running, run "
-           "lockstepctl upgrade --finish";
-  if (feature != Feature::election_fences) return {};
-  return "a sharded cluster accepts only the Fencing-Token of a lock; use a lock, or a guarded "
-         "value";
+  if (feature == Feature::groups || has_one_store_level()) return {};
+  return "a sharded cluster needs feature level 5 for this; with all members running, run "
+         "lockstepctl upgrade --finish";
 }
 
 bool Coordinator::is_in_system_group(const kv::Operation& operation) const {

@@ -90,7 +90,8 @@ Coordinator::Perform Coordinator::refusing_bad_leases(const kv::Authorized& writ
 void Coordinator::transact(kv::Authorized write, const Perform& perform, Gateway::Done done) {
   const auto* const transaction = std::get_if<kv::Transaction>(&write.action);
   if (transaction == nullptr) return perform(At::groups, std::move(write), std::move(done));
-  if (transaction->fence) return check_fence(std::move(write), perform, std::move(done));
+  if (transaction->fence && transaction->fence->issuer.starts_with(kv::lock_prefix))
+    return check_fence(std::move(write), perform, std::move(done));
   write_with_ttl(std::move(write), perform, std::move(done));
 }
 

@@ -29,6 +29,12 @@ void Coordinator::serve_system_group(NodeId from, groups::Message&& message) {
   if (auto* const inquiry = std::get_if<groups::LeaseInquiry>(&message))
     return leases_.hear(from, std::move(*inquiry));
   const auto& ask = std::get<groups::Ask>(message);
+  if (const auto* check = std::get_if<groups::CheckFence>(&ask.word))
+    return reads_.confirm([this, from, ticket = ask.ticket, call = *check](bool is_current) {
+      groups::Told told{ticket, groups::system_group, groups::NotLeader{}};
+      if (is_current) told.answer = groups::answer_to(call, driver_.replica().store().fences());
+      part_.send(from, std::move(told));
+    });
   const auto answer = [this, from, ask](const std::optional<kv::Reply>& reply) {
     part_.send(from, groups::answer_of_system_group(driver_.replica(), ask,
                                                     config_.groups.piece_bytes, reply));

@@ -37,7 +37,7 @@ LOCKSTEPCTL = [
         ("groups add", "g1 2"), ("groups remove", "g1 2"), ("groups vacate", "2"), ("groups join", "g1"),
         ("groups create", "g1"), ("groups delete", "g1"), ("groups cancel", "k"),
         ("groups leave", "g1"), ("split", "k"), ("merge", "k"), ("move", "k g1"), ("balance", ""))),
-    ("shard", "2", {"--detach": SWITCH, "--force": SWITCH}),
+    ("shard", "2", {"--detach": SWITCH}),
     ("transfer", "2", {}),
     ("campaign", "2", {}),
     ("faults", "2", {

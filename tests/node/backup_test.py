@@ -115,7 +115,7 @@ def check_restore_and_recover(program, ctl_program, folder):
 
     def check_state(cluster, groups):
         place = cluster.api[1]
-        said = cluster.ctl("shard", groups, "--force")
+        said = cluster.ctl("shard", groups)
         check(said.code == 0, "the new cluster is sharded", said)
         await_groups(cluster)
         check(len(admin(place, "GET", "/v1/groups").json()["groups"]) == groups + 1, "into any number of groups")

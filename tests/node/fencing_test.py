@@ -106,6 +106,21 @@ def check_values(cluster):
     check(cluster.ctl("backup", cluster.folder / "backup").code == 0, "a backup is made")
 
 
+def check_tokens_after_sharding(program, ctl_program, folder):
+    with Full(program, ctl_program, folder) as cluster:
+        founded(cluster)
+        for words in (("shard", 2), ("split", "m"), ("move", "m", "g2")):
+            said = cluster.ctl(*words)
+            check(said.code == 0, f"lockstepctl {words}", said)
+        check_tokens(cluster)
+        leader, token = one_leader(cluster)
+        both = json.dumps({"then": [{"put": key, "value": "both"} for key in "az"], "ttl": 60})
+        for under, status, read in (("0.1", 409, 404), (token, 200, 200)):
+            said = ask(cluster.api[leader], "POST", "/v1/kv:transaction", both, {"Fencing-Token": under})
+            check(said.status == status and all(get(cluster, leader, key).status == read for key in "az"),
+                  f"a transaction across groups with the token {under}", said)
+
+
 def check_one_leader(program, ctl_program, folder):
     with Full(program, ctl_program, folder, more=["--enable_faults", "true"]) as cluster:
         founded(cluster)
@@ -184,4 +199,4 @@ def check_follower_reads(program, _, folder):
 
 if __name__ == "__main__":
     sys.exit(run_all(check_one_leader, check_store_elects_by_itself, check_leader_that_differs,
-                     check_follower_reads))
+                     check_follower_reads, check_tokens_after_sharding))

@@ -149,7 +149,7 @@ def check_api(build, folder):
             check(results[1].get("value") == "x", "batch")
             check(ctl("lock", "job", "--", "true").code == 0 and ctl("get", "x").out.strip() == "1", "lockstepctl")
             check(ask(place, "PUT", "/v1/kv/k", b"", {"Idempotency-Key": "99999.1"}).status == 410, "a made-up session")
-            check(ask(place, "PUT", "/v1/kv/k", b"", {"Fencing-Token": "1.1"}).status == 409, "an election's token")
+            check(ask(place, "PUT", "/v1/kv/k", b"", {"Fencing-Token": "1.1"}).status == 409, "an ungranted token")
             leaders = ask(place, "GET", "/v1/leaders").json().get("leaders", {})
             check(set(leaders) == {"store", "map", "a", "b", "c"} and all(leaders.values()), "leaders", leaders)
             for wrong in ("", "[]", '{"move":"k"}', '{"join":"z"}', '{"add_replica":77,"of":"a"}', '{"vacate":"1"}'):

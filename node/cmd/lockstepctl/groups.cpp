@@ -24,7 +24,7 @@ using MapJson = node::Json;
 struct MapWords {
   std::string key, group;
   std::uint32_t member = 0, count = 0;
-  bool detach = false, force = false;
+  bool detach = false;
 };
 
 MapJson ask_of_map(const Common& common, const std::vector<Known>& all, Order order,
@@ -187,12 +187,9 @@ Word shard_word(const Common& common) {
   Word word("shard", "Convert an unsharded cluster to a sharded one; this cannot be undone");
   auto& words = word.keep<MapWords>();
   word.argument("COUNT", command_line::within(words.count, 1, 4096), "Number of groups");
-  word.flag("--force", words.force,
-            "Convert a cluster that runs an election, although writes to keys can then no longer "
-            "carry the election's fencing token");
   word.flag("--detach", words.detach, "Return without waiting for the change to finish");
   asks_servers(word, common, [&common, &words] {
-    return change_map(common, words, {{"shard", words.count}, {"force", words.force}});
+    return change_map(common, words, {{"shard", words.count}});
   });
   return word;
 }
