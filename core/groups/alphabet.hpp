@@ -69,7 +69,14 @@ struct LeaseInquiry {
   }
   friend bool operator==(const LeaseInquiry&, const LeaseInquiry&) = default;
 };
-using Message = std::variant<Parcel, Ask, Told, LeaseInquiry>;
+// The receiver makes the call on the sender's behalf, and returns the outcome in a Told.
+struct Relay {
+  Ask ask;
+  static constexpr std::string_view name = "relay";
+  static constexpr void fields(auto& self, auto&& visit) { visit("ask", self.ask); }
+  friend bool operator==(const Relay&, const Relay&) = default;
+};
+using Message = std::variant<Parcel, Ask, Told, LeaseInquiry, Relay>;
 
 struct Record {
   GroupId group;

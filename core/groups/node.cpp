@@ -40,7 +40,9 @@ Node::Node(NodeId self, Config config, std::uint64_t seed)
       seed_(seed),
       pace_(config_),
       alarms_(config_.raft.heartbeat),
-      router_(config_, seed) {}
+      router_(config_, seed) {
+  if (level() >= one_store_level) router_.use_relays(self_);
+}
 
 std::vector<GroupId> Node::groups() const {
   std::vector<GroupId> all;
@@ -160,9 +162,9 @@ void Node::receive(Turn& turn, NodeId from, const Message& message) {
     receive(turn, from, *ask);
   } else if (is_for_system_group(message)) {
     return;  // this driver has none
-  } else if (const auto* reading = std::get_if<Ticked>(&std::get<Told>(message).answer);
-             reading != nullptr && reading->origin != nobody && reading->origin != self_) {
-    send(turn, reading->origin, message);
+  } else if (const auto* relay = std::get_if<Relay>(&message)) {
+    relayed_[router_.call_directly(turn.now, relay->ask.word, turn.routed)] = {
+        from, {relay->ask.ticket, relay->ask.group, {}}};
   } else {
     router_.hear(turn.now, from, std::get<Told>(message), turn.routed);
   }
@@ -281,7 +283,7 @@ void Node::settle(Turn& turn) {
   while (!turn.with_errands.empty() || !turn.routed.asks.empty() || !turn.routed.ended.empty() ||
          !turn.to_itself.empty() || clock_queue_.is_tick_due(turn.now)) {
     if (clock_queue_.is_tick_due(turn.now))
-      clock_queue_.send_tick(turn.now, self_, replica(map_group), router_, turn.routed);
+      clock_queue_.send_tick(turn.now, replica(map_group), router_, turn.routed);
     for (const GroupId group : std::exchange(turn.with_errands, {})) begin_errands(turn, group);
     for (auto& [ticket, outcome] : std::exchange(turn.routed.ended, {}))
       ended(turn, ticket, std::move(outcome));
@@ -296,6 +298,7 @@ void Node::settle(Turn& turn) {
 }
 
 void Node::finish(Turn& turn) {
+  for (auto& [to, relay] : turn.routed.relays) send(turn, to, std::move(relay));
   for (auto& [to, packed] : turn.parcels) send(turn, to, std::move(packed.first));
   if (!turn.records.empty()) turn.out.emplace_back(Persist<Record>{std::move(turn.records)});
   std::optional<Instant> first;

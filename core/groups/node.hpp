@@ -173,6 +173,7 @@ class Node {
   Router router_;
   Admission admission_;
   std::map<Ticket, Client> clients_;
+  std::map<Ticket, std::pair<NodeId, Told>> relayed_;  // calls made for other nodes
   std::map<Ticket, Errand> errands_;
   std::set<Duty> duties_;  // of those
 

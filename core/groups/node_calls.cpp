@@ -65,6 +65,7 @@ void Node::serve(Turn& turn, RequestId id, const Request& request) {
                         },
                         [&](const ClusterLevel& reached) {
                           config_.level = std::max(config_.level, reached.level);
+                          if (level() >= one_store_level) router_.use_relays(self_);
                         },
                         [&](const AwaitChanges& asked) { await_changes(turn, id, asked); },
                         [&](const Roster& roster) { router_.know(roster.nodes()); },
@@ -108,6 +109,9 @@ void Node::answer(Turn& turn, Client client, std::optional<Outcome> outcome) {
 void Node::ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome) {
   if (auto client = clients_.extract(ticket)) {
     answer(turn, std::move(client.mapped()), std::move(outcome));
+  } else if (const auto relayed = relayed_.extract(ticket)) {
+    const auto& [caller, told] = relayed.mapped();
+    if (outcome) send(turn, caller, Told{told.ticket, told.group, *std::move(outcome)});
   } else if (clock_queue_.awaits(ticket)) {
     end_tick(turn, ticket, outcome);
   } else if (collector_.awaits(ticket)) {

@@ -24,14 +24,8 @@ kv::Revision revision_shown(const Outcome& outcome, kv::Revision of_group) {
 
 bool Node::is_taken_by_clock(Turn& turn, NodeId from, const Ask& ask, const Replica& replica) {
   if (const auto* tick = std::get_if<Tick>(&ask.word)) {
-    const NodeId leader = replica.raft().leader();
-    if (tick->origin == from && from != self_ && leader != self_ && leader != nobody) {
-      send(turn, leader, ask);
-      return true;
-    }
     if (!RevisionClock::is_confirmed(replica, *tick)) return false;
-    send_answer(turn, from, {ask.ticket, ask.group, Ticked{tick->floor, tick->count, tick->origin}},
-                replica);
+    send_answer(turn, from, {ask.ticket, ask.group, Ticked{tick->floor, tick->count}}, replica);
     return true;
   }
   const auto* const request = std::get_if<kv::ClientRequest>(&ask.word);

@@ -27,6 +27,8 @@ struct ThreeNodes {
   std::deque<std::pair<std::size_t, Event<Alphabet>>> waiting;
   std::vector<Reply> replies;
   std::size_t parcels = 0;
+  std::size_t relays = 0;
+  std::set<std::set<NodeId>> cut_links;
   Instant now;
 
   explicit ThreeNodes(std::uint64_t move_bytes_per_s = 0) {
@@ -56,6 +58,8 @@ struct ThreeNodes {
     for (const auto& effect : out) {
       if (const auto* send = std::get_if<Send<Message>>(&effect)) {
         parcels += std::holds_alternative<Parcel>(send->message) ? 1U : 0U;
+        relays += std::holds_alternative<Relay>(send->message) ? 1U : 0U;
+        if (cut_links.contains({members[place].node, send->to})) continue;
         waiting.emplace_back(send->to.value() - 1,
                              Received<Message>{members[place].node, send->message});
       } else if (const auto* persist = std::get_if<Persist<Record>>(&effect)) {
@@ -366,6 +370,32 @@ TEST_CASE("each group hears in its own numbers what is durable, and the oldest n
 
 TEST_CASE("a program that names no cluster level keeps the released one") {
   CHECK(Config().level == 4);
+}
+
+TEST_CASE_FIXTURE(WatchedNodes, "a token's quota is enforced over a cut link between two leaders") {
+  const auto put_limited = [&](const std::string& key) {
+    ++serial;
+    const kv::Transaction one{.then = {{kv::Verb::put, key, std::string(1000, 'v')}}};
+    const kv::Authorized limited{kv::TokenId(9), false, 0, one, kv::Budget{3000}};
+    return kv::Result(result_of(
+        ask(kv::ClientRequest{kv::SessionId(1), serial, serial, limited}, config.patience())));
+  };
+  SUBCASE("of data groups") { cut_links.insert({NodeId(2), NodeId(3)}); }
+  SUBCASE("of a data group and the map") {
+    ask(ChangeMap{RemoveReplica{map_group, NodeId(1)}}, seconds(3));
+    ask(ChangeMap{AddReplica{map_group, NodeId(1)}}, seconds(3));
+    REQUIRE(seats[1].node.replica(map_group)->leads());
+    cut_links.insert({NodeId(2), NodeId(3)});
+  }
+  CHECK(std::holds_alternative<kv::Committed>(put_limited("a")));
+  CHECK(std::holds_alternative<kv::Committed>(put_limited("x")));
+  CHECK(put_limited("y") == kv::Result(kv::Refused{kv::Why::over_quota}));
+  cut_links.clear();
+  run(seconds(1));
+  put_limited("y");
+  relays = 0;
+  put_limited("y");
+  CHECK(relays == 0);
 }
 
 }  // namespace

@@ -68,10 +68,8 @@ bool ClockQueue::is_tick_due(Instant now) const {
          (arrived_ > latest.arrived || required_ > std::max(reached_, latest.floor));
 }
 
-void ClockQueue::send_tick(Instant now, NodeId self, const Replica* map, Router& router,
-                           Router::Out& out) {
+void ClockQueue::send_tick(Instant now, const Replica* map, Router& router, Router::Out& out) {
   Tick tick{required_, writes_.size() * revisions_per_write};
-  tick.origin = self;
   if (map != nullptr) {
     tick.voter = {map->raft().self(), map->raft().folder()};
     tick.term = map->raft().term();

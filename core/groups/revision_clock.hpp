@@ -69,7 +69,7 @@ class ClockQueue {
 
   [[nodiscard]] bool is_tick_due(Instant now) const;
   // `map` is null if this node has no replica of the map group.
-  void send_tick(Instant now, NodeId self, const Replica* map, Router& router, Router::Out& out);
+  void send_tick(Instant now, const Replica* map, Router& router, Router::Out& out);
   [[nodiscard]] bool awaits(Ticket ticket) const { return ticks_.contains(ticket); }
   // Without a reading, what waited for the tick is dropped, and the callers ask again.
   // REQUIRES: awaits(ticket).

@@ -15,7 +15,7 @@ struct QueueWithRouter {
   Ticket send_tick() {
     REQUIRE(queue.is_tick_due({}));
     Router::Out out;
-    queue.send_tick({}, NodeId(2), nullptr, router, out);
+    queue.send_tick({}, nullptr, router, out);
     return out.asks.back().second.ticket;
   }
 };

@@ -5,6 +5,17 @@
 #include "core/base/check.hpp"
 
 namespace lockstep::groups {
+namespace {
+
+// These calls are small, and may be carried out twice.
+bool is_relayable(const Call& call) {
+  if (const auto* read = std::get_if<ReadMap>(&call)) return read->is_fresh;
+  return std::holds_alternative<Tick>(call) || std::holds_alternative<AskUsage>(call) ||
+         std::holds_alternative<Take>(call) || std::holds_alternative<Recall>(call) ||
+         std::holds_alternative<Drop>(call);
+}
+
+}  // namespace
 
 Router::Router(const Config& config, std::uint64_t seed)
     : attempt_timeout_(config.attempt_timeout()),
@@ -25,14 +36,27 @@ void Router::know(std::vector<NodeId> nodes) {
   if (!nodes_.empty()) groups_[system_group] = {nodes_, nodes_.front()};
 }
 
-Ticket Router::call(Instant now, Call call, Out& out, Duration after) {
+Ticket Router::add(Call call, Instant deadline) {
   Destination destination = destination_of(call);
-  open_.emplace(++last_, Open{std::move(call), std::move(destination), now + after + patience_});
-  if (after > Duration())
-    wait(last_, now + after);
-  else
-    attempt(now, last_, out);
+  open_.emplace(++last_, Open{std::move(call), std::move(destination), deadline});
   return last_;
+}
+
+Ticket Router::call(Instant now, Call call, Out& out, Duration after) {
+  const bool may_relay = self_ != nobody && is_relayable(call);
+  const Ticket ticket = add(std::move(call), now + after + patience_);
+  if (may_relay) open_.at(ticket).may_relay = true;
+  if (after > Duration())
+    wait(ticket, now + after);
+  else
+    attempt(now, ticket, out);
+  return ticket;
+}
+
+Ticket Router::call_directly(Instant now, Call call, Out& out) {
+  const Ticket ticket = add(std::move(call), now + patience_);
+  attempt(now, ticket, out);
+  return ticket;
 }
 
 void Router::cancel(Ticket ticket) {
@@ -49,7 +73,6 @@ void Router::replace(Instant now, Ticket ticket, Call call, Out& out) {
 void Router::learn_leader(Instant now, GroupId group, NodeId leader, Out& out) {
   if (!groups_.contains(group) || !is_among(groups_[group].all, leader)) return;
   groups_[group].target = leader;
-  if (group == map_group) relays_until_.reset();
   for (const auto& [ticket, open] : open_) {
     if (open.group == group && open.at != nobody && open.at != leader) attempt(now, ticket, out);
   }
@@ -82,11 +105,12 @@ void Router::attempt(Instant now, Ticket ticket, Out& out) {
     return back_off(now, ticket);
   }
   open.group = *group;
-  const bool is_relayed = now < relays_until_ && std::holds_alternative<Tick>(open.call);
-  open.at = is_relayed ? relay_ : groups_[*group].target;
-  Ask& ask = out.asks.emplace_back(open.at, Ask{ticket, *group, open.call}).second;
-  if (auto* const tick = std::get_if<Tick>(&ask.word); tick != nullptr && !is_relayed)
-    tick->origin = nobody;
+  const Members& members = groups_[*group];
+  open.at = members.target;
+  out.asks.emplace_back(open.at, Ask{ticket, *group, open.call});
+  if (open.may_relay && members.relay != nobody &&
+      std::exchange(open.relay, members.relay) != members.relay)
+    out.relays.emplace_back(open.relay, Relay{out.asks.back().second});
   // Only the first attempt of a subscription waits for a change, so a failure is noticed soon.
   auto* const subscribe = std::get_if<Subscribe>(&open.call);
   const bool waits = subscribe != nullptr && std::exchange(subscribe->waits, false);
@@ -122,11 +146,18 @@ void Router::pass_over(GroupId group, NodeId member) {
   members.target = wraps ? members.all.front() : *std::next(place);
 }
 
-void Router::change_relay(const Open& failed) {
-  if (!std::holds_alternative<Tick>(failed.call) || failed.at != relay_) return;
-  const std::vector<NodeId>& all = groups_[map_group].all;
-  const auto place = std::find(all.begin(), all.end(), relay_);
-  relay_ = all.end() - place <= 1 ? all.front() : *std::next(place);
+// Takes the next node in turn, unless another call has done so meanwhile.
+void Router::change_relay(Open& failed) {
+  if (!failed.may_relay || !groups_.contains(failed.group)) return;
+  Members& members = groups_[failed.group];
+  if (std::exchange(failed.relay, nobody) != members.relay) return;
+  const std::vector<NodeId>& all = nodes_.empty() ? members.all : nodes_;
+  std::set<NodeId> others(all.begin(), all.end());
+  others.erase(self_);
+  others.erase(failed.at);
+  if (others.empty()) return;
+  const auto next = others.upper_bound(members.relay);
+  members.relay = next != others.end() ? *next : *others.begin();
 }
 
 void Router::hear(Instant now, NodeId from, Told told, Out& out) {
@@ -138,6 +169,8 @@ void Router::hear(Instant now, NodeId from, Told told, Out& out) {
   const bool is_refusal = elsewhere != nullptr || std::holds_alternative<Later>(told.answer) ||
                           std::holds_alternative<NotLeader>(told.answer);
   if (!is_refusal) {
+    if (open->second.may_relay && from == open->second.at && groups_.contains(told.group))
+      groups_[told.group].relay = nobody;
     cancel(told.ticket);
     out.ended.emplace_back(told.ticket, std::move(told.answer));
   } else if (from == open->second.at && told.group == open->second.group) {
@@ -150,7 +183,6 @@ void Router::refused(Instant now, Ticket ticket, const Outcome& refusal, Out& ou
   if (group_for(open.destination) != open.group) return attempt(now, ticket, out);
   if (std::holds_alternative<Elsewhere>(refusal)) read_map(now, out);
   if (const auto* other = std::get_if<NotLeader>(&refusal)) {
-    change_relay(open);
     const std::vector<NodeId>& members = groups_[open.group].all;
     const bool has_hint = other->leader != open.at && is_among(members, other->leader);
     if (has_hint) {
@@ -174,10 +206,6 @@ void Router::fire(Instant now, Out& out) {
     const Ticket ticket = agenda_.begin()->second;
     Open& open = open_.at(ticket);
     if (open.at != nobody) {
-      if (now >= relays_until_ && std::holds_alternative<Tick>(open.call)) {
-        relays_until_ = now + patience_ * 8;
-        relay_ = open.at;
-      }
       change_relay(open);
       pass_over(open.group, open.at);
       read_map(now, out);

@@ -5,6 +5,9 @@
 // refuses or is silent; without a hint that also makes it read the map again, since that group may
 // have other members, or be gone for good. News are followed at once; otherwise it waits, a fifth
 // of a heartbeat at first, and a sixteenth of that for a lock. Calls do not wait for one another.
+//
+// One broken link must not stop the calls between leaders on which writes depend. After such a call
+// times out, calls to that group also go through another node, until a direct answer comes first.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +30,7 @@ class Router {
     std::vector<std::pair<NodeId, Ask>> asks;
     // No refusal; none: Config::patience() has passed.
     std::vector<std::pair<Ticket, std::optional<Outcome>>> ended;
+    std::vector<std::pair<NodeId, Relay>> relays = {};  // never to this node
   };
 
   // REQUIRES: every incarnation has another seed.
@@ -34,6 +38,10 @@ class Router {
 
   // It ends in a later step, once, unless it is cancelled.
   [[nodiscard]] Ticket call(Instant now, Call call, Out& out, Duration after = {});
+  // Like call(), but never through a relay.
+  [[nodiscard]] Ticket call_directly(Instant now, Call call, Out& out);
+  // REQUIRES: the cluster has reached one_store_level.
+  void use_relays(NodeId self) { self_ = self; }
   void cancel(Ticket ticket);
   [[nodiscard]] bool is_open(Ticket ticket) const { return open_.contains(ticket); }
   // Continues an open call as another one with the same destination. Either may be answered.
@@ -72,21 +80,25 @@ class Router {
     NodeId at = {};      // whose answer is awaited; nobody between attempts
     std::uint32_t refusals = 0;
     bool followed = false;  // that attempt followed a hint
+    bool may_relay = false;
+    NodeId relay = {};  // has the call since the latest timeout
     friend bool operator==(const Open&, const Open&) = default;
   };
   struct Members {
     std::vector<NodeId> all;
     NodeId target;  // is asked next
     std::string label = {};
+    NodeId relay = {};
     friend bool operator==(const Members&, const Members&) = default;
   };
 
   [[nodiscard]] std::optional<GroupId> group_for(const Destination& destination) const;
+  [[nodiscard]] Ticket add(Call call, Instant deadline);
   void attempt(Instant now, Ticket ticket, Out& out);
   void wait(Ticket ticket, Instant until);
   void back_off(Instant now, Ticket ticket, bool for_lock = false);
   void pass_over(GroupId group, NodeId member);
-  void change_relay(const Open& failed);
+  void change_relay(Open& failed);
   void refused(Instant now, Ticket ticket, const Outcome& refusal, Out& out);
   void learn(const KeyRange& range, Owner owner);
   void learn(Instant now, const ShardMap& map, Out& out);
@@ -104,10 +116,7 @@ class Router {
   std::vector<NodeId> nodes_;
   std::optional<Instant> map_asked_;
   std::uint64_t map_reads_ = 0;
-  // All writes need ticks, so one broken link must not stop them. For a while after a tick got no
-  // answer, ticks go to another member of the map group, which relays them.
-  NodeId relay_;
-  std::optional<Instant> relays_until_;
+  NodeId self_;  // nobody until relays are used
 };
 
 }  // namespace lockstep::groups

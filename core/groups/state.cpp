@@ -45,8 +45,7 @@ std::optional<Outcome> State::settled(const Call& call) const {
 
 Outcome State::look(const Call& call, std::size_t bytes) const {
   if (seat() == nobody) return Later{Delay::busy};
-  if (const auto* tick = std::get_if<Tick>(&call))
-    return Ticked{tick->floor, tick->count, tick->origin};
+  if (const auto* tick = std::get_if<Tick>(&call)) return Ticked{tick->floor, tick->count};
   const auto* const read = std::get_if<ReadMap>(&call);
   if (read == nullptr) return shards_.look(call, bytes, feed_);
   return read->known < map_.number ? Outcome(map_) : Done{};

@@ -18,14 +18,12 @@ struct Tick {
   std::uint64_t count = 0;
   raft::Member voter = {};  // the caller's replica of the map group, if it has one
   raft::Term term = {};     // of that replica
-  NodeId origin = {};       // if set, a follower relays the call, and the answer back to this node
   static constexpr std::string_view name = "tick";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("floor", self.floor);
     visit("count", self.count);
     visit("voter", self.voter);
     visit("term", self.term);
-    visit("origin", self.origin);
   }
   friend bool operator==(const Tick&, const Tick&) = default;
 };
@@ -33,12 +31,10 @@ struct Tick {
 struct Ticked {
   kv::Revision base;
   std::uint64_t count = 0;
-  NodeId origin = {};
   static constexpr std::string_view name = "ticked";
   static constexpr void fields(auto& self, auto&& visit) {
     visit("base", self.base);
     visit("count", self.count);
-    visit("origin", self.origin);
   }
   friend bool operator==(const Ticked&, const Ticked&) = default;
 };

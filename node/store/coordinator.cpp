@@ -227,8 +227,7 @@ void Coordinator::probe_groups(Instant now) {
   if (now < probes_next_) return;
   probes_next_ = now + longest_silence_of_groups / 6;
   groups::Request probe = groups::ReadMap{groups::MapNumber(~std::uint64_t{0}), true};
-  if (part_.machine().level() >= groups::one_store_level)
-    probe = groups::Tick{.floor = {}, .origin = config_.id};
+  if (part_.machine().level() >= groups::one_store_level) probe = groups::Tick{};
   ask_groups(std::move(probe), [this](groups::Reply&& reply) {
     if (!std::holds_alternative<groups::Unanswered>(reply))
       connected_until_ = net::now() + longest_silence_of_groups;
