@@ -119,8 +119,11 @@ std::optional<Refused> Store::room_refusal(const Authorized& asked, const Growth
       stamps_.weight() + growth.added - growth.freed > asked.capacity)
     return Refused{Why::store_full};
   const Token* const token = tokens_.all().find(asked.by);
-  if (token != nullptr && token->bytes != 0 && growth.added > growth.freed_own &&
-      stamps_.weight(asked.by) + growth.added - growth.freed_own > token->bytes)
+  if (token == nullptr || token->bytes == 0) return std::nullopt;
+  // A sharded cluster's leases get the part of the quota that the keys in the groups leave.
+  const std::uint64_t quota = asked.budget ? asked.budget->quota : token->bytes;
+  if (growth.added > growth.freed_own &&
+      stamps_.weight(asked.by) + growth.added - growth.freed_own > quota)
     return Refused{Why::over_quota};
   return std::nullopt;
 }

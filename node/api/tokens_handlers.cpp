@@ -8,7 +8,7 @@
 namespace lockstep::node {
 namespace {
 
-Json tokens_json(const kv::Store& store, KeyValueService::TokenBytes used) {
+Json tokens_json(const kv::Store& store, KeyValueService::TokenBytes bytes) {
   Json list = Json::array();
   for (const auto& [id, token] : store.tokens().all()) {
     const kv::Roles& roles = token.roles;
@@ -22,9 +22,11 @@ Json tokens_json(const kv::Store& store, KeyValueService::TokenBytes used) {
                     {"rate", token.rate},
                     {"connections", token.connections},
                     {"bytes", token.bytes},
-                    {"bytes_used", used[id]}});
+                    {"bytes_used", bytes.used[id]}});
   }
-  return {{"closed", store.tokens().is_closed()}, {"tokens", std::move(list)}};
+  Json all{{"closed", store.tokens().is_closed()}, {"tokens", std::move(list)}};
+  if (!bytes.is_complete) all["incomplete"] = true;
+  return all;
 }
 
 }  // namespace

@@ -39,14 +39,11 @@ bool Coordinator::is_in_system_group(const kv::Operation& operation) const {
 }
 
 void Coordinator::run(kv::Operation&& operation, Gateway::Done&& done) {
-  if (is_grant(operation))
-    return limit_grant(std::get<kv::Authorized>(operation), [this, done](kv::Authorized grant) {
-      gateway_.run(std::move(grant), Gateway::Done(done));
-    });
-  if (is_in_system_group(operation)) return gateway_.run(std::move(operation), std::move(done));
   const auto perform = [this](At at, kv::Operation&& one, Gateway::Done then) {
     (at == At::store ? gateway_ : lane_for(one)).run(std::move(one), std::move(then));
   };
+  if (is_grant(operation)) return grant_lease(std::get<kv::Authorized>(operation), perform, done);
+  if (is_in_system_group(operation)) return gateway_.run(std::move(operation), std::move(done));
   carry_out(std::move(operation), perform, std::move(done));
 }
 
@@ -89,11 +86,13 @@ void Coordinator::ask_once(NodeId at, kv::Request&& any, Gateway::DoneOnce done)
   const NodeId leader = driver_.raft().leader();
   const auto* const given = std::get_if<kv::ClientRequest>(&any);
   if (given != nullptr && is_grant(given->operation))
-    return limit_grant(std::get<kv::Authorized>(given->operation),
-                       [this, limited = *given, done](kv::Authorized grant) mutable {
-                         limited.operation = std::move(grant);
-                         send(At::store, std::move(limited), done);
-                       });
+    return limit_grant(
+        std::get<kv::Authorized>(given->operation),
+        [this, limited = *given, done](std::optional<kv::Authorized>&& grant) mutable {
+          if (!grant) return done(kv::Busy{limited.serial});
+          limited.operation = *std::move(grant);
+          send(At::store, std::move(limited), done);
+        });
   if (given == nullptr || is_in_system_group(given->operation))
     return gateway_.ask_once(leader != nobody ? leader : at, std::move(any), std::move(done));
   auto& request = std::get<kv::ClientRequest>(any);

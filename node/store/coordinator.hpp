@@ -75,7 +75,10 @@ class Coordinator final : public KeyValueService {
   [[nodiscard]] bool has_one_store_level() const;
   [[nodiscard]] static bool is_grant(const kv::Operation& operation);
   void limit_write(kv::Operation& operation) const;
-  void limit_grant(kv::Authorized grant, std::function<void(kv::Authorized)> then);
+  void limit_grant(kv::Authorized grant, const Then<kv::Authorized>& then, bool is_exact = false);
+  void grant_lease(kv::Authorized grant, const Perform& perform, Gateway::Done done);
+  // Unless `is_exact`, the keys of a moving shard may count twice.
+  void read_bytes_in_groups(bool is_exact, const std::function<void(TokenBytes&&)>& then);
 
   // coordinator_upkeep.cpp
   void found();

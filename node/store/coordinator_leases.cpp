@@ -153,18 +153,18 @@ void Coordinator::write_with_ttl(kv::Authorized write, const Perform& perform, G
   };
   kv::Authorized grant{write.by, write.own_session, write.capacity, kv::GrantLease{ttl}};
   if (driver_.replica().store().leases().binds()) grant.action = kv::GrantBoundLease{ttl};
-  perform(At::store, std::move(grant),
-          [perform, written, done, asked = std::move(write)](kv::ClientReply&& granted) mutable {
-            const auto* const committed = result_in<kv::Committed>(granted);
-            if (committed == nullptr) return done(std::move(granted));
-            const kv::LeaseId lease = kv::lease_granted(*committed, 0);
-            each_put(std::get<kv::Transaction>(asked.action), [lease](kv::Step& put) {
-              if (put.lease == kv::LeaseId{}) put.lease = lease;
-            });
-            perform(At::groups, std::move(asked), [written, lease](kv::ClientReply&& reply) {
-              written(lease, std::move(reply));
-            });
-          });
+  grant_lease(
+      std::move(grant), perform,
+      [perform, written, done, asked = std::move(write)](kv::ClientReply&& granted) mutable {
+        const auto* const committed = result_in<kv::Committed>(granted);
+        if (committed == nullptr) return done(std::move(granted));
+        const kv::LeaseId lease = kv::lease_granted(*committed, 0);
+        each_put(std::get<kv::Transaction>(asked.action), [lease](kv::Step& put) {
+          if (put.lease == kv::LeaseId{}) put.lease = lease;
+        });
+        perform(At::groups, std::move(asked),
+                [written, lease](kv::ClientReply&& reply) { written(lease, std::move(reply)); });
+      });
 }
 
 void Coordinator::revoke(const kv::Authorized& asked, const Perform& perform, Gateway::Done done) {

@@ -14,6 +14,11 @@ std::uint64_t remainder_of(std::uint64_t limit, std::uint64_t used) {
   return limit == 0 ? 0 : limit - std::min(limit - 1, used);
 }
 
+// After a plain cluster is sharded, the system group still has copies of keys for a moment.
+bool has_copies(const kv::Store& system) {
+  return system.handover().is_frozen() && !system.data().empty();
+}
+
 }  // namespace
 
 bool Coordinator::has_one_store_level() const {
@@ -28,10 +33,8 @@ void Coordinator::limit_write(kv::Operation& operation) const {
   write->capacity = remainder_of(write->capacity, system.leases().size() * kv::lease_weight);
   const kv::Token* const token = system.tokens().all().find(write->by);
   const std::uint64_t quota = token != nullptr ? token->bytes : 0;
-  // After a plain cluster is sharded, the system group still has copies of keys for a moment.
-  const bool has_copies = system.handover().is_frozen() && !system.data().empty();
   write->budget =
-      kv::Budget{remainder_of(quota, has_copies ? 0 : system.stamps().weight(write->by))};
+      kv::Budget{remainder_of(quota, has_copies(system) ? 0 : system.stamps().weight(write->by))};
 }
 
 bool Coordinator::is_grant(const kv::Operation& operation) {
@@ -40,16 +43,32 @@ bool Coordinator::is_grant(const kv::Operation& operation) {
 }
 
 // The system group refuses the grant itself, because only it can recognise a repeated request.
-void Coordinator::limit_grant(kv::Authorized grant, std::function<void(kv::Authorized)> then) {
-  grant.capacity = remainder_of(grant.capacity, part_.sums().bytes);
-  const kv::Token* const token = driver_.replica().store().tokens().all().find(grant.by);
-  if (token == nullptr || token->bytes == 0) return then(std::move(grant));
-  read_token_bytes(
-      [grant, quota = token->bytes, next = std::move(then)](TokenBytes&& used) mutable {
-        if (used[grant.by] + kv::lease_weight > quota)
-          grant.budget = kv::Budget{quota, kv::Amount{kv::lease_weight, 0}};
-        next(std::move(grant));
-      });
+void Coordinator::limit_grant(kv::Authorized grant, const Then<kv::Authorized>& then,
+                              bool is_exact) {
+  const kv::Store& system = driver_.replica().store();
+  if (has_copies(system)) return then(std::move(grant));  // the copies stand in for the groups
+  kv::Authorized limited = grant;
+  limited.capacity = remainder_of(grant.capacity, part_.sums().bytes);
+  const kv::Token* const token = system.tokens().all().find(grant.by);
+  if (token == nullptr || token->bytes == 0 || !has_one_store_level())
+    return then(std::move(limited));
+  const std::uint64_t needed = system.stamps().weight(grant.by) + kv::lease_weight;
+  read_bytes_in_groups(is_exact, [=, this, quota = token->bytes](TokenBytes&& keys) mutable {
+    if (!keys.is_complete) return then(std::nullopt);
+    const std::uint64_t left = remainder_of(quota, keys.used[grant.by]);
+    // An exact count walks over the moving shards, so only a refusal is worth one.
+    if (left < needed && !is_exact) return limit_grant(std::move(grant), then, true);
+    limited.budget = kv::Budget{left};
+    then(std::move(limited));
+  });
+}
+
+void Coordinator::grant_lease(kv::Authorized grant, const Perform& perform, Gateway::Done done) {
+  limit_grant(std::move(grant),
+              [perform, then = std::move(done)](std::optional<kv::Authorized>&& limited) mutable {
+                if (!limited) return then(kv::Failed{kv::Reason::never_sent});
+                perform(At::store, *std::move(limited), std::move(then));
+              });
 }
 
 std::uint64_t Coordinator::local_bytes() const {
@@ -58,18 +77,35 @@ std::uint64_t Coordinator::local_bytes() const {
 
 void Coordinator::read_token_bytes(std::function<void(TokenBytes&&)> then) {
   if (!has_one_store_level()) return KeyValueService::read_token_bytes(std::move(then));
-  read_map(false, [this, next = std::move(then)](std::optional<groups::ShardMap>&& map) {
-    if (!map) return KeyValueService::read_token_bytes(next);
-    const auto sums = std::make_shared<TokenBytes>(driver_.replica().store().stamps().weights());
-    const auto awaited = std::make_shared<std::size_t>(map->groups.size());
-    const auto add = [sums, awaited, next](groups::Reply&& reply) {
+  read_bytes_in_groups(true, [this, next = std::move(then)](TokenBytes&& sums) {
+    const kv::Store& system = driver_.replica().store();
+    if (!has_copies(system)) {
+      for (const auto& [token, bytes] : system.stamps().weights()) sums.used[token] += bytes;
+    }
+    next(std::move(sums));
+  });
+}
+
+void Coordinator::read_bytes_in_groups(bool is_exact,
+                                       const std::function<void(TokenBytes&&)>& then) {
+  read_map(true, [this, is_exact, then](std::optional<groups::ShardMap>&& map) {
+    if (!map) return then({{}, false});
+    std::vector<groups::GroupId> asked;
+    for (const auto& [id, group] : map->groups) {
+      if (id != groups::map_group && !map->is_forming(id)) asked.push_back(id);
+    }
+    const auto sums = std::make_shared<TokenBytes>();
+    const auto awaited = std::make_shared<std::size_t>(asked.size());
+    const auto add = [sums, awaited, then](groups::Reply&& reply) {
       if (const auto* usage = std::get_if<groups::Usage>(&reply)) {
-        for (const auto& [token, bytes] : usage->of_tokens) (*sums)[token] += bytes;
+        for (const auto& [token, bytes] : usage->of_tokens) sums->used[token] += bytes;
+      } else {
+        sums->is_complete = false;
       }
-      if (--*awaited == 0) next(std::move(*sums));
+      if (--*awaited == 0) then(std::move(*sums));
     };
-    for (const auto& group : map->groups)
-      ask_groups(groups::AskUsage{group.first, kv::the_members, true}, add);
+    for (const groups::GroupId id : asked)
+      ask_groups(groups::AskUsage{id, kv::the_members, is_exact}, add);
   });
 }
 

@@ -57,12 +57,15 @@ class KeyValueService {
                                                                                      : *this;
   }
   // Sizes as the limits count them: on this member, and of each token in the groups that answer.
-  using TokenBytes = FlatMap<kv::TokenId, std::uint64_t>;
+  struct TokenBytes {
+    FlatMap<kv::TokenId, std::uint64_t> used;
+    bool is_complete = true;  // every group has answered
+  };
   [[nodiscard]] virtual std::uint64_t local_bytes() const {
     return driver_.replica().store().stamps().weight();
   }
   virtual void read_token_bytes(std::function<void(TokenBytes&&)> then) {
-    then(TokenBytes(driver_.replica().store().stamps().weights()));
+    then({driver_.replica().store().stamps().weights()});
   }
   virtual void read_backup(const kv::ReadBackup& asked, Gateway::DoneOnce done) {
     gateway_.ask_once(driver_.raft().self(), asked, std::move(done));

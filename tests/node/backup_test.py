@@ -198,6 +198,7 @@ def check_limits(program, ctl_program, folder):
         check(Ctl(ctl_program, [place])("move", "p", "a", "--token", TOKEN).code == 0, "a shard moves")
         check(bytes_used(place) == {"small": 10_000}, "its keys keep their owner", bytes_used(place))
         check(ask(place, "POST", "/v1/leases?ttl=60", None, small).status == 507, "the quota covers leases")
+        check(ask(place, "PUT", f"/v1/kv/{owned[0]}?ttl=60", b"v" * 736, small).status == 507, "also those of writes")
         puts = [{"put": key, "value": "v" * 240} for key in ("ax", "mx")]
         check(transact(*puts) == 507, "and transactions over groups")
         check(transact({"delete": owned[0]}, *puts) == 200, "unless they free as much as they add")
@@ -208,6 +209,12 @@ def check_limits(program, ctl_program, folder):
                                 for one in cluster.api.values())), "the metric counts all groups")
         admin(place, "DELETE", f"/v1/kv/{stored[0]}")
         check(len(fill(BEARER, "t", 100_000)) == 1, "a delete makes room for any group")
+
+        leaser = add_token(place, "leaser", bytes=10_000)
+        ask(place, "PUT", "/v1/kv/mine", b"v" * 8000, leaser)
+        with concurrent.futures.ThreadPoolExecutor(18) as pool:
+            statuses = set(pool.map(lambda _: ask(place, "POST", "/v1/leases?ttl=600", None, leaser).status, range(18)))
+        check(statuses == {200, 507} and bytes_used(place)["leaser"] <= 10_000, "concurrent grants share the quota")
 
 
 def check_lost_group(program, ctl_program, folder):

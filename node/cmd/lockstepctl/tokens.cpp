@@ -68,6 +68,8 @@ void print_tokens(const TokensJson& said) {
                     roles_text(token)});
   }
   print_columns(rows);
+  if (said.contains("incomplete"))
+    fmt::print(stderr, "warning: USED omits groups that did not answer; see lockstepctl groups\n");
 }
 
 int show_tokens(const Common& common) {
