@@ -95,8 +95,13 @@ std::optional<Call> Errand::last(Call call) {
 std::optional<Call> Errand::next(std::optional<Outcome> outcome) {
   if (ends_) return std::nullopt;
   switch (duty_.kind) {
-    case Duty::Kind::recall:
     case Duty::Kind::steer:
+      if (!outcome && level_ >= one_store_level) {
+        if (++timeouts_ < timeouts_before_cancel) return first();
+        return last(ChangeMap{CancelMove{move_.range.from, move_.number}});
+      }
+      [[fallthrough]];
+    case Duty::Kind::recall:
       if (told<Done>(outcome) != nullptr) return last(Publish{move_.number});
       break;
     case Duty::Kind::clean:

@@ -45,6 +45,9 @@ struct Duty {
 [[nodiscard]] std::vector<Duty> duties_of(GroupId group, const State& state,
                                           kv::Revision old_locks);
 
+// A move is cancelled when its target has not answered for this many times Config::patience().
+inline constexpr std::uint32_t timeouts_before_cancel = 50;
+
 class Errand {
  public:
   // REQUIRES: a duty of that state, to touch the group, or to divide a shard of its map.
@@ -83,6 +86,7 @@ class Errand {
   std::optional<ChangeMap> claim_;  // of a forming group
 
   Move move_;
+  std::uint32_t timeouts_ = 0;  // in a row, at the move's target
   Cursor cursor_;
   std::optional<Instant> resumed_;   // after the latest rest
   std::uint64_t fetched_bytes_ = 0;  // of the latest piece's values

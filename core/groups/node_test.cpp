@@ -398,5 +398,23 @@ TEST_CASE_FIXTURE(WatchedNodes, "a token's quota is enforced over a cut link bet
   CHECK(relays == 0);
 }
 
+TEST_CASE_FIXTURE(ThreeNodes, "a move to an unavailable group is cancelled after a while") {
+  ask(ChangeMap{CreateGroup{"lost", {NodeId(3)}}}, seconds(3));
+  const GroupId lost = seats[2].node.groups().back();
+  for (const NodeId other : {NodeId(1), NodeId(2)}) cut_links.insert({other, NodeId(3)});
+  ask(ChangeMap{MoveShard{"", lost}});
+  CHECK(std::get<MapChanged>(ask(ChangeMap{CancelMove{"", MapNumber(1)}})).refusal ==
+        NoChange::not_cancellable);
+  const ShardMap& map = seats[0].node.replica(map_group)->state().map();
+  run(config.patience() * (timeouts_before_cancel - 1));
+  CHECK_FALSE(map.is_reversal(map.moves.at(0)));
+  run(config.patience() * 2);
+  CHECK(map.is_reversal(map.moves.at(0)));
+  cut_links.clear();
+  run(seconds(3));
+  CHECK(map.moves.empty());
+  CHECK(map.shards.find("")->group == GroupId(1));
+}
+
 }  // namespace
 }  // namespace lockstep::groups

@@ -170,7 +170,8 @@ std::optional<NoChange> grant(ShardMap& map, const CancelMove& wish) {
   };
   if (std::any_of(map.moves.begin(), map.moves.end(), is_cancelled)) return std::nullopt;
   const PendingMove* const pending = map.move_of(shard.from);
-  if (pending == nullptr || pending->published || pending->move.from == system_group)
+  if (pending == nullptr || pending->published || pending->move.from == system_group ||
+      (wish.move != MapNumber{} && wish.move != pending->move.number))
     return NoChange::not_cancellable;
   map.moves.push_back({{++map.number, shard, pending->move.to, pending->move.from}});
   map.balancing = false;

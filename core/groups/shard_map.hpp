@@ -200,9 +200,13 @@ struct Vacate {
 
 // Also stops balancing. A move whose shard is already frozen finishes instead.
 struct CancelMove {
-  std::string key;  // any key of the shard
+  std::string key;      // any key of the shard
+  MapNumber move = {};  // only this move; 0: any
   static constexpr std::string_view name = "cancel_move";
-  static constexpr void fields(auto& self, auto&& visit) { visit("key", self.key); }
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("key", self.key);
+    visit("move", self.move);
+  }
   friend bool operator==(const CancelMove&, const CancelMove&) = default;
 };
 // Adds a spare group, on those of `nodes` that hold the fewest replicas.

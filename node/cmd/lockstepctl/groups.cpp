@@ -89,15 +89,15 @@ int show_groups(const Common& common) {
                                                                                : exit_failed;
 }
 
-bool has_key(const MapJson& range, const MapJson& cancellation) {
-  const std::string key = node::bytes_in(cancellation, "cancel").value();
+bool has_key(const MapJson& range, const MapJson& wish, const char* field) {
+  const std::string key = node::bytes_in(wish, field).value();
   const auto to = node::bytes_in(range, "to");
   return node::bytes_in(range, "from") <= key && (!to || key < *to);
 }
 
 std::string owner_of(const MapJson& map, const MapJson& cancellation) {
   for (const MapJson& shard : map.at("shards")) {
-    if (has_key(shard, cancellation)) return shard.at("group");
+    if (has_key(shard, cancellation, "cancel")) return shard.at("group");
   }
   return "";
 }
@@ -109,11 +109,17 @@ std::string still_to_do(const MapJson& map, const MapJson& wish, std::uint64_t n
   for (const MapJson& move : map.at("moves")) {
     if (wish.contains("shard") && move.at("source") == "store")
       return "the keys move to the first group";
-    if (node::bytes_in(wish, "cancel") && move.at("step") == "cancelling" && has_key(move, wish))
+    if (node::bytes_in(wish, "cancel") && move.at("step") == "cancelling" &&
+        has_key(move, wish, "cancel"))
       return "the move's source has to confirm";
-    if (balances ||
-        (wish.contains("to") && move.at("target") == wish["to"] && move.at("number") <= number))
-      return fmt::format("{} move to {}", keys_text(move), move.value("target", ""));
+    const std::string target = move.value("target", "");
+    const bool is_own = wish.value("to", "") == target && has_key(move, wish, "move");
+    if ((balances || is_own) && move.at("step") == "cancelled" && move.at("number") > number)
+      throw Stop(exit_failed, fmt::format("the move of {} to {} was cancelled; if that group is "
+                                          "unavailable, start its members or delete the group",
+                                          keys_text(move), target));
+    if (balances || (is_own && move.at("number") <= number))
+      return fmt::format("{} move to {}", keys_text(move), target);
   }
   for (const MapJson& group : map.at("groups")) {
     if (group.at("changing") == true && wish.value("create", "") == group.value("name", ""))
