@@ -51,7 +51,6 @@ void CutReader::hear_keys(CutCall& call, const std::string& part) {
   }
   if (!wire::decode_into(part, part_)) return end();
   merged_.filter(call.group, part_);
-  if (part_.empty()) return read();
   status_ = Status::has_part;
 }
 
@@ -84,7 +83,7 @@ void CutReader::resume() { begin_round(CutStep::resume); }
 void CutReader::read() {
   if (calls_.empty()) {
     part_ = merged_.next_write();
-    status_ = Status::has_part;
+    status_ = part_.empty() ? Status::complete : Status::has_part;
     return;
   }
   CutCall& call = calls_.begin()->second;

@@ -21,6 +21,7 @@ class CutReader {
     paused,    // all groups have paused: begin the scan of the system group, then resume()
     ready,     // merged() is valid: read()
     has_part,  // take_part()
+    complete,  // all parts are taken: end()
     ended      // by end(), or because a group failed
   };
 
@@ -33,7 +34,9 @@ class CutReader {
 
   void resume();
   void read();
-  [[nodiscard]] std::vector<kv::Saved> take_part();  // empty at the end
+  // A part is empty where a group holds the extra copy of a moving shard. Such parts are passed on,
+  // so that neither the client nor the other groups' scans time out meanwhile.
+  [[nodiscard]] std::vector<kv::Saved> take_part();
   // While it is ready, more often than Config::backup_timeout.
   void keep();
   void end();

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <deque>
 
+#include "core/groups/cut_reader.hpp"
 #include "core/groups/founding.hpp"
 #include "core/wire/codec.hpp"
 
@@ -414,6 +415,35 @@ TEST_CASE_FIXTURE(ThreeNodes, "a move to an unavailable group is cancelled after
   run(seconds(3));
   CHECK(map.moves.empty());
   CHECK(map.shards.find("")->group == GroupId(1));
+}
+
+TEST_CASE("a backup stays alive while it skips the copy of an arriving shard") {
+  ThreeNodes nodes(100'000);
+  for (kv::Serial serial(1); serial <= kv::Serial(40); ++serial) {
+    const kv::Put put{std::to_string(serial.value()), std::string(32'000, 'v')};
+    nodes.ask(kv::ClientRequest{kv::SessionId(1), serial, serial, put});
+  }
+  nodes.ask(ChangeMap{MoveShard{"", GroupId(8)}}, seconds(10));
+  REQUIRE_FALSE(nodes.seats[0].node.replica(GroupId(8))->state().shards().serves(""));
+  using enum CutReader::Status;
+  CutReader reader(1);
+  kv::Store restored;
+  while (reader.status() != complete) {
+    REQUIRE(reader.status() != ended);
+    if (reader.status() == paused) reader.resume();
+    if (reader.status() == has_part) restored.restore(reader.take_part());
+    if (reader.status() == ready) {
+      reader.keep();
+      reader.read();
+    }
+    for (const Request& request : reader.take_requests()) {
+      const auto* const call = std::get_if<CutCall>(&request);
+      const bool is_slow =
+          call != nullptr && call->group == GroupId(8) && call->step == CutStep::read;
+      reader.hear(nodes.ask(request, is_slow ? milliseconds(600) : Duration()));
+    }
+  }
+  CHECK(restored.data().size() == 40);
 }
 
 }  // namespace

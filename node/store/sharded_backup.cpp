@@ -38,9 +38,10 @@ void ShardedBackup::advance() {
     const auto part = std::exchange(system_part_, std::nullopt);
     part ? reply_with_system_part(*part) : fetch_system_part();
   } else if (status == CutStatus::has_part) {
-    const auto part = reader_.take_part();
-    if (part.empty()) reader_.end();
-    reply_with(part, part.empty());
+    reply_with(reader_.take_part(), false);
+  } else if (status == CutStatus::complete) {
+    reader_.end();
+    reply_with({}, true);
   }
   send_requests();
 }

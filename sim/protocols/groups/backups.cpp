@@ -45,8 +45,8 @@ void Backups::advance() {
       reader_.resume();
     } else if (reader_.status() == Status::ready) {
       reader_.read();
-    } else if (auto part = reader_.take_part(); !part.empty()) {
-      restored_.restore(std::move(part));
+    } else if (reader_.status() == Status::has_part) {
+      restored_.restore(reader_.take_part());
     } else {
       judge();
       reader_.end();
