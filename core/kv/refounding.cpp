@@ -33,15 +33,17 @@ raft::Record Refounding::begin(raft::Member member, raft::ClusterId cluster,
 }
 
 raft::Record Refounding::add(std::vector<Saved>&& part, const std::set<LeaseId>& kept) {
-  std::erase_if(part, [](const Saved& saved) {
+  std::erase_if(part, [&kept](const Saved& saved) {
     return std::holds_alternative<SavedSession>(saved) ||
            std::holds_alternative<SavedVersion>(saved) ||
            std::holds_alternative<SavedOwner>(saved) ||
-           std::holds_alternative<SavedBoundLeases>(saved);
+           (kept.empty() && std::holds_alternative<SavedBoundLeases>(saved));
   });
   for (Saved& saved : part) {
     // A token took an entry, so the old cluster's numbers are below this index.
     if (auto* fences = std::get_if<Fences>(&saved)) fences->begin_anew(index_.value());
+    if (auto* bound = std::get_if<SavedBoundLeases>(&saved))
+      std::erase_if(bound->leases, [&kept](LeaseId id) { return !kept.contains(id); });
     // A lock may have changed hands since: its earlier holder must not go on with it.
     if (auto* one = std::get_if<SavedLease>(&saved); one != nullptr && !kept.contains(one->id))
       one->lease = {Duration{}, one->lease.owner};

@@ -273,7 +273,7 @@ void Store::begin_scan(Purpose purpose) {
   guarded_.begin_scan(purpose);
   for (const auto& [id, owner] : owners_) others.emplace_back(SavedOwner{id, owner});
   leases_.save(others);
-  if (purpose == for_snapshot) leases_.save_bound(others);  // a restore ends all leases
+  if (purpose == for_snapshot || leases_.has_bound()) leases_.save_bound(others);
   tokens_.save(others);
   if (purpose == for_snapshot) save_handover(others);
   stamps_.begin_scan(purpose);

@@ -2,6 +2,7 @@
 #include <charconv>
 #include <optional>
 
+#include "core/wire/codec.hpp"
 #include "node/api/api.hpp"
 
 namespace lockstep::node {
@@ -13,6 +14,18 @@ bool read_parameter(const net::HttpRequest& request, const char* name, std::uint
   if (text == nullptr) return true;
   const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
   return error == std::errc() && end == text->data() + text->size();
+}
+
+// Older versions of lockstepctl cannot read these records.
+void omit_bound_leases(kv::BackupPart& part) {
+  auto saved = wire::decode<std::vector<kv::Saved>>(part.state.view());
+  const auto is_mark = [](const kv::Saved& one) {
+    return std::holds_alternative<kv::SavedBoundLeases>(one);
+  };
+  if (!saved || std::erase_if(*saved, is_mark) == 0) return;
+  std::string state;
+  wire::encode(*saved, state);
+  part.state = std::move(state);
 }
 
 net::HttpResponse backup_response(const std::optional<kv::Reply>& reply) {
@@ -76,7 +89,12 @@ void Api::read_backup(Exchange& exchange) {
         "this member has not learned the commit index from a leader since it started; use another "
         "member, or stop this one and copy its data directory for lockstepctl recover"));
   const kv::ReadBackup asked{name, part, raft::LogIndex(after)};
-  const auto done = [answer](std::optional<kv::Reply>&& reply) { answer(backup_response(reply)); };
+  const bool wants_bound = exchange.request.parameter("bound_leases") != nullptr;
+  const auto done = [answer, wants_bound](std::optional<kv::Reply>&& reply) {
+    auto* const read = reply ? std::get_if<kv::BackupPart>(&*reply) : nullptr;
+    if (read != nullptr && !wants_bound) omit_bound_leases(*read);
+    answer(backup_response(reply));
+  };
   wants_keys ? service().read_backup(asked, done) : gateway_.ask_once(config_.id, asked, done);
 }
 

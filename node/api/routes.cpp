@@ -131,7 +131,7 @@ constexpr Route table[] = {
      [](Api& api, Exchange& e) { api.read_index(e); }},
     {"POST", "/v1/admin/backup", Caller::admin, no_body,
      "Read the next part of a point-in-time backup of this member",
-     [](Api& api, Exchange& e) { api.read_backup(e); }, "name after part without_keys"},
+     [](Api& api, Exchange& e) { api.read_backup(e); }, "name after part without_keys bound_leases"},
     {"POST", "/v1/admin/backup/messages", Caller::admin, any_body,
      "Read the next page of this member's message log for a backup",
      [](MessagesService& log, Exchange& e) { e.answer(log.read_backup(e.request.body)); }},

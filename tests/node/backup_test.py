@@ -136,7 +136,7 @@ def check_restore_and_recover(program, ctl_program, folder):
         await_groups(old)
         shop = add_token(first, "shop", bytes=2_000_000)
         check(all(ask(first, "PUT", f"/v1/kv/{key}", large[key], shop).status == 200 for key in large), "puts")
-        admin(first, "PUT", "/v1/kv/rented?ttl=600", "kept")
+        lease = admin(first, "PUT", "/v1/kv/rented?ttl=600", "kept").headers["Lockstep-Lease"]
         check(post(first, "before") and until(lambda: messages(first)), "a message")
         fence, used, old_epoch = take_lock(first), bytes_used(first), until(lambda: epoch(first))
         trail = until(lambda: audit_hashes(old))
@@ -156,6 +156,8 @@ def check_restore_and_recover(program, ctl_program, folder):
         check(until(lambda: has_three_voters(new.api[1])), "members are added", new.ctl("members"))
         check_state(new, groups=5)
         check(value(new.api[2], "rented") == b"kept", "--keep-leases keeps a key with a TTL")
+        admin(new.api[2], "DELETE", "/v1/kv/rented")
+        check(until(lambda: admin(new.api[2], "GET", f"/v1/leases/{lease}").status == 404), "whose lease ends with it")
 
     said = old.ctl("recover", "--from", old.data(1), "--from", old.data(2))
     check("nothing has to be recovered" in said.out, "a majority of every group needs no recovery", said)

@@ -48,16 +48,19 @@ def check_sharded(build, released):
 
 
 def check_plain(build, released):
-    with started(released, released) as (cluster, _):
+    with started(released, released) as (cluster, old_ctl):
         ctl, place = new_ctl(build, cluster), cluster.api[1]
         until(lambda: ask(place, "GET", "/v1/kv?forward=1").status == 200)
         change(ctl, "put", "k", "v")
+        change(ctl, "backup", released / "of-old-members")
         keys = listed(place)
         for node in cluster.api:
             upgrade(build, cluster, node)
         check("upgrade --finish" in ctl("shard", 2).err, "sharding has to wait for the new level")
         with Counter(place, "count"):
             change(ctl, "upgrade", "--finish")
+            check(ask(place, "PUT", "/v1/kv/bound?ttl=600&forward=1", b"").status == 200, "a write creates a lease")
+            change(old_ctl, "backup", released / "by-old-client")
             change(ctl, "shard", 2)
         check(keys and listed(place) == keys, "the key keeps its ETag")
 

@@ -1,6 +1,7 @@
 // `lockstepctl backup` and `restore`: the store at one moment as a file, and a new cluster of that.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <ctime>
 #include <filesystem>
@@ -126,12 +127,19 @@ void write_without_keys(BackupWriter& writer, std::string_view state, const Plac
   if (!part->empty()) writer.add(encoded);
 }
 
+bool has_bound_leases(std::string_view state) {
+  const auto part = wire::decode<std::vector<kv::Saved>>(state);
+  return part && std::any_of(part->begin(), part->end(), [](const kv::Saved& one) {
+           return std::holds_alternative<kv::SavedBoundLeases>(one);
+         });
+}
+
 // False: the cluster is sharded and cannot take a consistent cut yet, so `keys` must be given.
 bool copy_store(const Common& common, const BackupWords& words, const Place& place,
                 const std::string& cluster, BackupWriter& writer, std::optional<AllKeys> keys) {
-  const std::string target =
-      fmt::format("/v1/admin/backup?name={}&after={}{}", node::true_random(),
-                  words.local ? 0 : read_index(common, place), keys ? "&without_keys" : "");
+  const std::string target = fmt::format("/v1/admin/backup?name={}&after={}{}", node::true_random(),
+                                         words.local ? 0 : read_index(common, place),
+                                         keys ? "&without_keys" : "&bound_leases");
   for (std::uint64_t number = 0;; ++number) {
     const Order order{.place = place, .target = fmt::format("{}&part={}", target, number)};
     const Answer answer = insist(common, order);
@@ -145,6 +153,7 @@ bool copy_store(const Common& common, const BackupWords& words, const Place& pla
       if (keys) write_keys(writer, std::exchange(*keys, {}));
     }
     if (part->state.empty()) return true;
+    if (has_bound_leases(part->state.view())) writer.require_format_2();
     keys ? write_without_keys(writer, part->state.view(), place) : writer.add(part->state.view());
   }
 }
