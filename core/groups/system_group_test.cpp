@@ -6,7 +6,7 @@ namespace lockstep::groups {
 namespace {
 
 struct PlainStore {
-  kv::Store store;
+  kv::Store store{{.sessions = 4}};
   raft::LogIndex index;
   kv::SessionId session;
 
@@ -45,6 +45,16 @@ TEST_CASE_FIXTURE(PlainStore,
   apply(kv::HandoverStep{kv::FreezeKeys{}});
   CHECK(store.answer_before_freeze(request(1, kv::Transaction{})) ==
         kv::Reply(kv::SessionExpired{kv::Serial(1), session}));
+}
+
+TEST_CASE_FIXTURE(PlainStore, "sessions from before a handover keep up to half of the places") {
+  for (int opened = 0; opened < 3; ++opened) apply(kv::OpenSession{});
+  const std::uint64_t newest = index.value();
+  apply(kv::HandoverStep{kv::FreezeKeys{}});
+  for (int opened = 0; opened < 10; ++opened) apply(kv::OpenSession{});
+  CHECK(store.session_count() == 4);
+  for (const std::uint64_t id : {newest - 1, newest, index.value() - 1, index.value()})
+    CHECK(store.has_session(kv::SessionId(id)));
 }
 
 }  // namespace

@@ -111,9 +111,12 @@ void Store::trim_answers(std::uint64_t limit) {
 
 Reply Store::open(raft::LogIndex index) {
   if (sessions_.size() >= limits_.sessions) {
-    const auto oldest = std::min_element(
-        sessions_.begin(), sessions_.end(),
-        [](const auto& a, const auto& b) { return a.second.last_used < b.second.last_used; });
+    // Sessions from before a handover only look unused. They may keep half of the places.
+    auto first = sessions_.lower_bound(SessionId(handover_.frozen_at.value()));
+    if (first - sessions_.begin() > limits_.sessions / 2) first = sessions_.begin();
+    const auto oldest = std::min_element(first, sessions_.end(), [](const auto& a, const auto& b) {
+      return a.second.last_used < b.second.last_used;
+    });
     forget(oldest->second.answers, oldest->second.answers.end());
     owners_.erase(oldest->first);
     sessions_.erase(oldest, std::next(oldest));
