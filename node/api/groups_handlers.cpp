@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "core/groups/config.hpp"
-#include "core/groups/system_group.hpp"
 #include "node/api/api.hpp"
 #include "node/api/groups_requests.hpp"
 #include "node/api/groups_responses.hpp"
@@ -109,19 +108,15 @@ void Api::shard_cluster(const Json& asked, const Exchange& exchange) {
   wanted.count = *wanted_count;
   wanted.replicas = config_.groups.replicas;
   wanted.split_bytes = config_.groups.split_bytes;
-  Founding founding = founding_of(wanted, cluster.voters);
-  groups::begin_with_conversion(founding.map);
-  kv::BeginHandover begin;
-  wire::encode(founding, begin.bootstrap);
   // Only the first request takes effect, and the store shows which one that was.
-  const auto outcome = [this, count = founding.map.groups.size()] {
+  const auto outcome = [this, count = wanted.count] {
     const auto first = wire::decode<Founding>(driver_.replica().store().handover().bootstrap);
     if (!first) return answers::failed("the store did not take the request; it is safe to retry");
-    if (first->map.groups.size() != count) return refused(409, already_sharded);
+    if (first->map.groups.size() - 1 != count) return refused(409, already_sharded);
     return answers::json(202, {{"outcome", "begun"}, {"number", 1}});
   };
   gateway_.ask_once(
-      driver_.raft().leader(), kv::HandoverStep{std::move(begin)},
+      driver_.raft().leader(), conversion_to(wanted, cluster.voters),
       [this, outcome, answer = exchange.answer](std::optional<kv::Reply>&& reply) {
         if (!reply || std::holds_alternative<kv::LeadershipLost>(*reply))
           return answer(answers::unknown("the store has lost its leader; it is safe to retry"));

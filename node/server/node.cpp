@@ -208,8 +208,13 @@ void Node::look_at_groups() const {
   const raft::ClusterId id = driver_.raft().configuration().cluster;
   const bool wants_groups = config_.groups.is_on();
   if (id != raft::ClusterId()) {
-    if ((wants_groups || config_.listen_agenda) && !has_groups(id) &&
-        !services_.find<GroupsService>()->is_founded())
+    if (has_groups(id) || services_.find<GroupsService>()->is_founded()) return;
+    if (wants_groups && coordinator_.is_restoring())
+      log_.info(
+          "the restored cluster becomes sharded when it has enough voters, including all in "
+          "groups.members; add them, or lower groups.replicas",
+          {{"voters_needed", config_.groups.replicas}});
+    else if (wants_groups || config_.listen_agenda)
       log_.warning(
           "groups.* and listen.agenda have no effect until the cluster is sharded; run lockstepctl "
           "shard");

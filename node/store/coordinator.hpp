@@ -16,6 +16,7 @@
 #include "node/store/groups_service.hpp"
 #include "node/store/key_value_service.hpp"
 #include "node/store/lease_collector.hpp"
+#include "node/store/restored_layout.hpp"
 
 namespace lockstep::node {
 
@@ -46,6 +47,7 @@ class Coordinator final : public KeyValueService {
   void read_backup(const kv::ReadBackup& asked, Gateway::DoneOnce done) override;
 
   void end_of_burst();
+  [[nodiscard]] bool is_restoring() const { return restored_.is_pending(); }
 
  private:
   enum class At : std::uint8_t { store, groups };
@@ -96,6 +98,7 @@ class Coordinator final : public KeyValueService {
   bool founds_ = false, asks_ = false;  // under way
   std::set<std::string> unheld_;        // of groups.hold
   LeaseCollector leases_;
+  RestoredLayout restored_{config_, driver_, gateway_, part_, log_};
   Instant looks_next_;
   Instant probes_next_, connected_until_;
   std::shared_ptr<ShardedBackup> backup_;

@@ -13,6 +13,7 @@ void Coordinator::end_of_burst() {
   const kv::Handover& handover = driver_.replica().store().handover();
   // The log names a level only when all members can read it, even before that entry is committed.
   part_.reach(cluster.level);
+  if (restored_.is_pending()) restored_.advance(net::now());
   if (!has_groups(cluster.cluster) && !handover.has_begun()) return;
   if (!part_.is_founded()) return found();
   const Instant now = net::now();

@@ -5,6 +5,8 @@
 #include <string>
 
 #include "core/groups/founding.hpp"
+#include "core/groups/system_group.hpp"
+#include "core/wire/codec.hpp"
 
 namespace lockstep::node {
 
@@ -32,6 +34,14 @@ Founding founding_of(const GroupsConfig& config, const Seats& nodes) {
   }
   groups::deal(map, all, std::min<std::size_t>(config.replicas, all.size()));
   return founding;
+}
+
+kv::HandoverStep conversion_to(const GroupsConfig& config, const Seats& nodes) {
+  Founding founding = founding_of(config, nodes);
+  groups::begin_with_conversion(founding.map);
+  kv::BeginHandover begin;
+  wire::encode(founding, begin.bootstrap);
+  return {std::move(begin)};
 }
 
 }  // namespace lockstep::node

@@ -28,6 +28,8 @@ namespace lockstep::node {
 inline constexpr const char* founding_key = "groups";
 // The file in a data directory that keeps a copy of the Founding.
 inline constexpr const char* first_map = "first_map";
+// The file that `restore` and `recover` leave in a data directory (restored_layout.hpp).
+inline constexpr const char* restored_file = "restored";
 
 struct Founding {
   groups::ShardMap map;
@@ -42,5 +44,7 @@ struct Founding {
 
 // REQUIRES: config.is_on(), and a node.
 [[nodiscard]] Founding founding_of(const GroupsConfig& config, const Seats& nodes);
+// The request that gives a plain cluster those groups, with all keys in one of them.
+[[nodiscard]] kv::HandoverStep conversion_to(const GroupsConfig& config, const Seats& nodes);
 
 }  // namespace lockstep::node

@@ -113,12 +113,17 @@ def check_restore_and_recover(program, ctl_program, folder):
     def epoch(place):
         return admin(place, "GET", "/v1/election/status").json().get("epoch", 0)
 
-    def check_state(cluster, groups):
+    def check_state(cluster, groups, shards):
         place = cluster.api[1]
-        said = cluster.ctl("shard", groups)
-        check(said.code == 0, "the new cluster is sharded", said)
+
+        def layout():
+            now = admin(place, "GET", "/v1/groups?map").json()
+            return now.get("moves") == [] and ([len(one["members"]) for one in now["groups"]],
+                                               {one["from"]: one["group"] for one in now["shards"]})
+        check(until(lambda: layout() == ([len(cluster.processes)] * (groups + 1), shards)),
+              "the new cluster has the configured groups, with replicas on all members", layout())
+        check(until(lambda: not (cluster.data(1) / "restored").exists()), "later starts leave the shards alone")
         await_groups(cluster)
-        check(len(admin(place, "GET", "/v1/groups").json()["groups"]) == groups + 1, "into any number of groups")
         check(all(ask(place, "GET", f"/v1/kv/{key}", None, shop).body == large[key] for key in large),
               "keys and tokens are restored")
         check(until(lambda: bytes_used(place) == used), "and so is the owner of each key", bytes_used(place))
@@ -145,7 +150,7 @@ def check_restore_and_recover(program, ctl_program, folder):
         check(until(lambda: admin(first, "GET", "/v1/status").json()["kv"]["keys"] == 11), "member 1 has all keys")
 
     (folder / "restored").mkdir()
-    new = Full(program, ctl_program, folder / "restored", size=1)
+    new = Full(program, ctl_program, folder / "restored", size=1, more=["--groups.shards", "=w,b=x,n=y,q=z"])
     said = new.ctl("restore", folder / "backup", "--data", new.data(1), "--keep-leases")
     check(said.code == 0, "a restore", said)
     for node in (2, 3):
@@ -154,7 +159,7 @@ def check_restore_and_recover(program, ctl_program, folder):
         await_groups(new)
         new.join(new.ctl("members", "add", new.place(2), new.place(3)))
         check(until(lambda: has_three_voters(new.api[1])), "members are added", new.ctl("members"))
-        check_state(new, groups=5)
+        check_state(new, groups=4, shards={"": "w", "b": "x", "n": "y", "q": "z"})
         check(value(new.api[2], "rented") == b"kept", "--keep-leases keeps a key with a TTL")
         admin(new.api[2], "DELETE", "/v1/kv/rented")
         check(until(lambda: admin(new.api[2], "GET", f"/v1/leases/{lease}").status == 404), "whose lease ends with it")
@@ -163,10 +168,11 @@ def check_restore_and_recover(program, ctl_program, folder):
     check("nothing has to be recovered" in said.out, "a majority of every group needs no recovery", said)
     said = old.ctl("recover", "--from", old.data(1), "--yes")
     check(said.code == 0 and "without a majority" in said.out, "one member of three is recovered", said)
-    old.api, old.processes, old.members, old.more = {1: first}, {}, f"1={old.peer[1]}/{first}", []
+    old.api, old.processes, old.members = {1: first}, {}, f"1={old.peer[1]}/{first}"
+    old.more = ["--groups.count", "2", "--groups.replicas", "1"]
     with old:
         await_groups(old)
-        check_state(old, groups=2)
+        check_state(old, groups=2, shards={"": "g1"})
         check(admin(first, "GET", "/v1/kv/rented").status == 404, "leases end by default")
 
 

@@ -234,9 +234,10 @@ def check_growth_and_backup(build, folder):
         check(counted and counted == [b"%d" % (n + 1) for n in range(len(counted))], "as it was at one time", counted)
         check(ask(anew.api[1], "GET", "/v1/groups").status == 404, "in one group")
         stop(anew, 1)
-        anew.words = lambda node: words
+        anew.words = lambda node: (*words, "--groups.replicas", "1")
         anew.start(1)
         check(until(lambda: ask(anew.api[1], "GET", "/v1/kv/k000").status == 200), "groups.* hides no keys later")
+        check("no effect until the cluster is sharded" in anew.log(1), "and converts nothing after the first start")
 
 
 def check_example(build, folder):

@@ -251,7 +251,7 @@ int restore(const Common& common, const BackupWords& words) {
         "{} is member {} of a new cluster of that name. Start it, then add the other members, each "
         "with an empty data directory: lockstepctl members add ID=PEER/API ID=PEER/API\n",
         words.data, words.id);
-    fmt::print("The new cluster is not sharded. To shard it: lockstepctl shard COUNT\n");
+    fmt::print("{}\n", advice_on_sharding);
   }
   return exit_ok;
 }

@@ -7,6 +7,7 @@
 #include "core/advanced_bully/records.hpp"
 #include "core/groups/founding.hpp"
 #include "core/wire/codec.hpp"
+#include "net/storage/folder.hpp"
 #include "node/services/records.hpp"
 #include "node/store/groups_bootstrap.hpp"
 #include "node/system/true_random.hpp"
@@ -91,6 +92,8 @@ void NewCluster::finish() {
   }
   append_record(store_, records_.finish());
   drop_groups();
+  net::storage::replace_file(net::real_files(), folder_, node::restored_file,
+                             "groups.* has not been applied yet\n");
 }
 
 // In the same write as the store's last record, so that the keys are never in both or in neither.

@@ -6,7 +6,7 @@
 // a reader of the log where it was.
 //
 // Until finish() a folder that had a log is what it was, and one that had none starts no node.
-// The new cluster is not sharded. Throws net::StorageFailed, or an error of the audit database.
+// The new cluster begins plain. Throws net::StorageFailed, or an error of the audit database.
 #pragma once
 
 #include <optional>
@@ -22,6 +22,10 @@
 #include "node/services/kinds.hpp"
 
 namespace lockstep::ctl {
+
+inline constexpr const char* advice_on_sharding =
+    "If this member starts with groups.count or groups.shards, the cluster becomes sharded as soon "
+    "as it has groups.replicas voters";
 
 class NewCluster {
  public:

@@ -174,8 +174,7 @@ int recover(const RecoverWords& words) {
       "Member {} is now a single-node cluster. Start it, then add the other members, each with an "
       "empty data directory: lockstepctl members add ID=PEER/API ID=PEER/API\n",
       newest.log.node);
-  if (is_sharded)
-    fmt::print("The new cluster is not sharded. To shard it: lockstepctl shard COUNT\n");
+  if (is_sharded) fmt::print("{}\n", advice_on_sharding);
   return exit_ok;
 }
 
