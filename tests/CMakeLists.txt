@@ -204,6 +204,7 @@ foreach(script backup election fencing file_network files groups guests members 
   cluster_test(node.${script} default node/${script}_test.py)
 endforeach()
 cluster_test(node.reshape default node/reshape_test.py)
+cluster_test(node.group_outages full node/group_outages_test.py)
 cluster_test(node.rolling_upgrade full node/rolling_upgrade_test.py)
 cluster_test(node.released_kit default node/released_kit_test.py BUILDS lockstep)
 cluster_test(released.interface default released/interface_test.py BUILDS lockstep lockstep-bench-node PACKAGES plot)

@@ -77,6 +77,12 @@ std::string obstacle_of_groups(const ReconfigurationVotes& all) {
 
 }  // namespace
 
+void require_vote_of_groups(std::vector<ReconfigurationVote>& votes) {
+  const auto is_of_groups = [](const auto& vote) { return vote.service == ServiceId::groups; };
+  if (std::none_of(votes.begin(), votes.end(), is_of_groups))
+    votes.push_back({ServiceId::groups, false, 0, ""});
+}
+
 std::string obstacle_to_step(const Roster& roster, const Seats& next,
                              const ReconfigurationVotes& opinions) {
   std::string why = obstacle_of(ServiceId::election, roster, next, opinions);

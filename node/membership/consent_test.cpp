@@ -58,5 +58,14 @@ TEST_CASE("a joint roster waits for the consent alone") {
   CHECK(step.obstacle().empty());
 }
 
+TEST_CASE("during a conversion no voter leaves before the groups run and consent") {
+  Step step;
+  for (const NodeId node : {NodeId(1), NodeId(2)}) require_vote_of_groups(step.opinions[node]);
+  CHECK(step.obstacle().starts_with("the group map has no leader"));
+  step.opinions[NodeId(2)] = {{ServiceId::groups, true, 0, ""}};
+  require_vote_of_groups(step.opinions[NodeId(2)]);
+  CHECK(step.obstacle().empty());
+}
+
 }  // namespace
 }  // namespace lockstep::node

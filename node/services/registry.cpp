@@ -138,11 +138,8 @@ std::vector<ReconfigurationVote> ServiceRegistry::opinions(const raft::Consent& 
   for (const auto& hosted : services_) {
     if (auto said = hosted->opinion(RosterNumber(step.after.value()), step.voters))
       all.push_back(*std::move(said));
-    // The groups start shortly after a conversion begins. Their silence until then is no consent.
-    else if (hosted->service() == ServiceId::groups &&
-             driver_.replica().store().handover().has_begun())
-      all.push_back({ServiceId::groups, false, 0, ""});
   }
+  if (driver_.replica().store().handover().has_begun()) require_vote_of_groups(all);
   return all;
 }
 

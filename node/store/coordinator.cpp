@@ -20,7 +20,8 @@ Coordinator::Coordinator(net::asio::io_context& io, const Config& config, StoreD
       part_(part),
       log_(log),
       unheld_(config.groups.hold.begin(), config.groups.hold.end()),
-      leases_(host, gateway, part) {
+      leases_(host, gateway, part),
+      upkeep_(longest_silence_of_groups / 6, config.kv.raft.heartbeat) {
   part_.on_system_message([this](NodeId from, groups::Message&& message) {
     serve_system_group(from, std::move(message));
   });
@@ -222,9 +223,7 @@ std::unique_ptr<Changes> Coordinator::changes() {
 std::optional<bool> Coordinator::reaches_groups() const { return net::now() < connected_until_; }
 
 // Heartbeats do not show that this member can send, so it asks the leader of the map group.
-void Coordinator::probe_groups(Instant now) {
-  if (now < probes_next_) return;
-  probes_next_ = now + longest_silence_of_groups / 6;
+void Coordinator::probe_groups() {
   groups::Request probe = groups::ReadMap{groups::MapNumber(~std::uint64_t{0}), true};
   if (part_.machine().level() >= groups::one_store_level) probe = groups::Tick{};
   ask_groups(std::move(probe), [this](groups::Reply&& reply) {

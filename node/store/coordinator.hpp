@@ -17,6 +17,7 @@
 #include "node/store/key_value_service.hpp"
 #include "node/store/lease_collector.hpp"
 #include "node/store/restored_layout.hpp"
+#include "node/store/upkeep_schedule.hpp"
 
 namespace lockstep::node {
 
@@ -59,7 +60,7 @@ class Coordinator final : public KeyValueService {
   void carry_out_now(kv::Authorized asked, const Perform& perform, Gateway::Done done);
   void ask_in_session(kv::ClientRequest request, Gateway::DoneOnce done);
   void send(At at, kv::Request&& request, Gateway::DoneOnce done);
-  void probe_groups(Instant now);
+  void probe_groups();
   Gateway& lane_for(const kv::Operation& operation);
   Gateway& lane_of(groups::GroupId group);
 
@@ -99,8 +100,8 @@ class Coordinator final : public KeyValueService {
   std::set<std::string> unheld_;        // of groups.hold
   LeaseCollector leases_;
   RestoredLayout restored_{config_, driver_, gateway_, part_, log_};
-  Instant looks_next_;
-  Instant probes_next_, connected_until_;
+  UpkeepSchedule upkeep_;
+  Instant connected_until_;
   std::shared_ptr<ShardedBackup> backup_;
 };
 

@@ -16,14 +16,12 @@ void Coordinator::end_of_burst() {
   if (restored_.is_pending()) restored_.advance(net::now());
   if (!has_groups(cluster.cluster) && !handover.has_begun()) return;
   if (!part_.is_founded()) return found();
-  const Instant now = net::now();
   if (!part_.runs()) return;
-  probe_groups(now);
-  if (now < looks_next_) return;
-  if (!handover.is_copying()) leases_.collect(now);
-  if (!unheld_.empty() && !asks_) ask_for_replicas();
-  // It looks at every lease, and takes no more than a twentieth of the time for that.
-  looks_next_ = now + std::max(config_.kv.raft.heartbeat, (net::now() - now) * 20);
+  const auto probe = [this] { probe_groups(); };
+  upkeep_.run(net::now, probe, [&](Instant now) {
+    if (!handover.is_copying()) leases_.collect(now);
+    if (!unheld_.empty() && !asks_) ask_for_replicas();
+  });
 }
 
 void Coordinator::serve_system_group(NodeId from, groups::Message&& message) {
