@@ -4,9 +4,9 @@
 import json
 import sys
 
-from backup_test import add_token, admin  # sets the path for cluster.py
+from groups_test import started, voters_of  # sets the path for cluster.py
+from backup_test import add_token, admin
 from cluster import TOKEN, Ctl, until
-from groups_test import started, voters_of
 from members_test import run_all
 from node_test import ask, check
 from reshape_test import change, fill
