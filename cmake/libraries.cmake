@@ -41,8 +41,8 @@ function(compile_together)
   endforeach()
 endfunction()
 
-# Moves the files of a target whose path matches REGEX into a unit of their own, where one unit would need more than
-# 1.5 GB of memory. Call it after compile_together.
+# Moves the files of a target whose path matches REGEX into the named unit: to split a unit that would need more than
+# 1.5 GB of memory, or to merge small ones. Call it after compile_together.
 function(compile_apart target unit regex)
   get_target_property(sources ${target} SOURCES)
   list(FILTER sources INCLUDE REGEX "${regex}")

@@ -5,7 +5,8 @@ find_package(ZLIB REQUIRED)
 
 set(libraries lockstep_json fmt::fmt)
 # Every file includes what it uses all the same; the test `headers` checks that.
-set(headers ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h> <deque> <functional> <map> <set> <variant> <vector>)
+set(headers ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h> <deque> <functional> <map> <set> <variant> <vector>
+            <fstream> <sstream> ${CMAKE_CURRENT_SOURCE_DIR}/protocols/protocol.hpp)
 add_precompiled_header(sim_headers HEADERS ${headers} LINKS ${libraries})
 add_precompiled_header(sim_cold_headers COLD HEADERS ${headers} LINKS ${libraries})
 
@@ -81,7 +82,7 @@ sim_part(sim_registry COLD TAKES "protocols/")
 sim_part(sim_fuzz TAKES "fuzz/" USES sim_world)
 sim_part(sim_journal COLD TAKES "journal/" USES protocol_raft core_journal core_store_state)
 sim_part(sim_real COLD TAKES "real/" USES sim_world)
-sim_part(sim_maelstrom COLD BY_FOLDER TAKES "(maelstrom|supervisor)/" USES sim_hosted)
+sim_part(sim_maelstrom COLD TAKES "(maelstrom|supervisor)/" USES sim_hosted)
 sim_part(sim_topology TAKES "topology/")
 sim_part(sim_overview COLD TAKES "report/")
 set(program_sources ${sources})
@@ -122,7 +123,7 @@ target_link_libraries(lockstep_sim PUBLIC lockstep_core ${libraries} PRIVATE ZLI
 # The results folder, and the tables of sweeps, for every program that runs scenarios, and for their tests.
 sim_part(results_run COLD USES sim_world
          TAKES "program/(files_below|interrupts|own_command|progress_log|terminal|version|whole_files|worker_pool|run/(crate|keep_inputs|metrics|recording|results|stamps))[.]")
-sim_part(results_tables COLD BY_FOLDER USES results_run sim_rest
+sim_part(results_tables COLD USES results_run sim_rest
          TAKES "program/(run/kept_scenario|stats/(compared_run|csv_text|grouped|rows)|sweep/(home|judged|plan|rows|shards))[.]")
 add_library(lockstep_results STATIC)
 add_objects(lockstep_results results_run results_tables)
@@ -133,7 +134,8 @@ set_source_files_properties(program/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADE
 # The program as a library, for programs with further protocols in them, and ours.
 sim_part(program_run COLD TAKES "program/(scenario_flags|start|run/(execute|load_simgrid|run))[.]" USES results_run arguments)
 sim_part(program_fuzz COLD TAKES "program/fuzz/" USES program_run results_tables sim_fuzz)
-sim_part(program_rest COLD BY_FOLDER TAKES "program/")
+sim_part(program_rest COLD TAKES "program/")
+compile_apart(lockstep_program_rest measure "/sim/program/(bench|stats|sweep)/")
 add_library(lockstep_program STATIC)
 add_objects(lockstep_program program_run program_fuzz program_rest)
 target_link_libraries(lockstep_program PUBLIC lockstep_results lockstep_command_line)

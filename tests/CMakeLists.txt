@@ -24,7 +24,8 @@ set(json lockstep_json fmt::fmt)
 add_precompiled_header(core_test_headers LINKS lockstep_test_flags
                        HEADERS <doctest/doctest.h> <algorithm> <deque> <functional> <map> <set> <string> <variant> <vector>)
 add_precompiled_header(sim_test_headers LINKS lockstep_test_flags ${json}
-                       HEADERS <doctest/doctest.h> ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h>)
+                       HEADERS <doctest/doctest.h> ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h>
+                               ${PROJECT_SOURCE_DIR}/sim/scenario/scenario.hpp)
 set_target_properties(core_test_headers sim_test_headers PROPERTIES LOCKSTEP_COMPUTES ON)
 
 # What ./lockstep test sanitizers builds: all unit tests and a node, or only what has threads.
@@ -62,6 +63,9 @@ unit_tests(sim HEADERS sim_test_headers LINKS lockstep_results SOURCES ${sources
 # The readers of bundles, without the rest of the program.
 target_sources(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/program/bundle/archive.cpp ${PROJECT_SOURCE_DIR}/sim/program/bundle/contents.cpp)
 compile_together(sim_tests)
+# A unit costs about two seconds before its first test, so small folders share units.
+compile_apart(sim_tests sim_program "/sim/(predict|program|stats|topology)/")
+compile_apart(sim_tests sim_hosted "/sim/(author|fabric|hosted|maelstrom)/")
 add_dependencies(sanitized sim_tests)
 room_tests(sources ${PROJECT_SOURCE_DIR}/allocator)
 unit_tests(allocator HEADERS core_test_headers LINKS lockstep_allocator SOURCES ${sources})
@@ -89,6 +93,7 @@ if(LOCKSTEP_NODE)
   foreach(room api auth store services)
     node_tests(node_${room} node/${room} lockstep_node_server)
   endforeach()
+  compile_apart(node_services_tests node_services "/node/services/(agenda|election|files)/")
   node_tests(node_client clients/cpp lockstep_node_client)
   # A disk that fails and loses its power.
   target_sources(node_membership_tests PRIVATE ${PROJECT_SOURCE_DIR}/net/storage/faulty_files_for_tests_test.cpp)
@@ -99,7 +104,7 @@ if(LOCKSTEP_NODE)
   # What of the bench needs no cluster.
   room_sources(zookeeper ${PROJECT_SOURCE_DIR}/processes/bench/zookeeper)
   target_sources(processes_tests PRIVATE ${PROJECT_SOURCE_DIR}/processes/bench/table.cpp ${zookeeper})
-  compile_together(processes_tests)
+  compile_together(ACROSS_FOLDERS processes_tests)
   add_dependencies(sanitized lockstepd lockstepctl)
   add_dependencies(sanitized_threads net_driver_tests net_http_tests net_storage_tests net_transport_tests
                    node_config_tests node_client_tests node_telemetry_tests lockstepd lockstepctl)
