@@ -76,7 +76,7 @@ std::string member_text(std::string_view object, std::string_view key) {
   return std::string(found);
 }
 
-const Body& member(const Body& object, const std::string& key) {
+const Body& member(const Body& object, std::string_view key) {
   static const Body null;
   const auto found = object.find(key);
   return found == object.end() ? null : *found;

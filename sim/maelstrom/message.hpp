@@ -30,7 +30,7 @@ struct MalformedMessage : std::runtime_error {
 // The text of a member, or "null". REQUIRES: `object` is a JSON object without spaces.
 [[nodiscard]] std::string member_text(std::string_view object, std::string_view key);
 // A member, or null if there is no such member or no object.
-[[nodiscard]] const Body& member(const Body& object, const std::string& key);
+[[nodiscard]] const Body& member(const Body& object, std::string_view key);
 
 // "n3" for 3, and 3 for "n3" and the letter 'n'.
 [[nodiscard]] std::string node_name(std::uint32_t node);
