@@ -439,7 +439,8 @@ TEST_CASE("what Raft sends, persists and notifies passes through in its order") 
 }
 
 TEST_CASE("a snapshot that holds no store is not taken") {
-  const raft::Configuration alone{.voters = {{NodeId(2), raft::FolderId(22)}}};
+  raft::Configuration alone;
+  alone.voters = {{NodeId(2), raft::FolderId(22)}};
   for (const bool good : {false, true}) {
     Replica replica({NodeId(1), raft::FolderId(11)}, {}, 7);
     Replica::Out out;

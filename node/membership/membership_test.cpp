@@ -160,7 +160,7 @@ TEST_CASE("where members are known by their nodes, a second folder does not spea
   CHECK(one.log.messages.size() == 1);
   CHECK(one.membership.refusal_to_finish(one.raft).find("member 3 does not answer") !=
         std::string::npos);
-  one.membership.judge(one.raft, NodeId(3), std::nullopt);
+  CHECK_FALSE(one.membership.judge(one.raft, NodeId(3), std::nullopt).has_value());
   CHECK(one.membership.refusal_to_finish(one.raft).find("runs an older version") !=
         std::string::npos);
   PeerInfo older = one.fresh(3);

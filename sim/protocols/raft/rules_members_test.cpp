@@ -17,7 +17,7 @@ using raft::Term;
 TEST_CASE("leader without votes: while members change both majorities are needed") {
   const auto member = [](std::uint32_t n) { return raft::Member{NodeId(n), raft::FolderId(n)}; };
   const raft::Configuration joint{
-      {member(1), member(2), member(3)}, {member(3), member(4), member(5)}, {}, {}};
+      {member(1), member(2), member(3)}, {member(3), member(4), member(5)}, {}, {}, {}, {}};
   const auto elected = [&](std::vector<std::uint32_t> voters, std::uint64_t folder_of_3) {
     RaftRules rules(5);
     const Instant now;
