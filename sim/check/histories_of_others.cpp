@@ -14,7 +14,7 @@ namespace lockstep::sim {
 
 namespace {
 
-using Outcome = HistoryOperation::Outcome;
+using Status = HistoryOperation::Outcome;
 
 [[noreturn]] void refuse(std::size_t line, const std::string& what) {
   throw HistoryRefused("line " + std::to_string(line) + ": " + what);
@@ -29,7 +29,7 @@ class Assembler {
     operation.verb = "put";
     operation.key = key;
     operation.value = value;
-    operation.outcome = Outcome::ok;
+    operation.outcome = Status::ok;
     add(std::move(operation), Instant());
     history_.back().returned = Instant(1);
   }
@@ -44,7 +44,7 @@ class Assembler {
     add(std::move(operation), tick());
     return history_.back();
   }
-  HistoryOperation& end(std::size_t line, const std::string& process, Outcome outcome) {
+  HistoryOperation& end(std::size_t line, const std::string& process, Status outcome) {
     const auto at = open_.find(process);
     if (at == open_.end()) refuse(line, "process " + process + " has no pending operation");
     HistoryOperation& operation = history_[at->second];
@@ -171,12 +171,12 @@ void start_registers(Assembler& assembler, const std::vector<HistoryOperation>& 
 }
 
 void learn(HistoryOperation& operation, const Edn& value) {
-  operation.swapped = operation.outcome == Outcome::ok;
+  operation.swapped = operation.outcome == Status::ok;
   if (operation.verb == "get") {
     operation.found = value_of(value);
-    if (!operation.found) operation.outcome = Outcome::unknown;
+    if (!operation.found) operation.outcome = Status::unknown;
   }
-  if (operation.verb == "txn" && operation.outcome == Outcome::ok) {
+  if (operation.verb == "txn" && operation.outcome == Status::ok) {
     operation.parts = parts_of(value);
     std::erase_if(operation.parts,
                   [](const HistoryOperation::Part& part) { return !part.writes && !part.value; });
@@ -189,10 +189,10 @@ const Edn& field(const Edn& event, std::string_view key) {
   return *value;
 }
 
-Outcome outcome_of(std::string_view type, std::size_t line, Outcome when_failed) {
-  if (type == ":ok") return Outcome::ok;
+Status outcome_of(std::string_view type, std::size_t line, Status when_failed) {
+  if (type == ":ok") return Status::ok;
   if (type == ":fail") return when_failed;
-  if (type == ":info") return Outcome::unknown;
+  if (type == ":info") return Status::unknown;
   refuse(line, "the type is " + std::string(type) + ", not :invoke, :ok, :fail or :info");
 }
 
@@ -213,7 +213,7 @@ std::vector<HistoryOperation> read_etcd_log(std::string_view text) {
     const bool refused = words[2].is(":cas") && !words[3].is(":timed-out");
     const bool ok = words[1].is(":ok");
     HistoryOperation& operation = assembler.end(
-        line, process, outcome_of(words[1].text, line, refused ? Outcome::ok : Outcome::unknown));
+        line, process, outcome_of(words[1].text, line, refused ? Status::ok : Status::unknown));
     operation.swapped = ok;
     if (ok && operation.verb == "get") operation.found = value_of(words[3]);
   }
@@ -247,7 +247,7 @@ std::vector<HistoryOperation> read_porcupine_kv(std::string_view text) {
       assembler.invoke(event.line, process, std::move(operation));
     } else {
       HistoryOperation& operation =
-          assembler.end(event.line, process, outcome_of(type.text, event.line, Outcome::failed));
+          assembler.end(event.line, process, outcome_of(type.text, event.line, Status::failed));
       if (operation.verb == "get") operation.found = value_of(value);
     }
   }
@@ -275,7 +275,7 @@ std::vector<HistoryOperation> read_jepsen(std::string_view text, ModelName model
       assembler.invoke(event.line, event.process, std::move(*next++));
     else
       learn(assembler.end(event.line, event.process,
-                          outcome_of(event.type, event.line, Outcome::failed)),
+                          outcome_of(event.type, event.line, Status::failed)),
             event.value);
   }
   return assembler.take();

@@ -11,13 +11,13 @@ namespace lockstep::sim {
 
 namespace {
 
-using Outcome = HistoryOperation::Outcome;
+using Status = HistoryOperation::Outcome;
 
 std::optional<std::string_view> view(const std::optional<std::string>& text) {
   return text ? std::optional<std::string_view>(*text) : std::nullopt;
 }
 
-std::string in_quotes(const std::optional<std::string>& text) {
+std::string as_quoted(const std::optional<std::string>& text) {
   if (!text) return "absent";
   return text->size() <= 60
              ? "\"" + *text + "\""
@@ -27,8 +27,8 @@ std::string in_quotes(const std::optional<std::string>& text) {
 }  // namespace
 
 bool says_nothing(const HistoryOperation& operation) {
-  if (operation.outcome == Outcome::failed) return true;
-  if (operation.outcome != Outcome::unknown) return false;
+  if (operation.outcome == Status::failed) return true;
+  if (operation.outcome != Status::unknown) return false;
   return operation.verb == "get" ||
          (operation.verb == "txn" &&
           std::none_of(operation.parts.begin(), operation.parts.end(),
@@ -55,25 +55,25 @@ Cell::Action cell_action(const HistoryOperation& operation, Cell& cell) {
   if (operation.verb == "append") return {Kind::append, 0, cell.number(operation.value)};
   check(operation.verb == "cas", "a key-value operation is put, get, delete, append or cas");
   const std::uint32_t expected = cell.number(view(operation.expected));
-  if (operation.outcome == Outcome::ok && !operation.swapped) return {Kind::no_swap, expected, 0};
+  if (operation.outcome == Status::ok && !operation.swapped) return {Kind::no_swap, expected, 0};
   return {Kind::swap, expected, cell.number(operation.value)};
 }
 
 std::string in_words(const HistoryOperation& operation) {
   const std::string& verb = operation.verb;
-  const bool known = operation.outcome == Outcome::ok;
+  const bool known = operation.outcome == Status::ok;
   std::string text = verb;
   for (const HistoryOperation::Part& part : operation.parts) {
     text += (part.writes ? " write " : " read ") + part.key;
-    if (part.writes || known) text += " " + in_quotes(part.value);
+    if (part.writes || known) text += " " + as_quoted(part.value);
   }
   if (!operation.key.empty()) text += " " + operation.key;
-  if (verb == "put" || verb == "append") text += " " + in_quotes(operation.value);
+  if (verb == "put" || verb == "append") text += " " + as_quoted(operation.value);
   if (verb == "cas") {
-    text += " " + in_quotes(operation.expected) + " -> " + in_quotes(operation.value);
+    text += " " + as_quoted(operation.expected) + " -> " + as_quoted(operation.value);
     if (known) text += operation.swapped ? " swapped" : " did not swap";
   }
-  if (verb == "get" && known) text += " found " + in_quotes(operation.found);
+  if (verb == "get" && known) text += " found " + as_quoted(operation.found);
   return text;
 }
 

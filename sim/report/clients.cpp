@@ -6,7 +6,7 @@ namespace lockstep::sim {
 
 namespace {
 
-using Outcome = HistoryOperation::Outcome;
+using Status = HistoryOperation::Outcome;
 
 constexpr std::int64_t most_windows = 250;
 
@@ -47,12 +47,12 @@ std::vector<ClientWindow> filled(const std::vector<HistoryOperation>& history, s
   for (const HistoryOperation& operation : history) {
     Filling& began = windows[place(operation.invoked)];
     switch (operation.outcome) {
-      case Outcome::ok:
+      case Status::ok:
         ++windows[place(operation.returned)].counts.ok;
         began.latencies.push_back((operation.returned - operation.invoked).ns());
         break;
-      case Outcome::failed: ++windows[place(operation.returned)].counts.failed; break;
-      case Outcome::unknown: ++began.counts.unknown; break;
+      case Status::failed: ++windows[place(operation.returned)].counts.failed; break;
+      case Status::unknown: ++began.counts.unknown; break;
     }
   }
   std::vector<ClientWindow> result;
@@ -82,10 +82,10 @@ ChosenOperations choose_operations(const std::vector<HistoryOperation>& history,
   std::vector<std::size_t> fine;
   for (std::size_t i = 0; i < history.size(); ++i) {
     const bool take = history.size() <= most ||
-                      (history[i].outcome != Outcome::ok && chosen.places.size() < most / 2);
+                      (history[i].outcome != Status::ok && chosen.places.size() < most / 2);
     if (take)
       chosen.places.push_back(i);
-    else if (history[i].outcome == Outcome::ok)
+    else if (history[i].outcome == Status::ok)
       fine.push_back(i);
   }
   if (fine.empty()) return chosen;

@@ -13,7 +13,7 @@ namespace {
 
 using Bar = OrderLayout::Bar;
 using Kind = OrderLayout::Kind;
-using Outcome = HistoryOperation::Outcome;
+using Status = HistoryOperation::Outcome;
 using Place = std::tuple<Instant, std::uint64_t, int, std::uint32_t>;
 
 constexpr double column_step = 13, letter = 6.6, margin = 10;
@@ -43,7 +43,7 @@ double width_of(const std::string& text) {
 
 Kind kind_of(const std::vector<HistoryOperation>& history, const Judgement& judgement,
              std::uint32_t i) {
-  if (history[i].outcome == Outcome::unknown) return Kind::open;
+  if (history[i].outcome == Status::unknown) return Kind::open;
   if (judgement.verdict == Verdict::linearizable) return Kind::placed;
   if (!judgement.stuck) return Kind::later;
   if (i == *judgement.stuck) return Kind::stuck;
@@ -61,8 +61,8 @@ std::vector<std::uint32_t> chosen(const std::vector<HistoryOperation>& history,
     (kind == Kind::placed ? before : after).push_back(i);
   }
   const auto by_return = [&](std::uint32_t a, std::uint32_t b) {
-    const bool a_open = history[a].outcome == Outcome::unknown;
-    const bool b_open = history[b].outcome == Outcome::unknown;
+    const bool a_open = history[a].outcome == Status::unknown;
+    const bool b_open = history[b].outcome == Status::unknown;
     return std::tuple(a_open, a_open ? invocation(history, a) : return_of(history, a)) <
            std::tuple(b_open, b_open ? invocation(history, b) : return_of(history, b));
   };
@@ -147,7 +147,7 @@ void place_turns(OrderLayout& layout, const std::vector<std::uint32_t>& order) {
 
 std::string short_label(const HistoryOperation& operation) {
   const std::string& verb = operation.verb;
-  const bool known = operation.outcome == Outcome::ok;
+  const bool known = operation.outcome == Status::ok;
   std::string text = verb;
   for (const HistoryOperation::Part& part : operation.parts)
     text += (text == verb ? " " : ", ") + part.key + (part.writes ? "=" : "→") +

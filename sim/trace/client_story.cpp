@@ -15,7 +15,7 @@ namespace lockstep::sim {
 
 namespace {
 
-using Outcome = HistoryOperation::Outcome;
+using Status = HistoryOperation::Outcome;
 
 constexpr std::size_t most_phases = 8;
 
@@ -29,9 +29,9 @@ class Tally {
  public:
   void add(const HistoryOperation& operation) {
     switch (operation.outcome) {
-      case Outcome::ok: latencies_.push_back(operation.returned - operation.invoked); break;
-      case Outcome::failed: ++failed_; break;
-      case Outcome::unknown: ++unknown_; break;
+      case Status::ok: latencies_.push_back(operation.returned - operation.invoked); break;
+      case Status::failed: ++failed_; break;
+      case Status::unknown: ++unknown_; break;
     }
   }
   [[nodiscard]] bool empty() const { return latencies_.empty() && failed_ == 0 && unknown_ == 0; }
@@ -176,12 +176,12 @@ LongestWait longest_wait(const std::vector<HistoryOperation>& history, Instant e
   };
   std::vector<Event> events;
   for (const HistoryOperation& operation : history) {
-    const bool known = operation.outcome != Outcome::unknown;
+    const bool known = operation.outcome != Status::unknown;
     if (known && operation.returned == operation.invoked) continue;  // no wait at all
     events.push_back({operation.invoked, known ? Event::invoked : Event::invoked_unknown});
     if (!known) continue;
     events.push_back(
-        {operation.returned, operation.outcome == Outcome::ok ? Event::completed : Event::failed});
+        {operation.returned, operation.outcome == Status::ok ? Event::completed : Event::failed});
   }
   std::stable_sort(events.begin(), events.end(), [](const Event& a, const Event& b) {
     return std::pair(a.at, a.kind) < std::pair(b.at, b.kind);

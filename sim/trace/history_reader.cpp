@@ -16,7 +16,7 @@ namespace lockstep::sim {
 namespace {
 
 using nlohmann::json;
-using Outcome = HistoryOperation::Outcome;
+using Status = HistoryOperation::Outcome;
 
 std::optional<std::string> text_or_null(const json& value) {
   return value.is_null() ? std::nullopt : std::optional(value.get<std::string>());
@@ -82,7 +82,7 @@ class Assembler {
     if (event == "unknown") return;
     if (event != "ok" && event != "fail")
       throw HistoryRefused("the event is '" + event + "', not invoke, ok, fail or unknown");
-    operation.outcome = event == "ok" ? Outcome::ok : Outcome::failed;
+    operation.outcome = event == "ok" ? Status::ok : Status::failed;
     operation.returned = Instant(line.at("t").get<std::int64_t>());
     operation.returned_order = line.value("order", std::uint64_t{0});
     if (operation.returned < operation.invoked)

@@ -9,10 +9,10 @@ namespace lockstep::sim {
 
 namespace {
 
-class Reader {
+class TroubleReader {
  public:
   // A node counts as down from the start until it takes a step.
-  explicit Reader(std::uint32_t nodes) {
+  explicit TroubleReader(std::uint32_t nodes) {
     for (std::uint32_t n = 1; n <= nodes; ++n)
       begin(Trouble::Kind::down, NodeId{n}, Instant(), Trouble::no_line);
   }
@@ -68,7 +68,7 @@ class Reader {
 }  // namespace
 
 std::vector<Trouble> read_troubles(const std::vector<TraceLine>& lines, std::uint32_t nodes) {
-  Reader reader(nodes);
+  TroubleReader reader(nodes);
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (const auto* step = std::get_if<TracedStep>(&lines[i])) reader.step(*step);
     if (const auto* fault = std::get_if<TracedFault>(&lines[i])) reader.fault(*fault, i);
