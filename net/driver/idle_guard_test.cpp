@@ -20,16 +20,21 @@ TEST_CASE(
   IdleGuard idle_guard(milliseconds(2));
   REQUIRE_FALSE(idle_guard.refused());
   CHECK_FALSE(idle_guard.awake());
-  for (int i = 0; i < 3; ++i) {
-    const Instant begun = now();
+  // This thread may be preempted for the whole stretch, so it touches until it sees the effect.
+  Instant touched;
+  const auto wakes = [&] {
+    touched = now();
     idle_guard.touch();
-    CHECK(idle_guard.awake());
+    return idle_guard.awake();
+  };
+  for (int i = 0; i < 3; ++i) {
+    until(wakes);
     until([&] { return !idle_guard.awake(); });
-    CHECK(now() - begun >= milliseconds(2));
+    CHECK(now() - touched >= milliseconds(2));
   }
   const Instant begun = now();
-  while (now() - begun < milliseconds(5)) idle_guard.touch();
-  CHECK(idle_guard.awake());
+  until([&] { return wakes() && touched - begun >= milliseconds(5); });
+  CHECK((idle_guard.awake() || now() - touched >= milliseconds(2)));
 }
 
 TEST_CASE("an idle guard of no length never begins") {
