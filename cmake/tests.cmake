@@ -41,9 +41,13 @@ function(lockstep_test name tier)
   add_test(NAME ${name} COMMAND ${test_RUN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES LABELS ${tier} PROCESSORS ${slots} RUN_SERIAL ${test_ALONE}
                                           TIMEOUT ${test_TIMEOUT} SKIP_RETURN_CODE 77)
-  if(DEFINED seconds_of_${name})
-    set_tests_properties(${name} PROPERTIES COST ${seconds_of_${name}})
+  # Tests that need several cores start first, beside the tests that wait. Otherwise small tests would take every slot
+  # that becomes free, and the large tests would run alone at the end.
+  string(REGEX MATCH "^[0-9]+" cost "0${seconds_of_${name}}")
+  if(slots GREATER 2 AND NOT test_ALONE)
+    math(EXPR cost "${cost} + 10000")
   endif()
+  set_tests_properties(${name} PROPERTIES COST ${cost})
   list(JOIN test_BUILDS " " targets)
   list(JOIN test_PACKAGES " " packages)
   set_property(GLOBAL APPEND_STRING PROPERTY LOCKSTEP_TESTS "${name}:${tier}:${targets}:${packages}\n")
