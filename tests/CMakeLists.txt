@@ -231,7 +231,7 @@ lockstep_test(worlds default BUILDS lockstep lockstepd lockstep-processes RUN pr
 simulator_test(python.tutorial default python/tutorial_test.py BUILDS lockstep-processes lockstep-serve)
 add_subdirectory(author)
 
-lockstep_test(dashboard full PACKAGES browser RUN dashboard/page_test.sh)
+lockstep_test(dashboard full CORES 2 PACKAGES browser RUN dashboard/page_test.sh)
 foreach(script nodes roster_nodes election_nodes messages_nodes files_nodes groups_nodes agenda_nodes front_end closed_nodes)
   string(REPLACE _nodes "" name ${script})
   lockstep_test(dashboard.${name} full CORES 2 BUILDS lockstepd lockstepctl PACKAGES browser

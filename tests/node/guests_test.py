@@ -2,6 +2,7 @@
 """Election, messages and files while members change and logs are cut: guests_test.py BUILD_FOLDER."""
 
 import pathlib
+import re
 import shutil
 import sys
 import threading
@@ -195,7 +196,9 @@ def check_bounds(program, ctl_program, folder):
         check([text.split()[0] for _, _, text in kept] == ["297", "298", "299", "300"], "the newest messages stay")
         cluster.kill(1)
         files = cluster.ctl("wal", "dump", cluster.data(1) / "files").out
-        check("checkpoint" in files and files.count("offered") < 40, "files has let go of earlier records", files)
+        # Each remaining segment may hold a copy of the same record.
+        offers = set(re.findall(r"offered .*\(files (\d+)\)", files))
+        check("checkpoint" in files and 0 < len(offers) < 40, "files has let go of earlier records", files)
         check(cluster.ctl("audit", "verify", cluster.data(1) / "audit.db").code == 0, "the audit trail is whole")
         for file in cluster.data(1).glob("audit.db*"):
             file.unlink()
