@@ -237,6 +237,8 @@ foreach(script nodes roster_nodes election_nodes messages_nodes files_nodes grou
   lockstep_test(dashboard.${name} full CORES 2 BUILDS lockstepd lockstepctl PACKAGES browser
                 RUN dashboard/page_test.sh $<TARGET_FILE:lockstepd> ${script}_test.js)
 endforeach()
+# A leader that reports a full CPU is no anomaly while other tests keep the real CPU full.
+set_tests_properties(dashboard.election PROPERTIES RUN_SERIAL ON)
 
 # Tests that follow the manual.
 simulator_test(pages.commands full pages/commands_test.py BUILDS programs lockstep-demo PACKAGES pages plot report TIMEOUT 1200)

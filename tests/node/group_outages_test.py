@@ -52,7 +52,7 @@ def check_recovery_of_frozen_range(program, ctl_program, folder):
     slow = ("--groups.piece_bytes", "500000", "--groups.move_bytes_per_s", "1000")
     with started(program.parent, folder, *APART, *slow) as (cluster, ctl):
         place = cluster.api[1]
-        fill(place, 200)
+        fill(place, 800)  # several batches, because a request to delete one may be sent more than once
         change(ctl, "move", "k", "b", "--detach")
         check(until(lambda: [one["step"] for one in shard_map(place)["moves"]] == ["dropping"]), "the shard has moved")
     for other, warns in ((2, True), (3, False)):
