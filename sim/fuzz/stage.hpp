@@ -15,6 +15,8 @@ namespace lockstep::sim {
 // Whom the faults of a scenario are aimed at: another choice that holds for a seed as a whole.
 enum class Aim : std::uint8_t { anybody, ruler, some };
 
+struct ProtocolFormat;
+
 struct Stage {
   std::uint32_t nodes = 1;
   std::uint32_t clients = 0;
@@ -33,6 +35,7 @@ struct Stage {
   bool may_refound = false;             // from a backup, or from one disk
   bool takes_snapshots = false;
   bool clocks_keep_time = false;  // leases rest on them: no jumps, and 5 % of drift at most
+  const ProtocolFormat* format = nullptr;  // describes the messages that a traitor can change
 };
 
 [[nodiscard]] std::string node_name(std::uint32_t number);

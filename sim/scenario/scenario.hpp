@@ -118,11 +118,14 @@ struct SweepAxis {
   std::optional<std::size_t> follows = {};  // an earlier axis, with which this one advances
 };
 
+struct TwinsSweep;  // sim/search/twins.hpp
+
 struct Sweep {
   std::vector<SweepAxis>
       axes;  // the points: the product of those that follow none, the last fastest
   std::uint32_t repeat = 1;     // runs a point, with seeds seed, seed+1, …
   std::vector<SweepClaim> claims = {};  // "expect.sweep"
+  std::shared_ptr<const TwinsSweep> twins = {};  // if set, each point runs all of its scenarios
 };
 
 // In what one node differs from the others.
