@@ -33,6 +33,9 @@ struct Attacks {
   // The time within which progress is owed after the last disturbance, generously; none: too much
   // is slow to say. What the network loses is not in it.
   std::optional<Duration> (*owes)(const Scenario&, const Harms&) = nullptr;
+  // Set if the number of tolerated traitors depends on the settings: draw_settings then chooses
+  // Stage::culprits. Otherwise the fuzzer chooses them, within the protocol's fault bound.
+  bool chooses_culprits = false;
 };
 
 // What the protocols' estimates share.
