@@ -27,6 +27,10 @@ class Alarms<hosted::Timer> {
     for (auto& named : alarms_)
       named.second.move(when, [&](NoTimer, Instant due) { wake_up(Timer{named.first}, due); });
   }
+  void each(auto&& visit) const {
+    for (const auto& named : alarms_)
+      named.second.each([&](NoTimer, auto... alarm) { visit(Timer{named.first}, alarm...); });
+  }
   void cancel(const Timer& timer) { alarms_[timer.label].cancel({}); }
   void clear() { alarms_.clear(); }
   Wake wake(const Timer& timer, Instant planned, Instant now) {

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/check/checked_rules.hpp"
 #include "sim/check/history.hpp"
 #include "sim/hosted/machine.hpp"
 
@@ -107,6 +108,12 @@ class Session {
   virtual void finished(Instant /*now*/, const ClusterView&) {}
   // Called last in a simulation, to add a history or reasons, or to make a pass undecided.
   virtual void amend(sim::Outcome&) {}
+
+  // For the exhaustive search, as in sim::Checker. A fork only checks, and is shown clones of this
+  // session's machines. Null if the session cannot be forked.
+  [[nodiscard]] virtual std::unique_ptr<Session> fork() { return nullptr; }
+  [[nodiscard]] virtual sim::CheckedRules checked_rules() const { return {}; }
+  [[nodiscard]] virtual std::string history() const { return {}; }
 
   // The session's results. The driver removes the violations that it has reported.
   std::vector<sim::Violation> violations;

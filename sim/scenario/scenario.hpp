@@ -137,6 +137,7 @@ struct ServerSettings {
 // The order of messages, timers and syncs that are due at one instant.
 enum class Ties : std::uint8_t { planned, reversed, shuffled };
 
+struct Exploration;
 struct ProtocolFormat;
 
 struct Scenario {
@@ -157,6 +158,7 @@ struct Scenario {
   std::vector<Fault> faults;
   Expect expect;
   Sweep sweep;
+  std::shared_ptr<const Exploration> exploration = {};  // "explore" and "schedule"; may be null
   std::string config;  // JSON text of "config", "{}" when absent; the protocol read it once already
                        // without error
   std::string setup;   // JSON text of "setup"

@@ -41,6 +41,12 @@ class Alarms {
         wake_up(static_cast<Timer>(i), queue(alarm, alarm.at));
     }
   }
+  // Visits each pending alarm, with its time on the machine's clock.
+  void each(auto&& visit) const {
+    for (std::size_t i = 0; i < alarms_.size(); ++i) {
+      if (alarms_[i].armed) visit(static_cast<Timer>(i), alarms_[i].epoch, alarms_[i].shown);
+    }
+  }
   void cancel(Timer timer) { of(timer).armed = false; }
   void clear() { alarms_ = {}; }
 

@@ -51,6 +51,7 @@ class NodeDisk {
     for (std::size_t i = 0; i < in_sync_; ++i) wire::encode(waiting_[i], encoded);
     return encoded.size();
   }
+  [[nodiscard]] const std::vector<Record>& unsynced() const { return waiting_; }
   [[nodiscard]] bool busy() const { return in_sync_ > 0; }
 
   // A sync that began when `upto` was the last record issued has ended. True when another must

@@ -15,6 +15,7 @@
 
 namespace lockstep::sim {
 
+class Director;
 class EncodedMachine;
 class Fabric;
 class RealNodes;
@@ -69,6 +70,8 @@ struct RunOptions {
   // With one of these, nothing is simulated: the call only creates the object for the protocol.
   std::unique_ptr<EncodedMachine>* encoded = nullptr;
   std::unique_ptr<ReplayedCluster>* replay = nullptr;
+
+  Director* director = nullptr;  // chooses the steps (directed.hpp)
 };
 
 using RunFunction = Outcome (*)(const Scenario&, Fabric&, const RunOptions&);

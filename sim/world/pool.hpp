@@ -29,6 +29,16 @@ class Pool {
   }
   [[nodiscard]] T& operator[](Slot slot) { return chunks_[slot / chunk][slot % chunk]; }
   void release(Slot slot) { free_[left_++] = slot; }
+  // The slots that are taken.
+  [[nodiscard, gnu::cold]] std::vector<Slot> held() const {
+    std::vector<char> is_free(free_.size());
+    for (std::size_t i = 0; i < left_; ++i) is_free[free_[i]] = 1;
+    std::vector<Slot> slots;
+    for (Slot slot = 0; slot < is_free.size(); ++slot) {
+      if (is_free[slot] == 0) slots.push_back(slot);
+    }
+    return slots;
+  }
 
  private:
   [[gnu::noinline]] void grow() {

@@ -26,6 +26,8 @@
 //   history, options, outcome), where clients see more than a history holds;
 // - watch.take_news(): what the latest step came to, as a line of the run's story;
 // - watch.sent(message, from), delivered(message, to), by the numbers of messages;
+// - for `lockstep explore`: P::proposal(number), a write that needs no client; and
+//   watch.checked_rules() with watch.history(), which allow copies of the watch (directed.hpp);
 // - watch.disturbed(): a fault struck or ended; watch.clock_tells(now): the time a node was told.
 #pragma once
 

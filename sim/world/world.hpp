@@ -287,6 +287,10 @@ class World final : public Stepper,
   [[gnu::cold]] bool confirm_real_effects();
   [[gnu::cold]] void note_real_effects(std::uint32_t n);
 
+  // world_directed.ipp: a run whose steps a Director chooses
+  class Directed;
+  [[gnu::cold]] void direct();
+
   // world_clients.ipp
   void start_load();
   void think(std::uint32_t c, Instant until);
@@ -314,7 +318,7 @@ class World final : public Stepper,
 
   const Scenario& scenario_;
   const RunOptions& options_;
-  RealNodes* const real_ = options_.real;  // null in a simulation
+  RealNodes* real_ = options_.real;  // null in a simulation
   Fabric& fabric_;
   const Endpoints endpoints_;
   const Instant end_;
@@ -377,6 +381,8 @@ class World final : public Stepper,
 #include "sim/world/world_real.ipp"
 #include "sim/world/world_run.ipp"
 #include "sim/world/world_steps.ipp"
+// After world_real.ipp, which it uses.
+#include "sim/world/world_directed.ipp"
 
 namespace lockstep::sim {
 

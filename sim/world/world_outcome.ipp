@@ -78,7 +78,7 @@ void World<P>::judge(Outcome& outcome) {
   const Expect& expect = scenario_.expect;
   look_for_recovery();
   load_.end(now_);
-  watch_.finished(now_, nodes_.cluster(channels_.links()));
+  if (!options_.director) watch_.finished(now_, nodes_.cluster(channels_.links()));
   if constexpr (requires { watch_.note_quiet(now_); }) look_for_stragglers();
   if constexpr (requires { &P::Watch::judge_clients; })
     watch_.judge_clients(now_, recovery_.calm_since, load_.history(), options_, outcome);

@@ -123,7 +123,7 @@ class EncodedMachineOf final : public EncodedMachine {
     effects_.clear();
     machine_->step(now, event, effects_);
     const std::uint64_t digest = journal::digest_of(effects_);
-    for (auto& effect : effects_) encode(effect, out);
+    for (auto& effect : effects_) encode(effect, contents_, 0, out);
     return digest;
   }
 
@@ -140,7 +140,6 @@ class EncodedMachineOf final : public EncodedMachine {
     }
   }
 
- private:
   using A = typename P::Machine::Alphabet;
   using Kind = EncodedEffect::Kind;
 
@@ -151,9 +150,10 @@ class EncodedMachineOf final : public EncodedMachine {
     return added;
   }
 
-  void encode(Effect<A>& effect, std::vector<EncodedEffect>& out) {
+  static void encode(Effect<A>& effect, typename DiskContentsOf<P>::type& contents,
+                     std::uint32_t node, std::vector<EncodedEffect>& out) {
     if (auto* send = std::get_if<Send<typename A::Message>>(&effect)) {
-      contents_.fill(0, send->message);
+      contents.fill(node, send->message);
       EncodedEffect& added = add(Kind::send, send->message, out);
       const MessageKind kind = kind_of_message(send->message);
       added.to = send->to;
@@ -166,13 +166,14 @@ class EncodedMachineOf final : public EncodedMachine {
     } else if (const auto* cancel = std::get_if<CancelTimer<typename A::Timer>>(&effect)) {
       add(Kind::cancel_timer, cancel->timer, out);
     } else if (const auto* persist = std::get_if<Persist<typename A::Record>>(&effect)) {
-      contents_.persists(0, persist->records);
+      contents.persists(node, persist->records);
       for (const auto& record : persist->records) add(Kind::persist, record, out);
     } else {
       out.emplace_back().bytes = to_text(effect);
     }
   }
 
+ private:
   const Scenario& scenario_;
   const typename P::Config config_;
   std::optional<typename P::Machine> machine_;

@@ -47,7 +47,7 @@ Outcome World<P>::run() {
     }
   }
 
-  fabric_.run(*this);
+  options_.director ? direct() : fabric_.run(*this);
   if (look_) look_for_recovery();
   if (!stop_ && !recovered_long_ago()) now_ = end_;
 
