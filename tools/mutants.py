@@ -41,6 +41,18 @@ class SetUpError(Exception):
     """The sources do not build, or the program does not answer."""
 
 
+def files_with_rules(protocol: str) -> list[pathlib.Path]:
+    """The sources that name a protocol's invariants: its own first, then those that it inherits."""
+    files = [file for name in ("format.cpp", "protocol.cpp") if (file := FORMATS / protocol / name).exists()]
+    own = [file.read_text(encoding="utf-8") for file in files]
+    files += [file for file in FORMATS.glob("*/format.cpp") if f"/{file.parent.name}/format.hpp" in own[0]]
+    if any("byzantine::" in text for text in own):
+        files += (ROOT / "sim/byzantine").glob("*.?pp")
+    if any("sim/author/" in text or "author::" in text for text in own):
+        files += (ROOT / "sim/hosted").glob("*.?pp")
+    return files
+
+
 class Patch:
     """One planted bug: the header's fields, two lines that say what is wrong, and the diff."""
 
@@ -65,15 +77,13 @@ class Patch:
                 raise PatchError(f"{self.path}: the field '{name}:' is missing; write it above the diff")
         if self.fields["Kind"] not in KINDS:
             raise PatchError(f"{self.path}: Kind is one of {', '.join(KINDS)}")
-        protocols = [path.parent.name for path in FORMATS.glob("*/format.cpp")]
+        protocols = [path.parent.name for path in FORMATS.glob("*/protocol.cpp")]
         if self.protocol not in protocols:
             raise PatchError(f"{self.path}: Protocol is one of {', '.join(sorted(protocols))}")
-        rules = FORMATS / self.protocol / "format.cpp"
-        text = rules.read_text(encoding="utf-8")
-        sides = [FORMATS / side / "format.cpp" for side in protocols if f"/{side}/format.hpp" in text]
-        if not any(f'"{self.fields["Rule"]}"' in side.read_text(encoding="utf-8") for side in [rules, *sides]):
+        files = files_with_rules(self.protocol)
+        if not any(f'"{self.fields["Rule"]}"' in file.read_text(encoding="utf-8") for file in files):
             raise PatchError(f"{self.path}: no rule is named '{self.fields['Rule']}'; "
-                             f"{rules.relative_to(ROOT)} lists them")
+                             f"{files[0].relative_to(ROOT)} lists them")
         if len(what) != 2:
             raise PatchError(f"{self.path}: two lines between header and diff say what is wrong, "
                              f"not {len(what)}")
