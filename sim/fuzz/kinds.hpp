@@ -32,7 +32,7 @@ struct FaultKind {
   }
 };
 
-// As they are drawn for most protocols. REQUIRES: kinds whose FaultSpec says how.
+// As they are drawn for most protocols. add_protocol() rejects a kind that has no generator.
 [[nodiscard]] std::vector<FaultKind> usual(std::initializer_list<std::string_view> names);
 // Of a protocol that keeps nothing on its disk.
 [[nodiscard]] FaultKind crash_without_disk();

@@ -18,6 +18,7 @@ Word list_word();
 Word show_word();
 Word sweep_word();
 Word merge_word();
+Word twins_word();
 Word compare_word();
 Word fuzz_word();
 Word shrink_word();
