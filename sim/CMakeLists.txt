@@ -45,7 +45,8 @@ sim_part(sim_world TAKES "(claims|fabric|process|workload|world)/|protocols/side
 target_link_libraries(lockstep_sim_scenario PRIVATE ZLIB::ZLIB)
 
 # The simulator for type-erased machines, and such machines in child processes.
-sim_part(sim_hosted TAKES "hosted/" USES sim_world)
+sim_part(sim_byzantine TAKES "byzantine/" USES core_bully)
+sim_part(sim_hosted TAKES "hosted/" USES sim_world sim_byzantine)
 sim_part(sim_author TAKES "author/" USES sim_hosted)
 sim_part(sim_child TAKES "child/" USES sim_hosted)
 set(python_library ${CMAKE_CURRENT_SOURCE_DIR}/child/lockstep_machine.py)
@@ -64,6 +65,7 @@ set_source_files_properties(${python_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS
 set(raft_uses core_kv)
 set(store_uses protocol_raft)
 set(groups_uses protocol_store)
+set(bracha_uses sim_author)
 set(flood_uses sim_topology)
 set(raft_and_flood_uses protocol_raft protocol_flood)
 set(one_leader_uses protocol_raft protocol_advanced_bully protocol_lamport core_leadership)

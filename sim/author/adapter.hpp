@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/base/random.hpp"
+#include "core/quorum/committee.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/author/definition.hpp"
 #include "sim/author/json.hpp"
@@ -73,6 +74,19 @@ template <class M, class... Config>
         "a state machine is constructed from (NodeId self, std::uint32_t nodes), followed "
         "by its Config if it has that member type, and optionally by a Random");
     return M{options.node, nodes, config...};
+  }
+}
+
+// A Byzantine protocol's machine takes a Committee in place of the first two arguments.
+template <class M, class... Config>
+[[nodiscard]] M construct_in(const hosted::MachineOptions& options, std::uint32_t nodes,
+                          const sim::Scenario* scenario, const Config&... config) {
+  if constexpr (requires { M{quorum::Committee(), config..., Random(options.seed)}; }) {
+    return M{committee_for(scenario, nodes, options.node), config..., Random(options.seed)};
+  } else if constexpr (requires { M{quorum::Committee(), config...}; }) {
+    return M{committee_for(scenario, nodes, options.node), config...};
+  } else {
+    return author::construct<M>(options, nodes, config...);
   }
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "sim/author/adapter.hpp"
@@ -25,6 +26,8 @@ struct Cluster {
   std::uint32_t nodes = 0;
   // The nodes that are up. For `eventually`, paused nodes are left out.
   std::map<NodeId, const M*> running;
+  // The nodes that have been traitors or twins so far.
+  std::set<NodeId> faulty;
   // Sets of nodes that reach one another. Empty for `always` and `sometimes`.
   std::vector<std::vector<NodeId>> groups;
 
@@ -52,9 +55,10 @@ class TypedSession final : public CheckingSession {
     if constexpr (requires { typename M::Config; }) {
       const auto config =
           value_of<typename M::Config>({std::string(M::Config::name), options.config});
-      return std::make_unique<Adapter<M>>(author::construct<M>(options, cluster_.nodes, config));
+      return std::make_unique<Adapter<M>>(
+          author::construct_in<M>(options, cluster_.nodes, scenario, config));
     } else {
-      return std::make_unique<Adapter<M>>(author::construct<M>(options, cluster_.nodes));
+      return std::make_unique<Adapter<M>>(author::construct_in<M>(options, cluster_.nodes, scenario));
     }
   }
 
@@ -78,6 +82,8 @@ class TypedSession final : public CheckingSession {
     }
     check_step(&cluster_, now, node);
   }
+
+  void corrupted(NodeId node) override { cluster_.faulty.insert(node); }
 
   void crashed(Instant, NodeId node, const hosted::Machine&) override {
     cluster_.running.erase(node);

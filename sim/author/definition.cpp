@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <set>
 
+#include "core/quorum/ideal_scheme.hpp"
 #include "sim/author/json.hpp"
+#include "sim/byzantine/declaration.hpp"
+#include "sim/byzantine/keys.hpp"
 #include "sim/protocols/protocol.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -26,6 +29,20 @@ void require_unique(const std::vector<std::string>& names, const std::string& pl
   }
 }
 
+// A misspelt name would silently turn invariants off.
+void require_notices(const Declaration& declaration) {
+  const auto& known = declaration.notice_names;
+  const byzantine::Declaration& declared = *declaration.description.byzantine;
+  if (declared.decision.empty()) return;
+  for (const auto& [member, name] :
+       {std::pair("decision", declared.decision), std::pair("proposal", declared.proposal)}) {
+    if (name.empty() || std::count(known.begin(), known.end(), name) != 0) continue;
+    throw std::invalid_argument(declaration.description.name + " has no notice '" + name +
+                                "'; add one, or set the Byzantine declaration's '" + member +
+                                "' to another notice or to \"\"");
+  }
+}
+
 hosted::Description complete_description(const Declaration& declaration) {
   hosted::Description description = declaration.description;
   const std::string& name = description.name;
@@ -43,6 +60,7 @@ hosted::Description complete_description(const Declaration& declaration) {
   add_names(declaration.checks.eventually, rules);
   require_unique(rules, "invariants of " + name);
   for (const auto& types : declaration.type_names) require_unique(types, "types of " + name);
+  if (description.byzantine) require_notices(declaration);
   // Without a bound the fuzzer would never check liveness.
   auto& bound = description.fuzzing.recovers_within;
   if (!bound && !description.liveness.empty()) bound = description.fuzzing.timescale * 10;
@@ -114,7 +132,9 @@ class Definition final : public hosted::Definition {
       : hosted::Definition(complete_description(declared)), declaration(declared) {}
 
   std::unique_ptr<hosted::Session> open(const hosted::SessionOptions& options) const override {
-    return declaration.open(declaration.checks, options.nodes);
+    auto session = declaration.open(declaration.checks, options.nodes);
+    static_cast<CheckingSession&>(*session).scenario = options.scenario;
+    return session;
   }
   std::string config_error(const std::string& config, std::uint32_t nodes) const override {
     try {
@@ -146,6 +166,11 @@ sim::Protocol protocol_of(const std::shared_ptr<const Definition>& definition) {
     return json;
   };
   return protocol;
+}
+
+quorum::Committee committee_for(const sim::Scenario* scenario, std::uint32_t nodes, NodeId self) {
+  if (scenario != nullptr) return byzantine::committee_of(*scenario, self);
+  return {quorum::ideal_keyring(0, self, nodes), nodes};
 }
 
 void fail(const std::string& what, const std::exception& error) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "core/quorum/committee.hpp"
 #include "sim/hosted/definition.hpp"
 
 namespace lockstep::author {
@@ -24,6 +25,8 @@ class CheckingSession : public hosted::Session {
  public:
   explicit CheckingSession(const Checks& checks);
   ~CheckingSession() override;
+
+  const sim::Scenario* scenario = nullptr;  // as in hosted::SessionOptions
 
  protected:
   void check_step(const void* cluster, Instant now, NodeId node);
@@ -46,6 +49,7 @@ struct Declaration {
   hosted::Description description;
   Checks checks;
   std::vector<std::vector<std::string>> type_names;  // for each part of the Alphabet
+  std::vector<std::string> notice_names;             // of a Byzantine protocol
   std::unique_ptr<hosted::Session> (*open)(const Checks&, std::uint32_t nodes) = nullptr;
   // Both may throw Mismatch. The first returns an error message or an empty string.
   std::function<std::string(const std::string& config, std::uint32_t nodes)> config_error;
@@ -63,6 +67,10 @@ struct Registration {
   using Define = std::shared_ptr<const Definition> (*)();
   explicit Registration(Define function);
 };
+
+// Without a scenario, the committee has simulated keys and the default leaders.
+[[nodiscard]] quorum::Committee committee_for(const sim::Scenario* scenario, std::uint32_t nodes,
+                                              NodeId self);
 
 // Throws hosted::MachineFailed for an exception of the author's code.
 [[noreturn]] void fail(const std::string& what, const std::exception& error);

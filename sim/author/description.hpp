@@ -30,6 +30,8 @@ void add_paths(const std::string& path, int depth, std::vector<hosted::Field>& f
     for_each_type<T>([&](const auto& one) { descend(one.name, one); });
   } else if constexpr (Container<T> || is_a<T, std::optional>) {
     add_paths<typename T::value_type>(path, depth + 1, fields);
+  } else if constexpr (Hexadecimal<T>) {
+    if (std::same_as<T, Hash>) fields.push_back({path});  // no lie can improve on a signature
   } else if constexpr (Described<T>) {
     const T defaults{};
     T::fields(defaults, descend);

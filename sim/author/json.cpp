@@ -31,6 +31,16 @@ void write_text(std::string_view value, std::string& out) {
   out += hosted::json_string(value);
 }
 
+void write_hex(std::span<const std::uint8_t> bytes, std::string& out) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  constexpr std::array<std::uint8_t, 56> padding{};
+  if (std::equal(bytes.begin() + 8, bytes.end(), padding.begin(), padding.end()))
+    bytes = bytes.first(8);
+  out += '"';
+  for (const std::uint8_t byte : bytes) (out += digits[byte >> 4]) += digits[byte & 15];
+  out += '"';
+}
+
 void begin_item(std::string& out) {
   if (out.back() != '[' && out.back() != '{') out += ',';
 }
@@ -74,6 +84,15 @@ std::string read_text(const JsonTree& json) {
   std::string bytes;
   for (const JsonTree& byte : json.items) bytes += static_cast<char>(read_unsigned(byte, 255));
   return bytes;
+}
+
+void read_hex(const JsonTree& json, std::span<std::uint8_t> bytes) {
+  const std::string& digits = json.scalar;
+  bool valid = json.kind == Kind::text && digits.size() % 2 == 0 && digits.size() <= 2 * bytes.size();
+  std::fill(bytes.begin(), bytes.end(), 0);
+  for (std::size_t i = 0; valid && i < digits.size(); i += 2)
+    valid = std::from_chars(&digits[i], &digits[i + 2], bytes[i / 2], 16).ptr == &digits[i + 2];
+  if (!valid) throw Mismatch(json, fmt::format("up to {} bytes in hexadecimal", bytes.size()));
 }
 
 NodeId read_node(const JsonTree& json) {

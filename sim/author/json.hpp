@@ -3,12 +3,15 @@
 
 #include <limits>
 #include <optional>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <utility>
 
 #include "core/base/bytes.hpp"
 #include "core/base/describe.hpp"
+#include "core/base/hash.hpp"
+#include "core/quorum/signature.hpp"
 #include "sim/hosted/json_tree.hpp"
 
 namespace lockstep::author {
@@ -24,6 +27,8 @@ template <class T>
 concept Text = std::same_as<T, std::string> || std::same_as<T, Bytes>;
 template <class T>
 concept Time = std::same_as<T, Duration> || std::same_as<T, Instant>;
+template <class T>
+concept Hexadecimal = std::same_as<T, Hash> || std::same_as<T, quorum::Signature>;
 // Hashed containers are excluded, because their order is not reproducible.
 template <class T>
 concept Container = !Text<T> && !Described<T> && !requires {
@@ -57,6 +62,8 @@ void with_struct(const T& value, const auto& visit) {
 
 // Bytes that are not UTF-8 are written as a list of numbers.
 void write_text(std::string_view value, std::string& out);
+// Leaves out the zeros that pad a simulated signature.
+void write_hex(std::span<const std::uint8_t> bytes, std::string& out);
 // Both add a comma where one is needed.
 void begin_item(std::string& out);
 void begin_member(std::string_view key, std::string& out);
@@ -79,6 +86,8 @@ void write_json(const T& value, std::string& out) {
     write_text(name_of(value), out);
   } else if constexpr (std::same_as<T, std::string>) {
     write_text(value, out);
+  } else if constexpr (Hexadecimal<T>) {
+    write_hex(value.bytes, out);
   } else if constexpr (std::same_as<T, Bytes>) {
     write_text(value.view(), out);
   } else if constexpr (std::same_as<T, Ratio>) {
@@ -131,6 +140,7 @@ struct Mismatch : std::runtime_error {
 [[nodiscard]] std::int64_t read_signed(const JsonTree& json, std::int64_t most);
 [[nodiscard]] std::uint64_t read_unsigned(const JsonTree& json, std::uint64_t most);
 [[nodiscard]] std::string read_text(const JsonTree& json);
+void read_hex(const JsonTree& json, std::span<std::uint8_t> bytes);
 // These also read a scenario's notation: "n3", "100 ms", "5 %".
 [[nodiscard]] NodeId read_node(const JsonTree& json);
 [[nodiscard]] Duration read_duration(const JsonTree& json);
@@ -211,6 +221,10 @@ void read_json(const JsonTree& json, T& value) {
     value = T(read_duration(json).ns());
   } else if constexpr (DescribedEnum<T>) {
     value = static_cast<T>(read_choice(json, enumerators<T>()));
+  } else if constexpr (Hexadecimal<T>) {
+    // Records that earlier versions wrote have a list of numbers.
+    const JsonTree* listed = json.find("bytes");
+    listed != nullptr ? author::read_json(*listed, value.bytes) : read_hex(json, value.bytes);
   } else if constexpr (Text<T>) {
     value = read_text(json);
   } else if constexpr (std::same_as<T, Ratio>) {

@@ -7,6 +7,7 @@
 
 #include "sim/author/cluster.hpp"
 #include "sim/author/description.hpp"
+#include "sim/byzantine/resign.hpp"
 
 namespace lockstep {
 
@@ -68,6 +69,29 @@ class Protocol {
   }
   // The values of role(), if that returns text.
   void roles(std::vector<std::string> names) { declared_.description.roles = std::move(names); }
+
+  // Declares the protocol Byzantine (docs/reference/byzantine.md), and returns the declaration for
+  // further settings. `position(message)` returns a byzantine::Position. `repair(message, keys)`
+  // runs after a traitor has changed a message, and before the message is signed again.
+  byzantine::Declaration& byzantine(auto position, auto repair) {
+    using Message = typename M::Alphabet::Message;
+    const auto declaration = std::make_shared<byzantine::Declaration>();
+    declaration->position = [position](const hosted::Payload& payload) -> byzantine::Position {
+      try {
+        return position(author::value_of<Message>(payload));
+      } catch (const std::exception& error) {
+        author::fail("the position of a message threw an exception", error);
+      }
+    };
+    declaration->resign = byzantine::resigner<Message>(repair);
+    author::for_each_type<typename M::Alphabet::Notice>(
+        [&](const auto& notice) { declared_.notice_names.emplace_back(notice.name); });
+    declared_.description.byzantine = declaration;
+    return *declaration;
+  }
+  byzantine::Declaration& byzantine(auto position) {
+    return this->byzantine(position, [](auto&, const auto&) {});
+  }
 
   [[nodiscard]] hosted::Fuzzing& fuzzing() { return declared_.description.fuzzing; }
   // Values from which the fuzzer picks a setting ("heartbeat") or an argument ("put.key"), as a

@@ -86,6 +86,7 @@ class Adversary {
                        {false, treason.amount * static_cast<std::int64_t>(to.value())});
       case Kind::replay: out.push_back({self_, random.pick(past_)}); return true;
       case Kind::forge: out.front().from = treason.sender; return true;
+      case Kind::collude: break;  // needs a Byzantine declaration
     }
     return false;
   }

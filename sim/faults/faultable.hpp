@@ -69,6 +69,10 @@ class FaultableSimulation : public Faultable {
   // A second copy runs beside it, from what is on its disk, and talks to these; none: both to all.
   virtual void add_copy(std::uint32_t node, const EndpointSet& talks_to) = 0;
   virtual void end_copy(std::uint32_t node) = 0;
+  // The second copy's number for is_up, crash, start, wipe and order, if the node has one.
+  [[nodiscard]] virtual std::optional<std::uint32_t> copy_of(std::uint32_t node) const = 0;
+  // The node counts as Byzantine for the rest of the run.
+  virtual void corrupt(std::uint32_t node) = 0;
 
  protected:
   ~FaultableSimulation() = default;

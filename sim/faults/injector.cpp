@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/faults/conditions.hpp"
+#include "sim/faults/copies.hpp"
 #include "sim/faults/schedule.hpp"
 #include "sim/faults/targets.hpp"
 #include "sim/world/purpose.hpp"
@@ -54,7 +55,9 @@ void FaultInjector::strike(const Fault& fault, NodeId it) {
   Targets targets(endpoints_, before, random_);
   std::string missing;
   auto lists = target_lists(action);
+  std::size_t copies = 0;
   for (auto& list : lists) {
+    copies += std::erase_if(list, [](const Target& target) { return target.second; });
     if (it != nobody)
       std::replace(list.begin(), list.end(), Target{Target::Kind::it, nobody},
                    Target{Target::Kind::node, it});
@@ -68,7 +71,8 @@ void FaultInjector::strike(const Fault& fault, NodeId it) {
   note(key_of(action), before, *who);
   strike_again();
   const FaultSpec& spec = spec_of(action);
-  Hold hold = spec.strike(fault, *this, *who);
+  Hold hold = copies > 0 && who->front().empty() ? Hold{} : spec.strike(fault, *this, *who);
+  if (copies > 0) strike_copies(fault, *this);
   if (hold.rule != 0) world_.links_changed(false);
   const bool holds = hold.rule != 0 || hold.condition != nullptr;
   if (fault.lasts && holds) end_after(*fault.lasts, spec.end, std::move(hold));

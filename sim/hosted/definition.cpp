@@ -4,6 +4,7 @@
 #include <set>
 #include <stdexcept>
 
+#include "sim/byzantine/declaration.hpp"
 #include "sim/faults/spec.hpp"
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/hosted/json_tree.hpp"
@@ -107,6 +108,7 @@ sim::ProtocolFormat format_of(const Description& description) {
   for (const Field& field : description.state) format.state.push_back(state_field(field));
   for (const auto& [name, meaning] : description.metrics)
     format.figures.push_back({name, figure_kind(name), meaning});
+  if (description.byzantine) byzantine::attach(format, *description.byzantine);
   return format;
 }
 

@@ -13,6 +13,10 @@
 #include "sim/check/history.hpp"
 #include "sim/hosted/machine.hpp"
 
+namespace lockstep::byzantine {
+struct Declaration;
+}
+
 namespace lockstep::sim {
 class Reader;
 struct Outcome;
@@ -64,6 +68,7 @@ struct Description {
   std::vector<std::pair<std::string, std::string>> metrics = {};  // name and meaning
   bool durable = false;                                           // machines persist records
   Fuzzing fuzzing = {};
+  std::shared_ptr<const byzantine::Declaration> byzantine = {};  // null if it has none
 };
 
 struct SessionOptions {
@@ -98,6 +103,8 @@ class Session {
   virtual void started(Instant /*now*/, NodeId, const std::vector<Payload>& /*records*/) {}
   virtual void stepped(Instant /*now*/, NodeId, const Machine&, const Event&, const Effects&) {}
   virtual void crashed(Instant /*now*/, NodeId, const Machine&) {}
+  // The node is a traitor or a twin from now on. It may not have started yet.
+  virtual void corrupted(NodeId) {}
   // Liveness: returns a condition that must hold eventually but does not hold now. The simulator
   // measures `recovers_within` with it, and reports it if it comes back after that time.
   [[nodiscard]] virtual std::optional<sim::Violation> unsettled(Instant /*now*/,

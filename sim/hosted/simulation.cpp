@@ -8,6 +8,7 @@
 
 #include "core/text/one_line.hpp"
 #include "core/text/to_text.hpp"
+#include "sim/byzantine/declaration.hpp"
 #include "sim/hosted/alarms.hpp"
 #include "sim/hosted/definition.hpp"
 #include "sim/hosted/payload.hpp"
@@ -52,6 +53,7 @@ struct Run {
   std::unique_ptr<Session> opened;
   std::optional<MachineFailed> failure;  // ends the run
   std::uint64_t steps = 0;
+  std::pair<Payload, byzantine::Position> located;  // the latest message; a broadcast repeats it
 };
 
 // Keeps the run alive, also for a real node or a replay, whose objects outlive simulate().
@@ -151,6 +153,9 @@ class SessionWatch : public sim::PlainWatch {
     notify(now, node, [&] { run_.session().crashed(now, node, machine.get()); });
     note_role(node, {});
   }
+  void corrupted(NodeId node) {
+    notify(now_, node, [&] { run_.session().corrupted(node); });
+  }
   bool ends_run(std::size_t pending) {
     notify(now_, node_, [&] { end_storm(storm_.scheduled(pending)); });
     return run_.failure.has_value();
@@ -238,6 +243,18 @@ struct Simulated : sim::WithoutClients {
   using Machine = MachineValue;
   using Config = RunConfig;
   using Watch = SessionWatch;
+
+  struct Byzantine {
+    static const Payload& erase(const Payload& payload) { return payload; }
+    static const Payload& restore(const Payload& payload, const Payload&) { return payload; }
+    static byzantine::Position position(const Payload& message) {
+      const auto run = Run::current();
+      const auto& locate = run->definition.description().byzantine->position;
+      if (locate && message != run->located.first)
+        run->guarded([&] { run->located = {message, locate(message)}; });
+      return run->located.second;
+    }
+  };
 
   static Config config(const sim::Scenario& scenario) {
     return {Run::current(), config_of(scenario)};

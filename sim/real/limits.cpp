@@ -4,6 +4,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/rounds.hpp"
 
 namespace lockstep::real {
 namespace {
@@ -47,6 +48,10 @@ void require_possible(const sim::Scenario& scenario, std::size_t hosts) {
                            scenario.nodes, most_nodes_per_host, most_nodes));
   if (!scenario.network.platform.empty())
     refuse_key(scenario, "network.platform", "only SimGrid reads a platform file; leave it out");
+  if (scenario.byzantine && !scenario.byzantine->twins.empty())
+    refuse_key(scenario, "twins", "two nodes cannot share an address; leave it out");
+  if (scenario.byzantine && !scenario.byzantine->rounds.empty())
+    refuse_key(scenario, "rounds", "only the simulator filters messages by round; leave it out");
   if (scenario.disk.lies)
     refuse_key(scenario, "disk.lies", "a node reports a write only after its sync; leave it out");
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {

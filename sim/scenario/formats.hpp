@@ -9,8 +9,12 @@
 #include <vector>
 
 #include "sim/scenario/figures.hpp"
+#include "sim/scenario/message_format.hpp"
 #include "sim/scenario/reader.hpp"
 
+namespace lockstep::byzantine {
+struct Declaration;
+}
 namespace lockstep::hosted {
 class Definition;
 }
@@ -18,13 +22,6 @@ class Definition;
 namespace lockstep::sim {
 
 struct Scenario;
-
-// For scenarios that lie about it.
-struct MessageFormat {
-  std::string name;                 // "vote_request"
-  std::vector<std::string> fields;  // by path, "entries.term", sorted
-  friend bool operator==(const MessageFormat&, const MessageFormat&) = default;
-};
 
 // Of a node's state, for claims. "term" and "commit" are those of its RoleView; the others come
 // from P::field(machine, name), as "7", "n1 n2" or "none"; a table is asked for "name.key".
@@ -70,6 +67,8 @@ struct ProtocolFormat {
   // imports, relative to its folder.
   std::string program = {};
   std::vector<std::string> imports = {};
+  // Set by byzantine::attach (sim/byzantine/declaration.hpp).
+  std::shared_ptr<const byzantine::Declaration> byzantine = {};
 };
 
 // By that word or by one of its own (`plays`).

@@ -10,6 +10,7 @@
 #include "sim/scenario/extends.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/read_files.hpp"
+#include "sim/scenario/rounds.hpp"
 #include "sim/scenario/shared_values.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -112,6 +113,7 @@ Scenario read_resolved(const Document& document) {
   scenario.ties = static_cast<Ties>(top.choice("ties", {"planned", "reversed", "shuffled"}, 0));
   scenario.workload = read_workload(top.object("workload"), context);
   scenario.spare_majority = top.choice("budget", {"none", "majority"}, 0) == 1;
+  scenario.byzantine = byzantine::read_schedule(top, context);
   if (const auto faults = top.take("faults")) scenario.faults = read_faults(*faults, context);
   scenario.expect = read_expect(top.object("expect"), scenario, context);
   scenario.sweep = read_sweep(top.object("sweep"));

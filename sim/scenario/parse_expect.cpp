@@ -2,6 +2,7 @@
 
 #include "sim/claims/parse.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/rounds.hpp"
 
 namespace lockstep::sim {
 
@@ -46,6 +47,10 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
       violates->fail("there are no clients, so there is no history to check; set workload.clients");
     if (expect.violates == "recovery" && !expect.recovers_within)
       violates->fail("recovery is checked only with 'recovers_within'; add it");
+    const bool checks_progress = scenario.byzantine && scenario.byzantine->calm.progress_within;
+    if (expect.violates == "progress" && context.format.byzantine && !checks_progress &&
+        !expect.recovers_within)
+      violates->fail("progress is checked only with 'calm.progress_within'; add it");
     const bool quiet =
         expect.violates == "steady leader" || expect.violates == "follower left behind";
     if (quiet && !expect.steady)

@@ -1,5 +1,6 @@
 #include <string>
 
+#include "sim/faults/copies.hpp"
 #include "sim/faults/spec.hpp"
 #include "sim/fuzz/estimates.hpp"
 #include "sim/scenario/parse_parts.hpp"
@@ -156,6 +157,10 @@ Fault read_fault(Reader reader, ParseContext context) {
   reader.finish();
   if (!reader.has("at") && !reader.has("every") && !reader.has("random") && !context.has_event)
     reader.fail("the fault has no time; add 'at', 'every', 'random' or 'when'");
+  if (!can_hit_copies(fault.action) && !copies_named(fault.action).empty())
+    reader.fail(action,
+                "only a request, 'wipe', 'restart' or a single 'crash' can name a second copy; "
+                "name the node, or use 'rounds'");
   const FaultSpec& spec = spec_of(fault.action);
   if (lasts) {
     if (spec.lasts == Lasts::no)

@@ -50,6 +50,8 @@ bool looks_numbered(const std::string& name, char letter) {
 Target read_target(const Value& value, const ParseContext& context) {
   const std::string name = value.string();
   if (looks_numbered(name, 'n')) return Target{Kind::node, read_node(value, context.nodes)};
+  if (name.ends_with('\''))
+    return {Kind::node, node_named(name.substr(0, name.size() - 1), value, context.nodes), true};
   if (looks_numbered(name, 'c'))
     return Target{Kind::client, NodeId(client_base + read_client(value, context))};
   if (name == "it" && !context.has_event)
@@ -123,7 +125,7 @@ std::string name_of_fixed(const Target& target) {
 
 void NoneTwice::add(const Value& at, const std::vector<Target>& targets) {
   for (const Target& target : targets) {
-    if (is_fixed(target.kind) && !seen_.insert({target.kind, target.id}).second)
+    if (is_fixed(target.kind) && !target.second && !seen_.insert({target.kind, target.id}).second)
       at.fail(in_quotes(name_of_fixed(target)) + " is named twice in one fault; name it once");
   }
 }

@@ -19,6 +19,10 @@
 #include "sim/scenario/faults.hpp"
 #include "sim/scenario/latency.hpp"
 
+namespace lockstep::byzantine {
+struct Schedule;
+}
+
 namespace lockstep::sim {
 
 struct DurationRange {
@@ -139,6 +143,7 @@ enum class Ties : std::uint8_t { planned, reversed, shuffled };
 
 struct Exploration;
 struct ProtocolFormat;
+struct SigningKeys;
 
 struct Scenario {
   std::string file;
@@ -164,6 +169,8 @@ struct Scenario {
   std::string setup;   // JSON text of "setup"
   std::string effective;  // JSON text of the whole scenario after overrides, defaults left out
   std::string resolved;   // the same with its shared values put in
+  std::shared_ptr<const byzantine::Schedule> byzantine = {};  // rounds.hpp; may be null
+  std::shared_ptr<const SigningKeys> keys = {};  // of real nodes; null: simulated signatures
 };
 
 // The scenario as a node sees it that has a config of its own.

@@ -33,8 +33,16 @@ struct Target {
     it         // the node of the event that set the fault off
   };
   Kind kind = Kind::node;
-  NodeId id;  // node, client
+  NodeId id;            // node, client
+  bool second = false;  // "n3'": the second copy of a twinned node
   friend bool operator==(const Target&, const Target&) = default;
+};
+
+// A client, a node, or the second copy of a twinned node.
+struct Instance {
+  NodeId node;
+  bool second = false;
+  friend auto operator<=>(const Instance&, const Instance&) = default;
 };
 
 }  // namespace lockstep::sim

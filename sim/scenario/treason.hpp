@@ -17,7 +17,8 @@ struct Treason {
   // silent: it does not leave. lie: a field of it is changed, or it becomes a message of another
   // name with what fields they share. equivocate: a field is changed otherwise for every receiver.
   // replay: one it sent before, to anybody, leaves as well. forge: it names another sender.
-  enum class Kind : std::uint8_t { silent, lie, equivocate, replay, forge };
+  // collude: every other faulty node sends it as well.
+  enum class Kind : std::uint8_t { silent, lie, equivocate, replay, forge, collude };
   Kind kind = Kind::silent;
   // Which messages: those to these nodes (none: to all), of this name (empty: of all), and of them
   // those that the ratio picks.
@@ -31,6 +32,15 @@ struct Treason {
   std::int64_t amount = 0;
   std::string as;  // lie: the name of the other message
   NodeId sender;   // forge
+
+  // The remaining members are for protocols with a Byzantine declaration (sim/byzantine).
+  bool needs_declaration = false;  // the scenario sets one of them, or names a client
+  bool sign = true;
+  std::string phase = {};
+  std::vector<std::vector<NodeId>> camps = {};
+  std::vector<std::string> values = {};  // JSON: one for a lie, or one for each camp
+  std::size_t heard = 0;                 // use the nth latest other value of this field; from 1
+  std::optional<std::size_t> keep = {};  // shorten a list to this length
 };
 constexpr std::string_view name_of(Treason::Kind kind) {
   switch (kind) {
@@ -39,6 +49,7 @@ constexpr std::string_view name_of(Treason::Kind kind) {
     case Treason::Kind::equivocate: return "equivocate";
     case Treason::Kind::replay: return "replay";
     case Treason::Kind::forge: return "forge";
+    case Treason::Kind::collude: return "collude";
   }
   return "?";
 }

@@ -21,6 +21,10 @@ struct TracedSend {
   std::string name;                // "append_entries"
   std::optional<Instant> arrives;  // none: it never will, see `lost`
   std::string lost;                // "loss", "cut", "corrupt", or "" when it travels or waits
+  // The message before and after a Byzantine node changed it; both empty if it is untouched. If
+  // the node withheld the message, `altered` is empty and `lost` is "omitted".
+  std::string original = {}, altered = {};
+  bool to_second_copy = false;
 };
 
 // One step of one machine (a node's or a client's).
@@ -41,6 +45,7 @@ struct TracedStep {
   std::uint64_t commit = 0;  // commit index; 0 where the protocol has none
   std::string state;         // after the step, in one line
   std::string news;          // what happened by it, for a story: "the members are n1 n2 n4"
+  bool second_copy = false;  // of a twinned node
 };
 
 // A message that arrived at a node that was down or paused-and-crashed, and was dropped there.

@@ -20,6 +20,7 @@
 #include "core/base/digest.hpp"
 #include "core/base/machine.hpp"
 #include "core/base/overloaded.hpp"
+#include "sim/byzantine/engine.hpp"
 #include "sim/check/history.hpp"
 #include "sim/claims/run_check.hpp"
 #include "sim/fabric/fabric.hpp"
@@ -194,8 +195,10 @@ class World final : public Stepper,
   void perform_client_effects(std::uint32_t c);
   void send(std::uint32_t n, NodeId as, std::uint32_t to, typename Alphabet::Message&& message);
   void send_turned(std::uint32_t n, std::uint32_t to, typename Alphabet::Message&& message);
+  void send_own(std::uint32_t n, std::uint32_t to, typename Alphabet::Message&& message);
   void ask(std::uint32_t c, std::uint32_t to, typename Alphabet::Request&& request);
   void answer(std::uint32_t n, RequestId id, typename Alphabet::Reply&& reply);
+  void reply_to(std::uint32_t client, std::uint32_t from, typename Alphabet::Reply&& reply);
   template <class Message, class MakeItem>
   void transmit(std::uint32_t from, std::uint32_t to, Message&& message, MakeItem&& make);
   template <class Message>
@@ -252,13 +255,33 @@ class World final : public Stepper,
   void change_clock(std::uint32_t n, Duration jump, std::optional<std::int32_t> ppm) override;
   void betray(std::uint32_t n, const std::vector<Treason>* does) override;
   void add_copy(std::uint32_t n, const EndpointSet& talks_to) override {
+    corrupt(n);
     plan(now_, Launches{nodes_.add_copy(n, talks_to)});
   }
   void end_copy(std::uint32_t n) override { nodes_.end_copy(n); }
+  std::optional<std::uint32_t> copy_of(std::uint32_t n) const override {
+    return nodes_[n].copy == 0 ? std::nullopt : std::optional(nodes_[n].copy);
+  }
   void links_changed(bool calm) override;
   void tell_room(std::uint32_t n);
   void refuse_start(std::uint32_t n, const std::string& flaw);
   bool finds_no_room(const ForNode& item);
+
+  // world_byzantine.ipp
+  static constexpr bool is_byzantine = requires { typename P::Byzantine; };
+  bool intercepts() const { return engine_ && engine_->intercepts(); }
+  Instance instance(std::uint32_t n) const { return {id(nodes_.endpoint_of(n)), nodes_.is_copy(n)}; }
+  void corrupt(std::uint32_t n) override;
+  void start_engine();
+  void show_engine(std::uint32_t n, const NodeEvent& event);
+  void show_engine_notices(std::uint32_t n);
+  template <class Message, class Post>
+  void intercept(byzantine::Envelope envelope, Message message, const Post& post);
+  template <class Post>
+  void route(bool to_second_copy, const Post& post);
+  void withhold(const char* reason);
+  [[gnu::cold]] void trace_alteration(std::size_t first, const std::string& original,
+                                      std::string altered, NodeId sender);
 
   // world_console.ipp: what an operator does
   using Records = std::vector<typename Alphabet::Record>;
@@ -321,7 +344,7 @@ class World final : public Stepper,
   RealNodes* real_ = options_.real;  // null in a simulation
   Fabric& fabric_;
   const Endpoints endpoints_;
-  const Instant end_;
+  Instant end_;
   const typename P::Config config_;
   std::map<NodeId, typename P::Config> own_configs_;
   Agenda agenda_;
@@ -369,10 +392,14 @@ class World final : public Stepper,
   const bool observed_ =
       claims_.follows_steps() || !faults_.triggers().none() || scenario_.ties != Ties::planned;
   Vacancies vacancies_{endpoints_.nodes};
+  std::unique_ptr<byzantine::Engine> engine_;
+  const byzantine::Envelope* envelope_ = nullptr;  // of the message that is being intercepted
+  Duration round_delay_;                           // of the next message that is transmitted
 };
 
 }  // namespace lockstep::sim
 
+#include "sim/world/world_byzantine.ipp"
 #include "sim/world/world_clients.ipp"
 #include "sim/world/world_console.ipp"
 #include "sim/world/world_effects.ipp"

@@ -36,6 +36,12 @@ void World<P>::transmit(std::uint32_t from, std::uint32_t to, Message&& message,
     channels_.counts.bytes += size;
   }
   Channels::Fate fate = channels_.dispatch(now_, from, to, channels_.measures_bytes() ? size : 0);
+  if constexpr (is_byzantine) {
+    const Duration delay = std::exchange(round_delay_, {});
+    const auto hold = [&](Channels::Copy& copy) { copy = {copy.arrives + delay, copy.late + delay}; };
+    hold(fate.copy);
+    if (fate.duplicate) hold(*fate.duplicate);
+  }
   const std::string_view name = options_.listener ? traced_name(message) : std::string_view();
   if (fate.lost == "corrupt") ++channels_.counts.damaged;
   if (fate.damage != 0 && !damage(message, fate.damage)) fate.lost = "corrupt";
@@ -90,8 +96,7 @@ void World<P>::perform_node_effects(std::uint32_t n) {
         Overloaded{[&](Send<Message>& send) {
                      const std::uint32_t to = send.to.value() - 1;
                      disk_contents_.fill(n, send.message);
-                     if (node.adversary) return send_turned(n, to, std::move(send.message));
-                     this->send(n, id(nodes_.endpoint_of(n)), to, std::move(send.message));
+                     send_own(n, to, std::move(send.message));
                    },
                    [&](SetTimer<typename Alphabet::Timer>& set) {
                      const Instant at = node.clock.plain() ? std::max(set.at, now_)
@@ -123,6 +128,22 @@ void World<P>::perform_node_effects(std::uint32_t n) {
 }
 
 template <class P>
+inline void World<P>::send_own(std::uint32_t n, std::uint32_t to,
+                               typename Alphabet::Message&& message) {
+  const auto post = [&](NodeId as, typename Alphabet::Message&& what) {
+    if (nodes_[n].adversary) return send_turned(n, to, std::move(what));
+    send(n, as, to, std::move(what));
+  };
+  if constexpr (is_byzantine) {
+    if (intercepts()) {
+      byzantine::Position position = P::Byzantine::position(message);
+      return intercept({instance(n), id(to), {}, std::move(position)}, std::move(message), post);
+    }
+  }
+  post(id(nodes_.endpoint_of(n)), std::move(message));
+}
+
+template <class P>
 void World<P>::send(std::uint32_t n, NodeId as, std::uint32_t to,
                     typename Alphabet::Message&& message) {
   using Message = typename Alphabet::Message;
@@ -134,18 +155,25 @@ void World<P>::send(std::uint32_t n, NodeId as, std::uint32_t to,
       item.template emplace<ForNode>(copy, from, number, event);
     });
   };
-  if (!nodes_.have_copies()) return send_to(to, std::move(message));
+  if (!nodes_.have_copies()) return route(false, [&] { send_to(to, std::move(message)); });
   const std::uint32_t second = nodes_[to].copy;
   if (!nodes_.talk(n, to)) return;
-  if (second != 0 && nodes_.talk(second, from)) send_to(second, Message(message));
-  if (second == 0 || nodes_.talk(to, from)) send_to(to, std::move(message));
+  if (second != 0 && nodes_.talk(second, from))
+    route(true, [&] { send_to(second, Message(message)); });
+  if (second == 0 || nodes_.talk(to, from)) route(false, [&] { send_to(to, std::move(message)); });
 }
 
 template <class P>
 void World<P>::send_turned(std::uint32_t n, std::uint32_t to,
                            typename Alphabet::Message&& message) {
+  const std::string original = options_.listener ? to_text(message) : "";
   nodes_[n].adversary->turn(id(to), std::move(message), treason_random_, turned_, treasons_);
-  for (auto& [as, turned] : turned_) send(n, as, to, std::move(turned));
+  for (auto& [as, turned] : turned_) {
+    const std::size_t first = traced_.sent.size();
+    const std::string altered = options_.listener ? to_text(turned) : "";
+    send(n, as, to, std::move(turned));
+    if (altered != original || as != id(n)) trace_alteration(first, original, altered, as);
+  }
 }
 
 template <class P>
@@ -160,17 +188,39 @@ void World<P>::ask(std::uint32_t c, std::uint32_t to, typename Alphabet::Request
     });
   };
   const std::uint32_t second = nodes_[to].copy;
-  if (second != 0 && nodes_.talk(second, from)) ask_of(second, Request(request));
-  if (second == 0 || nodes_.talk(to, from)) ask_of(to, std::move(request));
+  const auto post = [&] {
+    if (second != 0 && nodes_.talk(second, from))
+      route(true, [&] { ask_of(second, Request(request)); });
+    if (second == 0 || nodes_.talk(to, from)) route(false, [&] { ask_of(to, std::move(request)); });
+  };
+  if (!is_byzantine || !intercepts()) return post();
+  const byzantine::Envelope envelope{{id(from)}, id(to), std::string(traced_name(request))};
+  envelope_ = &envelope;
+  post();
+  envelope_ = nullptr;
 }
 
 template <class P>
 void World<P>::answer(std::uint32_t n, RequestId request, typename Alphabet::Reply&& reply) {
   if (client_of(request) == nobody_asked) return operator_.hears(n, reply);
+  const std::uint32_t client = client_of(request);
+  if (!P::has_clients || !nodes_.talk(n, endpoints_.nodes + client)) return;
+  if constexpr (is_byzantine && P::has_clients) {
+    if (intercepts()) {
+      return intercept({instance(n), id(endpoints_.nodes + client), {}}, std::move(reply),
+                       [&](NodeId as, typename Alphabet::Reply&& what) {
+                         route(false, [&] { reply_to(client, as.value() - 1, std::move(what)); });
+                       });
+    }
+  }
+  reply_to(client, nodes_.endpoint_of(n), std::move(reply));
+}
+
+template <class P>
+void World<P>::reply_to(std::uint32_t client, std::uint32_t from,
+                        typename Alphabet::Reply&& reply) {
   if constexpr (P::has_clients) {
     using ClientMessage = typename ClientAlphabet::Message;
-    const std::uint32_t client = client_of(request);
-    if (!nodes_.talk(n, endpoints_.nodes + client)) return;
     const auto for_client = [&] {
       if constexpr (std::constructible_from<ClientMessage, typename Alphabet::Reply>) {
         return ClientMessage(std::move(reply));
@@ -178,10 +228,10 @@ void World<P>::answer(std::uint32_t n, RequestId request, typename Alphabet::Rep
         return P::for_client(std::move(reply));
       }
     };
-    transmit(nodes_.endpoint_of(n), endpoints_.nodes + client, for_client(),
+    transmit(from, endpoints_.nodes + client, for_client(),
              [&](Item& item, ClientMessage&& message, std::uint64_t number) {
                const MadeInPlace event([&] {
-                 return Received<ClientMessage>{id(nodes_.endpoint_of(n)), std::move(message)};
+                 return Received<ClientMessage>{id(from), std::move(message)};
                });
                item.template emplace<ForClient>(client, number, event);
              });

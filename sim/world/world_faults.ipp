@@ -31,6 +31,7 @@ void World<P>::disturbed() {
 template <class P>
 bool World<P>::crash(std::uint32_t n, bool torn) {
   Node& node = nodes_[n];
+  if (nodes_.is_copy(n)) return node.crash(torn, disk_fault_random_);
   const bool really_lost = real_ && real_->crash(n);
   watch_.crashed(now_, id(n), *node.machine);
   const bool lost = node.crash(torn && !real_, disk_fault_random_) || really_lost;
@@ -47,10 +48,11 @@ bool World<P>::crash(std::uint32_t n, bool torn) {
 
 template <class P>
 void World<P>::order(std::uint32_t n, const std::string& verb) {
-  if (operator_.takes(n, verb)) return;
+  if (operator_.takes(nodes_.endpoint_of(n), verb)) return;
   std::optional<typename Alphabet::Request> asked = P::tell(verb);
   check(asked.has_value(), "the protocol knows its verbs");
   request(n, *std::move(asked));
+  if (engine_ && !nodes_.is_copy(n)) engine_->requested(id(n), verb);
 }
 
 template <class P>
@@ -137,6 +139,8 @@ void World<P>::change_clock(std::uint32_t n, Duration jump, std::optional<std::i
 template <class P>
 void World<P>::betray(std::uint32_t n, const std::vector<Treason>* does) {
   nodes_[n].adversary.reset();
+  if (does != nullptr) corrupt(n);
+  if (engine_ && engine_->betray(id(n), does)) return;
   if (does != nullptr) nodes_[n].adversary.emplace(id(n), *does);
 }
 

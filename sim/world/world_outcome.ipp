@@ -84,6 +84,7 @@ void World<P>::judge(Outcome& outcome) {
     watch_.judge_clients(now_, recovery_.calm_since, load_.history(), options_, outcome);
   claims_.ends(now_, recovery_);
   collect_violations();
+  if (engine_) engine_->finish(stop_, outcome);
   recovery_.finished();
   if (!stop_) judge_recovery(expect, recovery_, now_, violations_, outcome);
   if constexpr (P::has_clients && !requires { P::has_registers; }) {

@@ -35,6 +35,7 @@ Outcome World<P>::run() {
     const auto& down = scenario_.down;
     if (std::find(down.begin(), down.end(), id(n)) == down.end()) plan(now_, Launches{n});
   }
+  if constexpr (is_byzantine) start_engine();
   faults_.begin();
   operator_.begin();
   if constexpr (P::has_clients) start_load();

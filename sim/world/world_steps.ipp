@@ -37,8 +37,14 @@ void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t 
     if constexpr (requires { watch_.take_news(); }) traced_.news = watch_.take_news();
   }
   if (observed_ && !nodes_.is_copy(n)) observe(n, &event);
+  if constexpr (is_byzantine) {
+    if (engine_) show_engine(n, event);
+  }
   perform_node_effects(n);
   if (options_.listener) options_.listener(std::move(traced_));
+  if constexpr (is_byzantine) {
+    if (engine_) show_engine_notices(n);
+  }
   if constexpr (requires { watch_.ends_run(agenda_.size()); })
     stop_ = watch_.ends_run(agenda_.size()) || stop_;
   if (observed_ || !watch_.violations().empty()) collect_violations();
@@ -78,6 +84,7 @@ void World<P>::begin_trace(std::uint32_t n, const NodeEvent& event, std::uint64_
   const Machine& machine = *nodes_[n].machine;
   traced_.state = P::state_text(machine);
   if (nodes_.is_copy(n)) {  // without a role, so that nobody takes it for the first one
+    traced_.second_copy = true;
     traced_.state = "second copy: " + traced_.state;
     return;
   }
