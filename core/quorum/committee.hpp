@@ -31,7 +31,9 @@ void write_signed(wire::Writer& writer, const T& value) {
   } else if constexpr (requires { value.second; }) {
     write_signed(writer, value.first);
     write_signed(writer, value.second);
-  } else if constexpr (requires { requires std::integral<std::decay_t<decltype(*value.data())>>; }) {
+  } else if constexpr (requires {
+                         requires std::integral<std::decay_t<decltype(*value.data())>>;
+                       }) {
     writer.put(value);
   } else if constexpr (requires { value.begin(); }) {
     writer.varint(value.size());

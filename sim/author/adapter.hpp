@@ -80,7 +80,7 @@ template <class M, class... Config>
 // A Byzantine protocol's machine takes a Committee in place of the first two arguments.
 template <class M, class... Config>
 [[nodiscard]] M construct_in(const hosted::MachineOptions& options, std::uint32_t nodes,
-                          const sim::Scenario* scenario, const Config&... config) {
+                             const sim::Scenario* scenario, const Config&... config) {
   if constexpr (requires { M{quorum::Committee(), config..., Random(options.seed)}; }) {
     return M{committee_for(scenario, nodes, options.node), config..., Random(options.seed)};
   } else if constexpr (requires { M{quorum::Committee(), config...}; }) {

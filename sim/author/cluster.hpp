@@ -58,7 +58,8 @@ class TypedSession final : public CheckingSession {
       return std::make_unique<Adapter<M>>(
           author::construct_in<M>(options, cluster_.nodes, scenario, config));
     } else {
-      return std::make_unique<Adapter<M>>(author::construct_in<M>(options, cluster_.nodes, scenario));
+      return std::make_unique<Adapter<M>>(
+          author::construct_in<M>(options, cluster_.nodes, scenario));
     }
   }
 

@@ -88,7 +88,8 @@ std::string read_text(const JsonTree& json) {
 
 void read_hex(const JsonTree& json, std::span<std::uint8_t> bytes) {
   const std::string& digits = json.scalar;
-  bool valid = json.kind == Kind::text && digits.size() % 2 == 0 && digits.size() <= 2 * bytes.size();
+  bool valid =
+      json.kind == Kind::text && digits.size() % 2 == 0 && digits.size() <= 2 * bytes.size();
   std::fill(bytes.begin(), bytes.end(), 0);
   for (std::size_t i = 0; valid && i < digits.size(); i += 2)
     valid = std::from_chars(&digits[i], &digits[i + 2], bytes[i / 2], 16).ptr == &digits[i + 2];

@@ -33,14 +33,15 @@ std::vector<sim::Violation> Decisions::decided(Instant now, NodeId node, const P
   const JsonTree body = body_of(notice);
   const Entry decision{node, member_json(body, "slot"), member_json(body, "value")};
   if (decision.value.empty())
-    return {{"internal check", "the notice '" + notice.type + "' needs a field 'value'", node, now}};
+    return {
+        {"internal check", "the notice '" + notice.type + "' needs a field 'value'", node, now}};
 
   std::vector<sim::Violation> found;
   const auto violates = [&](const char* rule, const std::string& but) {
-    found.push_back(
-        {rule,
-         display_name(node) + " decided " + decision.value + in_slot(decision.slot) + ", but " + but,
-         node, now});
+    found.push_back({rule,
+                     display_name(node) + " decided " + decision.value + in_slot(decision.slot) +
+                         ", but " + but,
+                     node, now});
   };
   const Entry& first = first_.try_emplace(decision.slot, decision).first->second;
   if (first.value != decision.value)
@@ -61,8 +62,8 @@ std::vector<sim::Violation> Decisions::decided(Instant now, NodeId node, const P
 }
 
 bool Decisions::is_valid(const Entry& decision, NodeId proposer) const {
-  if (declaration_.proposal.empty()) return true;
-  if (proposer == nobody ? altered_ && declaration_.traitors_propose : faulty_.contains(proposer))
+  if (declaration_->proposal.empty()) return true;
+  if (proposer == nobody ? altered_ && declaration_->traitors_propose : faulty_.contains(proposer))
     return true;
   const auto [begin, end] = proposals_.equal_range(decision.value);
   return std::any_of(begin, end, [&](const auto& item) {
@@ -78,11 +79,11 @@ std::optional<Instant> Decisions::latest(NodeId node) const {
 }
 
 std::string Decisions::missing(const std::vector<NodeId>& running, Instant calm_since) const {
-  if (declaration_.progress == Progress::broadcast) return missing_delivery(running);
+  if (declaration_->progress == Progress::broadcast) return missing_delivery(running);
   for (const NodeId node : running) {
     const auto at = latest(node);
     if (!at) return display_name(node) + " has decided nothing";
-    if (declaration_.progress == Progress::continuous && *at < calm_since)
+    if (declaration_->progress == Progress::continuous && *at < calm_since)
       return display_name(node) + " has decided nothing since " + to_text(*at);
   }
   return {};

@@ -14,14 +14,14 @@ namespace lockstep::byzantine {
 
 class Decisions {
  public:
-  // `faulty` may grow during the run.
-  Decisions(const Declaration& declaration, const std::set<NodeId>& faulty)
-      : declaration_(declaration), faulty_(faulty) {}
+  explicit Decisions(const Declaration& declaration) : declaration_(&declaration) {}
 
+  void corrupted(NodeId node) { faulty_.insert(node); }
   void started(NodeId node) { ++nodes_[node].starts; }
   void message_altered() { altered_ = true; }
   void proposed(NodeId node, const Payload& notice);
-  [[nodiscard]] std::vector<sim::Violation> decided(Instant now, NodeId node, const Payload& notice);
+  [[nodiscard]] std::vector<sim::Violation> decided(Instant now, NodeId node,
+                                                    const Payload& notice);
 
   // When the node last decided a slot for the first time.
   [[nodiscard]] std::optional<Instant> latest(NodeId node) const;
@@ -43,8 +43,8 @@ class Decisions {
   [[nodiscard]] bool is_valid(const Entry& decision, NodeId proposer) const;
   [[nodiscard]] std::string missing_delivery(const std::vector<NodeId>& running) const;
 
-  const Declaration& declaration_;
-  const std::set<NodeId>& faulty_;
+  const Declaration* declaration_;
+  std::set<NodeId> faulty_;
   bool altered_ = false;
   std::multimap<std::string, Entry> proposals_;  // by value
   std::map<std::string, Entry> first_;           // the first decision of each slot

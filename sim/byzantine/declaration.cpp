@@ -37,7 +37,6 @@ void attach(sim::ProtocolFormat& format, Declaration declaration) {
     declaration.progress = Progress::none;
   }
   if (declaration.progress != Progress::none) add_rule("progress");
-  format.witnesses.emplace_back("colluded");
   if (declaration.messages.empty()) declaration.messages = format.messages;
   format.byzantine = std::make_shared<const Declaration>(std::move(declaration));
 }

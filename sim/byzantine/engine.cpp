@@ -17,7 +17,7 @@ using sim::Treason;
 
 // By Treason::Kind.
 constexpr const char* coverage_names[] = {"kept_silent", "lied",   "equivocated",
-                                          "replayed",    "forged", "colluded"};
+                                          "replayed",    "forged", "forged"};
 
 // The request of a twin's second copy, with a conflicting argument `value`.
 std::string conflicting_request(const std::string& verb) {
@@ -56,7 +56,10 @@ class RunEngine final : public Engine {
       progress_.emplace(host_, rounds_, decisions_, coalition_.members());
   }
 
-  void corrupt(NodeId node) override { coalition_.join(keyring_of(scenario_, node)); }
+  void corrupt(NodeId node) override {
+    coalition_.join(keyring_of(scenario_, node));
+    decisions_.corrupted(node);
+  }
 
   bool betray(NodeId node, const std::vector<Treason>* does) override {
     traitors_.erase(node);
@@ -152,7 +155,7 @@ class RunEngine final : public Engine {
   Coalition coalition_{declaration_,
                        mix_seed(scenario_.seed, static_cast<std::uint64_t>(sim::Purpose::treason))};
   RoundFaults rounds_{host_, declaration_, schedule_};
-  Decisions decisions_{declaration_, coalition_.members()};
+  Decisions decisions_{declaration_};
   std::optional<ProgressCheck> progress_;
   std::map<NodeId, const std::vector<Treason>*> traitors_;
   std::set<NodeId> own_requests_;  // twins whose second copy a request of the scenario names

@@ -21,7 +21,8 @@ void sign_corrupted(T& value, const CorruptedKeys& keys) {
   } else if constexpr (author::Container<T>) {
     for (auto&& item : value) byzantine::sign_corrupted(item, keys);
   } else if constexpr (Described<T>) {
-    T::fields(value, [&](std::string_view, auto& field) { byzantine::sign_corrupted(field, keys); });
+    T::fields(value,
+              [&](std::string_view, auto& field) { byzantine::sign_corrupted(field, keys); });
     if constexpr (quorum::Signed<T>) {
       if (const quorum::Keyring* own = keys.of(value.signer))
         value.signature = own->sign(quorum::signed_bytes(value));

@@ -52,7 +52,8 @@ class TreasonReader {
 
   Treason read() {
     read_selectors();
-    if (treason_.kind == Deed::forge) treason_.sender = read_node(reader_.need("as"), context_.nodes);
+    if (treason_.kind == Deed::forge)
+      treason_.sender = read_node(reader_.need("as"), context_.nodes);
     if (treason_.kind == Deed::lie) read_lie();
     if (treason_.kind == Deed::equivocate) read_equivocation();
     if (const auto sign = take_declared("sign")) treason_.sign = sign->boolean();

@@ -165,7 +165,8 @@ std::shared_ptr<const Schedule> read_schedule(Reader& top, const sim::ParseConte
   }
   if (rounds) {
     RoundReader reader(context, schedule->twins);
-    for (const Value& item : rounds->items()) schedule->rounds.push_back(reader.read(item.object()));
+    for (const Value& item : rounds->items())
+      schedule->rounds.push_back(reader.read(item.object()));
   }
   if (calm) schedule->calm = read_calm(calm->object(), context.format);
   return schedule;

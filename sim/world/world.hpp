@@ -270,7 +270,9 @@ class World final : public Stepper,
   // world_byzantine.ipp
   static constexpr bool is_byzantine = requires { typename P::Byzantine; };
   bool intercepts() const { return engine_ && engine_->intercepts(); }
-  Instance instance(std::uint32_t n) const { return {id(nodes_.endpoint_of(n)), nodes_.is_copy(n)}; }
+  Instance instance(std::uint32_t n) const {
+    return {id(nodes_.endpoint_of(n)), nodes_.is_copy(n)};
+  }
   void corrupt(std::uint32_t n) override;
   void start_engine();
   void show_engine(std::uint32_t n, const NodeEvent& event);

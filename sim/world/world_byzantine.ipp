@@ -76,7 +76,8 @@ template <class Post>
 void World<P>::route(bool to_second_copy, const Post& post) {
   if constexpr (is_byzantine) {
     const std::size_t first = traced_.sent.size();
-    const auto passage = envelope_ ? engine_->route(*envelope_, to_second_copy) : byzantine::Passage();
+    const auto passage =
+        envelope_ ? engine_->route(*envelope_, to_second_copy) : byzantine::Passage();
     if (passage.cut) {
       ++channels_.counts.sent;
       ++channels_.counts.lost;

@@ -9,7 +9,8 @@ namespace lockstep::sim {
 template <class P>
 void World<P>::request(std::uint32_t n, typename Alphabet::Request asked) {
   using Asked = Requested<typename Alphabet::Request>;
-  plan(now_, ForNode{n, nodes_.endpoint_of(n), 0, NodeEvent(Asked{request_from(nobody_asked), std::move(asked)})});
+  plan(now_, ForNode{n, nodes_.endpoint_of(n), 0,
+                     NodeEvent(Asked{request_from(nobody_asked), std::move(asked)})});
 }
 
 template <class P>

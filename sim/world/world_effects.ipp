@@ -38,7 +38,9 @@ void World<P>::transmit(std::uint32_t from, std::uint32_t to, Message&& message,
   Channels::Fate fate = channels_.dispatch(now_, from, to, channels_.measures_bytes() ? size : 0);
   if constexpr (is_byzantine) {
     const Duration delay = std::exchange(round_delay_, {});
-    const auto hold = [&](Channels::Copy& copy) { copy = {copy.arrives + delay, copy.late + delay}; };
+    const auto hold = [&](Channels::Copy& copy) {
+      copy = {copy.arrives + delay, copy.late + delay};
+    };
     hold(fate.copy);
     if (fate.duplicate) hold(*fate.duplicate);
   }
