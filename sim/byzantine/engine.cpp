@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/text/one_line.hpp"
+#include "core/text/to_text.hpp"
 #include "sim/byzantine/coalition.hpp"
 #include "sim/byzantine/keys.hpp"
 #include "sim/byzantine/progress.hpp"
@@ -110,13 +111,23 @@ class RunEngine final : public Engine {
   [[nodiscard]] bool checks_notice(std::string_view name) const override {
     return name == declaration_.decision || name == declaration_.proposal;
   }
-  void noticed(Instance instance, const Payload& notice) override {
+  void noticed(Instance instance, const Payload& notice, std::string& news) override {
     if (notice.type == declaration_.proposal) return decisions_.proposed(instance.node, notice);
     for (auto& violation : decisions_.decided(host_.faults.world().now(), instance.node, notice)) {
       violation.text = text::one_line(violation.text);
-      if (reported_.insert(violation.rule).second) host_.report(std::move(violation));
+      if (reported_.insert(violation.rule).second) pending_.push_back(std::move(violation));
     }
     if (progress_) progress_->decided(instance.node);
+    // The decisions of a log would crowd everything else out of the timeline.
+    const bool few =
+        declaration_.progress == Progress::once || declaration_.progress == Progress::broadcast;
+    if (few && host_.options.listener && news.empty() &&
+        !coalition_.members().contains(instance.node))
+      news = name_of(instance) + " " + to_text(notice);
+  }
+  void step_ends() override {
+    for (sim::Violation& violation : std::exchange(pending_, {}))
+      host_.report(std::move(violation));
   }
 
   void finish(bool aborted, sim::Outcome& outcome) override {
@@ -160,6 +171,7 @@ class RunEngine final : public Engine {
   std::map<NodeId, const std::vector<Treason>*> traitors_;
   std::set<NodeId> own_requests_;  // twins whose second copy a request of the scenario names
   std::set<std::string> reported_;
+  std::vector<sim::Violation> pending_;
 };
 
 }  // namespace

@@ -63,7 +63,11 @@ class Engine {
 
   virtual void started(sim::Instance instance) = 0;
   [[nodiscard]] virtual bool checks_notice(std::string_view name) const = 0;
-  virtual void noticed(sim::Instance instance, const hosted::Payload& notice) = 0;
+  // May set `news`, the step's line in the timeline.
+  virtual void noticed(sim::Instance instance, const hosted::Payload& notice,
+                       std::string& news) = 0;
+  // Reports the step's violations, which follow the step in the trace.
+  virtual void step_ends() = 0;
   // `aborted`: a machine has failed, so that progress cannot be judged.
   virtual void finish(bool aborted, sim::Outcome& outcome) = 0;
 };

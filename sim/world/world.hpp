@@ -276,7 +276,6 @@ class World final : public Stepper,
   void corrupt(std::uint32_t n) override;
   void start_engine();
   void show_engine(std::uint32_t n, const NodeEvent& event);
-  void show_engine_notices(std::uint32_t n);
   template <class Message, class Post>
   void intercept(byzantine::Envelope envelope, Message message, const Post& post);
   template <class Post>

@@ -26,20 +26,16 @@ void World<P>::show_engine(std::uint32_t n, const NodeEvent& event) {
   using Codec = typename P::Byzantine;
   if (std::holds_alternative<Started<typename Alphabet::Record>>(event))
     engine_->started(instance(n));
+  for (const auto& effect : effects_) {
+    const auto* notify = std::get_if<Notify<typename Alphabet::Notice>>(&effect);
+    if (notify != nullptr && engine_->checks_notice(traced_name(notify->notice)))
+      engine_->noticed(instance(n), Codec::erase(notify->notice), traced_.news);
+  }
   if (!engine_->eavesdrops(instance(n).node)) return;
   if (const auto* received = std::get_if<Received<typename Alphabet::Message>>(&event))
     engine_->overhear(Codec::erase(received->message), false);
   if (const auto* asked = std::get_if<Requested<typename Alphabet::Request>>(&event))
     engine_->overhear(Codec::erase(asked->request), true);
-}
-
-template <class P>
-void World<P>::show_engine_notices(std::uint32_t n) {
-  for (const auto& effect : effects_) {
-    const auto* notify = std::get_if<Notify<typename Alphabet::Notice>>(&effect);
-    if (notify != nullptr && engine_->checks_notice(traced_name(notify->notice)))
-      engine_->noticed(instance(n), P::Byzantine::erase(notify->notice));
-  }
 }
 
 // Calls post(sender, message) for each message that leaves in place of this one.

@@ -176,7 +176,7 @@ class World<P>::Directed final : public DirectedWorld {
 
   [[gnu::cold]] std::string request(std::uint32_t number, std::string_view verb) const override {
     const auto asked = [&]() -> std::optional<typename Alphabet::Request> {
-      if (!verb.empty()) return P::tell(verb);
+      if (!verb.empty()) return P::tell(std::string(verb));
       if constexpr (requires { P::proposal(number); }) return P::proposal(number);
       return std::nullopt;
     };

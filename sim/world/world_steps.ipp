@@ -43,7 +43,7 @@ void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t 
   perform_node_effects(n);
   if (options_.listener) options_.listener(std::move(traced_));
   if constexpr (is_byzantine) {
-    if (engine_) show_engine_notices(n);
+    if (engine_) engine_->step_ends();
   }
   if constexpr (requires { watch_.ends_run(agenda_.size()); })
     stop_ = watch_.ends_run(agenda_.size()) || stop_;
