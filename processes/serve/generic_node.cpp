@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "processes/serve/encoded_events.hpp"
 #include "sim/program/version.hpp"
 #include "sim/protocols/registry.hpp"
+#include "sim/world/encoded_events.hpp"
 
 namespace lockstep::serve {
 namespace {
@@ -117,7 +117,7 @@ void GenericNode::apply(const real::Start& start) {
   }
   clock_.restart();
   machine_->make(self_, start.seed, settings.wiped);
-  step({started_event(records_.take_recovered())});
+  step({sim::started_event(records_.take_recovered())});
   work();
 }
 
@@ -152,7 +152,7 @@ bool GenericNode::receive(NodeId from, std::string_view bytes) {
   Envelope envelope;
   if (!wire::decode_into(bytes, envelope)) return false;
   const Instant due = options_.emulates ? envelope.due : now();
-  inbox_.emplace(due, Input{received_event(from, envelope.message), from, envelope.tag});
+  inbox_.emplace(due, Input{sim::received_event(from, envelope.message), from, envelope.tag});
   // A node that stays down must not collect messages for ever.
   if (!start_) inbox_.erase(inbox_.begin(), inbox_.lower_bound(due - seconds(60)));
   schedule();
@@ -216,7 +216,7 @@ void GenericNode::deliver_next() {
 void GenericNode::fire_next() {
   const Timer timer = std::move(timers_.extract(timers_.begin()).mapped());
   timers_by_name_.erase(timer.name);
-  step({timer_event(timer.name, timer.epoch)});
+  step({sim::timer_event(timer.name, timer.epoch)});
 }
 
 void GenericNode::write_records() {
@@ -232,7 +232,7 @@ void GenericNode::write_records() {
     }
     net::asio::post(io_, [this, failure] {
       if (failure) std::rethrow_exception(failure);
-      inbox_.emplace(now(), Input{persisted_event(records_.finish_sync())});
+      inbox_.emplace(now(), Input{sim::persisted_event(records_.finish_sync())});
       work();
     });
   });

@@ -20,6 +20,8 @@ struct CheckedRules {
   std::vector<std::string> always = {};  // checked after every step
   std::vector<std::string> at_end = {};  // checked when nothing is left to do
   std::vector<std::string> partly = {};  // checked after every step, but with hidden state
+  // A step that leaves the machine unchanged and has no effects never matters to the checker.
+  bool ignores_idle_steps = false;
 };
 
 }  // namespace lockstep::sim

@@ -7,7 +7,7 @@
 #include "core/base/machine.hpp"
 #include "core/wire/codec.hpp"
 
-namespace lockstep::serve {
+namespace lockstep::sim {
 
 // The alternatives of Event, by their index.
 inline constexpr char started_index = 0, received_index = 1, timer_index = 2, persisted_index = 4;
@@ -41,4 +41,4 @@ inline constexpr char started_index = 0, received_index = 1, timer_index = 2, pe
   return event;
 }
 
-}  // namespace lockstep::serve
+}  // namespace lockstep::sim
