@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <unordered_map>
 
 #include "sim/report/columns.hpp"
@@ -102,17 +103,18 @@ class Writer {
   }
 
   void write_steps(Members& page) {
-    Column number, at, who, event, name, from, what, role, term, commit, state, commits;
+    Column number, at, who, event, name, from, what, role, term, commit, state, commits, second;
     std::vector<Column> effects;
-    std::unordered_map<std::uint32_t, std::uint64_t> committed;
+    std::map<std::pair<NodeId, bool>, std::uint64_t> committed;
     for (std::size_t i = 0; i < lines_.size(); ++i) {
       const auto* step = std::get_if<TracedStep>(&lines_[i]);
       if (step == nullptr) continue;
-      std::uint64_t& known = committed[step->node.value()];
+      std::uint64_t& known = committed[{step->node, step->second_copy}];
       const bool commits_more = step->commit > known;
       known = step->commit;
       if (!selected_[i]) continue;
       if (commits_more) commits.push_back(static_cast<std::int64_t>(number.size()));
+      if (step->second_copy) second.push_back(std::ssize(number));
       number.push_back(static_cast<std::int64_t>(step->number));
       at.push_back(step->at.ns());
       who.push_back(rows_.row(step->node));
@@ -141,6 +143,7 @@ class Writer {
     steps.column("commit", commit);
     steps.column("state", state);
     steps.column("commits", commits);
+    steps.column("secondCopy", second);
     steps.close();
   }
 
@@ -179,7 +182,10 @@ class Writer {
 
   void write_messages(Members& page) {
     Column from, to, sent, flight, kind, lost, sent_step, got_step, dropped;
+    std::vector<Column> altered;  // [message, original text, altered text]
     for (const Message& message : messages()) {
+      if (const TracedSend& send = *message.send; !send.original.empty() || !send.altered.empty())
+        altered.push_back({std::ssize(from), text(send.original), text(send.altered)});
       from.push_back(message.from);
       to.push_back(message.to);
       sent.push_back(message.sent);
@@ -200,6 +206,7 @@ class Writer {
     columns.column("sentStep", sent_step);
     columns.column("gotStep", got_step);
     columns.column("dropped", dropped);
+    columns.columns("altered", altered);
     columns.close();
   }
 
@@ -218,7 +225,7 @@ class Writer {
           fault != nullptr && fault->kind == "crash")
         for (const NodeId node : fault->nodes) close(node, fault->at);
       const auto* step = std::get_if<TracedStep>(&line);
-      if (step == nullptr || step->role.empty()) continue;
+      if (step == nullptr || step->role.empty() || step->second_copy) continue;
       const std::int64_t role = text(step->role);
       const auto term = static_cast<std::int64_t>(step->term);
       if (const auto it = open.find(step->node.value()); it != open.end()) {

@@ -74,6 +74,9 @@ void append(Buffer& out, const TracedSend& send) {
   object.text("name", send.name);
   if (send.arrives) object.number("arrives", send.arrives->ns());
   object.text_if("lost", send.lost);
+  object.text_if("original", send.original);
+  object.text_if("altered", send.altered);
+  if (send.to_second_copy) object.number("copy", 2);
   object.close();
 }
 
@@ -83,6 +86,7 @@ void append(Buffer& out, const TracedStep& step) {
   object.number("step", step.number);
   object.time(step.at);
   object.node("node", step.node);
+  if (step.second_copy) object.number("copy", 2);
   object.text("event", step.event);
   object.text_if("name", step.name);
   object.node_if("from", step.from);

@@ -31,6 +31,7 @@ TracedStep step_of(const json& line) {
   step.number = line.at("step").get<std::uint64_t>();
   step.at = time_in(line);
   step.node = process_in(line, "node");
+  step.second_copy = line.contains("copy");
   step.event = line.at("event").get<std::string>();
   step.name = line.value("name", "");
   step.from = process_in(line, "from");
@@ -44,6 +45,9 @@ TracedStep step_of(const json& line) {
                     {},
                     sent.value("lost", "")};
     if (sent.contains("arrives")) send.arrives = Instant(sent["arrives"].get<std::int64_t>());
+    send.original = sent.value("original", "");
+    send.altered = sent.value("altered", "");
+    send.to_second_copy = sent.contains("copy");
     step.sent.push_back(std::move(send));
   }
   step.role = line.value("role", "");

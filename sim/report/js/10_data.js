@@ -82,6 +82,13 @@ const longestOperation = operations.took.reduce((most, took) => Math.max(most, t
 const faults = run.faults.map(([at, kind, words, cut], place) => ({
   at, kind: text(kind), text: text(words) || text(kind), cut, nodes: run.faultNodes[place], groups: run.faultGroups[place], until: -1,
 }));
+// By row: 'traitor' or 'twins'. A node that was faulty once is not trusted again.
+const faultyRows = new Map();
+for (const kind of ['traitor', 'twins'])
+  for (const fault of faults) if (fault.kind === kind) for (const row of fault.nodes) faultyRows.set(row, kind);
+const alterations = new Map(messages.altered.map(([m, original, altered]) => [m, {original: text(original), altered: text(altered)}]));
+const secondCopySteps = new Set(steps.secondCopy);
+const stepOwner = (s, row) => rowName(row) + (secondCopySteps.has(s) ? "'" : '');
 const troubles = run.troubles.map(([kind, row, from, to, fault]) => ({
   kind: text(kind), row, from, to: to < 0 ? duration : to, open: to < 0, fault: fault < 0 ? null : faults[fault],
 }));

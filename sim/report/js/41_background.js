@@ -197,9 +197,12 @@ function drawNames(context) {
   context.fillRect(0, layout.top, layout.gutter, layout.visible);
   context.textAlign = 'right';
   for (const row of visibleRows()) {
-    context.fillStyle = isClientRow(row) ? theme.muted : theme.fg;
+    context.fillStyle = faultyRows.has(row) ? theme.bad : isClientRow(row) ? theme.muted : theme.fg;
     context.font = (isClientRow(row) ? '' : '600 ') + '13px system-ui, -apple-system, sans-serif';
     context.fillText(rowName(row), layout.gutter - 10, layout.y(row));
+    if (!faultyRows.has(row)) continue;
+    context.font = '10px system-ui, sans-serif';
+    context.fillText(faultyRows.get(row), layout.gutter - 6, layout.y(row) + 11);
   }
   context.font = '12px system-ui, -apple-system, "Segoe UI", Roboto, "Noto Sans", sans-serif';
 }

@@ -67,6 +67,7 @@ function drawArrows(context) {
     context.globalAlpha = 1;
     for (const [m, a] of arrows) if (neverArrives(m) || messages.dropped[m]) cross(context, a, kind.colour);
   }
+  drawAlterations(context);
 }
 
 function head(context, {x1, y1, x2, y2}, size) {

@@ -98,7 +98,7 @@ function operationAt(row, at) {
 }
 
 function fate(m) {
-  if (neverArrives(m)) return {loss: 'lost in transit', cut: 'lost: the link is cut'}[text(messages.lost[m])] || `lost: ${text(messages.lost[m])}`;
+  if (neverArrives(m)) return {loss: 'lost in transit', cut: 'lost: the link is cut', omitted: 'omitted by its faulty sender'}[text(messages.lost[m])] || `lost: ${text(messages.lost[m])}`;
   const took = inWords(messages.flight[m]);
   if (messages.dropped[m]) return `dropped on arrival after ${took}: the receiver was down or the link had been cut`;
   const arrives = messages.sent[m] + messages.flight[m];
@@ -109,7 +109,7 @@ function fate(m) {
 
 function describe(hit) {
   if (hit.step !== undefined)
-    return `${rowName(steps.who[hit.step])} at ${exactly(steps.at[hit.step])}\n${text(steps.text[hit.step])}`;
+    return `${stepOwner(hit.step, steps.who[hit.step])} at ${exactly(steps.at[hit.step])}\n${text(steps.text[hit.step])}`;
   if (hit.message !== undefined) {
     const m = hit.message;
     return `${text(messages.kind[m]).replaceAll('_', ' ')}: ${rowName(messages.from[m])} → ${rowName(messages.to[m])}\nsent at ${exactly(messages.sent[m])}, ${fate(m)}`;

@@ -19,9 +19,9 @@ function listOf(items) {
 }
 
 function sentItem(m) {
-  const to = `${text(messages.kind[m]).replaceAll('_', ' ')} to ${rowName(messages.to[m])}`;
+  const to = `${text(messages.kind[m]).replaceAll('_', ' ')} to ${stepOwner(messages.gotStep[m], messages.to[m])}`;
   const got = messages.gotStep[m];
-  return got >= 0 ? [jump(to, got, steps.at[got]), ', ' + fate(m)] : `${to}, ${fate(m)}`;
+  return [got >= 0 ? jump(to, got, steps.at[got]) : to, ', ' + fate(m), ...alterationLines(m)];
 }
 
 function showChosen() {
@@ -34,7 +34,7 @@ function showChosen() {
   }
   const row = steps.who[s];
   const parts = [
-    element('h3', {}, `${rowName(row)} at ${exactly(steps.at[s])}`),
+    element('h3', {}, `${stepOwner(s, row)} at ${exactly(steps.at[s])}`),
     element('p', {className: 'note'}, `step ${count(steps.number[s])} of ${count(run.stepsTotal)}`),
     element('p', {}, element('code', {}, text(steps.text[s]))),
   ];
@@ -49,8 +49,9 @@ function showChosen() {
   if (receivedBy.has(s)) {
     const m = receivedBy.get(s);
     const sender = messages.sentStep[m];
-    const words = `${rowName(messages.from[m])} at ${exactly(messages.sent[m])}`;
+    const words = `${stepOwner(sender, messages.from[m])} at ${exactly(messages.sent[m])}`;
     parts.push(element('h4', {}, 'Caused by a message from'), sender >= 0 ? jump(words, sender, messages.sent[m]) : document.createTextNode(words + ' (that step is not on this page)'));
+    parts.push(...alterationLines(m));
   }
   const sent = sentBy.get(s) || [];
   if (sent.length) parts.push(element('h4', {}, 'Sent'), listOf(sent.map(sentItem)));

@@ -42,6 +42,7 @@ function buildCards(summary) {
     [reigns.some((r) => r.role === 'coordinator') ? 'coordinators' : 'leaders', reigns.length ? `${count(reigns.length)}, last ${rowName(reigns.at(-1).row)}` : 'none'],
     ['faults', count(faults.length)],
   ];
+  if (faultyRows.size) cards.push(['faulty nodes', [...faultyRows].map(([row, kind]) => `${rowName(row)} (${kind})`).join(', ')]);
   if (operations.total) {
     cards.push(['operations ok / failed / unknown', `${count(totals.ok)} / ${count(totals.failed)} / ${count(totals.unknown)}`]);
     if (totals.p50 >= 0) cards.push(['latency p50, p99', `${inWords(totals.p50)}, ${inWords(totals.p99)}`]);
@@ -89,6 +90,7 @@ function buildHelp() {
       item('Tall blue band: leader or coordinator; striped amber: candidate; thin grey: follower, lighter and darker as terms change.'),
       item('Green dot: a commit, with its index; a small dot stands for one or several. Tick: a step.'),
       item('✕ on an arrow: a lost message. Between the lines, the message was lost in transit (drawn close to its sender). On a line, it arrived, but the receiver was down or the link had been cut.'),
+      item('Orange name: a traitor, or twins, whose two copies share the line. ◆ on an arrow: a message that a traitor altered, added or omitted.'),
       item('Coloured backgrounds: during a partition, rows of the same colour can still reach each other. Hatched rows: down or paused.'),
       item('Bars on a client’s line: operations, green ok, ✕ failed, ? unknown.')),
     element('p', {}, 'Wheel or pinch zooms, dragging moves, shift and wheel scroll rows. Keys, with the diagram focused:'),
@@ -188,6 +190,7 @@ function start() {
   buildCharts();
   buildElections();
   buildFaults();
+  buildAlterations();
   buildOperations();
   buildAbout();
   watchControls();
