@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/child/signatures.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -77,6 +78,68 @@ hosted::Fuzzing read_fuzzing(const JsonTree& object) {
   return fuzzing;
 }
 
+byzantine::Progress read_progress(const JsonTree& object) {
+  const std::vector<std::string> names{"continuous", "once", "broadcast"};
+  const std::string name = text_at(object, "progress");
+  if (name == "none") return byzantine::Progress::none;
+  const auto found = name.empty() ? names.begin() : std::find(names.begin(), names.end(), name);
+  if (found == names.end())
+    bad_answer("'progress' must be continuous, once, broadcast or none, not " +
+               sim::in_quotes(name));
+  return static_cast<byzantine::Progress>(found - names.begin());
+}
+
+// The fields about which a traitor can lie: all but the signatures.
+std::vector<sim::MessageFormat> changeable_fields(const std::vector<hosted::PayloadType>& types) {
+  std::vector<sim::MessageFormat> messages;
+  for (const hosted::PayloadType& type : types) {
+    std::vector<std::string> paths;
+    for (const hosted::Field& field : type.fields) {
+      if (!("." + field.name).ends_with(".signature")) paths.push_back(field.name);
+    }
+    std::sort(paths.begin(), paths.end());
+    messages.push_back({type.name, std::move(paths)});
+  }
+  return messages;
+}
+
+void require_field(const std::string& path, const std::vector<sim::MessageFormat>& messages) {
+  std::vector<std::string> known;
+  for (const auto& message : messages)
+    known.insert(known.end(), message.fields.begin(), message.fields.end());
+  if (std::find(known.begin(), known.end(), path) != known.end()) return;
+  bad_answer("the Byzantine declaration names the field " + sim::in_quotes(path) +
+             ", which no message has; " + sim::suggestion(path, known));
+}
+
+byzantine::Declaration read_declaration(const JsonTree& object,
+                                        const std::vector<hosted::PayloadType>& messages) {
+  allow_keys(object, {"round", "phase", "phases", "nodes_per_fault", "first_round", "has_leaders",
+                      "reliable_links", "decision", "proposal", "traitors_propose", "progress"});
+  byzantine::Declaration declared;
+  declared.messages = changeable_fields(messages);
+  const std::vector<std::string> round = texts_at(object, "round");
+  const std::string phase = text_at(object, "phase");
+  for (const std::string& path : round) require_field(path, declared.messages);
+  if (!phase.empty()) require_field(phase, declared.messages);
+  declared.position = byzantine::position_in_fields(round, phase);
+  declared.phases = texts_at(object, "phases");
+  if (object.find("nodes_per_fault") != nullptr) {
+    const auto each = static_cast<std::uint32_t>(need_integer(object, "nodes_per_fault", 1, 1000));
+    declared.fault_bound = [each](std::uint32_t nodes) { return (nodes - 1) / each; };
+  }
+  declared.first_round =
+      static_cast<std::uint64_t>(integer_at(object, "first_round", 1, INT32_MAX));
+  declared.has_leaders = boolean_at(object, "has_leaders", declared.has_leaders);
+  declared.reliable_links = boolean_at(object, "reliable_links", declared.reliable_links);
+  if (object.find("decision") != nullptr) declared.decision = text_at(object, "decision");
+  if (object.find("proposal") != nullptr) declared.proposal = text_at(object, "proposal");
+  declared.traitors_propose = boolean_at(object, "traitors_propose", declared.traitors_propose);
+  declared.progress = read_progress(object);
+  declared.resign = declared.resign_reply = sign_again;
+  return declared;
+}
+
 }  // namespace
 
 void bad_answer(const std::string& problem) {
@@ -147,8 +210,9 @@ std::vector<std::string> texts_at(const JsonTree& object, std::string_view key) 
 }
 
 hosted::Description read_description(std::string name, const JsonTree& answer) {
-  allow_keys(answer, {"version", "settings", "messages", "requests", "state", "roles", "invariants",
-                      "liveness", "coverage", "metrics", "durable", "fuzzing", "imports"});
+  allow_keys(answer,
+             {"version", "settings", "messages", "requests", "state", "roles", "invariants",
+              "liveness", "coverage", "metrics", "durable", "fuzzing", "imports", "byzantine"});
   if (const auto version = need_integer(answer, "version"); version != 1)
     bad_answer(fmt::format("version {} of the step protocol is not supported; use 1", version));
   hosted::Description description{.name = std::move(name)};
@@ -167,6 +231,10 @@ hosted::Description read_description(std::string name, const JsonTree& answer) {
   }
   if (const JsonTree* fuzzing = member(answer, "fuzzing", JsonPart::object))
     description.fuzzing = read_fuzzing(*fuzzing);
+  if (const JsonTree* declared = member(answer, "byzantine", JsonPart::object)) {
+    description.byzantine =
+        std::make_shared<byzantine::Declaration>(read_declaration(*declared, description.messages));
+  }
   return description;
 }
 

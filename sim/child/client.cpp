@@ -15,6 +15,7 @@ namespace lockstep::child {
 namespace {
 
 constexpr Duration startup_allowance = seconds(25);
+constexpr int max_calls = 100'000;  // before one answer
 
 struct IdleProcess {
   std::string program;
@@ -69,8 +70,21 @@ Client::~Client() {
   if (ready_) idle = {std::move(program_), std::move(connection_)};
 }
 
-JsonTree Client::ask(std::string command) {
+JsonTree Client::ask(std::string command, const CallHandler& handle) {
   const Duration timeout = std::exchange(ready_, false) ? timeout_ : timeout_ + startup_allowance;
+  JsonTree answer = exchange_lines(std::move(command), timeout);
+  for (int calls = 0; handle && answer.find("call") != nullptr; ++calls) {
+    if (calls == max_calls)
+      bad_answer("more than " + std::to_string(max_calls) + " calls; look for an endless loop");
+    answer = exchange_lines(handle(answer), timeout);
+  }
+  ready_ = true;
+  if (const std::string error = text_at(answer, "error"); !error.empty())
+    throw hosted::MachineFailed(hosted::machine_failure, error, text_at(answer, "details"));
+  return answer;
+}
+
+JsonTree Client::exchange_lines(std::string command, Duration timeout) {
   if (core_) core_->next_turn();
   if (!connection_->write_line(std::move(command), timeout)) report_timeout(timeout);
   const auto line = connection_->read_line(timeout);
@@ -78,9 +92,6 @@ JsonTree Client::ask(std::string command) {
   auto answer = JsonTree::parse(*line);
   if (!answer || answer->kind != JsonTree::Kind::object)
     bad_answer(sim::in_quotes(*line) + " is not a JSON object; write other output to stderr");
-  ready_ = true;
-  if (const std::string error = text_at(*answer, "error"); !error.empty())
-    throw hosted::MachineFailed(hosted::machine_failure, error, text_at(*answer, "details"));
   return *std::move(answer);
 }
 

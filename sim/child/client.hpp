@@ -4,6 +4,7 @@
 // the next client of the same program, unless the process has failed.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,10 +23,14 @@ class Client {
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
+  // Returns the result of a call that the program makes before it answers.
+  using CallHandler = std::function<std::string(const hosted::JsonTree& call)>;
+
   // Returns a JSON object. Throws hosted::MachineFailed, also if the program reports an error.
-  hosted::JsonTree ask(std::string command);
+  hosted::JsonTree ask(std::string command, const CallHandler& handle = {});
 
  private:
+  hosted::JsonTree exchange_lines(std::string command, Duration timeout);
   [[noreturn]] void report_timeout(Duration timeout);
 
   std::string program_;

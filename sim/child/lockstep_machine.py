@@ -34,16 +34,19 @@ import typing
 from typing import Any, Callable, Generic, Iterator, NamedTuple, NewType, Sequence, TypeVar
 
 __all__ = ["Cluster", "Duration", "Fuzzing", "Machine", "NodeId", "Notice", "at_end", "eventually", "invariant",
-           "metric", "ms", "on_message", "on_record", "on_request", "on_timer", "seconds", "sometimes"]
+           "metric", "ms", "on_message", "on_record", "on_request", "on_timer", "seconds", "sometimes",
+           "Byzantine", "ByzantineMachine", "Signed"]
 
 NodeId = NewType("NodeId", int)  # from 1; a scenario writes "n3"
 Duration = NewType("Duration", int)  # in nanoseconds; a scenario writes "100 ms"
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 _M = TypeVar("_M", bound="Machine")
+_S = TypeVar("_S", bound="Signed")
 _T = TypeVar("_T")
 _Json = dict[str, Any]
 _Convert = Callable[[Any], Any]
+_Call = Callable[[str, str], Any]  # asks Lockstep to sign or verify a payload
 _MAX_EFFECTS = 100_000  # of one step
 
 
@@ -147,6 +150,71 @@ class Machine:
                 Notice(self.id, self.now, copy.deepcopy(notice)))
 
 
+class Byzantine(NamedTuple):
+    """What the simulator must know to attack a protocol with faulty nodes, and to check the honest ones."""
+
+    round: Sequence[str] = ()  # fields such as "view" or "block.round"; the first that a message has is its round
+    phase: str = ""  # the field that holds a message's phase; by default the phase is the message's name
+    phases: Sequence[str] = ()  # the values of that field
+    nodes_per_fault: int = 3  # the protocol tolerates f faulty nodes among nodes_per_fault * f + 1
+    first_round: int = 1
+    has_leaders: bool = True  # the machine uses leader_of()
+    reliable_links: bool = False  # a round's partition delays messages instead of dropping them
+    decision: str = "decided"  # a notice with the field `value`, and optionally `slot` and `proposer`
+    proposal: str = "proposed"  # a notice with `value`, and optionally `slot`; "" turns off the check of validity
+    traitors_propose: bool = True  # it is valid to decide a value that a traitor made up
+    progress: typing.Literal["continuous", "once", "broadcast", "none"] = "continuous"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Signed:
+    """The base of a frozen dataclass that carries its own signature. Signed values may contain one another."""
+
+    signer: NodeId = NodeId(0)
+    signature: str = ""
+
+
+class ByzantineMachine(Machine):
+    """A node of a protocol that tolerates Byzantine faults."""
+
+    byzantine = Byzantine()
+
+    @property
+    def f(self) -> int:
+        """The number of faulty nodes that the protocol tolerates."""
+        return (len(self.nodes) - 1) // self.byzantine.nodes_per_fault
+
+    @property
+    def quorum(self) -> int:
+        """Any two sets of this many nodes have an honest node in common."""
+        return (len(self.nodes) + self.f) // 2 + 1
+
+    def leader_of(self, round: int) -> NodeId:
+        """The leader that the scenario appoints. By default, the nodes take turns."""
+        listed, later = self._lockstep.session.leaders
+        index = max(0, round - self.byzantine.first_round)
+        if index < len(listed) and listed[index]:
+            return listed[index]
+        if index >= len(listed) and later:
+            return later[(index - len(listed)) % len(later)]
+        return self.nodes[index % len(self.nodes)]
+
+    def sign(self, value: _S) -> _S:
+        """Returns a copy with this node's signature, which covers the type and all other fields."""
+        own = dataclasses.replace(_require_signed(value), signer=self.id)
+        return dataclasses.replace(own, signature=self._lockstep.session.call("sign", _payload(own)))
+
+    def verify(self, value: Signed) -> bool:
+        """Whether `value.signer` signed the value. Does not verify the signed values within it."""
+        return bool(self._lockstep.session.call("verify", _payload(_require_signed(value))))
+
+
+def _require_signed(value: _S) -> _S:
+    if not isinstance(value, Signed):
+        raise TypeError(f"{type(value).__name__} has no signature; derive it from Signed")
+    return value
+
+
 @dataclasses.dataclass(frozen=True)
 class Notice(Generic[_T]):
     node: NodeId
@@ -171,6 +239,15 @@ class Cluster(Generic[_M]):
     @property
     def is_majority(self) -> bool:
         return 2 * len(self) > self.size
+
+    @property
+    def faulty(self) -> frozenset[NodeId]:
+        """The nodes that are or were traitors or twins."""
+        return self._session.faulty
+
+    @property
+    def honest(self) -> list[_M]:
+        return [machine for machine in self if machine.id not in self.faulty]
 
     def notices(self, kind: type[_T]) -> Sequence[Notice[_T]]:
         """The notices of this type from all nodes since the run began, oldest first."""
@@ -299,6 +376,30 @@ def _collection_converter(origin: Any, arguments: tuple[Any, ...], encode: bool)
     return lambda value: origin(map(first, value))
 
 
+def _has_type(value: Any, hint: Any) -> bool:
+    """Whether a decoded value matches its annotation. Decoding alone lets any JSON through as a scalar."""
+    origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
+    if hasattr(hint, "__supertype__"):
+        return _has_type(value, hint.__supertype__)
+    if origin in (typing.Union, types.UnionType):
+        return any(_has_type(value, option) for option in arguments)
+    if origin in (Any, typing.Literal):
+        return origin is Any or value in arguments
+    if not isinstance(value, (int, float) if origin is float else origin):
+        return False
+    if dataclasses.is_dataclass(origin):
+        return all(_has_type(getattr(value, field.name), inner) for field, inner in _codec(origin).fields)
+    return not arguments or _items_have_types(value, arguments)
+
+
+def _items_have_types(items: Any, hints: tuple[Any, ...]) -> bool:
+    if isinstance(items, dict):
+        return all(_items_have_types(pair, hints) for pair in items.items())
+    if len(hints) > 1 and hints[1] is not ...:
+        return all(map(_has_type, items, hints))
+    return all(_has_type(item, hints[0]) for item in items)
+
+
 class _Codec:
     """Converts the instances of one dataclass."""
 
@@ -329,6 +430,12 @@ class _Codec:
         if self.is_plain:
             return self.kind(**body)
         return self.kind(**{name: self.decoders[name](data) for name, data in body.items()})
+
+    def accepts(self, body: _Json) -> bool:
+        try:
+            return _has_type(self.decode(body), self.kind)
+        except (AttributeError, LookupError, TypeError, ValueError):
+            return False
 
     def describe(self) -> list[_Json]:
         """The fields as settings or arguments."""
@@ -378,10 +485,13 @@ class _Protocol:
 
     def __init__(self, module: types.ModuleType) -> None:
         classes = {value for value in vars(module).values() if isinstance(value, type) and issubclass(value, Machine)}
-        leaves = classes - {Machine} - {base for one in classes for base in one.__mro__[1:]}
+        leaves = classes - {Machine, ByzantineMachine} - {base for one in classes for base in one.__mro__[1:]}
         if len(leaves) != 1:
             raise TypeError(f"the file must define one subclass of lockstep_machine.Machine, but has {len(leaves)}")
         self.machine = leaves.pop()
+        self.byzantine = self.machine.byzantine if issubclass(self.machine, ByzantineMachine) else None
+        if self.byzantine is None and isinstance(getattr(self.machine, "byzantine", None), Byzantine):
+            raise TypeError(f"{self.machine.__name__} has a Byzantine declaration; derive it from ByzantineMachine")
         self.hints = typing.get_type_hints(self.machine)
         self.config = None if self.hints["config"] is Any else _codec(self.hints["config"])
         self.checks = {purpose: _marked(vars(module), purpose)
@@ -400,8 +510,9 @@ class _Protocol:
         purpose = getattr(value, "lockstep_purpose", None)
         if purpose in self.checks:
             raise TypeError(f"the @{purpose} '{name}' receives the whole cluster; move it out of the class")
-        if purpose and (hasattr(Machine, name) or name in Machine.__annotations__):
-            raise TypeError(f"the handler '{name}' hides Machine.{name}; rename it")
+        base = ByzantineMachine if self.byzantine else Machine
+        if purpose and (hasattr(base, name) or name in Machine.__annotations__):
+            raise TypeError(f"the handler '{name}' hides {base.__name__}.{name}; rename it")
         if purpose == "on_timer":
             self.timers.add(name)
         elif purpose:
@@ -427,7 +538,7 @@ class _Protocol:
 
     def describe(self) -> _Json:
         fuzzing = self.machine.fuzzing
-        if self.checks["eventually"] and fuzzing.recovers_within is None:
+        if (self.checks["eventually"] or self.byzantine) and fuzzing.recovers_within is None:
             fuzzing = fuzzing._replace(recovers_within=20 * fuzzing.timescale)
         settings = self.config.describe() if self.config else []
         for setting in settings:
@@ -450,6 +561,7 @@ class _Protocol:
                         for name, measure in self.checks["metric"].items()],
             "durable": bool(self.handlers["on_record"]),
             "fuzzing": fuzzing._asdict(),
+            "byzantine": self.byzantine and self.byzantine._asdict(),
         }
 
 
@@ -512,8 +624,11 @@ def _brief(value: Any, depth: int = 3) -> str:
 class _Session:
     """The machines and checks of one run. Each method `op_NAME` answers the command NAME."""
 
-    def __init__(self, protocol: _Protocol, command: _Json) -> None:
+    def __init__(self, protocol: _Protocol, command: _Json, call: _Call) -> None:
         self.protocol = protocol
+        self.call = functools.lru_cache(maxsize=4096)(call)  # all nodes verify the same signatures
+        self.leaders: tuple[list[NodeId], list[NodeId]] = ([], [])
+        self.faulty: frozenset[NodeId] = frozenset()
         self.nodes = tuple(map(NodeId, range(1, command["nodes"] + 1)))
         self.traced = command["traced"]
         self.machines: dict[int, Machine] = {}
@@ -530,6 +645,17 @@ class _Session:
         machine.config = self.protocol.config and self.protocol.config.decode(command["config"])
         machine._lockstep = _Runtime(self, [], {}, [])
         self.machines[command["machine"]] = machine
+
+    def op_leaders(self, command: _Json) -> None:
+        self.leaders = (command["listed"], command["later"])
+
+    def op_corrupted(self, command: _Json) -> None:
+        self.faulty |= {command["node"]}
+
+    def is_readable(self, message: _Json) -> bool:
+        """A traitor can break a message's types. A receiver drops such a message, as a real decoder would."""
+        return message["from"] not in self.faulty or (
+            self.protocol.handlers["on_message"][message["type"]][0].accepts(message["body"]))
 
     def op_observe(self, command: _Json) -> None:
         machine = self.machines[command["machine"]]
@@ -548,7 +674,7 @@ class _Session:
     def deliver(self, machine: Machine, command: _Json) -> None:
         event, runtime = command["event"], machine._lockstep
         machine.now = command["now"]
-        if event == "received":
+        if event == "received" and (not self.faulty or self.is_readable(command)):
             self.protocol.dispatch(machine, "on_message", command, command["from"])
         elif event == "timer_fired":
             name, arguments = runtime.timers.pop(command["timer"])
@@ -638,8 +764,9 @@ class _Session:
 class _Program:
     """Loads a protocol's file and answers commands."""
 
-    def __init__(self, path: str) -> None:
+    def __init__(self, path: str, call: _Call) -> None:
         self.path = path
+        self.call = call
         self.folder = os.path.join(os.path.dirname(path), "")
         self.session: _Session | None = None
 
@@ -676,7 +803,7 @@ class _Program:
                 config.decode(command["config"])
             return None
         if op == "open":
-            self.session = _Session(self.load(), command)
+            self.session = _Session(self.load(), command, self.call)
             return None
         method = getattr(self.session, "op_" + op, None)
         return method(command) if method else None
@@ -699,7 +826,13 @@ def serve(path: str) -> None:
     os.dup2(2, 1)
     sys.stdout = sys.stderr
     signal.signal(signal.SIGINT, signal.default_int_handler)  # Lockstep interrupts an endless loop
-    program = _Program(os.path.abspath(path))
+
+    def call(name: str, payload: str) -> Any:
+        answers.write(f'{{"call":"{name}",{payload}}}\n'.encode())
+        answers.flush()
+        return json.loads(commands.readline())["result"]
+
+    program = _Program(os.path.abspath(path), call)
     sys.path.insert(0, os.path.dirname(program.path))
     decode = json.JSONDecoder().raw_decode
     for line in commands:

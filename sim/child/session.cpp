@@ -9,8 +9,10 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/text/one_line.hpp"
+#include "sim/byzantine/keys.hpp"
 #include "sim/child/answer.hpp"
 #include "sim/child/client.hpp"
+#include "sim/child/signatures.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -63,6 +65,16 @@ std::string groups_member(Groups groups) {
   return fmt::format(R"("groups":{})", groups);
 }
 
+std::string leaders_command(const quorum::LeaderSchedule& leaders) {
+  const auto numbers = [](const std::vector<NodeId>& nodes) {
+    std::vector<std::uint32_t> list;
+    for (const NodeId node : nodes) list.push_back(node.value());
+    return list;
+  };
+  return fmt::format(R"({{"op":"leaders","listed":{},"later":{}}})", numbers(leaders.listed),
+                     numbers(leaders.later));
+}
+
 Payload read_payload(const JsonTree& effect) {
   const JsonTree* body = member(effect, "body", JsonTree::Kind::object);
   return {need_text(effect, "type"), body == nullptr ? "{}" : body->dump()};
@@ -90,6 +102,7 @@ class ChildSession final : public hosted::Session {
   ChildSession(const std::string& program, const hosted::Description& description,
                const hosted::SessionOptions& options)
       : description_(description),
+        scenario_(options.scenario),
         nodes_(options.nodes),
         client_(program, options.checks && !options.real_time) {
     defer(fmt::format(R"({{"op":"open","nodes":{},"checks":{},"traced":{}}})", options.nodes,
@@ -100,6 +113,9 @@ class ChildSession final : public hosted::Session {
 
   void started(Instant, NodeId, const std::vector<Payload>&) override {
     defer(fmt::format(R"({{"op":"observe","machine":{}}})", machines_));
+  }
+  void corrupted(NodeId node) override {
+    defer(fmt::format(R"({{"op":"corrupted","node":{}}})", node.value()));
   }
   void stepped(Instant now, NodeId, const hosted::Machine&, const hosted::Event&,
                const hosted::Effects&) override {
@@ -146,17 +162,43 @@ class ChildSession final : public hosted::Session {
     deferred_.push_back(std::move(command));
     liveness_.known = liveness_.wanted = false;  // a node has started or crashed
   }
-  JsonTree ask(std::string command) {
+  // The program can sign only with the key of the node that is `stepping`.
+  JsonTree ask(std::string command, NodeId stepping = nobody) {
     for (std::string& earlier : std::exchange(deferred_, {})) client_.ask(std::move(earlier));
-    return client_.ask(std::move(command));
+    return client_.ask(std::move(command), [this, stepping](const JsonTree& call) {
+      return result_of(call, stepping);
+    });
+  }
+
+  void add_keyring(NodeId node) {
+    if (!description_.byzantine || keyrings_.contains(node)) return;
+    check(scenario_ != nullptr, "a Byzantine protocol gets its keys from a scenario");
+    quorum::Committee committee = byzantine::committee_of(*scenario_, node);
+    if (keyrings_.empty()) defer(leaders_command(committee.leaders));
+    keyrings_.emplace(node, std::move(committee.keys));
+  }
+  [[nodiscard]] std::string result_of(const JsonTree& call, NodeId stepping) const {
+    allow_keys(call, {"call", "type", "body"});
+    if (keyrings_.empty()) bad_answer("a call needs the key 'byzantine' in the description");
+    const std::string &name = need_text(call, "call"), &type = need_text(call, "type");
+    const JsonTree* body = member(call, "body", JsonTree::Kind::object);
+    if (body == nullptr) bad_answer("a call needs a 'body'");
+    if (name == "verify") {
+      return fmt::format(R"({{"result":{}}})",
+                         has_valid_signature(keyrings_.begin()->second, type, *body));
+    }
+    if (name != "sign") bad_answer("unknown call " + sim::in_quotes(name) + "; use sign or verify");
+    if (need_integer(*body, "signer", 1) != stepping.value())
+      bad_answer("a machine can sign only during its own step, with its node as 'signer'");
+    return R"({"result":)" + json_string(signature_of(keyrings_.at(stepping), type, *body)) + "}";
   }
 
   JsonTree step(std::uint64_t machine, NodeId node, Instant now, const std::string& event) {
     const bool with_liveness = std::exchange(liveness_.wanted, false);
     liveness_.known = false;
-    JsonTree answer =
-        ask(fmt::format(R"({{"op":"step","machine":{},"now":{},{}{}}})", machine, now.ns(), event,
-                        with_liveness ? "," + liveness_.member : ""));
+    JsonTree answer = ask(fmt::format(R"({{"op":"step","machine":{},"now":{},{}{}}})", machine,
+                                      now.ns(), event, with_liveness ? "," + liveness_.member : ""),
+                          node);
     allow_keys(answer, {"effects", "role", "term", "commit", "state", "released", "violations",
                         "unsettled"});
     note_violations(answer, node, now);
@@ -181,6 +223,8 @@ class ChildSession final : public hosted::Session {
   }
 
   const hosted::Description& description_;
+  const sim::Scenario* scenario_;
+  std::map<NodeId, quorum::Keyring> keyrings_;  // of the nodes whose machines were made here
   std::uint32_t nodes_;
   Client client_;
   std::vector<std::string> deferred_;
@@ -306,6 +350,7 @@ class ChildMachine final : public hosted::Machine {
 };
 
 std::unique_ptr<hosted::Machine> ChildSession::make(const hosted::MachineOptions& options) {
+  add_keyring(options.node);
   auto machine = std::make_unique<ChildMachine>(*this, options.node);
   const std::uint64_t seed = options.seed >> 11;  // 53 bits are exact in every language
   defer(fmt::format(R"({{"op":"create","machine":{},"node":{},"seed":{},"config":{}}})", machines_,
