@@ -36,7 +36,7 @@ endfunction()
 # What one run needs, whatever its protocol.
 sim_part(sim_lin TAKES "check/(edn|histories_of_others|jepsen_events|judge)[.]" USES sim_world)
 sim_part(sim_check TAKES "check/")
-sim_part(sim_faults TAKES "faults/|fuzz/(dice|draw|draw_faults|draw_members|estimates|harms|kinds|owed|stage)[.]")
+sim_part(sim_faults TAKES "faults/|fuzz/(dice|draw|draw_faults|draw_members|draw_treason|estimates|harms|kinds|owed|stage)[.]")
 sim_part(sim_scenario COLD TAKES "scenario/|claims/parse")
 sim_part(sim_trace COLD TAKES "trace/")
 sim_part(sim_report COLD TAKES "report/(clients|columns|data|data_[a-z]+|groups|html_text|report|select)[.]")
@@ -81,7 +81,8 @@ foreach(protocol groups one_leader)
 endforeach()
 sim_part(sim_registry COLD TAKES "protocols/")
 
-sim_part(sim_fuzz TAKES "fuzz/" USES sim_world)
+sim_part(sim_search COLD TAKES "search/" USES sim_world)
+sim_part(sim_fuzz TAKES "fuzz/" USES sim_search)
 sim_part(sim_journal COLD TAKES "journal/" USES protocol_raft core_journal core_store_state)
 sim_part(sim_real COLD TAKES "real/" USES sim_world)
 sim_part(sim_maelstrom COLD TAKES "(maelstrom|supervisor)/" USES sim_hosted)
@@ -125,7 +126,7 @@ target_link_libraries(lockstep_sim PUBLIC lockstep_core ${libraries} PRIVATE ZLI
 # The results folder, and the tables of sweeps, for every program that runs scenarios, and for their tests.
 sim_part(results_run COLD USES sim_world
          TAKES "program/(files_below|interrupts|own_command|progress_log|terminal|version|whole_files|worker_pool|run/(crate|keep_inputs|metrics|recording|results|stamps))[.]")
-sim_part(results_tables COLD USES results_run sim_rest
+sim_part(results_tables COLD USES results_run sim_rest sim_search
          TAKES "program/(run/kept_scenario|stats/(compared_run|csv_text|grouped|rows)|sweep/(home|judged|plan|rows|shards))[.]")
 add_library(lockstep_results STATIC)
 add_objects(lockstep_results results_run results_tables)

@@ -153,6 +153,7 @@ target_link_libraries(flood_node PRIVATE lockstep_flags)
 simulator_test(maelstrom.published full maelstrom/published_test.py WITH $<TARGET_FILE:flood_node> BUILDS flood_node TIMEOUT 900)
 simulator_test(python.machines default python/machines_test.py)
 simulator_test(python.failures default python/failures_test.py)
+simulator_test(python.byzantine default python/byzantine_test.py)
 set(template ${PROJECT_SOURCE_DIR}/tools/new)
 add_executable(python_ring_tests python/ring_test.cpp ${template}/core/ring_election/ring_election.cpp
                                  released/ring_election/protocol.cpp)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "sim/fuzz/draw_treason.hpp"
 #include "sim/fuzz/owed.hpp"
 #include "sim/fuzz/sketch.hpp"
 #include "sim/protocols/registry.hpp"
@@ -13,12 +14,6 @@ namespace {
 
 constexpr const char* drawn = "drawn";  // the name of a scenario that is no file yet
 
-void draw_cluster(Sketch& sketch) {
-  Dice& dice = sketch.dice;
-  sketch.stage.nodes = static_cast<std::uint32_t>(dice.weighted({0, 1, 1, 8, 2, 8, 1, 2}));
-  sketch.scenario["nodes"] = sketch.stage.nodes;
-}
-
 void draw_down(Sketch& sketch) {
   if (!sketch.dice.one_in(10)) return;
   Json down = Json::array();
@@ -28,12 +23,11 @@ void draw_down(Sketch& sketch) {
   if (!down.empty()) sketch.scenario["down"] = down;
 }
 
-void draw_parts(Sketch& sketch, const Protocol& protocol) {
-  const Attacks& attacks = *protocol.attacks;
-  if (protocol.format.has_clients) sketch.stage.clients = sketch.dice.between(1, 5);
-  sketch.stage.roles = attacks.roles;
-  attacks.draw_settings(sketch);
+void draw_parts(Sketch& sketch, const Attacks& attacks) {
   if (sketch.still) return;
+  const bool treason = !attacks.chooses_culprits && survives_treason(attacks);
+  if (treason && !has_culprits(sketch.stage) && !sketch.dice.one_in(4))
+    draw_culprits(sketch.dice, sketch.stage);
   draw_down(sketch);
   draw_faults(sketch, attacks);
   if (attacks.draw_workload != nullptr) attacks.draw_workload(sketch);
@@ -65,8 +59,14 @@ void claim(Sketch& sketch, const Attacks& attacks) {
       scenario["until"]["recovered_for"] = to_text(beat * 8);
     }
   }
+  if (const auto progress = sketch.owes ? progress_owed_within(parsed) : std::nullopt) {
+    scenario["calm"]["progress_within"] = to_text(*progress);
+    if (owed) scenario["calm"]["stop"] = false;
+    rest = std::max(rest, *progress + beat);
+  }
+  const bool waits = owed || scenario.contains("calm");
   const Duration faults_end = std::max(sketch.calm, last_disturbance(parsed).since_start());
-  scenario["duration"] = to_text((owed ? faults_end : sketch.calm) + rest);
+  scenario["duration"] = to_text((waits ? faults_end : sketch.calm) + rest);
   if (!expect.empty()) scenario["expect"] = expect;
 }
 
@@ -75,7 +75,8 @@ Json in_order(const Json& scenario) {
   Json ordered = Json::object();
   for (const char* key :
        {"format", "title", "why", "source", "protocol", "nodes", "down", "seed", "duration",
-        "until", "budget", "network", "disk", "config", "setup", "workload", "faults", "expect"}) {
+        "until", "budget", "network", "disk", "config", "setup", "workload", "faults", "twins",
+        "rounds", "calm", "expect"}) {
     if (scenario.contains(key)) ordered[key] = scenario[key];
   }
   return ordered;
@@ -118,18 +119,33 @@ void draw_noise(Sketch& sketch, Duration reorder_by) {
   if (dice.one_in(20)) network["bulk_from"] = dice.pick({"64 B", "1 KiB"});
 }
 
-Json draw_scenario(std::string_view protocol, std::uint64_t seed, Budget budget) {
-  Sketch sketch(mix_seed(seed, 0x66757A7A));  // unrelated to the run's own streams
+void draw_cluster(Sketch& sketch, const Protocol& protocol, std::uint64_t seed) {
+  check(protocol.attacks.has_value(), "the fuzzer knows how to attack it");
+  const ProtocolFormat& format = protocol.format;
+  Stage& stage = sketch.stage;
   sketch.scenario["format"] = 1;
   sketch.scenario["title"] = "Drawn from seed " + std::to_string(seed);
-  sketch.scenario["protocol"] = std::string(protocol);
+  sketch.scenario["protocol"] = format.program.empty() ? format.name : format.program;
   sketch.scenario["seed"] = seed;
+  stage.nodes = static_cast<std::uint32_t>(sketch.dice.weighted({0, 1, 1, 8, 2, 8, 1, 2}));
+  sketch.scenario["nodes"] = stage.nodes;
+  if (format.has_clients) stage.clients = sketch.dice.between(1, 5);
+  stage.format = &format;
+  stage.beat = milliseconds(300);
+  stage.roles = targeted_roles(*protocol.attacks);
+  if (protocol.attacks->draw_settings != nullptr) protocol.attacks->draw_settings(sketch);
+}
+
+std::vector<std::string_view> targeted_roles(const Attacks& attacks) {
+  return attacks.roles.empty() ? std::vector<std::string_view>{"random"} : attacks.roles;
+}
+
+Json draw_scenario(std::string_view protocol, std::uint64_t seed, Budget budget) {
+  Sketch sketch(mix_seed(seed, 0x66757A7A));  // unrelated to the run's own streams
   sketch.owes = budget == Budget::majority && !sketch.dice.one_in(5);
-  draw_cluster(sketch);
   const Protocol& drawn_of = protocol_named(protocol);
-  if (!drawn_of.format.program.empty()) sketch.scenario["protocol"] = drawn_of.format.program;
-  check(drawn_of.attacks.has_value(), "the fuzzer knows how to attack it");
-  draw_parts(sketch, drawn_of);
+  draw_cluster(sketch, drawn_of, seed);
+  draw_parts(sketch, *drawn_of.attacks);
   claim(sketch, *drawn_of.attacks);
   return in_order(sketch.scenario);
 }

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "sim/scenario/document.hpp"
 
@@ -17,6 +18,15 @@ enum class Budget : std::uint8_t {
   majority,  // after the faults enough is left or comes back, and progress is owed
   none       // anything may be lost for good, anything may be slow: safety only
 };
+
+struct Attacks;
+struct Protocol;
+struct Sketch;
+
+// Begins a scenario: its size and the protocol's settings.
+void draw_cluster(Sketch& sketch, const Protocol& protocol, std::uint64_t seed);
+// The protocol's roles, or "random" if it has none.
+[[nodiscard]] std::vector<std::string_view> targeted_roles(const Attacks& attacks);
 
 // REQUIRES: a protocol the scenario reader knows.
 [[nodiscard]] Json draw_scenario(std::string_view protocol, std::uint64_t seed,

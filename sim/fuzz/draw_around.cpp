@@ -3,6 +3,7 @@
 #include <string>
 
 #include "sim/fuzz/draw.hpp"
+#include "sim/fuzz/draw_treason.hpp"
 #include "sim/fuzz/owed.hpp"
 #include "sim/fuzz/sketch.hpp"
 #include "sim/protocols/registry.hpp"
@@ -31,20 +32,22 @@ void change_fault(Dice& dice, Json& fault, Duration duration) {
   if (fault.contains("for") && dice.one_in(2)) move(dice, fault["for"], Duration(1), duration * 2);
 }
 
-Stage stage_of(const Scenario& base) {
+Stage stage_of(Dice& dice, const Scenario& base) {
+  const Attacks& attacks = *protocol_named(base.protocol).attacks;
   Stage stage;
   stage.nodes = base.nodes;
   stage.clients = base.workload.clients;
   stage.beat = milliseconds(300);
   stage.fifo = base.network.fifo;
   stage.checksum = base.network.checksum;
-  stage.roles = protocol_named(base.protocol).attacks->roles;
+  stage.roles = targeted_roles(attacks);
+  stage.format = base.format;
+  if (!attacks.chooses_culprits && survives_treason(attacks)) draw_culprits_for(base, dice, stage);
   return stage;
 }
 
-Json extra_fault(Dice& dice, const Scenario& base) {
-  const Stage stage = stage_of(base);
-  const auto& kinds = protocol_named(base.protocol).attacks->survives;
+Json extra_fault(Dice& dice, const Scenario& base, const Stage& stage,
+                 const std::vector<FaultKind>& kinds) {
   const FaultKind* kind = &dice.pick(kinds);
   while (!kind->on(stage)) kind = &dice.pick(kinds);
   Json fault = Json::object();
@@ -70,8 +73,12 @@ Json changed_faults(Dice& dice, const Json& faults, const Scenario& base) {
     change_fault(dice, changed.back(), base.duration);
   }
   if (dice.one_in(3)) return changed;
+  const Stage stage = stage_of(dice, base);
+  const auto& kinds = protocol_named(base.protocol).attacks->survives;
+  const auto fits = [&](const FaultKind& kind) { return kind.on(stage); };
+  if (std::none_of(kinds.begin(), kinds.end(), fits)) return changed;
   for (std::uint32_t more = dice.between(1, 4); more > 0; --more)
-    changed.push_back(extra_fault(dice, base));
+    changed.push_back(extra_fault(dice, base, stage, kinds));
   return changed;
 }
 
@@ -88,6 +95,17 @@ Json claims_of(const Json& scenario, Budget budget) {
   return expect;
 }
 
+// The scenario's own deadline for progress may be too short for the changed faults.
+void renew_progress(Json& scenario, Budget budget) {
+  if (!scenario.contains("calm") || scenario["calm"].erase("progress_within") == 0) return;
+  const Scenario parsed = parse_scenario(around, scenario.dump());
+  const auto owed = progress_owed_within(parsed);
+  if (budget == Budget::none || !owed) return;
+  scenario["calm"]["progress_within"] = to_text(*owed);
+  scenario["duration"] =
+      to_text(std::max(parsed.duration, last_disturbance(parsed).since_start()) + *owed * 2);
+}
+
 }  // namespace
 
 Json draw_around(const Json& base, std::uint64_t seed, Budget budget) {
@@ -102,6 +120,7 @@ Json draw_around(const Json& base, std::uint64_t seed, Budget budget) {
   scenario["faults"] = changed_faults(dice, faults, before);
   const Json expect = claims_of(scenario, budget);
   scenario.erase("expect");
+  renew_progress(scenario, budget);
   if (expect.contains("recovers_within")) {
     const Scenario after = parse_scenario(around, scenario.dump());
     const auto bound = parse_duration(expect["recovers_within"].get<std::string>());

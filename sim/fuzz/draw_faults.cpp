@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "sim/fuzz/attacks.hpp"
+#include "sim/fuzz/draw_treason.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -27,6 +28,8 @@ struct Phase {
 // Swarm selection: each kind is on or off as a whole, and those that are on are not equally common.
 void choose_kinds(Sketch& sketch, const Attacks& attacks, Phase& phase) {
   Dice& dice = sketch.dice;
+  const auto fits = [&](const FaultKind& kind) { return kind.on(sketch.stage); };
+  if (std::none_of(attacks.survives.begin(), attacks.survives.end(), fits)) return;
   while (phase.kinds.empty()) {
     for (const FaultKind& kind : attacks.survives) {
       const bool often =
@@ -140,12 +143,19 @@ void cut_halfway(Sketch& sketch, Phase& phase) {
   }
 }
 
+// How many nodes can be lost permanently. In a Byzantine protocol they count against its fault bound.
+std::uint32_t dispensable(const Stage& stage) {
+  const std::uint32_t minority = (stage.nodes - 1) / 2;
+  if (stage.format == nullptr || !stage.format->byzantine) return minority;
+  return has_culprits(stage) ? 0 : std::min(minority, tolerated_traitors(*stage.format, stage.nodes));
+}
+
 // Everything is undone, but for a minority that is lost for good.
 void leave_core(Sketch& sketch, const Attacks& attacks, Phase& phase) {
   Dice& dice = sketch.dice;
   const bool halfway = sketch.guarded && dice.below(7) < 2;
   const bool handover = attacks.hand_over != nullptr && dice.one_in(2);
-  const std::uint32_t most = (sketch.stage.nodes - 1) / 2;
+  const std::uint32_t most = dispensable(sketch.stage);
   Json core = Json::array();
   const Json lost = draw_minority(sketch, handover || dice.one_in(2) ? most : 1, core);
   const bool ruler = !handover && sketch.stage.aim != Aim::some && dice.one_in(2);
@@ -196,12 +206,12 @@ void undo(Sketch& sketch, Phase& phase) {
 // Somebody betrays them whatever else is drawn.
 void draw_betrayal(Sketch& sketch, const Attacks& attacks, Phase& phase) {
   Dice& dice = sketch.dice;
-  const std::string_view how = dice.one_in(2) ? "twins" : "traitor";
+  const FaultKind* kind = find_kind(attacks, "traitor");
+  const FaultKind* twins = find_kind(attacks, "twins");
+  if (twins != nullptr && (kind == nullptr || dice.one_in(3))) kind = twins;
+  if (kind == nullptr) return;
   Json fault = Json::object();
   fault["at"] = dice.span(milliseconds(1), std::max(sketch.calm, milliseconds(2)));
-  const auto kind = std::find_if(attacks.survives.begin(), attacks.survives.end(),
-                                 [&](const FaultKind& one) { return one.name == how; });
-  check(kind != attacks.survives.end(), "who names culprits survives traitors and twins");
   fault[kind->name] = kind->draw(dice, sketch.stage);
   phase.faults.push_back(fault);
 }
@@ -220,13 +230,13 @@ void draw_faults(Sketch& sketch, const Attacks& attacks) {
   draw_aim(sketch);
   if (!dice.one_in(3)) phase.now = beat * dice.between(1, 8);  // a leader first, or not even that
   const std::uint32_t most = dice.pick({3u, 16u, 40u});
-  const std::uint32_t count = dice.between(1, most);
+  const std::uint32_t count = phase.kinds.empty() ? 0 : dice.between(1, most);
   for (std::uint32_t i = 0; i < count; ++i) draw_fault(sketch, phase);
   sketch.calm = std::max(sketch.calm, phase.now) + draw_gap(dice, beat, phase.pace);
   if (sketch.owes) {
     // Whose disk is damaged is lost: a minority of these at most, and nobody else besides.
     if (phase.spoils) sketch.scenario["budget"] = "majority";
-    if (!phase.spoils && sketch.stage.nodes >= 3 && dice.one_in(2)) {
+    if (!phase.spoils && dispensable(sketch.stage) > 0 && dice.one_in(2)) {
       leave_core(sketch, attacks, phase);
     } else {
       undo(sketch, phase);

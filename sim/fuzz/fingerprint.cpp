@@ -32,9 +32,15 @@ std::string shape_of_failure(const std::string& text) {
   return raised == std::string::npos ? shape_of(cause) : cause.substr(raised);
 }
 
+// These rules quote the protocol's values.
+bool is_byzantine_check(std::string_view rule, const ProtocolFormat* format) {
+  return format != nullptr && format->byzantine &&
+         (rule == "agreement" || rule == "validity" || rule == "integrity" || rule == "progress");
+}
+
 RunEnd violated_end(std::string rule, std::string text, const ProtocolFormat* format = nullptr) {
   std::string fingerprint = rule;
-  if (!has_one_shape(rule) && !is_hosted_check(rule, format))
+  if (!has_one_shape(rule) && !is_hosted_check(rule, format) && !is_byzantine_check(rule, format))
     fingerprint +=
         ": " + (rule == hosted::machine_failure ? shape_of_failure(text) : shape_of(text));
   return {RunEnd::Kind::violated, std::move(rule), std::move(text), std::move(fingerprint)};

@@ -1,9 +1,11 @@
 #include "sim/fuzz/kinds.hpp"
 
+#include <set>
+#include <string>
 #include <utility>
 
-#include "core/base/check.hpp"
 #include "sim/faults/processes.hpp"
+#include "sim/fuzz/draw_treason.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -16,21 +18,31 @@ std::vector<std::string_view> names_of(Remedy remedies) {
   return names;
 }
 
+// A kind that cannot be generated has no `draw`. add_protocol() reports that, because an exception
+// from here would escape an author's main().
+FaultKind usual_kind(std::string_view name) {
+  if (name == "traitor") return {"traitor", draw_traitor, Lasts::may, {}, 2, has_culprits};
+  if (name == "twins") return {"twins", draw_twins, Lasts::may, {}, 2, has_culprits};
+  if (name == "wipe") return {"wipe", draw_node, Lasts::must, {"restart"}, 1, nullptr, true};
+  const FaultSpec* spec = find_fault_spec(name);
+  if (spec == nullptr) {
+    static std::set<std::string> unknown;
+    return {unknown.emplace(name).first->c_str(), nullptr, Lasts::no, {}};
+  }
+  return {.name = std::string_view(spec->key).data(),  // a literal
+          .draw = spec->draw,
+          .ending = spec->lasts,
+          .undone_by = names_of(spec->aftermath.undone_by),
+          .least_nodes = spec->least_nodes,
+          .fits = spec->fits,
+          .spoils = spec->corrupts == Corrupts::disk};
+}
+
 }  // namespace
 
 std::vector<FaultKind> usual(std::initializer_list<std::string_view> names) {
   std::vector<FaultKind> kinds;
-  for (const std::string_view name : names) {
-    const FaultSpec* spec = find_fault_spec(name);
-    check(spec != nullptr && spec->draw != nullptr, "a fault says how it is drawn");
-    kinds.push_back({.name = std::string_view(spec->key).data(),  // a literal
-                     .draw = spec->draw,
-                     .ending = spec->lasts,
-                     .undone_by = names_of(spec->aftermath.undone_by),
-                     .least_nodes = spec->least_nodes,
-                     .fits = spec->fits,
-                     .spoils = spec->corrupts == Corrupts::disk});
-  }
+  for (const std::string_view name : names) kinds.push_back(usual_kind(name));
   return kinds;
 }
 

@@ -2,11 +2,15 @@
 
 #include <algorithm>
 
+#include "sim/byzantine/declaration.hpp"
 #include "sim/fabric/fabric.hpp"
+#include "sim/faults/spec.hpp"
 #include "sim/fuzz/attacks.hpp"
+#include "sim/fuzz/draw_treason.hpp"
 #include "sim/fuzz/harms.hpp"
 #include "sim/fuzz/estimates.hpp"
 #include "sim/protocols/registry.hpp"
+#include "sim/scenario/rounds.hpp"
 
 namespace lockstep::sim {
 
@@ -57,7 +61,10 @@ namespace {
 bool enough(const Scenario& scenario, const Harms& harms) {
   if (harms.unclear) return false;
   const std::size_t lost = harms.nodes.size() + harms.somebody + harms.spoilt;
-  const auto& attacks = protocol_named(scenario.protocol).attacks;
+  const Protocol& protocol = protocol_named(scenario.protocol);
+  if (protocol.format.byzantine && lost > tolerated_traitors(protocol.format, scenario.nodes))
+    return false;
+  const auto& attacks = protocol.attacks;
   return (attacks ? attacks->goes_on : majority_goes_on)(scenario, lost);
 }
 
@@ -70,6 +77,7 @@ bool leaves_enough(const Scenario& scenario) { return enough(scenario, harms_of(
 std::optional<Duration> owed_within(const Scenario& scenario) {
   const auto& attacks = protocol_named(scenario.protocol).attacks;
   if (!attacks || attacks->owes == nullptr) return std::nullopt;
+  if (scenario.byzantine && !scenario.byzantine->rounds.empty()) return std::nullopt;  // not timed
   if (!scenario.servers.empty()) return std::nullopt;  // the estimates know one config
   const Harms harms = harms_of(scenario);
   const bool lossy = !scenario.network.loss.never() && !harms.calm;
@@ -80,6 +88,20 @@ std::optional<Duration> owed_within(const Scenario& scenario) {
   if (std::uint64_t{scenario.network.loss.numerator} * 10 > scenario.network.loss.denominator)
     return std::nullopt;
   return *owed * 3;
+}
+
+std::optional<Duration> progress_owed_within(const Scenario& scenario) {
+  const auto& declared = scenario.format->byzantine;
+  if (!declared || declared->progress == byzantine::Progress::none) return std::nullopt;
+  Scenario honest = scenario;
+  honest.byzantine.reset();
+  std::erase_if(honest.faults,
+                [](const Fault& fault) { return spec_of(fault.action).corrupts == Corrupts::word; });
+  Harms harms = harms_of(honest);
+  harms.lose(traitors_in(scenario));
+  const auto owed = enough(honest, harms) ? owed_within(honest) : std::nullopt;
+  if (!owed) return std::nullopt;
+  return milliseconds((owed->ns() + 999'999) / 1'000'000);
 }
 
 }  // namespace lockstep::sim

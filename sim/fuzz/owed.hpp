@@ -22,4 +22,8 @@ namespace lockstep::sim {
 // The time within which progress is owed after the last disturbance, generously.
 [[nodiscard]] std::optional<Duration> owed_within(const Scenario& scenario);
 
+// The same for `calm.progress_within`. A Byzantine protocol owes progress despite its traitors, as
+// long as they and the nodes that are lost permanently stay within its fault bound.
+[[nodiscard]] std::optional<Duration> progress_owed_within(const Scenario& scenario);
+
 }  // namespace lockstep::sim

@@ -7,6 +7,7 @@
 #include "sim/claims/run_check.hpp"
 #include "sim/fuzz/shrink_care.hpp"
 #include "sim/fuzz/shrink_edits.hpp"
+#include "sim/fuzz/shrink_rounds.hpp"
 #include "sim/protocols/registry.hpp"
 
 namespace lockstep::sim {
@@ -28,7 +29,7 @@ std::uint64_t count_values(const Json& json) {
 }
 
 // Smaller is simpler, the first difference decides.
-using Size = std::array<std::uint64_t, 6>;
+using Size = std::array<std::uint64_t, 7>;
 Size size_of(const Json& scenario) {
   const Json load = scenario.value("workload", Json::object());
   const auto duration = parse_duration(scenario.value("duration", "10 s"));
@@ -41,7 +42,8 @@ Size size_of(const Json& scenario) {
           count_values(text),
           static_cast<std::uint64_t>(duration.value_or(Duration(0)).ns()),
           dumped.size(),
-          count_figures(dumped)};
+          count_figures(dumped),
+          count_rounds(scenario)};
 }
 
 // A list without its halves, quarters, … or single items; what comes last matters least.
@@ -79,6 +81,7 @@ void keep_simpler(Candidates& candidates, const Json& than, Care care) {
   std::erase_if(candidates, [&](const Json& one) { return !bears(one, care); });
   const Size most = size_of(than);
   std::erase_if(candidates, [&](const Json& one) { return size_of(one) >= most; });
+  keep_fair(candidates, than);
 }
 
 class Shrinker {
@@ -117,6 +120,7 @@ class Shrinker {
   bool leave_out() {
     bool progress = cut_short();
     progress = reduce(faults_at) || progress;
+    progress = accept_all(plainer_rounds) || progress;
     progress = script() || progress;
     progress = reduce(script_place(scenario_)) || progress;
     progress = accept_all(fewer_nodes) || progress;
@@ -212,7 +216,7 @@ std::vector<std::vector<Json>> simpler(const Json& scenario, const std::optional
   add(script ? Candidates{*script} : Candidates());
   add_without(script_place(scenario));
   for (const auto& edit : {fewer_nodes, fewer_clients, fewer_keys, joined_faults, plainer_faults,
-                           plainer_script, rounder})
+                           plainer_script, plainer_rounds, rounder})
     add(edit(scenario));
   return steps;
 }
@@ -227,6 +231,7 @@ static bool has_registers(const Json& scenario) {
 
 Json stripped(Json scenario, const RunEnd& end) {
   for (const char* key : {"sweep", "until"}) scenario.erase(key);
+  if (scenario.contains("calm") && end.rule != "progress") scenario["calm"].erase("progress_within");
   // A longer or shorter run is not a longer or shorter phase of faults.
   if (scenario.contains("faults")) {
     for (Json& fault : scenario["faults"]) {

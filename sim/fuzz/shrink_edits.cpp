@@ -20,6 +20,13 @@ std::uint32_t number_of(const Json& name, char letter) {
 
 // A name after `number` is gone; nothing when it is that one's own.
 std::optional<Json> renamed(const Json& name, char letter, std::uint32_t number) {
+  if (name.is_string() && name.get_ref<const std::string&>().ends_with('\'')) {  // a second copy
+    const auto& text = name.get_ref<const std::string&>();
+    const std::size_t marks = text.find('\'');
+    const auto first = renamed(text.substr(0, marks), letter, number);
+    if (!first) return std::nullopt;
+    return Json(first->get<std::string>() + text.substr(marks));
+  }
   const std::uint32_t its = number_of(name, letter);
   if (its == 0 || its < number) return name;
   if (its == number) return std::nullopt;
@@ -50,7 +57,20 @@ bool rename_in(Json& value, char letter, std::uint32_t number) {
   return !had_any || !value.empty();
 }
 
+// A round keeps its place, and loses only the keys that name nobody else.
+void rename_in_rounds(Json& scenario, char letter, std::uint32_t number) {
+  if (scenario.contains("twins") && !rename_in(scenario["twins"], letter, number))
+    scenario.erase("twins");
+  if (!scenario.contains("rounds")) return;
+  for (Json& round : scenario["rounds"]) {
+    for (auto item = round.begin(); item != round.end();)
+      item = rename_in(*item, letter, number) ? std::next(item) : round.erase(item);
+    if (round.contains("partition") && round["partition"].size() < 2) round.erase("partition");
+  }
+}
+
 void rename_in_faults(Json& scenario, char letter, std::uint32_t number) {
+  rename_in_rounds(scenario, letter, number);
   if (!scenario.contains("faults")) return;
   Json kept = Json::array();
   for (Json fault : scenario["faults"]) {
@@ -168,7 +188,7 @@ Json without_client(const Json& scenario, std::uint32_t number) {
 Candidates fewer_nodes(const Json& scenario) {
   Candidates out;
   const std::uint32_t nodes = scenario.value("nodes", 3u);
-  for (const std::uint32_t few : {1u, 2u, 3u, 5u}) {
+  for (const std::uint32_t few : {1u, 2u, 3u, 4u, 5u}) {
     if (few + 1 >= nodes) continue;
     Json less = scenario;
     for (std::uint32_t n = nodes; n > few; --n) less = without_node(less, n);

@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "sim/byzantine/declaration.hpp"
 #include "sim/faults/spec.hpp"
-#include "sim/protocols/registry.hpp"
+#include "sim/scenario/formats.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::hosted {
@@ -12,24 +13,32 @@ namespace {
 
 using sim::Json;
 
-const std::vector<std::string>& faults_of(const Fuzzing& fuzzing) {
-  static const std::vector<std::string> usual{
-      "partition", "cut",     "isolate", "swizzle", "clog",      "lose",
-      "duplicate", "corrupt", "reorder", "delay",   "slow_link", "throttle",
-      "pause",     "clock",   "restart", "crash",   "slow_disk"};
-  return fuzzing.faults ? *fuzzing.faults : usual;
+std::vector<std::string> faults_of(const Description& description) {
+  if (description.fuzzing.faults) return *description.fuzzing.faults;
+  std::vector<std::string> faults{"partition", "cut",       "isolate", "swizzle", "clog",
+                                  "lose",      "duplicate", "corrupt", "reorder", "delay",
+                                  "slow_link", "throttle",  "pause",   "clock",   "restart",
+                                  "crash",     "slow_disk"};
+  if (!description.byzantine) return faults;
+  faults.insert(faults.end(), {"traitor", "twins"});
+  // A node that forgets its votes, or misses messages on reliable links, would be one more faulty
+  // node.
+  const bool reliable = description.byzantine->reliable_links;
+  if (!description.durable || reliable) std::erase(faults, "restart");
+  if (reliable) {
+    for (const char* lossy : {"partition", "cut", "isolate", "swizzle", "lose", "corrupt"})
+      std::erase(faults, lossy);
+  }
+  return faults;
 }
 
-bool allows(const Fuzzing& fuzzing, std::string_view fault) {
-  const auto& faults = faults_of(fuzzing);
+bool allows(const Description& description, std::string_view fault) {
+  const auto faults = faults_of(description);
   return std::find(faults.begin(), faults.end(), fault) != faults.end();
 }
 
 const Description& description_in(const sim::Sketch& sketch) {
-  const auto name = sketch.scenario.at("protocol").get<std::string>();
-  const auto& protocol =
-      sim::names_program(name) ? sim::protocol_in(name) : sim::protocol_named(name);
-  return protocol.format.definition->description();
+  return sketch.stage.format->definition->description();
 }
 
 void draw_settings(sim::Sketch& sketch) {
@@ -53,20 +62,20 @@ void draw_settings(sim::Sketch& sketch) {
   if (description.durable)
     sketch.scenario["disk"]["latency"] = sim::draw_latency_up_to(sketch.dice, longest);
   Json& network = sketch.scenario["network"];
-  if (!allows(fuzzing, "lose")) network.erase("loss");
-  if (!allows(fuzzing, "duplicate")) network.erase("duplicate");
-  if (allows(fuzzing, "reorder")) return;
+  if (!allows(description, "lose")) network.erase("loss");
+  if (!allows(description, "duplicate")) network.erase("duplicate");
+  if (allows(description, "reorder")) return;
   network.erase("reorder");
   network.erase("reorder_by");
   network["ordering"] = "fifo";
 }
 
 // The fuzzer ends the fault phase of any protocol with these actions.
-void remove_forbidden_faults(Json& scenario, const Fuzzing& fuzzing) {
-  if (!allows(fuzzing, "restart")) scenario.erase("down");
+void remove_forbidden_faults(Json& scenario, const Description& description) {
+  if (!allows(description, "restart")) scenario.erase("down");
   auto& faults = scenario["faults"].get_ref<Json::array_t&>();
   for (const char* action : {"crash", "restart", "pause", "isolate", "cut"}) {
-    if (!allows(fuzzing, action))
+    if (!allows(description, action))
       std::erase_if(faults, [&](const Json& fault) { return fault.contains(action); });
   }
 }
@@ -114,7 +123,7 @@ void add_fault(Json& scenario, Duration at, const Json& action) {
 void draw_crash_after(sim::Sketch& sketch, const Description& description, Duration request) {
   sim::Dice& dice = sketch.dice;
   const Fuzzing& fuzzing = description.fuzzing;
-  if (description.durable && dice.one_in(2) && allows(fuzzing, "slow_disk")) {
+  if (description.durable && dice.one_in(2) && allows(description, "slow_disk")) {
     const std::string slow = to_text(fuzzing.latency * 8);
     add_fault(sketch.scenario, request,
               {{"slow_disk", {{"who", "all"}, {"latency", slow}}}, {"for", slow}});
@@ -127,14 +136,14 @@ void draw_crash_after(sim::Sketch& sketch, const Description& description, Durat
 
 void draw_workload(sim::Sketch& sketch) {
   const Description& description = description_in(sketch);
-  remove_forbidden_faults(sketch.scenario, description.fuzzing);
+  remove_forbidden_faults(sketch.scenario, description);
   std::vector<PayloadType> types = description.requests;
   std::erase_if(types, argument_without_values);
   if (types.empty()) return;
   sim::Dice& dice = sketch.dice;
   const std::uint32_t count = dice.between(1, dice.pick({3U, 20U}));
-  const bool crashes = allows(description.fuzzing, "crash") &&
-                       allows(description.fuzzing, "restart") && dice.one_in(2);
+  const bool crashes = !sketch.still && allows(description, "crash") &&
+                       allows(description, "restart") && dice.one_in(2);
   for (std::uint32_t serial = 1; serial <= count; ++serial) {
     const PayloadType& type = dice.pick(types);
     Json request = Json::object();
@@ -166,14 +175,15 @@ std::optional<Duration> owes(const sim::Scenario& scenario, const sim::Harms& ha
 sim::FaultKind fault_kind(const std::string& name, const Description& description) {
   std::vector<std::string> known;
   for (const sim::FaultSpec* spec : sim::fault_specs()) {
-    if (spec->draw != nullptr && (description.durable || !spec->needs_disk))
+    if (sim::usual({spec->key}).front().draw != nullptr &&
+        (description.durable || !spec->needs_disk))
       known.emplace_back(spec->key);
   }
   if (std::find(known.begin(), known.end(), name) == known.end()) {
     throw std::invalid_argument("the fuzzer cannot generate the fault " + sim::in_quotes(name) +
                                 " for this protocol; " + sim::suggestion(name, known));
   }
-  if (name == "crash" && !allows(description.fuzzing, "restart")) return sim::told("crash");
+  if (name == "crash" && !allows(description, "restart")) return sim::told("crash");
   if (name == "crash" && !description.durable) return sim::crash_without_disk();
   return sim::usual({name}).front();
 }
@@ -197,7 +207,6 @@ constexpr std::pair<std::string_view, std::string_view> causes[] = {
     {"lied", "traitor"},
     {"equivocated", "traitor"},
     {"replayed", "traitor"},
-    {"forged", "traitor"},
     {"twins", "twins"},
     {"records_lost", "crash"},
     {"wiped", "wipe"},
@@ -228,20 +237,20 @@ sim::Attacks attacks_of(const Description& description) {
   const Fuzzing& fuzzing = description.fuzzing;
   check_ranges(fuzzing);
   sim::Attacks attacks;
-  for (const std::string& name : faults_of(fuzzing)) {
+  for (const std::string& name : faults_of(description)) {
     if (name != "slow_disk" || description.durable)
       attacks.survives.push_back(fault_kind(name, description));
   }
-  if (!allows(fuzzing, "heal")) attacks.survives.push_back(fault_kind("heal", description));
+  if (!allows(description, "heal")) attacks.survives.push_back(fault_kind("heal", description));
   const auto possible = sim::with_those_of_the_world({}, description.durable);
   for (const auto& [witness, fault] : causes) {
-    if (!allows(fuzzing, fault) && std::count(possible.begin(), possible.end(), witness) > 0)
+    if (!allows(description, fault) && std::count(possible.begin(), possible.end(), witness) > 0)
       attacks.unreachable.push_back({witness, "the protocol does not list the fault"});
   }
+  attacks.unreachable.push_back({"forged", "the transport authenticates senders"});
   for (const std::string& role : description.roles) {
     if (is_target(role)) attacks.roles.emplace_back(role);
   }
-  if (attacks.roles.empty()) attacks.roles = {"random"};
   attacks.draw_settings = draw_settings;
   attacks.draw_workload = draw_workload;
   attacks.goes_on = goes_on;

@@ -61,6 +61,12 @@ void add_protocol(Protocol protocol) {
   if (find_protocol(format.name) != nullptr)
     throw std::invalid_argument("protocol '" + format.name +
                                 "': there is one of this name; choose another");
+  for (const FaultKind& kind : protocol.attacks.value_or(Attacks()).survives) {
+    if (kind.draw != nullptr) continue;
+    throw std::invalid_argument("protocol '" + format.name + "': the fuzzer cannot generate '" +
+                                kind.name +
+                                "'; check the name in Attacks::survives, or set FaultKind::draw");
+  }
   registered().push_back(std::move(protocol));
 }
 

@@ -9,6 +9,7 @@
 #include "sim/protocols/registry.hpp"
 #include "sim/scenario/extends.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/parse_twins_sweep.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/scenario/shared_values.hpp"
@@ -117,6 +118,7 @@ Scenario read_resolved(const Document& document) {
   if (const auto faults = top.take("faults")) scenario.faults = read_faults(*faults, context);
   scenario.expect = read_expect(top.object("expect"), scenario, context);
   scenario.sweep = read_sweep(top.object("sweep"));
+  scenario.sweep.twins = read_twins_sweep(top.object("sweep"), context);
   (void)top.take("values");  // they are put in by now, but suggested for a misspelt key
   for (const char* key : {"extends", "without"}) {
     if (const auto left = top.take(key))

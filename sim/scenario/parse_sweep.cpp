@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/parse_twins_sweep.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -67,6 +68,7 @@ Sweep read_sweep(Reader reader) {
   Sweep sweep;
   sweep.repeat = static_cast<std::uint32_t>(reader.integer("repeat", 1, 1, 100'000'000));
   for (const auto& [path, value] : reader.value().members()) {
+    if (path == "twins" && is_twins_search(value)) continue;
     if (path != "repeat" && path != "paired") sweep.axes.push_back(read_axis(path, value));
   }
   if (const auto paired = reader.take("paired")) read_pairs(*paired, sweep.axes);

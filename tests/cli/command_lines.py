@@ -29,10 +29,11 @@ LOCKSTEP = [
         "--slurm-option": Many("--partition=long"), "--no-wait": SWITCH, "--status": SWITCH,
         "--json": SWITCH, "--afresh": SWITCH, "--quiet": SWITCH}),
     ("merge", "x y", {"--out": One("x")}),
+    ("twins", "x", {"--set": Many("a=1"), "--print": One("5"), "--json": SWITCH}),
     ("compare", "x y", {"--json": SWITCH}),
     ("fuzz", "raft", {
         "--seeds": One("1..5"), "--minutes": One("0.5", "0", "x"), "--jobs": JOBS, "--from": One("x"),
-        "--budget": One("none", "more"), "--out": One("x"), "--twice": One("5", "101", "-1"),
+        "--byzzfuzz": One("1,0,8"), "--budget": One("none", "more"), "--out": One("x"), "--twice": One("5", "101", "-1"),
         "--stop-at": One("3", "-1"), "--patience": PATIENCE, "--print": One("5", "x"),
         "--no-write": SWITCH, "--json": SWITCH}),
     ("shrink", "x", {

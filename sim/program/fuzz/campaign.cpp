@@ -9,6 +9,7 @@
 #include "sim/program/interrupts.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/program/worker_pool.hpp"
+#include "sim/protocols/registry.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::sim {
@@ -175,8 +176,10 @@ class Campaign {
 }  // namespace
 
 Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
+  const Protocol& protocol = protocol_named(plan.protocol);
+  if (plan.byzzfuzz) return draw_byzzfuzz(protocol, plan.base, *plan.byzzfuzz, seed, plan.budget);
   return plan.base ? draw_around(*plan.base, seed, plan.budget)
-                   : draw_scenario(plan.protocol, seed, plan.budget);
+                   : draw_by_any_method(protocol, seed, plan.budget);
 }
 
 CampaignResult run_campaign(const CampaignPlan& plan, const CampaignEvents& events) {

@@ -12,6 +12,7 @@
 #include "sim/fuzz/coverage.hpp"
 #include "sim/fuzz/draw.hpp"
 #include "sim/fuzz/fingerprint.hpp"
+#include "sim/search/draw_rounds.hpp"
 
 namespace lockstep::sim {
 
@@ -23,6 +24,7 @@ struct CampaignPlan {
   Budget budget = Budget::majority;
   std::optional<Json> base;  // draw around this scenario, …
   Json written;              // … which its file has so
+  std::optional<ByzzFuzz> byzzfuzz;
   std::uint64_t first = 1;
   std::uint64_t last = UINT64_MAX;           // included
   std::optional<std::chrono::seconds> time;  // no further run is begun after it

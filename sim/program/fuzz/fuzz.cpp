@@ -3,11 +3,13 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <charconv>
 #include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <sstream>
 
 #include "core/base/random.hpp"
 #include "sim/fuzz/anchor.hpp"
@@ -28,7 +30,7 @@ namespace {
 
 struct FuzzFlags {
   std::string protocol;
-  std::string seeds, from, budget = "majority";
+  std::string seeds, from, byzzfuzz, budget = "majority";
   std::string out = "results/fuzz";
   std::optional<double> minutes;
   unsigned jobs = 1, twice = 5;
@@ -53,6 +55,26 @@ void read_seeds(const std::string& text, CampaignPlan& plan) {
   plan.last = UINT64_MAX;
   if (text.size() > dots + 2) number(std::string_view(text).substr(dots + 2), plan.last);
   if (plan.last < plan.first) refuse();
+}
+
+// "C,D,R".
+ByzzFuzz read_byzzfuzz(const std::string& text, const ProtocolFormat& format) {
+  ByzzFuzz bounds;
+  std::istringstream numbers(text);
+  char comma = 0;
+  numbers >> bounds.changed >> comma >> bounds.partitioned >> comma >> bounds.rounds;
+  if (text != fmt::format("{},{},{}", bounds.changed, bounds.partitioned, bounds.rounds) ||
+      std::max({1U, bounds.changed, bounds.partitioned}) > bounds.rounds ||
+      bounds.rounds > ByzzFuzz::max_rounds) {
+    throw BadUsage(fmt::format(
+        "--byzzfuzz: expected C,D,R with R from 1 to {}, and C and D at most R, as in 2,1,8; not {}",
+        ByzzFuzz::max_rounds, in_quotes(text)));
+  }
+  if (!format.byzantine) {
+    throw BadUsage("--byzzfuzz: the protocol " + format.name +
+                   " makes no Byzantine declaration, so it has no rounds; omit the flag");
+  }
+  return bounds;
 }
 
 // Seeds nobody has tried, in a range that is easy to type again.
@@ -108,6 +130,10 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
     plan.first = fresh_seed();
   } else {
     read_seeds(flags.seeds, plan);
+  }
+  if (!flags.byzzfuzz.empty()) {
+    plan.byzzfuzz = read_byzzfuzz(flags.byzzfuzz, format);
+    (void)drawn_scenario(plan, plan.first);  // rejects a cluster that is too small
   }
   if (flags.minutes) {
     plan.time = std::chrono::seconds(static_cast<std::int64_t>(*flags.minutes * 60));
@@ -195,9 +221,10 @@ class Findings {
     fmt::print("seed {}: {}: {}: {}\n", finding.seed, name_of(finding.end.kind), finding.end.rule,
                finding.end.text);
     if (file.empty()) {
-      fmt::print("  again: {} fuzz {} --seeds {}{}{}\n", own_command(),
+      fmt::print("  again: {} fuzz {} --seeds {}{}{}{}\n", own_command(),
                  command_argument(flags_.protocol), finding.seed,
                  plan_.budget == Budget::none ? " --budget none" : "",
+                 plan_.byzzfuzz ? " --byzzfuzz " + flags_.byzzfuzz : "",
                  flags_.from.empty() ? "" : " --from " + command_argument(flags_.from));
     } else {
       fmt::print("  again: {} run {} --fabric loop\n", own_command(), command_argument(file));
@@ -265,7 +292,7 @@ Json json_of(const CampaignPlan& plan, const CampaignResult& result, const Findi
 }
 
 void print_end(const CampaignPlan& plan, const CampaignResult& result, const Findings& findings) {
-  fmt::print("{}\n", result.coverage.table());
+  if (!plan.byzzfuzz) fmt::print("{}\n", result.coverage.table());  // of timed faults
   for (const auto& [fingerprint, times] : findings.times())
     fmt::print("{} times: {}\n", times, fingerprint);
   if (result.first_undecided) {
@@ -349,6 +376,9 @@ Word fuzz_word() {
             "time limit (default: 1, unless --seeds has an upper end)");
   word.flag("--jobs N", within(flags.jobs, 1, 1024), "number of worker processes");
   word.flag("--from FILE", flags.from, "generate variations of this scenario");
+  word.flag("--byzzfuzz C,D,R", flags.byzzfuzz,
+            "for a Byzantine protocol: of the first R rounds, change a faulty node's messages in C "
+            "and partition the network in D");
   word.flag("--budget", one_of(flags.budget, {"majority", "none"}),
             "fault budget. majority: a majority is available in the end, and liveness is required; "
             "none: check safety only");

@@ -8,6 +8,7 @@
 #include "sim/fuzz/pretty.hpp"
 #include "sim/fuzz/shrink.hpp"
 #include "sim/fuzz/shrink_edits.hpp"
+#include "sim/fuzz/shrink_rounds.hpp"
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/fuzz/campaign.hpp"
 #include "sim/program/interrupts.hpp"
@@ -79,7 +80,9 @@ Json load_of(const Json& scenario) {
 std::string count_text(const Json& scenario) {
   const Json load = load_of(scenario);
   const bool script = load.contains("script");
-  return fmt::format("{} nodes, {} faults, {}", scenario.value("nodes", 3),
+  const std::uint64_t rounds = count_rounds(scenario);
+  return fmt::format("{} nodes, {}{} faults, {}", scenario.value("nodes", 3),
+                     rounds == 0 ? "" : fmt::format("{} rounds, ", rounds),
                      scenario.value("faults", Json::array()).size(),
                      load.empty() ? std::string("no clients")
                      : script     ? fmt::format("{} operations", load["script"].size())

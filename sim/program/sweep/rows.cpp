@@ -11,6 +11,7 @@
 #include <stdexcept>
 
 #include "sim/program/stats/csv_text.hpp"
+#include "sim/search/twins_space.hpp"
 #include "sim/stats/quantiles.hpp"
 #include "sim/trace/json_text.hpp"
 
@@ -79,11 +80,13 @@ std::string summary_row(std::uint64_t point, const std::string& figure,
 std::uint64_t sweep_size(const Scenario& scenario) {
   std::uint64_t points = 1;
   for (const SweepAxis& axis : scenario.sweep.axes) points *= axis.follows ? 1 : axis.values.size();
+  if (scenario.sweep.twins) points *= TwinsSpace(*scenario.sweep.twins).selected();
   return points * scenario.sweep.repeat;
 }
 
-SweepRun sweep_run(const Scenario& scenario, std::uint64_t number) {
-  return {number, number / scenario.sweep.repeat, scenario.seed + number % scenario.sweep.repeat};
+SweepRun sweep_run(const Scenario& scenario, std::uint64_t number, std::uint64_t variants) {
+  const std::uint64_t repeat = scenario.sweep.repeat, place = number / repeat;
+  return {number, place / variants, scenario.seed + number % repeat, place % variants};
 }
 
 std::string runs_header(const Scenario& scenario, const Outcome& sample) {

@@ -16,11 +16,13 @@ struct SweepRun {
   std::uint64_t number = 0;  // from 0
   std::uint64_t point = 0;   // from 0
   std::uint64_t seed = 0;
+  std::uint64_t variant = 0;  // the place among the point's Twins scenarios
 };
 
 // The runs in order: every repetition of the first point, then of the second, …; repetition r has
-// seed `seed + r`.
-[[nodiscard]] SweepRun sweep_run(const Scenario& scenario, std::uint64_t number);
+// seed `seed + r`. In a Twins search, each point has `variants` scenarios, and each is repeated.
+[[nodiscard]] SweepRun sweep_run(const Scenario& scenario, std::uint64_t number,
+                                 std::uint64_t variants = 1);
 [[nodiscard]] std::uint64_t sweep_size(const Scenario& scenario);
 
 // "run,point,<axes…>,seed,verdict,broke,digest,<figures…>". `broke`: the rules that broke, or why

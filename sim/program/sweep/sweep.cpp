@@ -9,6 +9,7 @@
 #include "sim/program/sweep/engines.hpp"
 #include "sim/program/sweep/home.hpp"
 #include "sim/program/sweep/rows.hpp"
+#include "sim/program/sweep/twins_runs.hpp"
 #include "sim/program/sweep/whole.hpp"
 #include "sim/program/terminal.hpp"
 #include "sim/program/whole_files.hpp"
@@ -43,7 +44,11 @@ int sweep_part(const SweepFlags& flags) {
   const bool whole = !results.interrupted && results.errors.empty();
   const fs::path path =
       sweep.home / (whole ? fmt::format("runs.{}-of-{}.csv", place, of) : incomplete_table);
-  write_table(path, table_of(results.answers));
+  const std::string runs = table_of(results.answers);
+  write_table(path, runs);
+  const auto& twins = sweep.work.twins;
+  const std::string findings = twins ? twins->save_findings(runs, sweep.home) : "";
+  if (!flags.quiet) fmt::print("{}", findings);
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;
   fmt::print("{} runs of {} in {:.1f} s on {}, {} not passed: {}\n", results.answers.size(),
              sweep_size(sweep.work.scenario), wall.count(), name_of(sweep.work.fabric), not_passed,

@@ -16,6 +16,7 @@
 #include "sim/program/sweep/home.hpp"
 #include "sim/program/sweep/judged.hpp"
 #include "sim/program/sweep/rows.hpp"
+#include "sim/program/sweep/twins_runs.hpp"
 #include "sim/program/terminal.hpp"
 #include "sim/program/whole_files.hpp"
 
@@ -142,12 +143,15 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
   write_whole(sweep.folder / "runs.csv", runs);
   write_whole(sweep.folder / "points.csv", points);
   write_whole(sweep.folder / "manifest.json", sweep.plan.manifest.dump(2) + "\n");
+  const auto& twins = sweep.work.twins;
+  const std::string findings = twins ? twins->save_findings(runs, sweep.folder) : "";
   describe_results(sweep.folder, sweep.plan.manifest);
   show_finished(sweep.folder);
   shards.remove();
   std::error_code ignored;  // it was not there
   fs::remove(sweep.folder / incomplete_table, ignored);
   if (!flags.quiet) print_points(points);
+  if (!flags.quiet) fmt::print("{}", findings);
   if (!flags.quiet && not_passed > 0) tell_first_not_passed(runs, sweep.folder);
   print_judged(judged, flags.quiet);
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;

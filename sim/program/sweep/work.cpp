@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "sim/program/sweep/rows.hpp"
+#include "sim/program/sweep/twins_runs.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -38,9 +39,11 @@ SweepWork::SweepWork(Scenario of, FabricKind on)
     mixed = mixed || own != figures || one.protocol != at_point.front().protocol;
     add_missing(figures, own);
   }
+  if (scenario.sweep.twins) twins = std::make_shared<TwinsRuns>(scenario, at_point);
 }
 
 Scenario scenario_of_run(const SweepWork& work, std::uint64_t number) {
+  if (work.twins) return parse_scenario(work.scenario.file, work.twins->scenario_of(number).dump());
   const SweepRun run = sweep_run(work.scenario, number);
   Scenario one = work.at_point[run.point];
   one.seed = run.seed;
@@ -60,7 +63,7 @@ Jobs jobs_of(const SweepWork& work, std::vector<std::uint64_t> runs, unsigned pr
   jobs.process_each = work.fabric == FabricKind::simgrid;
   jobs.workers = std::max(1u, processes);
   jobs.perform = [&work](std::uint64_t number) {
-    const SweepRun run = sweep_run(work.scenario, number);
+    const SweepRun run = sweep_run(work.scenario, number, work.twins ? work.twins->scenarios() : 1);
     RunOptions options;
     options.keep_history = false;
     Outcome outcome = execute(scenario_of_run(work, number), work.fabric, options);

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,8 @@
 
 namespace lockstep::sim {
 
+class TwinsRuns;
+
 struct SweepWork {
   Scenario scenario;
   FabricKind fabric = FabricKind::loop;
@@ -22,6 +25,7 @@ struct SweepWork {
   std::vector<Scenario> at_point;  // a scenario for each of them
   FigureSpecs figures;             // that some point has
   bool mixed = false;              // not all points have the same
+  std::shared_ptr<const TwinsRuns> twins;  // null without `sweep.twins`
 
   SweepWork(Scenario of, FabricKind on);  // throws ScenarioError
 };

@@ -3,13 +3,12 @@
 #include "sim/protocols/advanced_bully/attacks.hpp"
 
 #include <algorithm>
-#include <numeric>
 #include <vector>
 
 #include "sim/fuzz/draw_members.hpp"
+#include "sim/fuzz/draw_treason.hpp"
 #include "sim/fuzz/estimates.hpp"
 #include "sim/fuzz/sketch.hpp"
-#include "sim/protocols/advanced_bully/draw_treason.hpp"
 #include "sim/protocols/advanced_bully/format.hpp"
 
 namespace lockstep::sim {
@@ -22,14 +21,7 @@ void draw_quorum(Sketch& sketch, Json& config) {
     config["quorum"] = "majority";
     return;
   }
-  if (dice.one_in(2)) {
-    std::vector<std::uint32_t> order(nodes);
-    std::iota(order.begin(), order.end(), 1);
-    dice.shuffle(order);
-    order.resize((nodes - 1) / 3);
-    sketch.stage.culprits = order;
-    return;
-  }
+  if (dice.one_in(2)) return draw_culprits(dice, sketch.stage);
   if (!dice.one_in(4)) return;
   config["f"] = 0;  // with weights of all kinds no faulty node is too heavy
   Json weights = Json::array();
@@ -101,8 +93,7 @@ std::vector<FaultKind> advanced_bully_survives() {
                       "slow_disk", "stall_disk", "fail_sync", "flip",    "misdirect", "crash",
                       "pause",     "clock",      "heal",      "restart"});
   for (const char* verb : {"start_election", "hand_over", "act"}) kinds.push_back(told(verb));
-  kinds.push_back({"traitor", draw_traitor, Lasts::may, {}, 4, has_culprits});
-  kinds.push_back({"twins", draw_twins, Lasts::may, {}, 4, has_culprits});
+  for (const FaultKind& kind : usual({"traitor", "twins"})) kinds.push_back(kind);
   kinds.push_back({"checkpoint", draw_nodes, Lasts::no, {}});
   for (const FaultKind& kind : faults_of_members()) kinds.push_back(kind);
   return kinds;
@@ -148,7 +139,8 @@ Attacks advanced_bully_attacks() {
           .draw_settings = draw_advanced_bully_settings,
           .draw_workload = draw_crash_while_moving,
           .goes_on = elects_without,
-          .owes = owes_advanced_bully};
+          .owes = owes_advanced_bully,
+          .chooses_culprits = true};
 }
 
 }  // namespace lockstep::sim

@@ -1,0 +1,78 @@
+#include "sim/scenario/parse_twins_sweep.hpp"
+
+#include <algorithm>
+
+#include "sim/byzantine/declaration.hpp"
+#include "sim/search/twins.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+std::vector<std::string> read_swept_phases(const Value& list, const ProtocolFormat& format) {
+  std::vector<std::string> known = format.byzantine->phases, phases;
+  for (const MessageFormat& message : format.messages) known.push_back(message.name);
+  for (const Value& item : list.items()) {
+    const std::string& phase = known[item.choice(known)];
+    if (std::count(phases.begin(), phases.end(), phase) > 0)
+      item.fail(in_quotes(phase) + " is named twice; name it once");
+    phases.push_back(phase);
+  }
+  return phases;
+}
+
+TwinsSweep::Leaders read_swept_leaders(Reader& reader, bool has_leaders, std::uint32_t twins) {
+  using Leaders = TwinsSweep::Leaders;
+  const auto value = reader.take("leaders");
+  if (!value) return !has_leaders ? Leaders::unchanged : twins > 0 ? Leaders::twins : Leaders::all;
+  const auto leaders = static_cast<Leaders>(value->choice({"twins", "all", "default"}));
+  if (!has_leaders && leaders != Leaders::unchanged)
+    value->fail("this protocol has no leaders; leave the key out");
+  if (twins == 0 && leaders == Leaders::twins)
+    value->fail("there are no twins that could lead; write 'all' or 'default'");
+  return leaders;
+}
+
+}  // namespace
+
+bool is_twins_search(const Value& twins) {
+  return twins.json().is_object() && (twins.json().empty() || !twins.json().front().is_object());
+}
+
+std::shared_ptr<const TwinsSweep> read_twins_sweep(Reader sweep, const ParseContext& context) {
+  const auto value = sweep.take("twins");
+  if (!value || !is_twins_search(*value)) return nullptr;
+  Reader reader = value->object();
+  const ProtocolFormat& format = context.format;
+  if (!format.byzantine) {
+    reader.fail("the protocol " + format.name +
+                " makes no Byzantine declaration, so it has no rounds; leave the key out");
+  }
+  if (context.nodes > TwinsSweep::max_nodes) {
+    reader.fail("a Twins search supports up to " + std::to_string(TwinsSweep::max_nodes) +
+                " nodes; reduce 'nodes'");
+  }
+  const auto read = [&](const char* key, std::uint32_t& to, std::uint32_t min, std::uint32_t max) {
+    to = static_cast<std::uint32_t>(reader.integer(key, std::min(to, max), min, max));
+  };
+  TwinsSweep search{.nodes = context.nodes};
+  read("twins", search.twins, 0, search.nodes);
+  read("partitions", search.partitions, 1,
+       std::min(TwinsSweep::max_partitions, search.nodes + search.twins));
+  read("rounds", search.rounds, 1, TwinsSweep::max_rounds);
+  search.is_static = reader.boolean("static", false);
+  search.leaders = read_swept_leaders(reader, format.byzantine->has_leaders, search.twins);
+  if (const auto phases = reader.take("phases")) {
+    search.phases = read_swept_phases(*phases, format);
+    if (search.rounds * (search.phases.size() + 1) > TwinsSweep::max_rounds) {
+      phases->fail("a scenario would have more than " + std::to_string(TwinsSweep::max_rounds) +
+                   " partitions; use fewer phases or rounds");
+    }
+  }
+  search.restarts = reader.boolean("restarts", false);
+  if (const auto sample = reader.take("sample"))
+    search.sample = sample->integer(1, TwinsSweep::max_runs);
+  reader.finish();
+  return std::make_shared<TwinsSweep>(std::move(search));
+}
+
+}  // namespace lockstep::sim
