@@ -63,6 +63,10 @@ class TypedSession final : public CheckingSession {
     }
   }
 
+  [[gnu::cold]] std::unique_ptr<hosted::Session> fork() override {
+    return std::unique_ptr<hosted::Session>(new TypedSession(*this));
+  }
+
   void stepped(Instant now, NodeId node, const hosted::Machine& erased, const hosted::Event&,
                const hosted::Effects&) override {
     const auto& adapter = static_cast<const Adapter<M>&>(erased);

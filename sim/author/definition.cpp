@@ -7,6 +7,7 @@
 #include "sim/author/json.hpp"
 #include "sim/byzantine/declaration.hpp"
 #include "sim/byzantine/keys.hpp"
+#include "sim/check/state_key.hpp"
 #include "sim/protocols/protocol.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -53,6 +54,7 @@ hosted::Description complete_description(const Declaration& declaration) {
     for (const auto& check : checks) names.push_back(check.first);
   };
   add_names(declaration.checks.always, description.invariants);
+  add_names(declaration.checks.monitors, description.invariants);
   add_names(declaration.checks.at_end, description.invariants);
   add_names(declaration.checks.eventually, description.liveness);
   add_names(declaration.checks.sometimes, description.coverage);
@@ -70,14 +72,43 @@ hosted::Description complete_description(const Declaration& declaration) {
 }  // namespace
 
 CheckingSession::CheckingSession(const Checks& checks) : checks_(checks) {}
+CheckingSession::CheckingSession(const CheckingSession& original)
+    : Session(original), scenario(original.scenario), checks_(original.checks_) {
+  checks_.metrics.clear();
+}
 CheckingSession::~CheckingSession() = default;
 
+sim::CheckedRules CheckingSession::checked_rules() const {
+  using Inputs = sim::CheckedRules::Inputs;
+  sim::CheckedRules rules{.partly = checks_.stateful};
+  const auto add_names = [](const auto& checks, std::vector<std::string>& names) {
+    for (const auto& check : checks) names.push_back(check.first);
+  };
+  add_names(checks_.always, rules.always);
+  add_names(checks_.monitors, rules.always);
+  add_names(checks_.eventually, rules.at_end);
+  add_names(checks_.at_end, rules.at_end);
+  for (const std::string& name : rules.partly) std::erase(rules.always, name);
+  const bool sees_cluster = !checks_.always.empty() || !checks_.sometimes.empty();
+  rules.inputs = sees_cluster || !rules.at_end.empty() ? Inputs::cluster_and_step : Inputs::step;
+  rules.ignores_idle_steps = checks_.always.empty() && checks_.monitors.empty();
+  return rules;
+}
+
+std::string CheckingSession::history() const {
+  std::string key;
+  for (const auto& [name, monitor] : checks_.monitors) sim::append_key(key, name, monitor(nullptr));
+  return key;
+}
+
 void CheckingSession::check_step(const void* cluster, Instant now, NodeId node) {
-  std::erase_if(checks_.always, [&](const auto& check) {
+  const auto fails = [&](const auto& check) {
     const std::string problem = evaluate(check, cluster);
     if (!problem.empty()) violations.push_back({check.first, problem, node, now});
     return !problem.empty();
-  });
+  };
+  std::erase_if(checks_.always, fails);
+  std::erase_if(checks_.monitors, fails);
   std::erase_if(checks_.sometimes, [&](const auto& check) {
     const bool seen = evaluate(check, cluster);
     if (seen) covered.push_back(check.first);

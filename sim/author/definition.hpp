@@ -18,13 +18,19 @@ struct Checks {
   Named<std::string> always, eventually, at_end;  // return a description of the violation
   Named<bool> sometimes;
   Named<double> metrics;
+  Named<std::string> monitors;        // as `always`; for a null pointer they return their state
+  std::vector<std::string> stateful;  // those of `always` that are mutable
 };
 
 // Runs the checks of one run.
 class CheckingSession : public hosted::Session {
  public:
   explicit CheckingSession(const Checks& checks);
+  CheckingSession(const CheckingSession& original);  // for fork()
   ~CheckingSession() override;
+
+  [[nodiscard]] sim::CheckedRules checked_rules() const override;
+  [[nodiscard]] std::string history() const override;
 
   const sim::Scenario* scenario = nullptr;  // as in hosted::SessionOptions
 

@@ -39,7 +39,20 @@ class Protocol {
   // An invariant returns whether it holds, or a description of its violation ("" if it holds).
   // Safety: checked after every step.
   void always(std::string name, auto invariant) {
+    if (!std::is_invocable_v<const decltype(invariant)&, const Cluster<M>&>)
+      declared_.checks.stateful.push_back(name);
     declared_.checks.always.emplace_back(std::move(name), erase<std::string>(invariant));
+  }
+  // An invariant with a memory that `lockstep explore` can compare. `state` lists all its members
+  // in LOCKSTEP_FIELDS. Its observe(node, machine, event, effects) is called after every step, and
+  // returns a description of the violation or "".
+  void monitor(std::string name, Described auto state) {
+    declared_.checks.monitors.emplace_back(
+        std::move(name), [state](const void* erased) mutable -> std::string {
+          if (erased == nullptr) return author::json_of(state);
+          const auto& last = *static_cast<const Cluster<M>*>(erased);
+          return state.observe(last.node, *last.running.at(last.node), last.event, last.effects);
+        });
   }
   // Liveness: must hold from `expect.recovers_within` after the last fault or request.
   void eventually(std::string name, auto invariant) {

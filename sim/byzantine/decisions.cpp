@@ -4,6 +4,7 @@
 
 #include "core/text/to_text.hpp"
 #include "sim/byzantine/mutation.hpp"
+#include "sim/check/state_key.hpp"
 
 namespace lockstep::byzantine {
 namespace {
@@ -71,6 +72,16 @@ bool Decisions::is_valid(const Entry& decision, NodeId proposer) const {
     return (proposer == nobody || proposer == proposal.node) &&
            (proposal.slot.empty() || proposal.slot == decision.slot);
   });
+}
+
+std::string Decisions::history() const {
+  std::set<std::string> proposed;
+  for (const auto& [value, one] : proposals_)
+    proposed.insert(sim::state_key(value, one.node, one.slot));
+  std::string key = sim::state_key(faulty_, altered_, proposed, first_.size());
+  for (const auto& [slot, first] : first_) sim::append_key(key, slot, first.value);
+  for (const auto& [node, log] : nodes_) sim::append_key(key, node, log.starts, log.slots);
+  return key;
 }
 
 std::optional<Instant> Decisions::latest(NodeId node) const {

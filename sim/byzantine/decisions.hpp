@@ -28,6 +28,10 @@ class Decisions {
   // Describes the progress that one of these honest nodes has not made; empty if all have.
   [[nodiscard]] std::string missing(const std::vector<NodeId>& running, Instant calm_since) const;
 
+  [[nodiscard]] bool is_faulty(NodeId node) const { return faulty_.contains(node); }
+  // For the exhaustive search: everything that can affect a later verdict, apart from times.
+  [[nodiscard]] std::string history() const;
+
  private:
   // Slots and values are JSON. A notice without a slot has the empty one.
   struct Entry {

@@ -107,6 +107,7 @@ class RunEngine final : public Engine {
     is_request ? coalition_.hear_request(payload) : coalition_.hear_message(payload);
   }
 
+  Decisions& decisions() override { return decisions_; }
   void started(Instance instance) override { decisions_.started(instance.node); }
   [[nodiscard]] bool checks_notice(std::string_view name) const override {
     return name == declaration_.decision || name == declaration_.proposal;

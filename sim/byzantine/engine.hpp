@@ -41,6 +41,8 @@ struct Passage {
   Duration delay = {};
 };
 
+class Decisions;
+
 class Engine {
  public:
   virtual ~Engine() = default;
@@ -61,6 +63,7 @@ class Engine {
   [[nodiscard]] virtual bool eavesdrops(NodeId node) const = 0;
   virtual void overhear(const hosted::Payload& payload, bool is_request) = 0;
 
+  [[nodiscard]] virtual Decisions& decisions() = 0;
   virtual void started(sim::Instance instance) = 0;
   [[nodiscard]] virtual bool checks_notice(std::string_view name) const = 0;
   // May set `news`, the step's line in the timeline.

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/byzantine/engine.hpp"
 #include "sim/check/checked_rules.hpp"
 #include "sim/check/history.hpp"
 #include "sim/faults/links.hpp"
@@ -35,6 +36,9 @@ class FrozenMachine {
   [[nodiscard]] virtual bool equals(const FrozenMachine& other) const = 0;
   // Fills in the role, term, commit index and state.
   virtual void describe(TracedStep& step) const = 0;
+  // The notices of the step that the engine checks.
+  virtual void add_notices(const byzantine::Engine& engine,
+                           std::vector<hosted::Payload>& notices) const = 0;
 };
 
 // A protocol's invariants. The machines that a checker is shown must outlive it and its copies.
@@ -79,6 +83,8 @@ class DirectedWorld {
   [[nodiscard]] virtual Stepper& stepper() = 0;
   [[nodiscard]] virtual StepChecker& steps() = 0;
   [[nodiscard]] virtual FaultableSimulation& faults() = 0;
+  [[nodiscard]] virtual byzantine::Engine* engine() = 0;  // null unless the protocol is Byzantine
+  virtual void report(Violation violation) = 0;
 
   // The state of the run. None of these works after hand_over().
   virtual void snapshot(std::uint32_t node, NodeSnapshot& into) = 0;

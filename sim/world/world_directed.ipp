@@ -48,6 +48,16 @@ struct FrozenMachineOf final : FrozenMachine {
     step.commit = view.commit;
     step.state = P::state_text(machine);
   }
+  void add_notices([[maybe_unused]] const byzantine::Engine& engine,
+                   [[maybe_unused]] std::vector<hosted::Payload>& notices) const override {
+    if constexpr (requires { typename P::Byzantine; }) {
+      for (const auto& effect : effects) {
+        const auto* notify = std::get_if<Notify<typename Machine::Alphabet::Notice>>(&effect);
+        if (notify != nullptr && engine.checks_notice(traced_name(notify->notice)))
+          notices.push_back(P::Byzantine::erase(notify->notice));
+      }
+    }
+  }
 
   Machine machine;
   Contents contents;
@@ -115,6 +125,8 @@ class World<P>::Directed final : public DirectedWorld {
   Stepper& stepper() override { return world_; }
   StepChecker& steps() override { return world_; }
   FaultableSimulation& faults() override { return world_; }
+  byzantine::Engine* engine() override { return world_.engine_.get(); }
+  void report(Violation violation) override { world_.broke(std::move(violation)); }
 
   [[gnu::cold]] void snapshot(std::uint32_t n, NodeSnapshot& into) override {
     using Kind = EncodedEffect::Kind;
