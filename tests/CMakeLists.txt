@@ -65,7 +65,7 @@ target_sources(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/program/bundle/archiv
 compile_together(sim_tests)
 # A unit costs about two seconds before its first test, so small folders share units.
 compile_apart(sim_tests sim_program "/sim/(predict|program|stats|topology)/")
-compile_apart(sim_tests sim_hosted "/sim/(author|fabric|hosted|maelstrom)/")
+compile_apart(sim_tests sim_hosted "/sim/(author|byzantine|fabric|hosted|maelstrom)/")
 add_dependencies(sanitized sim_tests)
 room_tests(sources ${PROJECT_SOURCE_DIR}/allocator)
 unit_tests(allocator HEADERS core_test_headers LINKS lockstep_allocator SOURCES ${sources})

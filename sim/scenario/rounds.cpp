@@ -33,8 +33,8 @@ class RoundReader {
       if (const auto own = phases.take(phase)) round.phases.emplace_back(phase, groups(*own));
     }
     phases.finish();
-    for (const Value& item : list(reader, "drop")) round.drops.push_back(drop(item.object()));
-    for (const Value& item : list(reader, "changes"))
+    for (const Value& item : entries(reader, "drop")) round.drops.push_back(drop(item.object()));
+    for (const Value& item : entries(reader, "changes"))
       round.changes.push_back(change(item.object()));
     for (const Value& item : list(reader, "crash")) round.crash.push_back(node(item));
     for (const Value& item : list(reader, "restart")) round.restart.push_back(node(item));
@@ -44,6 +44,10 @@ class RoundReader {
   }
 
  private:
+  static std::vector<Value> entries(Reader& reader, const std::string& key) {
+    const auto value = reader.take(key);
+    return value ? value->items() : std::vector<Value>();
+  }
   static std::vector<Value> list(Reader& reader, const std::string& key) {
     const auto value = reader.take(key);
     return value ? sim::one_or_more(*value) : std::vector<Value>();
