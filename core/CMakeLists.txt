@@ -10,6 +10,7 @@ compile_lightly(lockstep_core_store_state)
 
 # Any other folder is a part of its own name, which uses core_base and the parts named here.
 set(kv_uses core_raft)
+set(pbft_uses core_kv)
 set(agenda_uses core_kv)
 set(groups_uses core_agenda)
 set(lamport_uses core_bully)

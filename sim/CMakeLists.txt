@@ -63,6 +63,7 @@ set_source_files_properties(${python_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS
 
 # One part for each protocol. It uses the folder of its name in core, and the parts named here.
 set(raft_uses core_kv)
+set(pbft_uses protocol_raft sim_author)
 set(store_uses protocol_raft)
 set(groups_uses protocol_store)
 set(bracha_uses sim_author)

@@ -36,6 +36,7 @@ add_custom_target(sanitized_threads)
 # quickly; the others link the whole core.
 set(raft_parts core_raft)
 set(kv_parts core_store_state)
+set(pbft_parts core_pbft core_bully)
 set(groups_parts core_groups)
 set(agenda_parts core_agenda)
 set(bully_parts core_bully)

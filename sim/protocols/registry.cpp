@@ -11,7 +11,7 @@
 // defined in sim/protocols/NAME/protocol.cpp.
 #define LOCKSTEP_PROTOCOLS(ours)                                                             \
   ours(raft) ours(bully) ours(advanced_bully) ours(lamport) ours(flood) ours(raft_and_flood) \
-      ours(one_leader) ours(store) ours(groups) ours(bracha)
+      ours(one_leader) ours(store) ours(groups) ours(bracha) ours(pbft)
 
 namespace lockstep::sim {
 

@@ -1,0 +1,161 @@
+// A replica of PBFT (Castro and Liskov, OSDI 1999), in the variant that signs every message.
+//
+// While at most f of 3f+1 replicas are faulty, all others execute the same requests in the same
+// order. A replica that restarts with its records does not count as faulty: no message leaves
+// before all earlier records are durable.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "core/pbft/alphabet.hpp"
+#include "core/pbft/service.hpp"
+#include "core/quorum/committee.hpp"
+
+namespace lockstep::pbft {
+
+class Replica {
+ public:
+  using Alphabet = pbft::Alphabet;
+
+  Replica(quorum::Committee committee, const Config& config);
+  void step(Instant now, const Event<Alphabet>& event, Effects<Alphabet>& out);
+
+  [[nodiscard]] View view() const { return view_; }
+  [[nodiscard]] bool changing_view() const { return view_ != new_view_.view; }
+  [[nodiscard]] NodeId primary() const { return committee_.leader(view_.value()); }
+  [[nodiscard]] bool is_primary() const { return primary() == self(); }
+  [[nodiscard]] Sequence executed() const { return executed_; }
+  [[nodiscard]] Sequence stable() const { return stable_.checkpoint.sequence; }
+  [[nodiscard]] const Service& service() const { return service_; }
+  [[nodiscard]] RecordSeq released() const { return released_; }
+
+  friend bool operator==(const Replica&, const Replica&) = default;
+
+ private:
+  using Out = Effects<Alphabet>;
+
+  // Everything about one sequence number.
+  struct Slot {
+    std::optional<PrePrepare> proposal;  // accepted in the current view
+    FlatMap<NodeId, Prepare> prepares;   // each replica's first vote in its highest view
+    FlatMap<NodeId, Commit> commits;
+    std::optional<PreparedCertificate> prepared;  // of the highest view
+    std::optional<CommitCertificate> committed;
+    FlatMap<NodeId, Checkpoint> checkpoints;
+    std::optional<State> state;  // this replica's checkpoint, still without votes
+    friend bool operator==(const Slot&, const Slot&) = default;
+  };
+  // A client's latest request, until it is executed.
+  struct Pending {
+    Request request;
+    std::optional<RequestId> asked;  // none: a replica has forwarded it
+    bool proposed = false;           // in the current view
+    friend bool operator==(const Pending&, const Pending&) = default;
+  };
+  struct Held {
+    RecordSeq until;
+    NodeId to;  // nobody: every replica
+    Message message;
+    friend bool operator==(const Held&, const Held&) = default;
+  };
+  struct Alarm {
+    TimerEpoch epoch;
+    bool running = false;
+    friend bool operator==(const Alarm&, const Alarm&) = default;
+  };
+
+  [[nodiscard]] NodeId self() const { return committee_.self(); }
+  [[nodiscard]] bool in_window(Sequence sequence) const {
+    return sequence > stable() && sequence.value() - stable().value() <= config_.window();
+  }
+
+  // replica.cpp
+  void receive(const Received<Message>& received, Out& out);
+  void fire(const TimerFired<Timer>& fired, Out& out);
+  void set_timers(Instant now, Out& out);
+  void send(NodeId to, Message message);
+  void broadcast(Message message) { send(nobody, std::move(message)); }
+  void flush(Out& out);
+
+  // requests.cpp
+  void ask(const Requested<Alphabet::Request>& asked, Out& out);
+  void on(const Request& request, Out& out, std::optional<RequestId> asked = {});
+  void submit_next(Out& out);
+  void answer_executed(Out& out);
+  void answer(RequestId id, const Request& request, Out& out) const;
+  [[nodiscard]] Pending* pending_of(NodeId client);
+
+  // ordering.cpp
+  void propose(Out& out);
+  void on(const PrePrepare& proposal, Out& out);
+  void on(const Prepare& vote, Out& out);
+  void on(const Commit& vote, Out& out);
+  void on(const CommitCertificate& certificate, Out& out);
+  void accept(const PrePrepare& proposal, Out& out);
+  void vote_for(Slot& slot, Out& out);
+  void count_votes(Slot& slot, Out& out);
+  void execute(Out& out);
+
+  // checkpoints.cpp
+  void take_checkpoint(Slot& slot);
+  void on(const Checkpoint& vote, Out& out);
+  void on(const State& state, Out& out);
+  void adopt(State state);
+  void stabilise(State state, Out& out);
+
+  // view_change.cpp
+  void move_to(View view);
+  void start_view_change(View view, Out& out);
+  void on(const ViewChange& change, Out& out);
+  void on(const NewView& new_view, Out& out);
+  void accept_reproposals(Out& out);
+  [[nodiscard]] View view_reached_by(std::size_t replicas) const;
+  [[nodiscard]] Sequence last_reproposed() const;
+  [[nodiscard]] bool exhausts_view(Sequence sequence) const;
+
+  // retransmission.cpp
+  void check_progress();
+  void send_status(NodeId to, bool is_answer);
+  void on(const Status& status, Out& out);
+  void resend_slot(const Status& status, Sequence sequence, const Slot& slot);
+  [[nodiscard]] bool has_unfinished_work() const;
+
+  // records.cpp
+  void persist(Record record, Out& out);
+  void compact(Out& out);
+  void persisted(RecordSeq upto);
+  void recover(const std::vector<Record>& records, Out& out);
+  void restore(const Record& record);
+
+  quorum::Committee committee_;
+  Config config_;
+
+  View view_;
+  NewView new_view_;                          // of the latest view entered; its view <= view_
+  FlatMap<NodeId, ViewChange> view_changes_;  // each replica's highest
+  Duration view_timeout_;
+  Alarm view_alarm_, status_alarm_;
+
+  State stable_;
+  std::map<Sequence, Slot> log_;  // only sequence numbers that are in_window()
+  Sequence last_accepted_;        // in the current view
+  Sequence executed_;             // >= stable()
+  Service service_;
+
+  std::vector<Pending> pending_;  // oldest first
+  std::deque<Requested<Submit>> submitted_;
+  Timestamp own_timestamp_;
+
+  FlatMap<NodeId, Sequence> reached_;  // the highest sequence number that each peer knows of
+  Sequence checked_at_;                // executed_ at the last check_progress()
+  bool was_unfinished_ = false;        // at that time
+
+  RecordSeq written_, durable_, released_;
+  std::deque<std::pair<RecordSeq, RecordSeq>> compactions_;  // first and last record; not durable
+  std::deque<Held> outbox_;
+};
+
+}  // namespace lockstep::pbft

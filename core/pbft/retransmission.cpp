@@ -1,0 +1,70 @@
+// Replica: recovery from lost messages. A replica that is stuck reports its status, and its peers
+// send what it lacks. Without faults, no message is sent from here.
+#include <algorithm>
+
+#include "core/pbft/replica.hpp"
+
+namespace lockstep::pbft {
+
+void Replica::check_progress() {
+  const bool unfinished = has_unfinished_work();
+  const bool idle = std::exchange(checked_at_, executed_) == executed_;
+  if (std::exchange(was_unfinished_, unfinished) && unfinished && idle) {
+    send_status(nobody, false);
+    // The client may have reached only this replica.
+    if (!pending_.empty()) broadcast(pending_.front().request);
+  } else if (idle) {
+    for (NodeId peer(1); peer <= NodeId(committee_.nodes); ++peer) {
+      if (peer != self() && reached_[peer] < executed_) send_status(peer, false);
+    }
+  }
+}
+
+bool Replica::has_unfinished_work() const {
+  if (changing_view() || !pending_.empty()) return true;
+  if (executed_ < std::max(last_accepted_, last_reproposed())) return true;
+  if (executed_.value() - stable().value() >= config_.checkpoint_interval) return true;
+  return std::any_of(log_.upper_bound(executed_), log_.end(), [](const auto& entry) {
+    return entry.second.prepared || entry.second.committed;
+  });
+}
+
+void Replica::send_status(NodeId to, bool is_answer) {
+  send(to, committee_.sign(Status{view_, changing_view(), executed_, stable(), is_answer}));
+}
+
+void Replica::on(const Status& status, Out&) {
+  const NodeId peer = status.signer;
+  if (peer == self()) return;
+  reached_[peer] = status.executed;
+  if (!status.is_answer) send_status(peer, true);
+
+  if (status.executed < stable()) {
+    send(peer, stable_);
+  } else if (status.stable < stable()) {
+    for (const Checkpoint& vote : stable_.checkpoint.votes) send(peer, vote);
+  }
+  if (status.view < view_ || (status.view == view_ && status.changing_view)) {
+    if (changing_view()) {
+      send(peer, view_changes_[self()]);
+    } else if (view_ != View()) {
+      send(peer, new_view_);
+    }
+  }
+  for (const auto& [sequence, slot] : log_) resend_slot(status, sequence, slot);
+}
+
+void Replica::resend_slot(const Status& status, Sequence sequence, const Slot& slot) {
+  const auto resend_own = [&](const auto& votes) {
+    if (const auto* vote = votes.find(self())) send(status.signer, *vote);
+  };
+  if (sequence > status.stable) resend_own(slot.checkpoints);
+  if (sequence <= status.executed) return;
+  if (slot.committed) return send(status.signer, *slot.committed);
+  if (!slot.proposal || status.view > view_) return;
+  if (is_primary()) send(status.signer, *slot.proposal);
+  resend_own(slot.prepares);
+  resend_own(slot.commits);
+}
+
+}  // namespace lockstep::pbft

@@ -1,0 +1,79 @@
+#include "sim/protocols/pbft/attacks.hpp"
+
+#include "sim/protocols/pbft/format.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+// Short intervals give even a short run several checkpoints and views.
+void draw_pbft_settings(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  const Duration timeout = milliseconds(200);
+  sketch.stage.beat = timeout;
+  sketch.stage.nodes = dice.pick({4u, 4u, 4u, 4u, 4u, 4u, 5u, 7u});
+  sketch.stage.clients = dice.between(2, 3);
+  sketch.scenario["nodes"] = sketch.stage.nodes;
+  sketch.scenario["until"]["recovered_for"] = to_text(timeout * 2);
+
+  Json config = {{"view_timeout", to_text(timeout)}, {"max_view_timeout", to_text(timeout * 2)}};
+  config["status_interval"] = dice.pick({"50 ms", "100 ms", "200 ms"});
+  config["checkpoint_interval"] = dice.pick({1, 2, 4, 8});
+  if (!dice.one_in(3)) config["requests_per_view"] = dice.between(1, 4);
+  sketch.scenario["config"] = config;
+
+  const Duration longest = sketch.owes ? timeout / 20 : timeout;
+  sketch.scenario["network"]["latency"] = draw_latency_up_to(dice, longest);
+  if (!dice.one_in(4)) sketch.scenario["network"]["wire"] = false;
+  draw_noise(sketch, timeout);
+  if (!dice.one_in(4)) sketch.scenario["disk"]["latency"] = dice.span(longest / 8, longest);
+}
+
+void draw_pbft_workload(Sketch& sketch) {
+  const Duration beat = sketch.stage.beat;
+  Json load = {{"clients", sketch.stage.clients}, {"attempt_timeout", to_text(beat)}};
+  load["keys"] = sketch.dice.between(1, 2);
+  load["think"] = sketch.dice.span(beat / 4, beat * 2);
+  load["timeout"] = sketch.dice.span(beat * 4, beat * 40);
+  load["mix"] = {{"get", 4}, {"put", 2}, {"append", 2}, {"cas", 1}, {"delete", 1}};
+  sketch.scenario["workload"] = load;
+}
+
+// Traitors and twins may use up the whole fault bound.
+bool pbft_goes_on(const Scenario& scenario, std::size_t lost) {
+  const bool betrayed =
+      scenario.byzantine || has_fault<Traitor>(scenario) || has_fault<Twins>(scenario);
+  return betrayed ? lost == 0 : lost * 3 < scenario.nodes;
+}
+
+std::optional<Duration> owes_pbft(const Scenario& scenario, const Harms& harms) {
+  const pbft::Config config = pbft_settings(scenario);
+  const Duration hop = longest_message(scenario, harms.calm) + longest_of(scenario.disk.latency);
+  const auto clients = clients_need(scenario, harms);
+  if (!clients || hop * 8 > config.view_timeout) return std::nullopt;
+  const Duration view = config.max_view_timeout + config.status_interval * 2;
+  return view * (scenario.nodes + 2) + harms.late + *clients;
+}
+
+}  // namespace
+
+Attacks pbft_attacks() {
+  const char* const loses = "a replica that loses records is faulty, which twins cover";
+  return {
+      .survives = usual({"partition", "cut",        "isolate",   "swizzle", "clog",      "lose",
+                         "duplicate", "corrupt",    "reorder",   "delay",   "slow_link", "throttle",
+                         "slow_disk", "stall_disk", "fail_sync", "crash",   "pause",     "clock",
+                         "traitor",   "twins",      "heal",      "restart"}),
+      .unreachable = {{"wiped", loses},
+                      {"bit_flipped", loses},
+                      {"misdirected", loses},
+                      {"start_refused", loses},
+                      {"disk_full", "a replica has no special handling of a full disk"}},
+      .roles = {"leader", "follower"},
+      .draw_settings = draw_pbft_settings,
+      .draw_workload = draw_pbft_workload,
+      .linearizable = true,
+      .goes_on = pbft_goes_on,
+      .owes = owes_pbft};
+}
+
+}  // namespace lockstep::sim

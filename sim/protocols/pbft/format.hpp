@@ -1,0 +1,18 @@
+// The scenario keys of PBFT (docs/reference/pbft.md).
+#pragma once
+
+#include <string_view>
+
+#include "core/pbft/alphabet.hpp"
+#include "sim/check/history.hpp"
+#include "sim/scenario/formats.hpp"
+
+namespace lockstep::sim {
+
+[[nodiscard]] ProtocolFormat pbft_format();
+[[nodiscard]] pbft::Config pbft_settings(const Scenario& scenario);
+[[nodiscard]] pbft::Operation pbft_operation(const HistoryOperation& wish);
+// REQUIRES: the text is "submit", a space, and the result of the format's read_arguments.
+[[nodiscard]] pbft::Submit pbft_submit(std::string_view verb);
+
+}  // namespace lockstep::sim

@@ -1,0 +1,90 @@
+// Connects PBFT to the simulator.
+#include "sim/protocols/protocol.hpp"
+
+#include "core/pbft/client.hpp"
+#include "sim/byzantine/typed.hpp"
+#include "sim/protocols/pbft/attacks.hpp"
+#include "sim/protocols/pbft/format.hpp"
+#include "sim/protocols/pbft/watch.hpp"
+#include "sim/protocols/raft/clients.hpp"
+#include "sim/world/world.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+// A round is a view. Requests, checkpoints, status messages and transferred states have none.
+template <class T>
+std::optional<std::uint64_t> view_of(const T& message) {
+  if constexpr (std::same_as<T, pbft::CommitCertificate>) {
+    return message.pre_prepare.view.value();
+  } else if constexpr (!std::same_as<T, pbft::Status> && requires { message.view; }) {
+    return message.view.value();
+  } else {
+    return std::nullopt;
+  }
+}
+
+struct PbftProtocol {
+  using Machine = pbft::Replica;
+  using Client = pbft::Client;
+  using Config = pbft::Config;
+  using Watch = PbftWatch;
+  static constexpr bool has_clients = true;
+
+  struct Byzantine : byzantine::Typed {
+    static byzantine::Position position(const pbft::Message& message) {
+      return {std::visit([](const auto& one) { return view_of(one); }, message)};
+    }
+  };
+
+  static Config config(const Scenario& scenario) { return pbft_settings(scenario); }
+  static Machine make(NodeId node, const Scenario& scenario, const Config& config, std::uint64_t) {
+    return {byzantine::committee_of(scenario, node), config};
+  }
+  static std::vector<std::vector<pbft::Record>> initial_records(const Scenario&) { return {}; }
+  static std::optional<pbft::Alphabet::Request> tell(std::string_view verb) {
+    if (!verb.starts_with("submit ")) return std::nullopt;
+    return pbft_submit(verb);
+  }
+
+  static RoleView role(const Machine& replica) {
+    const char* const usual = replica.is_primary() ? "leader" : "follower";
+    return {replica.changing_view() ? "changing_view" : usual, replica.view().value(),
+            replica.executed().value()};
+  }
+  static std::string state_text(const Machine& replica) {
+    return std::string(role(replica).role) + " view=" + to_text(replica.view()) +
+           " executed=" + to_text(replica.executed()) + " checkpoint=" + to_text(replica.stable());
+  }
+  static std::string field(const Machine& replica, const std::string& name) {
+    if (name == "checkpoint") return to_text(replica.stable());
+    if (name == "leader") return nodes_field({replica.primary()});
+    const kv::Data& data = replica.service().store().data();
+    const auto found = data.find(name.substr(name.find('.') + 1));
+    return found == data.end() ? "none" : found->second;
+  }
+
+  static Client make_client(NodeId self, const std::vector<NodeId>&, const Scenario& scenario,
+                            std::uint64_t) {
+    return {byzantine::committee_of(scenario, self), client_config(scenario.workload)};
+  }
+  static pbft::Operation operation(const HistoryOperation& wish) { return pbft_operation(wish); }
+  static pbft::Alphabet::Request as_request(Client::Alphabet::Message&& message) {
+    return std::get<pbft::Request>(std::move(message));
+  }
+  static void close(HistoryOperation& operation, const kv::ClientReply& reply) {
+    close_operation(operation, reply);
+  }
+};
+
+}  // namespace
+
+Protocol pbft_protocol() {
+  ProtocolFormat format = pbft_format();
+  // Clients propose the values, so PbftRules checks validity by their signatures.
+  byzantine::declare<PbftProtocol>(
+      format, {.first_round = 0, .proposal = "", .progress = byzantine::Progress::clients});
+  return {std::move(format), run_in_world<PbftProtocol>, pbft_attacks()};
+}
+
+}  // namespace lockstep::sim
