@@ -23,7 +23,8 @@ room_sources(serve ${CMAKE_CURRENT_SOURCE_DIR}/serve)
 list(FILTER serve EXCLUDE REGEX "/main\\.cpp$")
 add_library(lockstep_serve STATIC ${serve})
 target_link_libraries(lockstep_serve PUBLIC lockstep_results
-                      PRIVATE lockstep_command_line lockstep_net_transport lockstep_net_storage lockstep_net_journal)
+                      PRIVATE lockstep_command_line lockstep_net_transport lockstep_net_storage lockstep_net_journal
+                              lockstep_node_crypto)
 target_precompile_headers(lockstep_serve REUSE_FROM node_cold_headers)
 add_library(lockstep_serve_main STATIC serve/main.cpp)
 target_link_libraries(lockstep_serve_main PUBLIC lockstep_serve)

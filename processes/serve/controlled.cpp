@@ -7,6 +7,7 @@
 
 #include "processes/serve/generic_node.hpp"
 #include "processes/serve/input_thread.hpp"
+#include "sim/real/keys.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::serve {
@@ -44,8 +45,9 @@ class ControlledNode final : private StepObserver {
     NodeOptions options;
     options.settings = settings;
     options.emulates = true;
-    node_.emplace(io_, sim::parse_scenario(settings.scenario_file, settings.scenario_text), options,
-                  static_cast<StepObserver&>(*this), log_);
+    sim::Scenario scenario = sim::parse_scenario(settings.scenario_file, settings.scenario_text);
+    scenario.keys = real::keys_in({settings.journal_setup});
+    node_.emplace(io_, scenario, options, static_cast<StepObserver&>(*this), log_);
     report(real::Listening{node_->port()});
   }
   void obey(const real::Connect& connect) {

@@ -6,12 +6,13 @@
 
 #include "command_line/word.hpp"
 #include "core/text/one_line.hpp"
+#include "node/crypto/key_files.hpp"
 #include "processes/serve/controlled.hpp"
 #include "processes/serve/standalone.hpp"
-#include "sim/journal/setup.hpp"
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/utc_text.hpp"
 #include "sim/protocols/registry.hpp"
+#include "sim/real/keys.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::serve {
@@ -66,11 +67,41 @@ struct Flags {
   std::uint32_t id = 0;
   real::Connect members;
   net::TlsFiles tls;
+  std::string secret_key, public_keys;
   NodeOptions node;
 };
 
+std::shared_ptr<const sim::SigningKeys> read_keys(const Flags& flags,
+                                                  const sim::Scenario& scenario) {
+  if (!real::needs_keys(scenario)) {
+    if (flags.secret_key.empty() && flags.public_keys.empty()) return nullptr;
+    throw BadUsage(scenario.protocol + " takes no keys; omit --secret-key and --public-keys");
+  }
+  if (flags.secret_key.empty() || flags.public_keys.empty())
+    throw BadUsage(scenario.protocol +
+                   " is a Byzantine protocol; create keys with lockstepctl keygen, and add "
+                   "--secret-key FILE --public-keys DIR");
+  node::Errors errors;
+  const auto keyring = node::read_keyring(flags.public_keys, flags.secret_key, errors);
+  if (!keyring) throw BadUsage(errors.text());
+  if (keyring->self != NodeId(flags.id))
+    throw BadUsage(fmt::format("{} is the key of node {}; use the key of node {}", flags.secret_key,
+                               keyring->self.value(), flags.id));
+  sim::SigningKeys keys{keyring->scheme};
+  keys.secret_keys[keyring->self] = keyring->secret;
+  // Other keys in the directory are left out, so that their owners cannot vote.
+  for (NodeId member(1); member <= NodeId(scenario.nodes); ++member) {
+    const quorum::PublicKey* const key = keyring->keys.find(member);
+    if (key == nullptr)
+      throw BadUsage(fmt::format("{0} has no public key of node {1}; copy node-{1}.pub there",
+                                 flags.public_keys, member.value()));
+    keys.public_keys[member] = *key;
+  }
+  return std::make_shared<const sim::SigningKeys>(std::move(keys));
+}
+
 int serve(const Flags& flags) {
-  const sim::Scenario scenario =
+  sim::Scenario scenario =
       sim::load_scenario(flags.file, sim::overrides_from(flags.file, flags.overrides, {}));
   const auto& members = flags.members.members;
   if (members.size() != scenario.nodes)
@@ -80,6 +111,7 @@ int serve(const Flags& flags) {
                     scenario.nodes, members.size()));
   if (flags.id > scenario.nodes)
     throw BadUsage(fmt::format("there is no node {}; use --id 1 to {}", flags.id, scenario.nodes));
+  scenario.keys = read_keys(flags, scenario);
   NodeOptions options = flags.node;
   const int missing =
       flags.tls.certificate.empty() + flags.tls.key.empty() + flags.tls.authority.empty();
@@ -92,7 +124,7 @@ int serve(const Flags& flags) {
   if (settings.cluster.empty()) settings.cluster = scenario.protocol;
   if (settings.cluster.size() > 255) throw BadUsage("--cluster is too long; use at most 255 bytes");
   if (settings.listen.host.empty()) settings.listen = members[flags.id - 1];
-  settings.journal_setup = sim::journal_setup(scenario);
+  settings.journal_setup = real::setup_for(scenario, settings.node);
   StderrLog log(net::Level::info);
   run_standalone(scenario, options, flags.members, log);
   return 0;
@@ -124,6 +156,9 @@ int read_command_line(int argc, char** argv) {
   word.flag("--journal-bytes N",
             within(flags.node.journal_bytes, net::JournalOptions::least_bytes, INT64_MAX),
             "maximum size of the journal");
+  word.flag("--secret-key FILE", flags.secret_key,
+            "this node's Ed25519 key, for a Byzantine protocol; a journal includes it");
+  word.flag("--public-keys DIR", flags.public_keys, "directory with the public keys of all nodes");
   word.flag("--tls-certificate FILE", flags.tls.certificate, "certificate with the name node-<id>");
   word.flag("--tls-key FILE", flags.tls.key, "private key of that certificate");
   word.flag("--tls-authority FILE", flags.tls.authority, "authority that signed all certificates");

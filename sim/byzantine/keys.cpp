@@ -4,6 +4,7 @@
 
 #include "core/quorum/ideal_scheme.hpp"
 #include "sim/byzantine/declaration.hpp"
+#include "sim/byzantine/signing_keys.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -33,6 +34,7 @@ quorum::LeaderSchedule leaders_of(const sim::Scenario& scenario) {
 }  // namespace
 
 quorum::Keyring keyring_of(const sim::Scenario& scenario, NodeId self) {
+  if (scenario.keys) return scenario.keys->keyring_of(self);
   quorum::Keyring keyring = quorum::ideal_keyring(scenario.seed, self, scenario.nodes);
   for (std::uint32_t c = 1; c <= scenario.workload.clients; ++c) {
     const NodeId client(client_base + c);

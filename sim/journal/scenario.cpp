@@ -5,6 +5,7 @@
 #include <set>
 
 #include "sim/journal/replay.hpp"
+#include "sim/real/keys.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::sim {
@@ -64,6 +65,17 @@ Scenario recorded_scenario(const NodeJournal& journal, const std::optional<std::
   }
 }
 
+std::shared_ptr<const SigningKeys> recorded_keys(const std::vector<NodeJournal>& journals) {
+  std::vector<std::string> setups;
+  for (const NodeJournal& one : journals) setups.push_back(one.header().setup);
+  try {
+    return real::keys_in(setups);
+  } catch (const std::invalid_argument& error) {
+    refuse_journal(journals.front().directory,
+                   fmt::format("{}; replay the journals separately", error.what()));
+  }
+}
+
 }  // namespace
 
 Scenario scenario_of_journals(const std::vector<NodeJournal>& journals,
@@ -77,6 +89,7 @@ Scenario scenario_of_journals(const std::vector<NodeJournal>& journals,
       refuse_journal(one.directory, fmt::format("the cluster has no node {}; omit this journal",
                                                 one.header().node.value()));
   }
+  scenario.keys = recorded_keys(journals);
   return scenario;
 }
 

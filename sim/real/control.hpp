@@ -36,7 +36,7 @@ struct Configure {
   Address listen;  // port 0: any free port
   std::string data;
   std::uint32_t wiped = 0;
-  std::string journal, journal_setup;
+  std::string journal, journal_setup;  // the setup includes the node's keys (keys.hpp)
   LOCKSTEP_FIELDS(Configure, scenario_file, scenario_text, node, cluster, listen, data, wiped,
                   journal, journal_setup);
 };

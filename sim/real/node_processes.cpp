@@ -6,7 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
-#include "sim/journal/setup.hpp"
+#include "sim/real/keys.hpp"
 
 namespace lockstep::real {
 namespace {
@@ -36,7 +36,7 @@ NodeProcesses::NodeProcesses(const sim::Scenario& scenario, const Hosts& hosts)
                           .data = {},
                           .wiped = 0,
                           .journal = site.directory + "/journal",
-                          .journal_setup = sim::journal_setup(scenario)};
+                          .journal_setup = setup_for(scenario, NodeId(n + 1))};
     if (n >= concurrent_starts) await_listening(n - concurrent_starts);
     respawn(n, false);
   }

@@ -1,6 +1,7 @@
 #include "sim/real/run.hpp"
 
 #include "sim/protocols/registry.hpp"
+#include "sim/real/keys.hpp"
 #include "sim/real/limits.hpp"
 #include "sim/real/runner.hpp"
 
@@ -12,11 +13,12 @@ Result run(const sim::Scenario& scenario, const Placement& placement,
   if (placement.hosts_file) entries = read_hosts_file(*placement.hosts_file);
   require_possible(scenario, std::max<std::size_t>(entries.size(), 1));
   Result result;
-  const sim::Scenario adapted = adapt(scenario, result.differences);
+  sim::Scenario adapted = adapt(scenario, result.differences);
+  if (needs_keys(scenario)) adapted.keys = generate_keys(scenario);
 
   Hosts hosts(scenario, placement, entries);
   {
-    NodeProcesses processes(scenario, hosts);
+    NodeProcesses processes(adapted, hosts);
     Runner runner(adapted, processes);
     sim::RunOptions options;
     options.listener = listener;

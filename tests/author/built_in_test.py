@@ -14,6 +14,7 @@ SCENARIOS = {
     "one_leader": "mixed/one_leader",
     "store": "store/append",
     "groups": "groups/live_split",
+    "pbft": "pbft/primary_crashes",
 }
 # Hashing takes no time in the simulator, but five real nodes on a few cores can miss heartbeats over 20 MiB of files.
 OVERRIDES = {"raft_and_flood": ["--set=duration=20 s", "--set=config.raft.election_timeout=600..1200 ms",

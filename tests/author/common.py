@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import socket
 import subprocess
 import sys
 import tempfile
@@ -35,6 +36,13 @@ class Case(unittest.TestCase):
         folder = tempfile.TemporaryDirectory(prefix="lockstep author ")
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
+
+    def reserve_address(self):
+        reserved = socket.socket()
+        self.addCleanup(reserved.close)
+        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reserved.bind(("127.0.0.1", 0))
+        return "%s:%d" % reserved.getsockname()
 
     def write(self, scenario):
         path = self.folder / "scenario.json"

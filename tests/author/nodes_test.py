@@ -2,7 +2,6 @@
 """The generic node on this machine: started by `run --on processes`, and by hand."""
 
 import json
-import socket
 import subprocess
 
 from common import LOST_WRITE, PROGRAMS, Case, add, main, steps_of
@@ -65,13 +64,6 @@ class ByHand(Case):
         super().setUp()
         self.scenario = self.write({"nodes": 2})
         self.members = ",".join(self.reserve_address() for _ in range(2))
-
-    def reserve_address(self):
-        reserved = socket.socket()
-        self.addCleanup(reserved.close)
-        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        reserved.bind(("127.0.0.1", 0))
-        return "%s:%d" % reserved.getsockname()
 
     def serve(self, number, data):
         flags = ["--id", str(number), "--members", self.members, "--data", data, "--journal", f"journal{number}"]

@@ -1,0 +1,14 @@
+// Ed25519 for runs on real nodes and their replays. Unlike node/crypto, this loads OpenSSL on first
+// use, so that simulations start without it and protocol projects build without it.
+//
+// The functions throw std::runtime_error if OpenSSL 3 is missing or has no Ed25519.
+#pragma once
+
+#include "core/quorum/signature.hpp"
+
+namespace lockstep::real {
+
+[[nodiscard]] quorum::Scheme ed25519_scheme();
+[[nodiscard]] quorum::PublicKey ed25519_public(const quorum::SecretKey& secret);
+
+}  // namespace lockstep::real
