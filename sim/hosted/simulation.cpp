@@ -9,6 +9,7 @@
 #include "core/text/one_line.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/byzantine/declaration.hpp"
+#include "sim/check/state_key.hpp"
 #include "sim/hosted/alarms.hpp"
 #include "sim/hosted/definition.hpp"
 #include "sim/hosted/payload.hpp"
@@ -78,7 +79,7 @@ class MachineValue {
   MachineValue(std::shared_ptr<Run> run, const MachineOptions& options)
       : run_(std::move(run)), node_(options.node), machine_(run_->session().make(options)) {}
   MachineValue(const MachineValue& other)
-      : run_(other.run_), node_(other.node_), machine_(other.machine_->clone()) {
+      : run_(other.run_), node_(other.node_), machine_(other.machine_->clone()), is_copy_(true) {
     check(machine_ != nullptr, "only a machine that supports it is copied");
   }
   MachineValue(MachineValue&&) = default;
@@ -91,6 +92,10 @@ class MachineValue {
 
   // A step that fails has no effects, but appears in the trace.
   void step(Instant now, const Event& event, Effects& effects) {
+    if (is_copy_) {  // in a search, where a failure ends only one path
+      machine_->step(now, event, effects);
+      return check_receivers(effects);
+    }
     if (run_->failure) return;
     ++run_->steps;
     try {
@@ -122,7 +127,15 @@ class MachineValue {
   std::shared_ptr<Run> run_;
   NodeId node_;
   std::unique_ptr<Machine> machine_;
+  bool is_copy_ = false;
 };
+
+static ClusterView view_of(const sim::Cluster<MachineValue>& cluster) {
+  ClusterView view{{}, cluster.groups};
+  for (const MachineValue* machine : cluster.machines)
+    view.machines.push_back(machine == nullptr ? nullptr : &machine->get());
+  return view;
+}
 
 // Passes the simulator's observations to the session, and reports each violated rule once.
 class SessionWatch : public sim::PlainWatch {
@@ -185,13 +198,6 @@ class SessionWatch : public sim::PlainWatch {
   }
 
  private:
-  static ClusterView view_of(const Cluster& cluster) {
-    ClusterView view{{}, cluster.groups};
-    for (const MachineValue* machine : cluster.machines)
-      view.machines.push_back(machine == nullptr ? nullptr : &machine->get());
-    return view;
-  }
-
   template <class Call>
   void notify(Instant now, NodeId node, const Call& call) {
     now_ = now;
@@ -239,6 +245,40 @@ class SessionWatch : public sim::PlainWatch {
   NodeId node_, leader_;
 };
 
+// A fork of the run's session, as the watch that the exhaustive search copies.
+class ForkedWatch {
+ public:
+  explicit ForkedWatch(std::unique_ptr<Session> session) : session_(std::move(session)) {}
+  ForkedWatch(const ForkedWatch& other) : session_(other.session_->fork()) {}
+
+  [[nodiscard]] sim::CheckedRules checked_rules() const { return session_->checked_rules(); }
+  [[nodiscard]] std::string history() const { return session_->history(); }
+
+  void started(Instant now, NodeId node, const std::vector<Payload>& records) {
+    session_->started(now, node, records);
+  }
+  void stepped(Instant now, NodeId node, const MachineValue& machine, const Event& event,
+               const Effects& effects) {
+    session_->stepped(now, node, machine.get(), event, effects);
+  }
+  void crashed(Instant now, NodeId node, const MachineValue& machine) {
+    session_->crashed(now, node, machine.get());
+  }
+  void judge_quiet(Instant now, const SessionWatch::Cluster& cluster) {
+    if (auto found = session_->unsettled(now, view_of(cluster))) violations().push_back(*found);
+  }
+  void finished(Instant now, const SessionWatch::Cluster& cluster) {
+    session_->finished(now, view_of(cluster));
+  }
+  std::vector<sim::Violation>& violations() { return session_->violations; }
+  void add_witnesses(std::set<std::string>& witnesses) const {
+    witnesses.insert(session_->covered.begin(), session_->covered.end());
+  }
+
+ private:
+  std::unique_ptr<Session> session_;
+};
+
 struct Simulated : sim::WithoutClients {
   using Machine = MachineValue;
   using Config = RunConfig;
@@ -267,6 +307,19 @@ struct Simulated : sim::WithoutClients {
   static bool well_formed(const Payload& message) {
     const auto* type = find_type(Run::current()->definition.description().messages, message.type);
     return type != nullptr && conforms(message, *type);
+  }
+
+  // For the exhaustive search.
+  static std::unique_ptr<sim::Checker> checker(const Watch&) {
+    auto fork = Run::current()->session().fork();
+    if (!fork) return nullptr;
+    return std::make_unique<sim::CheckerOf<Simulated, ForkedWatch>>(ForkedWatch(std::move(fork)));
+  }
+  static void spell_out(const Effect& effect, sim::EncodedEffect& encoded) {
+    if (const auto* answer = std::get_if<Answer<Payload>>(&effect))
+      encoded.bytes = sim::state_key(effect.index(), *answer);
+    if (const auto* notify = std::get_if<Notify<Payload>>(&effect))
+      encoded.bytes = sim::state_key(effect.index(), *notify);
   }
 
   static sim::RoleView role(const Machine& machine) {

@@ -6,12 +6,13 @@
 
 #include "core/base/check.hpp"
 #include "sim/child/program.hpp"
+#include "sim/explore/replay.hpp"
 
 // Our own protocols, a line each, in the order in which people are shown them. NAME_protocol() is
 // defined in sim/protocols/NAME/protocol.cpp.
 #define LOCKSTEP_PROTOCOLS(ours)                                                             \
   ours(raft) ours(bully) ours(advanced_bully) ours(lamport) ours(flood) ours(raft_and_flood) \
-      ours(one_leader) ours(store) ours(groups) ours(bracha) ours(pbft)
+      ours(one_leader) ours(store) ours(groups) ours(bracha) ours(two_phase_commit) ours(pbft)
 
 namespace lockstep::sim {
 
@@ -51,6 +52,15 @@ const Protocol& protocol_named(std::string_view name) {
 }
 
 RunFunction runner_of(std::string_view protocol) { return protocol_named(protocol).run; }
+
+Outcome run_scheduled(const Scenario& scenario, [[maybe_unused]] const RunOptions& options) {
+#ifdef LOCKSTEP_ONLY_PROTOCOL
+  throw ScenarioError(scenario.file, {}, "schedule",
+                      "this program cannot follow a schedule; run the file with lockstep");
+#else
+  return explore::run_schedule(scenario, options);
+#endif
+}
 
 void add_protocol(Protocol protocol) {
   const ProtocolFormat& format = protocol.format;

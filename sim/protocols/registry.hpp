@@ -14,6 +14,8 @@ namespace lockstep::sim {
 // REQUIRES: a name that one of them has, as in every scenario that was read.
 [[nodiscard]] const Protocol& protocol_named(std::string_view name);
 [[nodiscard]] RunFunction runner_of(std::string_view protocol);
+// Runs a scenario that has a `schedule` (sim/explore/replay.hpp). Throws ScenarioError.
+[[nodiscard]] Outcome run_scheduled(const Scenario& scenario, const RunOptions& options);
 
 // Before any scenario is read. Throws std::invalid_argument where the record is not whole or
 // another protocol has its name.

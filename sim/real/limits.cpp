@@ -4,6 +4,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/exploration.hpp"
 #include "sim/scenario/rounds.hpp"
 
 namespace lockstep::real {
@@ -52,6 +53,8 @@ void require_possible(const sim::Scenario& scenario, std::size_t hosts) {
     refuse_key(scenario, "twins", "two nodes cannot share an address; leave it out");
   if (scenario.byzantine && !scenario.byzantine->rounds.empty())
     refuse_key(scenario, "rounds", "only the simulator filters messages by round; leave it out");
+  if (scenario.exploration && scenario.exploration->schedule)
+    refuse_key(scenario, "schedule", "only the simulator can dictate each step; leave it out");
   if (scenario.disk.lies)
     refuse_key(scenario, "disk.lies", "a node reports a write only after its sync; leave it out");
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {

@@ -7,6 +7,7 @@
 
 #include "sim/claims/parse.hpp"
 #include "sim/protocols/registry.hpp"
+#include "sim/scenario/exploration.hpp"
 #include "sim/scenario/extends.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_twins_sweep.hpp"
@@ -119,6 +120,7 @@ Scenario read_resolved(const Document& document) {
   scenario.expect = read_expect(top.object("expect"), scenario, context);
   scenario.sweep = read_sweep(top.object("sweep"));
   scenario.sweep.twins = read_twins_sweep(top.object("sweep"), context);
+  scenario.exploration = read_exploration(top, scenario, context);
   (void)top.take("values");  // they are put in by now, but suggested for a misspelt key
   for (const char* key : {"extends", "without"}) {
     if (const auto left = top.take(key))

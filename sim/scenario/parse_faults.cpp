@@ -35,20 +35,6 @@ Tell read_request(const std::string& verb, const Value& value, const ParseContex
   return tell;
 }
 
-Tell read_tell(const std::string& verb, const Value& value, const ParseContext& context) {
-  if (context.format.read_arguments) return read_request(verb, value, context);
-  if (verb != context.format.verb_with_to || !value.json().is_object())
-    return {read_nodes(value, context), verb};
-  Reader reader = value.object();
-  const auto who = reader.take("who");
-  Tell tell{who ? read_nodes(*who, context) : std::vector{Target{Target::Kind::leader, nobody}},
-            verb, read_nodes(reader.need("to"), context)};
-  if (reach_of(tell.second, context.nodes).size() != 1)
-    reader.fail("to", "expected exactly one node; name it");
-  reader.finish();
-  return tell;
-}
-
 // Reads the one action of the fault; returns its key.
 std::string read_action(Reader& reader, const ParseContext& context, Fault& fault) {
   std::string found;
@@ -177,6 +163,20 @@ Fault read_fault(Reader reader, ParseContext context) {
 }
 
 }  // namespace
+
+Tell read_tell(const std::string& verb, const Value& value, const ParseContext& context) {
+  if (context.format.read_arguments) return read_request(verb, value, context);
+  if (verb != context.format.verb_with_to || !value.json().is_object())
+    return {read_nodes(value, context), verb};
+  Reader reader = value.object();
+  const auto who = reader.take("who");
+  Tell tell{who ? read_nodes(*who, context) : std::vector{Target{Target::Kind::leader, nobody}},
+            verb, read_nodes(reader.need("to"), context)};
+  if (reach_of(tell.second, context.nodes).size() != 1)
+    reader.fail("to", "expected exactly one node; name it");
+  reader.finish();
+  return tell;
+}
 
 std::vector<Fault> read_faults(const Value& value, const ParseContext& context) {
   std::vector<Fault> faults;

@@ -27,6 +27,8 @@ void check_config(const ProtocolFormat& format, Reader& config, std::uint32_t no
                                                             const ParseContext& context);
 [[nodiscard]] Workload read_workload(Reader workload, const ParseContext& context);
 [[nodiscard]] std::vector<Fault> read_faults(const Value& faults, const ParseContext& context);
+[[nodiscard]] Tell read_tell(const std::string& verb, const Value& value,
+                             const ParseContext& context);
 [[nodiscard]] Expect read_expect(Reader expect, const Scenario& scenario,
                                  const ParseContext& context);
 [[nodiscard]] Sweep read_sweep(Reader sweep);

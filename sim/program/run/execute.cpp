@@ -3,6 +3,7 @@
 #include "sim/fabric/fabric.hpp"
 #include "sim/protocols/registry.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/exploration.hpp"
 
 namespace lockstep::sim {
 
@@ -27,6 +28,8 @@ FabricKind fabric_of(const std::string& place, const std::string& name) {
 
 Outcome execute(const Scenario& scenario, [[maybe_unused]] FabricKind kind,
                 const RunOptions& options) {
+  if (scenario.exploration && scenario.exploration->schedule)
+    return run_scheduled(scenario, options);
   std::unique_ptr<Fabric> fabric;
 #ifdef LOCKSTEP_HAS_SIMGRID
   if (kind == FabricKind::simgrid) fabric = make_simgrid_fabric(scenario);

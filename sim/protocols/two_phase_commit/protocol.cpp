@@ -1,0 +1,40 @@
+// Declares two-phase commit to the simulator, as the author of an outside protocol would.
+#include "sim/protocols/protocol.hpp"
+
+#include "core/two_phase_commit/two_phase_commit.hpp"
+#include "sim/author/lockstep.hpp"
+
+namespace lockstep::two_phase_commit {
+namespace {
+
+struct Atomicity {
+  bool committed = false, aborted = false;  // by any node, at any time
+  LOCKSTEP_FIELDS(Atomicity, committed, aborted);
+
+  std::string observe(NodeId node, const Member& member, const Event<Member::Alphabet>&,
+                      const Effects<Member::Alphabet>&) {
+    committed = committed || member.role == Role::committed;
+    aborted = aborted || member.role == Role::aborted;
+    return committed && aborted ? concat(node, " ", member.role, " after the opposite decision")
+                                : "";
+  }
+};
+
+Protocol<Member> declare() {
+  Protocol<Member> protocol("two_phase_commit");
+  protocol.monitor("atomicity", Atomicity{});
+  protocol.fuzzing().faults = {"lose", "delay", "reorder", "duplicate", "partition", "crash"};
+  protocol.fuzzing().timescale = milliseconds(20);
+  return protocol;
+}
+
+}  // namespace
+}  // namespace lockstep::two_phase_commit
+
+namespace lockstep::sim {
+
+Protocol two_phase_commit_protocol() {
+  return author::protocol_of(two_phase_commit::declare().definition());
+}
+
+}  // namespace lockstep::sim
