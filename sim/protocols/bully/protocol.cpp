@@ -84,6 +84,19 @@ class BullyWatch {
                          last_coordinator_ == nobody ? 0.0 : since_.since_start().milliseconds());
   }
 
+  // For the exhaustive search. The rules look only at the machines, when nothing is left to do.
+  [[nodiscard]] CheckedRules checked_rules() const {
+    return {.inputs = CheckedRules::Inputs::step,
+            .at_end = {"one coordinator", "highest coordinator", "everyone knows"},
+            .ignores_idle_steps = true};
+  }
+  // Only the coverage conditions need the roles.
+  [[nodiscard]] std::string history() const {
+    std::string roles;
+    for (const Seen& seen : seen_) roles += static_cast<char>(seen.role);
+    return roles;
+  }
+
  private:
   struct Seen {
     bully::RoleName role = bully::RoleName::follower;

@@ -60,6 +60,11 @@ struct LamportProtocol {
     if (verb == "start_election") return lamport::Request(lamport::StartElection{});
     return std::nullopt;
   }
+  // Each comes from a client of its own, whose ID no simulated client has.
+  static lamport::Request proposal(std::uint32_t number) {
+    const lamport::Origin origin{lamport::ClientId(client_base + number), lamport::Sequence(1)};
+    return lamport::Post{{}, origin, std::to_string(number)};
+  }
 
   static Client make_client(NodeId self, const std::vector<NodeId>& servers,
                             const Scenario& scenario, std::uint64_t seed) {

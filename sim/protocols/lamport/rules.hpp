@@ -60,6 +60,8 @@ class LamportRules {
 
   [[nodiscard]] std::vector<Violation>& violations() { return violations_; }
 
+  void append_to(std::string& key) const;  // history.cpp
+
  private:
   struct Write {
     RecordSeq record;

@@ -88,6 +88,9 @@ struct RaftProtocol {
     if (verb.starts_with("change_members")) return kv::Request(change_in(verb));
     return std::nullopt;
   }
+  static kv::Request proposal(std::uint32_t number) {
+    return kv::ClientRequest{{}, kv::Serial(number), {}, kv::Put{"key", std::to_string(number)}};
+  }
 
   static Client make_client(NodeId self, const std::vector<NodeId>& servers,
                             const Scenario& scenario, std::uint64_t seed) {

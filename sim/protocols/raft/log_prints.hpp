@@ -79,6 +79,8 @@ class LogPrints {
     prefixes_.insert(prefixes_.end(), change.prefixes.begin(), change.prefixes.end());
   }
 
+  void append_to(std::string& key) const;  // history.cpp
+
  private:
   std::vector<Prefix> prefixes_;
 };
@@ -97,6 +99,8 @@ class PrintRegistry {
     }
     return others_.try_emplace({index, term}, print).first->second;
   }
+
+  void append_to(std::string& key) const;  // history.cpp
 
  private:
   struct Known {

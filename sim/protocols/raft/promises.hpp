@@ -56,6 +56,8 @@ class RaftPromises {
   [[nodiscard]] std::size_t copies(const std::vector<raft::Member>& members, raft::LogIndex index,
                                    std::uint64_t print) const;
 
+  void append_to(std::string& key) const;  // history.cpp
+
  private:
   struct Write {
     RecordSeq number;

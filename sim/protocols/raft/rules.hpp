@@ -84,6 +84,8 @@ class RaftRules {
   // What was found since it was last taken.
   [[nodiscard]] std::vector<Violation> take() { return std::exchange(violations_, {}); }
 
+  void append_to(std::string& key) const;  // history.cpp
+
  private:
   enum class Rule : std::uint8_t {
     election_safety,

@@ -56,6 +56,10 @@ class RaftWatch {
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;
 
+  // For the exhaustive search (history.cpp).
+  [[nodiscard]] CheckedRules checked_rules() const;
+  [[nodiscard]] std::string history() const;
+
  private:
   void look_at(const Send<raft::Message>& send);
   void look_at(Instant now, NodeId node, const raft::Notice& notice);
