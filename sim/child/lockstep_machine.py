@@ -22,6 +22,7 @@ import copy
 import dataclasses
 import enum
 import functools
+import hashlib
 import json
 import os
 import random
@@ -145,7 +146,9 @@ class Machine:
         """Reports something to the trace and the checks. Unlike the node's state, notices survive a crash."""
         runtime = self._lockstep
         runtime.emit(f'{{"effect":"notify",{_payload(notice)}}}')
-        if runtime.session.running.get(self.id) is self:
+        if runtime.noticed is not None:
+            runtime.noticed.append(Notice(self.id, self.now, copy.deepcopy(notice)))
+        elif runtime.session.running.get(self.id) is self:
             runtime.session.notices.setdefault(type(notice), []).append(
                 Notice(self.id, self.now, copy.deepcopy(notice)))
 
@@ -488,6 +491,7 @@ class _Protocol:
         leaves = classes - {Machine, ByzantineMachine} - {base for one in classes for base in one.__mro__[1:]}
         if len(leaves) != 1:
             raise TypeError(f"the file must define one subclass of lockstep_machine.Machine, but has {len(leaves)}")
+        self.module = module
         self.machine = leaves.pop()
         self.byzantine = self.machine.byzantine if issubclass(self.machine, ByzantineMachine) else None
         if self.byzantine is None and isinstance(getattr(self.machine, "byzantine", None), Byzantine):
@@ -576,6 +580,7 @@ class _Runtime:
     written: int = 0
     durable: int = 0
     released: int = 0
+    noticed: list[Notice[Any]] | None = None  # of a copy: its notices since it was made
 
     def emit(self, effect: str) -> None:
         if len(self.effects) >= _MAX_EFFECTS:
@@ -621,6 +626,36 @@ def _brief(value: Any, depth: int = 3) -> str:
     return text if len(text) <= 80 else text[:77] + "..."
 
 
+class _Refused(Exception):
+    """The protocol cannot be searched."""
+
+
+def _saved(value: Any, seen: dict[int, tuple[int, Any]]) -> Any:
+    """Plain data that is equal only for values that behave alike, including their order and the objects they share."""
+    kind = type(value)
+    if value is None or kind in (int, bool, str, bytes, float):
+        return value
+    if kind in (tuple, frozenset):
+        return [kind.__name__, *(_saved(item, seen) for item in value)]
+    if kind is types.FunctionType and (value.__closure__ or "<locals>" in value.__qualname__):
+        raise _Refused(f"a search cannot copy the local function {value.__qualname__}; store data or a method instead")
+    if isinstance(value, (type, enum.Enum, types.FunctionType, types.ModuleType, _Session)):
+        return ["constant", id(value)]
+    if id(value) in seen:
+        return ["shared", seen[id(value)][0]]
+    if not getattr(getattr(kind, "__dataclass_params__", None), "frozen", False):
+        seen[id(value)] = (len(seen), value)  # keeps a temporary object alive, so that its id is not used again
+    if kind is random.Random:
+        return ["random", value.getstate()]
+    if kind in (list, set, dict):
+        return [kind.__name__, *(_saved(item, seen) for item in (value.items() if kind is dict else value))]
+    try:
+        parts = value.__reduce_ex__(4)
+    except TypeError as error:
+        raise _Refused(f"a search cannot save a {kind.__name__} ({error}); keep plain data instead") from error
+    return ["object", *(_saved(tuple(part) if isinstance(part, Iterator) else part, seen) for part in parts)]
+
+
 class _Session:
     """The machines and checks of one run. Each method `op_NAME` answers the command NAME."""
 
@@ -631,6 +666,7 @@ class _Session:
         self.faulty: frozenset[NodeId] = frozenset()
         self.nodes = tuple(map(NodeId, range(1, command["nodes"] + 1)))
         self.traced = command["traced"]
+        self.shared: _Json | None = None  # the global variables at the start of a search
         self.machines: dict[int, Machine] = {}
         self.running: dict[int, Machine] = {}  # by node: the machines that the checks see
         self.cluster: Cluster[Machine] = Cluster(self, [])
@@ -710,6 +746,8 @@ class _Session:
                 answer += f',"{name}":{number}'
         if runtime.released:
             answer += f',"released":{runtime.released}'
+        if runtime.noticed is not None:  # op_judge checks the copies
+            return answer + "}"
         if self.traced:
             answer += ',"state":' + _dumps(" ".join(f"{name}={_brief(value)}" for name, value in vars(machine).items()
                                                     if name[0] != "_" and name not in Machine.__annotations__))
@@ -752,13 +790,63 @@ class _Session:
         return {"value": _converter(self.protocol.hints[command["field"]], True)(value)}
 
     def op_copy(self, command: _Json) -> _Json:
-        self.machines[command["to"]] = copy.deepcopy(self.machines[command["machine"]], {id(self): self})
+        original = self.machines[command["machine"]]
+        try:
+            machine = copy.deepcopy(original, {id(self): self, id(original.random): copy.copy(original.random)})
+        except TypeError as error:
+            raise _Refused(f"a search cannot copy the machine ({error}); keep plain data in its attributes") from error
+        machine._lockstep.noticed = []
+        self.machines[command["to"]] = machine
         return {"copied": True}
 
+    def op_save(self, command: _Json) -> _Json:
+        self.require_same_globals()
+        machine = self.machines[command["machine"]]
+        runtime = machine._lockstep
+        library = vars(runtime) | {"noticed": None, "timers": sorted(runtime.timers.items())}
+        state = _saved(sorted((vars(machine) | {"now": 0, "_lockstep": library}).items()), {id(machine): (0, machine)})
+        return {"saved": hashlib.sha256(repr(state).encode()).hexdigest()}
+
     def op_compare(self, command: _Json) -> _Json:
-        first, second = (vars(machine) | {"random": machine.random.getstate(), "now": 0}
-                         for machine in (self.machines[command["machine"]], self.machines[command["with"]]))
-        return {"equal": first == second}
+        return {"equal": self.op_save(command) == self.op_save({"machine": command["with"]})}
+
+    def op_fork(self, command: _Json) -> _Json:
+        checks = self.protocol.checks
+        self.shared = self.global_variables()
+        return {"forked": True, "at_end": [_rule(name) for name in checks["at_end"]],
+                "covered": [name for name in checks["sometimes"] if name not in self.uncovered]}
+
+    def op_judge(self, command: _Json) -> _Json:
+        """Runs the checks on a view of this session in which copies have replaced some of the machines."""
+        view = copy.copy(self)
+        chosen = (self.running.get(node) if number == 0 else self.machines.get(number)
+                  for node, number in zip(self.nodes, command["machines"]))
+        view.running = {machine.id: machine for machine in chosen if machine is not None}
+        view.cluster = view.group(list(view.running))
+        view.notices = {kind: list(notices) for kind, notices in self.notices.items()}
+        for number in command["noticed"]:
+            for notice in self.machines[number]._lockstep.noticed or ():
+                view.notices.setdefault(type(notice.value), []).append(notice)
+        violations = view.violations(dict(self.protocol.checks["at_end" if "groups" in command else "invariant"]))
+        if "groups" in command and (unsettled := view.op_check(command)["unsettled"]):
+            violations.append(unsettled)
+        covered = [name for name, condition in self.uncovered.items() if condition(view.cluster)]
+        self.require_same_globals()
+        view.cluster = self.cluster  # breaks the reference cycle
+        return {"violations": violations, "covered": covered}
+
+    def global_variables(self) -> _Json:
+        """The plain data in the protocol's file and in its machine's class, as text."""
+        return {name: repr(value) for space in (self.protocol.module, self.protocol.machine)
+                for name, value in vars(space).items()
+                if not callable(value) and name[:2] != "__" and type(value) is not types.ModuleType}
+
+    def require_same_globals(self) -> None:
+        if self.shared is None or (now := self.global_variables()) == self.shared:
+            return
+        name = min(name for name, _ in now.items() ^ self.shared.items())
+        raise _Refused(f"the global variable '{name}' changed, but all paths of a search share it; keep state in the "
+                       "machine, and give checks a memory with notify()")
 
 
 class _Program:
@@ -839,6 +927,8 @@ def serve(path: str) -> None:
         try:
             answer = program.answer(decode(line.decode())[0])
             text = answer if isinstance(answer, str) else _dumps(answer or {})
+        except _Refused as error:
+            text = _dumps({"refused": str(error)})
         except BaseException as error:
             text = _dumps(program.report(error))
         answers.write(text.encode() + b"\n")

@@ -110,6 +110,7 @@ class ChildSession final : public hosted::Session {
   }
 
   std::unique_ptr<hosted::Machine> make(const hosted::MachineOptions& options) override;
+  std::unique_ptr<Session> fork() override;
 
   void started(Instant, NodeId, const std::vector<Payload>&) override {
     defer(fmt::format(R"({{"op":"observe","machine":{}}})", machines_));
@@ -147,6 +148,7 @@ class ChildSession final : public hosted::Session {
 
  private:
   friend class ChildMachine;
+  friend class ForkedSession;
 
   // While the simulator asks about liveness after every step, the question is sent along with the
   // step. That saves half of the round trips.
@@ -168,6 +170,15 @@ class ChildSession final : public hosted::Session {
     return client_.ask(std::move(command), [this, stepping](const JsonTree& call) {
       return result_of(call, stepping);
     });
+  }
+
+  // For the commands of a search, which a program refuses if its state cannot be saved.
+  JsonTree ask_for_search(std::string command) {
+    JsonTree answer = ask(std::move(command));
+    const std::string reason = text::one_line(text_at(answer, "refused"));
+    if (reason.empty()) return answer;
+    throw sim::ScenarioError(scenario_ ? scenario_->file : description_.name, {}, "protocol",
+                             reason);
   }
 
   void add_keyring(NodeId node) {
@@ -245,6 +256,7 @@ class ChildMachine final : public hosted::Machine {
   void step(Instant now, const hosted::Event& event, hosted::Effects& effects) override {
     const std::string members = event_members(event);
     if (members.empty() || is_outdated(event)) return;
+    saved_.reset();
     const JsonTree answer = session_.step(number_, node_, now, members);
     for (const JsonTree& effect : list_at(answer, "effects"))
       effects.push_back(read_effect(effect));
@@ -257,7 +269,8 @@ class ChildMachine final : public hosted::Machine {
   }
 
   [[nodiscard]] hosted::Status status() const override { return state_.status; }
-  [[nodiscard]] std::string state_text() const override { return state_.line; }
+  [[nodiscard]] std::string state_text() const override { return is_copy_ ? saved() : state_.line; }
+  [[nodiscard]] std::uint64_t number() const { return number_; }
   [[nodiscard]] RecordSeq released() const override {
     return RecordSeq(static_cast<std::uint64_t>(state_.released));
   }
@@ -280,16 +293,18 @@ class ChildMachine final : public hosted::Machine {
   }
 
   [[nodiscard]] std::unique_ptr<Machine> clone() const override {
-    const JsonTree answer = session_.ask(
+    const JsonTree answer = session_.ask_for_search(
         fmt::format(R"({{"op":"copy","machine":{},"to":{}}})", number_, session_.machines_ + 1));
     if (!boolean_at(answer, "copied", false)) return nullptr;
     auto copy = std::make_unique<ChildMachine>(session_, node_);
     copy->state_ = state_;
+    copy->is_copy_ = true;
     return copy;
   }
   [[nodiscard]] bool equals(const Machine& other) const override {
     const auto& second = static_cast<const ChildMachine&>(other);
     if (state_.timers != second.state_.timers) return false;
+    if (!saved().empty()) return saved() == second.saved();
     const JsonTree answer = session_.ask(
         fmt::format(R"({{"op":"compare","machine":{},"with":{}}})", number_, second.number_));
     return boolean_at(answer, "equal", this == &other);
@@ -308,6 +323,13 @@ class ChildMachine final : public hosted::Machine {
     std::string line;
     std::int64_t records = 0, released = 0;
   };
+
+  // Identifies the machine's state. Empty if the program can only compare machines.
+  const std::string& saved() const {
+    if (saved_) return *saved_;
+    const std::string command = fmt::format(R"({{"op":"save","machine":{}}})", number_);
+    return saved_.emplace(text_at(session_.ask_for_search(command), "saved"));
+  }
 
   bool is_outdated(const hosted::Event& event) {
     const auto* fired = std::get_if<TimerFired<Timer>>(&event);
@@ -347,7 +369,73 @@ class ChildMachine final : public hosted::Machine {
   std::uint64_t number_;
   NodeId node_;
   State state_;
+  bool is_copy_ = false;
+  mutable std::optional<std::string> saved_;
 };
+
+// Checks a cluster of copies. The program keeps nothing for a fork: each command names the machines
+// that have replaced the run's own, and the copies whose steps emitted notices.
+class ForkedSession final : public hosted::Session {
+ public:
+  ForkedSession(ChildSession& session, const JsonTree& answer)
+      : session_(session), at_end_(texts_at(answer, "at_end")) {
+    covered = texts_at(answer, "covered");
+  }
+
+  std::unique_ptr<hosted::Machine> make(const hosted::MachineOptions& options) override {
+    return session_.make(options);
+  }
+  std::unique_ptr<Session> fork() override { return std::make_unique<ForkedSession>(*this); }
+  sim::CheckedRules checked_rules() const override {
+    sim::CheckedRules rules{.inputs = sim::CheckedRules::Inputs::cluster,
+                            .always = session_.description_.invariants,
+                            .at_end = session_.description_.liveness,
+                            .ignores_idle_steps = true};
+    for (const std::string& rule : at_end_)
+      std::erase(rules.always, rules.at_end.emplace_back(rule));
+    return rules;
+  }
+
+  void stepped(Instant now, NodeId node, const hosted::Machine& machine, const hosted::Event&,
+               const hosted::Effects& effects) override {
+    const std::uint64_t number = static_cast<const ChildMachine&>(machine).number();
+    machines_[node.value() - 1] = std::to_string(number);
+    const auto is_notice = [](const auto& one) {
+      return std::holds_alternative<Notify<Payload>>(one);
+    };
+    if (std::any_of(effects.begin(), effects.end(), is_notice)) noticed_.push_back(number);
+    judge(now, node, "");
+  }
+  void crashed(Instant, NodeId node, const hosted::Machine&) override {
+    machines_[node.value() - 1] = "null";
+  }
+  void finished(Instant now, const hosted::ClusterView& cluster) override {
+    judge(now, nobody, "," + groups_member(cluster.groups));
+  }
+
+ private:
+  void judge(Instant now, NodeId node, const std::string& more) {
+    const JsonTree answer =
+        session_.ask_for_search(fmt::format(R"({{"op":"judge","machines":[{}],"noticed":{}{}}})",
+                                            fmt::join(machines_, ","), noticed_, more));
+    if (answer.find("violations") == nullptr)
+      bad_answer("the answer to 'judge' needs 'violations'");
+    for (const JsonTree& item : list_at(answer, "violations"))
+      violations.push_back({need_text(item, "rule"), need_text(item, "text"), node, now});
+    covered = texts_at(answer, "covered");
+  }
+
+  ChildSession& session_;
+  std::vector<std::string> at_end_;
+  std::vector<std::string> machines_{session_.nodes_, "0"};  // as JSON; 0 is the run's own
+  std::vector<std::uint64_t> noticed_;
+};
+
+std::unique_ptr<hosted::Session> ChildSession::fork() {
+  const JsonTree answer = ask_for_search(R"({"op":"fork"})");
+  if (!boolean_at(answer, "forked", false)) return nullptr;
+  return std::make_unique<ForkedSession>(*this, answer);
+}
 
 std::unique_ptr<hosted::Machine> ChildSession::make(const hosted::MachineOptions& options) {
   add_keyring(options.node);
