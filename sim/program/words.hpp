@@ -22,6 +22,7 @@ Word twins_word();
 Word compare_word();
 Word fuzz_word();
 Word shrink_word();
+Word explore_word();
 Word replay_word();
 Word bench_word();
 Word lin_word();

@@ -19,9 +19,9 @@ Word bench_node_word() {
 
 Word bench_word() {
   Word bench("bench", "Run a benchmark and compare the result with a baseline.");
-  bench.words = {bench_sim_word(),           bench_node_word(),  bench_fuzz_word(),
-                 bench_lamport_word(),       bench_flood_word(), bench_predict_word(),
-                 bench_advanced_bully_word()};
+  bench.words = {bench_sim_word(),     bench_node_word(),          bench_fuzz_word(),
+                 bench_explore_word(), bench_lamport_word(),       bench_flood_word(),
+                 bench_predict_word(), bench_advanced_bully_word()};
   return bench;
 }
 

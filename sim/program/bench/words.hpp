@@ -8,6 +8,7 @@ namespace lockstep::sim {
 Word bench_sim_word();
 Word bench_node_word();
 Word bench_fuzz_word();
+Word bench_explore_word();
 Word bench_lamport_word();
 Word bench_flood_word();
 Word bench_predict_word();

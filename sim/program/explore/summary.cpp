@@ -1,0 +1,183 @@
+#include "sim/program/explore/summary.hpp"
+
+#include <fmt/core.h>
+
+#include "core/text/one_line.hpp"
+#include "core/text/to_text.hpp"
+#include "sim/fuzz/anchor.hpp"
+#include "sim/fuzz/pretty.hpp"
+#include "sim/program/own_command.hpp"
+#include "sim/program/run/results.hpp"
+#include "sim/scenario/formats.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+std::string bound_text(std::uint32_t bound) {
+  return bound == Exploration::unlimited ? "unlimited" : std::to_string(bound);
+}
+
+std::string comma_list(const Json& names) {
+  std::string list;
+  for (const Json& name : names) list += (list.empty() ? "" : ", ") + name.get<std::string>();
+  return text::one_line(list);
+}
+
+Json search_bounds(const Scenario& scenario, const explore::Report& report) {
+  using explore::Cuts;
+  const Exploration& plan = explore::plan_of(scenario);
+  Json bounds = Json::object(), timers = Json::array(), guards = Json::array();
+  const auto add = [&](const char* key, const std::string& value, std::uint64_t cuts = 0) {
+    if (!value.empty()) bounds[key] = {{"value", value}, {"cuts", cuts}};
+  };
+  const auto& cuts = report.cuts.counts;
+  for (const std::string& name : report.timers)
+    timers.push_back(name + " " + bound_text(plan.firings_of(name)));
+  for (const auto& [type, role] : plan.only_to) guards.push_back(type + " to " + role);
+  add("from", fmt::format("{}{}, with {} nodes and seed {}",
+                          plan.runs_first ? to_text(plan.from) : "the start",
+                          plan.schedule ? " and the schedule" : "", scenario.nodes, scenario.seed));
+  add("ordering", scenario.network.fifo ? "FIFO on each link" : "any");
+  add("timers", comma_list(timers), cuts[Cuts::timers]);
+  add("timers_wait", plan.timers_wait ? "true" : "", cuts[Cuts::timers_wait]);
+  add("requests", std::to_string(plan.requests.size()));
+  add("proposals", plan.proposals > 0 ? bound_text(plan.proposals) : "");
+  add("losses", bound_text(plan.losses), cuts[Cuts::losses]);
+  add("duplicates", bound_text(plan.duplicates), cuts[Cuts::duplicates]);
+  add("crashes", bound_text(plan.crashes), cuts[Cuts::crashes]);
+  add("restarts", bound_text(plan.restarts), cuts[Cuts::restarts]);
+  if (scenario.format->has_records || plan.wipes > 0) {
+    add("wipes", bound_text(plan.wipes), cuts[Cuts::wipes]);
+    add("syncs", plan.immediate_syncs ? "immediate" : "any");
+  }
+  add("traitors", plan.forged.empty() ? "" : fmt::format("{} messages", plan.forged.size()));
+  add("only_to", comma_list(guards), cuts[Cuts::only_to]);
+  const auto add_maximum = [&](const char* key, std::uint32_t value, Cuts::Bound bound) {
+    if (value != Exploration::unlimited) add(key, bound_text(value), cuts[bound]);
+  };
+  add_maximum("max_term", plan.max_term, Cuts::max_term);
+  add_maximum("max_in_flight", plan.max_in_flight, Cuts::max_in_flight);
+  add_maximum("max_depth", plan.max_depth, Cuts::max_depth);
+  add("history", plan.ordered_history ? "" : "per_node");
+  return bounds;
+}
+
+// The scenario's own expectations describe a whole run, so they are left out.
+std::string scheduled_scenario(const Scenario& scenario, const explore::Finding& finding,
+                               const std::string& kind) {
+  Json json = anchored(Json::parse(scenario.resolved), scenario.file);
+  for (const char* key : {"expect", "sweep", "why", "source", "values"}) json.erase(key);
+  json["title"] = fmt::format("A path to the {} '{}'", kind, finding.name);
+  if (!scenario.expect.may_violate.empty())
+    json["expect"]["may_violate"] = scenario.expect.may_violate;
+  json["schedule"] = finding.schedule;
+  return pretty(json);
+}
+
+void write_search_findings(const Scenario& scenario, const explore::Report& report,
+                           const std::string& out, Json& summary) {
+  summary["violations"] = Json::array();
+  summary["goals"] = Json::array();
+  if (report.violations.empty() && report.goals.empty()) return;
+  RunFolder folder(std::filesystem::path(out) / "explore", scenario);
+  const auto write = [&](const std::string& kind, const std::vector<explore::Finding>& findings) {
+    Json& list = summary[kind + "s"];
+    for (const explore::Finding& finding : findings) {
+      const std::string file = fmt::format("{}-{}.json", kind, list.size() + 1);
+      folder.write(file, scheduled_scenario(scenario, finding, kind));
+      list.push_back({{"name", finding.name},
+                      {"text", finding.text},
+                      {"schedule", finding.schedule},
+                      {"file", file}});
+    }
+  };
+  write("violation", report.violations);
+  write("goal", report.goals);
+  const std::filesystem::path path = folder.complete();
+  for (const char* key : {"violations", "goals"}) {
+    for (Json& one : summary[key]) one["file"] = (path / one["file"].get<std::string>()).string();
+  }
+}
+
+void print_search_findings(const Json& summary) {
+  const auto shown = [](const Json& value) { return text::one_line(value.get<std::string>()); };
+  for (const Json& goal : summary["goals"])
+    fmt::print("reached {} in {} steps: {}\n", shown(goal["name"]), goal["schedule"].size(),
+               shown(goal["file"]));
+  for (const Json& violation : summary["violations"]) {
+    fmt::print("\n{}: {}\n", shown(violation["name"]), shown(violation["text"]));
+    int number = 0;
+    for (const Json& step : violation["schedule"]) fmt::print("{:4} {}\n", ++number, shown(step));
+    fmt::print("repeat it with: {} run {}\n\n", own_command(),
+               command_argument(violation["file"].get<std::string>()));
+  }
+}
+
+void print_search_verdict(const Json& summary) {
+  const bool complete = summary["verdict"] == "complete";
+  if (summary["stopped"] != "")
+    fmt::print("stopped: {}\n", text::one_line(summary["stopped"].get<std::string>()));
+  fmt::print(
+      "verdict: {}{}{}{}\n", summary["verdict"].get<std::string>(),
+      complete ? " within these bounds" : "",
+      complete && !summary["checked_in_part"].empty() ? ", with some rules checked in part" : "",
+      complete && !summary["unreached"].empty()
+          ? ", but the search never reached " + comma_list(summary["unreached"])
+          : "");
+}
+
+}  // namespace
+
+Json summarise_search(const Scenario& scenario, const explore::Report& report,
+                      const std::string& out) {
+  constexpr const char* verdicts[] = {"complete", "violation", "stopped"};
+  Json summary{{"title", scenario.title},
+               {"verdict", verdicts[static_cast<int>(report.verdict())]},
+               {"stopped", report.stopped},
+               {"states", report.counts.states},
+               {"transitions", report.counts.transitions},
+               {"generated", report.counts.transitions + 1},
+               {"depth", report.counts.depth},
+               {"end_states", report.counts.ends},
+               {"node_states", report.node_states},
+               {"machine_steps", report.machine_steps},
+               {"checker_states", report.checker_states},
+               {"bounds", search_bounds(scenario, report)},
+               {"checked", report.rules.always},
+               {"checked_at_end", report.rules.at_end},
+               {"checked_in_part", report.rules.partly},
+               {"not_checked", report.unchecked},
+               {"witnesses", std::vector(report.witnesses.begin(), report.witnesses.end())},
+               {"unreached", report.unreached}};
+  write_search_findings(scenario, report, out, summary);
+  return summary;
+}
+
+void print_search(const Json& summary) {
+  const auto count = [&](const char* key) { return summary[key].get<std::uint64_t>(); };
+  const auto list = [&](const std::string& label, const char* key) {
+    if (!summary[key].empty()) fmt::print("{}: {}\n", label, comma_list(summary[key]));
+  };
+  fmt::print("{}\nbounds:\n", text::one_line(summary["title"].get<std::string>()));
+  for (const auto& bound : summary["bounds"].items()) {
+    const auto cuts = bound.value()["cuts"].get<std::uint64_t>();
+    fmt::print("  {:14} {}{}\n", bound.key(), bound.value()["value"].get<std::string>(),
+               cuts == 0 ? "" : fmt::format(" (cut {} moves)", cuts));
+  }
+  fmt::print(
+      "  A node's clock advances only when one of its timers fires.\n"
+      "  The scenario's later faults and clients take no part.\n");
+  list("checked after every step", "checked");
+  list(fmt::format("checked in {} end states", count("end_states")), "checked_at_end");
+  list("checked in part, so a violation may be missed", "checked_in_part");
+  list("not checked", "not_checked");
+  list("coverage conditions met", "witnesses");
+  fmt::print("{} distinct states, {} generated, depth {}, in {:.2f} s\n", count("states"),
+             count("generated"), count("depth"), summary["seconds"].get<double>());
+  fmt::print("{} node states, {} machine steps, {} checker states\n", count("node_states"),
+             count("machine_steps"), count("checker_states"));
+  print_search_findings(summary);
+  print_search_verdict(summary);
+}
+
+}  // namespace lockstep::sim
