@@ -9,7 +9,7 @@
 #include "core/quorum/committee.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/author/definition.hpp"
-#include "sim/author/json.hpp"
+#include "sim/author/json_cursor.hpp"
 
 namespace lockstep::author {
 
@@ -26,7 +26,15 @@ template <class T>
 template <class T>
 [[nodiscard]] T value_of(const hosted::Payload& payload) {
   T value{};
-  author::read_named(payload.type, parse_json(payload.body), value);
+  JsonCursor cursor(payload.body);
+  bool done = false;
+  for_each_type<T>([&](auto one) {
+    if (one.name != payload.type) return;
+    cursor.read(one);
+    done = cursor.complete();
+    if (done) value = std::move(one);
+  });
+  if (!done) author::read_named(payload.type, parse_json(payload.body), value);
   return value;
 }
 

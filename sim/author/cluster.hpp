@@ -35,6 +35,7 @@ struct Cluster {
   std::vector<Observed<typename Alphabet::Request>> requests;
   std::vector<Observed<typename Alphabet::Reply>> replies;
   std::vector<Observed<typename Alphabet::Notice>> notices;
+  std::uint64_t messages_sent = 0;
 
   // The latest step.
   NodeId node;
@@ -80,6 +81,7 @@ class TypedSession final : public CheckingSession {
     if (const auto* asked = std::get_if<Requested<typename A::Request>>(&adapter.event))
       cluster_.requests.push_back({now, node, asked->id, asked->request});
     for (const auto& effect : adapter.effects) {
+      cluster_.messages_sent += std::holds_alternative<Send<typename A::Message>>(effect);
       if (const auto* answer = std::get_if<Answer<typename A::Reply>>(&effect))
         cluster_.replies.push_back({now, node, answer->id, answer->reply});
       if (const auto* notify = std::get_if<Notify<typename A::Notice>>(&effect))

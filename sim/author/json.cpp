@@ -36,9 +36,12 @@ void write_hex(std::span<const std::uint8_t> bytes, std::string& out) {
   constexpr std::array<std::uint8_t, 56> padding{};
   if (std::equal(bytes.begin() + 8, bytes.end(), padding.begin(), padding.end()))
     bytes = bytes.first(8);
-  out += '"';
-  for (const std::uint8_t byte : bytes) (out += digits[byte >> 4]) += digits[byte & 15];
-  out += '"';
+  const std::size_t start = out.size();
+  char* next = &out.append(2 * bytes.size() + 2, '"')[start];
+  for (const std::uint8_t byte : bytes) {
+    *++next = digits[byte >> 4];
+    *++next = digits[byte & 15];
+  }
 }
 
 void begin_item(std::string& out) {
@@ -47,7 +50,10 @@ void begin_item(std::string& out) {
 
 void begin_member(std::string_view key, std::string& out) {
   begin_item(out);
-  out.append("\"").append(key).append("\":");
+  out += '"';
+  out += key;
+  out += '"';
+  out += ':';
 }
 
 Mismatch::Mismatch(const JsonTree& found, std::string_view expected)
@@ -86,14 +92,29 @@ std::string read_text(const JsonTree& json) {
   return bytes;
 }
 
-void read_hex(const JsonTree& json, std::span<std::uint8_t> bytes) {
-  const std::string& digits = json.scalar;
-  bool valid =
-      json.kind == Kind::text && digits.size() % 2 == 0 && digits.size() <= 2 * bytes.size();
+bool decode_hex(std::string_view digits, std::span<std::uint8_t> bytes) {
+  static constexpr auto values = [] {
+    std::array<std::uint8_t, 256> table{};
+    table.fill(16);
+    for (const char* alphabet : {"0123456789abcdef", "0123456789ABCDEF"}) {
+      for (std::uint8_t i = 0; i < 16; ++i) table[static_cast<std::uint8_t>(alphabet[i])] = i;
+    }
+    return table;
+  }();
+  if (digits.size() % 2 != 0 || digits.size() > 2 * bytes.size()) return false;
   std::fill(bytes.begin(), bytes.end(), 0);
-  for (std::size_t i = 0; valid && i < digits.size(); i += 2)
-    valid = std::from_chars(&digits[i], &digits[i + 2], bytes[i / 2], 16).ptr == &digits[i + 2];
-  if (!valid) throw Mismatch(json, fmt::format("up to {} bytes in hexadecimal", bytes.size()));
+  for (std::size_t i = 0; i < digits.size() / 2; ++i) {
+    const unsigned high = values[static_cast<std::uint8_t>(digits[2 * i])];
+    const unsigned low = values[static_cast<std::uint8_t>(digits[2 * i + 1])];
+    if ((high | low) > 15) return false;
+    bytes[i] = static_cast<std::uint8_t>(high << 4 | low);
+  }
+  return true;
+}
+
+void read_hex(const JsonTree& json, std::span<std::uint8_t> bytes) {
+  if (json.kind != Kind::text || !decode_hex(json.scalar, bytes))
+    throw Mismatch(json, fmt::format("up to {} bytes in hexadecimal", bytes.size()));
 }
 
 NodeId read_node(const JsonTree& json) {

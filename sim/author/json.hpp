@@ -130,6 +130,9 @@ template <class T>
   return json;
 }
 
+// Pads with zeros. Returns false if the digits are not hexadecimal or do not fit.
+[[nodiscard]] bool decode_hex(std::string_view digits, std::span<std::uint8_t> bytes);
+
 // A JSON value does not fit its type. All functions below throw this.
 struct Mismatch : std::runtime_error {
   Mismatch(const JsonTree& found, std::string_view expected);

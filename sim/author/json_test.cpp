@@ -63,6 +63,37 @@ TEST_CASE("a value that does not fit its type is refused") {
   }
 }
 
+struct CommonTypes {
+  std::optional<RPCTree> tree;
+  std::vector<std::string> texts;
+  Hash hash;
+  NodeId node;
+  bool flag = false;
+  LOCKSTEP_FIELDS(CommonTypes, tree, texts, hash, node, flag);
+};
+
+TEST_CASE("whatever the cursor accepts, the tree reads as the same value") {
+  const std::string written =
+      json_of(CommonTypes{RPCTree{127, {{}, {}}}, {"a", ""}, Hash{{0xab}}, NodeId(10), true});
+  const auto accepted = [](const std::string& json) {
+    CommonTypes quick, general;
+    JsonCursor cursor(json);
+    cursor.read(quick);
+    if (!cursor.complete()) return false;
+    read_json(parse_json(json), general);
+    CHECK((quick == general));
+    return true;
+  };
+  REQUIRE(accepted(written));
+  for (std::size_t at = 0; at < written.size(); ++at) {
+    CHECK_FALSE(accepted(written.substr(0, at)));
+    for (const char* other : {"", "0", "9", "-", ",", "]", "}", "\"", "\\", "g", "\n"}) {
+      accepted(std::string(written).replace(at, 1, other));
+      accepted(std::string(written).insert(at, other));
+    }
+  }
+}
+
 TEST_CASE("the paths of a type that contains itself end") {
   std::vector<hosted::Field> fields;
   add_paths<RPCTree>("", 0, fields);
