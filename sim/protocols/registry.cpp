@@ -10,9 +10,10 @@
 
 // Our own protocols, a line each, in the order in which people are shown them. NAME_protocol() is
 // defined in sim/protocols/NAME/protocol.cpp.
-#define LOCKSTEP_PROTOCOLS(ours)                                                             \
-  ours(raft) ours(bully) ours(advanced_bully) ours(lamport) ours(flood) ours(raft_and_flood) \
-      ours(one_leader) ours(store) ours(groups) ours(bracha) ours(two_phase_commit) ours(pbft)
+#define LOCKSTEP_PROTOCOLS(ours)                                                               \
+  ours(raft) ours(bully) ours(advanced_bully) ours(lamport) ours(flood) ours(raft_and_flood)   \
+      ours(one_leader) ours(store) ours(groups) ours(bracha) ours(two_phase_commit) ours(pbft) \
+          ours(hotstuff) ours(fast_bft)
 
 namespace lockstep::sim {
 

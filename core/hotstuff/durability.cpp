@@ -1,0 +1,58 @@
+// Writes the safety state, holds messages back until it is durable, and restores it after a crash.
+#include <algorithm>
+#include <utility>
+
+#include "core/hotstuff/replica.hpp"
+
+namespace lockstep::hotstuff {
+
+void Replica::recover(const std::vector<Record>& records, Out& out) {
+  for (const Record& record : records) {
+    safety_ = record.safety;
+    commit_ = record.commit;
+    for (const Block& block : record.blocks) blocks_.add(info_of(block), block);
+  }
+  records_since_snapshot_ = records.size();
+  next_proposal_ = now_;
+  advance(out);
+}
+
+// Some records are snapshots, which hold all blocks and so replace the earlier records.
+void Replica::persist(std::vector<Block> blocks, Out& out) {
+  ++written_;
+  const std::size_t interval = std::max<std::size_t>(config_.retained_blocks, blocks_.size());
+  if (++records_since_snapshot_ > interval && released_ == snapshot_) {
+    blocks = blocks_.all();
+    snapshot_ = written_;
+    records_since_snapshot_ = 0;
+  }
+  Persist<Record> write;
+  write.records.push_back({safety_, commit_, std::move(blocks)});
+  out.push_back(std::move(write));
+}
+
+void Replica::persisted(RecordSeq upto, Out& out) {
+  if (upto >= snapshot_) released_ = snapshot_;
+  // Sending may start the next round, which changes held_.
+  while (!held_.empty() && held_.front().record <= upto) {
+    const Message message = std::move(held_.front().message);
+    held_.erase(held_.begin());
+    send(message, out);
+  }
+}
+
+// A vote goes to the next leader. Proposals and timeouts go to all replicas.
+void Replica::send(const Message& message, Out& out) {
+  const NodeId self = committee_.self();
+  if (const auto* vote = std::get_if<Vote>(&message)) {
+    const NodeId collector = committee_.leader(vote->block.round + 1);
+    if (collector == self) return receive(self, *vote, out);
+    return out.push_back(Send<Message>{collector, message});
+  }
+  for (NodeId peer(1); peer <= NodeId(committee_.nodes); ++peer) {
+    if (peer != self) out.push_back(Send<Message>{peer, message});
+  }
+  if (const auto* timeout = std::get_if<Timeout>(&message)) receive(self, *timeout, out);
+}
+
+}  // namespace lockstep::hotstuff

@@ -1,0 +1,64 @@
+// Single-slot Zyzzyva and FaB in the simulator.
+#include "sim/protocols/protocol.hpp"
+
+#include "core/fast_bft/replica.hpp"
+#include "sim/author/lockstep.hpp"
+
+namespace lockstep::fast_bft {
+namespace {
+
+byzantine::Position position_of(const Message& message) {
+  const View view = std::visit(Overloaded{[](const Status& status) { return status.view; },
+                                          [](const auto& other) { return other.ballot.view; }},
+                               message);
+  const auto* vote = std::get_if<Vote>(&message);
+  return {view, vote != nullptr && vote->confirms ? "confirmation" : ""};
+}
+
+// Null unless the latest notice has this type.
+template <class T>
+const T* latest_notice(const Cluster<Replica>& cluster) {
+  return cluster.notices.empty() ? nullptr : std::get_if<T>(&cluster.notices.back().value);
+}
+
+// Faulty leaders count too. They run the same code, so an honest leader would also be stuck.
+std::string leader_can_propose(const Cluster<Replica>& cluster) {
+  const auto* stuck = latest_notice<Stuck>(cluster);
+  if (stuck == nullptr) return "";
+  return concat(cluster.node, " may propose no value in view ", stuck->view,
+                ": one value has a certificate, and another has f + 1 votes");
+}
+
+Protocol<Replica> define_protocol() {
+  Protocol<Replica> protocol("fast_bft");
+  protocol.validate([](const Config& config, std::uint32_t) {
+    const bool valid =
+        config.view_duration >= milliseconds(1) && config.view_duration <= seconds(3600);
+    return valid ? "" : "view_duration must be from 1 ms to 1 h; try \"100 ms\"";
+  });
+  byzantine::Declaration& declaration = protocol.byzantine(position_of);
+  declaration.phases = {"confirmation"};
+  declaration.progress = byzantine::Progress::once;
+  protocol.always("leader can propose", leader_can_propose);
+  for (const bool fast : {true, false}) {
+    protocol.sometimes(fast ? "fast_path" : "slow_path", [fast](const Cluster<Replica>& cluster) {
+      const auto* decided = latest_notice<Decided>(cluster);
+      return decided != nullptr && decided->fast == fast;
+    });
+  }
+  protocol.fuzzing().faults = {"partition", "lose", "duplicate", "reorder", "traitor", "twins"};
+  protocol.fuzzing().min_nodes = 4;
+  protocol.fuzzing().timescale = milliseconds(100);
+  return protocol;
+}
+
+}  // namespace
+}  // namespace lockstep::fast_bft
+
+namespace lockstep::sim {
+
+Protocol fast_bft_protocol() {
+  return author::protocol_of(fast_bft::define_protocol().definition());
+}
+
+}  // namespace lockstep::sim

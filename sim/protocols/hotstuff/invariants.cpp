@@ -1,0 +1,106 @@
+#include "sim/protocols/hotstuff/invariants.hpp"
+
+#include <algorithm>
+
+namespace lockstep::hotstuff {
+namespace {
+
+template <class T>
+const T* sent_in(const Effect<Alphabet>& effect) {
+  const auto* send = std::get_if<Send<Message>>(&effect);
+  return send == nullptr ? nullptr : std::get_if<T>(&send->message);
+}
+
+}  // namespace
+
+Round message_round(const Message& message) {
+  return std::visit(Overloaded{[](const Vote& vote) { return vote.block.round; },
+                               [](const Timeout& timeout) { return timeout.expired.round; },
+                               [](const auto& other) { return other.round; }},
+                    message);
+}
+
+std::string VotingRules::operator()(const Replicas& cluster) {
+  const Replica& replica = *cluster.running.at(cluster.node);
+  auto& [closed, locked] = promises_[cluster.node];
+  for (const auto& effect : cluster.effects) {
+    if (const auto* timeout = sent_in<Timeout>(effect))
+      closed = std::max(closed, timeout->expired.round);
+    const auto* vote = sent_in<Vote>(effect);
+    if (vote == nullptr) continue;
+    if (vote->block.round <= closed)
+      return concat(cluster.node, " votes in round ", vote->block.round,
+                    " after a vote or timeout in round ", closed);
+    if (vote->block.parent_round < locked)
+      return concat(cluster.node, " votes for a child of round ", vote->block.parent_round,
+                    " although it is locked on round ", locked);
+    closed = vote->block.round;
+    const Block* const block = replica.blocks().find(vote->block);
+    if (block != nullptr && chain_length(replica.config().commit_rule) == 3)
+      locked = std::max(locked, block->parent.parent_round);
+  }
+  return "";
+}
+
+std::string DurableVotes::operator()(const Replicas& cluster) {
+  Disk& disk = disks_[cluster.node];
+  if (const auto* started = std::get_if<Started<Record>>(&cluster.event))
+    disk = {{}, started->records.empty() ? 0 : started->records.back().safety.last_voted};
+  if (const auto* done = std::get_if<Persisted>(&cluster.event))
+    disk.durable = disk.written.at(done->upto.value() - 1);
+  for (const auto& effect : cluster.effects) {
+    if (const auto* write = std::get_if<Persist<Record>>(&effect)) {
+      for (const Record& record : write->records) disk.written.push_back(record.safety.last_voted);
+    }
+    if (!sent_in<Proposal>(effect) && !sent_in<Vote>(effect) && !sent_in<Timeout>(effect)) continue;
+    const Message& message = std::get<Send<Message>>(effect).message;
+    if (message_round(message) > disk.durable)
+      return concat(cluster.node, " sends a ", alternative_name(message), " of round ",
+                    message_round(message), ", but its disk has only round ", disk.durable);
+  }
+  return "";
+}
+
+std::string GenuineCertificates::operator()(const Replicas& cluster) {
+  const Replica& replica = *cluster.running.at(cluster.node);
+  if (const auto& vote = replica.vote())
+    cast_.try_emplace({vote->block.id, cluster.node}, vote->block);
+  const auto& [block, votes] = replica.safety().high_qc;
+  if (std::exchange(checked_[cluster.node], block.round) >= block.round) return "";
+  std::set<NodeId> voters;
+  for (const Endorsement& vote : votes) {
+    const auto cast = cast_.find({block.id, vote.voter});
+    if (cluster.faulty.contains(vote.voter) || (cast != cast_.end() && cast->second == block))
+      voters.insert(vote.voter);
+  }
+  if (voters.size() >= replica.config().quorum) return "";
+  return concat(cluster.node, " accepts a QC of round ", block.round, " with only ", voters.size(),
+                " genuine votes");
+}
+
+std::string CommittedChain::operator()(const Replicas& cluster) {
+  for (const auto& effect : cluster.effects) {
+    const auto* decided = notice_in<Decided>(effect);
+    if (decided == nullptr) continue;
+    // A second block at the same height is a matter for the agreement check.
+    if (!committed_.emplace(decided->slot, decided->value).second) continue;
+    const auto previous = committed_.find(decided->slot - 1);
+    if (previous != committed_.end() && previous->second != decided->parent)
+      return concat(cluster.node, " commits a block at height ", decided->slot,
+                    " that does not extend the committed chain");
+  }
+  return "";
+}
+
+std::string responsiveness(const Replicas& cluster) {
+  for (const auto& effect : cluster.effects) {
+    const auto* withheld = notice_in<VoteWithheld>(effect);
+    if (withheld != nullptr && !cluster.faulty.contains(withheld->leader))
+      return concat(cluster.node, " cannot vote for the honest leader ", withheld->leader,
+                    " in round ", withheld->round, ", which missed a QC above round ",
+                    withheld->parent_round);
+  }
+  return "";
+}
+
+}  // namespace lockstep::hotstuff

@@ -1,0 +1,76 @@
+// HotStuff's own invariants. They are the steps of its safety proof, so they expose a bug long
+// before two replicas disagree. Each examines the latest step, which must be an honest replica's,
+// and returns a description of the violation or an empty string.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/hotstuff/replica.hpp"
+#include "sim/author/lockstep.hpp"
+
+namespace lockstep::hotstuff {
+
+using Replicas = Cluster<Replica>;
+
+// A replica sends its votes in increasing rounds, and none after a timeout of the same round. With
+// three-chains, no vote extends a block below the grandparent of an earlier vote.
+class VotingRules {
+ public:
+  std::string operator()(const Replicas& cluster);
+
+ private:
+  struct Promises {
+    Round closed = 0, locked = 0;
+  };
+  std::map<NodeId, Promises> promises_;
+};
+
+// A proposal, vote or timeout is sent only after a record of its round has become durable.
+class DurableVotes {
+ public:
+  std::string operator()(const Replicas& cluster);
+
+ private:
+  struct Disk {
+    std::vector<Round> written;  // since the last start
+    Round durable = 0;
+  };
+  std::map<NodeId, Disk> disks_;
+};
+
+// A replica's highest QC names a quorum, whose honest members did vote for the block.
+class GenuineCertificates {
+ public:
+  std::string operator()(const Replicas& cluster);
+
+ private:
+  std::map<std::pair<Hash, NodeId>, BlockInfo> cast_;
+  std::map<NodeId, Round> checked_;
+};
+
+// Each committed block is a child of the block that was committed at the previous height.
+class CommittedChain {
+ public:
+  std::string operator()(const Replicas& cluster);
+
+ private:
+  std::map<Height, Hash> committed_;
+};
+
+// The voting rule never stops a replica from voting for an honest leader.
+[[nodiscard]] std::string responsiveness(const Replicas& cluster);
+
+// The round that a message belongs to.
+[[nodiscard]] Round message_round(const Message& message);
+
+// Null unless the effect is a notice of this type.
+template <class T>
+[[nodiscard]] const T* notice_in(const Effect<Alphabet>& effect) {
+  const auto* notify = std::get_if<Notify<Notice>>(&effect);
+  return notify == nullptr ? nullptr : std::get_if<T>(&notify->notice);
+}
+
+}  // namespace lockstep::hotstuff

@@ -1,0 +1,81 @@
+// Chained HotStuff in the simulator.
+#include "sim/protocols/protocol.hpp"
+
+#include <algorithm>
+
+#include "sim/protocols/hotstuff/invariants.hpp"
+#include "sim/protocols/hotstuff/metrics.hpp"
+
+namespace lockstep::hotstuff {
+namespace {
+
+// The simulator re-signs whole structs by itself, but not the abbreviated votes within a QC.
+void resign_votes(Message& message, const byzantine::CorruptedKeys& keys) {
+  QuorumCertificate* qc = nullptr;
+  if (auto* proposal = std::get_if<Proposal>(&message)) qc = &proposal->qc;
+  if (auto* timeout = std::get_if<Timeout>(&message)) qc = &timeout->qc;
+  if (qc == nullptr) return;
+  for (Endorsement& vote : qc->votes) {
+    if (const quorum::Keyring* ring = keys.of(vote.voter))
+      vote.signature = ring->sign(quorum::signed_bytes(Vote{qc->block, vote.voter}));
+  }
+}
+
+void add_invariants(Protocol<Replica>& protocol) {
+  const auto for_honest = [&](const char* name, std::function<std::string(const Replicas&)> check) {
+    protocol.always(name, [check](const Replicas& cluster) {
+      return cluster.faulty.contains(cluster.node) ? std::string() : check(cluster);
+    });
+  };
+  for_honest("voting rules", VotingRules());
+  for_honest("durable votes", DurableVotes());
+  for_honest("genuine certificates", GenuineCertificates());
+  for_honest("committed chain", CommittedChain());
+  for_honest("responsiveness", responsiveness);
+}
+
+template <class T>
+bool notified(const Replicas& cluster) {
+  return std::any_of(cluster.effects.begin(), cluster.effects.end(), notice_in<T>);
+}
+
+void add_coverage(Protocol<Replica>& protocol) {
+  protocol.sometimes("round_timed_out", [](const Replicas& cluster) {
+    return !cluster.running.at(cluster.node)->safety().high_tc.empty();
+  });
+  protocol.sometimes("blocks_fetched", [](const Replicas& cluster) {
+    const auto* in = std::get_if<Received<Message>>(&cluster.event);
+    return in != nullptr && std::holds_alternative<BlockResponse>(in->message);
+  });
+  protocol.sometimes("blocks_skipped", notified<BlocksSkipped>);
+  protocol.sometimes("vote_withheld", notified<VoteWithheld>);
+}
+
+Protocol<Replica> define_protocol() {
+  Protocol<Replica> protocol("hotstuff");
+  protocol.validate(refusal);
+  protocol.byzantine(
+      [](const Message& message) { return byzantine::Position{message_round(message)}; },
+      resign_votes);
+  add_invariants(protocol);
+  add_coverage(protocol);
+  add_metrics(protocol);
+  protocol.examples("commit_rule", {"three_chain", "two_chain"});
+  protocol.examples("retained_blocks", {"2", "8", "64"});
+  protocol.examples("block_interval", {"20 ms"});
+  protocol.fuzzing().min_nodes = 4;
+  protocol.fuzzing().timescale = milliseconds(300);
+  protocol.fuzzing().recovers_within = seconds(8);  // several rounds at the longest timeout
+  return protocol;
+}
+
+}  // namespace
+}  // namespace lockstep::hotstuff
+
+namespace lockstep::sim {
+
+Protocol hotstuff_protocol() {
+  return author::protocol_of(hotstuff::define_protocol().definition());
+}
+
+}  // namespace lockstep::sim
