@@ -37,6 +37,8 @@ void add_paths(const std::string& path, int depth, std::vector<hosted::Field>& f
     T::fields(defaults, descend);
   } else {
     fields.push_back({path, depth == 1 ? kind_of<T>() : hosted::Field::Kind::any});
+    if constexpr (requires { requires Described<typename T::second_type>; })
+      add_paths<typename T::second_type>(path, depth, fields);  // the values of a map
   }
 }
 

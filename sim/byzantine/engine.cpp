@@ -93,7 +93,14 @@ class RunEngine final : public Engine {
            });
   }
   std::vector<Outgoing> alter(const Envelope& envelope, const Payload& message) override {
-    std::vector<Outgoing> out = coalition_.alter(envelope, message, behaviours(envelope));
+    std::vector<Outgoing> out;
+    try {
+      out = coalition_.alter(envelope, message, behaviours(envelope));
+    } catch (const std::exception& error) {  // from the protocol's function `repair`
+      note({"internal check",
+            "cannot repair and sign a changed " + message.type + ": " + error.what(),
+            envelope.from.node, host_.faults.world().now()});
+    }
     const auto& done = coalition_.done();
     if (done.contains(Treason::Kind::lie) || done.contains(Treason::Kind::equivocate))
       decisions_.message_altered();
@@ -114,10 +121,8 @@ class RunEngine final : public Engine {
   }
   void noticed(Instance instance, const Payload& notice, std::string& news) override {
     if (notice.type == declaration_.proposal) return decisions_.proposed(instance.node, notice);
-    for (auto& violation : decisions_.decided(host_.faults.world().now(), instance.node, notice)) {
-      violation.text = text::one_line(violation.text);
-      if (reported_.insert(violation.rule).second) pending_.push_back(std::move(violation));
-    }
+    for (auto& violation : decisions_.decided(host_.faults.world().now(), instance.node, notice))
+      note(std::move(violation));
     if (progress_) progress_->decided(instance.node);
     // The decisions of a log would crowd everything else out of the timeline.
     const bool few =
@@ -140,6 +145,11 @@ class RunEngine final : public Engine {
   }
 
  private:
+  void note(sim::Violation violation) {
+    violation.text = text::one_line(violation.text);
+    if (reported_.insert(violation.rule).second) pending_.push_back(std::move(violation));
+  }
+
   [[nodiscard]] bool is_twin(NodeId node) const {
     return std::count(schedule_.twins.begin(), schedule_.twins.end(), node) != 0;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/text/to_text.hpp"
+#include "sim/faults/connected.hpp"
 #include "sim/scenario/formats.hpp"
 
 namespace lockstep::byzantine {
@@ -46,10 +47,12 @@ Instant ProgressCheck::calm_since() const {
 }
 
 std::vector<NodeId> ProgressCheck::running_honest_nodes() const {
-  std::vector<NodeId> nodes;
+  sim::EndpointSet honest;
   for (std::uint32_t n = 0; n < host_.scenario.nodes; ++n) {
-    if (world_.is_up(n) && !faulty_.contains(NodeId(n + 1))) nodes.emplace_back(n + 1);
+    if (!faulty_.contains(NodeId(n + 1))) honest.push_back(n);
   }
+  std::vector<NodeId> nodes;
+  for (const auto n : sim::largest_running_group(host_.faults, honest)) nodes.emplace_back(n + 1);
   return nodes;
 }
 

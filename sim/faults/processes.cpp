@@ -2,6 +2,7 @@
 #include "sim/faults/processes.hpp"
 
 #include "sim/faults/conditions.hpp"
+#include "sim/faults/connected.hpp"
 #include "sim/fuzz/stage.hpp"
 #include "sim/protocols/registry.hpp"
 #include "sim/scenario/parse_targets.hpp"
@@ -114,6 +115,16 @@ EndpointSet crash(FaultInjector& faults, const EndpointSet& who, bool torn) {
   faults.saw("crashed");
   faults.tell("crash", "crashed " + faults.names({hit}), hit);
   return hit;
+}
+
+EndpointSet largest_running_group(FaultInjector& faults, EndpointSet nodes) {
+  std::erase_if(nodes,
+                [&](auto node) { return !faults.world().is_up(node) || faults.is(node, paused); });
+  EndpointSet largest;
+  for (EndpointSet& group : faults.links().groups_of(nodes)) {
+    if (group.size() > largest.size()) largest = std::move(group);
+  }
+  return largest;
 }
 
 void restart_held(FaultInjector& faults, const Hold& hold) { restart(faults, faults.still(hold)); }

@@ -32,7 +32,6 @@ std::string clock(Instant at) {
 }
 
 std::string_view noun(std::string_view kind) {
-  if (kind == "round") return "the round's fault";
   if (kind == "second_copy") return "the second copy's fault";
   const FaultSpec* spec = find_fault_spec(kind);
   return spec == nullptr ? "the order" : std::string_view(spec->story.noun);
@@ -58,7 +57,7 @@ class Teller {
   Teller(const std::vector<TraceLine>& lines) : reigns_(read_leadership(lines).reigns) {
     for (const TraceLine& line : lines) {
       if (const auto* fault = std::get_if<TracedFault>(&line);
-          fault != nullptr && fault->kind != "skipped")
+          fault != nullptr && fault->kind != "skipped" && fault->kind != "round")
         faults_.push_back(fault);
     }
     for (const TraceLine& line : lines) std::visit([&](const auto& item) { tell(item); }, line);

@@ -71,6 +71,12 @@ class Byzantine(Case):
         self.summary(stalled, "--set", "calm.after=1 ms")
         self.assertEqual(self.summary({**stalled, "duration": "2 s"}, code=2)["verdict"], "undecided")
 
+    def test_progress_is_not_required_of_a_node_that_stays_unreachable(self):
+        for action in ("crash", "pause", "isolate"):
+            for who, code in ((["n4"], 0), (["n3", "n4"], 1)):
+                faults = [{"at": "1 ms", action: who}, PROPOSE]
+                self.summary({**BASE, "faults": faults, "calm": {"progress_within": "1 s"}}, code=code)
+
     def test_wrong_scenarios(self):
         def change(**strategy):
             return {"rounds": [{"changes": [{"from": "n1", **strategy}]}]}
@@ -101,6 +107,9 @@ class Byzantine(Case):
             self.assertIn(" ".join(block.split()), source)
         attack = json.loads(re.search(r"```jsonc\n(.*?)```", page, re.S)[1])
         self.assertIn(self.violation(attack), page)
+        search = re.search(r"`build/lockstep (fuzz certify --from .*?)`", page)[1]
+        self.write(attack).rename(self.folder / "attack.json")
+        self.assertIn("agreement", self.lockstep(*search.split(), code=1))
 
 
 if __name__ == "__main__":
