@@ -30,9 +30,14 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
 
 void Replica::receive(const Received<Message>& received, Out& out) {
   std::visit(
-      [&](const auto& message) {
-        if (Validator(committee_, config_).valid(message)) return this->on(message, out);
-        out.emplace_back(Notify<Notice>{Rejected{received.from}});
+      [&]<class T>(const T& message) {
+        if (!Validator(committee_, config_).valid(message)) {
+          out.emplace_back(Notify<Notice>{Rejected{received.from}});
+        } else if constexpr (std::same_as<T, Status>) {
+          this->help(received.from, message);
+        } else {
+          this->on(message, out);
+        }
       },
       received.message);
 }

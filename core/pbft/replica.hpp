@@ -8,6 +8,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "core/pbft/alphabet.hpp"
@@ -119,7 +120,7 @@ class Replica {
   // retransmission.cpp
   void check_progress();
   void send_status(NodeId to, bool is_answer);
-  void on(const Status& status, Out& out);
+  void help(NodeId peer, const Status& status);
   void resend_slot(const Status& status, Sequence sequence, const Slot& slot);
   [[nodiscard]] bool has_unfinished_work() const;
 
@@ -152,6 +153,7 @@ class Replica {
   FlatMap<NodeId, Sequence> reached_;  // the highest sequence number that each peer knows of
   Sequence checked_at_;                // executed_ at the last check_progress()
   bool was_unfinished_ = false;        // at that time
+  std::set<NodeId> helped_;            // since then
 
   RecordSeq written_, durable_, released_;
   std::deque<std::pair<RecordSeq, RecordSeq>> compactions_;  // first and last record; not durable

@@ -94,6 +94,15 @@ TEST_CASE("pbft: a request that reaches only one backup needs no view change") {
   CHECK(cluster[3].view() == View(0));
 }
 
+TEST_CASE("pbft: a flood of status messages is answered once") {
+  Cluster cluster;
+  for (int i = 0; i < 10; ++i) {
+    cluster.deliver(1, Received<Message>{NodeId(2), member(2).sign(Status{})});
+    cluster.deliver(1, Received<Message>{NodeId(2), member(3).sign(Status{})});
+  }
+  CHECK(cluster.sent.size() == 1);
+}
+
 TEST_CASE("pbft: a restart needs none of the released records") {
   Cluster cluster({.checkpoint_interval = 2, .requests_per_view = 2});
   for (std::uint64_t i = 1; i <= 5; ++i) cluster.ask(append(i, "a"));

@@ -7,6 +7,7 @@
 namespace lockstep::pbft {
 
 void Replica::check_progress() {
+  helped_.clear();
   const bool unfinished = has_unfinished_work();
   const bool idle = std::exchange(checked_at_, executed_) == executed_;
   if (std::exchange(was_unfinished_, unfinished) && unfinished && idle) {
@@ -33,10 +34,11 @@ void Replica::send_status(NodeId to, bool is_answer) {
   send(to, committee_.sign(Status{view_, changing_view(), executed_, stable(), is_answer}));
 }
 
-void Replica::on(const Status& status, Out&) {
-  const NodeId peer = status.signer;
-  if (peer == self()) return;
+// Each peer gets help once per interval, so that a faulty one cannot cause a storm of messages.
+void Replica::help(NodeId peer, const Status& status) {
+  if (peer == self() || peer != status.signer) return;
   reached_[peer] = status.executed;
+  if (!helped_.insert(peer).second) return;
   if (!status.is_answer) send_status(peer, true);
 
   if (status.executed < stable()) {

@@ -13,12 +13,11 @@ void draw_pbft_settings(Sketch& sketch) {
   sketch.stage.nodes = dice.pick({4u, 4u, 4u, 4u, 4u, 4u, 5u, 7u});
   sketch.stage.clients = dice.between(2, 3);
   sketch.scenario["nodes"] = sketch.stage.nodes;
-  sketch.scenario["until"]["recovered_for"] = to_text(timeout * 2);
 
   Json config = {{"view_timeout", to_text(timeout)}, {"max_view_timeout", to_text(timeout * 2)}};
   config["status_interval"] = dice.pick({"50 ms", "100 ms", "200 ms"});
   config["checkpoint_interval"] = dice.pick({1, 2, 4, 8});
-  if (!dice.one_in(3)) config["requests_per_view"] = dice.between(1, 4);
+  if (dice.one_in(3)) config["requests_per_view"] = dice.between(1, 4);
   sketch.scenario["config"] = config;
 
   const Duration longest = sketch.owes ? timeout / 20 : timeout;
@@ -35,6 +34,16 @@ void draw_pbft_workload(Sketch& sketch) {
   load["think"] = sketch.dice.span(beat / 4, beat * 2);
   load["timeout"] = sketch.dice.span(beat * 4, beat * 40);
   load["mix"] = {{"get", 4}, {"put", 2}, {"append", 2}, {"cas", 1}, {"delete", 1}};
+  if (sketch.still) {
+    // The faults are tied to views, so the run must pass through about ten of them.
+    const std::uint32_t per_view = sketch.dice.pick({1u, 2u, 2u, 3u});
+    sketch.scenario["config"]["requests_per_view"] = per_view;
+    load["operations"] = 12 * per_view;
+    load["timeout"] = "1 h";
+    load["think"] = sketch.dice.pick({"0 ms", "10 ms", "50 ms"});
+  } else {
+    sketch.scenario["until"]["recovered_for"] = to_text(beat * 2);
+  }
   sketch.scenario["workload"] = load;
 }
 
@@ -48,10 +57,15 @@ bool pbft_goes_on(const Scenario& scenario, std::size_t lost) {
 std::optional<Duration> owes_pbft(const Scenario& scenario, const Harms& harms) {
   const pbft::Config config = pbft_settings(scenario);
   const Duration hop = longest_message(scenario, harms.calm) + longest_of(scenario.disk.latency);
-  const auto clients = clients_need(scenario, harms);
-  if (!clients || hop * 8 > config.view_timeout) return std::nullopt;
+  if (hop * 8 > config.view_timeout) return std::nullopt;
   const Duration view = config.max_view_timeout + config.status_interval * 2;
-  return view * (scenario.nodes + 2) + harms.late + *clients;
+  const Workload& load = scenario.workload;
+  const Duration replicas = view * (scenario.nodes + 2) + harms.late;
+  // A client that does not give up needs only one more attempt, because it asks every replica.
+  const auto clients = !load.rate && load.script.empty() && load.timeout > scenario.duration
+                           ? load.attempt_timeout + load.think
+                           : clients_need(scenario, harms);
+  return clients ? std::optional(replicas + *clients) : std::nullopt;
 }
 
 }  // namespace
@@ -63,8 +77,7 @@ Attacks pbft_attacks() {
                          "duplicate", "corrupt",    "reorder",   "delay",   "slow_link", "throttle",
                          "slow_disk", "stall_disk", "fail_sync", "crash",   "pause",     "clock",
                          "traitor",   "twins",      "heal",      "restart"}),
-      .unreachable = {{"wiped", loses},
-                      {"bit_flipped", loses},
+      .unreachable = {{"bit_flipped", loses},
                       {"misdirected", loses},
                       {"start_refused", loses},
                       {"disk_full", "a replica has no special handling of a full disk"}},
