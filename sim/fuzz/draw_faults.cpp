@@ -143,11 +143,13 @@ void cut_halfway(Sketch& sketch, Phase& phase) {
   }
 }
 
-// How many nodes can be lost permanently. In a Byzantine protocol they count against its fault bound.
+// How many nodes can be lost permanently. In a Byzantine protocol they count against its fault
+// bound.
 std::uint32_t dispensable(const Stage& stage) {
   const std::uint32_t minority = (stage.nodes - 1) / 2;
   if (stage.format == nullptr || !stage.format->byzantine) return minority;
-  return has_culprits(stage) ? 0 : std::min(minority, tolerated_traitors(*stage.format, stage.nodes));
+  return has_culprits(stage) ? 0
+                             : std::min(minority, tolerated_traitors(*stage.format, stage.nodes));
 }
 
 // Everything is undone, but for a minority that is lost for good.

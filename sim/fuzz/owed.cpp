@@ -95,8 +95,9 @@ std::optional<Duration> progress_owed_within(const Scenario& scenario) {
   if (!declared || declared->progress == byzantine::Progress::none) return std::nullopt;
   Scenario honest = scenario;
   honest.byzantine.reset();
-  std::erase_if(honest.faults,
-                [](const Fault& fault) { return spec_of(fault.action).corrupts == Corrupts::word; });
+  std::erase_if(honest.faults, [](const Fault& fault) {
+    return spec_of(fault.action).corrupts == Corrupts::word;
+  });
   Harms harms = harms_of(honest);
   harms.lose(traitors_in(scenario));
   const auto owed = enough(honest, harms) ? owed_within(honest) : std::nullopt;

@@ -231,7 +231,8 @@ static bool has_registers(const Json& scenario) {
 
 Json stripped(Json scenario, const RunEnd& end) {
   for (const char* key : {"sweep", "until"}) scenario.erase(key);
-  if (scenario.contains("calm") && end.rule != "progress") scenario["calm"].erase("progress_within");
+  if (scenario.contains("calm") && end.rule != "progress")
+    scenario["calm"].erase("progress_within");
   // A longer or shorter run is not a longer or shorter phase of faults.
   if (scenario.contains("faults")) {
     for (Json& fault : scenario["faults"]) {

@@ -24,7 +24,8 @@ class TwinsSpace {
 
   // The number of scenarios that a sweep runs: the sample, or all. Saturates at UINT64_MAX.
   [[nodiscard]] std::uint64_t selected() const;
-  // The index of one of those. A sample is uniform, depends on the seed, and has no duplicates.
+  // The index of one of those. A sample is uniform, depends on the seed, and has no duplicates
+  // (beyond 2^64 scenarios, they are merely improbable).
   // REQUIRES: place < selected().
   [[nodiscard]] std::string index_of(std::uint64_t place, std::uint64_t seed) const;
 

@@ -66,9 +66,10 @@ ByzzFuzz read_byzzfuzz(const std::string& text, const ProtocolFormat& format) {
   if (text != fmt::format("{},{},{}", bounds.changed, bounds.partitioned, bounds.rounds) ||
       std::max({1U, bounds.changed, bounds.partitioned}) > bounds.rounds ||
       bounds.rounds > ByzzFuzz::max_rounds) {
-    throw BadUsage(fmt::format(
-        "--byzzfuzz: expected C,D,R with R from 1 to {}, and C and D at most R, as in 2,1,8; not {}",
-        ByzzFuzz::max_rounds, in_quotes(text)));
+    throw BadUsage(
+        fmt::format("--byzzfuzz: expected C,D,R with R from 1 to {}, and C and D at most R, as in "
+                    "2,1,8; not {}",
+                    ByzzFuzz::max_rounds, in_quotes(text)));
   }
   if (!format.byzantine) {
     throw BadUsage("--byzzfuzz: the protocol " + format.name +
