@@ -117,8 +117,9 @@ std::string Coverage::table() const {
   if (never.empty()) text += " none";
   for (const std::string& what : never) text += "\n  " + what;
   text += "\nnever generated:";
-  for (const auto& [witness, why] : attacks_on(protocol_).unreachable)
-    text += fmt::format("\n  {}: {}", witness, why);
+  for (const auto& [witness, why] : attacks_on(protocol_).unreachable) {
+    if (!witnesses_.contains(std::string(witness))) text += fmt::format("\n  {}: {}", witness, why);
+  }
   return text + "\n";
 }
 

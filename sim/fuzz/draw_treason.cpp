@@ -66,13 +66,8 @@ class Liar {
     return some;
   }
 
-  // Few lies let the node get far in the protocol, and many lies try more fields in one run.
   Json behaviours() {
-    Json does = Json::array();
-    const std::uint32_t rarity = dice_.pick({1U, 2U, 4U});
-    for (const MessageFormat& message : messages_) {
-      if (dice_.one_in(rarity)) does.push_back(behaviour_for(message));
-    }
+    Json does = messages_.empty() || dice_.one_in(2) ? constant_lies() : varying_lies();
     add_lie_to_clients(does);
     if (declared_ != nullptr && stage_.culprits.size() > 1 && dice_.one_in(2))
       does.push_back({{"collude", Json::object()}});
@@ -108,6 +103,39 @@ class Liar {
   }
 
  private:
+  // Each message of a type gets the same lie. With few lies, the node gets further in the protocol.
+  Json constant_lies() {
+    Json does = Json::array();
+    const std::uint32_t rarity = dice_.pick({1U, 2U, 4U});
+    for (const MessageFormat& message : messages_) {
+      if (dice_.one_in(rarity)) does.push_back(behaviour_for(message));
+    }
+    return does;
+  }
+
+  // Each message of a few types gets lies about other fields, which reaches deeply nested ones.
+  Json varying_lies() {
+    constexpr std::size_t max_fields = 32;
+    std::vector<std::uint32_t> weights;
+    for (const MessageFormat& message : messages_)
+      weights.push_back(1 + static_cast<std::uint32_t>(message.fields.size()));
+    Json does = Json::array();
+    for (std::size_t types = std::min<std::size_t>(3, messages_.size()); types > 0; --types) {
+      const std::size_t chosen = dice_.weighted(weights);
+      weights[chosen] = 0;
+      std::vector<std::string> fields = messages_[chosen].fields;
+      dice_.shuffle(fields);
+      fields.resize(std::min(fields.size(), max_fields));
+      for (const std::string& field : fields) {
+        Json lie{{"message", messages_[chosen].name}, {"field", field}};
+        lie["add"] = dice_.pick({1, -1});
+        lie["ratio"] = "1/" + std::to_string(fields.size() + 1);
+        does.push_back({{"lie", lie}});
+      }
+    }
+    return does;
+  }
+
   Json small_change(const MessageFormat& message) {
     Json lie{{"message", message.name}};
     if (message.fields.empty() || dice_.one_in(8)) return {{"silent", lie}};

@@ -30,6 +30,7 @@ std::optional<Sketch> draw_tolerant_cluster(const Protocol& protocol, std::uint6
 // Adds a workload, and leaves enough time for the rounds and for progress after them.
 void add_workload(Sketch& sketch, const Attacks& attacks, std::uint32_t rounds, Budget budget) {
   Json& scenario = sketch.scenario;
+  scenario.erase("until");  // it would not wait for the rounds
   if (scenario.contains("network")) scenario["network"].erase("loss");
   const Duration beat = sketch.stage.beat, faulty = beat * 4 * (rounds + 1);
   sketch.still = true;
