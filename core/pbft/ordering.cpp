@@ -43,8 +43,12 @@ void Replica::propose(Out& out) {
 }
 
 void Replica::on(const PrePrepare& proposal, Out& out) {
-  if (changing_view() || proposal.view != view_) return;
-  if (proposal.sequence > last_reproposed()) accept(proposal, out);
+  if (proposal.view != view_) return;
+  if (changing_view()) {
+    if (in_window(proposal.sequence)) log_[proposal.sequence].early = proposal;
+  } else if (proposal.sequence > last_reproposed()) {
+    accept(proposal, out);
+  }
 }
 
 void Replica::accept(const PrePrepare& proposal, Out& out) {

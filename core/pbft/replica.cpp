@@ -28,7 +28,24 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
   set_timers(now, out);
 }
 
+// Several peers retransmit the same certificates, and their many signatures are costly to check.
+bool Replica::is_redundant(const Message& message) const {
+  return std::visit(
+      Overloaded{
+          [&](const NewView& new_view) { return new_view.view <= new_view_.view; },
+          [&](const ViewChange& change) {
+            const ViewChange* const known = view_changes_.find(change.signer);
+            return change.view <= new_view_.view || (known && change.view <= known->view);
+          },
+          [&](const CommitCertificate& one) { return one.pre_prepare.sequence <= executed_; },
+          [&](const State& state) { return state.checkpoint.sequence <= stable(); },
+          [&](const Checkpoint& vote) { return vote.sequence <= stable(); },
+          [](const auto&) { return false; }},
+      message);
+}
+
 void Replica::receive(const Received<Message>& received, Out& out) {
+  if (is_redundant(received.message)) return;
   std::visit(
       [&]<class T>(const T& message) {
         if (!Validator(committee_, config_).valid(message)) {

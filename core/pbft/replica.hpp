@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "core/pbft/alphabet.hpp"
@@ -25,6 +26,7 @@ class Replica {
   void step(Instant now, const Event<Alphabet>& event, Effects<Alphabet>& out);
 
   [[nodiscard]] View view() const { return view_; }
+  [[nodiscard]] const NewView& last_new_view() const { return new_view_; }
   [[nodiscard]] bool changing_view() const { return view_ != new_view_.view; }
   [[nodiscard]] NodeId primary() const { return committee_.leader(view_.value()); }
   [[nodiscard]] bool is_primary() const { return primary() == self(); }
@@ -41,6 +43,7 @@ class Replica {
   // Everything about one sequence number.
   struct Slot {
     std::optional<PrePrepare> proposal;  // accepted in the current view
+    std::optional<PrePrepare> early;     // has overtaken the much larger NewView of its view
     FlatMap<NodeId, Prepare> prepares;   // each replica's first vote in its highest view
     FlatMap<NodeId, Commit> commits;
     std::optional<PreparedCertificate> prepared;  // of the highest view
@@ -74,6 +77,7 @@ class Replica {
   }
 
   // replica.cpp
+  [[nodiscard]] bool is_redundant(const Message& message) const;
   void receive(const Received<Message>& received, Out& out);
   void fire(const TimerFired<Timer>& fired, Out& out);
   void set_timers(Instant now, Out& out);

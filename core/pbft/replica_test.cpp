@@ -62,6 +62,22 @@ TEST_CASE("pbft: a view change keeps the position of a request that only the pri
   CHECK(cluster.value(3) == "ab");
 }
 
+TEST_CASE("pbft: a pre-prepare that overtakes its new view is kept") {
+  Cluster cluster;
+  std::optional<Message> late;
+  cluster.drops = [&](std::uint32_t to, const Message& message) {
+    if (to != 4 || !std::holds_alternative<NewView>(message)) return false;
+    late = message;
+    return true;
+  };
+  cluster.nodes[1].replica.reset();
+  cluster.ask(append(1, "a"));
+  cluster.wait(milliseconds(550));
+  REQUIRE(cluster.value(4) == "");
+  cluster.deliver(4, Received<Message>{NodeId(2), late.value()});
+  CHECK(cluster.value(4) == "a");
+}
+
 TEST_CASE("pbft: the replicas skip two dead primaries") {
   Cluster cluster({}, 7);
   cluster.nodes[1].replica.reset();

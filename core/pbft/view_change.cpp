@@ -56,6 +56,9 @@ void Replica::on(const NewView& new_view, Out& out) {
   if (is_primary()) broadcast(new_view);
   out.emplace_back(Notify<Notice>{EnteredView{view_, primary()}});
   accept_reproposals(out);
+  for (auto& [sequence, slot] : log_) {
+    if (const auto early = std::exchange(slot.early, {})) on(*early, out);
+  }
 }
 
 void Replica::accept_reproposals(Out& out) {
