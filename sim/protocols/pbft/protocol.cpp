@@ -2,6 +2,7 @@
 #include "sim/protocols/protocol.hpp"
 
 #include "core/pbft/client.hpp"
+#include "core/pbft/validation.hpp"
 #include "sim/byzantine/typed.hpp"
 #include "sim/protocols/pbft/attacks.hpp"
 #include "sim/protocols/pbft/format.hpp"
@@ -24,6 +25,12 @@ std::optional<std::uint64_t> view_of(const T& message) {
   }
 }
 
+// A lie with a stale digest tests the check of the digest, and a lie with a matching one tests
+// everything behind that check. The sequence number chooses, so that a run has both kinds.
+void repair_digest(pbft::PrePrepare& proposal) {
+  if (proposal.sequence.value() % 2 == 0) proposal.digest = pbft::digest_of(proposal.request);
+}
+
 struct PbftProtocol {
   using Machine = pbft::Replica;
   using Client = pbft::Client;
@@ -34,6 +41,12 @@ struct PbftProtocol {
   struct Byzantine : byzantine::Typed {
     static byzantine::Position position(const pbft::Message& message) {
       return {std::visit([](const auto& one) { return view_of(one); }, message)};
+    }
+    static void repair(pbft::Message& message, const byzantine::CorruptedKeys&) {
+      if (auto* proposal = std::get_if<pbft::PrePrepare>(&message)) repair_digest(*proposal);
+      if (auto* new_view = std::get_if<pbft::NewView>(&message)) {
+        for (pbft::PrePrepare& proposal : new_view->pre_prepares) repair_digest(proposal);
+      }
     }
   };
 

@@ -14,13 +14,14 @@ void PbftRules::report(const char* rule, pbft::Sequence sequence, const std::str
        now_});
 }
 
-// A faulty replica may have voted for anything.
-bool PbftRules::may_have_quorum(const Votes& votes, const Hash& digest, NodeId implied) const {
+// A faulty replica may have voted for anything. The `implied` ones count without a sent vote.
+bool PbftRules::may_have_quorum(const Votes& votes, const Hash& digest,
+                                std::initializer_list<NodeId> implied) const {
   std::uint32_t count = 0;
   for (NodeId node(1); node <= NodeId(committee_.nodes); ++node) {
     const Hash* const voted = votes.find(node);
-    count += (voted != nullptr && *voted == digest) || node == node_ || node == implied ||
-             !is_honest(node);
+    count += (voted != nullptr && *voted == digest) ||
+             std::count(implied.begin(), implied.end(), node) > 0 || !is_honest(node);
   }
   return count >= committee_.quorum();
 }
@@ -49,7 +50,7 @@ void PbftRules::accepted(const auto& vote) {
 void PbftRules::committed(const pbft::Commit& vote) {
   if (!is_first_vote(vote, &Ballot::commits)) return;
   if (!may_have_quorum(slots_[vote.sequence].ballots[vote.view].prepares, vote.digest,
-                       committee_.leader(vote.view.value())))
+                       {committee_.leader(vote.view.value()), node_}))
     report("quorum", vote.sequence,
            "sent a commit in view " + to_text(vote.view) + " without a quorum of prepares");
 }
@@ -66,6 +67,33 @@ void PbftRules::left_view(const pbft::ViewChange& change) {
         report("prepared request kept", slot->first,
                "left its prepared certificate of view " + to_text(view) + " out of a view change");
     }
+  }
+}
+
+// This does not call pbft::reproposals(), which is the code under test.
+void PbftRules::entered(const pbft::NewView& new_view) {
+  std::set<NodeId> signers;
+  pbft::Sequence checkpoint;
+  std::map<pbft::Sequence, std::map<pbft::View, Hash>> prepared;
+  for (const pbft::ViewChange& change : new_view.view_changes) {
+    if (change.view == new_view.view && committee_.verify(change)) signers.insert(change.signer);
+    checkpoint = std::max(checkpoint, change.checkpoint.sequence);
+    for (const auto& [proposal, votes] : change.prepared) {
+      prepared[proposal.sequence].emplace(proposal.view, proposal.digest);
+      if (!may_have_quorum(slots_[proposal.sequence].ballots[proposal.view].prepares,
+                           proposal.digest,
+                           {committee_.leader(proposal.view.value()), change.signer}))
+        report("quorum", proposal.sequence, "accepted a false prepared certificate");
+    }
+  }
+  const std::string deed = "entered view " + to_text(new_view.view);
+  if (signers.size() < committee_.quorum())
+    report("quorum", checkpoint, deed + " without a quorum of view changes");
+  FlatMap<pbft::Sequence, Hash> proposed;
+  for (const pbft::PrePrepare& one : new_view.pre_prepares) proposed[one.sequence] = one.digest;
+  for (const auto& [sequence, by_view] : prepared) {
+    if (sequence > checkpoint && proposed[sequence] != by_view.rbegin()->second)
+      report("prepared request kept", sequence, deed + " without the latest prepared request");
   }
 }
 
@@ -90,9 +118,9 @@ void PbftRules::decided(const pbft::Decided& decision) {
   // The latest such view is not below the one in which the request was really committed.
   slot.committed.reset();
   for (const auto& [view, ballot] : slot.ballots) {
-    if (may_have_quorum(ballot.commits, digest, nobody)) slot.committed = {view, digest};
+    if (may_have_quorum(ballot.commits, digest, {node_})) slot.committed = {view, digest};
   }
-  if (!slot.committed && !may_have_quorum({}, digest, nobody))
+  if (!slot.committed && !may_have_quorum({}, digest, {node_}))
     report("quorum", decision.slot, "executed a request without a quorum of commits");
 }
 

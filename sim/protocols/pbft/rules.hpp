@@ -25,6 +25,7 @@ class PbftRules {
   // Names the honest replica whose step the following calls describe.
   void begin_step(Instant now, NodeId node) { std::tie(now_, node_) = std::tie(now, node); }
   void sent(const pbft::Message& message);
+  void entered(const pbft::NewView& new_view);
   void decided(const pbft::Decided& decision);
   void has_state(pbft::Sequence sequence, const Hash& digest);
 
@@ -47,7 +48,8 @@ class PbftRules {
   void accepted(const auto& vote);
   void committed(const pbft::Commit& vote);
   void left_view(const pbft::ViewChange& change);
-  [[nodiscard]] bool may_have_quorum(const Votes& votes, const Hash& digest, NodeId implied) const;
+  [[nodiscard]] bool may_have_quorum(const Votes& votes, const Hash& digest,
+                                     std::initializer_list<NodeId> implied) const;
   void report(const char* rule, pbft::Sequence sequence, const std::string& deed);
 
   quorum::Committee committee_;

@@ -34,6 +34,15 @@ TEST_CASE("pbft: each invariant fails on the step that violates it") {
   CHECK(violated_by(pbft::Prepare{View(1), Sequence(1), other}) == "prepared request kept");
   CHECK(violated_by(pbft::ViewChange{View(1), {}, {}}) == "prepared request kept");
   CHECK(violated_by(pbft::Checkpoint{Sequence(1), other}) == "equal state");
+  pbft::NewView empty{View(1), {}, {}};
+  const pbft::PreparedCertificate prepared{pbft::testing::proposal(0, 1, request), {}};
+  for (const std::uint32_t n : {1u, 2u, 3u}) {
+    empty.view_changes.push_back(
+        pbft::testing::member(n).sign(pbft::ViewChange{View(1), {}, {prepared}}));
+    PbftRules copy = rules;
+    copy.entered(empty);
+    CHECK(copy.violations.at(0).rule == (n < 3 ? "quorum" : "prepared request kept"));
+  }
   ++request.timestamp;
   rules.decided({Sequence(2), request});
   CHECK(rules.violations.at(0).rule == "validity");

@@ -41,6 +41,7 @@ void PbftWatch::noticed(Instant now, const pbft::Replica& replica, const pbft::N
     executed_ = std::max(executed_, decision->slot);
     if (!decision->value) witnesses_.insert("null_request");
   } else if (const auto* entered = std::get_if<pbft::EnteredView>(&notice)) {
+    rules_.entered(replica.last_new_view());
     witnesses_.insert("view_changed");
     if (entered->view > view_) std::tie(view_, view_entered_) = std::tie(entered->view, now);
   } else if (const auto* stable = std::get_if<pbft::CheckpointStable>(&notice)) {
