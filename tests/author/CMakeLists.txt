@@ -9,3 +9,4 @@ lockstep_test(author.nodes default BUILDS ${both} RUN nodes_test.py ${CMAKE_CURR
 lockstep_test(author.hosts default BUILDS ${both} PACKAGES hosts RUN hosts_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.built_in full ALONE BUILDS lockstep lockstep-serve PACKAGES hosts RUN built_in_test.py ${CMAKE_BINARY_DIR})
 lockstep_test(author.signatures default BUILDS lockstep lockstep-serve lockstepctl RUN signatures_test.py ${CMAKE_BINARY_DIR})
+lockstep_test(author.attacks default BUILDS lockstep RUN attacks_test.py ${CMAKE_BINARY_DIR})

@@ -15,6 +15,7 @@ SCENARIOS = {
     "store": "store/append",
     "groups": "groups/live_split",
     "pbft": "pbft/primary_crashes",
+    "hotstuff": "hotstuff/all_restart",
 }
 # Hashing takes no time in the simulator, but five real nodes on a few cores can miss heartbeats over 20 MiB of files.
 OVERRIDES = {"raft_and_flood": ["--set=duration=20 s", "--set=config.raft.election_timeout=600..1200 ms",

@@ -90,7 +90,8 @@ def check_claims(checks):
         protocol = branch["if"]["properties"]["protocol"].get("const")
         expect = branch["then"]["properties"].get("expect", {}).get("properties")
         # They have the words of their parts, or a page of their own.
-        if not expect or protocol in ("raft_and_flood", "one_leader", "store", "groups", "pbft"):
+        if not expect or protocol in ("raft_and_flood", "one_leader", "store", "groups", "pbft",
+                                      "hotstuff", "fast_bft"):
             continue
         for key in ("sometimes", "violates"):
             allowed = words_of(expect[key], schema["definitions"])

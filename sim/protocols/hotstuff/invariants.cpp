@@ -39,7 +39,9 @@ std::string VotingRules::operator()(const Replicas& cluster) {
     if (block != nullptr && chain_length(replica.config().commit_rule) == 3)
       locked = std::max(locked, block->parent.parent_round);
   }
-  return "";
+  if (replica.safety().locked >= locked) return "";
+  return concat(cluster.node, " is locked on round ", replica.safety().locked,
+                ", although its votes require round ", locked);
 }
 
 std::string DurableVotes::operator()(const Replicas& cluster) {
@@ -90,6 +92,24 @@ std::string CommittedChain::operator()(const Replicas& cluster) {
                     " that does not extend the committed chain");
   }
   return "";
+}
+
+std::string justified_commit(const Replicas& cluster) {
+  if (std::none_of(cluster.effects.begin(), cluster.effects.end(), notice_in<Decided>)) return "";
+  const Replica& replica = *cluster.running.at(cluster.node);
+  const CommitRule rule = replica.config().commit_rule;
+  if (rule != CommitRule::three_chain && rule != CommitRule::two_chain) return "";
+  std::vector<Round> rounds;  // of the certified chain, from the committed block upwards
+  BlockInfo info = replica.safety().high_qc.block;
+  while (const Block* const block = replica.blocks().find(info)) {
+    rounds.insert(rounds.begin(), info.round);
+    if (info.height == replica.commit()) break;
+    info = block->parent;
+  }
+  const std::size_t descendants = rule == CommitRule::three_chain ? 2 : 1;
+  if (rounds.size() > descendants && rounds[descendants] == rounds[0] + descendants) return "";
+  return concat(cluster.node, " commits height ", replica.commit(), " with QCs of the rounds ",
+                rounds, ", which do not begin with a ", rule);
 }
 
 std::string responsiveness(const Replicas& cluster) {

@@ -16,7 +16,7 @@ namespace lockstep::hotstuff {
 using Replicas = Cluster<Replica>;
 
 // A replica sends its votes in increasing rounds, and none after a timeout of the same round. With
-// three-chains, no vote extends a block below the grandparent of an earlier vote.
+// three-chains, neither its lock nor a vote's parent is below the grandparent of an earlier vote.
 class VotingRules {
  public:
   std::string operator()(const Replicas& cluster);
@@ -59,6 +59,10 @@ class CommittedChain {
  private:
   std::map<Height, Hash> committed_;
 };
+
+// Under the two correct rules, the highest committed block begins a certified chain of consecutive
+// rounds.
+[[nodiscard]] std::string justified_commit(const Replicas& cluster);
 
 // The voting rule never stops a replica from voting for an honest leader.
 [[nodiscard]] std::string responsiveness(const Replicas& cluster);

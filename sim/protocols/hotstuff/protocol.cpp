@@ -30,6 +30,7 @@ void add_invariants(Protocol<Replica>& protocol) {
   for_honest("voting rules", VotingRules());
   for_honest("durable votes", DurableVotes());
   for_honest("genuine certificates", GenuineCertificates());
+  for_honest("commit rule", justified_commit);
   for_honest("committed chain", CommittedChain());
   for_honest("responsiveness", responsiveness);
 }
