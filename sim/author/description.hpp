@@ -37,6 +37,10 @@ void add_paths(const std::string& path, int depth, std::vector<hosted::Field>& f
     T::fields(defaults, descend);
   } else {
     fields.push_back({path, depth == 1 ? kind_of<T>() : hosted::Field::Kind::any});
+    if constexpr (DescribedEnum<T>) {
+      for (const std::string& name : enumerators<T>())
+        fields.back().examples.push_back(hosted::json_string(name));
+    }
     if constexpr (requires { requires Described<typename T::second_type>; })
       add_paths<typename T::second_type>(path, depth, fields);  // the values of a map
   }

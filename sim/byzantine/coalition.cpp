@@ -25,10 +25,11 @@ std::optional<std::size_t> camp_of(const Treason& treason, NodeId receiver) {
   return std::nullopt;
 }
 
-void equivocate(const Treason& treason, NodeId to, JsonTree& field) {
+void equivocate(const Treason& treason, NodeId to, JsonTree& field, const Choices& choices) {
   const std::size_t camp = camp_of(treason, to).value_or(to.value() % client_base);
   if (!treason.values.empty()) return set_json(field, treason.values[camp]);
-  add_amount(field, static_cast<std::int64_t>(static_cast<std::uint64_t>(treason.amount) * camp));
+  add_amount(field, static_cast<std::int64_t>(static_cast<std::uint64_t>(treason.amount) * camp),
+             choices);
 }
 
 }  // namespace
@@ -114,7 +115,8 @@ bool Coalition::rewrite(const Treason& treason, NodeId to, Outgoing& outgoing) {
     message.type = type.name;
   }
   for (JsonTree* field : fields_at(body, treason.field))
-    treason.kind == Treason::Kind::lie ? lie(treason, *field) : equivocate(treason, to, *field);
+    treason.kind == Treason::Kind::lie ? lie(treason, *field)
+                                       : equivocate(treason, to, *field, choices_);
   message.body = body.dump();
   if (message == outgoing.message) return false;
   if (!sign(treason, to, message)) {
@@ -137,7 +139,7 @@ void Coalition::lie(const Treason& treason, JsonTree& field) const {
   } else if (!treason.values.empty()) {
     set_json(field, treason.values.front());
   } else {
-    (treason.set ? set_amount : add_amount)(field, treason.amount);
+    treason.set ? set_amount(field, treason.amount) : add_amount(field, treason.amount, choices_);
   }
 }
 

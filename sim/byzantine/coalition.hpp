@@ -18,8 +18,8 @@ namespace lockstep::byzantine {
 
 class Coalition {
  public:
-  Coalition(const Declaration& declaration, std::uint64_t seed)
-      : declaration_(declaration), random_(seed) {}
+  Coalition(const Declaration& declaration, std::uint64_t seed, Choices choices = {})
+      : declaration_(declaration), random_(seed), choices_(std::move(choices)) {}
 
   void join(const quorum::Keyring& keyring);
   [[nodiscard]] const std::set<NodeId>& members() const { return members_; }
@@ -49,6 +49,7 @@ class Coalition {
 
   const Declaration& declaration_;
   Random random_;
+  Choices choices_;
   std::set<NodeId> members_;
   CorruptedKeys keys_;
   bool replays_ = false;

@@ -143,5 +143,11 @@ TEST_CASE_FIXTURE(TwoTraitors, "a value of the wrong type is reported, and chang
   CHECK(coalition.done().empty());
 }
 
+TEST_CASE("adding to an enum selects another of its names") {
+  JsonTree body = body_of({"vote", R"({"order":"attack","note":"a","round":3,"signer":1})"});
+  add_amount(body, -1, {{R"("attack")", R"("wait")", R"("retreat")"}});
+  CHECK(body.dump() == R"({"order":"retreat","note":"a-1","round":2,"signer":1})");
+}
+
 }  // namespace
 }  // namespace lockstep::byzantine

@@ -8,6 +8,7 @@
 #include "sim/byzantine/keys.hpp"
 #include "sim/byzantine/progress.hpp"
 #include "sim/faults/copies.hpp"
+#include "sim/hosted/payload.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/world/purpose.hpp"
 
@@ -20,13 +21,36 @@ using sim::Treason;
 constexpr const char* coverage_names[] = {"kept_silent", "lied",   "equivocated",
                                           "replayed",    "forged", "forged"};
 
+Choices message_choices(const sim::Scenario& scenario) {
+  Choices choices;
+  if (const hosted::Definition* definition = scenario.format->definition.get()) {
+    for (const hosted::PayloadType& message : definition->description().messages) {
+      for (const hosted::Field& field : message.fields) {
+        if (!field.examples.empty()) choices.push_back(field.examples);
+      }
+    }
+  }
+  return choices;
+}
+
 // The request of a twin's second copy, with a conflicting argument `value`.
-std::string conflicting_request(const std::string& verb) {
-  const std::size_t brace = verb.find('{');
-  auto arguments = JsonTree::parse(brace == std::string::npos ? "" : verb.substr(brace));
-  if (!arguments) return verb;
-  for (JsonTree* value : fields_at(*arguments, "value")) add_amount(*value, 1);
-  return verb.substr(0, brace) + arguments->dump();
+std::string conflicting_request(const sim::Scenario& scenario, const std::string& verb) {
+  const hosted::Definition* definition = scenario.format->definition.get();
+  if (definition == nullptr) return verb;
+  const Payload request = hosted::request_of(verb);
+  for (const auto& field : find_type(definition->description().requests, request.type)->fields) {
+    if (field.name != "value") continue;
+    Choices choices = message_choices(scenario);
+    choices.insert(choices.begin(), field.examples);
+    JsonTree arguments = body_of(request);
+    for (JsonTree* value : fields_at(arguments, field.name)) {
+      add_amount(*value, 1, choices);
+      if (field.kind == hosted::Field::Kind::node && value->integer() > scenario.nodes)
+        set_amount(*value, 1);
+    }
+    return request.type + " " + arguments.dump();
+  }
+  return verb;
 }
 
 class RunEngine final : public Engine {
@@ -74,7 +98,7 @@ class RunEngine final : public Engine {
 
   void requested(NodeId node, const std::string& verb) override {
     if (is_twin(node) && !own_requests_.contains(node))
-      sim::request_of_copy(host_.faults, node, conflicting_request(verb));
+      sim::request_of_copy(host_.faults, node, conflicting_request(scenario_, verb));
   }
 
   [[nodiscard]] bool intercepts() const override {
@@ -175,7 +199,8 @@ class RunEngine final : public Engine {
   const Schedule no_schedule_;
   const Schedule& schedule_ = scenario_.byzantine ? *scenario_.byzantine : no_schedule_;
   Coalition coalition_{declaration_,
-                       mix_seed(scenario_.seed, static_cast<std::uint64_t>(sim::Purpose::treason))};
+                       mix_seed(scenario_.seed, static_cast<std::uint64_t>(sim::Purpose::treason)),
+                       message_choices(scenario_)};
   RoundFaults rounds_{host_, declaration_, schedule_};
   Decisions decisions_{declaration_};
   std::optional<ProgressCheck> progress_;

@@ -44,6 +44,18 @@ void add_to_text(std::string& text, std::int64_t amount) {
   }
 }
 
+bool advance_choice(JsonTree& field, std::int64_t amount, const Choices& choices) {
+  for (const auto& values : choices) {
+    const std::int64_t size = std::ssize(values);
+    const std::int64_t index =
+        std::find(values.begin(), values.end(), field.dump()) - values.begin();
+    if (index == size) continue;
+    set_json(field, values[static_cast<std::size_t>((index + size + amount % size) % size)]);
+    return true;
+  }
+  return false;
+}
+
 bool is_content(const JsonTree& item) { return item.key != "signer" && item.key != "signature"; }
 
 }  // namespace
@@ -56,14 +68,14 @@ std::vector<JsonTree*> fields_at(JsonTree& tree, std::string_view path) {
   return found;
 }
 
-void add_amount(JsonTree& field, std::int64_t amount) {
-  if (amount == 0) return;
+void add_amount(JsonTree& field, std::int64_t amount, const Choices& choices) {
+  if (amount == 0 || advance_choice(field, amount, choices)) return;
   if (field.kind == Part::number) add_to_number(field, amount);
   if (field.kind == Part::text) add_to_text(field.scalar, amount);
   if (field.kind == Part::truth && amount % 2 != 0)
     field.scalar = field.scalar == "true" ? "false" : "true";
   for (JsonTree& item : field.items) {
-    if (is_content(item)) add_amount(item, amount);
+    if (is_content(item)) add_amount(item, amount, choices);
   }
 }
 

@@ -17,9 +17,13 @@ using hosted::JsonTree;
 // may leave out the name of a variant's alternative.
 [[nodiscard]] std::vector<JsonTree*> fields_at(JsonTree& tree, std::string_view path);
 
+// The values that certain fields can take, such as the names of an enum, each as JSON.
+using Choices = std::vector<std::vector<std::string>>;
+
 // Both change every value within the field. A text gets the amount appended, except that a hash
-// keeps its length. Adding an odd amount inverts a boolean.
-void add_amount(JsonTree& field, std::int64_t amount);
+// keeps its length. Adding an odd amount inverts a boolean. One of the `choices` moves on in its
+// list.
+void add_amount(JsonTree& field, std::int64_t amount, const Choices& choices);
 void set_amount(JsonTree& field, std::int64_t amount);
 // In place of a number, a node may be written as "n3".
 void set_json(JsonTree& field, std::string_view json);

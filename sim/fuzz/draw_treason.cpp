@@ -67,6 +67,8 @@ class Liar {
   }
 
   Json behaviours() {
+    const bool reliable = declared_ != nullptr && declared_->reliable_links;
+    if (reliable && !messages_.empty() && dice_.one_in(2)) return omissions();
     Json does = messages_.empty() || dice_.one_in(2) ? constant_lies() : varying_lies();
     add_lie_to_clients(does);
     if (declared_ != nullptr && stage_.culprits.size() > 1 && dice_.one_in(2))
@@ -103,6 +105,14 @@ class Liar {
   }
 
  private:
+  // If links are reliable, only a traitor can leave each node with different messages.
+  Json omissions() {
+    Json does = Json::array();
+    for (const MessageFormat& message : messages_)
+      does.push_back({{"silent", {{"message", message.name}, {"to", receivers()}}}});
+    return does;
+  }
+
   // Each message of a type gets the same lie. With few lies, the node gets further in the protocol.
   Json constant_lies() {
     Json does = Json::array();

@@ -59,6 +59,7 @@ class Byzantine(Case):
     def test_two_twins_break_agreement(self):
         split = {**BASE, "twins": ["n1", "n2"], "rounds": [{"partition": [["n1", "n2", "n3"], ["rest"]]}]}
         self.assertEqual(self.violation(split), "agreement: n4 decided 8, but n3 decided 7")
+        self.assertIn("n4 decided 0", self.violation(split, "--set", "faults[0].propose.value=1"))
         self.summary({**split, "twins": ["n1"]})
         crash = {"at": "1 ms", "crash": "n2'"}
         self.summary({**split, "faults": [crash, PROPOSE]})

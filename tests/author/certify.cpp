@@ -98,6 +98,7 @@ Protocol<Certifier> certify() {
   protocol.roles({"leader", "follower"});
   auto& declaration = protocol.byzantine([](const Message&) { return byzantine::Position{1}; });
   declaration.progress = byzantine::Progress::once;
+  protocol.examples("propose.value", {"0", "1"});
 
   protocol.sometimes("faulty_leader", [](const Cluster<Certifier>& cluster) {
     return cluster.faulty.contains(cluster.running.at(cluster.node)->committee.leader(1));
