@@ -14,8 +14,9 @@ bool is_sane(Term term) { return Term{} < term && term <= highest_term; }
 }  // namespace
 
 void Raft::reset_election_timer(Turn& turn) {
-  const Duration wait =
-      random_.between(config_.election_timeout_low, config_.election_timeout_high);
+  // A fixed timeout leaves the generator alone, so that an exhaustive search sees fewer states.
+  const Duration low = config_.election_timeout_low, high = config_.election_timeout_high;
+  const Duration wait = low == high ? low : random_.between(low, high);
   if (election_.reset(turn.now + wait)) {
     turn.out.emplace_back(SetTimer<Timer>{Timer::election, election_.epoch(), election_.alarm()});
   }
