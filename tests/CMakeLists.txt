@@ -68,7 +68,7 @@ target_sources(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/program/bundle/archiv
 compile_together(sim_tests)
 # A unit costs about two seconds before its first test, so small folders share units.
 compile_apart(sim_tests sim_program "/sim/(predict|program|stats|topology)/")
-compile_apart(sim_tests sim_hosted "/sim/(author|byzantine|fabric|hosted|maelstrom)/")
+compile_apart(sim_tests sim_hosted "/sim/(author|byzantine|explore|fabric|hosted|maelstrom)/")
 add_dependencies(sanitized sim_tests)
 room_tests(sources ${PROJECT_SOURCE_DIR}/allocator)
 unit_tests(allocator HEADERS core_test_headers LINKS lockstep_allocator SOURCES ${sources})
@@ -157,6 +157,8 @@ simulator_test(maelstrom.published full maelstrom/published_test.py WITH $<TARGE
 simulator_test(python.machines default python/machines_test.py)
 simulator_test(python.failures default python/failures_test.py)
 simulator_test(python.byzantine default python/byzantine_test.py)
+simulator_test(explore default python/explore_test.py)
+simulator_test(explore.included full python/searches_test.py PACKAGES spin TIMEOUT 900)
 set(template ${PROJECT_SOURCE_DIR}/tools/new)
 add_executable(python_ring_tests python/ring_test.cpp ${template}/core/ring_election/ring_election.cpp
                                  released/ring_election/protocol.cpp)

@@ -637,9 +637,13 @@ def _saved(value: Any, seen: dict[int, tuple[int, Any]]) -> Any:
         return value
     if kind in (tuple, frozenset):
         return [kind.__name__, *(_saved(item, seen) for item in value)]
-    if kind is types.FunctionType and (value.__closure__ or "<locals>" in value.__qualname__):
-        raise _Refused(f"a search cannot copy the local function {value.__qualname__}; store data or a method instead")
-    if isinstance(value, (type, enum.Enum, types.FunctionType, types.ModuleType, _Session)):
+    if isinstance(value, types.FunctionType):
+        if "<locals>" in value.__qualname__ and (value.__closure__ or value.__defaults__ or value.__kwdefaults__):
+            raise _Refused(f"a search cannot copy the local function {value.__qualname__}; store plain data instead")
+        return ["function", id(value.__code__)]
+    if isinstance(value, types.BuiltinMethodType) and not isinstance(value.__self__, types.ModuleType | type | None):
+        raise _Refused(f"a search cannot copy the bound method {value.__qualname__}; store its object instead")
+    if isinstance(value, (type, enum.Enum, types.ModuleType, _Session)):
         return ["constant", id(value)]
     if id(value) in seen:
         return ["shared", seen[id(value)][0]]
@@ -836,10 +840,15 @@ class _Session:
         return {"violations": violations, "covered": covered}
 
     def global_variables(self) -> _Json:
-        """The plain data in the protocol's file and in its machine's class, as text."""
-        return {name: repr(value) for space in (self.protocol.module, self.protocol.machine)
+        """The data in the protocol's file and in its machine's class, as text."""
+        def data(value: Any) -> Any:
+            if isinstance(value, types.FunctionType):
+                return value.__defaults__, vars(value)
+            return vars(value) if type(value).__module__ == "__protocol__" and hasattr(value, "__dict__") else value
+
+        return {name: repr(data(value)) for space in (self.protocol.module, self.protocol.machine)
                 for name, value in vars(space).items()
-                if not callable(value) and name[:2] != "__" and type(value) is not types.ModuleType}
+                if name[:2] != "__" and name not in __all__ and not isinstance(value, (type, types.ModuleType))}
 
     def require_same_globals(self) -> None:
         if self.shared is None or (now := self.global_variables()) == self.shared:

@@ -241,6 +241,8 @@ class ChildSession final : public hosted::Session {
   std::vector<std::string> deferred_;
   std::uint64_t machines_ = 0;  // the number of the latest one
   Liveness liveness_;
+  // In a search or a schedule no timer fires late, so epochs would only keep equal states apart.
+  bool counts_epochs_ = true;
 };
 
 class ChildMachine final : public hosted::Machine {
@@ -299,11 +301,12 @@ class ChildMachine final : public hosted::Machine {
     auto copy = std::make_unique<ChildMachine>(session_, node_);
     copy->state_ = state_;
     copy->is_copy_ = true;
+    if (session_.scenario_ != nullptr) session_.counts_epochs_ = false;
     return copy;
   }
   [[nodiscard]] bool equals(const Machine& other) const override {
     const auto& second = static_cast<const ChildMachine&>(other);
-    if (state_.timers != second.state_.timers) return false;
+    if (session_.counts_epochs_ && state_.timers != second.state_.timers) return false;
     if (!saved().empty()) return saved() == second.saved();
     const JsonTree answer = session_.ask(
         fmt::format(R"({{"op":"compare","machine":{},"with":{}}})", number_, second.number_));
@@ -352,7 +355,8 @@ class ChildMachine final : public hosted::Machine {
       if (!timer.pending) return CancelTimer<Timer>{{label}};
       constexpr std::int64_t latest = INT64_MAX / 2;  // leaves room for clock faults
       const Instant at(need_integer(effect, "at", -latest, latest));
-      return SetTimer<Timer>{{label}, ++timer.epoch, at};
+      timer.epoch = session_.counts_epochs_ ? timer.epoch.next() : TimerEpoch(1);
+      return SetTimer<Timer>{{label}, timer.epoch, at};
     }
     if (kind == "persist") {
       ++state_.records;

@@ -145,7 +145,7 @@ const Step& NodeGraph::step(Id state, Id input, bool recompute) {
     step.failure = std::make_unique<Violation>(*std::move(failure));
   if (is_new) {
     known_steps_[pair_key(state, input)] = step.id = steps_.size() - 1;
-    return step;
+    return steps_[step.id];
   }
   const Step& first = steps_[known->second];
   if (first != repeated || !first.failure != !repeated.failure)
@@ -186,7 +186,7 @@ void NodeGraph::prepare(NodeState& state, Id id) {
   } else if (input.kind == Input::Kind::timer) {
     const auto fired = std::find_if(state.timers.begin(), state.timers.end(),
                                     [&](const auto& timer) { return timer.second.input == id; });
-    state.clock = std::max(state.clock, fired->second.at);
+    if (!plan_.frozen_clocks) state.clock = std::max(state.clock, fired->second.at);
     state.timers.erase(fired);
     if (plan_.firings_of(input.name) != Exploration::unlimited) ++state.firings[input.name];
   }

@@ -11,7 +11,7 @@
 namespace lockstep::sim::explore {
 namespace {
 
-constexpr std::size_t states_per_batch = 32, states_per_thread = 256;
+constexpr std::size_t states_per_thread = 256;
 
 using Result = Transitions::Result;
 
@@ -119,6 +119,9 @@ class Search {
   }
 
   void expand_level(std::span<const StateRef> level, std::uint32_t depth) {
+    // The limits are polled between batches, and a replaying checker is slow.
+    const std::size_t states_per_batch =
+        model_.checkers->rules().inputs == CheckedRules::Inputs::unknown ? 1 : 32;
     std::atomic<std::size_t> taken = 0;
     const auto work = [&](Worker* self) {
       try {

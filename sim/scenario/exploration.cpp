@@ -15,6 +15,7 @@ std::uint32_t read_count_or_unlimited(const Value& value) {
 
 void read_explored_timers(Reader& reader, Exploration& plan) {
   plan.timers_wait = reader.boolean("timers_wait", false);
+  plan.frozen_clocks = reader.choice("clocks", {"timers", "frozen"}, 0) == 1;
   const auto timers = reader.take("timers");
   if (!timers) return;
   const bool by_name = timers->json().is_object();

@@ -38,7 +38,7 @@ struct Exploration {
 
   std::map<std::string, std::uint32_t> timers;  // how often each may fire at one node
   std::uint32_t other_timers = 1;
-  bool timers_wait = false;
+  bool timers_wait = false, frozen_clocks = false;
   std::vector<Request> requests;
   std::uint32_t proposals = 0, losses = 0, duplicates = 0, crashes = 0, wipes = 0, restarts = 0;
   bool immediate_syncs = false;

@@ -37,6 +37,14 @@ class Simulator(Case):
                                 ({"config": {"interval": "1 us"}}, "interval must be at least 1 ms")):
             self.assertIn(error, self.lockstep("run", self.write(scenario), code=65))
 
+    def test_exhaustive_search(self):
+        bounds = {"nodes": 2, "faults": [add("1 s", "n1", 42)], "explore": {"crashes": 1, "timers": 0}}
+        self.assertIn("verdict: complete", self.lockstep("explore", self.write(bounds)))
+        flawed = self.write({**bounds, "config": {"flaw": "answers_early"}})
+        found = json.loads(self.lockstep("explore", flawed, "--json", code=1))["violations"][0]
+        self.assertEqual(found["schedule"][1:], ["n1 crashed", "n1 restarted"])
+        self.assertIn("durability: n1 has lost added{value=42}", self.lockstep("run", found["file"], code=1))
+
     def test_fuzzing(self):
         self.assertIn("findings: 0", self.lockstep("fuzz", "ledger", "--seeds", "1..20"))
 

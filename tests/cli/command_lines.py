@@ -39,6 +39,10 @@ LOCKSTEP = [
     ("shrink", "x", {
         "--out": One("x"), "--rule": One("log matching"), "--seconds": PATIENCE, "--jobs": JOBS,
         "--patience": PATIENCE, "--json": SWITCH}),
+    ("explore", "x", {
+        "--seed": One("5", "x"), "--set": Many("a=1"), "--seconds": One("5", "0"), "--memory": One("5", "0"),
+        "--jobs": JOBS, "--all": SWITCH, "--depth-first": SWITCH, "--recompute": SWITCH, "--out": One("x"),
+        "--json": SWITCH}),
     ("replay", "x", {
         "--until": One("5 s"), "--fabric": One("simgrid", "pigeons"), "--run": One("5", "-1"),
         "--jobs": JOBS, "--out": One("x"), "--diff": SWITCH, "--json": SWITCH, "--scenario": One("x"),
@@ -68,6 +72,9 @@ LOCKSTEP = [
     ("bench fuzz", "", {
         "--json": SWITCH, "--batches": One("5", "0", "100"), "--runs": One("5", "0", "1000001"),
         "--memory": SWITCH}),
+    ("bench explore", "", {
+        "--participants": One("5", "0", "10"), "--proposals": One("1", "3"), "--repeat": One("5", "0"),
+        "--json": SWITCH}),
     ("bench lamport", "", {"--json": SWITCH, "--seeds": One("5", "0", "10001")}),
     ("bench flood", "", {"--json": SWITCH, "--small": SWITCH, "--data": One("x")}),
     ("bench predict", "", {"--json": SWITCH, "--seeds": One("5", "0"), "--hours": One("5", "0")}),

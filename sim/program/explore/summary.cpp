@@ -38,6 +38,7 @@ Json search_bounds(const Scenario& scenario, const explore::Report& report) {
                           plan.runs_first ? to_text(plan.from) : "the start",
                           plan.schedule ? " and the schedule" : "", scenario.nodes, scenario.seed));
   add("ordering", scenario.network.fifo ? "FIFO on each link" : "any");
+  add("clocks", plan.frozen_clocks ? "frozen" : "each advances only when its node's timers fire");
   add("timers", comma_list(timers), cuts[Cuts::timers]);
   add("timers_wait", plan.timers_wait ? "true" : "", cuts[Cuts::timers_wait]);
   add("requests", std::to_string(plan.requests.size()));
@@ -164,9 +165,7 @@ void print_search(const Json& summary) {
     fmt::print("  {:14} {}{}\n", bound.key(), bound.value()["value"].get<std::string>(),
                cuts == 0 ? "" : fmt::format(" (cut {} moves)", cuts));
   }
-  fmt::print(
-      "  A node's clock advances only when one of its timers fires.\n"
-      "  The scenario's later faults and clients take no part.\n");
+  fmt::print("  The scenario's later faults and clients take no part.\n");
   list("checked after every step", "checked");
   list(fmt::format("checked in {} end states", count("end_states")), "checked_at_end");
   list("checked in part, so a violation may be missed", "checked_in_part");

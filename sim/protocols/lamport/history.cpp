@@ -22,10 +22,11 @@ std::string LamportWatch::history() const { return state_key(rules_, asked_); }
 // "happened-before" needs vector clocks beside the messages, which a search does not carry. The
 // first two rules are Lamport's conditions, which imply it. The remaining rules need time to pass.
 CheckedRules LamportWatch::checked_rules() const {
-  return {.inputs = CheckedRules::Inputs::step,
-          .always = {"clock goes back", "clock behind what it heard", "stamp used twice",
-                     "said before durable", "acknowledged too early", "order differs"},
-          .partly = {"message lost"}};
+  CheckedRules rules{.inputs = CheckedRules::Inputs::step,
+                     .always = {"clock goes back", "clock behind what it heard", "stamp used twice",
+                                "said before durable", "acknowledged too early", "order differs"}};
+  if (rules_.mode() == lamport::Mode::replicated) rules.partly = {"message lost"};
+  return rules;
 }
 
 }  // namespace lockstep::sim

@@ -28,6 +28,7 @@ class LamportRules {
   // Nodes are 1 .. nodes; clients are the processes behind them.
   LamportRules(std::uint32_t nodes, std::uint32_t clients, lamport::Mode mode);
 
+  [[nodiscard]] lamport::Mode mode() const { return mode_; }
   Causes& causes() { return causes_; }
 
   void started(NodeId node, const std::vector<lamport::Record>& durable, FolderId folder = {});
