@@ -76,7 +76,10 @@ std::vector<Outgoing> Coalition::alter(const Envelope& envelope, const Payload& 
   Envelope current = envelope;
   for (const Treason* treason : behaviours) {
     if (!selects(*treason, current) || !random_.chance(treason->ratio)) continue;
-    if (apply(*treason, envelope.to, out)) done_.insert(treason->kind);
+    std::uint32_t& uses = uses_[envelope.from.node][treason];
+    if (uses == treason->times || !apply(*treason, envelope.to, out)) continue;
+    ++uses;
+    done_.insert(treason->kind);
     if (out.front().kind == Outgoing::Kind::omitted) break;
     current.name = out.front().message.type;
   }

@@ -38,6 +38,8 @@ class Coalition {
   [[nodiscard]] const std::set<sim::Treason::Kind>& done() const { return done_; }
   // The fields that kept their value because the scenario's value does not fit their type.
   [[nodiscard]] const std::set<std::string>& misfits() const { return misfits_; }
+  // Counts the uses of this behaviour from zero again.
+  void renew(NodeId node, const sim::Treason& treason) { uses_[node].erase(&treason); }
 
  private:
   void remember(const std::string& key, const JsonTree& value);
@@ -57,6 +59,7 @@ class Coalition {
   std::map<std::string, std::deque<std::string>> values_;  // JSON by field name, the latest first
   std::set<sim::Treason::Kind> done_;
   std::set<std::string> misfits_;
+  std::map<NodeId, std::map<const sim::Treason*, std::uint32_t>> uses_;  // never iterated
 };
 
 }  // namespace lockstep::byzantine

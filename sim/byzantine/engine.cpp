@@ -92,6 +92,7 @@ class RunEngine final : public Engine {
     if (!declaration_.signs_lies &&
         std::none_of(does->begin(), does->end(), std::mem_fn(&Treason::needs_declaration)))
       return false;
+    for (const Treason& treason : *does) coalition_.renew(node, treason);
     traitors_.emplace(node, does);
     return true;
   }

@@ -24,7 +24,8 @@ class Adversary {
   // Which kinds of treason changed anything yet, by their place.
   using Done = std::array<bool, 5>;
 
-  Adversary(NodeId self, const std::vector<Treason>& does) : self_(self), does_(&does) {
+  Adversary(NodeId self, const std::vector<Treason>& does)
+      : self_(self), does_(&does), uses_(does.size()) {
     for (const Treason& treason : does) replays_ = replays_ || treason.kind == Kind::replay;
   }
 
@@ -41,10 +42,13 @@ class Adversary {
     out.clear();
     if (replays_) remember(message);
     out.push_back({self_, std::move(message)});
-    for (const Treason& treason : *does_) {
+    for (std::size_t i = 0; i < does_->size(); ++i) {
+      const Treason& treason = (*does_)[i];
+      if (uses_[i] == treason.times) continue;
       if (out.front().from != self_ && treason.kind == Kind::forge) continue;
       if (!concerns(treason, to, out.front().message, random)) continue;
       if (!commit(treason, to, random, out)) continue;
+      ++uses_[i];
       done[static_cast<std::size_t>(treason.kind)] = true;
       if (treason.kind == Kind::silent) {
         out.erase(out.begin());
@@ -93,6 +97,7 @@ class Adversary {
 
   NodeId self_;
   const std::vector<Treason>* does_;  // the scenario's
+  std::vector<std::uint32_t> uses_;   // of each of them
   bool replays_ = false;
   std::vector<Message> past_;
   std::size_t next_ = 0;

@@ -45,6 +45,18 @@ TEST_CASE("silence is towards whom it is meant for, and about what") {
   CHECK(sent({silent}, n3).out.size() == 1);
 }
 
+TEST_CASE("a strategy ends when it has affected enough messages") {
+  std::vector<Treason> does{treason(Kind::silent)};
+  does[0].times = 2;
+  Hand hand(n1, does);
+  Random random(1);
+  Sent sent;
+  for (const std::size_t leaving : {0U, 0U, 1U}) {
+    hand.turn(n2, VoteRefused{Term(5)}, random, sent.out, sent.done);
+    CHECK(sent.out.size() == leaving);
+  }
+}
+
 TEST_CASE("of two treasons the second sees what the first has made") {
   Treason lie = treason(Kind::lie), silent = treason(Kind::silent);
   lie.as = "vote_granted";

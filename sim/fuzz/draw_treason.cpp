@@ -35,6 +35,17 @@ bool has_inner_fields(const MessageFormat& message, const std::string& path) {
                      [&](const std::string& field) { return field.starts_with(path + "."); });
 }
 
+// A lie can turn an answer into a question, or make a peer ask again. Without a limit, that
+// exchange would never end, and a network that duplicates messages would make it grow
+// exponentially.
+Json limited(Json behaviours) {
+  constexpr int max_messages = 100;
+  for (Json& behaviour : behaviours) {
+    if (!behaviour.contains("silent")) behaviour.front()["times"] = max_messages;
+  }
+  return behaviours;
+}
+
 // Generates the behaviours of one faulty node.
 class Liar {
  public:
@@ -268,7 +279,7 @@ bool has_culprits(const Stage& stage) { return !stage.culprits.empty(); }
 Json draw_traitor(Dice& dice, const Stage& stage) {
   Liar liar(dice, stage);
   Json traitor{{"who", liar.actors()}};
-  traitor["does"] = liar.behaviours();
+  traitor["does"] = limited(liar.behaviours());
   return traitor;
 }
 
@@ -281,7 +292,7 @@ Json draw_small_changes(Dice& dice, const Stage& stage) {
   Liar liar(dice, stage);
   const Json from = liar.actors();
   Json changes = Json::array();
-  for (const Json& behaviour : liar.small_changes()) {
+  for (const Json& behaviour : limited(liar.small_changes())) {
     changes.push_back({{"from", from}});
     changes.back().update(behaviour);
   }

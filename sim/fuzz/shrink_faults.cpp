@@ -137,7 +137,7 @@ void plainer_treason(const Json& fault, std::uint32_t nodes, Candidates& out) {
     const std::string kind = does[i].begin().key();
     const Json::json_pointer place = list / i / kind;
     const Json& told = fault.at(place);
-    for (const char* key : {"to", "message", "ratio", "field"}) {
+    for (const char* key : {"to", "message", "ratio", "times", "field"}) {
       const bool needed = std::string(key) == "field" && !told.contains("as");
       if (!told.contains(key) || needed) continue;
       out.push_back(fault);

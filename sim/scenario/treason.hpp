@@ -20,6 +20,7 @@ struct Treason {
   // collude: every other faulty node sends it as well.
   enum class Kind : std::uint8_t { silent, lie, equivocate, replay, forge, collude };
   Kind kind = Kind::silent;
+  std::uint32_t times = UINT32_MAX;  // it ends when it has affected this many messages
   // Which messages: those to these nodes (none: to all), of this name (empty: of all), and of them
   // those that the ratio picks.
   std::vector<NodeId> to;

@@ -72,6 +72,12 @@ class Search(Project):
         traitor = {"who": "random", "does": [{"lie": {"field": "round", "set": [[]]}}]}
         self.simulate(nodes=4, faults=[{"at": "1 ms", "traitor": traitor}], expect={"sometimes": ["lied"]})
 
+    def test_a_lie_ends_after_its_number_of_messages(self) -> None:
+        lie = {"from": "n1", "lie": {"field": "value", "add": 1, "times": 2}}
+        self.scenario(protocol="signed_echo.py", nodes=4, duration="40 ms", rounds=[{"changes": [lie]}])
+        self.lockstep("run", "s.json", "--fabric", "loop")
+        self.assertEqual(self.read("**/trace.ndjson").count('"altered":'), 2)
+
     def test_large_searches_are_counted_but_not_run(self) -> None:
         large = (FILE, "--set", "sweep.twins.rounds=30")
         self.assertEqual(json.loads(self.lockstep("twins", *large, "--json"))["scenarios"], str(15 ** 30))
