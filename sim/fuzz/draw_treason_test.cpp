@@ -48,6 +48,16 @@ TEST_CASE("shrinking keeps enough nodes for the traitors") {
   CHECK(candidates == Candidates{four, honest_three});
 }
 
+TEST_CASE("shrinking tries each of many rare lies alone, for every message") {
+  Json scenario = Json::parse(R"({"faults": [{"crash": "n2"}, {"traitor": {"does": []}}]})");
+  Json& does = scenario["faults"][1]["traitor"]["does"];
+  for (int add = 0; add < 8; ++add) does.push_back({{"lie", {{"add", add}, {"ratio", "1/9"}}}});
+  const Candidates candidates = fewer_strategies(scenario);
+  does = Json::parse(R"([{"lie": {"add": 5, "ratio": "1/1"}}])");
+  CHECK(std::count(candidates.begin(), candidates.end(), scenario) == 1);
+  CHECK(fewer_strategies(scenario).empty());
+}
+
 TEST_CASE("removing a node renames twins and their second copies") {
   const Json before = Json::parse(R"({"nodes": 3, "twins": ["n2"],
     "rounds": [{"leader": "n1", "partition": [["n1", "n2"], ["n2'", "n3"]]}]})");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <string>
+#include <utility>
 
 #include "sim/claims/run_check.hpp"
 #include "sim/fuzz/shrink_care.hpp"
@@ -120,6 +121,7 @@ class Shrinker {
   bool leave_out() {
     bool progress = cut_short();
     progress = reduce(faults_at) || progress;
+    progress = drop_strategies() || progress;
     progress = accept_all(plainer_rounds) || progress;
     progress = script() || progress;
     progress = reduce(script_place(scenario_)) || progress;
@@ -169,6 +171,15 @@ class Shrinker {
     return progress;
   }
 
+  // Tries other seeds at once, because a long list of strategies slows down all later steps.
+  bool drop_strategies() {
+    const bool progress = accept_all(fewer_strategies);
+    const std::uint64_t seeds = std::exchange(seeds_, other_seeds);
+    const bool more = seeds == 0 && accept_all(fewer_strategies);
+    seeds_ = seeds;
+    return progress || more;
+  }
+
   bool cut_short() {
     if (recovery_) return false;
     const auto seen = trial_.look(scenario_);
@@ -216,7 +227,7 @@ std::vector<std::vector<Json>> simpler(const Json& scenario, const std::optional
   add(script ? Candidates{*script} : Candidates());
   add_without(script_place(scenario));
   for (const auto& edit : {fewer_nodes, fewer_clients, fewer_keys, joined_faults, plainer_faults,
-                           plainer_script, plainer_rounds, rounder})
+                           plainer_script, plainer_rounds, fewer_strategies, rounder})
     add(edit(scenario));
   return steps;
 }

@@ -123,12 +123,6 @@ void without_options(const Json& fault, const std::string& action, Candidates& o
 void plainer_treason(const Json& fault, std::uint32_t nodes, Candidates& out) {
   const Json::json_pointer list("/traitor/does");
   const Json& does = fault.at(list);
-  // One strategy alone and for every message, which does not depend on the random numbers.
-  for (std::size_t i = 0; does.size() > 2 && i < does.size(); ++i) {
-    out.push_back(fault);
-    out.back()[list] = Json::array({does[i]});
-    out.back()[list][0].front().erase("ratio");
-  }
   for (std::size_t i = does.size(); does.size() > 1 && i > 0; --i) {
     out.push_back(fault);
     out.back()[list].erase(i - 1);

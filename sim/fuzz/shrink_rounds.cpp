@@ -84,6 +84,24 @@ void add_other_repetitions(const Json& scenario, std::size_t i, Candidates& out)
   }
 }
 
+// Removing a strategy changes the random numbers of the others. One that remains alone is therefore
+// made to apply more often.
+Candidates shorter_strategy_lists(const Json::array_t& does) {
+  Candidates lists;
+  for (const char* ratio : {"1/1", "1/3"}) {
+    for (const Json& one : does) lists.emplace_back(Json::array({one}))[0].front()["ratio"] = ratio;
+  }
+  for (const std::ptrdiff_t parts : {2, 4}) {
+    for (std::ptrdiff_t part = 0; part < parts; ++part) {
+      Json::array_t rest = does;
+      rest.erase(rest.begin() + std::ssize(does) * part / parts,
+                 rest.begin() + std::ssize(does) * (part + 1) / parts);
+      lists.emplace_back(std::move(rest));
+    }
+  }
+  return lists;
+}
+
 std::uint32_t needed_requests(const Scenario& scenario) {
   const auto& declared = scenario.format->byzantine;
   if (!declared || declared->progress != byzantine::Progress::once) return 0;
@@ -151,6 +169,17 @@ Candidates plainer_rounds(const Json& scenario) {
   return out;
 }
 
+Candidates fewer_strategies(const Json& scenario) {
+  Candidates out;
+  for (std::size_t i = scenario.value("faults", Json::array()).size(); i-- > 0;) {
+    const auto place = Json::json_pointer("/faults") / i / "traitor" / "does";
+    if (!scenario.contains(place) || scenario[place].size() <= 3) continue;
+    for (Json& list : shorter_strategy_lists(scenario[place].get_ref<const Json::array_t&>()))
+      out.emplace_back(scenario)[place] = std::move(list);
+  }
+  return out;
+}
+
 std::uint64_t count_rounds(const Json& scenario) {
   std::uint64_t count = 0;
   for (const Json& round : scenario.value("rounds", Json::array())) count += repetitions(round);
@@ -161,6 +190,8 @@ void keep_fair(Candidates& candidates, const Json& original) {
   const auto before = candidates.empty() ? std::nullopt : demands_of(original);
   if (!before) return;
   std::erase_if(candidates, [&](const Json& candidate) {
+    const bool same_size = candidate.value("nodes", Json()) == original.value("nodes", Json());
+    if (same_size && !before->progress) return false;  // no step adds a traitor
     const auto after = demands_of(candidate);
     if (!after || after->excess_traitors > before->excess_traitors) return true;
     if (!before->progress) return false;

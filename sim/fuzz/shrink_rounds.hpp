@@ -7,6 +7,8 @@ namespace lockstep::sim {
 
 // With fewer twins or rounds, or with less happening in one round.
 [[nodiscard]] Candidates plainer_rounds(const Json& scenario);
+// With far fewer strategies of a traitor that has more than three.
+[[nodiscard]] Candidates fewer_strategies(const Json& scenario);
 // The number of listed rounds, with their repetitions.
 [[nodiscard]] std::uint64_t count_rounds(const Json& scenario);
 

@@ -65,7 +65,7 @@ std::string TwinsRuns::save_findings(const std::string& runs,
   while (std::getline(lines, line)) {
     const auto cells = csv_fields(line);
     if (cells.at(broke).empty()) continue;
-    Cause& cause = causes[shape_of(cells[broke])];
+    Cause& cause = causes[shape_of(cells[broke].substr(0, cells[broke].find(';')))];
     if (++cause.runs > max_files) continue;
     const auto path = folder / "findings" / fmt::format("run-{}.json", cells.front());
     if (cause.runs == 1) cause.first_file = path.string();
