@@ -188,7 +188,7 @@ void leave_core(Sketch& sketch, const Attacks& attacks, Phase& phase) {
 }
 
 void undo(Sketch& sketch, Phase& phase) {
-  const bool late_copies = sketch.scenario["network"].contains("duplicate_by");
+  const bool late_copies = sketch.scenario.value("network", Json()).contains("duplicate_by");
   if (late_copies && sketch.dice.one_in(2)) {
     // Who comes back catches up while what was said long ago is still heard.
     add_at(phase, sketch.calm, "restart", "all");

@@ -254,7 +254,8 @@ const FaultKind* find_kind(const Attacks& attacks, std::string_view name) {
 }
 
 bool survives_treason(const Attacks& attacks) {
-  return find_kind(attacks, "traitor") != nullptr || find_kind(attacks, "twins") != nullptr;
+  return std::any_of(attacks.survives.begin(), attacks.survives.end(),
+                     [](const FaultKind& kind) { return kind.fits == has_culprits; });
 }
 
 void draw_culprits(Dice& dice, Stage& stage) {

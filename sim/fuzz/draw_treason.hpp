@@ -17,6 +17,7 @@ namespace lockstep::sim {
 
 // Null if the protocol does not list the fault.
 [[nodiscard]] const FaultKind* find_kind(const Attacks& attacks, std::string_view name);
+// False for a protocol that generates its own harmless traitors, such as Raft's silent ones.
 [[nodiscard]] bool survives_treason(const Attacks& attacks);
 
 // Chooses as many faulty nodes as the protocol tolerates. No other node becomes a traitor or a

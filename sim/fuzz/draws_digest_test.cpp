@@ -56,7 +56,7 @@ TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
       {"raft", {"d57e182bb32ae9cb", "33e0a3ecf97b9645", "70b54d1f92029ea4", "74300eac41912f88"}},
       {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "748b5e6a305b50a9"}},
       {"advanced_bully",
-       {"3d83ce4abe797dfe", "1b4bca48c1e76517", "40de28df565896c2", "4016781eccd612f0"}},
+       {"ae7411e722667ff5", "42689e970eb58f3b", "5b3969ec080a85fb", "bccdf627a73317d1"}},
       {"lamport", {"d6114acad0303fb8", "e34596ee1259a5f5", "6c80b621466b22cb", "7f18ab20e30cba1e"}},
       {"flood", {"ff811b950e165032", "a705e37edcd386c3", "1ea624bc872b5248", "20793f41c1f61727"}},
   };
