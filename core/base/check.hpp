@@ -14,12 +14,14 @@ struct CheckFailed : std::logic_error {
   using std::logic_error::logic_error;
 };
 
-[[noreturn]] inline void check_failed(const char* file, int line, const char* claim) {
+[[noreturn, gnu::cold, gnu::noinline]] inline void check_failed(const char* file, int line,
+                                                                const char* claim) {
   throw CheckFailed(std::string(file) + ":" + std::to_string(line) + ": " + claim);
 }
 
-inline void check(bool holds, const char* claim, const char* file = __builtin_FILE(),
-                  int line = __builtin_LINE()) {
+[[gnu::always_inline]] inline void check(bool holds, const char* claim,
+                                         const char* file = __builtin_FILE(),
+                                         int line = __builtin_LINE()) {
   if (!holds) [[unlikely]]
     check_failed(file, line, claim);
 }

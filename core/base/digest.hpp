@@ -21,6 +21,7 @@
 #include "core/base/ratio.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "core/base/visit.hpp"
 
 namespace lockstep {
 
@@ -31,14 +32,7 @@ class Digest {
   constexpr void word(std::uint64_t value) {
     state_ = std::rotl(state_ ^ (value * 0x9E3779B97F4A7C15u), 29) * 0xBF58476D1CE4E5B9u;
   }
-  void bytes(std::string_view text) {
-    word(text.size());
-    while (text.size() >= 8) {
-      word(little_endian(text.data(), 8));
-      text.remove_prefix(8);
-    }
-    if (!text.empty()) word(little_endian(text.data(), text.size()));
-  }
+  void bytes(std::string_view text) { *this = with_bytes(*this, text); }
   [[nodiscard]] constexpr std::uint64_t value() const {
     std::uint64_t mixed = state_ ^ (state_ >> 30);
     mixed *= 0x94D049BB133111EBu;
@@ -49,10 +43,20 @@ class Digest {
  private:
   static_assert(std::endian::native == std::endian::little,
                 "a big-endian port swaps the bytes here");
-  static std::uint64_t little_endian(const char* from, std::size_t count) {
-    std::uint64_t value = 0;
-    std::memcpy(&value, from, count);
-    return value;
+  // Takes and returns the digest by value, which keeps it in a register.
+  [[gnu::noinline]] static Digest with_bytes(Digest digest, std::string_view text) {
+    digest.word(text.size());
+    for (; text.size() >= 8; text.remove_prefix(8)) {
+      std::uint64_t value = 0;
+      std::memcpy(&value, text.data(), 8);
+      digest.word(value);
+    }
+    if (text.empty()) return digest;
+    std::uint64_t rest = 0;
+    for (std::size_t i = text.size(); i-- > 0;)
+      rest = (rest << 8) | static_cast<unsigned char>(text[i]);
+    digest.word(rest);
+    return digest;
   }
   std::uint64_t state_ = 0x2545F4914F6CDD1Du;
 };
@@ -84,7 +88,7 @@ void fold(Digest& digest, const T& value);
 template <Variant T>
 void fold(Digest& digest, const T& value);
 template <class T>
-void fold(Digest& digest, const std::vector<T>& values);
+[[gnu::always_inline]] inline void fold(Digest& digest, const std::vector<T>& values);
 template <class T>
 void fold(Digest& digest, const std::optional<T>& value);
 template <class K, class V>
@@ -101,7 +105,7 @@ void fold(Digest& digest, const std::optional<T>& value) {
   if (value) fold(digest, *value);
 }
 template <class T>
-void fold(Digest& digest, const std::vector<T>& values) {
+[[gnu::always_inline]] inline void fold(Digest& digest, const std::vector<T>& values) {
   digest.word(values.size());
   for (const T& value : values) fold(digest, value);
 }
@@ -114,10 +118,18 @@ template <Described T>
 void fold(Digest& digest, const T& value) {
   T::fields(value, [&digest](std::string_view, const auto& field) { fold(digest, field); });
 }
+namespace detail {
+// One function for each variant, in which the digest stays in a register.
+template <Variant T>
+[[gnu::noinline, gnu::flatten]] Digest with_variant(Digest digest, const T& value) {
+  digest.word(value.index());
+  visit_inline([&digest](const auto& alternative) { fold(digest, alternative); }, value);
+  return digest;
+}
+}  // namespace detail
 template <Variant T>
 void fold(Digest& digest, const T& value) {
-  digest.word(value.index());
-  std::visit([&digest](const auto& alternative) { fold(digest, alternative); }, value);
+  digest = detail::with_variant(digest, value);
 }
 
 }  // namespace lockstep

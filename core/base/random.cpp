@@ -34,18 +34,18 @@ constexpr std::uint64_t log2_by_squaring(std::uint64_t m) {
   return result;
 }
 
+// The square root, rounded down, by Newton's method from above.
 constexpr std::uint64_t root(Wide square) {
-  std::uint64_t low = 0;
-  std::uint64_t high = ~std::uint64_t{0};
-  while (low < high) {
-    const std::uint64_t middle = high - (high - low) / 2;
-    if (Wide{middle} * middle <= square) {
-      low = middle;
-    } else {
-      high = middle - 1;
-    }
+  if (square == 0) return 0;
+  const auto high = static_cast<std::uint64_t>(square >> 64);
+  const auto bits =
+      high != 0 ? 64 + std::bit_width(high) : std::bit_width(static_cast<std::uint64_t>(square));
+  Wide estimate = Wide{1} << ((bits + 1) / 2);
+  for (;;) {
+    const Wide better = (estimate + square / estimate) / 2;
+    if (better >= estimate) return static_cast<std::uint64_t>(estimate);
+    estimate = better;
   }
-  return low;
 }
 
 // log2(1 + i / 1024) in units of 2^-32.
@@ -89,6 +89,10 @@ std::uint64_t interpolate(const std::array<std::uint64_t, table_size>& table,
   return table[slot] + (((table[slot + 1] - table[slot]) * rest) >> rest_bits);
 }
 
+[[gnu::noinline]] std::uint64_t draw_again(Random& random, std::uint64_t bound) {
+  return random.below(bound);
+}
+
 }  // namespace
 
 std::uint64_t mix_seed(std::uint64_t a, std::uint64_t b) {
@@ -113,21 +117,16 @@ std::uint64_t Random::next() {
   return result;
 }
 
-std::uint64_t Random::below(std::uint64_t bound) {
+[[gnu::flatten]] std::uint64_t Random::below(std::uint64_t bound) {
   check(bound > 0, "a draw below 0 has no value");
-  Wide product = Wide{next()} * bound;
-  auto low = static_cast<std::uint64_t>(product);
-  if (low < bound) {
-    const std::uint64_t uneven = -bound % bound;
-    while (low < uneven) {
-      product = Wide{next()} * bound;
-      low = static_cast<std::uint64_t>(product);
-    }
-  }
+  const Wide product = Wide{next()} * bound;
+  const auto low = static_cast<std::uint64_t>(product);
+  if (low < bound && low < -bound % bound) [[unlikely]]
+    return draw_again(*this, bound);
   return static_cast<std::uint64_t>(product >> 64);
 }
 
-std::int64_t Random::between(std::int64_t low, std::int64_t high) {
+[[gnu::flatten]] std::int64_t Random::between(std::int64_t low, std::int64_t high) {
   check(low <= high, "a range starts before it ends");
   const std::uint64_t width = static_cast<std::uint64_t>(high) - static_cast<std::uint64_t>(low);
   const std::uint64_t offset = width == ~std::uint64_t{0} ? next() : below(width + 1);

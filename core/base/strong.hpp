@@ -22,6 +22,11 @@ class Strong {
     return *this;
   }
   friend constexpr auto operator<=>(Strong, Strong) = default;
+  // g++ 12 makes slower code if it derives these from <=>.
+  friend constexpr bool operator<(Strong a, Strong b) { return a.value_ < b.value_; }
+  friend constexpr bool operator<=(Strong a, Strong b) { return a.value_ <= b.value_; }
+  friend constexpr bool operator>(Strong a, Strong b) { return a.value_ > b.value_; }
+  friend constexpr bool operator>=(Strong a, Strong b) { return a.value_ >= b.value_; }
 
  private:
   Rep value_ = 0;

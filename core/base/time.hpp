@@ -22,6 +22,11 @@ class Duration {
   [[nodiscard]] constexpr double seconds() const { return static_cast<double>(ns_) / 1e9; }
 
   friend constexpr auto operator<=>(Duration, Duration) = default;
+  // g++ 12 makes slower code if it derives these from <=>.
+  friend constexpr bool operator<(Duration a, Duration b) { return a.ns_ < b.ns_; }
+  friend constexpr bool operator<=(Duration a, Duration b) { return a.ns_ <= b.ns_; }
+  friend constexpr bool operator>(Duration a, Duration b) { return a.ns_ > b.ns_; }
+  friend constexpr bool operator>=(Duration a, Duration b) { return a.ns_ >= b.ns_; }
   friend constexpr Duration operator+(Duration a, Duration b) { return Duration(a.ns_ + b.ns_); }
   friend constexpr Duration operator-(Duration a, Duration b) { return Duration(a.ns_ - b.ns_); }
   friend constexpr Duration operator*(Duration a, std::int64_t k) { return Duration(a.ns_ * k); }
@@ -39,6 +44,11 @@ class Instant {
   [[nodiscard]] constexpr Duration since_start() const { return Duration(ns_); }
 
   friend constexpr auto operator<=>(Instant, Instant) = default;
+  // g++ 12 makes slower code if it derives these from <=>.
+  friend constexpr bool operator<(Instant a, Instant b) { return a.ns_ < b.ns_; }
+  friend constexpr bool operator<=(Instant a, Instant b) { return a.ns_ <= b.ns_; }
+  friend constexpr bool operator>(Instant a, Instant b) { return a.ns_ > b.ns_; }
+  friend constexpr bool operator>=(Instant a, Instant b) { return a.ns_ >= b.ns_; }
   friend constexpr Instant operator+(Instant t, Duration d) { return Instant(t.ns_ + d.ns()); }
   friend constexpr Instant operator-(Instant t, Duration d) { return Instant(t.ns_ - d.ns()); }
   friend constexpr Duration operator-(Instant a, Instant b) { return Duration(a.ns_ - b.ns_); }
