@@ -153,3 +153,26 @@ TEST_CASE("an encoding is appended behind what is there, and decoding reuses its
   CHECK(message == raft::Message(raft::VoteGranted{raft::Term(3)}));
   CHECK_FALSE(wire::decode_into(out, message));
 }
+
+TEST_CASE("a writer hands over the same bytes on both sides of its buffer's end") {
+  for (std::size_t size = 980; size < 1040; ++size) {
+    const std::pair value(std::string(size, 'x'), std::vector<std::uint64_t>{1, ~0ull, 2, 300});
+    std::string overflow;
+    wire::Writer writer(overflow);
+    writer.put(value);
+    CHECK(writer.take() == encoded(value));
+    goes_round(value);
+  }
+}
+
+TEST_CASE("equal bytes that are decoded in a row share their memory") {
+  const std::vector<Bytes> sent{"same", "same", "else", ""};
+  const std::string input = encoded(sent);
+  Bytes latest;
+  wire::Reader reader(input, latest);
+  std::vector<Bytes> received;
+  reader.get(received);
+  REQUIRE(received == sent);
+  CHECK(static_cast<const void*>(received[0].view().data()) ==
+        static_cast<const void*>(received[1].view().data()));
+}

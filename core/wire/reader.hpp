@@ -11,9 +11,11 @@
 #include <cstring>
 #include <iterator>
 #include <limits>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -32,6 +34,9 @@ class Reader {
  public:
   // `keeps`: elements and alternatives that are there are written over, and not made anew.
   explicit Reader(std::string_view bytes, bool keeps = false) : source_(bytes), keeps_(keeps) {}
+  // `latest` remembers the last Bytes that were decoded. Equal ones, as in the messages of a
+  // broadcast, share its memory.
+  Reader(std::string_view bytes, Bytes& latest) : source_(bytes), latest_(&latest) {}
 
   // Everything was well formed and the input is used up.
   [[nodiscard]] bool complete() const { return source_.complete(); }
@@ -65,15 +70,26 @@ class Reader {
       source_.fail();
     }
   }
-  void get(std::string& value) { value.assign(source_.take(source_.count())); }
-  void get(Bytes& value) { value = Bytes(source_.take(source_.count())); }
+  [[gnu::noinline, gnu::flatten]] void get(std::string& value) {
+    value.clear();
+    value.append(source_.take(source_.count()));
+  }
+  [[gnu::noinline]] void get(Bytes& value) {
+    const std::string_view content = source_.take(source_.count());
+    if (latest_ == nullptr) {
+      value = Bytes(content);
+      return;
+    }
+    if (latest_->view() != content) *latest_ = Bytes(content);
+    value = *latest_;
+  }
   template <class A, class B>
   void get(std::pair<A, B>& value) {
     get(value.first);
     get(value.second);
   }
   template <class T>
-  void get(std::optional<T>& value) {
+  [[gnu::noinline]] void get(std::optional<T>& value) {
     value.reset();
     if (source_.varint(1) != 0) get(value.emplace());
   }
@@ -90,13 +106,10 @@ class Reader {
   template <class T>
   void get(std::vector<T>& values) {
     const std::size_t size = source_.count();
-    if (!keeps_ || values.size() > size) values.clear();
-    values.reserve(size);
-    for (std::size_t i = 0; i < size && source_.good(); ++i)
-      element(i < values.size() ? values[i] : values.emplace_back());
+    if (size != 0 || !values.empty()) elements(values, size);
   }
   template <class K, class V>
-  void get(FlatMap<K, V>& map) {
+  [[gnu::noinline]] void get(FlatMap<K, V>& map) {
     map.clear();
     const std::size_t size = source_.count();
     for (std::size_t i = 0; i < size && source_.good(); ++i) {
@@ -107,7 +120,7 @@ class Reader {
     }
   }
   template <Described T>
-  void get(T& value) {
+  [[gnu::flatten]] void get(T& value) {
     T::fields(value, [this](std::string_view, auto& field) { this->get(field); });
   }
   template <Variant T>
@@ -118,14 +131,29 @@ class Reader {
  private:
   // Not inline, so that a variant can be instantiated once (core/wire/instantiate.hpp).
   template <class T>
-  void get_variant(T& value);
+  [[gnu::noinline]] void get_variant(T& value);
   template <class T, std::size_t... Is>
-  void alternative(T& value, std::size_t index, std::index_sequence<Is...>) {
+  [[gnu::always_inline]] void alternative(T& value, std::size_t index, std::index_sequence<Is...>) {
     (void)((index == Is && (get(held<Is>(value)), true)) || ...);
   }
   template <std::size_t I, class T>
-  auto& held(T& value) {
-    return keeps_ && value.index() == I ? *std::get_if<I>(&value) : value.template emplace<I>();
+  [[gnu::always_inline]] auto& held(T& value) {
+    if (keeps_ && value.index() == I) return *std::get_if<I>(&value);
+    if constexpr (std::is_trivially_destructible_v<std::variant_alternative_t<0, T>> &&
+                  std::is_nothrow_default_constructible_v<std::variant_alternative_t<I, T>>) {
+      // A new variant has nothing to destroy, which emplace() finds out by an indirect call.
+      if (value.index() != 0) std::destroy_at(&value);
+      return *std::get_if<I>(std::construct_at(&value, std::in_place_index<I>));
+    } else {
+      return value.template emplace<I>();
+    }
+  }
+  template <class T>
+  [[gnu::noinline]] void elements(std::vector<T>& values, std::size_t size) {
+    if (!keeps_ || values.size() > size) values.clear();
+    values.reserve(size);
+    for (std::size_t i = 0; i < size && source_.good(); ++i)
+      element(i < values.size() ? values[i] : values.emplace_back());
   }
   // One that takes no bytes by itself stands as a byte 0.
   template <class T>
@@ -141,7 +169,8 @@ class Reader {
   }
 
   Source source_;
-  bool keeps_;
+  bool keeps_ = false;
+  Bytes* latest_ = nullptr;
 };
 
 template <class T>

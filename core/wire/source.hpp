@@ -61,6 +61,10 @@ class Source {
  private:
   // Out of line, so that the short way is small enough to be inlined.
   [[gnu::noinline]] std::uint64_t long_varint() {
+    if (left() >= 2 && static_cast<signed char>(at_[1]) > 0) {
+      at_ += 2;
+      return static_cast<std::uint64_t>((at_[-2] & 0x7F) | (at_[-1] << 7));
+    }
     std::uint64_t value = 0;
     for (unsigned shift = 0; shift < 64 && at_ != end_; shift += 7) {
       const auto byte = static_cast<unsigned char>(*at_++);

@@ -22,6 +22,7 @@
 #include "core/base/ratio.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "core/base/visit.hpp"
 
 namespace lockstep::wire {
 
@@ -30,15 +31,26 @@ class Writer {
   explicit Writer(std::string& out) : out_(out) {}
   Writer(const Writer&) = delete;
   Writer& operator=(const Writer&) = delete;
-  ~Writer() { flush(); }
+  ~Writer() {
+    if (at_ != buffer_.data()) flush();
+  }
 
-  void varint(std::uint64_t value) {
-    make_room();
-    while (value >= 0x80) {
-      *at_++ = static_cast<char>(value | 0x80);
-      value >>= 7;
+  // Ends the writing and returns the bytes. Short encodings never reach the string, so the view is
+  // valid only while this writer lives. REQUIRES: the string was empty.
+  [[nodiscard]] std::string_view take() {
+    if (out_.empty()) return {buffer_.data(), std::exchange(at_, buffer_.data())};
+    flush();
+    return out_;
+  }
+
+  [[gnu::always_inline]] void varint(std::uint64_t value) {
+    char* at = at_;  // a local, because a store through a char* could change at_
+    if (value < 0x80 && at < limit()) {
+      *at++ = static_cast<char>(value);
+    } else {
+      at = long_varint(at, value);
     }
-    *at_++ = static_cast<char>(value);
+    at_ = at;
   }
 
   void put(bool value) { varint(value ? 1 : 0); }
@@ -94,7 +106,7 @@ class Writer {
   template <class T>
   void put(const std::vector<T>& values) {
     varint(values.size());
-    for (const T& value : values) element(value);
+    if (!values.empty()) elements(values);
   }
   template <class K, class V>
   void put(const FlatMap<K, V>& map) {
@@ -102,7 +114,7 @@ class Writer {
     for (const auto& item : map) element(item);
   }
   template <Described T>
-  void put(const T& value) {
+  [[gnu::flatten]] void put(const T& value) {
     T::fields(value, [this](std::string_view, const auto& field) { this->put(field); });
   }
   template <Variant T>
@@ -113,18 +125,28 @@ class Writer {
  private:
   // Not inline, so that a variant can be instantiated once (core/wire/instantiate.hpp).
   template <class T>
-  void put_variant(const T& value);
+  [[gnu::noinline]] void put_variant(const T& value);
 
   static constexpr std::size_t longest_varint = 10;
 
+  template <class T>
+  [[gnu::noinline, gnu::flatten]] void elements(const std::vector<T>& values) {
+    for (const T& value : values) element(value);
+  }
   template <class T>
   void element(const T& value) {
     const std::size_t before = written();
     put(value);
     if (written() == before) varint(0);
   }
-  void bytes(std::string_view text) {
-    if (text.size() > static_cast<std::size_t>(end() - at_)) {
+  // The buffer always has room for one varint, so the rare flush is a tail call.
+  [[gnu::noinline]] char* long_varint(char* at, std::uint64_t value) {
+    for (; value >= 0x80; value >>= 7) *at++ = static_cast<char>(value | 0x80);
+    *at++ = static_cast<char>(value);
+    return at > limit() ? flush_until(at) : at;
+  }
+  [[gnu::noinline]] void bytes(std::string_view text) {
+    if (text.size() > static_cast<std::size_t>(limit() - at_)) {
       flush();
       out_.append(text);
     } else if (!text.empty()) {
@@ -132,18 +154,15 @@ class Writer {
       at_ += text.size();
     }
   }
-  void make_room() {
-    if (static_cast<std::size_t>(end() - at_) < longest_varint) [[unlikely]]
-      flush();
-  }
-  [[gnu::noinline]] void flush() {
-    out_.append(buffer_.data(), static_cast<std::size_t>(at_ - buffer_.data()));
-    at_ = buffer_.data();
+  void flush() { at_ = flush_until(at_); }
+  [[gnu::noinline, gnu::flatten]] char* flush_until(const char* at) {
+    out_.append(buffer_.data(), static_cast<std::size_t>(at - buffer_.data()));
+    return buffer_.data();
   }
   [[nodiscard]] std::size_t written() const {
     return out_.size() + static_cast<std::size_t>(at_ - buffer_.data());
   }
-  [[nodiscard]] const char* end() const { return buffer_.data() + buffer_.size(); }
+  [[nodiscard]] const char* limit() const { return &buffer_[buffer_.size() - longest_varint]; }
 
   std::string& out_;
   std::array<char, 1024> buffer_;
@@ -153,7 +172,7 @@ class Writer {
 template <class T>
 void Writer::put_variant(const T& value) {
   varint(value.index());
-  std::visit([this](const auto& alternative) { this->put(alternative); }, value);
+  visit_inline([this](const auto& alternative) { this->put(alternative); }, value);
 }
 
 }  // namespace lockstep::wire
