@@ -4,17 +4,17 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/base/emit.hpp"
 #include "core/base/in_place.hpp"
 #include "core/base/overloaded.hpp"
+#include "core/base/visit.hpp"
 #include "core/kv/store.hpp"
 
 namespace lockstep::kv {
 namespace {
 
 void answer(Client::Out& out, RequestId id, ClientReply&& reply) {
-  out.emplace_back(std::in_place_type<Answer<ClientReply>>, InPlace([&] {
-                     return Answer<ClientReply>{id, std::move(reply)};
-                   }));
+  emit(out, [&] { return Answer<ClientReply>{id, std::move(reply)}; });
 }
 
 // How much longer than attempt_timeout a request may take because of what it carries. Asked again
@@ -39,12 +39,7 @@ Client::Client(NodeId self, std::vector<NodeId> servers, ClientConfig config, st
 
 void Client::step(Instant now, const Event<Alphabet>& event, Out& out) {
   const Turn turn{now, out};
-  std::visit(Overloaded{[&](const Requested<Operation>& e) {
-                          queue_.emplace_back(InPlace([&] {
-                            return Queued{e.id, e.request, now + config_.timeout};
-                          }));
-                          wake_by(turn, queue_.back().deadline);
-                        },
+  std::visit(Overloaded{[&](const Requested<Operation>& e) { accept(turn, e.id, e.request); },
                         [&](const Received<Alphabet::Message>& e) {
                           if (const auto* reply = std::get_if<kv::Reply>(&e.message)) {
                             hear(turn, e.from, *reply);
@@ -74,7 +69,7 @@ void Client::step_consuming(Instant now, Event<Alphabet>& event, Out& out) {
 // Replies. Any of them may be late or double: what nobody waits for is ignored.
 
 void Client::hear(Turn turn, NodeId from, const kv::Reply& reply) {
-  std::visit(
+  visit_inline(
       Overloaded{[&](const Completed& e) { completed(turn, e.serial, Result(e.result)); },
                  [&](const SessionOpened& e) { opened(turn, e.session); },
                  [&](const NotLeader& e) {
@@ -101,7 +96,8 @@ void Client::completed(Turn turn, Serial serial, Result&& result) {
   Slot* const slot = slot_of(serial);
   if (slot == nullptr) return;
   if (!is_read(slot->operation)) used_ = turn.now;
-  close(turn, *slot, Finished{std::move(result)});
+  const auto finish = [&] { return Finished{std::move(result)}; };
+  close(turn, *slot, ClientReply(std::in_place_type<Finished>, InPlace(finish)));
 }
 
 void Client::refused(Turn turn, NodeId from, Serial serial, NodeId hint, bool elsewhere) {
@@ -264,16 +260,29 @@ void Client::leave_idle_session(Instant now) {
     expired_ = std::exchange(session_, SessionId{});
 }
 
+bool Client::may_start() const {
+  return started_ < config_.pipeline && window_.size() < widest_window;
+}
+
+template <class Given>
+void Client::start(Turn turn, RequestId id, Given&& operation, Instant deadline) {
+  leave_idle_session(turn.now);
+  window_.emplace_back(id, std::forward<Given>(operation), deadline);
+  ++started_;
+  attempt(turn, serial_at(window_.size() - 1));
+}
+
+void Client::accept(Turn turn, RequestId id, const Operation& operation) {
+  const Instant deadline = turn.now + config_.timeout;
+  wake_by(turn, deadline);
+  if (queue_.empty() && may_start()) return start(turn, id, operation, deadline);
+  queue_.emplace_back(InPlace([&] { return Queued{id, operation, deadline}; }));
+}
+
 void Client::start_queued(Turn turn) {
-  while (!queue_.empty() && started_ < config_.pipeline && window_.size() < widest_window) {
-    leave_idle_session(turn.now);
+  for (; !queue_.empty() && may_start(); queue_.pop_front()) {
     Queued& next = queue_.front();
-    window_.emplace_back(InPlace([&] {
-      return Slot{next.id, std::move(next.operation), next.deadline, {}};
-    }));
-    queue_.pop_front();
-    ++started_;
-    attempt(turn, serial_at(window_.size() - 1));
+    start(turn, next.id, std::move(next.operation), next.deadline);
   }
 }
 
@@ -295,11 +304,10 @@ void Client::send(Turn turn, Attempts& attempts, Wish wish) {
   attempts.asked = turn.now;
   attempts.due = turn.now + config_.attempt_timeout;
   if constexpr (std::is_same_v<Wish, ClientRequest>) attempts.due = attempts.due + allowance(wish);
-  turn.out.emplace_back(std::in_place_type<Send<Alphabet::Message>>, InPlace([&] {
-                          return Send<Alphabet::Message>{
-                              attempts.at,
-                              Alphabet::Message(std::in_place_type<kv::Request>, std::move(wish))};
-                        }));
+  emit(turn.out, [&] {
+    return Send<Alphabet::Message>{
+        attempts.at, Alphabet::Message(std::in_place_type<kv::Request>, std::move(wish))};
+  });
   wake_by(turn, attempts.due);
 }
 

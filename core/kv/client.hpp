@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -72,6 +73,9 @@ class Client {
     friend bool operator==(const Queued&, const Queued&) = default;
   };
   struct Slot {
+    template <class Given>
+    Slot(RequestId request, Given&& given, Instant until)
+        : id(request), operation(std::forward<Given>(given)), deadline(until) {}
     RequestId id;
     Operation operation;
     Instant deadline;
@@ -97,6 +101,10 @@ class Client {
   void expired(Turn turn, SessionId session);
   void fire(Turn turn);
   void wake_for_first_due(Turn turn);
+  void accept(Turn turn, RequestId id, const Operation& operation);
+  [[nodiscard]] bool may_start() const;
+  template <class Given>
+  void start(Turn turn, RequestId id, Given&& operation, Instant deadline);
   void start_queued(Turn turn);
   void leave_idle_session(Instant now);
   void attempt(Turn turn, Serial serial);

@@ -5,8 +5,10 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/base/emit.hpp"
 #include "core/base/in_place.hpp"
 #include "core/base/overloaded.hpp"
+#include "core/base/visit.hpp"
 #include "core/raft/awaited.hpp"
 #include "core/wire/codec.hpp"
 
@@ -24,15 +26,27 @@ raft::Config raft_config(const Config& config) {
 }
 
 void answer(Replica::Out& out, RequestId id, Reply&& reply) {
-  out.emplace_back(std::in_place_type<Answer<Reply>>, InPlace([&] {
-                     return Answer<Reply>{id, std::move(reply)};
-                   }));
+  emit(out, [&] { return Answer<Reply>{id, std::move(reply)}; });
+}
+
+// Moving the alternative is cheaper than moving the variant.
+void forward_message(Send<raft::Message>& send, Replica::Out& out) {
+  const auto pass = [&](auto& message) {
+    emit(out, [&] { return Send<raft::Message>{send.to, std::move(message)}; });
+  };
+  if (auto* append = std::get_if<raft::AppendEntries>(&send.message)) return pass(*append);
+  if (auto* accepted = std::get_if<raft::AppendAccepted>(&send.message)) return pass(*accepted);
+  pass(send.message);
+}
+
+[[gnu::noinline]] bool holds_store(const raft::SnapshotPart& part) {
+  return wire::decode<std::vector<Saved>>(part.state.view()).has_value();
 }
 
 // What Raft takes for the state of a store is one.
 bool is_sane(const raft::Message& message) {
   const raft::SnapshotPart* const part = raft::part_in(message);
-  return part == nullptr || wire::decode<std::vector<Saved>>(part->state.view()).has_value();
+  return part == nullptr || holds_store(*part);
 }
 
 bool restore(Store& store, std::string_view bytes) {
@@ -61,7 +75,7 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
   const bool was_applied = applied_ == raft_.commit();
   const raft::LogIndex last = raft_.log().last_index();
   if (backup_ && now >= backup_->asked + backup_patience) end_backup();
-  std::visit(
+  visit_inline(
       Overloaded{[&](const Received<raft::Message>& e) {
                    if (is_sane(e.message)) raft_.receive(now, e.from, e.message, said_);
                  },
@@ -114,8 +128,8 @@ void Replica::ask(Instant now, RequestId id, const Request& request, Out& out) {
       raft_.request(now, RequestId{}, wish, said_);
     return !is_client;
   };
-  if (std::visit(pass_on, request)) return;
   const auto* const asked = std::get_if<ClientRequest>(&request);
+  if (asked == nullptr && std::visit(pass_on, request)) return;
   const Serial serial = asked != nullptr ? asked->serial : Serial{};
   if (!leads()) return answer(out, id, NotLeader{serial, raft_.leader()});
   // An action stands behind the beginning of revisions in the log, or reads behind it.
@@ -149,7 +163,9 @@ void Replica::hand_over(Instant now, RequestId id, const HandoverStep& step, Out
 
 Reply Replica::reply_to_read(Serial serial, const Operation& read) const {
   if (state_.has_handed_over(read)) return Busy{serial};
-  return Completed{serial, look(read)};
+  return Reply(std::in_place_type<Completed>, InPlace([&] {
+                 return Completed{serial, look(read)};
+               }));
 }
 
 bool Replica::settle(RequestId id, const ClientRequest& request, Out& out) {
@@ -205,13 +221,13 @@ std::optional<Reply> Replica::refusal(const ClientRequest& request) const {
   return Busy{request.serial};
 }
 
-void Replica::forward(RequestId asker, Out& out) {
+void Replica::forward_effects(RequestId asker, Out& out) {
   for (auto& effect : said_) {
-    std::visit(Overloaded{[&](Answer<raft::Reply>& said) { hear(asker, said.id, said.reply, out); },
-                          [&]<class Same>(Same& same) {
-                            out.emplace_back(std::in_place_type<Same>, std::move(same));
-                          }},
-               effect);
+    visit_inline(
+        Overloaded{[&](Send<raft::Message>& send) { forward_message(send, out); },
+                   [&](Answer<raft::Reply>& said) { hear(asker, said.id, said.reply, out); },
+                   [&](auto& same) { emit(out, [&] { return std::move(same); }); }},
+        effect);
   }
   said_.clear();
 }
@@ -251,10 +267,12 @@ void Replica::apply(Out& out) {
   const auto execute = [&](std::string_view bytes) -> std::optional<Reply> {
     if (!wire::decode_over(bytes, command)) return std::nullopt;
     if (const auto* request = std::get_if<ClientRequest>(&command)) underway_.applied(*request);
-    return state_.apply(applied_, command, &feed_);
+    return std::optional<Reply>(std::in_place,
+                                InPlace([&] { return state_.apply(applied_, command, &feed_); }));
   };
   apply_committed(execute, [&](PendingWrite to, std::optional<Reply>& reply) {
-    answer(out, to.first, reply ? std::move(*reply) : LeadershipLost{to.second});
+    if (!reply) return answer(out, to.first, LeadershipLost{to.second});
+    answer(out, to.first, std::move(*reply));
   });
 }
 

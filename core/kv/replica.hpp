@@ -70,7 +70,10 @@ class Replica : public raft::ReplicatedStateMachine<Store, PendingWrite, Pending
   [[nodiscard]] bool settle(RequestId id, const ClientRequest& request, Out& out);
   void read(Instant now, RequestId id, Serial serial, const Operation& read, Out& out);
   [[nodiscard]] std::optional<Reply> refusal(const ClientRequest& request) const;
-  void forward(RequestId asker, Out& out);
+  void forward(RequestId asker, Out& out) {
+    if (!said_.empty()) forward_effects(asker, out);
+  }
+  void forward_effects(RequestId asker, Out& out);
   void hear(RequestId asker, RequestId id, const raft::Reply& reply, Out& out);
   bool puts_off_applying(const Event<Alphabet>& event, bool took_entries);
   void apply(Out& out);

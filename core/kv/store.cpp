@@ -6,8 +6,10 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/base/in_place.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/kv/plain.hpp"
+#include "core/kv/sought.hpp"
 
 namespace lockstep::kv {
 namespace {
@@ -19,6 +21,12 @@ template <class Answers>
 auto place_of(Answers& answers, Serial serial) {
   return std::lower_bound(answers.begin(), answers.end(), serial,
                           [](const auto& cached, Serial wanted) { return cached.serial < wanted; });
+}
+
+std::string& value_at(Data& data, const std::string& key) {
+  const auto at = data.lower_bound(Sought{key});
+  if (at != data.end() && !(Sought{key} < at->first)) return at->second;
+  return data.emplace_hint(at, key, std::string())->second;
 }
 
 TokenId owner_for(const Authorized& asked) { return asked.own_session ? asked.by : the_members; }
@@ -140,7 +148,9 @@ std::optional<Reply> Store::turned_away(const ClientRequest& request) const {
 
 Reply Store::execute(Turn turn, const ClientRequest& request) {
   if (has_handed_over(request.operation)) return Busy{request.serial};
-  if (auto no = has_revisions() ? turned_away(request) : std::nullopt) return std::move(*no);
+  if (has_revisions()) {
+    if (auto no = turned_away(request)) return std::move(*no);
+  }
   if (!limits_.deduplicate || is_read(request.operation)) {
     return Completed{request.serial, perform(turn, request.operation)};
   }
@@ -152,11 +162,16 @@ Reply Store::execute(Turn turn, const ClientRequest& request) {
   session->idle_since.reset();
   if (auto answer = recall(*session, request.serial)) return std::move(*answer);
   acknowledge(*session, std::min(request.acknowledged_below, request.serial));
+  return perform_once(turn, *session, request);
+}
+
+Reply Store::perform_once(Turn turn, Session& session, const ClientRequest& request) {
   std::vector<SeenItem> seen;
   turn.seen = &seen;
-  Completed completed{request.serial, perform(turn, request.operation)};
-  remember(*session, request, completed.result, std::move(seen));
-  return completed;
+  const auto complete = [&] { return Completed{request.serial, perform(turn, request.operation)}; };
+  Reply reply(std::in_place_type<Completed>, InPlace(complete));
+  remember(session, request, std::get<Completed>(reply).result, std::move(seen));
+  return reply;
 }
 
 Result Store::perform(const Turn& turn, const Operation& operation) {
@@ -254,7 +269,7 @@ std::size_t Store::cached_answers(SessionId id) const {
 }
 
 Result Store::read(std::string_view key) const {
-  const auto found = data_.find(key);
+  const auto found = data_.find(Sought{key});
   if (found == data_.end()) return Missing{};
   return Found{found->second};
 }
@@ -320,10 +335,11 @@ void Store::restore(std::vector<Saved>&& part) {
 }
 
 Result Store::run(const Operation& operation) {
-  if (!is_read(operation) && !needs_fencing(operation)) change(key_in(operation));
+  const bool scans = scans_[for_snapshot] || scans_[for_backup];
+  if (scans && !is_read(operation) && !needs_fencing(operation)) change(key_in(operation));
   return std::visit(
       Overloaded{[&](const Put& put) -> Result {
-                   std::string& value = data_[put.key];
+                   std::string& value = value_at(data_, put.key);
                    versions_.leave(put.key, value);
                    value = put.value;
                    return Done{};
@@ -346,18 +362,18 @@ Result Store::run(const Operation& operation) {
                    return Done{};
                  },
                  [&](const Delete& gone) -> Result {
-                   const auto at = data_.find(gone.key);
+                   const auto at = data_.find(Sought{gone.key});
                    if (at == data_.end()) return Done{};
                    versions_.leave(gone.key, at->second);
                    data_.erase(at);
                    return Done{};
                  },
                  [&](const Append& append) -> Result {
-                   data_[append.key] += append.value;
+                   value_at(data_, append.key) += append.value;
                    return Done{};
                  },
                  [&](const CompareAndSet& cas) -> Result {
-                   const auto at = data_.find(cas.key);
+                   const auto at = data_.find(Sought{cas.key});
                    const bool there = at != data_.end();
                    const bool expected = there ? cas.expected == at->second : !cas.expected;
                    if (!expected) {

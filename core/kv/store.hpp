@@ -127,6 +127,7 @@ class Store {
   Reply open(raft::LogIndex index);
   Reply execute(Turn turn, const ClientRequest& request);
   [[nodiscard]] std::optional<Reply> turned_away(const ClientRequest& request) const;
+  Reply perform_once(Turn turn, Session& session, const ClientRequest& request);
   Result perform(const Turn& turn, const Operation& operation);
   Result run(const Operation& operation);
   [[nodiscard]] std::optional<Reply> recall(const Session& session, Serial serial) const;

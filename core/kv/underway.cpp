@@ -37,7 +37,7 @@ void Underway::gather(const raft::Log& log, raft::LogIndex applied) {
 }
 
 void Underway::add(raft::LogIndex index, const ClientRequest& request) {
-  places_.emplace(Asked(request.session, request.serial), index);
+  places_.try_emplace(Asked(request.session, request.serial), index);
 }
 
 std::optional<raft::LogIndex> Underway::find(const ClientRequest& request) const {

@@ -4,11 +4,12 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/kv/sought.hpp"
 
 namespace lockstep::kv {
 
 Sight Versions::see(std::string_view key, std::size_t size) {
-  auto present = present_.find(key);
+  auto present = present_.find(Sought{key});
   if (present == present_.end()) {
     present = present_.emplace(key, ++last_).first;
     versions_[last_].key = key;
@@ -36,7 +37,7 @@ std::string_view Versions::text(const Sight& sight, const Data& data) const {
 }
 
 void Versions::take(std::string_view key, std::string& value) {
-  const auto present = present_.find(key);
+  const auto present = present_.find(Sought{key});
   if (present == present_.end()) return;
   Version& version = versions_.at(present->second);
   // What nobody saw of it is not kept.

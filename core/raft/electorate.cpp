@@ -27,11 +27,9 @@ std::vector<Electorate::Seat> Electorate::seats_of(const std::vector<Member>& me
   return seats;
 }
 
-std::optional<std::size_t> Electorate::place_of(NodeId node) const {
-  const std::size_t guess = std::size_t{node.value()} - 1;  // members are mostly 1, 2, 3, …
-  if (guess < nodes_.size() && nodes_[guess] == node) return guess;
+std::size_t Electorate::search(NodeId node) const {
   const auto it = std::lower_bound(nodes_.begin(), nodes_.end(), node);
-  if (it == nodes_.end() || *it != node) return std::nullopt;
+  if (it == nodes_.end() || *it != node) return nodes_.size();
   return static_cast<std::size_t>(it - nodes_.begin());
 }
 

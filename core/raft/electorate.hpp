@@ -24,7 +24,12 @@ class Electorate {
   // Whom a server talks to, by place: sorted.
   [[nodiscard]] const std::vector<NodeId>& nodes() const { return nodes_; }
   [[nodiscard]] std::size_t own_place() const { return own_place_; }
-  [[nodiscard]] std::optional<std::size_t> place_of(NodeId node) const;
+  [[nodiscard]] std::optional<std::size_t> place_of(NodeId node) const {
+    std::size_t place = std::size_t{node.value()} - 1;  // members are mostly 1, 2, 3, …
+    if (place >= nodes_.size() || nodes_[place] != node) place = search(node);
+    if (place == nodes_.size()) return std::nullopt;
+    return place;
+  }
   // The folder that the configuration names there.
   [[nodiscard]] FolderId folder_at(std::size_t place) const { return folders_[place]; }
 
@@ -57,6 +62,7 @@ class Electorate {
     FolderId folder;
     friend bool operator==(const Seat&, const Seat&) = default;
   };
+  [[nodiscard]] std::size_t search(NodeId node) const;  // nodes_.size() if it has no place
   [[nodiscard]] std::vector<Seat> seats_of(const std::vector<Member>& members) const;
 
   std::vector<NodeId> nodes_;

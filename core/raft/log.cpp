@@ -8,23 +8,6 @@
 
 namespace lockstep::raft {
 
-Term Log::term_at(LogIndex index) const {
-  check(base_ <= index && holds(index), "a term is asked of an entry the log holds");
-  if (index == last_index()) return last_term_;
-  return index == base_ ? base_term_ : entries_[slot(index)].term;
-}
-
-const Entry& Log::entry(LogIndex index) const {
-  check(base_ < index && holds(index), "an entry asked for is in the log");
-  return entries_[slot(index)];
-}
-
-std::span<const Entry> Log::slice(LogIndex first, std::size_t count) const {
-  check(base_ < first && first <= last_index().next(), "a slice starts in the log");
-  const std::size_t start = slot(first);
-  return {entries_.data() + start, std::min(count, entries_.size() - start)};
-}
-
 std::size_t Log::count_agreeing(LogIndex prev, std::span<const Entry> entries) const {
   check(holds(prev), "entries are compared where the log reaches");
   std::size_t agreeing =
@@ -45,11 +28,6 @@ LogIndex Log::newest_not_above(LogIndex index, Term term) const {
                                           [term](const Entry& e) { return e.term <= term; });
   if (above == entries_.begin() && base_term_ > term) return {};
   return LogIndex(base_.value() + static_cast<std::uint64_t>(above - entries_.begin()));
-}
-
-std::uint64_t Log::bytes_between(LogIndex after, LogIndex upto) const {
-  check(base_ <= after && after <= upto && holds(upto), "a stretch of the log lies in the log");
-  return end_of(upto) - end_of(after);
 }
 
 std::size_t Log::count_within(LogIndex after, std::size_t count, std::uint64_t bytes) const {

@@ -6,11 +6,13 @@
 // only places that turn an index into a slot.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <span>
 #include <vector>
 
+#include "core/base/check.hpp"
 #include "core/raft/types.hpp"
 
 namespace lockstep::raft {
@@ -101,5 +103,29 @@ class Log {
   std::vector<std::uint64_t> ends_;
   std::vector<Entry> dropped_;  // and not freed yet
 };
+
+[[gnu::always_inline]] inline Term Log::term_at(LogIndex index) const {
+  check(base_ <= index && holds(index), "a term is asked of an entry the log holds");
+  if (index == last_index()) return last_term_;
+  return index == base_ ? base_term_ : entries_[slot(index)].term;
+}
+
+[[gnu::always_inline]] inline const Entry& Log::entry(LogIndex index) const {
+  check(base_ < index && holds(index), "an entry asked for is in the log");
+  return entries_[slot(index)];
+}
+
+[[gnu::always_inline]] inline std::span<const Entry> Log::slice(LogIndex first,
+                                                                std::size_t count) const {
+  check(base_ < first && first <= last_index().next(), "a slice starts in the log");
+  const std::size_t start = slot(first);
+  return {entries_.data() + start, std::min(count, entries_.size() - start)};
+}
+
+[[gnu::always_inline]] inline std::uint64_t Log::bytes_between(LogIndex after,
+                                                               LogIndex upto) const {
+  check(base_ <= after && after <= upto && holds(upto), "a stretch of the log lies in the log");
+  return end_of(upto) - end_of(after);
+}
 
 }  // namespace lockstep::raft

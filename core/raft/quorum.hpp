@@ -1,6 +1,7 @@
 // Majorities of a set of members.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -14,10 +15,22 @@ namespace lockstep::raft {
 [[nodiscard]] constexpr std::size_t majority(std::size_t members) { return members / 2 + 1; }
 
 // The largest value that a majority of the members has reached. `value_of(i)` gives member i's.
-// Counting beats sorting for the handful of members a cluster has. REQUIRES: 0 < members.
+// Small clusters use an insertion sort without unpredictable branches. REQUIRES: 0 < members.
 template <class ValueOf>
 [[nodiscard]] auto reached_by_majority(std::size_t members, ValueOf value_of) {
   check(members > 0, "a majority needs members");
+  if (std::array<decltype(value_of(0)), 7> descending{}; members <= descending.size()) {
+    for (std::size_t i = 0; i < members; ++i) {
+      auto value = value_of(i);
+      for (std::size_t k = 0; k < i; ++k) {
+        const auto other = descending[k];
+        descending[k] = other < value ? value : other;
+        value = other < value ? other : value;
+      }
+      descending[i] = value;
+    }
+    return descending[majority(members) - 1];
+  }
   auto reached = value_of(0);
   bool found = false;
   for (std::size_t i = 0; i < members; ++i) {

@@ -7,6 +7,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
+#include "core/base/visit.hpp"
 #include "core/raft/recovery.hpp"
 
 namespace lockstep::raft {
@@ -98,7 +99,7 @@ void Raft::receive(Instant now, NodeId from, const Message& message, Out& out) {
   const auto place = electorate_.place_of(from);
   if (from == self_ || (!place && folder_ == FolderId{})) return;
   Turn turn{now, out};
-  std::visit(
+  visit_inline(
       [&]<class Kind>(const Kind& m) {
         if constexpr (std::is_same_v<Kind, PreVoteRequest> || std::is_same_v<Kind, VoteRequest> ||
                       std::is_same_v<Kind, AppendEntries> || std::is_same_v<Kind, TimeoutNow> ||
@@ -182,11 +183,9 @@ void Raft::settle(Turn& turn) {
 }
 
 // Term, vote and entries that changed in a step go into one record.
-void Raft::finish(Turn& turn) {
-  if (log_.unfreed() > 0) log_.free_some();
-  if (!turn.changed()) return;
-  Persist<Record> persist;
-  Record& record = persist.records.emplace_back();
+void Raft::write_record(Turn& turn) {
+  Persist<Record> persist{std::vector<Record>(1)};
+  Record& record = persist.records.front();
   record.term = term_;
   record.vote = vote_;
   record.first = turn.log_from;
@@ -197,7 +196,7 @@ void Raft::finish(Turn& turn) {
     bytes = log_.bytes_between(turn.log_from.previous(), log_.last_index());
   }
   durability_.wrote(turn.now, log_.last_index(), turn.vote_changed, bytes);
-  turn.out.emplace_back(std::move(persist));
+  emit(turn.out, [&] { return std::move(persist); });
 }
 
 void Raft::changed_from(Turn& turn, LogIndex from) {
@@ -205,10 +204,12 @@ void Raft::changed_from(Turn& turn, LogIndex from) {
   if (turn.log_from == LogIndex{} || from < turn.log_from) turn.log_from = from;
 }
 
-void Raft::notify(Turn& turn, Notice notice) { turn.out.emplace_back(Notify<Notice>{notice}); }
+void Raft::notify(Turn& turn, Notice notice) {
+  emit(turn.out, [&] { return Notify<Notice>{notice}; });
+}
 
 void Raft::answer(Turn& turn, RequestId id, Reply reply) {
-  turn.out.emplace_back(Answer<Reply>{id, reply});
+  emit(turn.out, [&] { return Answer<Reply>{id, reply}; });
 }
 
 // Sends the promise as soon as everything this server has decided so far is durable.
@@ -226,7 +227,8 @@ void Raft::commit_to(Turn& turn, LogIndex index) {
   check(log_.holds(index), "a server commits what it holds");
   commit_ = index;
   if (coming_ && coming_->begin.index <= index) coming_.reset();  // it came too late
-  notify(turn, Committed{index, log_.term_at(index)});
+  const Term term = log_.term_at(index);
+  emit(turn.out, [&] { return Notify<Notice>{Committed{index, term}}; });
 }
 
 void Raft::on(Turn& turn, RequestId id, const Propose& propose) {

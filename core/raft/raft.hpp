@@ -27,6 +27,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/emit.hpp"
 #include "core/base/machine.hpp"
 #include "core/base/random.hpp"
 #include "core/raft/alphabet.hpp"
@@ -149,21 +150,20 @@ class Raft {
   };
 
   // raft.cpp
-  void finish(Turn& turn);
+  void finish(Turn& turn) {
+    if (log_.unfreed() > 0) log_.free_some();
+    if (turn.changed()) write_record(turn);
+  }
+  void write_record(Turn& turn);
   static void changed_from(Turn& turn, LogIndex from);
   // Built in place: moving a variant with a vector in it is the dearest part of a small message.
   template <class Kind>
   void send(Turn& turn, NodeId to, Kind message) const {
-    auto& effect = turn.out.emplace_back(std::in_place_type<Send<Message>>);
-    auto& sent = *std::get_if<Send<Message>>(&effect);
-    sent.to = to;
     if constexpr (std::constructible_from<decltype(MemberAnswer::answer), Kind>) {
-      if (folder_ != FolderId{}) {
-        sent.message = MemberAnswer{folder_, std::move(message), silence()};
-        return;
-      }
+      if (folder_ != FolderId{})
+        return send(turn, to, MemberAnswer{folder_, std::move(message), silence()});
     }
-    sent.message = std::move(message);
+    emit(turn.out, [&] { return Send<Message>{to, std::move(message)}; });
   }
   static void notify(Turn& turn, Notice notice);
   static void answer(Turn& turn, RequestId id, Reply reply);

@@ -104,7 +104,9 @@ void Raft::replicate_to(Turn& turn, std::size_t to) {
     progress.waiting = true;
     return send_append(turn, to, batch_for(progress));
   }
-  while (const std::size_t count = batch_for(progress)) {
+  while (progress.next != log_.last_index().next()) {
+    const std::size_t count = batch_for(progress);
+    if (count == 0) return;
     send_append(turn, to, count);
     progress.next = LogIndex(progress.next.value() + count);
   }

@@ -87,16 +87,7 @@ class ReplicatedStateMachine {
 
   // Returns true if a snapshot has replaced the state. `restore` adds a part to a state.
   bool install_snapshot(const auto& make_empty, const auto& restore) {
-    if (!raft_.has_arrived()) return false;
-    Raft::Arrived arrived = raft_.take_arrived();
-    if (arrived.begins) incoming_.emplace(make_empty());
-    // Each part is freed at once: at start-up, the parts together are as large as the state.
-    for (Bytes& part : arrived.parts)
-      check(restore(incoming_.value(), std::exchange(part, {}).view()), "a snapshot holds a state");
-    if (!arrived.ends) return false;
-    state_ = std::exchange(incoming_, std::nullopt).value();
-    applied_ = arrived.index;
-    return true;
+    return raft_.has_arrived() && install_arrived(make_empty, restore);
   }
 
   // Also discards what is left of abandoned snapshots. See Raft::wants_snapshot().
@@ -123,6 +114,18 @@ class ReplicatedStateMachine {
     Writer writer;
     friend bool operator==(const Write&, const Write&) = default;
   };
+
+  [[gnu::cold]] bool install_arrived(const auto& make_empty, const auto& restore) {
+    Raft::Arrived arrived = raft_.take_arrived();
+    if (arrived.begins) incoming_.emplace(make_empty());
+    // Each part is freed at once: at start-up, the parts together are as large as the state.
+    for (Bytes& part : arrived.parts)
+      check(restore(incoming_.value(), std::exchange(part, {}).view()), "a snapshot holds a state");
+    if (!arrived.ends) return false;
+    state_ = std::exchange(incoming_, std::nullopt).value();
+    applied_ = arrived.index;
+    return true;
+  }
 
   std::vector<Write> writes_;  // indices ascend
   std::map<RequestId, Reader> reads_;
