@@ -1,5 +1,9 @@
-// Agenda: what is to happen, ordered by (time, order of adding). A 4-ary heap of small keys; the
-// slot says what it is.
+// Agenda: the event queue, ordered by time and then by order of insertion. The slot identifies the
+// event.
+//
+// Most events are messages and disk syncs, which are due soon and are added almost in order. They
+// go into a sorted array. All other events, such as timers, go into a 4-ary heap. The split affects
+// only the speed, never the order.
 #pragma once
 
 #include <cstddef>
@@ -21,59 +25,37 @@ class Agenda {
     Slot slot = 0;
   };
 
-  [[nodiscard]] bool empty() const { return heap_.empty(); }
-  [[nodiscard]] std::size_t size() const { return heap_.size(); }
-  [[nodiscard]] const Due& next() const { return heap_.front(); }
+  [[nodiscard]] bool empty() const { return first_ == end_; }
+  [[nodiscard]] std::size_t size() const { return end_ - first_ + heap_.size(); }
+  [[nodiscard]] const Due& next() const { return sorted_[first_]; }
   // The order that what is added next will have.
   [[nodiscard]] std::uint64_t next_order() const { return order_; }
 
-  void add(Instant at, Slot slot) {
-    const Due due{at, order_++, slot};
-    std::size_t hole = heap_.size();
-    heap_.push_back(due);
-    while (hole > 0) {
-      const std::size_t parent = (hole - 1) / arity;
-      if (!before(due, heap_[parent])) break;
-      heap_[hole] = heap_[parent];
-      hole = parent;
-    }
-    heap_[hole] = due;
-  }
+  void add(Instant at, Slot slot);
 
-  Due pop() {
-    check(!heap_.empty(), "something is on the agenda");
-    const Due first = heap_.front();
-    const Due last = heap_.back();
-    heap_.pop_back();
-    if (!heap_.empty()) sink(last);
-    return first;
+  [[gnu::always_inline]] Due pop() {
+    check(!empty(), "something is on the agenda");
+    // Field by field: a wider load would have to wait for the stores of a recent add().
+    const Due due{next().at, next().order, next().slot};
+    ++first_;
+    now_ = due.at;
+    if (!heap_.empty() && (first_ == end_ || before(heap_.front(), next()))) promote_from_heap();
+    return due;
   }
 
  private:
-  static constexpr std::size_t arity = 4;
   static bool before(const Due& a, const Due& b) {
     return a.at != b.at ? a.at < b.at : a.order < b.order;
   }
-  void sink(const Due& due) {
-    const std::size_t size = heap_.size();
-    std::size_t hole = 0;
-    for (;;) {
-      const std::size_t first = hole * arity + 1;
-      if (first >= size) break;
-      const std::size_t end = first + arity < size ? first + arity : size;
-      std::size_t least = first;
-      for (std::size_t child = first + 1; child < end; ++child) {
-        if (before(heap_[child], heap_[least])) least = child;
-      }
-      if (!before(heap_[least], due)) break;
-      heap_[hole] = heap_[least];
-      hole = least;
-    }
-    heap_[hole] = due;
-  }
+  void make_room_and_add(Instant at, Slot slot);
+  void push_heap(Instant at, Slot slot);
+  void promote_from_heap();
 
+  std::vector<Due> sorted_;  // in use from first_ to end_; always holds the next event
+  std::size_t first_ = 0, end_ = 0;
   std::vector<Due> heap_;
   std::uint64_t order_ = 0;
+  Instant now_;  // of the latest pop()
 };
 
 }  // namespace lockstep::sim

@@ -34,7 +34,7 @@ TEST_CASE("nothing is taken from an empty agenda") {
 
 // A multimap keeps equal keys in the order of insertion: the promise, said plainly.
 TEST_CASE("the agenda agrees with a multimap on random additions and removals") {
-  for (const std::int64_t instants : {1, 3, 50, 1'000'000}) {
+  for (const std::int64_t instants : {1, 3, 50, 1'000'000, 40'000'000, 2'000'000'000}) {
     Random random(static_cast<std::uint64_t>(instants));
     Agenda agenda;
     std::multimap<Instant, Slot> twin;

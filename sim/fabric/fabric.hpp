@@ -47,6 +47,10 @@ class Stepper {
   [[nodiscard]] virtual bool finished() const = 0;
   virtual Agenda& agenda() = 0;
   virtual void perform() = 0;  // takes the first of the agenda and does it
+  // An override saves the virtual calls of each step.
+  virtual void perform_all() {
+    while (!finished() && !agenda().empty()) perform();
+  }
 };
 
 class Fabric {

@@ -36,7 +36,7 @@ class LoopFabric final : public Fabric {
 
   void run(Stepper& stepper) override {
     stepper_ = &stepper;
-    while (!stepper.finished() && !stepper.agenda().empty()) stepper.perform();
+    stepper.perform_all();
     stepper_ = nullptr;
   }
 

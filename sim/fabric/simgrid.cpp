@@ -10,6 +10,7 @@
 #include <exception>
 #include <map>
 #include <string>
+#include <utility>
 
 #include "sim/fabric/fabric.hpp"
 #include "sim/fabric/layout.hpp"
@@ -53,6 +54,7 @@ class SimGridFabric final : public Fabric {
 
   void throttle(std::uint32_t endpoint, std::uint64_t bandwidth) override {
     check(!from_file_, "a platform file keeps its bandwidths");
+    start_engine();
     layout_.throttle(endpoint, bandwidth);
     const std::uint64_t left = layout_.throttled(layout_.bandwidth(), endpoint, endpoint);
     const double bytes = left == 0 ? simgrid_unlimited : static_cast<double>(left) / 8;
@@ -62,6 +64,7 @@ class SimGridFabric final : public Fabric {
 
   void start_flow(Instant, std::uint32_t from, std::uint32_t to, std::uint64_t bytes, Duration late,
                   Slot slot) override {
+    start_engine();
     ++flows_;
     auto worker =
         simgrid_calls::add_actor("flow", hosts_[from], [this, from, to, bytes, late, slot] {
@@ -79,9 +82,10 @@ class SimGridFabric final : public Fabric {
   void run(Stepper& stepper) override {
     stepper_ = &stepper;
     wake_ = sg::Semaphore::create(0);
-    while (!stepper.finished() && (!stepper.agenda().empty() || flows_ > 0)) {
+    const Agenda& agenda = stepper.agenda();
+    while (!stepper.finished() && (!agenda.empty() || flows_ > 0)) {
       if (flows_ == 0) {
-        reach(stepper.agenda().next().at);
+        reach(agenda.next().at);
         stepper.perform();
       } else {
         run_with_flows();
@@ -107,8 +111,18 @@ class SimGridFabric final : public Fabric {
   void reach(Instant due) {
     if (due == reached_) return;
     reached_ = due;
+    if (engine_runs_) advance_engine();
+  }
+
+  // A generated platform has no profiles, so nothing in the engine depends on its clock before the
+  // first flow or throttle.
+  void start_engine() {
+    if (!std::exchange(engine_runs_, true)) advance_engine();
+  }
+
+  void advance_engine() const {
     // The end of a flow is rounded to a nanosecond, so the engine may be ahead by less than that.
-    const double date = due.since_start().seconds();
+    const double date = reached_.since_start().seconds();
     if (date >= sg::Engine::get_clock()) simgrid_engine().run_until(date);
   }
 
@@ -147,6 +161,7 @@ class SimGridFabric final : public Fabric {
 
   Layout layout_;
   bool from_file_;
+  bool engine_runs_ = from_file_;
   SimGridPlatform platform_;
   std::vector<sg::Host*>& hosts_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, Route> routes_;                // by region
