@@ -1,5 +1,7 @@
 #include "sim/check/cell.hpp"
 
+#include <array>
+
 namespace lockstep::sim {
 
 namespace {
@@ -33,6 +35,22 @@ constexpr std::uint64_t power_of(std::uint64_t base, std::uint64_t exponent) {
 constexpr std::uint64_t inverses[2] = {power_of(bases[0], prime - 2),
                                        power_of(bases[1], prime - 2)};
 
+// A text is hashed in blocks, with one reduction for each block.
+constexpr std::size_t hash_block = 32;
+constexpr auto base_powers = [] {
+  std::array<std::array<std::uint64_t, 2>, hash_block + 1> powers{};
+  for (std::size_t i = 0; i < powers.size(); ++i)
+    powers[i] = {power_of(bases[0], i), power_of(bases[1], i)};
+  return powers;
+}();
+
+// REQUIRES: value < 2^124.
+std::uint64_t reduce(Wide value) {
+  const std::uint64_t sum =
+      static_cast<std::uint64_t>(value & prime) + static_cast<std::uint64_t>(value >> 61);
+  return add(sum & prime, sum >> 61);
+}
+
 }  // namespace
 
 std::uint32_t Cell::number(std::optional<std::string_view> text) {
@@ -40,16 +58,21 @@ std::uint32_t Cell::number(std::optional<std::string_view> text) {
   Text fresh;
   fresh.text = *text;
   fresh.size = text->size();
-  for (std::size_t which = 0; which < 2; ++which) {
-    for (const char c : *text) {
+  for (std::size_t at = 0; at < text->size(); at += hash_block) {
+    const std::string_view block = text->substr(at, hash_block);
+    const auto& shift = base_powers[block.size()];
+    Wide first = Wide{fresh.hash[0]} * shift[0], second = Wide{fresh.hash[1]} * shift[1];
+    std::size_t exponent = block.size();
+    for (const char c : block) {
       const std::uint64_t digit = static_cast<unsigned char>(c) + std::uint64_t{1};
-      fresh.hash[which] = add(multiply(fresh.hash[which], bases[which]), digit);
+      const auto& power = base_powers[--exponent];
+      first += Wide{digit} * power[0];
+      second += Wide{digit} * power[1];
     }
-    std::uint64_t square = bases[which];
-    for (std::size_t left = fresh.size; left > 0; left /= 2) {
-      if (left % 2 == 1) fresh.power[which] = multiply(fresh.power[which], square);
-      if (left > 1) square = multiply(square, square);
-    }
+    fresh.hash[0] = reduce(first);
+    fresh.hash[1] = reduce(second);
+    fresh.power[0] = multiply(fresh.power[0], shift[0]);
+    fresh.power[1] = multiply(fresh.power[1], shift[1]);
   }
   return intern(fresh);
 }

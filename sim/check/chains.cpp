@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <limits>
+#include <span>
+
+#include "sim/check/nearly_sorted.hpp"
 
 namespace lockstep::sim {
 
@@ -111,6 +114,7 @@ void Chains::narrow(std::uint32_t head) {
 
 Timeline<Cell::Action> Chains::narrowed(const ValueLinks& links) const {
   std::vector<Call<Cell::Action>> calls;
+  calls.reserve(time_.size());
   for (std::uint32_t i = 0; i < time_.size(); ++i) {
     const bool open = until_[i] == std::numeric_limits<std::uint32_t>::max();
     calls.push_back({time_.ids[i], links.actions()[i], Instant(from_[i]),
@@ -122,11 +126,11 @@ Timeline<Cell::Action> Chains::narrowed(const ValueLinks& links) const {
 // A chain that returned in part before another part was invoked fills the time between; no other
 // one lies within that.
 bool Chains::zones_fit() {
-  const auto middle = std::partition(zones_.begin(), zones_.end(), [](const Zone& zone) {
+  const auto middle = std::stable_partition(zones_.begin(), zones_.end(), [](const Zone& zone) {
     return zone.first_return < zone.last_call;
   });
   const auto earlier = [](const Zone& a, const Zone& b) { return a.first_return < b.first_return; };
-  std::sort(zones_.begin(), middle, earlier);
+  sort_nearly_sorted(std::span(zones_.begin(), middle), earlier);
   for (auto zone = zones_.begin(); zone != middle && zone + 1 != middle; ++zone)
     if ((zone + 1)->first_return < zone->last_call) return false;
   return std::none_of(middle, zones_.end(), [&](const Zone& zone) {

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/strong.hpp"
@@ -43,6 +45,11 @@ struct HistoryOperation {
   // two at the same instant came first. 0: not known, then operations that touch are concurrent.
   std::uint64_t invoked_order = 0;
   std::uint64_t returned_order = 0;
+
+  // Faster than comparing `verb` with a literal, which calls strlen() and memcmp().
+  [[nodiscard, gnu::always_inline]] bool is(std::string_view name) const {
+    return verb.size() == name.size() && std::memcmp(verb.data(), name.data(), name.size()) == 0;
+  }
 };
 
 // A text is no history of the form it should have, or an operation is none that is known. what()

@@ -17,6 +17,15 @@ namespace {
 
 using Action = Cell::Action;
 
+// The operations of one key are scattered over a history that is larger than the caches.
+[[gnu::always_inline]] inline void prefetch(const HistoryOperation& operation) {
+  __builtin_prefetch(&operation.verb);
+  __builtin_prefetch(&operation.value);
+  __builtin_prefetch(&operation.invoked);
+  __builtin_prefetch(&operation.found);
+  __builtin_prefetch(&operation.returned_order);
+}
+
 // One key of a history as a cell.
 struct KeyHistory {
   Cell cell;
@@ -30,8 +39,11 @@ struct KeyHistory {
                                             const KeyPart& part, Cell& cell) {
     std::vector<Call<Action>> calls;
     calls.reserve(part.operations.size());
-    for (const std::uint32_t i : part.operations)
+    for (const std::uint32_t i : part.operations) {
+      if (const std::size_t ahead = calls.size() + 4; ahead < part.operations.size())
+        prefetch(history[part.operations[ahead]]);
       calls.push_back(call_of(history[i], i, cell_action(history[i], cell)));
+    }
     return calls;
   }
 };

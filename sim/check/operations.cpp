@@ -29,8 +29,8 @@ std::string as_quoted(const std::optional<std::string>& text) {
 bool says_nothing(const HistoryOperation& operation) {
   if (operation.outcome == Status::failed) return true;
   if (operation.outcome != Status::unknown) return false;
-  return operation.verb == "get" ||
-         (operation.verb == "txn" &&
+  return operation.is("get") ||
+         (operation.is("txn") &&
           std::none_of(operation.parts.begin(), operation.parts.end(),
                        [](const HistoryOperation::Part& part) { return part.writes; }));
 }
@@ -49,11 +49,11 @@ std::vector<KeyPart> by_key(std::span<const HistoryOperation> history) {
 
 Cell::Action cell_action(const HistoryOperation& operation, Cell& cell) {
   using Kind = Cell::Action::Kind;
-  if (operation.verb == "get") return {Kind::read, cell.number(view(operation.found)), 0};
-  if (operation.verb == "put") return {Kind::write, 0, cell.number(operation.value)};
-  if (operation.verb == "delete") return {Kind::write, 0, Cell::absent};
-  if (operation.verb == "append") return {Kind::append, 0, cell.number(operation.value)};
-  check(operation.verb == "cas", "a key-value operation is put, get, delete, append or cas");
+  if (operation.is("get")) return {Kind::read, cell.number(view(operation.found)), 0};
+  if (operation.is("put")) return {Kind::write, 0, cell.number(operation.value)};
+  if (operation.is("delete")) return {Kind::write, 0, Cell::absent};
+  if (operation.is("append")) return {Kind::append, 0, cell.number(operation.value)};
+  check(operation.is("cas"), "a key-value operation is put, get, delete, append or cas");
   const std::uint32_t expected = cell.number(view(operation.expected));
   if (operation.outcome == Status::ok && !operation.swapped) return {Kind::no_swap, expected, 0};
   return {Kind::swap, expected, cell.number(operation.value)};

@@ -12,6 +12,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/check/linearizable.hpp"
+#include "sim/check/nearly_sorted.hpp"
 
 namespace lockstep::sim {
 
@@ -33,6 +34,8 @@ struct Timeline {
           "a search holds less than 2^30 operations");
     const std::vector<std::uint32_t> sorted = in_order(calls);
     std::vector<std::uint32_t> place_of(calls.size());
+    actions.reserve(calls.size());
+    ids.reserve(calls.size());
     for (std::uint32_t i = 0; i < sorted.size(); ++i) {
       const Call<Action>& call = calls[sorted[i]];
       actions.push_back(call.action);
@@ -70,8 +73,7 @@ struct Timeline {
       return call.open ? std::tuple(1, call.invoked, call.invoked_order, i)
                        : std::tuple(0, call.returned, call.returned_order, i);
     };
-    std::sort(sorted.begin(), sorted.end(),
-              [&](std::uint32_t a, std::uint32_t b) { return key(a) < key(b); });
+    sort_nearly_sorted(sorted, [&](std::uint32_t a, std::uint32_t b) { return key(a) < key(b); });
     return sorted;
   }
 

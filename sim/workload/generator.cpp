@@ -1,9 +1,23 @@
 #include "sim/workload/generator.hpp"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <string_view>
 
 namespace lockstep::sim {
+namespace {
+
+// The letter and the number, padded with dots to `width`.
+std::string numbered_text(char letter, std::uint64_t number, std::size_t width) {
+  std::array<char, 24> head{letter};
+  char* const end = std::to_chars(&head[1], head.data() + head.size(), number).ptr;
+  std::string text(std::max(width, static_cast<std::size_t>(end - head.data())), '.');
+  std::copy(head.data(), end, text.begin());
+  return text;
+}
+
+}  // namespace
 
 Generator::Generator(const Workload& workload, Instant end, std::uint64_t seed)
     : workload_(&workload),
@@ -14,9 +28,7 @@ Generator::Generator(const Workload& workload, Instant end, std::uint64_t seed)
 }
 
 std::string Generator::value(std::uint64_t id) const {
-  std::string text = "v" + std::to_string(id);
-  if (text.size() < workload_->value_bytes) text.append(workload_->value_bytes - text.size(), '.');
-  return text;
+  return numbered_text('v', id, workload_->value_bytes);
 }
 
 HistoryOperation Generator::draw() {
@@ -33,9 +45,9 @@ HistoryOperation Generator::draw() {
     rest -= weight;
   }
   const std::size_t key = random_.below(workload_->keys);
-  if (operation.verb != "post") operation.key = "k" + std::to_string(key + 1);
-  if (operation.verb != "get" && operation.verb != "delete") operation.value = value(operation.id);
-  if (operation.verb == "cas") operation.expected = known_[key];
+  if (!operation.is("post")) operation.key = numbered_text('k', key + 1, 0);
+  if (!operation.is("get") && !operation.is("delete")) operation.value = value(operation.id);
+  if (operation.is("cas")) operation.expected = known_[key];
   return operation;
 }
 
@@ -59,10 +71,9 @@ void Generator::learnt(const HistoryOperation& operation) {
   }
   if (key == 0) return;
   auto& known = known_[key - 1];
-  if (operation.verb == "get") known = operation.found;
-  if (operation.verb == "put" || (operation.verb == "cas" && operation.swapped))
-    known = operation.value;
-  if (operation.verb == "delete") known.reset();
+  if (operation.is("get")) known = operation.found;
+  if (operation.is("put") || (operation.is("cas") && operation.swapped)) known = operation.value;
+  if (operation.is("delete")) known.reset();
 }
 
 bool Generator::may_make(Instant now) const {

@@ -100,7 +100,7 @@ struct RaftProtocol {
     return Client(self, servers, config, seed);
   }
   static kv::Operation operation(const HistoryOperation& wish) { return operation_of(wish); }
-  static kv::Request as_request(Client::Alphabet::Message&& message) {
+  static kv::Request&& as_request(Client::Alphabet::Message&& message) {
     return std::get<kv::Request>(std::move(message));
   }
   static void close(HistoryOperation& operation, const kv::ClientReply& reply) {

@@ -57,11 +57,11 @@ kv::TransferLeadership transfer_in(std::string_view verb) {
 }
 
 kv::Operation operation_of(const HistoryOperation& wish) {
-  if (wish.verb == "put") return kv::Put{wish.key, wish.value};
-  if (wish.verb == "get") return kv::Get{wish.key};
-  if (wish.verb == "delete") return kv::Delete{wish.key};
-  if (wish.verb == "append") return kv::Append{wish.key, wish.value};
-  check(wish.verb == "cas", "the scenario reader lets known operations through only");
+  if (wish.is("put")) return kv::Put{wish.key, wish.value};
+  if (wish.is("get")) return kv::Get{wish.key};
+  if (wish.is("delete")) return kv::Delete{wish.key};
+  if (wish.is("append")) return kv::Append{wish.key, wish.value};
+  check(wish.is("cas"), "the scenario reader lets known operations through only");
   return kv::CompareAndSet{wish.key, wish.expected, wish.value};
 }
 

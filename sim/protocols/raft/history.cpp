@@ -24,8 +24,8 @@ void RaftPromises::append_to(std::string& key) const {
   for (const auto& [log, last, writes] : servers) {
     append_key(key, log, last.term, last.vote, writes.size());
     for (const auto& [record, term, vote, change] : writes) {
-      append_key(key, record, term, vote, change.first, change.prefixes.size());
-      for (const auto& prefix : change.prefixes) append_key(key, prefix.print);
+      append_key(key, record, term, vote, change.first, change.prefixes().size());
+      for (const auto& prefix : change.prefixes()) append_key(key, prefix.print);
     }
   }
 }

@@ -7,6 +7,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -36,7 +38,11 @@ class LogPrints {
   // What stands from `first` on; 0: nothing changed.
   struct Change {
     raft::LogIndex first;
-    std::vector<Prefix> prefixes;
+    std::vector<Prefix> several;
+    std::optional<Prefix> single = {};  // instead of `several`, to save an allocation
+    [[nodiscard]] std::span<const Prefix> prefixes() const {
+      return single ? std::span<const Prefix>(&*single, 1) : std::span<const Prefix>(several);
+    }
   };
 
   [[nodiscard]] raft::LogIndex last_index() const { return raft::LogIndex(prefixes_.size()); }
@@ -69,6 +75,7 @@ class LogPrints {
 
   // REQUIRES: 0 < first <= last_index() + 1.
   [[nodiscard]] Change change_from(raft::LogIndex first) const {
+    if (first == last_index()) return {first, {}, prefixes_.back()};
     return {first,
             {prefixes_.begin() + static_cast<std::ptrdiff_t>(first.value() - 1), prefixes_.end()}};
   }
@@ -76,7 +83,7 @@ class LogPrints {
   void apply(const Change& change) {
     if (change.first == raft::LogIndex() || change.first > last_index().next()) return;
     truncate_from(change.first);
-    prefixes_.insert(prefixes_.end(), change.prefixes.begin(), change.prefixes.end());
+    for (const Prefix& prefix : change.prefixes()) prefixes_.push_back(prefix);
   }
 
   void append_to(std::string& key) const;  // history.cpp

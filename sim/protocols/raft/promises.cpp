@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/in_place.hpp"
+
 namespace lockstep::sim {
 
 using raft::LogIndex;
@@ -41,10 +43,11 @@ void RaftPromises::started(NodeId node, const std::vector<raft::Record>& durable
 
 void RaftPromises::persisted(NodeId node, RecordSeq number, const raft::Record& record,
                              const LogPrints& log, LogIndex changed) {
-  Write write{number, record.term, record.vote, {}};
-  if (changed != LogIndex() && changed <= log.last_index().next())
-    write.change = log.change_from(changed);
-  at(node).writes.push_back(std::move(write));
+  const bool changes = changed != LogIndex() && changed <= log.last_index().next();
+  at(node).writes.emplace_back(InPlace([&] {
+    return Write{number, record.term, record.vote,
+                 changes ? log.change_from(changed) : LogPrints::Change()};
+  }));
 }
 
 void RaftPromises::told_durable(NodeId node, RecordSeq upto) {
@@ -60,6 +63,7 @@ void RaftPromises::told_durable(NodeId node, RecordSeq upto) {
 void RaftPromises::promise(NodeId node, Term term, NodeId vote) {
   if (vote == nobody) return;
   Vote& last = at(node).vote;
+  if (term == last.term && vote == last.vote) return;
   if (term >= last.term) last = {term, vote};
   auto& votes = votes_[term];
   votes.resize(servers_.size());

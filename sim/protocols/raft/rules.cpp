@@ -11,7 +11,7 @@ using raft::LogIndex;
 using raft::RoleName;
 using raft::Term;
 
-std::string number(auto strong) { return std::to_string(strong.value()); }
+[[gnu::cold]] std::string number(auto strong) { return std::to_string(strong.value()); }
 
 }  // namespace
 
@@ -72,7 +72,8 @@ void RaftRules::changed(Instant now, NodeId node, const RaftView& view,
 
 // Leader append-only: a leader never overwrites or deletes entries in its log; it only appends.
 // State machine safety, the half a single server can break: what it has committed stays.
-void RaftRules::check_append_only(NodeId node, const RaftView& view, const raft::Record& record) {
+[[gnu::always_inline]] inline void RaftRules::check_append_only(NodeId node, const RaftView& view,
+                                                                const raft::Record& record) {
   Server& server = at(node);
   if (record.first == LogIndex() || record.first > server.log.last_index()) return;
   if (server.view.role == RoleName::leader && server.view.term == view.term)
@@ -220,7 +221,8 @@ void RaftRules::check_own_snapshot(NodeId node, const raft::SnapshotBegin& snaps
 
 // … and each one that a leader adds to the `known` ones follows a committed one, whose voters still
 // decide.
-void RaftRules::check_change(NodeId node, const RaftView& view, std::size_t known) {
+[[gnu::always_inline]] inline void RaftRules::check_change(NodeId node, const RaftView& view,
+                                                           std::size_t known) {
   const auto& logged = at(node).configurations;
   for (std::size_t i = std::max<std::size_t>(known, 1); i < logged.size(); ++i) {
     const raft::Configuration &old = logged[i - 1].second, &next = logged[i].second;
@@ -264,7 +266,7 @@ void RaftRules::recover(NodeId node, const std::vector<raft::Record>& durable) {
 }
 
 // Log matching: a log changes through its records only, or what follows from them is void.
-void RaftRules::check_log(NodeId node) {
+[[gnu::always_inline]] inline void RaftRules::check_log(NodeId node) {
   const Server& server = at(node);
   if (server.view.last_index != server.log.last_index() ||
       server.view.last_term != server.log.last_term())
@@ -283,18 +285,22 @@ void RaftRules::log_differs(Instant now, NodeId node, LogIndex index) {
 
 // A server's term never goes back. In one term it votes for one server at most, also across
 // restarts: a vote it was told is durable binds every later incarnation.
-void RaftRules::check_term_and_vote(NodeId node, const RaftView& before) {
+[[gnu::always_inline]] inline void RaftRules::check_term_and_vote(NodeId node,
+                                                                  const RaftView& before) {
   const Server& server = at(node);
   const RaftView& view = server.view;
   if (view.term < before.term)
     report(
         node, Rule::term_goes_back,
         member_name(node) + " goes from term " + number(before.term) + " to " + number(view.term));
-  const auto bound_by = [&](Term term, NodeId vote) {
-    if (view.term != term || vote == nobody || view.vote == vote) return;
+  const auto report_change = [&](Term term, NodeId vote) {
     report(node, Rule::vote_changed,
            member_name(node) + " voted for " + member_name(vote) + " in term " + number(term) +
                ", but then changed its vote to " + member_name(view.vote));
+  };
+  const auto bound_by = [&](Term term, NodeId vote) {
+    if (view.term == term && vote != nobody && view.vote != vote) [[unlikely]]
+      report_change(term, vote);
   };
   bound_by(before.term, before.vote);
   const auto& promised = promises_.last_vote(node);
@@ -321,7 +327,7 @@ void RaftRules::sent(Instant now, NodeId node, NodeId to, const raft::Message& m
 }
 
 // Within an incarnation the commit index never goes back, and it never passes the end of the log.
-void RaftRules::check_commit(NodeId node, const RaftView& before) {
+[[gnu::always_inline]] inline void RaftRules::check_commit(NodeId node, const RaftView& before) {
   const RaftView& view = at(node).view;
   if (view.commit < before.commit)
     report(node, Rule::commit_goes_back,
@@ -339,7 +345,7 @@ void RaftRules::check_commit(NodeId node, const RaftView& before) {
 // A leader commits what a majority holds, durably, and of that only what ends with an entry of its
 // own term (Raft, section 5.4.2); a follower commits what a leader has committed. What a leader
 // appends in the same step, another configuration above all, is after that.
-void RaftRules::check_copies(NodeId node, const RaftView& before) {
+[[gnu::always_inline]] inline void RaftRules::check_copies(NodeId node, const RaftView& before) {
   const Server& server = at(node);
   const LogIndex commit = std::min(server.view.commit, server.log.last_index());
   if (!told_ || commit <= led_to_) return;
@@ -365,7 +371,7 @@ void RaftRules::check_copies(NodeId node, const RaftView& before) {
 
 // State machine safety: if a server has applied an entry at a given index to its state machine, no
 // other server will ever apply a different entry for the same index.
-void RaftRules::check_committed(NodeId node) {
+[[gnu::always_inline]] inline void RaftRules::check_committed(NodeId node) {
   const Server& server = at(node);
   const LogIndex upto = std::min(server.view.commit, server.log.last_index());
   const LogIndex known(std::min<std::uint64_t>(upto.value(), committed_.size()));
@@ -390,7 +396,7 @@ void RaftRules::check_committed(NodeId node) {
 }
 
 // Leader completeness, for the leaders of later terms there are when an entry is committed.
-void RaftRules::check_other_leaders(NodeId node) {
+[[gnu::always_inline]] inline void RaftRules::check_other_leaders(NodeId node) {
   const LogIndex last(committed_.size());
   for (std::uint32_t n = 1; n <= servers_.size(); ++n) {
     const Server& leader = at(NodeId(n));
@@ -406,7 +412,7 @@ void RaftRules::check_other_leaders(NodeId node) {
 
 // A vote goes to a candidate whose log is at least as up to date as the voter's (section 5.4.1).
 // What the candidate has appended since only makes it more so.
-void RaftRules::check_vote(NodeId node, const raft::Record& record) {
+[[gnu::always_inline]] inline void RaftRules::check_vote(NodeId node, const raft::Record& record) {
   if (record.vote == nobody || record.vote == node || record.vote.value() > servers_.size()) return;
   const Server& voter = at(node);
   const Server& candidate = at(record.vote);

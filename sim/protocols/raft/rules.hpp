@@ -48,8 +48,8 @@ class RaftRules {
   void started(Instant now, NodeId node, const std::vector<raft::Record>& durable,
                raft::FolderId folder = {});
   // After a step: how the server stands, and what the step wants persisted.
-  void stepped(Instant now, NodeId node, const RaftView& view,
-               std::span<const raft::Record> persisted) {
+  [[gnu::always_inline]] void stepped(Instant now, NodeId node, const RaftView& view,
+                                      std::span<const raft::Record> persisted) {
     if (persisted.empty() && servers_[node.value() - 1].view == view) [[likely]]
       return;
     changed(now, node, view, persisted);
@@ -155,7 +155,7 @@ class RaftRules {
     if (!is.is_joint() || !voters.is_majority()) return voters;
     return {promised(is.outgoing), is.outgoing.size()};
   }
-  void report(NodeId node, Rule rule, const std::string& text);
+  [[gnu::cold]] void report(NodeId node, Rule rule, const std::string& text);
   Server& at(NodeId node) { return servers_[node.value() - 1]; }
 
   Instant now_;

@@ -18,21 +18,15 @@ RaftView view_of(const raft::Raft& raft) {
           .last_term = raft.log().last_term()};
 }
 
-// What a step wrote, in order; `joined` holds it where it was more than one write.
-std::span<const raft::Record> written_by(const Effects<kv::Replica::Alphabet>& effects,
-                                         std::vector<raft::Record>& joined) {
-  const std::vector<raft::Record>* first = nullptr;
+// The records of a step that made several writes, in order.
+[[gnu::noinline]] std::vector<raft::Record> all_written(
+    const Effects<kv::Replica::Alphabet>& effects) {
+  std::vector<raft::Record> joined;
   for (const auto& effect : effects) {
-    const auto* persist = std::get_if<Persist<raft::Record>>(&effect);
-    if (persist == nullptr) continue;
-    if (first != nullptr && joined.empty()) joined = *first;
-    if (first != nullptr)
+    if (const auto* persist = std::get_if<Persist<raft::Record>>(&effect))
       joined.insert(joined.end(), persist->records.begin(), persist->records.end());
-    else
-      first = &persist->records;
   }
-  if (first == nullptr) return {};
-  return joined.empty() ? *first : joined;
+  return joined;
 }
 
 void fold_revisions(Digest& digest, const kv::Store& store) {
@@ -122,11 +116,17 @@ void RaftWatch::role_changed(NodeId node, raft::RoleName before, raft::RoleName 
 void RaftWatch::stepped(Instant now, NodeId node, const kv::Replica& machine,
                         const Event<Alphabet>& event, const Effects<Alphabet>& effects) {
   const raft::Raft& raft = machine.raft();
-  std::vector<raft::Record> joined;
-  const std::span<const raft::Record> persisted = written_by(effects, joined);
+  std::span<const raft::Record> persisted;
+  int writes = 0;
+  bool may_promise = false;
   for (const auto& effect : effects) {
     if (const auto* send = std::get_if<Send<raft::Message>>(&effect)) {
+      if (std::holds_alternative<raft::AppendEntries>(send->message)) continue;
+      may_promise = true;
       look_at(*send);
+    } else if (const auto* persist = std::get_if<Persist<raft::Record>>(&effect)) {
+      persisted = persist->records;
+      ++writes;
     } else if (const auto* notify = std::get_if<Notify<raft::Notice>>(&effect)) {
       look_at(now, node, notify->notice);
     } else if (const auto* answer = std::get_if<Answer<kv::Reply>>(&effect)) {
@@ -152,17 +152,24 @@ void RaftWatch::stepped(Instant now, NodeId node, const kv::Replica& machine,
         snapshot_installed_ || (part && part->last && raft.snapshot_index() == piece->index);
   }
   if (named_) look_at_members(raft);
-  rules_.stepped(now, node, view_of(raft), persisted);
+  if (writes <= 1) [[likely]] {
+    rules_.stepped(now, node, view_of(raft), persisted);
+  } else {
+    rules_.stepped(now, node, view_of(raft), all_written(effects));
+  }
   if (named_) look_at_state(now, node, machine);
   if (leases_ && true_clocks_) {
     look_at_leases(now, node, raft);
     look_at_silence(now, node, raft, event, effects);
   }
-  for (const auto& effect : effects) {
-    if (const auto* send = std::get_if<Send<raft::Message>>(&effect))
-      rules_.sent(now, node, send->to, send->message);
+  if (may_promise) {
+    for (const auto& effect : effects) {
+      if (const auto* send = std::get_if<Send<raft::Message>>(&effect))
+        rules_.sent(now, node, send->to, send->message);
+    }
   }
-  if (rules_.found()) violations_ = rules_.take();
+  if (rules_.found()) [[unlikely]]
+    violations_ = rules_.take();
 }
 
 // As if everybody were asked for a read at each step of a leader: clients seldom hit the moment.
@@ -223,7 +230,8 @@ void RaftWatch::look_at_members(const raft::Raft& raft) {
   members_ = now;
 }
 
-void RaftWatch::look_at(const Send<raft::Message>& send) {
+inline void RaftWatch::look_at(const Send<raft::Message>& send) {
+  if (std::holds_alternative<raft::AppendAccepted>(send.message)) return;
   vote_refused_ = vote_refused_ || std::holds_alternative<raft::VoteRefused>(send.message);
   pre_vote_refused_ =
       pre_vote_refused_ || std::holds_alternative<raft::PreVoteRefused>(send.message);
