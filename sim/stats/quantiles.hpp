@@ -13,7 +13,7 @@
 
 namespace lockstep::sim {
 
-// REQUIRES: samples sorted and not empty, 0 <= q <= 1.
+// REQUIRES: 0 <= q <= 1; samples not empty, and in their sorted places from floor(h) on.
 [[nodiscard]] double quantile_of_sorted(std::span<const std::int64_t> samples, double q);
 [[nodiscard]] double quantile_of_sorted(std::span<const double> samples, double q);
 

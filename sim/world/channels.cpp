@@ -34,7 +34,8 @@ Channels::Channels(const Scenario& scenario, Fabric& fabric, Agenda& agenda, std
       fifo_(scenario.network.fifo),
       checksum_(scenario.network.checksum),
       measures_bytes_(scenario.network.bandwidth.has_value() ||
-                      !scenario.network.platform.empty() || faults_measure_bytes(scenario)) {
+                      !scenario.network.platform.empty() || faults_measure_bytes(scenario)),
+      has_one_route_(!measures_bytes_ && !scenario.network.regions) {
   // On a platform of SimGrid the file says all about latency.
   if (!scenario.network.platform.empty()) latency_ = Latency{};
 }
@@ -44,7 +45,7 @@ void Channels::calm() {
   bursts_.clear();
 }
 
-Duration Channels::lateness(std::uint32_t from, std::uint32_t to) {
+inline Duration Channels::lateness(std::uint32_t from, std::uint32_t to) {
   Duration late;
   if (latency_.shape != Latency::Shape::constant) late = draw_jitter(latency_, random_);
   if (!links_.untouched()) late = late + links_.extra(from, to);
@@ -56,11 +57,11 @@ Duration Channels::lateness(std::uint32_t from, std::uint32_t to) {
   return late;
 }
 
-Instant Channels::arrival(Instant now, std::uint32_t from, std::uint32_t to, const Route& route,
-                          std::uint64_t bytes) {
+inline Instant Channels::arrival(Instant now, std::uint32_t from, std::uint32_t to,
+                                 const Route& route, std::uint64_t bytes) {
   Instant at = now + route.latency + lateness(from, to);
   if (bytes != 0) at = at + transmission_time(bytes, route.bandwidth);
-  return sent_on(now, from, to, at - now);
+  return fifo_ ? sent_on(now, from, to, at - now) : at;
 }
 
 Instant Channels::sent_on(Instant now, std::uint32_t from, std::uint32_t to, Duration way) {
@@ -70,8 +71,8 @@ Instant Channels::sent_on(Instant now, std::uint32_t from, std::uint32_t to, Dur
   return last = std::max(at, last);
 }
 
-Channels::Fate Channels::dispatch(Instant now, std::uint32_t from, std::uint32_t to,
-                                  std::uint64_t bytes) {
+Channels::Fate Channels::draw_fate(Instant now, std::uint32_t from, std::uint32_t to,
+                                   std::uint64_t bytes) {
   Fate fate;
   if (is_cut(from, to)) {
     fate.lost = "cut";
@@ -97,7 +98,11 @@ Channels::Fate Channels::dispatch(Instant now, std::uint32_t from, std::uint32_t
     fate.damage = burst_random_.next();
   }
   fate.clogged = !links_.untouched() && links_.is_clogged(from, to);
-  const Route route = fabric_->route(from, to);
+  const Route route = one_route_ ? *one_route_ : fabric_->route(from, to);
+  if (has_one_route_ && route.bandwidth == 0) {
+    one_route_ = route;
+    is_lossless_ = !fifo_ && loss_.never() && duplicate_.never() && reorder_.never();
+  }
   fate.flow = bytes >= bulk_from_ && route.bandwidth != 0;
   const auto copy = [&] {
     return fate.flow ? Copy{{}, lateness(from, to)}
@@ -133,6 +138,10 @@ void Channels::release(Instant now) {
       agenda_->add(sent_on(now, from, to, way), slot);
     }
   }
+}
+
+void Channels::join_stream(std::uint64_t pair, std::uint64_t message) {
+  streams_[pair].under_way.push_back(message);
 }
 
 bool Channels::waits_for_others(Instant now, std::uint64_t pair, std::uint64_t message, Slot slot) {

@@ -38,9 +38,20 @@ class Channels {
     std::uint64_t damage = 0;       // a number to damage it by, without a checksum to catch that
     Copy copy;                      // unless lost
     std::optional<Copy> duplicate;  // a second copy travels as well
+
+    // Exactly one intact copy arrives, at a known time.
+    [[nodiscard]] bool is_ordinary() const {
+      return lost.empty() && !flow && !clogged && damage == 0 && !duplicate;
+    }
   };
   // `bytes` is 0 where nobody measured: then bandwidth does not matter.
-  Fate dispatch(Instant now, std::uint32_t from, std::uint32_t to, std::uint64_t bytes);
+  [[gnu::always_inline]] Fate dispatch(Instant now, std::uint32_t from, std::uint32_t to,
+                                       std::uint64_t bytes) {
+    if (!is_lossless_ || !links_.untouched() || !bursts_.none())
+      return draw_fate(now, from, to, bytes);
+    const Instant arrives = now + one_route_->latency + draw_jitter(latency_, random_);
+    return {{}, false, false, 0, {arrives, {}}, std::nullopt};
+  }
   // Lets a copy of what is not lost arrive: `slot` is on the agenda then, or when the flow has
   // ended or the clog is gone.
   void carry(Instant now, std::uint32_t from, std::uint32_t to, std::uint64_t bytes,
@@ -51,7 +62,7 @@ class Channels {
   // Of an ordering network: a message leaves, and one arrives, which may have to wait for those
   // that left before it. Then it is on the agenda again when its turn has come.
   void leaves(std::uint32_t from, std::uint32_t to, std::uint64_t message) {
-    if (fifo_) streams_[pair(from, to)].under_way.push_back(message);
+    if (fifo_) join_stream(pair(from, to), message);
   }
   [[nodiscard]] bool comes_early(Instant now, std::uint32_t from, std::uint32_t to,
                                  std::uint64_t message, Slot slot) {
@@ -100,6 +111,8 @@ class Channels {
   }
   void carry_late(Instant now, std::uint32_t from, std::uint32_t to, std::uint64_t bytes,
                   const Fate& fate, const Copy& copy, Slot slot);
+  Fate draw_fate(Instant now, std::uint32_t from, std::uint32_t to, std::uint64_t bytes);
+  void join_stream(std::uint64_t pair, std::uint64_t message);
   bool waits_for_others(Instant now, std::uint64_t pair, std::uint64_t message, Slot slot);
   // When what leaves now arrives, if it takes `way` alone.
   Instant sent_on(Instant now, std::uint32_t from, std::uint32_t to, Duration way);
@@ -122,6 +135,9 @@ class Channels {
   bool fifo_;
   bool checksum_;
   bool measures_bytes_;
+  bool has_one_route_;              // all pairs have the same, and it never changes
+  std::optional<Route> one_route_;  // once the fabric has been asked
+  bool is_lossless_ = false;        // on that route, a message needs no draw but its latency
   bool held_back_ = false;
   std::vector<Clogged> clogged_;             // in the order they were sent
   std::map<std::uint64_t, Stream> streams_;  // by pair; empty unless fifo

@@ -35,7 +35,7 @@ class NodeDisk {
   bool write(std::vector<Record>&& records) {
     issued_ = RecordSeq(issued_.value() + records.size());
     if (waiting_.empty()) {
-      waiting_ = std::move(records);
+      waiting_.swap(records);
     } else {
       waiting_.insert(waiting_.end(), std::make_move_iterator(records.begin()),
                       std::make_move_iterator(records.end()));

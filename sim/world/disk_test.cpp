@@ -278,5 +278,17 @@ TEST_CASE("a wiped disk is as good as a new one") {
   CHECK(durable(disk) == Records{3});
 }
 
+TEST_CASE("small and large records keep their order, within a batch and across batches") {
+  const std::vector<std::string> batch{"a", "b", std::string(10'000, 'c'), "d"};
+  RecordLog<std::string> log;
+  std::vector<std::string> all;
+  for (int round = 1; round <= 4; ++round) {
+    auto copy = batch;
+    log.append(copy.begin(), copy.size());
+    all.insert(all.end(), batch.begin(), batch.end());
+    if (round % 2 == 0) CHECK(log.recover().records == all);
+  }
+}
+
 }  // namespace
 }  // namespace lockstep::sim

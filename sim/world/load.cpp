@@ -1,5 +1,6 @@
 #include "sim/world/load.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/scenario/scenario.hpp"
@@ -8,8 +9,9 @@ namespace lockstep::sim {
 
 Load::Load(const Scenario& scenario, Endpoints endpoints, std::uint64_t seed)
     : workload_(scenario.workload),
+      end_(Instant() + scenario.duration),
       endpoints_(endpoints),
-      generator_(scenario.workload, Instant() + scenario.duration, seed),
+      generator_(scenario.workload, end_, seed),
       seats_(endpoints.clients) {}
 
 // A script alone is a load of no operations.
@@ -43,11 +45,21 @@ Load::Asked Load::scripted(std::size_t line, Instant now) {
   return ask(operation.client - 1, generator_.scripted(operation), now);
 }
 
+// Operations are expensive to move, so the history grows towards its expected final size.
+void Load::grow_history(Instant now) {
+  const std::int64_t factor = std::clamp<std::int64_t>(end_.ns() / (now.ns() + 1) + 1, 2, 16);
+  const std::size_t size = history_.size();
+  const std::size_t expected =
+      std::clamp<std::size_t>(size * static_cast<std::size_t>(factor), 64, 1 << 18);
+  history_.reserve(std::max(expected, 2 * size));
+}
+
 // From here on the operation waits for its answer, whether the client works on it or not yet.
-Load::Asked Load::ask(std::uint32_t client, HistoryOperation operation, Instant now) {
+Load::Asked Load::ask(std::uint32_t client, HistoryOperation&& operation, Instant now) {
   operation.client = endpoints_.id(endpoints_.nodes + client);
   operation.invoked = now;
   operation.invoked_order = ++next_place_;
+  if (history_.size() == history_.capacity()) grow_history(now);
   history_.push_back(std::move(operation));
   const std::size_t place = history_.size() - 1;
   Seat& seat = seats_[client];

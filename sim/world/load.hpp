@@ -54,10 +54,12 @@ class Load {
     std::deque<std::size_t> waiting;  // operations that wait for it
   };
   Asked make(std::uint32_t client, Instant now);
-  Asked ask(std::uint32_t client, HistoryOperation operation, Instant now);
+  Asked ask(std::uint32_t client, HistoryOperation&& operation, Instant now);
+  void grow_history(Instant now);
   [[nodiscard]] bool is_closed_loop() const;
 
   const Workload& workload_;
+  Instant end_;
   Endpoints endpoints_;
   Generator generator_;
   std::vector<Seat> seats_;

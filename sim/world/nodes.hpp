@@ -66,7 +66,7 @@ class Nodes {
   [[nodiscard]] Node& operator[](std::uint32_t n) { return nodes_[n]; }
   [[nodiscard]] const Node& operator[](std::uint32_t n) const { return nodes_[n]; }
 
-  [[nodiscard]] bool have_copies() const { return nodes_.size() != endpoints_.nodes; }
+  [[nodiscard]] bool have_copies() const { return have_copies_; }
   [[nodiscard]] bool is_copy(std::uint32_t n) const { return n >= endpoints_.nodes; }
   [[nodiscard]] std::uint32_t endpoint_of(std::uint32_t n) const {
     return is_copy(n) ? nodes_[n].original : n;
@@ -84,6 +84,7 @@ class Nodes {
     const auto place = static_cast<std::uint32_t>(nodes_.size());
     Node& copy = nodes_.emplace_back();
     Node& node = nodes_[n];
+    have_copies_ = true;
     copy.original = n;
     copy.disk = node.disk;
     copy.disk.faults = {};
@@ -120,6 +121,7 @@ class Nodes {
 
  private:
   Endpoints endpoints_;
+  bool have_copies_ = false;
   std::vector<Node> nodes_;
 };
 

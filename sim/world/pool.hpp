@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <memory>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "sim/fabric/agenda.hpp"
@@ -18,6 +19,9 @@ struct MadeInPlace {
   operator std::invoke_result_t<Make>() const { return make(); }
   Make make;
 };
+
+// Not constexpr: g++ zeroes the whole of a variant that is constructed from constants.
+inline std::in_place_index_t<0> first_alternative() { return std::in_place_index<0>; }
 
 template <class T>
 class Pool {

@@ -1,10 +1,13 @@
-// Records that are down, as bytes of a disk. They are encoded when somebody looks: at a start,
-// which reads the bytes and nothing else, or a fault that changes them.
+// Durable records, as the bytes of a disk. Records are framed and checksummed only when the bytes
+// are needed: at a start, which reads nothing else, or by a fault that changes them.
+//
+// Until then, small records wait in encoded form, which takes less memory. Large records wait as
+// values, because they share their contents with the state machine.
 #pragma once
 
 #include <cstddef>
-#include <iterator>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -25,7 +28,14 @@ class RecordLog {
   // The batch from `first` on is down.
   void append(Iterator first, std::size_t count) {
     if (count == 0) return;
-    std::move(first, after(first, count), std::back_inserter(fresh_));
+    for (Iterator it = first; it != after(first, count); ++it) {
+      if (packed_.size() > small_record * (packed_ends_.size() + 16)) {
+        fresh_.push_back(std::move(*it));
+      } else {
+        wire::encode(*it, packed_);
+        packed_ends_.push_back(packed_.size());
+      }
+    }
     batches_.push_back(count);
   }
   // A part of it is.
@@ -87,18 +97,28 @@ class RecordLog {
   }
   void write_out() {
     Iterator next = fresh_.begin();
-    for (const std::size_t count : batches_) {
+    auto end = packed_ends_.begin();
+    std::size_t begin = 0;
+    for (std::size_t count : batches_) {
+      for (; count > 0 && end != packed_ends_.end(); --count, begin = *end++)
+        image_.gather(std::string_view(packed_).substr(begin, *end - begin));
       gather(next, count);
       image_.land();
       next = after(next, count);
     }
+    packed_.clear();
+    packed_ends_.clear();
     fresh_.clear();
     batches_.clear();
   }
 
+  static constexpr std::size_t small_record = 128;  // bytes, on average
+
   DiskImage image_;
   std::vector<Record> read_;   // at the last start; of these, the sound ones are not read again
-  std::vector<Record> fresh_;  // not yet encoded
+  std::string packed_;         // encoded records that are not yet in the image
+  std::vector<std::size_t> packed_ends_;
+  std::vector<Record> fresh_;         // the records after those
   std::vector<std::size_t> batches_;  // how many of these each sync wrote
   std::string encoded_;
 };

@@ -104,22 +104,23 @@ void name_instants(const Scenario& scenario, Outcome& outcome) {
 void add_client_figures(const std::vector<HistoryOperation>& history, Instant ended,
                         Figures& figures) {
   const auto add = [&](const char* name, double value) { figures.emplace_back(name, value); };
-  const auto count = [&](const char* name, HistoryOperation::Outcome kind) {
-    add(name, static_cast<double>(
-                  std::count_if(history.begin(), history.end(),
-                                [&](const HistoryOperation& o) { return o.outcome == kind; })));
-    return figures.back().second;
-  };
-  const double ok = count("operations_ok", HistoryOperation::Outcome::ok);
-  count("operations_failed", HistoryOperation::Outcome::failed);
-  count("operations_unknown", HistoryOperation::Outcome::unknown);
-  add("throughput_per_s", ok / std::max(1e-9, ended.since_start().seconds()));
   std::vector<std::int64_t> latencies;
+  latencies.reserve(history.size());
+  double failed = 0;
   for (const HistoryOperation& operation : history) {
     if (operation.outcome == HistoryOperation::Outcome::ok)
       latencies.push_back((operation.returned - operation.invoked).ns());
+    if (operation.outcome == HistoryOperation::Outcome::failed) ++failed;
   }
-  std::sort(latencies.begin(), latencies.end());
+  const auto ok = static_cast<double>(latencies.size());
+  add("operations_ok", ok);
+  add("operations_failed", failed);
+  add("operations_unknown", static_cast<double>(history.size()) - ok - failed);
+  add("throughput_per_s", ok / std::max(1e-9, ended.since_start().seconds()));
+  // No quantile below the median is reported.
+  const auto median = latencies.begin() + (std::ssize(latencies) - 1) / 2;
+  std::nth_element(latencies.begin(), median, latencies.end());
+  std::sort(median, latencies.end());
   const auto latency = [&](const char* name, double q) {
     add(name, latencies.empty() ? std::nan("") : quantile_of_sorted(latencies, q) / 1e6);
   };

@@ -14,12 +14,14 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <set>
 #include <variant>
 
 #include "core/base/digest.hpp"
 #include "core/base/machine.hpp"
 #include "core/base/overloaded.hpp"
+#include "core/base/visit.hpp"
 #include "sim/byzantine/engine.hpp"
 #include "sim/check/history.hpp"
 #include "sim/claims/run_check.hpp"
@@ -83,14 +85,17 @@ class World final : public Stepper,
   using Client = typename P::Client;
   using ClientAlphabet = typename Client::Alphabet;
 
-  World(const Scenario& scenario, Fabric& fabric, const RunOptions& options);
+  [[gnu::cold]] World(const Scenario& scenario, Fabric& fabric, const RunOptions& options);
   Outcome run();
 
-  [[nodiscard]] bool finished() const override {
+  [[nodiscard, gnu::always_inline]] bool finished() const override {
     return stop_ || recovered_long_ago() || agenda_.empty() || agenda_.next().at > end_;
   }
   Agenda& agenda() override { return agenda_; }
   void perform() override;
+  void perform_all() override {
+    while (!finished()) perform();
+  }
 
  private:
   using NodeEvent = Event<Alphabet>;
@@ -178,38 +183,65 @@ class World final : public Stepper,
   // world_run.ipp, world_steps.ipp, world_effects.ipp
   template <class What>
   void plan(Instant at, What what);
+  // A free slot holds std::monostate, so filling it destroys nothing.
+  template <class What, class... Arguments>
+  [[gnu::always_inline]] What& fill(Slot slot, Arguments&&... arguments) {
+    return *std::get_if<What>(std::construct_at(&items_[slot], std::in_place_type<What>,
+                                                std::forward<Arguments>(arguments)...));
+  }
   bool recovered_long_ago() const {
     const auto& long_ago = scenario_.until.recovered_for;
     const auto& recovered = recovery_.recovered;
     return long_ago && recovered && faults_.none_ahead() && now_ - *recovered >= *long_ago;
   }
   bool waits(std::uint32_t node);  // what is being performed, for a paused node
-  void launch(std::uint32_t n);
-  void leave_instant();
-  const typename P::Config& config_of(NodeId node);
+  [[gnu::cold]] void launch(std::uint32_t n);
+  [[gnu::noinline]] void leave_instant();
+  [[gnu::cold]] const typename P::Config& config_of(NodeId node);
   void step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t message);
+  [[gnu::noinline]] void trace_step(std::uint32_t n, const NodeEvent& event, std::uint64_t message);
   void begin_trace(std::uint32_t n, const NodeEvent& event, std::uint64_t message);
-  void observe(std::uint32_t n, const NodeEvent* event);  // null: it crashed
+  [[gnu::noinline]] void observe(std::uint32_t n, const NodeEvent* event);  // null: it crashed
   void step_client(std::uint32_t c, const ClientEvent& event, std::uint64_t message);
+  [[gnu::noinline]] void begin_client_trace(std::uint32_t endpoint, const ClientEvent& event,
+                                            std::uint64_t message);
+  template <class AnyEvent>
+  [[gnu::cold]] void step_failed(std::uint32_t endpoint, const AnyEvent& event, const char* why);
   void perform_node_effects(std::uint32_t n);
   void perform_client_effects(std::uint32_t c);
   void send(std::uint32_t n, NodeId as, std::uint32_t to, typename Alphabet::Message&& message);
-  void send_turned(std::uint32_t n, std::uint32_t to, typename Alphabet::Message&& message);
+  [[gnu::noinline]] void send_turned(std::uint32_t n, std::uint32_t to,
+                                     typename Alphabet::Message&& message);
+  [[gnu::noinline]] void send_among_copies(std::uint32_t n, NodeId as, std::uint32_t to,
+                                           typename Alphabet::Message&& message);
+  void send_to(std::uint32_t copy, std::uint32_t from, NodeId as, std::uint32_t to,
+               typename Alphabet::Message&& message);
   void send_own(std::uint32_t n, std::uint32_t to, typename Alphabet::Message&& message);
   void ask(std::uint32_t c, std::uint32_t to, typename Alphabet::Request&& request);
   void answer(std::uint32_t n, RequestId id, typename Alphabet::Reply&& reply);
   void reply_to(std::uint32_t client, std::uint32_t from, typename Alphabet::Reply&& reply);
   template <class Message, class MakeItem>
   void transmit(std::uint32_t from, std::uint32_t to, Message&& message, MakeItem&& make);
+  template <class Message, class MakeItem>
+  [[gnu::noinline]] void transmit_in_detail(std::uint32_t from, std::uint32_t to, Message& message,
+                                            std::string_view bytes, Channels::Fate& fate,
+                                            MakeItem make);
   template <class Message>
-  bool damage(Message& message, std::uint64_t by);
+  void decode_sent(std::string_view bytes, Message& message);
+  template <class Message>
+  [[gnu::cold]] bool damage(Message& message, std::uint64_t by);
+  void note_sent([[maybe_unused]] std::uint64_t message, [[maybe_unused]] std::uint32_t from) {
+    if constexpr (requires { watch_.sent(message, from); }) {
+      if (!for_machine_) watch_.sent(message, from);
+    }
+  }
   void begin_sync(std::uint32_t n);
   void wake(const NodeAlarm& alarm);
   void wake(const ClientAlarm& alarm);
   void sync_ends(const SyncEnds& sync);
   void sync_claimed(const SyncClaimed& sync);
-  void collect_violations();
-  void broke(Violation violation) override;
+  [[gnu::noinline]] void collect_violations();
+  [[gnu::cold]] void broke(Violation violation) override;
   void deliver(const ForNode& item);
   void deliver(const ForClient& item);
   void drop(std::uint32_t endpoint, std::uint64_t message) override;
@@ -217,10 +249,10 @@ class World final : public Stepper,
   // world_faults.ipp: what faults do (sim/faults/faultable.hpp says what each means)
   Instant now() const override { return now_; }
   void at(Instant when, std::function<void()> what) override { plan(when, Fault{std::move(what)}); }
-  void disturbed() override;
-  std::vector<NodeView> views() const override;
+  [[gnu::cold]] void disturbed() override;
+  [[gnu::cold]] std::vector<NodeView> views() const override;
   bool is_up(std::uint32_t n) const override { return nodes_[n].machine.has_value(); }
-  bool crash(std::uint32_t n, bool torn) override;
+  [[gnu::cold]] bool crash(std::uint32_t n, bool torn) override;
   void restart(std::uint32_t n) override { plan(now_, Launches{n}); }
   void start(std::uint32_t n) override { launch(n); }
   void skip_start(std::uint32_t n) override { ++nodes_[n].incarnation; }
@@ -232,19 +264,19 @@ class World final : public Stepper,
     nodes_[n].pause.end(now_, agenda_);
     if (real_) real_->set_paused(n, false);
   }
-  void order(std::uint32_t n, const std::string& verb) override;
-  void measure(std::uint32_t n, const Measure& found) override;
+  [[gnu::cold]] void order(std::uint32_t n, const std::string& verb) override;
+  [[gnu::cold]] void measure(std::uint32_t n, const Measure& found) override;
   void slow_disk(std::uint32_t n, std::optional<Duration> latency) override {
     nodes_[n].disk.faults.latency = latency;
     if (real_) real_->slow_disk(n, latency);
   }
-  void wipe(std::uint32_t n) override {
+  [[gnu::cold]] void wipe(std::uint32_t n) override {
     nodes_[n].disk.wipe();
     if (real_) real_->wipe(n);
   }
   bool flip(std::uint32_t n) override { return nodes_[n].disk.flip(disk_fault_random_); }
-  void stall_disk(std::uint32_t n, bool stalls) override;
-  void fill_disk(std::uint32_t n, bool full) override;
+  [[gnu::cold]] void stall_disk(std::uint32_t n, bool stalls) override;
+  [[gnu::cold]] void fill_disk(std::uint32_t n, bool full) override;
   void misdirect(std::uint32_t n, bool misdirects) override {
     nodes_[n].disk.faults.misdirects = misdirects;
   }
@@ -252,19 +284,20 @@ class World final : public Stepper,
   void throttle(std::uint32_t n, std::uint64_t bandwidth) override {
     fabric_.throttle(n, bandwidth);
   }
-  void change_clock(std::uint32_t n, Duration jump, std::optional<std::int32_t> ppm) override;
-  void betray(std::uint32_t n, const std::vector<Treason>* does) override;
-  void add_copy(std::uint32_t n, const EndpointSet& talks_to) override {
+  [[gnu::cold]] void change_clock(std::uint32_t n, Duration jump,
+                                  std::optional<std::int32_t> ppm) override;
+  [[gnu::cold]] void betray(std::uint32_t n, const std::vector<Treason>* does) override;
+  [[gnu::cold]] void add_copy(std::uint32_t n, const EndpointSet& talks_to) override {
     corrupt(n);
     plan(now_, Launches{nodes_.add_copy(n, talks_to)});
   }
-  void end_copy(std::uint32_t n) override { nodes_.end_copy(n); }
+  [[gnu::cold]] void end_copy(std::uint32_t n) override { nodes_.end_copy(n); }
   std::optional<std::uint32_t> copy_of(std::uint32_t n) const override {
     return nodes_[n].copy == 0 ? std::nullopt : std::optional(nodes_[n].copy);
   }
   void links_changed(bool calm) override;
-  void tell_room(std::uint32_t n);
-  void refuse_start(std::uint32_t n, const std::string& flaw);
+  [[gnu::cold]] void tell_room(std::uint32_t n);
+  [[gnu::cold]] void refuse_start(std::uint32_t n, const std::string& flaw);
   bool finds_no_room(const ForNode& item);
 
   // world_byzantine.ipp
@@ -295,9 +328,9 @@ class World final : public Stepper,
     return channels_.is_cut(from, to);
   }
   void request(std::uint32_t n, typename Alphabet::Request asked) override;
-  std::optional<Records> read_disk(std::uint32_t n) const override;
-  void refound(std::uint32_t n, Records records) override;
-  void narrate(const char* witness, std::string text) override;
+  [[gnu::cold]] std::optional<Records> read_disk(std::uint32_t n) const override;
+  [[gnu::cold]] void refound(std::uint32_t n, Records records) override;
+  [[gnu::cold]] void narrate(const char* witness, std::string text) override;
 
   // world_real.ipp: a run on real nodes
   Channels& channels() override { return channels_; }
@@ -316,7 +349,7 @@ class World final : public Stepper,
   [[gnu::cold]] void direct();
 
   // world_clients.ipp
-  void start_load();
+  [[gnu::cold]] void start_load();
   void think(std::uint32_t c, Instant until);
   void begin(const Load::Asked& asked);
   void begin(std::uint32_t c, std::size_t operation);
@@ -325,11 +358,14 @@ class World final : public Stepper,
   // world_outcome.ipp
   void look_for_recovery();
   void look_for_elections();
-  void look_for_stragglers();
+  [[gnu::cold]] void look_for_stragglers();
   std::string field(std::uint32_t n, const std::string& name) const;
-  void judge(Outcome& outcome);
-  void add_figures(Outcome& outcome);
+  [[gnu::cold]] void judge(Outcome& outcome);
+  [[gnu::cold]] void add_figures(Outcome& outcome);
 
+  [[gnu::flatten]] static bool leads(const Machine& machine) {
+    return plays(P::role(machine).role, "leader");
+  }
   NodeId id(std::uint32_t endpoint) const { return endpoints_.id(endpoint); }
   // A request's id says which client asked.
   static constexpr std::uint32_t nobody_asked = 0xFFFFFF;
@@ -375,6 +411,7 @@ class World final : public Stepper,
   Effects<Alphabet> effects_;
   Effects<ClientAlphabet> client_effects_;
   std::string wire_;
+  Bytes latest_bytes_;  // see wire::Reader
   std::vector<typename Adversary<typename Alphabet::Message>::Outgoing> turned_;
   typename Adversary<typename Alphabet::Message>::Done treasons_{};
   TracedStep traced_;  // of the step being performed, when somebody listens

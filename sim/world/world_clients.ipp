@@ -38,9 +38,13 @@ void World<P>::begin(const Load::Asked& asked) {
 template <class P>
 void World<P>::begin(std::uint32_t c, std::size_t operation) {
   if constexpr (P::has_clients) {
-    plan(now_, ForClient{c, 0,
-                         ClientEvent(Requested<typename ClientAlphabet::Request>{
-                             RequestId(operation), P::operation(load_.operation(operation))})});
+    const MadeInPlace event([&] {
+      return Requested<typename ClientAlphabet::Request>{RequestId(operation),
+                                                         P::operation(load_.operation(operation))};
+    });
+    const Slot slot = items_.take();
+    items_[slot].template emplace<ForClient>(c, 0, event);  // unlike fill(), this may throw
+    agenda_.add(now_, slot);
   }
 }
 

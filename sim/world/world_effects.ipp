@@ -23,19 +23,32 @@ bool World<P>::damage(Message& message, std::uint64_t by) {
 }
 
 template <class P>
+template <class Message>
+void World<P>::decode_sent(std::string_view bytes, Message& message) {
+  wire::Reader reader(bytes, latest_bytes_);
+  reader.get(message);
+  check(reader.complete(), "what was encoded is decoded");
+}
+
+// `make(slot, content, number)` fills the slot with the message that `content()` returns, and
+// returns a reference to that message.
+template <class P>
 template <class Message, class MakeItem>
-void World<P>::transmit(std::uint32_t from, std::uint32_t to, Message&& message, MakeItem&& make) {
+[[gnu::always_inline]] inline void World<P>::transmit(std::uint32_t from, std::uint32_t to,
+                                                      Message&& message, MakeItem&& make) {
   check(to < endpoints_.size(), "a message goes to an endpoint of the scenario");
   ++channels_.counts.sent;
-  const std::uint64_t number = ++next_message_;
-  std::uint64_t size = 0;
-  if (scenario_.network.wire || channels_.measures_bytes()) {
+  const bool round_trip = scenario_.network.wire;
+  wire::Writer writer(wire_);
+  std::string_view bytes;
+  if (round_trip || channels_.measures_bytes()) {
     wire_.clear();
-    wire::encode(message, wire_);
-    size = wire_.size();
-    channels_.counts.bytes += size;
+    writer.put(message);
+    bytes = writer.take();
+    channels_.counts.bytes += bytes.size();
   }
-  Channels::Fate fate = channels_.dispatch(now_, from, to, channels_.measures_bytes() ? size : 0);
+  Channels::Fate fate =
+      channels_.dispatch(now_, from, to, channels_.measures_bytes() ? bytes.size() : 0);
   if constexpr (is_byzantine) {
     const Duration delay = std::exchange(round_delay_, {});
     const auto hold = [&](Channels::Copy& copy) {
@@ -44,6 +57,30 @@ void World<P>::transmit(std::uint32_t from, std::uint32_t to, Message&& message,
     hold(fate.copy);
     if (fate.duplicate) hold(*fate.duplicate);
   }
+  if (!fate.is_ordinary() || options_.listener)
+    return transmit_in_detail(from, to, message, bytes, fate, make);
+  const std::uint64_t number = ++next_message_;
+  channels_.leaves(from, to, number);
+  note_sent(number, from);
+  // Decoding replaces all of a variant, so the original need not be moved.
+  const auto content = [&] {
+    if constexpr (Variant<Message>) {
+      if (round_trip) return Message(first_alternative());
+    }
+    return Message(std::move(message));
+  };
+  const Slot slot = items_.take();
+  Message& arriving = make(slot, content, number);
+  if (round_trip) decode_sent(bytes, arriving);
+  agenda_.add(fate.copy.arrives, slot);
+}
+
+// For a message that is traced, lost, damaged, duplicated, held back or sent as a flow.
+template <class P>
+template <class Message, class MakeItem>
+void World<P>::transmit_in_detail(std::uint32_t from, std::uint32_t to, Message& message,
+                                  std::string_view bytes, Channels::Fate& fate, MakeItem make) {
+  const std::uint64_t number = ++next_message_;
   const std::string_view name = options_.listener ? traced_name(message) : std::string_view();
   if (fate.lost == "corrupt") ++channels_.counts.damaged;
   if (fate.damage != 0 && !damage(message, fate.damage)) fate.lost = "corrupt";
@@ -56,10 +93,12 @@ void World<P>::transmit(std::uint32_t from, std::uint32_t to, Message&& message,
     return fate.lost.empty() && !fate.flow && !fate.clogged ? std::optional(copy.arrives)
                                                             : std::nullopt;
   };
-  const auto note = [&]([[maybe_unused]] std::uint64_t copy) {
-    if constexpr (requires { watch_.sent(copy, from); }) {
-      if (!for_machine_) watch_.sent(copy, from);
-    }
+  const auto carry = [&](Message&& what, std::uint64_t copy, const Channels::Copy& way) {
+    note_sent(copy, from);
+    const Slot slot = items_.take();
+    const auto content = [&] { return std::move(what); };
+    make(slot, content, copy);
+    channels_.carry(now_, from, to, bytes.size(), fate, way, slot);
   };
   trace_copy(number, arrival(fate.copy));
   if (!fate.lost.empty()) {
@@ -67,25 +106,16 @@ void World<P>::transmit(std::uint32_t from, std::uint32_t to, Message&& message,
     if (fate.lost != "cut") channels_.counts.last_loss = now_;
     return;
   }
-  if (scenario_.network.wire && fate.damage == 0) {
-    check(wire::decode_into(std::string_view(wire_), message), "what was encoded is decoded");
-  }
+  if (scenario_.network.wire && fate.damage == 0) decode_sent(bytes, message);
   channels_.leaves(from, to, number);
   if (fate.duplicate) {
     ++channels_.counts.doubled;
     const std::uint64_t copy = ++next_message_;
     channels_.leaves(from, to, copy);
     trace_copy(copy, arrival(*fate.duplicate));
-    note(copy);
-    auto same = message;
-    const Slot slot = items_.take();
-    make(items_[slot], std::move(same), copy);
-    channels_.carry(now_, from, to, size, fate, *fate.duplicate, slot);
+    carry(Message(message), copy, *fate.duplicate);
   }
-  note(number);
-  const Slot slot = items_.take();
-  make(items_[slot], std::move(message), number);
-  channels_.carry(now_, from, to, size, fate, fate.copy, slot);
+  carry(std::move(message), number, fate.copy);
 }
 
 template <class P>
@@ -94,7 +124,7 @@ void World<P>::perform_node_effects(std::uint32_t n) {
   if (real_) return note_real_effects(n);
   Node& node = nodes_[n];
   for (auto& effect : effects_) {
-    std::visit(
+    visit_inline(
         Overloaded{[&](Send<Message>& send) {
                      const std::uint32_t to = send.to.value() - 1;
                      disk_contents_.fill(n, send.message);
@@ -146,23 +176,34 @@ inline void World<P>::send_own(std::uint32_t n, std::uint32_t to,
 }
 
 template <class P>
-void World<P>::send(std::uint32_t n, NodeId as, std::uint32_t to,
-                    typename Alphabet::Message&& message) {
-  using Message = typename Alphabet::Message;
-  const std::uint32_t from = nodes_.endpoint_of(n);
-  if (channels_.bursts().wants_kinds()) channels_.bursts().next_is(kind_of_message(message));
-  const auto send_to = [&](std::uint32_t copy, Message&& what) {
-    transmit(from, to, std::move(what), [&](Item& item, Message&& arrived, std::uint64_t number) {
-      const MadeInPlace event([&] { return Received<Message>{as, std::move(arrived)}; });
-      item.template emplace<ForNode>(copy, from, number, event);
-    });
-  };
-  if (!nodes_.have_copies()) return route(false, [&] { send_to(to, std::move(message)); });
-  const std::uint32_t second = nodes_[to].copy;
+[[gnu::always_inline]] inline void World<P>::send(std::uint32_t n, NodeId as, std::uint32_t to,
+                                                  typename Alphabet::Message&& message) {
+  if (channels_.bursts().wants_kinds()) [[unlikely]]
+    channels_.bursts().next_is(kind_of_message(message));
+  if (nodes_.have_copies()) return send_among_copies(n, as, to, std::move(message));
+  route(false, [&] { send_to(to, n, as, to, std::move(message)); });
+}
+
+template <class P>
+void World<P>::send_among_copies(std::uint32_t n, NodeId as, std::uint32_t to,
+                                 typename Alphabet::Message&& message) {
+  const std::uint32_t from = nodes_.endpoint_of(n), second = nodes_[to].copy;
   if (!nodes_.talk(n, to)) return;
   if (second != 0 && nodes_.talk(second, from))
-    route(true, [&] { send_to(second, Message(message)); });
-  if (second == 0 || nodes_.talk(to, from)) route(false, [&] { send_to(to, std::move(message)); });
+    route(true, [&] { send_to(second, from, as, to, typename Alphabet::Message(message)); });
+  if (second == 0 || nodes_.talk(to, from))
+    route(false, [&] { send_to(to, from, as, to, std::move(message)); });
+}
+
+template <class P>
+void World<P>::send_to(std::uint32_t copy, std::uint32_t from, NodeId as, std::uint32_t to,
+                       typename Alphabet::Message&& message) {
+  using Arrival = Received<typename Alphabet::Message>;
+  transmit(from, to, std::move(message), [=, this](Slot slot, auto& content, auto number) -> auto& {
+    const MadeInPlace event([&] { return Arrival{as, content()}; });
+    ForNode& item = this->template fill<ForNode>(slot, copy, from, number, event);
+    return std::get_if<Arrival>(&item.event)->message;
+  });
 }
 
 template <class P>
@@ -184,9 +225,10 @@ void World<P>::ask(std::uint32_t c, std::uint32_t to, typename Alphabet::Request
   const std::uint32_t from = endpoints_.nodes + c;
   const RequestId number = request_from(c);
   const auto ask_of = [&](std::uint32_t copy, Request&& what) {
-    transmit(from, to, std::move(what), [&](Item& item, Request&& arrived, std::uint64_t message) {
-      const MadeInPlace event([&] { return Requested<Request>{number, std::move(arrived)}; });
-      item.template emplace<ForNode>(copy, from, message, event);
+    transmit(from, to, std::move(what), [&](Slot slot, auto& content, auto message) -> auto& {
+      const MadeInPlace event([&] { return Requested<Request>{number, content()}; });
+      ForNode& item = this->template fill<ForNode>(slot, copy, from, message, event);
+      return std::get_if<Requested<Request>>(&item.event)->request;
     });
   };
   const std::uint32_t second = nodes_[to].copy;
@@ -230,13 +272,13 @@ void World<P>::reply_to(std::uint32_t client, std::uint32_t from,
         return P::for_client(std::move(reply));
       }
     };
-    transmit(from, endpoints_.nodes + client, for_client(),
-             [&](Item& item, ClientMessage&& message, std::uint64_t number) {
-               const MadeInPlace event([&] {
-                 return Received<ClientMessage>{id(from), std::move(message)};
-               });
-               item.template emplace<ForClient>(client, number, event);
-             });
+    const NodeId sender = id(from);
+    const auto make = [&](Slot slot, auto& content, auto number) -> auto& {
+      const MadeInPlace event([&] { return Received<ClientMessage>{sender, content()}; });
+      ForClient& item = this->template fill<ForClient>(slot, client, number, event);
+      return std::get_if<Received<ClientMessage>>(&item.event)->message;
+    };
+    transmit(from, endpoints_.nodes + client, for_client(), make);
   }
 }
 

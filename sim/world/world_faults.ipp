@@ -38,6 +38,7 @@ bool World<P>::crash(std::uint32_t n, bool torn) {
   for (const Slot slot : node.pause.end_with_crash()) {
     const auto* message = std::get_if<ForNode>(&items_[slot]);
     if (message != nullptr && message->message != 0) drop(n, message->message);
+    items_[slot].template emplace<std::monostate>();
     items_.release(slot);
   }
   look_ = watch_.take_change() || look_;

@@ -61,7 +61,7 @@ template <class P>
 template <class What>
 void World<P>::plan(Instant at, What what) {
   const Slot slot = items_.take();
-  items_[slot].template emplace<What>(std::move(what));
+  fill<What>(slot, std::move(what));
   agenda_.add(at, slot);
 }
 
@@ -93,7 +93,7 @@ void World<P>::perform() {
   keep_slot_ = false;
   const Slot slot = due_.slot;
   Item& item = items_[slot];
-  std::visit(
+  const auto handle =
       Overloaded{[&](ForNode& e) { deliver(e); }, [&](ForClient& e) { deliver(e); },
                  [&](NodeAlarm& e) { wake(e); }, [&](ClientAlarm& e) { wake(e); },
                  [&](SyncEnds& e) { sync_ends(e); }, [&](SyncClaimed& e) { sync_claimed(e); },
@@ -108,9 +108,15 @@ void World<P>::perform() {
                  },
                  [&](Thinks& e) { begin(load_.thought(e.client, now_)); },
                  [&](Scripted& e) { begin(load_.scripted(e.line, now_)); },
-                 [](std::monostate) { check(false, "a slot on the agenda holds something"); }},
-      item);
-  if (!keep_slot_) items_.release(slot);
+                 [](std::monostate) { check(false, "a slot on the agenda holds something"); }};
+  const auto handle_and_free = [&](auto& what) {
+    handle(what);
+    if (keep_slot_) return;
+    std::destroy_at(&what);
+    std::construct_at(&item, std::in_place_type<std::monostate>);
+    items_.release(slot);
+  };
+  visit_inline(handle_and_free, item);
   if (scenario_.until.leader_stable_for) {
     const auto since = watch_.leader_since();
     if (since && now_ - *since >= *scenario_.until.leader_stable_for) stop_ = true;
@@ -124,7 +130,7 @@ void World<P>::drop(std::uint32_t endpoint, std::uint64_t message) {
 }
 
 template <class P>
-void World<P>::deliver(const ForNode& item) {
+inline void World<P>::deliver(const ForNode& item) {
   // What the scenario itself asks of a node crosses no link.
   const Node& node = nodes_[item.node];
   const std::uint32_t to = nodes_.endpoint_of(item.node);

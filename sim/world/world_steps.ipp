@@ -6,6 +6,15 @@
 
 namespace lockstep::sim {
 
+[[gnu::flatten]] Digest with_step(Digest digest, Instant now, std::uint32_t endpoint,
+                                  const auto& event, const auto& effects) {
+  fold(digest, now);
+  digest.word(endpoint);
+  fold(digest, event);
+  fold(digest, effects);
+  return digest;
+}
+
 template <class P>
 void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t message) {
   ++steps_;
@@ -16,26 +25,14 @@ void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t 
   try {
     node.machine->step(told, event, effects_);
   } catch (const CheckFailed& failed) {
-    broke({"internal check", failed.what() + std::string(" on ") + to_text(event),
-           id(nodes_.endpoint_of(n)), now_});
-    stop_ = true;
-    return;
+    return step_failed(nodes_.endpoint_of(n), event, failed.what());
   }
   if (real_ && !confirm_real_effects()) return;
-  if (options_.digest) {
-    digest_.word(static_cast<std::uint64_t>(now_.ns()));
-    digest_.word(n);
-    fold(digest_, event);
-    fold(digest_, effects_);
-  }
+  if (options_.digest) digest_ = with_step(digest_, now_, n, event, effects_);
   if constexpr (requires { watch_.delivered(message, n); }) watch_.delivered(message, n);
   if constexpr (requires { watch_.clock_tells(told); }) watch_.clock_tells(told);
   if (!nodes_.is_copy(n)) watch_.stepped(now_, id(n), *node.machine, event, effects_);
-  if (options_.listener) {
-    begin_trace(n, event, message);
-    for (const auto& effect : effects_) traced_.effects.push_back(to_text(effect));
-    if constexpr (requires { watch_.take_news(); }) traced_.news = watch_.take_news();
-  }
+  if (options_.listener) trace_step(n, event, message);
   if (observed_ && !nodes_.is_copy(n)) observe(n, &event);
   if constexpr (is_byzantine) {
     if (engine_) show_engine(n, event);
@@ -50,7 +47,7 @@ void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t 
   if (observed_ || !watch_.violations().empty()) collect_violations();
   if (!watch_.take_change()) return;
   look_ = true;
-  if (!nodes_.is_copy(n)) vacancies_.note(now_, n, plays(P::role(*node.machine).role, "leader"));
+  if (!nodes_.is_copy(n)) vacancies_.note(now_, n, leads(*node.machine));
 }
 
 // Before the effects are performed: a fault that the step sets off comes before its write ends.
@@ -71,6 +68,13 @@ void World<P>::observe(std::uint32_t n, const NodeEvent* event) {
   }
   faults_.changed(change);
   claims_.changed(now_, change);
+}
+
+template <class P>
+void World<P>::trace_step(std::uint32_t n, const NodeEvent& event, std::uint64_t message) {
+  begin_trace(n, event, message);
+  for (const auto& effect : effects_) traced_.effects.push_back(to_text(effect));
+  if constexpr (requires { watch_.take_news(); }) traced_.news = watch_.take_news();
 }
 
 template <class P>
@@ -103,32 +107,35 @@ void World<P>::step_client(std::uint32_t c, const ClientEvent& event, std::uint6
   try {
     seat.machine->step(now_, event, client_effects_);
   } catch (const CheckFailed& failed) {
-    broke({"internal check", failed.what() + std::string(" on ") + to_text(event), id(endpoint),
-           now_});
-    stop_ = true;
-    return;
+    return step_failed(endpoint, event, failed.what());
   }
   if (message != 0) ++channels_.counts.delivered;
   if constexpr (requires { watch_.delivered(message, endpoint); })
     watch_.delivered(message, endpoint);
   if constexpr (requires { watch_.client_stepped(now_, id(endpoint), client_effects_); })
     watch_.client_stepped(now_, id(endpoint), client_effects_);
-  if (options_.digest) {
-    digest_.word(static_cast<std::uint64_t>(now_.ns()));
-    digest_.word(endpoint);
-    fold(digest_, event);
-    fold(digest_, client_effects_);
-  }
-  if (options_.listener) {
-    traced_ = TracedStep{};
-    traced_.number = steps_;
-    traced_.at = now_;
-    traced_.node = id(endpoint);
-    traced_.message = message;
-    trace_event(traced_, event);
-    for (const auto& effect : client_effects_) traced_.effects.push_back(to_text(effect));
-  }
+  if (options_.digest) digest_ = with_step(digest_, now_, endpoint, event, client_effects_);
+  if (options_.listener) begin_client_trace(endpoint, event, message);
   perform_client_effects(c);
+}
+
+template <class P>
+void World<P>::begin_client_trace(std::uint32_t endpoint, const ClientEvent& event,
+                                  std::uint64_t message) {
+  traced_ = TracedStep{};
+  traced_.number = steps_;
+  traced_.at = now_;
+  traced_.node = id(endpoint);
+  traced_.message = message;
+  trace_event(traced_, event);
+  for (const auto& effect : client_effects_) traced_.effects.push_back(to_text(effect));
+}
+
+template <class P>
+template <class AnyEvent>
+void World<P>::step_failed(std::uint32_t endpoint, const AnyEvent& event, const char* why) {
+  broke({"internal check", why + std::string(" on ") + to_text(event), id(endpoint), now_});
+  stop_ = true;
 }
 
 template <class P>
