@@ -1,9 +1,12 @@
 #include "allocator/small_blocks.hpp"
 
 #include <malloc.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <cstdlib>
 #include <new>
 #include <utility>
@@ -11,6 +14,7 @@
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 
 void lockstep::allocator::keep_small_blocks() {}
+void lockstep::allocator::keep_freed_pages() {}
 
 #else
 
@@ -52,6 +56,20 @@ void give_back(void* memory, std::size_t of_class) noexcept {
   shelf.first = new (memory) Block{shelf.first};
 }
 
+constexpr int mapped_from = 32 << 20;  // the largest threshold that glibc accepts
+bool wants_huge_pages = false;
+
+[[gnu::noinline]] void* allocate(std::size_t size) {
+  auto* const memory = static_cast<char*>(std::malloc(size));
+  if (memory == nullptr) throw std::bad_alloc();
+  if (size >= std::size_t{mapped_from} && wants_huge_pages) {
+    const auto page = static_cast<std::size_t>(getpagesize());
+    const std::size_t offset = reinterpret_cast<std::uintptr_t>(memory) % page;
+    madvise(memory - offset, size + offset, MADV_HUGEPAGE);  // a hint, which a kernel may refuse
+  }
+  return memory;
+}
+
 }  // namespace
 
 void lockstep::allocator::keep_small_blocks() {
@@ -59,11 +77,18 @@ void lockstep::allocator::keep_small_blocks() {
   keeps_singles = true;
 }
 
+void lockstep::allocator::keep_freed_pages() {
+  mallopt(M_MMAP_THRESHOLD, mapped_from);
+  mallopt(M_TRIM_THRESHOLD, 256 << 20);
+  wants_huge_pages = true;
+}
+
 void* operator new(std::size_t size) {
   if (size <= largest) {
     Shelf& shelf = shelves[size_class(size)];
     if (Block* const block = shelf.first) {
       shelf.first = block->next;
+      __builtin_prefetch(shelf.first);
       ++shelf.room;
       return block;
     }
@@ -73,9 +98,7 @@ void* operator new(std::size_t size) {
     if (single.of_class == size_class(size)) return std::exchange(single, {}).memory;
     size = bytes_of(size_class(size));
   }
-  void* const memory = std::malloc(size);
-  if (memory == nullptr) throw std::bad_alloc();
-  return memory;
+  return allocate(size);
 }
 
 void operator delete(void* memory, std::size_t size) noexcept {

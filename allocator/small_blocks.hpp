@@ -15,4 +15,9 @@ namespace lockstep::allocator {
 // sanitizer.
 void keep_small_blocks();
 
+// For the simulator, in which each run needs the memory that the previous run freed: glibc keeps up
+// to 256 MiB of free heap instead of returning it to the kernel. Blocks of 32 MiB and more are
+// returned, and use huge pages. Call this before starting a thread.
+void keep_freed_pages();
+
 }  // namespace lockstep::allocator

@@ -4,5 +4,6 @@
 
 int main(int argc, char** argv) {
   lockstep::allocator::keep_small_blocks();
+  lockstep::allocator::keep_freed_pages();
   return lockstep::sim::program(argc, argv);
 }
