@@ -49,6 +49,14 @@ function(compile_apart target unit regex)
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${unit})
 endfunction()
 
+# For the folder of the caller. A step of a state machine mostly inspects variants and copies fields that it has just
+# written. Indirect jumps and merged loads are slower for that than branches and plain loads.
+function(tune_for_state_machines)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    add_compile_options(-fno-jump-tables -fno-tree-slp-vectorize)
+  endif()
+endfunction()
+
 # For cold code, which waits for people, files or other programs. It compiles in three quarters of the time.
 function(compile_lightly)
   foreach(target ${ARGN})

@@ -1,4 +1,5 @@
 # One part for each protocol, and the library of them all. The core links the standard library only.
+tune_for_state_machines()
 room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR})
 add_part(core_base FROM sources TAKES "(base|fencing|text|wire)/")
 add_part(core_bully FROM sources TAKES "(bully|quorum)/" USES core_base)

@@ -8,20 +8,22 @@ source "$root/tools/setup.sh"
 
 usage() {
   cat <<'TEXT'
-Usage: lockstep package [--image] [--out FOLDER]
+Usage: lockstep package [--image] [--quick] [--out FOLDER]
 
 Builds the Debian packages lockstep, lockstep-node and lockstep-dev for this machine's architecture, and prints their paths.
 
   --image        also build a container image of the node; needs root
+  --quick        skip the profile-guided optimisation of the simulator, which takes some minutes
   --out FOLDER   write the packages here, replacing older ones (default: build/packages)
 TEXT
 }
 
-caller=$PWD out=$root/build/packages image=''
+caller=$PWD out=$root/build/packages image='' quick='' optimized=''
 while (($#)); do
   case $1:$# in
     -h:* | --help:*) usage && exit ;;
     --image:*) image=yes ;;
+    --quick:*) quick=yes ;;
     --out:1) usage >&2 && exit 64 ;;
     --out:*) out=$(realpath -m -- "$2") && shift ;;
     *) usage >&2 && exit 64 ;;
@@ -54,8 +56,15 @@ install_packages package
 [[ -z $image ]] || install_packages image
 release_lock
 set_up programs
+[[ -n $quick ]] || set_up lockstep-train
 
 take_lock
+if [[ -z $quick ]]; then
+  optimized=$root/build/optimized/lockstep
+  run_step plain 'optimising the simulator' optimize "${build_env[@]}" \
+    python3 -B "$root/packaging/optimize.py" "$root/build" lockstep --jobs "$(build_jobs)" ||
+    failed 'optimising the simulator (--quick skips this step)' optimize packaging/optimize.py
+fi
 umask 022
 stage=$root/build/packaging
 rm -rf -- "$stage"
@@ -64,7 +73,7 @@ mkdir -p -- "$stage/lockstep" "$out" && cd -- "$stage/lockstep" && cp -r -- "$ro
 export SOURCE_DATE_EPOCH
 write_changelog
 write_copyright >debian/copyright
-run_step plain packing package "${build_env[@]}" CHECKOUT="$root" DEB_BUILD_OPTIONS=noautodbgsym \
+run_step plain packing package "${build_env[@]}" CHECKOUT="$root" OPTIMIZED="$optimized" DEB_BUILD_OPTIONS=noautodbgsym \
   dpkg-buildpackage --build=binary --no-sign || failed packing package dpkg-buildpackage
 if [[ -n $image ]]; then
   run_step plain 'making the image' image "${build_env[@]}" "$root/packaging/image.sh" "$stage"/lockstep-node_*.deb "$stage" ||

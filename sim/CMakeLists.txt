@@ -2,6 +2,7 @@ find_package(nlohmann_json 3.11 REQUIRED)
 find_package(fmt REQUIRED)
 find_package(xtensor 0.24 REQUIRED)
 find_package(ZLIB REQUIRED)
+tune_for_state_machines()
 
 set(libraries lockstep_json fmt::fmt)
 # Every file includes what it uses all the same; the test `headers` checks that.
@@ -183,6 +184,7 @@ function(small_program name main protocol)
 endfunction()
 find_package(Boost 1.74 REQUIRED COMPONENTS program_options)
 small_program(lockstep-demo main_demo raft program_run)
+small_program(lockstep-train main_train raft program_run)
 # For ./lockstep mutants: a planted bug rebuilds only the protocol that is attacked.
 foreach(protocol ${protocols})
   small_program(lockstep-fuzz-${protocol} main_fuzz ${protocol} program_fuzz)

@@ -117,7 +117,8 @@ def check_arm64(folder):
         builder, user = Root(folder / "builder"), Root(folder / "user")
         builder.lend_compiler()
         must("git", "clone", "--quiet", f"file://{ROOT}", builder.folder / "home/clone")
-        made = builder.run("cd clone; LOCKSTEP_SYSTEM_PATH=/lent:$PATH ./lockstep package --out ../packages").split()
+        made = builder.run(
+            "cd clone; LOCKSTEP_SYSTEM_PATH=/lent:$PATH ./lockstep package --quick --out ../packages").split()
         check(len(made) == 3 and all(name.endswith("_arm64.deb") for name in made), "three packages for arm64", made)
         packages = shutil.copytree(builder.folder / "home/packages", user.folder / "home/packages")
         said = attempt("lintian", "--allow-root", "--fail-on", "error", *sorted(packages.glob("*.deb")))

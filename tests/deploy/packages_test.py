@@ -19,7 +19,7 @@ int main() { return lockstep::wire::crc32c("123456789") == 0xE3069283 ? 0 : 1; }
 
 def check_packages(folder):
     root, home = folder / "root", folder / "home"
-    packages = must(ROOT / "lockstep", "package", "--out", folder, cwd=folder).split()
+    packages = must(ROOT / "lockstep", "package", "--quick", "--out", folder, cwd=folder).split()
     check(sorted(name.split("_")[0] for name in packages) == ["lockstep", "lockstep-dev", "lockstep-node"], "three",
           packages)
     home.mkdir()
