@@ -99,6 +99,10 @@ std::string justified_commit(const Replicas& cluster) {
   const Replica& replica = *cluster.running.at(cluster.node);
   const CommitRule rule = replica.config().commit_rule;
   if (rule != CommitRule::three_chain && rule != CommitRule::two_chain) return "";
+  // A timeout can bring one QC and complete another, which then hides the reason for the commit.
+  const auto* in = std::get_if<Received<Message>>(&cluster.event);
+  const auto* timeout = in == nullptr ? nullptr : std::get_if<Timeout>(&in->message);
+  if (timeout != nullptr && timeout->qc.block != replica.safety().high_qc.block) return "";
   std::vector<Round> rounds;  // of the certified chain, from the committed block upwards
   BlockInfo info = replica.safety().high_qc.block;
   while (const Block* const block = replica.blocks().find(info)) {
