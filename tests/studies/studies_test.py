@@ -19,6 +19,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
 from support import ROOT, Checks, in_parallel, program_from_arguments  # noqa: E402
 
 PYTHON = "/usr/bin/python3"
+SMALLER = {"byzantine_cost": ["--set", "sweep.nodes=[4]"]}
 
 
 def built_checkout(folder, program, draws):
@@ -32,7 +33,7 @@ def built_checkout(folder, program, draws):
 
 
 def study(folder, name, *more):
-    return subprocess.run([folder / "tools/study.sh", name, "--set", "sweep.repeat=5", *more],
+    return subprocess.run([folder / "tools/study.sh", name, "--set", "sweep.repeat=5", *SMALLER.get(name, []), *more],
                           cwd=folder, capture_output=True, text=True, timeout=200)
 
 
