@@ -58,7 +58,7 @@ TEST_CASE("docs/reference/metrics.md has every figure; LOCKSTEP_REWRITE=1 writes
   std::string tables = figures_section("Every run", world_figures()) +
                        figures_section("With clients", client_figures()) +
                        figures_section("With a leader or coordinator", leader_figures());
-  for (const char* name : {"raft", "bully", "advanced_bully", "lamport", "flood", "groups"})
+  for (const char* name : {"raft", "bully", "advanced_bully", "lamport", "flood", "groups", "pbft"})
     tables +=
         figures_section(fmt::format("Protocol `{}`", name), protocol_named(name).format.figures);
   const std::string page = read_whole("docs/reference/metrics.md", "run this from the checkout");

@@ -14,7 +14,7 @@ class Runner(Case):
     def check_run(self, protocol: str, *overrides: str) -> None:
         settings = [f"--set={setting}" for setting in ("duration=2 s", "expect={}", *overrides)]
         path = self.summary(ROOT / f"scenarios/{protocol}/normal_case.json", "--on", "processes", *settings)["path"]
-        self.assertRegex((path / "trace.ndjson").read_text(), "notify (decided|delivered|committed)")
+        self.assertRegex((path / "trace.ndjson").read_text(), "notify (decided|delivered)")
         files = [file for file in path.rglob("*") if file.is_file()]
         for number in range(1, 5):
             journal = next(path.glob(f"nodes/n{number}/journal/*.journal"))
