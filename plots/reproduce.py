@@ -4,6 +4,7 @@ import argparse
 import csv
 import dataclasses
 import importlib
+import json
 import os
 import pathlib
 import shlex
@@ -27,7 +28,7 @@ HEAD = """# Simulation results compared with reference values
 This page compares Lockstep's simulator with published results and with formulas. `./lockstep reproduce` generates the
 page, so manual edits are overwritten.
 
-The nine comparisons contain 301 numbers. Of the reference values, 24 are published results, 263 are computed from
+The twelve comparisons contain 347 numbers. Of the reference values, 43 are published results, 290 are computed from
 formulas or by graph search, and 14 are measurements of a deployment for which no publication can be cited.
 
 | Comparison | Numbers | Origin of the reference values | Parameters fitted to the reference values |
@@ -41,6 +42,9 @@ formulas or by graph search, and 14 are measurements of a deployment for which n
 | `lamport_hundred_messages` | 5 | Uncited deployment | Median and sigma of the network latency, client think time |
 | `lamport_leader_failure` | 3 | Uncited deployment | None; the region latencies come from the next row |
 | `lamport_regions` | 6 | Uncited deployment | Region latencies, which are the reference values, rounded |
+| `twins_violations` | 22 | Published in the Twins paper (11), counting (11) | None |
+| `twins_survival` | 4 | Counting | None |
+| `byzantine_costs` | 20 | Published in the Jolteon paper (2, each at four sizes), formulas (12) | None |
 
 Where parameters were fitted, agreement shows that the model can produce the reference values. It is not an independent
 confirmation of the model.
@@ -86,8 +90,8 @@ def perform(paper, folder, options, changes=()):
     for name, overrides in getattr(paper, "SWEEPS", {}).items():
         repeat = (f"sweep.repeat={options.repeat}",) if options.repeat else ()
         # Afresh: what another build was interrupted in is no obstacle.
-        call("sweep", paper, folder / name, overrides + repeat, changes, options, "--jobs", str(options.jobs),
-             "--afresh")
+        call("sweep", scenario_of(paper, name), folder / name, overrides + repeat, changes, options,
+             "--jobs", str(options.jobs), "--afresh")
         found[name] = next((folder / name).glob("*/runs.csv")).parent
     for name, overrides in getattr(paper, "RUNS", {}).items():
         for old in {file.parent.resolve() for file in (folder / name).glob("*/*/*/manifest.json")}:
@@ -95,26 +99,42 @@ def perform(paper, folder, options, changes=()):
         found[name] = []
         for seed in range(1, (options.repeat or paper.SEEDS) + 1):
             out = folder / name / f"seed{seed}"
-            call("run", paper, out, overrides, changes, options, "--fabric", "loop", "--seed", str(seed))
+            call("run", scenario_of(paper, name), out, overrides, changes, options,
+                 "--fabric", "loop", "--seed", str(seed))
             found[name].append(next(out.glob("*/latest")).resolve())
     return found
 
 
-def call(word, paper, out, overrides, changes, options, *more):
-    words = [options.program, word, paper.SCENARIO, "--quiet", "--out", os.path.abspath(out), *more]
+def scenario_of(paper: types.ModuleType, name: str) -> str:
+    return str(getattr(paper, "SCENARIOS", {}).get(name, paper.SCENARIO))
+
+
+def answers(paper: types.ModuleType, options: argparse.Namespace) -> dict[str, Any]:
+    return {name: json.loads(execute(list(words), [], options))
+            for name, words in getattr(paper, "QUERIES", {}).items()}
+
+
+def call(word, scenario, out, overrides, changes, options, *more):
+    words = [word, scenario, "--quiet", "--out", os.path.abspath(out), *more]
     for override in (*overrides, *changes):
         words += ["--set", override.replace("$DATA", options.data)]
+    execute(words, changes, options)
+
+
+def execute(words: list[str], changes: list[str], options: argparse.Namespace) -> str:
+    """Runs the simulator with a subcommand, a scenario and flags, and returns what it prints."""
     try:
-        done = subprocess.run(words, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE if changes else None,
-                              text=True)
+        done = subprocess.run([options.program, *words], cwd=ROOT, stdout=subprocess.PIPE,
+                              stderr=subprocess.PIPE if changes else None, text=True)
     except OSError as error:
         raise UserError(f"{options.program}: {why(error)}; ./lockstep builds it") from None
     if changes and done.returncode in (USAGE, BAD_SPEC):
         raise BadSpec(done.stderr.strip().removeprefix("lockstep: "))
     sys.stderr.write(done.stderr or "")
     if done.returncode and not (changes and done.returncode in NOT_PASSED):
-        raise Failed(f"{paper.SCENARIO}: the {word} ended with exit code {done.returncode}: "
+        raise Failed(f"{words[1]}: the {words[0]} ended with exit code {done.returncode}: "
                      f"{done.stdout.strip()}")
+    return done.stdout
 
 
 def missing_data(paper, options):
@@ -159,8 +179,8 @@ def figures_of(paper):
 
 def number(value):
     """Three digits after the point at most, five that say something at least."""
-    if value == 0:
-        return "0"
+    if value == 0 or isinstance(value, int):
+        return str(int(value))
     return f"{value:.1f}" if abs(value) >= 10 and value != round(value) else f"{value:.4g}" \
         if abs(value) < 10_000 else f"{value:.0f}"
 
@@ -225,7 +245,8 @@ def vary(name: str, paper: types.ModuleType, options: argparse.Namespace) -> Non
     unchanged = perform(paper, sweeps / "unchanged", options)
     paths = draw(name, variation.side_by_side(figures(paper, unchanged), figures(paper, changed), options.set), out,
                  options)
-    table = variation.compared(name, paper, opened(unchanged), opened(changed))
+    queried = answers(paper, options)
+    table = variation.compared(name, paper, opened(unchanged) | queried, opened(changed) | queried)
     shown = table.rename(columns={"published": "reference", "ours": "simulated"})  # table.csv keeps its columns
     print(shown.to_string(index=False, float_format=number, na_rep="none"))
     print(*paths, variation.write(table, out / "table.csv"), sep="\n")
@@ -242,7 +263,7 @@ def reproduce(name, options):
     folders = perform(paper, pathlib.Path(options.sweeps) / name, options)
     swept = time.monotonic() - start
     found = opened(folders)
-    rows = paper.rows(found)
+    rows = paper.rows(found | answers(paper, options))
     remark = paper.remark(found) if hasattr(paper, "remark") else ""
     out = pathlib.Path(options.out or ("results/figures" if looks(options) else ROOT / "results/paper"))
     try:

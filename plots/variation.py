@@ -70,6 +70,7 @@ def compared(name: str, paper: types.ModuleType, unchanged: dict[str, Any], chan
 
 def write(table: pd.DataFrame, path: pathlib.Path) -> pathlib.Path:
     try:
+        path.parent.mkdir(parents=True, exist_ok=True)
         output.write_csv(table, path)
     except OSError as error:
         raise CannotWrite(f"{path}: cannot be written: {why(error)}; name another place with --out") from None

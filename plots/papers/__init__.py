@@ -6,6 +6,8 @@ A module has
   SCENARIO          the file whose sweep or story is run
   SWEEPS            {folder: overrides}, as --set takes them; one sweep each, $DATA is the folder of DATA
   RUNS, SEEDS       {folder: overrides}: the story alone with so many seeds, for what is no figure of a run
+  SCENARIOS         optional: {folder: file}, for the sweeps and runs that do not use SCENARIO
+  QUERIES           optional: {name: arguments of the simulator}; rows() gets the JSON that each prints
   DATA              optional: {file: where it is from}, of what is no part of the project
   FIGURES           plot specs beside the module, each drawn of all sweeps, or (spec, [folder, …]): of these
                     sweeps, or of the first seed of one of RUNS
@@ -18,7 +20,8 @@ and none of them draws or needs matplotlib to be imported.
 import dataclasses
 
 NAMES = ("raft_wan_elections", "raft_figure_16", "raft_split_votes", "bully_messages", "flood_reach",
-         "flood_strategies", "lamport_hundred_messages", "lamport_leader_failure", "lamport_regions")
+         "flood_strategies", "lamport_hundred_messages", "lamport_leader_failure", "lamport_regions",
+         "twins_violations", "twins_survival", "byzantine_costs")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -40,3 +43,8 @@ class Row:
 def by_share(what, unit, published, ours, limit, n):
     """The limit is a percentage of what was published."""
     return Row(what, unit, published, ours, 100 * (ours / published - 1), limit, "%", n)
+
+
+def exact(what: str, published: float, ours: float, n: int = 1) -> Row:
+    """A count, which may not differ at all."""
+    return Row(what, "", published, ours, ours - published, 0, "", n)

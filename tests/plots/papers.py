@@ -266,6 +266,12 @@ def check_regions(checks, scratch, program):
     checks.equal(sum(bool(cell["value"]) for cell in cells), 6, "region by region, without the diagonal")
 
 
+def check_byzantine(checks, scratch, program):
+    answer = reproduced(scratch, program, "twins_violations", "byzantine_costs")
+    checks.equal(answer.code, 0, "every count is exact", answer)
+    checks.that(f"| {6050 ** 7} |" in (scratch / "paper/README.md").read_text(), "a large count keeps its digits")
+
+
 CHECKS = (check_page, check_figure_16, check_split_votes, check_rows, check_closed_forms_of_floods,
           check_flood_reach, check_flood_strategies, check_hundred_messages, check_leader_failure, check_regions,
-          check_refusals, check_specs, check_committed)
+          check_byzantine, check_refusals, check_specs, check_committed)
