@@ -2,8 +2,8 @@
 """Links BUILD/optimized/PROGRAM, a simulator whose hot parts have profile-guided and link-time optimisation.
 
 BUILD is a Ninja build with g++, in which PROGRAM and lockstep-train are up to date. The hot parts are compiled twice
-with the build's own commands: first to record a profile of lockstep-train, and then with that profile. The other objects
-are reused. The build's libraries do not change, so authors can link them with any compiler.
+with the build's own commands: first to record a profile of lockstep-train, and then with that profile. The other
+objects are reused. The build's libraries do not change, so authors can link them with any compiler.
 """
 
 import argparse
