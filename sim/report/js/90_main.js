@@ -147,7 +147,8 @@ function showFirst() {
   const fault = faults.find((f) => reigns.some((r) => r.from > f.at && r.from - f.at < duration / 5));
   const reign = fault ? reigns.find((r) => r.from > fault.at) : reigns[0];
   if (broken) {
-    view.set(broken.at - duration / 60, broken.at + duration / 100);
+    // A short run, such as the path that a search found, is shown from its start.
+    view.set(steps.at.length <= 60 ? 0 : broken.at - duration / 60, broken.at + duration / 100);
     if (broken.step) choose(placeOfNumber(broken.step));
     return;
   }
