@@ -14,6 +14,7 @@
 #include "sim/child/client.hpp"
 #include "sim/child/signatures.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/scenario.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::child {

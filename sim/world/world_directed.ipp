@@ -166,7 +166,7 @@ class World<P>::Directed final : public DirectedWorld {
     using Watch = typename P::Watch;
     if constexpr (requires { P::checker(world_.watch_); }) {
       return P::checker(world_.watch_);
-    } else if constexpr (requires(CheckedRules (Watch::*own)() const) {
+    } else if constexpr (requires(CheckedRules(Watch::*own)() const) {
                            { &Watch::checked_rules } -> std::same_as<decltype(own)>;
                          }) {  // an inherited history would lack what the derived watch remembers
       return std::unique_ptr<Checker>(new CheckerOf<P, Watch>(world_.watch_));

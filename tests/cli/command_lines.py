@@ -33,8 +33,8 @@ LOCKSTEP = [
     ("compare", "x y", {"--json": SWITCH}),
     ("fuzz", "raft", {
         "--seeds": One("1..5"), "--minutes": One("0.5", "0", "x"), "--jobs": JOBS, "--from": One("x"),
-        "--byzzfuzz": One("1,0,8"), "--budget": One("none", "more"), "--out": One("x"), "--twice": One("5", "101", "-1"),
-        "--stop-at": One("3", "-1"), "--patience": PATIENCE, "--print": One("5", "x"),
+        "--byzzfuzz": One("1,0,8"), "--budget": One("none", "more"), "--out": One("x"),
+        "--twice": One("5", "101", "-1"), "--stop-at": One("3", "-1"), "--patience": PATIENCE, "--print": One("5", "x"),
         "--no-write": SWITCH, "--json": SWITCH}),
     ("shrink", "x", {
         "--out": One("x"), "--rule": One("log matching"), "--seconds": PATIENCE, "--jobs": JOBS,
