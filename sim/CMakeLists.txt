@@ -84,6 +84,9 @@ endforeach()
 foreach(protocol groups one_leader)
   compile_apart(lockstep_protocol_${protocol} world "/protocol[.]cpp$")
 endforeach()
+# The largest unit needs more frequent garbage collection to stay below 1.5 GB.
+set_source_files_properties(protocols/one_leader/protocol.cpp PROPERTIES
+                            COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-expand=8>)
 sim_part(sim_registry COLD TAKES "protocols/")
 
 sim_part(sim_search COLD TAKES "search/" USES sim_world)
