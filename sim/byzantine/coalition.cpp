@@ -92,7 +92,18 @@ bool Coalition::apply(const Treason& treason, NodeId to, std::vector<Outgoing>& 
     case Treason::Kind::silent: out.front().kind = Outgoing::Kind::omitted; return true;
     case Treason::Kind::lie:
     case Treason::Kind::equivocate: return rewrite(treason, to, out.front());
-    case Treason::Kind::forge: impersonate(treason, to, treason.sender, out.front()); return true;
+    case Treason::Kind::forge: {
+      Outgoing forged = out.front();
+      impersonate(treason, to, treason.sender, forged);
+      if (treason.field.empty()) {
+        out.front() = std::move(forged);
+        return true;
+      }
+      // Only the field `signer` is forged, so the copy leaves on the traitor's own link.
+      if (forged.message == out.front().message) return false;
+      out.push_back({Outgoing::Kind::altered, sender, std::move(forged.message)});
+      return true;
+    }
     case Treason::Kind::replay: {
       const std::deque<Payload>& past = is_client(to) ? replies_ : messages_;
       out.push_back({Outgoing::Kind::altered, sender, past[random_.below(past.size())]});

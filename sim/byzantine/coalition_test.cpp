@@ -87,6 +87,18 @@ TEST_CASE_FIXTURE(TwoTraitors, "a traitor can sign for a fellow traitor, but for
   CHECK(arrives(vote_of(1), deed(Deed::collude)) == vote_of(2));
 }
 
+TEST_CASE_FIXTURE(TwoTraitors, "a copy with a forged signer leaves on the traitor's link") {
+  Treason forge = deed(Deed::forge, "signer");
+  forge.sender = NodeId(4);
+  const auto sent = send(vote_of(1), forge);
+  REQUIRE(sent.size() == 2);
+  CHECK(sent[0].kind == Outgoing::Kind::untouched);
+  CHECK(sent[1].sender == NodeId(1));
+  CHECK(arrives(vote_of(1), forge).signer == NodeId(4));
+  CHECK_FALSE(replica(3).verify(arrives(vote_of(1), forge)));
+  CHECK(send(vote_of(5), forge).size() == 1);
+}
+
 TEST_CASE_FIXTURE(TwoTraitors, "in a changed certificate only the traitors' votes stay valid") {
   const SignedProof proof = replica(1).sign(SignedProof{{vote_of(1), vote_of(2), vote_of(4)}});
   const SignedProof changed = arrives(proof, deed(Deed::lie, "votes.block", 1));

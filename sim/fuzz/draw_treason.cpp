@@ -35,6 +35,13 @@ bool has_inner_fields(const MessageFormat& message, const std::string& path) {
                      [&](const std::string& field) { return field.starts_with(path + "."); });
 }
 
+std::string leaf_name(const std::string& path) { return path.substr(path.rfind('.') + 1); }
+
+bool has_signer(const MessageFormat& message) {
+  return std::any_of(message.fields.begin(), message.fields.end(),
+                     [](const std::string& field) { return leaf_name(field) == "signer"; });
+}
+
 // A lie can turn an answer into a question, or make a peer ask again. Without a limit, that
 // exchange would never end, and a network that duplicates messages would make it grow
 // exponentially.
@@ -78,6 +85,8 @@ class Liar {
   }
 
   Json behaviours() {
+    const bool signs = std::any_of(messages_.begin(), messages_.end(), has_signer);
+    if (declared_ != nullptr && signs && dice_.one_in(4)) return forgeries();
     const bool reliable = declared_ != nullptr && declared_->reliable_links;
     if (reliable && !messages_.empty() && dice_.one_in(2)) return omissions();
     Json does = messages_.empty() || dice_.one_in(2) ? constant_lies() : varying_lies();
@@ -116,6 +125,24 @@ class Liar {
   }
 
  private:
+  // One lie, told alike in every statement and in the name of every node. Only the verification of
+  // signatures can expose it.
+  Json forgeries() {
+    const std::string leaf = leaf_name(draw_field_path(dice_, dice_.pick(messages_), false));
+    const Json to = receivers();
+    Json does = Json::array();
+    for (const MessageFormat& message : messages_) {
+      for (const std::string& field : message.fields) {
+        if (leaf_name(field) != leaf || leaf == "signer") continue;
+        const Json lie{{"message", message.name}, {"field", field}, {"add", 1}, {"to", to}};
+        does.push_back({{"lie", lie}});
+      }
+    }
+    for (std::uint32_t node = 1; node <= stage_.nodes; ++node)
+      does.push_back({{"forge", {{"signer", node_name(node)}, {"to", to}}}});
+    return does;
+  }
+
   // If links are reliable, only a traitor can leave each node with different messages.
   Json omissions() {
     Json does = Json::array();

@@ -247,7 +247,8 @@ sim::Attacks attacks_of(const Description& description) {
     if (!allows(description, fault) && std::count(possible.begin(), possible.end(), witness) > 0)
       attacks.unreachable.push_back({witness, "the protocol does not list the fault"});
   }
-  attacks.unreachable.push_back({"forged", "the transport authenticates senders"});
+  if (description.byzantine == nullptr)
+    attacks.unreachable.push_back({"forged", "the transport authenticates senders"});
   for (const std::string& role : description.roles) {
     if (is_target(role)) attacks.roles.emplace_back(role);
   }

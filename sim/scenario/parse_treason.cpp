@@ -52,8 +52,7 @@ class TreasonReader {
 
   Treason read() {
     read_selectors();
-    if (treason_.kind == Deed::forge)
-      treason_.sender = read_node(reader_.need("as"), context_.nodes);
+    if (treason_.kind == Deed::forge) read_forgery();
     if (treason_.kind == Deed::lie) read_lie();
     if (treason_.kind == Deed::equivocate) read_equivocation();
     if (const auto sign = take_declared("sign")) treason_.sign = sign->boolean();
@@ -75,6 +74,12 @@ class TreasonReader {
     auto value = reader_.take(key);
     if (value) needs_declaration(*value);
     return value;
+  }
+
+  void read_forgery() {
+    const auto signer = take_declared("signer");
+    if (signer) treason_.field = "signer";
+    treason_.sender = read_node(signer ? *signer : reader_.need("as"), context_.nodes);
   }
 
   std::vector<NodeId> receivers(const Value& value) {

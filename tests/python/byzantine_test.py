@@ -45,6 +45,11 @@ class Search(Project):
         small = self.shrunk(findings[0])
         self.assertEqual((small["nodes"], small["twins"], small["expect"]), (4, ["n1"], {"violates": "agreement"}))
 
+    def test_the_fuzzer_finds_votes_that_are_not_verified(self) -> None:
+        self.plant(" and self.verify(vote)", "")
+        output = self.lockstep("fuzz", "signed_echo.py", "--seeds", "1..300", "--stop-at", "1", code=1)
+        self.assertIn("1 times: agreement", output)
+
     def test_shards_of_a_sample_merge_into_the_same_table(self) -> None:
         sample = ("sweep", FILE, "--set", "sweep.twins.sample=4", "--jobs", "1")
         self.lockstep(*sample, "--out", "whole")
