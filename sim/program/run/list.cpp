@@ -19,7 +19,7 @@ std::vector<fs::path> scenarios_below(const std::string& folder) {
     const std::string name = entry.path().filename().string();
     if (entry.is_regular_file() && entry.path().extension() == ".json" &&
         !name.ends_with(".schema.json") && name != "figure.json" &&
-        entry.path().parent_path().filename() != "platforms")
+        !name.starts_with("figure_of_") && entry.path().parent_path().filename() != "platforms")
       files.push_back(entry.path());
   }
   std::sort(files.begin(), files.end());
