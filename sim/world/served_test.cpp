@@ -11,20 +11,20 @@
 namespace lockstep::sim {
 namespace {
 
-using Outcome = HistoryOperation::Outcome;
+using Ending = HistoryOperation::Outcome;
 using History = std::vector<HistoryOperation>;
 
-HistoryOperation asked(std::uint32_t client, std::int64_t ms, Outcome outcome,
+HistoryOperation asked(std::uint32_t client, std::int64_t ms, Ending outcome,
                        const char* reason = "timed_out") {
   HistoryOperation operation;
   operation.client = NodeId(client);
   operation.invoked = Instant() + milliseconds(ms);
   operation.returned = operation.invoked + milliseconds(1);
   operation.outcome = outcome;
-  if (outcome != Outcome::ok) operation.reason = reason;
+  if (outcome != Ending::ok) operation.reason = reason;
   return operation;
 }
-const auto ok = Outcome::ok, failed = Outcome::failed, unknown = Outcome::unknown;
+const auto ok = Ending::ok, failed = Ending::failed, unknown = Ending::unknown;
 Served shares(const History& history) {
   return served_share(history, Instant() + milliseconds(1000));
 }
