@@ -144,7 +144,8 @@ TEST_CASE("errors name the place, the path and a remedy") {
       parse_error_of("\"hartbeat\": 1") ==
       "f.json:2:1: hartbeat: unknown key 'hartbeat'; known: format, protocol, title, why, source, "
       "nodes, down, seed, duration, until, workload, network, disk, config, setup, servers, ties, "
-      "budget, faults, expect, sweep, values, extends, without");
+      "budget, twins, rounds, calm, faults, expect, sweep, schedule, explore, values, extends, "
+      "without");
   CHECK(parse_error_of("\"config\": {\"hartbeat\": \"20 ms\"}") ==
         "f.json:2:12: config.hartbeat: unknown key 'hartbeat'; did you mean 'heartbeat'?");
   CHECK(says(parse_error_of("\"config\": {\"heartbeat\": 20}"),

@@ -121,6 +121,8 @@ def check_scenarios(checks, program, page):
     for block in page.blocks:
         if '.py"' in block.text and page.name in FOLLOWED_ELSEWHERE:
             continue  # its protocol exists only while the page is followed
+        if '"protocol": "certify"' in block.text:
+            continue  # tests/author/byzantine_test.py runs it, with a program that has this protocol
         if block.tag in ("json", "jsonc") and '"protocol":' in block.text and '"format":' in block.text:
             with tempfile.NamedTemporaryFile("w", suffix=".json", dir=ROOT / "scenarios/raft") as file:
                 file.write(block.text)

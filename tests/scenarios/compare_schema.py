@@ -101,7 +101,9 @@ def words_of(schema):
 
 def undocumented(schema):
     pages = (PAGE, PAGE.with_name("assertions.md"), PAGE.with_name("groups_simulated.md"),
-             PAGE.with_name("exploration.md"), PAGE.with_name("byzantine.md"))
+             PAGE.with_name("exploration.md"), PAGE.with_name("byzantine.md"), PAGE.with_name("pbft.md"),
+             PAGE.with_name("hotstuff.md"), PAGE.with_name("fast_bft.md"),
+             PAGE.parent.parent / "how-to/search_byzantine.md")
     text = "".join(page.read_text(encoding="utf-8") for page in pages)
     code = re.findall(r"`[^`]*`", text.replace("\n", " "))
     known = set(span.strip("`") for span in code) | set(re.findall(r"\w+", " ".join(code)))
