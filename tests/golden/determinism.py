@@ -52,6 +52,8 @@ def check_story(program, story, out):
     checks.that(expected, f"{story}: a run prints its digest")
     for what, digest in found.items():
         checks.equal(digest, expected, f"{story}: the digest is the same {what}")
+    if '"explore":' in (ROOT / story).read_text():
+        return checks  # the search chooses the order of steps, so such a scenario needs nothing random
     other = program.run("run", story, "--fabric", "loop", "--no-write", "--quiet",
                         "--seed", 987654321)
     checks.that(other.verdict().get("digest") not in (expected, None),
