@@ -9,4 +9,4 @@ compile_lightly(lockstep_arguments)
 
 add_library(lockstep_command_line STATIC)
 add_objects(lockstep_command_line arguments)
-target_link_libraries(lockstep_command_line PUBLIC lockstep_core PRIVATE fmt::fmt Boost::program_options)
+target_link_libraries(lockstep_command_line PUBLIC ${core_for_node} PRIVATE fmt::fmt Boost::program_options)

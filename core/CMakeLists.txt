@@ -36,3 +36,11 @@ endforeach()
 add_library(lockstep_core STATIC)
 add_objects(lockstep_core ${parts})
 target_link_libraries(lockstep_core PUBLIC lockstep_flags)
+
+# lockstepd and lockstepctl do not wait for protocols that they cannot run. Their libraries link ${core_for_node},
+# which is the whole core once installed.
+list(REMOVE_ITEM parts core_bracha core_fast_bft core_hotstuff core_pbft core_two_phase_commit)
+add_library(lockstep_core_for_node STATIC)
+add_objects(lockstep_core_for_node ${parts})
+target_link_libraries(lockstep_core_for_node PUBLIC lockstep_flags)
+set(core_for_node $<BUILD_INTERFACE:lockstep_core_for_node> $<INSTALL_INTERFACE:Lockstep::core> PARENT_SCOPE)

@@ -46,7 +46,7 @@ set_source_files_properties(system/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADER
 
 # The dashboard and the agenda, each embedded as one page.
 add_library(lockstep_node_pages STATIC)
-target_link_libraries(lockstep_node_pages PUBLIC lockstep_core)
+target_link_libraries(lockstep_node_pages PUBLIC ${core_for_node})
 function(embed_page name folder header)
   file(GLOB parts CONFIGURE_DEPENDS ${folder}/template.html ${folder}/${name}.css ${folder}/js/*.js)
   set(source ${CMAKE_CURRENT_BINARY_DIR}/${name}_page.cpp)
