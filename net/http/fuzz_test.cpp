@@ -94,7 +94,8 @@ TEST_CASE("a mutated request ends in an answer or a close") {
       client->end();
     }
     for (const auto& [client, text] : clients) {
-      CAPTURE(text);
+      const auto& request = text;  // clang 14 cannot capture a structured binding
+      CAPTURE(request);
       REQUIRE(client->closes());
       if (client->said().empty()) continue;
       ++answered;
