@@ -108,9 +108,9 @@ if(LOCKSTEP_NODE)
   room_sources(zookeeper ${PROJECT_SOURCE_DIR}/processes/bench/zookeeper)
   target_sources(processes_tests PRIVATE ${PROJECT_SOURCE_DIR}/processes/bench/table.cpp ${zookeeper})
   compile_together(ACROSS_FOLDERS processes_tests)
-  add_dependencies(sanitized lockstepd lockstepctl)
+  add_dependencies(sanitized lockstepd lockstepctl lockstep lockstep-serve)
   add_dependencies(sanitized_threads net_driver_tests net_http_tests net_storage_tests net_transport_tests
-                   node_config_tests node_client_tests node_telemetry_tests lockstepd lockstepctl)
+                   node_config_tests node_client_tests node_telemetry_tests lockstepd lockstepctl lockstep lockstep-serve)
 endif()
 
 # The tree.

@@ -3,8 +3,9 @@
 #
 #   address, undefined   the unit tests of every room, with a million damaged frames, a million
 #                        mutated requests and 20 000 damaged files of each kind that is read; real
-#                        nodes from outside: a plain cluster, one with groups, and the agenda
-#   thread               the unit tests of what has threads, and the same nodes
+#                        nodes from outside: a plain cluster, one with groups, the agenda and the generic
+#                        node; the exhaustive search
+#   thread               the unit tests of what has threads, the same nodes and the search
 #
 # A report of a sanitizer is kept in build/log and printed; so is a test that fails. Exit code 1 then.
 # Called by `./lockstep test sanitizers`.
@@ -20,9 +21,10 @@ source "$root/tools/setup.sh"
 readonly flags='-Og -g1 -fno-omit-frame-pointer -DNDEBUG -D_GLIBCXX_ASSERTIONS'
 readonly frames=${LOCKSTEP_FUZZ_FRAMES:-1000000}
 readonly texts=${LOCKSTEP_FUZZ_TEXTS:-20000}
-readonly from_outside='ctl|node|node[.](addresses|abuse|limits|http|groups|leases.*|watches.*|backup|reshape)|agenda[.](api|caldav|failover|occurrences)'
+readonly from_outside='ctl|node|node[.](addresses|abuse|limits|http|groups|journal|leases.*|watches.*|backup|reshape)|agenda[.](api|caldav|failover|occurrences)'
+readonly hosted='explore|author[.]signatures'
 readonly fuzzed='net_http|net_transport'
-readonly alone='core[.].*|sim|net_driver|net_storage|node_.*|processes'
+readonly alone='core[.].*|sim|net_driver|net_journal|net_storage|node_.*|processes'
 readonly threaded='net_driver|net_http|net_storage|net_transport|node_config|node_telemetry|node_client'
 
 # sanitized FOLDER TARGET SANITIZERS
@@ -59,9 +61,9 @@ if setarch "$(uname -m)" -R true 2>/dev/null; then fixed_addresses=(setarch "$(u
 
 LOCKSTEP_FUZZ_FRAMES=$texts tests build-asan "$alone"
 LOCKSTEP_FUZZ_FRAMES=$frames tests build-asan "$fuzzed" --timeout 7200
-tests build-asan "$from_outside"
+tests build-asan "$from_outside|$hosted"
 tests build-tsan "$threaded"
-tests build-tsan "$from_outside"
+tests build-tsan "$from_outside|$hosted"
 
 for report in "$reports".*; do
   [[ -e $report ]] || continue
