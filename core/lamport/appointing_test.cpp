@@ -47,6 +47,22 @@ TEST_CASE("posts wait for a dead appointed leader, and go on at once when it is 
   CHECK(network.posted.at(origin).node == NodeId(2));
 }
 
+TEST_CASE("a leader that has missed a message stamps after it only if the client sends its time") {
+  for (const bool sends_time : {false, true}) {
+    MiniNetwork network = three_that_have_elected();
+    network.cut = [](NodeId from, NodeId to) { return from == NodeId(1) || to == NodeId(1); };
+    const Origin first = network.post(NodeId(2), 1);
+    network.run_for(milliseconds(20));
+    const Stamp earlier = network.posted.at(first);
+    network.cut = [](NodeId, NodeId) { return false; };
+    appoint_everywhere(network, NodeId(1));
+    const Origin second = network.post(NodeId(1), 2, sends_time ? earlier.time : LamportTime());
+    network.run_for(seconds(2));
+    CHECK((network.posted.at(second) > earlier) == sends_time);
+    CHECK(network.agree());
+  }
+}
+
 TEST_CASE("an appointment holds while its member is a voter") {
   MiniNetwork network = three_that_have_elected();
   const Lamport& first = network.machine(NodeId(1));

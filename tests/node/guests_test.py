@@ -21,6 +21,7 @@ class Full(Cluster):
     def __init__(self, program, ctl_program, folder, mode="replicated", size=3, more=()):
         super().__init__(program, folder, size=size, words=self.words_of)
         self.ctl_program, self.mode, self.more, self.bare = ctl_program, mode, list(more), set()
+        self.lamport_time = 0
         (folder / "keys").mkdir()
         for node in self.api:
             self.make_key(node)
@@ -45,8 +46,12 @@ class Full(Cluster):
             self.kill(node)
 
     def post(self, node, number, text=None):
-        name = {"Idempotency-Key": f"7.{number}"}
-        return ask(self.api[node], "POST", "/v1/messages", text or str(number), name, timeout=1).status == 200
+        """Without Lamport-Time, a new leader could stamp this message before the previous one."""
+        headers = {"Idempotency-Key": f"7.{number}", "Lamport-Time": str(self.lamport_time)}
+        answer = ask(self.api[node], "POST", "/v1/messages", text or str(number), headers, timeout=1)
+        if answer.status == 200:
+            self.lamport_time = max(self.lamport_time, answer.json()["stamp"]["time"])
+        return answer.status == 200
 
     def messages(self, node):
         found, after = [], "0.0"
@@ -91,6 +96,13 @@ class Poster:
         self.thread.join()
 
 
+def around_first_error(cluster, node):
+    """The messages near the first one that is out of place, or else the last ones."""
+    found = cluster.messages(node)
+    first = next((n for n, (_, _, text) in enumerate(found) if text != str(n + 1)), len(found))
+    return found[max(0, first - 3):first + 6]
+
+
 def check_all_machines_change(program, ctl_program, folder, mode):
     """The leader of both loses its folder, then dies and is replaced; in the end none of the first three is left."""
     with Full(program, ctl_program, folder, mode) as cluster:
@@ -129,7 +141,7 @@ def check_all_machines_change(program, ctl_program, folder, mode):
         posted = [str(n + 1) for n in range(poster.done)]
         for node in (7, 20, 1000):
             check(until(lambda: [text for _, _, text in cluster.messages(node)][:len(posted)] == posted),
-                  f"{mode}: member {node} has every message once, and in order", cluster.messages(node)[-5:])
+                  f"{mode}: member {node} has every message once, and in order", around_first_error(cluster, node))
             check("byzantine_detected" not in cluster.log(node), "nobody is taken for a liar")
         values = [ask(cluster.api[n], "GET", "/v1/guarded/early").body for n in (7, 20, 1000)]
         check(values.count(b"of the founders") >= 2, "a quorum has what was guarded before any of them came", values)
