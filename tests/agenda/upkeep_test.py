@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Operating an agenda: removals, quotas, oversized requests, and the upgrade from release 18bf908."""
 
-import platform
 import shutil
 import sys
 
 from common import PASSWORD, Caller, Site, by_password, check, ics, run, shown, until
 from occurrences_test import HALL, HOST, INVITATION, WEEKLY, ZOE, Office, days, each, news, on, same, series, single
 from released_kit_test import RELEASED, unpacked
+from released_programs import can_run
 
 
 def restart(site, node, *flags):
@@ -80,8 +80,8 @@ def check_limits(site):
 
 def check_upgrade(new):
     archive = RELEASED / "18bf908/programs.tar.xz"
-    if not archive.exists() or platform.machine() != "x86_64":
-        return print("left out: the released programs are missing, or do not run on this processor")
+    if not archive.exists() or not can_run():
+        return print("left out: the released programs are missing, or do not run on this machine")
     with unpacked(archive) as old, Site(old, old, 3, 0, new.flags) as site:
         site.wait_for(1)
         office = Office(site)

@@ -12,7 +12,6 @@ import contextlib
 import hashlib
 import json
 import pathlib
-import platform
 import subprocess
 import sys
 import tarfile
@@ -22,6 +21,7 @@ import urllib.parse
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import Ctl, environment, free_ports, until  # noqa: E402
 from node_test import ask, check, report  # noqa: E402
+from released_programs import can_run  # noqa: E402
 
 RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"
 SKIPPED = 77
@@ -235,8 +235,7 @@ def main():
         with unpacked(kit / "folders.tar.xz") as folder:
             check_backups(build, folder / "backup")
             check_results(build, folder / "results")
-        if platform.machine() != "x86_64":
-            print("left out: the released programs do not run on this processor")
+        if not can_run():
             continue
         print(f"{kit.name}: one member of that version", flush=True)
         with unpacked(kit / "programs.tar.xz") as programs:

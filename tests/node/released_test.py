@@ -10,7 +10,6 @@ import json
 import lzma
 import os
 import pathlib
-import platform
 import shutil
 import subprocess
 import sys
@@ -20,6 +19,7 @@ import tempfile
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import PATIENCE, TOKEN, Ctl, environment, free_ports, until  # noqa: E402
 from node_test import ask, check, report  # noqa: E402
+from released_programs import can_run  # noqa: E402
 
 RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"
 SKIPPED = 77
@@ -189,7 +189,7 @@ def main():
             check_release(build, release, folder / "ours", ours, "all members of this version")
             check_recovered(build, release, folder / "recovered", ours)
             packed = release / "lockstepd.xz"
-            if platform.machine() != "x86_64" or not packed.exists():
+            if not can_run() or not packed.exists():
                 print("skipped: the released program does not run here")
                 continue
             program = folder / "lockstepd"

@@ -5,7 +5,6 @@ The programs lie beside the checkout in ../shared/released; without them the tes
 """
 
 import pathlib
-import platform
 import sys
 
 from groups_test import Appends, is_ready, started  # sets the path for cluster.py
@@ -14,6 +13,7 @@ from keys_test import transact
 from members_test import stop
 from node_test import ask, check, report
 from released_kit_test import RELEASED, SKIPPED, unpacked
+from released_programs import can_run
 from reshape_test import Counter, change, fill, listed
 
 
@@ -68,8 +68,8 @@ def check_plain(build, released):
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
     archive = RELEASED / "18bf908" / "programs.tar.xz"
-    if not archive.exists() or platform.machine() != "x86_64":
-        print(f"skipped: no released programs for this processor in {RELEASED}")
+    if not archive.exists() or not can_run():
+        print(f"skipped: no released programs for this machine in {RELEASED}")
         return SKIPPED
     for one in (check_sharded, check_plain):
         with unpacked(archive) as released:
