@@ -82,6 +82,7 @@ function(add_part name)
   set(${part_FROM} ${${part_FROM}} PARENT_SCOPE)
   add_library(lockstep_${name} OBJECT ${taken})
   target_link_libraries(lockstep_${name} PRIVATE lockstep_flags)
+  target_compile_definitions(lockstep_${name} PRIVATE LOCKSTEP_PART_${name}=,)  # for core/base/compiled_once.hpp
   set_property(TARGET lockstep_${name} PROPERTY LOCKSTEP_USES ${part_USES})
   set_property(DIRECTORY APPEND PROPERTY LOCKSTEP_PARTS ${name})
 endfunction()
@@ -108,16 +109,13 @@ function(link_parts target)
   add_objects(${target} ${needed})
 endfunction()
 
-# add_precompiled_header(NAME [COLD] HEADERS HEADER... [LINKS LIBRARY...]) makes the target NAME for
+# add_precompiled_header(NAME HEADERS HEADER... [LINKS LIBRARY...]) makes the target NAME for
 # target_precompile_headers(... REUSE_FROM NAME). The header has a target of its own because whatever reuses a
-# header waits for all objects of its target. Cold code needs a header that was compiled as cold code.
+# header waits for all objects of its target.
 function(add_precompiled_header name)
-  cmake_parse_arguments(header COLD "" "HEADERS;LINKS" ${ARGN})
+  cmake_parse_arguments(header "" "" "HEADERS;LINKS" ${ARGN})
   file(CONFIGURE OUTPUT ${name}.cpp CONTENT "")
   add_library(${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
   target_link_libraries(${name} PRIVATE lockstep_flags ${header_LINKS})
   target_precompile_headers(${name} PRIVATE ${header_HEADERS})
-  if(header_COLD)
-    compile_lightly(${name})
-  endif()
 endfunction()

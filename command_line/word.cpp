@@ -21,4 +21,6 @@ Flag& Word::flag(const std::string& called, Value value, std::string meaning) {
   return flags.back();
 }
 
+LOCKSTEP_DEFINE_SPECIAL_MEMBERS(Word);
+
 }  // namespace lockstep::command_line

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "command_line/value.hpp"
+#include "core/base/compiled_once.hpp"
 
 namespace lockstep::command_line {
 
@@ -50,6 +51,7 @@ class Word {
  public:
   Word(std::string called, std::string meaning)
       : name(std::move(called)), what(std::move(meaning)) {}
+  LOCKSTEP_DECLARE_SPECIAL_MEMBERS(Word);
 
   // Lives as long as the word: what its flags set.
   template <typename T>

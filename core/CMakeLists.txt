@@ -25,7 +25,8 @@ endwhile()
 
 option(LOCKSTEP_CORE_BY_FILE "Compile each file of core by itself: for builds that change one again and again" OFF)
 get_directory_property(parts LOCKSTEP_PARTS)
-add_precompiled_header(core_headers HEADERS <algorithm> <deque> <map> <memory> <optional> <set> <string> <variant> <vector>)
+add_precompiled_header(core_headers HEADERS <algorithm> <deque> <map> <memory> <optional> <set> <string> <variant> <vector>
+                       ${CMAKE_CURRENT_SOURCE_DIR}/base/machine.hpp ${CMAKE_CURRENT_SOURCE_DIR}/wire/instantiate.hpp)
 foreach(part ${parts})
   target_precompile_headers(lockstep_${part} REUSE_FROM core_headers)
   if(NOT LOCKSTEP_CORE_BY_FILE)

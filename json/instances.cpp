@@ -1,4 +1,2 @@
+// In this part of the build, the header instantiates the functions that it lists.
 #include "json/instances.hpp"
-
-LOCKSTEP_JSON_INSTANCES(template, nlohmann::json);
-LOCKSTEP_JSON_INSTANCES(template, nlohmann::ordered_json);

@@ -3,14 +3,17 @@ find_package(OpenSSL 3 REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Threads REQUIRED)
 
-add_library(lockstep_asio INTERFACE)
-target_link_libraries(lockstep_asio INTERFACE ${core_for_node} Boost::headers Threads::Threads)
+add_library(lockstep_asio STATIC asio.cpp)
+target_link_libraries(lockstep_asio PUBLIC ${core_for_node} Boost::headers Threads::Threads)
+if(PROJECT_IS_TOP_LEVEL)
+  target_compile_definitions(lockstep_flags INTERFACE $<BUILD_INTERFACE:BOOST_ASIO_SEPARATE_COMPILATION>)
+endif()
 
 # For net, node and processes.
 find_package(fmt REQUIRED)
-set(headers ${PROJECT_SOURCE_DIR}/net/asio.hpp ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h>)
+set(headers ${PROJECT_SOURCE_DIR}/net/asio.hpp ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h>
+            ${PROJECT_SOURCE_DIR}/node/config/config.hpp ${PROJECT_SOURCE_DIR}/core/kv/protocol.hpp)
 add_precompiled_header(node_headers HEADERS ${headers} LINKS Boost::headers Threads::Threads lockstep_json fmt::fmt)
-add_precompiled_header(node_cold_headers COLD HEADERS ${headers} LINKS Boost::headers Threads::Threads lockstep_json fmt::fmt)
 
 # A folder is a library, so that it links, and sees, only what it names.
 function(net_room name)

@@ -9,36 +9,34 @@ set(libraries lockstep_json fmt::fmt)
 set(headers ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h> <deque> <functional> <map> <set> <variant> <vector>
             <fstream> <sstream> ${CMAKE_CURRENT_SOURCE_DIR}/protocols/protocol.hpp)
 add_precompiled_header(sim_headers HEADERS ${headers} LINKS ${libraries})
-add_precompiled_header(sim_cold_headers COLD HEADERS ${headers} LINKS ${libraries})
+add_precompiled_header(sim_raft_headers HEADERS ${headers} ${CMAKE_CURRENT_SOURCE_DIR}/protocols/raft/adaptor.hpp LINKS ${libraries})
 
 room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR})
 list(FILTER sources EXCLUDE REGEX "/sim/fabric/simgrid[^/]*\\.cpp$|/sim/program/(main|main_[a-z]+)\\.cpp$")
 
-# sim_part(NAME [COLD] [BY_FOLDER] TAKES REGEX [USES PART...]): as add_part. A part is one unit of compilation, or
-# with BY_FOLDER one unit for each of its folders.
+# sim_part(NAME [COLD] TAKES REGEX [USES PART...]): as add_part. A part is one unit of compilation.
 function(sim_part name)
-  cmake_parse_arguments(sim "COLD;BY_FOLDER" "" "" ${ARGN})
+  cmake_parse_arguments(sim COLD "" "" ${ARGN})
   add_part(${name} FROM sources ${sim_UNPARSED_ARGUMENTS})
   set(sources ${sources} PARENT_SCOPE)
   target_link_libraries(lockstep_${name} PRIVATE ${libraries})
   if(sim_COLD)
     compile_lightly(lockstep_${name})
-    target_precompile_headers(lockstep_${name} REUSE_FROM sim_cold_headers)
+  endif()
+  if("${name};${ARGN}" MATCHES "protocol_(raft|store)")
+    target_precompile_headers(lockstep_${name} REUSE_FROM sim_raft_headers)
   else()
     target_precompile_headers(lockstep_${name} REUSE_FROM sim_headers)
   endif()
-  if(sim_BY_FOLDER)
-    compile_together(lockstep_${name})
-  else()
-    compile_together(ACROSS_FOLDERS lockstep_${name})
-  endif()
+  compile_together(ACROSS_FOLDERS lockstep_${name})
 endfunction()
 
 # What one run needs, whatever its protocol.
 sim_part(sim_lin TAKES "check/(edn|histories_of_others|jepsen_events|judge)[.]" USES sim_world)
 sim_part(sim_check TAKES "check/")
 sim_part(sim_faults TAKES "faults/|fuzz/(dice|draw|draw_faults|draw_members|draw_treason|estimates|harms|kinds|owed|stage)[.]")
-sim_part(sim_scenario COLD TAKES "scenario/|claims/parse")
+add_part(sim_instances FROM sources TAKES "scenario/instances[.]")  # without the precompiled header, which declares them
+sim_part(sim_scenario COLD TAKES "scenario/|claims/parse" USES sim_instances)
 sim_part(sim_trace COLD TAKES "trace/")
 sim_part(sim_report COLD TAKES "report/(clients|columns|data|data_[a-z]+|groups|html_text|report|select)[.]")
 sim_part(sim_world TAKES "(claims|fabric|process|workload|world)/|protocols/sides[.]|stats/quantiles[.]"
@@ -76,17 +74,12 @@ set(raft_and_flood_uses protocol_raft protocol_flood)
 set(one_leader_uses protocol_raft protocol_advanced_bully protocol_lamport core_leadership)
 subfolders(protocols ${CMAKE_CURRENT_SOURCE_DIR}/protocols)
 foreach(protocol ${protocols})
-  sim_part(protocol_${protocol} BY_FOLDER TAKES "protocols/${protocol}/" USES sim_world ${${protocol}_uses})
+  sim_part(protocol_${protocol} TAKES "protocols/${protocol}/" USES sim_world ${${protocol}_uses})
   if(TARGET lockstep_core_${protocol})
     set_property(TARGET lockstep_protocol_${protocol} APPEND PROPERTY LOCKSTEP_USES core_${protocol})
   endif()
 endforeach()
-foreach(protocol groups one_leader)
-  compile_apart(lockstep_protocol_${protocol} world "/protocol[.]cpp$")
-endforeach()
-# The largest unit needs more frequent garbage collection to stay below 1.5 GB.
-set_source_files_properties(protocols/one_leader/protocol.cpp PROPERTIES
-                            COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-expand=8>)
+compile_apart(lockstep_protocol_groups world "/protocol[.]cpp$")
 sim_part(sim_registry COLD TAKES "protocols/")
 
 sim_part(sim_search COLD TAKES "search/" USES sim_world)
@@ -163,12 +156,12 @@ target_include_directories(lockstep_author INTERFACE $<BUILD_INTERFACE:${CMAKE_C
 add_library(lockstep_author_main STATIC program/main_author.cpp)
 target_link_libraries(lockstep_author_main PUBLIC lockstep_program)
 compile_lightly(lockstep_author_main)
-target_precompile_headers(lockstep_author_main REUSE_FROM sim_cold_headers)
+target_precompile_headers(lockstep_author_main REUSE_FROM sim_headers)
 
 function(sim_program name)
   target_link_libraries(${name} PRIVATE lockstep_allocator)
   compile_lightly(${name})
-  target_precompile_headers(${name} REUSE_FROM sim_cold_headers)
+  target_precompile_headers(${name} REUSE_FROM sim_headers)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}
                         BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH "$ORIGIN;$ORIGIN/../lib/lockstep")
 endfunction()

@@ -283,4 +283,7 @@ Timer AdvancedBully::timer() const {
   return Timer::heartbeat;
 }
 
+LOCKSTEP_DEFINE_SPECIAL_MEMBERS(AdvancedBully);
+bool operator==(const AdvancedBully&, const AdvancedBully&) = default;
+
 }  // namespace lockstep::advanced_bully

@@ -33,6 +33,7 @@
 #include "core/advanced_bully/lists.hpp"
 #include "core/advanced_bully/peers.hpp"
 #include "core/advanced_bully/roles.hpp"
+#include "core/base/compiled_once.hpp"
 #include "core/fencing/resource.hpp"
 
 namespace lockstep::advanced_bully {
@@ -47,6 +48,7 @@ class AdvancedBully {
   AdvancedBully(quorum::Keyring keyring, std::uint32_t count, Config config, std::uint64_t seed);
   // Says and writes nothing until it has a Roster, in its records or as a request.
   AdvancedBully(quorum::Keyring keyring, FolderId folder, Config config, std::uint64_t seed);
+  LOCKSTEP_DECLARE_SPECIAL_MEMBERS(AdvancedBully);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 
@@ -95,7 +97,7 @@ class AdvancedBully {
     visit("token", self.token());
     visit("seen", self.resource_.seen());
   }
-  friend bool operator==(const AdvancedBully&, const AdvancedBully&) = default;
+  friend bool operator==(const AdvancedBully&, const AdvancedBully&);
 
  private:
   // follower     -> electing      the leader is silent or resigned, a request

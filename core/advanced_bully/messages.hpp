@@ -9,6 +9,7 @@
 
 #include "core/advanced_bully/election_messages.hpp"
 #include "core/advanced_bully/leader_messages.hpp"
+#include "core/base/compiled_once.hpp"
 #include "core/base/machine.hpp"
 #include "core/base/roster.hpp"
 #include "core/wire/instantiate.hpp"
@@ -90,3 +91,5 @@ inline constexpr WhoLeads are_you_back{};
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Words<>);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Message);
+LOCKSTEP_VARIANT_COMPILED_IN(core_advanced_bully, lockstep::advanced_bully::Message);
+LOCKSTEP_DIGEST_COMPILED_IN(core_advanced_bully, lockstep::advanced_bully::Message);

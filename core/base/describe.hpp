@@ -19,6 +19,7 @@
 #include <cstddef>
 #include <string_view>
 #include <type_traits>
+#include <utility>
 #include <variant>
 
 namespace lockstep {
@@ -50,16 +51,29 @@ concept Variant = detail::IsVariant<T>::value;
 
 // The name of the alternative a variant holds; of a variant in a variant, the innermost one.
 template <Variant V>
-[[nodiscard]] constexpr std::string_view alternative_name(const V& value) {
-  return std::visit(
-      []<class T>(const T& alternative) -> std::string_view {
-        if constexpr (Variant<T>) {
-          return alternative_name(alternative);
-        } else {
-          return T::name;
-        }
-      },
-      value);
+[[nodiscard]] constexpr std::string_view alternative_name(const V& value);
+
+namespace detail {
+template <std::size_t I, class T, class V>
+constexpr std::string_view name_at([[maybe_unused]] const V& value) {
+  if constexpr (Variant<T>) {
+    return alternative_name(*std::get_if<I>(&value));
+  } else {
+    return T::name;
+  }
+}
+template <class... Ts, std::size_t... Is>
+constexpr std::string_view name_among(const std::variant<Ts...>& value,
+                                      std::index_sequence<Is...>) {
+  std::string_view name;
+  if (((value.index() == Is && (name = name_at<Is, Ts>(value), true)) || ...)) return name;
+  throw std::bad_variant_access();
+}
+}  // namespace detail
+
+template <Variant V>
+constexpr std::string_view alternative_name(const V& value) {
+  return detail::name_among(value, std::make_index_sequence<std::variant_size_v<V>>());
 }
 
 }  // namespace lockstep

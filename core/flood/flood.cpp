@@ -117,4 +117,7 @@ void Flood::search(Instant now, RequestId id, const Search& search, Out& out) {
   searches_.ask(now, id, search, std::move(here), directory_, out);
 }
 
+LOCKSTEP_DEFINE_SPECIAL_MEMBERS(Flood);
+bool operator==(const Flood&, const Flood&) = default;
+
 }  // namespace lockstep::flood

@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/compiled_once.hpp"
 #include "core/flood/alphabet.hpp"
 #include "core/flood/config.hpp"
 #include "core/flood/directory.hpp"
@@ -31,6 +32,7 @@ class Flood {
   // says so. REQUIRES: self is one of 1..count, refusal(config) is empty.
   Flood(NodeId self, std::uint32_t count, const Config& config, const std::vector<NodeId>& known,
         std::uint64_t seed);
+  LOCKSTEP_DECLARE_SPECIAL_MEMBERS(Flood);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 
@@ -49,7 +51,7 @@ class Flood {
     visit("files", self.index().size());
     visit("fetching", self.transfers_.fetching().size());
   }
-  friend bool operator==(const Flood&, const Flood&) = default;
+  friend bool operator==(const Flood&, const Flood&);
 
  private:
   void start(Instant now, const std::vector<Record>& records, Out& out);

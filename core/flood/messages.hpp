@@ -3,6 +3,7 @@
 
 #include <variant>
 
+#include "core/base/compiled_once.hpp"
 #include "core/flood/directory_messages.hpp"
 #include "core/flood/search_messages.hpp"
 #include "core/flood/transfer_messages.hpp"
@@ -23,3 +24,5 @@ using Message = std::variant<Login, Welcome, Full, Leave, Ping, Pong, Stranger, 
 }  // namespace lockstep::flood
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::flood::Message);
+LOCKSTEP_VARIANT_COMPILED_IN(core_flood, lockstep::flood::Message);
+LOCKSTEP_DIGEST_COMPILED_IN(core_flood, lockstep::flood::Message);

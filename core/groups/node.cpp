@@ -310,4 +310,7 @@ void Node::finish(Turn& turn) {
   turn.out.emplace_back(SetTimer<Timer>{Timer::alarm, ++epoch_, *first});
 }
 
+LOCKSTEP_DEFINE_SPECIAL_MEMBERS(Node);
+bool operator==(const Node&, const Node&) = default;
+
 }  // namespace lockstep::groups

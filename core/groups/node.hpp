@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/compiled_once.hpp"
 #include "core/groups/admission.hpp"
 #include "core/groups/alarms.hpp"
 #include "core/groups/change_collector.hpp"
@@ -43,6 +44,7 @@ class Node {
 
   // REQUIRES: no flaw in config.raft, nor in the records that it is started with (founding.hpp).
   Node(NodeId self, Config config, std::uint64_t seed);
+  LOCKSTEP_DECLARE_SPECIAL_MEMBERS(Node);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
   // The same step, but the values that a group has read are moved out of the event.
@@ -56,7 +58,7 @@ class Node {
   [[nodiscard]] const Admission& admission() const { return admission_; }
   [[nodiscard]] RecordSeq released() const { return log_.released(); }
 
-  friend bool operator==(const Node&, const Node&) = default;
+  friend bool operator==(const Node&, const Node&);
 
  private:
   struct Hosted {

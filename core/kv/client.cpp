@@ -354,4 +354,7 @@ std::optional<std::size_t> Client::place_of(NodeId server) const {
   return static_cast<std::size_t>(at - servers_.begin());
 }
 
+LOCKSTEP_DEFINE_SPECIAL_MEMBERS(Client);
+bool operator==(const Client&, const Client&) = default;
+
 }  // namespace lockstep::kv

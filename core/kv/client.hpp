@@ -22,10 +22,12 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/compiled_once.hpp"
 #include "core/base/machine.hpp"
 #include "core/base/random.hpp"
 #include "core/kv/client_types.hpp"
 #include "core/kv/protocol.hpp"
+#include "core/wire/instantiate.hpp"
 
 namespace lockstep::kv {
 
@@ -44,6 +46,7 @@ class Client {
 
   // REQUIRES: servers not empty.
   Client(NodeId self, std::vector<NodeId> servers, ClientConfig config, std::uint64_t seed);
+  LOCKSTEP_DECLARE_SPECIAL_MEMBERS(Client);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
   // The same step, but a result is moved out of the event instead of being copied.
@@ -54,7 +57,7 @@ class Client {
   [[nodiscard]] NodeId target() const { return servers_[target_]; }  // who is asked first next
   [[nodiscard]] std::size_t open() const { return started_ + queue_.size(); }
 
-  friend bool operator==(const Client&, const Client&) = default;
+  friend bool operator==(const Client&, const Client&);
 
  private:
   struct Attempts {
@@ -144,3 +147,6 @@ class Client {
 };
 
 }  // namespace lockstep::kv
+
+LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Client::Alphabet::Message);
+LOCKSTEP_DIGEST_COMPILED_IN(core_kv, lockstep::kv::Client::Alphabet::Message);

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/compiled_once.hpp"
 #include "core/base/describe.hpp"
 #include "core/base/machine.hpp"
 #include "core/fencing/action.hpp"
@@ -201,3 +202,10 @@ using Result = std::variant<Done, Found, Missing, Swapped, NotSwapped, Issued, F
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Operation);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Result);
+LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Write);
+LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Operation);
+LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Result);
+LOCKSTEP_DIGEST_COMPILED_IN(core_kv, lockstep::kv::Operation);
+LOCKSTEP_DIGEST_COMPILED_IN(core_kv, lockstep::kv::Result);
+LOCKSTEP_EQUALITY_COMPILED_IN(core_kv, lockstep::kv::Operation);
+LOCKSTEP_EQUALITY_COMPILED_IN(core_kv, lockstep::kv::Result);

@@ -369,4 +369,7 @@ void Replica::answer_reads(Out& out) {
   confirmed_.clear();
 }
 
+LOCKSTEP_DEFINE_SPECIAL_MEMBERS(Replica);
+bool operator==(const Replica&, const Replica&) = default;
+
 }  // namespace lockstep::kv

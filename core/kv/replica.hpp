@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/compiled_once.hpp"
 #include "core/base/machine.hpp"
 #include "core/kv/config.hpp"
 #include "core/kv/protocol.hpp"
@@ -51,6 +52,7 @@ class Replica : public raft::ReplicatedStateMachine<Store, PendingWrite, Pending
   Replica(raft::Member self, Config config, std::uint64_t seed);
   // Goes by the list until the log names its members.
   Replica(raft::Member self, const std::vector<NodeId>& members, Config config, std::uint64_t seed);
+  LOCKSTEP_DECLARE_SPECIAL_MEMBERS(Replica);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 
@@ -62,7 +64,7 @@ class Replica : public raft::ReplicatedStateMachine<Store, PendingWrite, Pending
   [[nodiscard]] std::uint64_t backup_name() const { return backup_ ? backup_->name : 0; }
   [[nodiscard]] RecordSeq released() const { return raft_.released(); }
 
-  friend bool operator==(const Replica&, const Replica&) = default;
+  friend bool operator==(const Replica&, const Replica&);
 
  private:
   void ask(Instant now, RequestId id, const Request& request, Out& out);

@@ -390,4 +390,7 @@ Result Store::run(const Operation& operation) {
       operation);
 }
 
+LOCKSTEP_DEFINE_SPECIAL_MEMBERS(Store);
+bool operator==(const Store&, const Store&) = default;
+
 }  // namespace lockstep::kv

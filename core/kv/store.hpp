@@ -18,6 +18,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/compiled_once.hpp"
 #include "core/base/flat_map.hpp"
 #include "core/kv/feed.hpp"
 #include "core/kv/guarded.hpp"
@@ -48,6 +49,7 @@ struct Limits {
 class Store {
  public:
   explicit Store(Limits limits = {});
+  LOCKSTEP_DECLARE_SPECIAL_MEMBERS(Store);
 
   // REQUIRES: index grows from call to call, and is the same for the command on every server.
   // `feed` is told what changes, once revisions have begun.
@@ -105,7 +107,7 @@ class Store {
   }
   void restore(std::vector<Saved>&& part);
 
-  friend bool operator==(const Store&, const Store&) = default;
+  friend bool operator==(const Store&, const Store&);
 
  private:
   static constexpr std::uint64_t answer_share = 32;

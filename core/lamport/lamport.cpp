@@ -249,4 +249,7 @@ void Lamport::tell(Out& out) {
   held_.clear();
 }
 
+LOCKSTEP_DEFINE_SPECIAL_MEMBERS(Lamport);
+bool operator==(const Lamport&, const Lamport&) = default;
+
 }  // namespace lockstep::lamport

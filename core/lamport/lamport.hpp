@@ -32,6 +32,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/compiled_once.hpp"
 #include "core/base/machine.hpp"
 #include "core/bully/bully.hpp"
 #include "core/lamport/alphabet.hpp"
@@ -53,6 +54,7 @@ class Lamport {
   // Says and writes nothing until it has a Roster, in its records or as a request. REQUIRES: ids
   // below 2^node_bits.
   Lamport(Seat self, Config config);
+  LOCKSTEP_DECLARE_SPECIAL_MEMBERS(Lamport);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 
@@ -84,7 +86,7 @@ class Lamport {
   // Entries that arrived after any entry with a later stamp, including those that were held back.
   [[nodiscard]] std::uint64_t out_of_order() const { return out_of_order_; }
 
-  friend bool operator==(const Lamport&, const Lamport&) = default;
+  friend bool operator==(const Lamport&, const Lamport&);
 
  private:
   using Place = std::pair<NodeId, Number>;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/check.hpp"
+#include "core/base/compiled_once.hpp"
 #include "core/base/fields.hpp"
 #include "core/base/hash.hpp"
 #include "core/kv/operation.hpp"
@@ -175,3 +176,4 @@ using Message = std::variant<Request, PrePrepare, Prepare, Commit, Checkpoint, V
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Operation);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Result);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Message);
+LOCKSTEP_VARIANT_COMPILED_IN(core_pbft, lockstep::pbft::Message);

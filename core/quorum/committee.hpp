@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/visit.hpp"
 #include "core/quorum/signature.hpp"
 #include "core/wire/writer.hpp"
 
@@ -24,7 +25,7 @@ void write_signed(wire::Writer& writer, const T& value) {
     T::fields(value, [&](std::string_view, const auto& field) { write_signed(writer, field); });
   } else if constexpr (Variant<T>) {
     writer.varint(value.index());
-    std::visit([&](const auto& held) { write_signed(writer, held); }, value);
+    visit_inline([&](const auto& held) { write_signed(writer, held); }, value);
   } else if constexpr (requires { value.has_value(); }) {
     writer.put(value.has_value());
     if (value) write_signed(writer, *value);

@@ -278,4 +278,7 @@ void Raft::on(Turn& turn, std::size_t from, const MemberAnswer& message) {
   std::visit([&](const auto& said) { on(turn, from, said); }, message.answer);
 }
 
+LOCKSTEP_DEFINE_SPECIAL_MEMBERS(Raft);
+bool operator==(const Raft&, const Raft&) = default;
+
 }  // namespace lockstep::raft

@@ -27,6 +27,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/compiled_once.hpp"
 #include "core/base/emit.hpp"
 #include "core/base/machine.hpp"
 #include "core/base/random.hpp"
@@ -61,6 +62,7 @@ class Raft {
   // (NameMembers). REQUIRES: a folder, and of the list what the first constructor does; until then
   // no answer reaches it from a folder that took the place of another one.
   Raft(Member self, const std::vector<NodeId>& members, Config config, std::uint64_t seed);
+  LOCKSTEP_DECLARE_SPECIAL_MEMBERS(Raft);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out);
 
@@ -135,7 +137,7 @@ class Raft {
   // Before this it answers a read without asking anybody; the zero instant: it has no lease.
   [[nodiscard]] Instant lease_end() const;
 
-  friend bool operator==(const Raft&, const Raft&) = default;
+  friend bool operator==(const Raft&, const Raft&);
 
  private:
   // One step: what it was given, and what it changed that must become durable.

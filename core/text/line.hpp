@@ -18,6 +18,7 @@
 #include "core/base/ratio.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "core/base/visit.hpp"
 
 namespace lockstep::text {
 
@@ -151,7 +152,7 @@ class Line {
 
 template <class T>
 void Line::put_variant(const T& value) {
-  std::visit([this](const auto& alternative) { this->put(alternative); }, value);
+  visit_inline([this](const auto& alternative) { this->put(alternative); }, value);
 }
 
 }  // namespace lockstep::text

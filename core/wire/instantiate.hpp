@@ -7,6 +7,8 @@
 // This only shortens the build. A variant without these lines works the same.
 #pragma once
 
+#include "core/base/compiled_once.hpp"
+#include "core/base/digest.hpp"
 #include "core/text/to_text.hpp"
 #include "core/wire/codec.hpp"
 
@@ -15,6 +17,11 @@
   keywords void lockstep::wire::Writer::put_variant(const Type&); \
   keywords void lockstep::wire::Reader::get_variant(Type&);       \
   keywords void lockstep::text::Line::put_variant(const Type&)
+
+// The digest of a variant that several simulated protocols use (core/base/compiled_once.hpp).
+#define LOCKSTEP_DIGEST_COMPILED_IN(part, Type) \
+  LOCKSTEP_COMPILED_IN(                         \
+      part, lockstep::Digest lockstep::detail::with_variant(lockstep::Digest, const Type&))
 // NOLINTEND(bugprone-macro-parentheses)
 
 #define LOCKSTEP_DECLARE_SERIALISATION(Type) LOCKSTEP_SERIALISATION(extern template, Type)

@@ -3,6 +3,9 @@
 #include <openssl/x509v3.h>
 
 #include <boost/asio/ssl.hpp>
+#ifdef BOOST_ASIO_SEPARATE_COMPILATION
+#include <boost/asio/ssl/impl/src.hpp>
+#endif
 #include <stdexcept>
 
 namespace lockstep::net {

@@ -11,6 +11,7 @@
 #include "core/base/bytes.hpp"
 #include "core/base/describe.hpp"
 #include "core/base/hash.hpp"
+#include "core/base/visit.hpp"
 #include "core/quorum/signature.hpp"
 #include "sim/hosted/json_tree.hpp"
 
@@ -53,7 +54,7 @@ void for_each_type(const auto& visit) {
 template <class T>
 void with_struct(const T& value, const auto& visit) {
   if constexpr (Variant<T>) {
-    std::visit([&](const auto& held) { author::with_struct(held, visit); }, value);
+    visit_inline([&](const auto& held) { author::with_struct(held, visit); }, value);
   } else {
     static_assert(Described<T>, "add LOCKSTEP_FIELDS to each type of the Alphabet or of a variant");
     visit(value);

@@ -1,6 +1,7 @@
 // Signs a C++ protocol's message again after a traitor has changed it.
 #pragma once
 
+#include "core/base/visit.hpp"
 #include "core/quorum/committee.hpp"
 #include "sim/author/adapter.hpp"
 #include "sim/byzantine/declaration.hpp"
@@ -11,7 +12,7 @@ namespace lockstep::byzantine {
 template <class T>
 void sign_corrupted(T& value, const CorruptedKeys& keys) {
   if constexpr (Variant<T>) {
-    std::visit([&](auto& held) { byzantine::sign_corrupted(held, keys); }, value);
+    visit_inline([&](auto& held) { byzantine::sign_corrupted(held, keys); }, value);
   } else if constexpr (author::is_a<T, std::optional>) {
     if (value) byzantine::sign_corrupted(*value, keys);
   } else if constexpr (author::is_a<T, std::pair>) {

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "core/base/describe.hpp"
+#include "core/base/visit.hpp"
 
 namespace lockstep::sim {
 
@@ -17,7 +18,9 @@ struct MessageKind {
 template <class Message>
 [[nodiscard]] MessageKind kind_of_message(const Message& message) {
   if constexpr (Variant<Message>) {
-    return std::visit([](const auto& one) { return kind_of_message(one); }, message);
+    MessageKind kind;
+    visit_inline([&kind](const auto& one) { kind = kind_of_message(one); }, message);
+    return kind;
   } else if constexpr (requires { alternative_name(message.word); }) {
     return {Message::name, alternative_name(message.word)};
   } else if constexpr (requires { alternative_name(message.answer); }) {

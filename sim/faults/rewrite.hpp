@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/visit.hpp"
 #include "core/wire/codec.hpp"
 #include "sim/faults/described.hpp"
 
@@ -55,6 +56,25 @@ bool change_leaf(T& value, const Change& change) {
   return !(value == before);
 }
 
+// Unlike lambdas, these visitors are compiled once for each type of field, whatever its message.
+using EncodedFields = std::vector<std::pair<std::string_view, std::string>>;
+struct FieldSaver {
+  [[gnu::noinline]] void operator()(std::string_view field, const auto& content) const {
+    wire::encode(content, known.emplace_back(field, std::string()).second);
+  }
+  EncodedFields& known;
+};
+struct FieldRestorer {
+  [[gnu::noinline]] void operator()(std::string_view field, auto& content) const {
+    for (const auto& [other, bytes] : known) {
+      if (other != field) continue;
+      auto read = content;
+      if (wire::decode_into(std::string_view(bytes), read)) content = std::move(read);
+    }
+  }
+  const EncodedFields& known;
+};
+
 }  // namespace detail
 
 // False when there is no such field, or when it is as before.
@@ -62,7 +82,7 @@ template <class T>
 bool rewrite(T& value, std::string_view path, const Change& change) {
   bool hit = false;
   if constexpr (Variant<T>) {
-    hit = std::visit([&](auto& alternative) { return rewrite(alternative, path, change); }, value);
+    visit_inline([&](auto& alternative) { hit = rewrite(alternative, path, change); }, value);
   } else if constexpr (IsVector<T>::value) {
     for (auto& element : value) hit = rewrite(element, path, change) || hit;
   } else if constexpr (IsOptional<T>::value) {
@@ -88,24 +108,18 @@ template <class V>
 bool turn_into(V& value, std::string_view name) {
   if constexpr (Variant<V>) {
     if (alternative_name(value) == name) return false;
-    const bool within = std::visit(
+    bool within = false;
+    detail::EncodedFields known;
+    visit_inline(
         [&]<class T>(T& held) {
-          if constexpr (Variant<T>) return turn_into(held, name);
-          return false;
-        },
-        value);
-    if (within) return true;
-    std::vector<std::pair<std::string_view, std::string>> known;
-    std::visit(
-        [&]<class T>(const T& old) {
-          if constexpr (!Variant<T>) {
-            T::fields(old, [&](std::string_view field, const auto& content) {
-              known.emplace_back(field, std::string());
-              wire::encode(content, known.back().second);
-            });
+          if constexpr (Variant<T>) {
+            within = turn_into(held, name);
+          } else {
+            T::fields(std::as_const(held), detail::FieldSaver{known});
           }
         },
         value);
+    if (within) return true;
     const auto make = [&]<std::size_t I>() {
       using T = std::variant_alternative_t<I, V>;
       if constexpr (Variant<T>) {
@@ -113,14 +127,8 @@ bool turn_into(V& value, std::string_view name) {
       } else {
         if (T::name != name) return false;
         T made;
-        T::fields(made, [&](std::string_view field, auto& content) {
-          for (const auto& [other, bytes] : known) {
-            auto read = content;
-            if (other == field && wire::decode_into(std::string_view(bytes), read))
-              content = std::move(read);
-          }
-        });
-        value = std::move(made);
+        T::fields(made, detail::FieldRestorer{known});
+        value = V(std::in_place_index<I>, std::move(made));
         return true;
       }
     };
@@ -134,3 +142,11 @@ bool turn_into(V& value, std::string_view name) {
 }
 
 }  // namespace lockstep::sim
+
+// For a variant that several protocols send. Write this line with `extern template` in a header
+// that they all include, and with `template` in one source file.
+// NOLINTBEGIN(bugprone-macro-parentheses): the arguments are keywords and types
+#define LOCKSTEP_REWRITING(keywords, Type)                                                     \
+  keywords bool lockstep::sim::rewrite(Type&, std::string_view, const lockstep::sim::Change&); \
+  keywords bool lockstep::sim::turn_into(Type&, std::string_view)
+// NOLINTEND(bugprone-macro-parentheses)

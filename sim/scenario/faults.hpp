@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/compiled_once.hpp"
 #include "core/base/ratio.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
@@ -177,3 +178,6 @@ struct Fault {
 };
 
 }  // namespace lockstep::sim
+
+LOCKSTEP_VARIANT_COMPILED_IN(sim_instances, lockstep::sim::FaultAction);
+LOCKSTEP_VECTOR_COMPILED_IN(sim_instances, lockstep::sim::Fault);

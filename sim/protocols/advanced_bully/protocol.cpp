@@ -297,3 +297,5 @@ Protocol advanced_bully_protocol() {
 }
 
 }  // namespace lockstep::sim
+
+LOCKSTEP_REWRITING(template, lockstep::advanced_bully::Message);

@@ -20,6 +20,7 @@
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
 #include "sim/check/history.hpp"
+#include "sim/faults/rewrite.hpp"
 
 namespace lockstep::sim {
 
@@ -77,3 +78,5 @@ class AdvancedBullyRules {
 };
 
 }  // namespace lockstep::sim
+
+LOCKSTEP_REWRITING(extern template, lockstep::advanced_bully::Message);

@@ -9,6 +9,7 @@
 
 #include "core/flood/flood.hpp"
 #include "core/text/to_text.hpp"
+#include "sim/faults/rewrite.hpp"
 #include "sim/protocols/flood/format.hpp"
 #include "sim/protocols/flood/rogue.hpp"
 #include "sim/protocols/flood/stores.hpp"
@@ -83,3 +84,5 @@ struct FloodProtocol : WithoutClients {
 };
 
 }  // namespace lockstep::sim
+
+LOCKSTEP_REWRITING(extern template, lockstep::flood::Message);

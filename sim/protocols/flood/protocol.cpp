@@ -14,3 +14,5 @@ Protocol flood_protocol() {
 }
 
 }  // namespace lockstep::sim
+
+LOCKSTEP_REWRITING(template, lockstep::flood::Message);

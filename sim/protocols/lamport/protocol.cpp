@@ -101,3 +101,5 @@ Protocol lamport_protocol() {
 }
 
 }  // namespace lockstep::sim
+
+LOCKSTEP_REWRITING(template, lockstep::lamport::Message);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/lamport/lamport.hpp"
+#include "sim/faults/rewrite.hpp"
 #include "sim/protocols/lamport/rules.hpp"
 #include "sim/world/world.hpp"
 
@@ -68,3 +69,5 @@ class LamportWatch {
 };
 
 }  // namespace lockstep::sim
+
+LOCKSTEP_REWRITING(extern template, lockstep::lamport::Message);

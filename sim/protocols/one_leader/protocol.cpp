@@ -3,6 +3,7 @@
 #include "core/advanced_bully/records.hpp"
 #include "core/lamport/records.hpp"
 #include "sim/protocols/advanced_bully/hospital.hpp"
+#include "sim/protocols/advanced_bully/rules.hpp"
 #include "sim/protocols/one_leader/attacks.hpp"
 #include "sim/protocols/one_leader/watch.hpp"
 #include "sim/protocols/raft/adaptor.hpp"

@@ -10,6 +10,7 @@
 #include "core/kv/client.hpp"
 #include "core/kv/replica.hpp"
 #include "core/text/to_text.hpp"
+#include "sim/faults/rewrite.hpp"
 #include "sim/protocols/raft/clients.hpp"
 #include "sim/protocols/raft/fields.hpp"
 #include "sim/protocols/raft/format.hpp"
@@ -109,3 +110,5 @@ struct RaftProtocol {
 };
 
 }  // namespace lockstep::sim
+
+LOCKSTEP_REWRITING(extern template, lockstep::raft::Message);

@@ -12,3 +12,5 @@ struct SimulatedRaft : RaftProtocol {};
 Protocol raft_protocol() { return {raft_format(), run_in_world<SimulatedRaft>, raft_attacks()}; }
 
 }  // namespace lockstep::sim
+
+LOCKSTEP_REWRITING(template, lockstep::raft::Message);
