@@ -51,12 +51,15 @@ TEST_CASE("a leader that has missed a message stamps after it only if the client
   for (const bool sends_time : {false, true}) {
     MiniNetwork network = three_that_have_elected();
     network.cut = [](NodeId from, NodeId to) { return from == NodeId(1) || to == NodeId(1); };
-    const Origin first = network.post(NodeId(2), 1);
-    network.run_for(milliseconds(20));
+    Origin first;
+    for (std::uint64_t sequence = 1; sequence <= 10; ++sequence) {
+      first = network.post(NodeId(2), sequence);
+      network.run_for(milliseconds(20));
+    }
     const Stamp earlier = network.posted.at(first);
     network.cut = [](NodeId, NodeId) { return false; };
     appoint_everywhere(network, NodeId(1));
-    const Origin second = network.post(NodeId(1), 2, sends_time ? earlier.time : LamportTime());
+    const Origin second = network.post(NodeId(1), 11, sends_time ? earlier.time : LamportTime());
     network.run_for(seconds(2));
     CHECK((network.posted.at(second) > earlier) == sends_time);
     CHECK(network.agree());

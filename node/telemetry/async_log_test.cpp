@@ -246,9 +246,14 @@ TEST_CASE("an idle log takes no processor time") {
     ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time);
     return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
   };
-  const auto before = used();
-  std::this_thread::sleep_for(300ms);
-  CHECK(used() - before < 20ms);
+  // One period may include other work of this process. A log that spins has no quiet period.
+  bool quiet = false;
+  for (int period = 0; period < 5 && !quiet; ++period) {
+    const auto before = used();
+    std::this_thread::sleep_for(300ms);
+    quiet = used() - before < 20ms;
+  }
+  CHECK(quiet);
 }
 
 }  // namespace
