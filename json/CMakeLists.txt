@@ -1,4 +1,4 @@
-# The JSON parser and writer, compiled once for all code whose precompiled header includes instances.hpp.
+# The JSON library's common functions, compiled once for all code whose precompiled header includes instances.hpp.
 find_package(nlohmann_json 3.11 REQUIRED)
 room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR})
 add_part(json_instances FROM sources TAKES ".*")

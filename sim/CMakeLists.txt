@@ -23,7 +23,7 @@ function(sim_part name)
   if(sim_COLD)
     compile_lightly(lockstep_${name})
   endif()
-  if("${name};${ARGN}" MATCHES "protocol_(raft|store)")
+  if("${name};${ARGN}" MATCHES "protocol_(raft|store)")  # Raft, and the protocols that use it
     target_precompile_headers(lockstep_${name} REUSE_FROM sim_raft_headers)
   else()
     target_precompile_headers(lockstep_${name} REUSE_FROM sim_headers)
@@ -80,6 +80,12 @@ foreach(protocol ${protocols})
   endif()
 endforeach()
 compile_apart(lockstep_protocol_groups world "/protocol[.]cpp$")
+# Where each unit compiles its own templates, the largest protocol needs two units and more frequent garbage collection
+# to limit the compiler's memory.
+if(NOT "-DLOCKSTEP_COMPILE_ONCE" IN_LIST ours)
+  set_source_files_properties(protocols/one_leader/protocol.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+                              COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-expand=8>)
+endif()
 sim_part(sim_registry COLD TAKES "protocols/")
 
 sim_part(sim_search COLD TAKES "search/" USES sim_world)
