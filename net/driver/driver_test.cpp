@@ -144,8 +144,8 @@ TEST_CASE("a timer rings at its time, at once where that is past, not when repla
   CHECK(rings() == Lines{"fired second"});
 
   driver.request(RequestId(2), {"later"});
-  driver.request(RequestId(3), {"soon"});
   const Instant set = now();
+  driver.request(RequestId(3), {"soon"});
   while (rings().size() == 1 && now() - set < seconds(5)) io.run_one_for(std::chrono::seconds(1));
   CHECK(rings() == Lines{"fired second", "fired first"});
   CHECK(now() - set >= milliseconds(2));
