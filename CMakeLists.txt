@@ -35,6 +35,13 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # The compiler's garbage collection costs a twentieth of its time. With these values it collects only above 1020 MB,
   # and then often enough to stay below 1.5 GB.
   list(APPEND ours "SHELL:--param ggc-min-heapsize=870400" "SHELL:--param ggc-min-expand=20")
+  if(PROJECT_IS_TOP_LEVEL)
+    # These optimisations cost a tenth of the compiler's time and hardly speed up our code. The packaged simulator
+    # turns them on again (packaging/optimize.py).
+    set(LOCKSTEP_SKIPPED_PASSES -fno-crossjumping -fno-devirtualize -fno-gcse -fno-ipa-icf -fno-rerun-cse-after-loop
+        -fno-schedule-insns2 -fno-tree-pta -fno-tree-tail-merge CACHE INTERNAL "")
+    list(APPEND ours ${LOCKSTEP_SKIPPED_PASSES})
+  endif()
 endif()
 if(PROJECT_IS_TOP_LEVEL)
   set(warnings -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror=switch)

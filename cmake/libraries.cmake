@@ -60,7 +60,7 @@ endfunction()
 # For cold code, which waits for people, files or other programs. It compiles in three quarters of the time.
 function(compile_lightly)
   foreach(target ${ARGN})
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1> $<$<CXX_COMPILER_ID:GNU>:-fno-thread-jumps>)
   endforeach()
 endfunction()
 

@@ -4,7 +4,7 @@ find_package(SQLite3 3.37 REQUIRED)
 find_package(EXPAT REQUIRED)
 
 # node_library(NAME [COLD] FOLDERS FOLDER... [LINKS LIBRARY...]) makes lockstep_node_NAME of the files directly in
-# these folders.
+# these folders, as one unit of compilation.
 function(node_library name)
   cmake_parse_arguments(library COLD "" "FOLDERS;LINKS" ${ARGN})
   list(TRANSFORM library_FOLDERS APPEND /*.cpp)
@@ -16,26 +16,22 @@ function(node_library name)
     compile_lightly(lockstep_node_${name})
   endif()
   target_precompile_headers(lockstep_node_${name} REUSE_FROM node_headers)
-  compile_together(lockstep_node_${name})
+  compile_together(ACROSS_FOLDERS lockstep_node_${name})
 endfunction()
 
 set(http lockstep_node_config lockstep_net_http lockstep_net_driver)
-set(service ${http} lockstep_node_telemetry lockstep_node_system lockstep_net_transport lockstep_net_storage)
-node_library(config COLD FOLDERS config)
-node_library(system COLD FOLDERS system LINKS lockstep_node_config)
-node_library(crypto COLD FOLDERS crypto LINKS lockstep_node_config OpenSSL::Crypto)
-node_library(telemetry FOLDERS telemetry LINKS ${http})
+node_library(config COLD FOLDERS config crypto system LINKS OpenSSL::Crypto)
 node_library(client FOLDERS ${PROJECT_SOURCE_DIR}/clients/cpp LINKS ${http})
 node_library(membership COLD FOLDERS membership LINKS ${http} lockstep_net_storage lockstep_net_transport)
 node_library(audit COLD FOLDERS services/election/audit LINKS SQLite::SQLite3)
-node_library(election FOLDERS services/election LINKS ${service} lockstep_node_audit lockstep_node_crypto)
-node_library(messages FOLDERS services/messages LINKS ${service})
-node_library(files FOLDERS services/files LINKS ${service} OpenSSL::Crypto)
+node_library(telemetry FOLDERS telemetry LINKS ${http})
+node_library(services FOLDERS services/election services/files services/messages
+             LINKS lockstep_node_audit lockstep_node_telemetry lockstep_net_transport lockstep_net_storage)
 node_library(server FOLDERS api auth server services services/agenda store
-             LINKS lockstep_node_membership lockstep_node_election lockstep_node_messages lockstep_node_files
-                   lockstep_node_pages lockstep_net_journal EXPAT::EXPAT)
-# Three small folders that include the same large headers share one unit.
-compile_apart(lockstep_node_server node_server "/node/(auth|server|services)/[^/]*$")
+             LINKS lockstep_node_membership lockstep_node_services lockstep_node_pages lockstep_net_journal EXPAT::EXPAT)
+compile_apart(lockstep_node_server api "/node/api/[^/]*$")
+compile_apart(lockstep_node_server store "/node/store/[^/]*$")
+compile_apart(lockstep_node_server agenda "/node/services/agenda/[^/]*$")
 # Every list and watch uses this file of config.
 set_source_files_properties(config/json_bytes.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>
                             SKIP_PRECOMPILE_HEADERS ON)
@@ -65,10 +61,9 @@ target_precompile_headers(lockstepd REUSE_FROM node_headers)
 add_subdirectory(${PROJECT_SOURCE_DIR}/clients/cpp/example client_example)
 room_sources(ctl ${CMAKE_CURRENT_SOURCE_DIR}/cmd/lockstepctl)
 add_executable(lockstepctl ${ctl})
-target_link_libraries(lockstepctl PRIVATE lockstep_node_audit lockstep_node_client lockstep_node_config lockstep_node_crypto lockstep_net_storage
+target_link_libraries(lockstepctl PRIVATE lockstep_node_audit lockstep_node_client lockstep_node_config lockstep_net_storage
                                           lockstep_command_line)
 target_precompile_headers(lockstepctl REUSE_FROM node_headers)
-compile_together(lockstepctl)
-compile_apart(lockstepctl node_ctl_services "/node/cmd/lockstepctl/(election|files|messages)[^/]*$")
+compile_together(ACROSS_FOLDERS lockstepctl)
 compile_lightly(lockstepctl lockstepd)
 set_target_properties(lockstepd lockstepctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

@@ -44,7 +44,7 @@ install(TARGETS lockstep_flags lockstep_core lockstep_command_line lockstep_json
         EXPORT Lockstep ARCHIVE DESTINATION lib/lockstep COMPONENT lockstep-dev)
 if(LOCKSTEP_NODE)
   install(TARGETS lockstep_serve lockstep_serve_main lockstep_asio lockstep_net_driver lockstep_net_journal lockstep_net_storage
-                  lockstep_net_transport lockstep_node_config lockstep_node_crypto
+                  lockstep_net_transport lockstep_node_config
           EXPORT Lockstep ARCHIVE DESTINATION lib/lockstep COMPONENT lockstep-dev)
   install(FILES processes/serve/program.hpp DESTINATION include/lockstep/processes/serve COMPONENT lockstep-dev)
 endif()

@@ -21,7 +21,7 @@ SCENARIOS = Path(__file__).resolve().parent.parent / "scenarios"
 TRAINER = "lockstep-train"
 OUT = Path("optimized")
 # The slowest to compile come first.
-HOT_PARTS = ("protocol_raft", "core_kv", "core_raft", "sim_world", "sim_check", "core_base", "allocator")
+HOT_PARTS = ("protocol_raft", "core_kv", "core_raft", "sim_world", "core_base", "allocator")
 # Without partial training, code that only other protocols run would be optimised for size.
 USE_PROFILE = ["-fprofile-use", "-fprofile-partial-training", "-Werror=missing-profile", "-flto"]
 COMPARED = ("leader_partitioned", "duplicated_and_reordered", "members_change", "bit_rot", "narrow_link")
@@ -45,6 +45,12 @@ def redirected(command: list[str]) -> list[str]:
     return [*command[:at], str(OUT / command[at]), *command[at + 1:]]
 
 
+def skipped_passes() -> list[str]:
+    """Returns the flags that turn optimisations off to shorten the ordinary build."""
+    found = re.search(r"^LOCKSTEP_SKIPPED_PASSES:INTERNAL=(.*)", Path("CMakeCache.txt").read_text(), re.MULTILINE)
+    return found[1].split(";") if found else []
+
+
 def hot_commands() -> list[list[str]]:
     # A precompiled header is valid only for the flags that it was compiled with, so its text is included instead.
     def without_precompiled(word: str) -> str:
@@ -53,12 +59,14 @@ def hot_commands() -> list[list[str]]:
         return str(shutil.copy(word, OUT / f"{Path(word).parent.stem}.hxx"))
 
     commands = [entry["command"] for entry in json.loads(Path("compile_commands.json").read_text())]
+    skipped = skipped_passes()
     hot = []
     for part in HOT_PARTS:
         found = [command for command in commands if re.search(rf" -o \S*/lockstep_{part}\.dir/", command)]
         if not found:
             sys.exit(f"optimize: the build has no part {part}; update HOT_PARTS in {__file__}")
-        hot += [[without_precompiled(word) for word in shlex.split(command)] for command in found]
+        hot += [[without_precompiled(word) for word in shlex.split(command) if word not in skipped]
+                for command in found]
     return hot
 
 

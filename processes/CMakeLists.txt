@@ -3,7 +3,7 @@ room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR})
 list(FILTER sources EXCLUDE REGEX "/main\\.cpp$|/bench/|/serve/")
 add_library(lockstep_processes_parts STATIC ${sources})
 target_link_libraries(lockstep_processes_parts PUBLIC lockstep_results lockstep_node_client lockstep_node_config lockstep_node_audit
-                      lockstep_node_crypto lockstep_net_storage)
+                      lockstep_net_storage)
 target_precompile_headers(lockstep_processes_parts REUSE_FROM node_headers)
 add_executable(lockstep-processes main.cpp)
 target_link_libraries(lockstep-processes PRIVATE lockstep_processes_parts lockstep_command_line)
@@ -24,7 +24,7 @@ list(FILTER serve EXCLUDE REGEX "/main\\.cpp$")
 add_library(lockstep_serve STATIC ${serve})
 target_link_libraries(lockstep_serve PUBLIC lockstep_results
                       PRIVATE lockstep_command_line lockstep_net_transport lockstep_net_storage lockstep_net_journal
-                              lockstep_node_crypto)
+                              lockstep_node_config)
 target_precompile_headers(lockstep_serve REUSE_FROM node_headers)
 add_library(lockstep_serve_main STATIC serve/main.cpp)
 target_link_libraries(lockstep_serve_main PUBLIC lockstep_serve)

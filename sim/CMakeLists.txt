@@ -6,8 +6,8 @@ tune_for_state_machines()
 
 set(libraries lockstep_json fmt::fmt)
 # Every file includes what it uses all the same; the test `headers` checks that.
-set(headers ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h> <deque> <functional> <map> <set> <variant> <vector>
-            <fstream> <sstream> ${CMAKE_CURRENT_SOURCE_DIR}/protocols/protocol.hpp)
+set(headers ${PROJECT_SOURCE_DIR}/json/instances.hpp ${PROJECT_SOURCE_DIR}/json/fmt_instances.hpp <deque> <functional>
+            <map> <set> <variant> <vector> <fstream> <sstream> ${CMAKE_CURRENT_SOURCE_DIR}/protocols/protocol.hpp)
 add_precompiled_header(sim_headers HEADERS ${headers} LINKS ${libraries})
 add_precompiled_header(sim_raft_headers HEADERS ${headers} ${CMAKE_CURRENT_SOURCE_DIR}/protocols/raft/adaptor.hpp LINKS ${libraries})
 
@@ -31,23 +31,19 @@ function(sim_part name)
   compile_together(ACROSS_FOLDERS lockstep_${name})
 endfunction()
 
-# What one run needs, whatever its protocol.
-sim_part(sim_lin TAKES "check/(edn|histories_of_others|jepsen_events|judge)[.]" USES sim_world)
-sim_part(sim_check TAKES "check/")
-sim_part(sim_faults TAKES "faults/|fuzz/(dice|draw|draw_faults|draw_members|draw_treason|estimates|harms|kinds|owed|stage)[.]")
+# What one run needs, whatever its protocol. Each unit repeats about three seconds of work on the standard library's
+# templates, so folders that the same programs need share a part.
+sim_part(sim_rest TAKES "check/(edn|histories_of_others|jepsen_events|judge)[.]" USES sim_world core_advanced_bully)
 add_part(sim_instances FROM sources TAKES "scenario/instances[.]")  # without the precompiled header, which declares them
-sim_part(sim_scenario COLD TAKES "scenario/|claims/parse" USES sim_instances)
-sim_part(sim_trace COLD TAKES "trace/")
-sim_part(sim_report COLD TAKES "report/(clients|columns|data|data_[a-z]+|groups|html_text|report|select)[.]")
-sim_part(sim_world TAKES "(claims|fabric|process|workload|world)/|protocols/sides[.]|stats/quantiles[.]"
-         USES core_base sim_check sim_faults sim_scenario sim_trace sim_report)
-target_link_libraries(lockstep_sim_scenario PRIVATE ZLIB::ZLIB)
+sim_part(sim_files COLD USES sim_instances
+         TAKES "(scenario|trace)/|claims/parse|report/(clients|columns|data|data_[a-z]+|groups|html_text|report|select)[.]")
+sim_part(sim_faults TAKES "faults/|fuzz/(dice|draw|draw_faults|draw_members|draw_treason|estimates|harms|kinds|owed|stage)[.]")
+sim_part(sim_world USES core_base sim_files sim_faults
+         TAKES "(check|claims|fabric|process|workload|world)/|protocols/sides[.]|stats/quantiles[.]")
+target_link_libraries(lockstep_sim_files PRIVATE ZLIB::ZLIB)
 
-# The simulator for type-erased machines, and such machines in child processes.
-sim_part(sim_byzantine TAKES "byzantine/" USES core_bully)
-sim_part(sim_hosted TAKES "hosted/" USES sim_world sim_byzantine)
-sim_part(sim_author TAKES "author/" USES sim_hosted)
-sim_part(sim_child TAKES "child/" USES sim_hosted)
+# The simulator for type-erased machines, their adversaries, and such machines in child processes.
+sim_part(sim_author TAKES "(author|byzantine|child|hosted)/" USES sim_world core_bully)
 set(python_library ${CMAKE_CURRENT_SOURCE_DIR}/child/lockstep_machine.py)
 set(python_example ${PROJECT_SOURCE_DIR}/tools/new/python/ring_election.py)
 set(python_sources ${CMAKE_CURRENT_BINARY_DIR}/python_sources.cpp)
@@ -57,7 +53,7 @@ add_custom_command(
           -P ${CMAKE_CURRENT_SOURCE_DIR}/child/embed.cmake
   DEPENDS ${python_library} ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/child/embed.cmake
   VERBATIM)
-target_sources(lockstep_sim_child PRIVATE ${python_sources})
+target_sources(lockstep_sim_author PRIVATE ${python_sources})
 set_source_files_properties(${python_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 
 # One part for each protocol. It uses the folder of its name in core, and the parts named here.
@@ -88,20 +84,18 @@ if(NOT "-DLOCKSTEP_COMPILE_ONCE" IN_LIST ours)
 endif()
 sim_part(sim_registry COLD TAKES "protocols/")
 
-sim_part(sim_search COLD TAKES "search/" USES sim_world)
-sim_part(sim_fuzz TAKES "fuzz/" USES sim_search)
-sim_part(sim_explore TAKES "explore/" USES sim_hosted sim_fuzz)
-sim_part(sim_journal COLD TAKES "journal/" USES protocol_raft core_journal core_store_state)
-sim_part(sim_real COLD TAKES "real/" USES sim_world)
-sim_part(sim_maelstrom COLD TAKES "(maelstrom|supervisor)/" USES sim_hosted)
+sim_part(sim_fuzz TAKES "(fuzz|search)/" USES sim_world)
+sim_part(sim_explore TAKES "explore/" USES sim_author sim_fuzz)
+sim_part(sim_tools COLD TAKES "(journal|maelstrom|real|report|supervisor)/"
+         USES sim_author protocol_raft core_journal core_store_state)
 sim_part(sim_topology TAKES "topology/")
-sim_part(sim_overview COLD TAKES "report/")
-set(program_sources ${sources})
-list(FILTER program_sources INCLUDE REGEX "/sim/program/")
-list(REMOVE_ITEM sources ${program_sources})
-sim_part(sim_rest TAKES ".*" USES sim_world core_advanced_bully)
+# Any other folder but the program's joins sim_rest.
+set(rest ${sources})
+list(FILTER rest EXCLUDE REGEX "/sim/program/")
+list(REMOVE_ITEM sources ${rest})
+target_sources(lockstep_sim_rest PRIVATE ${rest})
+compile_together(ACROSS_FOLDERS lockstep_sim_rest)
 target_link_libraries(lockstep_sim_rest PRIVATE xtensor)
-set(sources ${program_sources})
 
 # The fixed parts of report.html, embedded.
 file(GLOB page_parts CONFIGURE_DEPENDS report/template.html report/report.css report/js/*.js)
@@ -121,8 +115,8 @@ add_custom_command(
           -P ${CMAKE_CURRENT_SOURCE_DIR}/report/embed_papers.cmake
   DEPENDS ${paper_parts} ${CMAKE_CURRENT_SOURCE_DIR}/report/embed_papers.cmake
   VERBATIM)
-target_sources(lockstep_sim_report PRIVATE ${page})
-target_sources(lockstep_sim_overview PRIVATE ${papers})
+target_sources(lockstep_sim_files PRIVATE ${page})
+target_sources(lockstep_sim_tools PRIVATE ${papers})
 set_source_files_properties(${page} ${papers} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 
 # Everything but SimGrid and the program, so that tests and fuzzers build without SimGrid.
@@ -134,7 +128,7 @@ target_link_libraries(lockstep_sim PUBLIC lockstep_core ${libraries} PRIVATE ZLI
 # The results folder, and the tables of sweeps, for every program that runs scenarios, and for their tests.
 sim_part(results_run COLD USES sim_world
          TAKES "program/(files_below|interrupts|own_command|progress_log|terminal|version|whole_files|worker_pool|run/(crate|keep_inputs|metrics|recording|results|stamps))[.]")
-sim_part(results_tables COLD USES results_run sim_rest sim_search
+sim_part(results_tables COLD USES results_run sim_rest sim_fuzz
          TAKES "program/(run/kept_scenario|stats/(compared_run|csv_text|grouped|rows)|sweep/(home|judged|plan|rows|shards))[.]")
 add_library(lockstep_results STATIC)
 add_objects(lockstep_results results_run results_tables)
@@ -146,7 +140,6 @@ set_source_files_properties(program/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADE
 sim_part(program_run COLD TAKES "program/(scenario_flags|start|run/(execute|load_simgrid|run))[.]" USES results_run arguments)
 sim_part(program_fuzz COLD TAKES "program/fuzz/" USES program_run results_tables sim_fuzz)
 sim_part(program_rest COLD TAKES "program/")
-compile_apart(lockstep_program_rest measure "/sim/program/(bench|stats|sweep)/")
 add_library(lockstep_program STATIC)
 add_objects(lockstep_program program_run program_fuzz program_rest)
 target_link_libraries(lockstep_program PUBLIC lockstep_results lockstep_command_line)

@@ -33,6 +33,13 @@ void append_escaped(char byte, std::string& out) {
 
 }  // namespace
 
+void Line::append(char letter) { out_ += letter; }
+void Line::append(std::string_view text) { out_ += text; }
+void Line::label(char separator, std::string_view name) {
+  out_ += separator;
+  out_ += name;
+  out_ += '=';
+}
 void Line::number(std::uint64_t value) { append_number(value, out_); }
 void Line::signed_number(std::int64_t value) { append_number(value, out_); }
 

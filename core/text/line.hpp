@@ -38,7 +38,7 @@ class Line {
 
   explicit Line(std::string& out) : out_(out) {}
 
-  void put(bool value) { out_ += value ? "true" : "false"; }
+  void put(bool value) { append(value ? "true" : "false"); }
   template <std::integral T>
   void put(T value) {
     if constexpr (std::is_signed_v<T>) {
@@ -49,7 +49,7 @@ class Line {
   }
   template <DescribedEnum T>
   void put(T value) {
-    out_ += name_of(value);
+    append(name_of(value));
   }
   template <class Tag, class Rep>
   void put(Strong<Tag, Rep> value) {
@@ -65,7 +65,7 @@ class Line {
   template <class A, class B>
   void put(const std::pair<A, B>& value) {
     put(value.first);
-    out_ += ':';
+    append(':');
     put(value.second);
   }
   template <class T>
@@ -73,7 +73,7 @@ class Line {
     if (value) {
       put(*value);
     } else {
-      out_ += "none";
+      append("none");
     }
   }
   template <class T, std::size_t N>
@@ -93,16 +93,14 @@ class Line {
   void put(const T& value) { say(*this, value); }
   template <Described T>
   requires(!Sentence<Line, T>) void put(const T& value) {
-    out_ += T::name;
+    append(T::name);
     bool first = true;
     T::fields(value, [&](std::string_view name, const auto& field) {
-      out_ += first ? '{' : ' ';
+      label(first ? '{' : ' ', name);
       first = false;
-      out_ += name;
-      out_ += '=';
       this->put(field);
     });
-    if (!first) out_ += '}';
+    if (!first) append('}');
   }
   template <Variant T>
   void put(const T& value) {
@@ -112,38 +110,41 @@ class Line {
   // A verb, and then what it is about.
   template <class... Parts>
   void sentence(std::string_view verb, const Parts&... parts) {
-    out_ += verb;
-    ((out_ += ' ', put(parts)), ...);
+    append(verb);
+    ((append(' '), put(parts)), ...);
   }
   struct Hash {
     std::uint64_t number;
   };
-  void put(Hash value) { out_ += '#', number(value.number); }
+  void put(Hash value) { append('#'), number(value.number); }
   struct Word {
     std::string_view word;
   };
-  void put(Word value) { out_ += value.word; }
+  void put(Word value) { append(value.word); }
 
  private:
   // Not inline, so that a variant can be instantiated once (core/wire/instantiate.hpp).
   template <class T>
   void put_variant(const T& value);
   void list(const auto& items) {
-    out_ += '[';
+    append('[');
     const std::size_t shown = items.size() > longest_list ? shown_items : items.size();
     std::size_t done = 0;
     for (const auto& item : items) {
       if (done == shown) break;
-      if (done++ > 0) out_ += ' ';
+      if (done++ > 0) append(' ');
       put(item);
     }
     if (shown < items.size()) {
-      out_ += " ... ";
+      append(" ... ");
       number(items.size());
-      out_ += " items";
+      append(" items");
     }
-    out_ += ']';
+    append(']');
   }
+  void append(char letter);
+  void append(std::string_view text);
+  void label(char separator, std::string_view name);
   void number(std::uint64_t value);
   void signed_number(std::int64_t value);
 

@@ -8,6 +8,7 @@
 #include "core/wire/codec.hpp"
 #include "net/address.hpp"
 #include "node/api/api.hpp"
+#include "node/config/described_json.hpp"
 #include "node/config/json.hpp"
 #include "node/services/messages/service.hpp"
 #include "node/system/version.hpp"
@@ -15,7 +16,6 @@
 namespace lockstep::node {
 namespace {
 
-Json id_or_null(NodeId id) { return id == nobody ? Json() : Json(id.value()); }
 std::string text_of(const Address& address) {
   return net::address_text(address.host, address.port);
 }

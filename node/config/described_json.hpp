@@ -35,4 +35,6 @@ template <class T>
   }
 }
 
+[[nodiscard]] inline Json id_or_null(NodeId id) { return id == nobody ? Json() : Json(id.value()); }
+
 }  // namespace lockstep::node

@@ -15,7 +15,7 @@ using quorum::PublicKey;
 using quorum::SecretKey;
 using quorum::Signature;
 
-using Key = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
+using EvpKey = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 using Context = std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)>;
 
 // What fails inside leaves nothing in the thread's queue.
@@ -31,10 +31,10 @@ const unsigned char* octets(std::string_view bytes) {
   return reinterpret_cast<const unsigned char*>(bytes.data());
 }
 
-Key key_of(const SecretKey& secret) {
-  Key key(EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nullptr, secret.bytes.data(),
-                                       secret.bytes.size()),
-          EVP_PKEY_free);
+EvpKey key_of(const SecretKey& secret) {
+  EvpKey key(EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nullptr, secret.bytes.data(),
+                                          secret.bytes.size()),
+             EVP_PKEY_free);
   check(key != nullptr, "OpenSSL has Ed25519");
   return key;
 }
@@ -47,7 +47,7 @@ Context new_context() {
 
 Signature sign(const SecretKey& secret, std::string_view bytes) {
   const QuietErrors quiet;
-  const Key key = key_of(secret);
+  const EvpKey key = key_of(secret);
   const Context context = new_context();
   Signature signature;
   std::size_t size = signature.bytes.size();
@@ -61,7 +61,7 @@ Signature sign(const SecretKey& secret, std::string_view bytes) {
 
 bool verify(const PublicKey& key, std::string_view bytes, const Signature& signature) {
   const QuietErrors quiet;
-  const Key theirs(
+  const EvpKey theirs(
       EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, key.bytes.data(), key.bytes.size()),
       EVP_PKEY_free);
   check(theirs != nullptr, "OpenSSL has Ed25519");
@@ -79,7 +79,7 @@ quorum::Scheme ed25519_scheme() { return {.sign = sign, .verify = verify}; }
 
 PublicKey ed25519_public(const SecretKey& secret) {
   const QuietErrors quiet;
-  const Key key = key_of(secret);
+  const EvpKey key = key_of(secret);
   PublicKey shown;
   std::size_t size = shown.bytes.size();
   const bool got = EVP_PKEY_get_raw_public_key(key.get(), shown.bytes.data(), &size) == 1;

@@ -61,15 +61,15 @@ std::optional<NodeId> node_of(std::string_view word) {
   return NodeId(number);
 }
 
-struct Found {
+struct FoundKey {
   std::string place;
   NodeId node;
   std::array<std::uint8_t, 32> bytes;
 };
 
 // The one key line, if it begins with `expected`.
-std::optional<Found> find_line(const std::string& file, std::string_view text,
-                               std::string_view expected, Errors& errors) {
+std::optional<FoundKey> find_line(const std::string& file, std::string_view text,
+                                  std::string_view expected, Errors& errors) {
   const std::vector<Line> lines = lines_of(text);
   const auto refuse = [&](std::string_view place, std::string_view why) {
     errors.add(place, "", why);
@@ -89,7 +89,7 @@ std::optional<Found> find_line(const std::string& file, std::string_view text,
   if (!bytes) return refuse(place, "the third field must be the key, 64 hexadecimal digits");
   if (lines.size() > 1)
     return refuse(fmt::format("{}:{}", file, lines[1].number), "a file holds one key; remove this");
-  return Found{place, *node, bytes->bytes};
+  return FoundKey{place, *node, bytes->bytes};
 }
 
 std::string line_with(std::string_view word, NodeId node,

@@ -131,11 +131,11 @@ std::vector<std::string> key_files(const std::string& folder, Errors& errors) {
 class Gathered {
  public:
   void add(const std::string& file, const NodeKey& key, Errors& errors) {
-    const auto [of_node, new_node] = files_by_node_.try_emplace(key.node, file);
+    const auto [by_node, new_node] = files_by_node_.try_emplace(key.node, file);
     if (!new_node) {
       errors.add(file, "",
                  fmt::format("a second key of node {}; the first is in {}", key.node.value(),
-                             of_node->second));
+                             by_node->second));
       return;
     }
     const auto [of_key, new_key] = files_by_key_.try_emplace(key.key.bytes, file);

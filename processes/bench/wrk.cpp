@@ -6,7 +6,7 @@
 #include <csignal>
 #include <fstream>
 #include <optional>
-#include <regex>
+#include <sstream>
 #include <stdexcept>
 #include <thread>
 
@@ -22,10 +22,17 @@ double milliseconds_of(double number, const std::string& unit) {
   return number;
 }
 
-// The first group of `pattern`, or `otherwise` where it does not occur.
-std::uint64_t count_of(const std::string& text, const char* pattern) {
-  std::smatch found;
-  return std::regex_search(text, found, std::regex(pattern)) ? std::stoull(found[1]) : 0;
+// The rest of the line after the first `label`, or an empty string if there is no such label.
+std::string after_label(const std::string& text, std::string_view label) {
+  const std::size_t found = text.find(label);
+  if (found == std::string::npos) return "";
+  const std::size_t start = found + label.size();
+  return text.substr(start, text.find('\n', start) - start);
+}
+
+std::uint64_t count_of(const std::string& text, std::string_view label) {
+  const std::string rest = after_label(text, label);
+  return rest.empty() ? 0 : std::stoull(rest);
 }
 
 std::vector<std::string> wrk_command(const std::string& url, unsigned connections, unsigned seconds,
@@ -102,18 +109,17 @@ std::array<LoadResult, 2> run_wrk_in_turns(const std::array<Rival, 2>& rivals, u
 
 LoadResult parse_wrk(std::string_view output) {
   const std::string text(output);
-  std::smatch rate, median;
-  if (!std::regex_search(text, rate, std::regex(R"(Requests/sec:\s+([0-9.]+))")) ||
-      !std::regex_search(text, median, std::regex(R"(50%\s+([0-9.]+)(us|ms|s|m))")))
-    throw std::runtime_error("wrk produced no measurement: " + text);
   LoadResult result;
-  result.per_s = std::stod(rate[1]);
-  result.p50_ms = milliseconds_of(std::stod(median[1]), median[2]);
-  result.errors = count_of(text, R"(Non-2xx or 3xx responses: (\d+))") +
-                  count_of(text, R"(Socket errors: connect (\d+))") +
-                  count_of(text, R"(Socket errors: connect \d+, read (\d+))") +
-                  count_of(text, R"(Socket errors: connect \d+, read \d+, write (\d+))") +
-                  count_of(text, R"(Socket errors: .* timeout (\d+))");
+  double median = 0;
+  std::string unit;
+  if (!(std::istringstream(after_label(text, "Requests/sec:")) >> result.per_s) ||
+      !(std::istringstream(after_label(text, " 50% ")) >> median >> unit))
+    throw std::runtime_error("wrk produced no measurement: " + text);
+  result.p50_ms = milliseconds_of(median, unit);
+  result.errors = count_of(text, "Non-2xx or 3xx responses:");
+  const std::string sockets = after_label(text, "Socket errors:");
+  for (const char* kind : {"connect", "read", "write", "timeout"})
+    result.errors += count_of(sockets, kind);
   return result;
 }
 

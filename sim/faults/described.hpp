@@ -39,6 +39,11 @@ inline constexpr bool is_leaf =
     std::integral<T> || IsStrong<T>::value || DescribedEnum<T> || std::same_as<T, Instant> ||
     std::same_as<T, Duration> || std::same_as<T, std::string> || std::same_as<T, Bytes>;
 
+// "prefix.name", or the name alone if the prefix is empty.
+[[nodiscard]] std::string field_path(const std::string& prefix, std::string_view name);
+void add_field_path(const std::string& path, std::vector<std::string>& paths);  // unless present
+void sort_field_paths(std::vector<std::string>& paths);
+
 template <class T>
 void collect_fields(const std::string& prefix, std::vector<std::string>& paths) {
   if constexpr (Variant<T>) {
@@ -49,12 +54,11 @@ void collect_fields(const std::string& prefix, std::vector<std::string>& paths) 
   } else if constexpr (IsVector<T>::value || IsOptional<T>::value) {
     collect_fields<typename T::value_type>(prefix, paths);
   } else if constexpr (is_leaf<T>) {
-    if (std::find(paths.begin(), paths.end(), prefix) == paths.end()) paths.push_back(prefix);
+    add_field_path(prefix, paths);
   } else if constexpr (Described<T>) {
     T any{};
     T::fields(any, [&]<class Field>(std::string_view name, Field&) {
-      collect_fields<Field>(prefix.empty() ? std::string(name) : prefix + "." + std::string(name),
-                            paths);
+      collect_fields<Field>(field_path(prefix, name), paths);
     });
   }
 }
@@ -63,7 +67,7 @@ template <class T>
 [[nodiscard]] std::vector<std::string> field_paths() {
   std::vector<std::string> paths;
   collect_fields<T>("", paths);
-  std::sort(paths.begin(), paths.end());
+  sort_field_paths(paths);
   return paths;
 }
 // What nodes say to one another, each alternative by its name and its fields.

@@ -6,10 +6,11 @@ namespace lockstep::sim {
 
 namespace {
 
-using Matrix = std::vector<std::vector<bool>>;
+using LinkMatrix = std::vector<std::vector<bool>>;
 
 // The groups among the nodes; how many there are.
-std::int64_t spread(std::uint32_t nodes, const Matrix& broken, std::vector<std::int64_t>& group) {
+std::int64_t spread(std::uint32_t nodes, const LinkMatrix& broken,
+                    std::vector<std::int64_t>& group) {
   std::int64_t count = 0;
   for (std::uint32_t first = 0; first < nodes; ++first) {
     if (group[first] >= 0) continue;
@@ -28,7 +29,7 @@ std::int64_t spread(std::uint32_t nodes, const Matrix& broken, std::vector<std::
 }
 
 std::int64_t only_group(std::uint32_t client, std::uint32_t nodes, std::int64_t count,
-                        const Matrix& broken, const std::vector<std::int64_t>& group) {
+                        const LinkMatrix& broken, const std::vector<std::int64_t>& group) {
   std::vector<bool> whole(static_cast<std::size_t>(count), true);
   for (std::uint32_t node = 0; node < nodes; ++node)
     if (broken[client][node]) whole[static_cast<std::size_t>(group[node])] = false;
@@ -46,7 +47,7 @@ std::int64_t only_group(std::uint32_t client, std::uint32_t nodes, std::int64_t 
 std::vector<std::int64_t> groups_under_cut(std::uint32_t nodes, std::uint32_t rows,
                                            const RowLinks& cut) {
   if (rows > 512 || cut.empty()) return {};
-  Matrix broken(rows, std::vector<bool>(rows));
+  LinkMatrix broken(rows, std::vector<bool>(rows));
   for (const auto& [from, to] : cut) {
     if (from >= rows || to >= rows) continue;
     broken[from][to] = true;

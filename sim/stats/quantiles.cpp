@@ -22,8 +22,8 @@ double interpolated(std::span<const T> samples, double q) {
 
 // Exact, so that it is the same for every order.
 double mean_of(const std::vector<std::int64_t>& samples) {
-  __extension__ using Wide = __int128;
-  Wide sum = 0;
+  __extension__ using Sum = __int128;
+  Sum sum = 0;
   for (const std::int64_t sample : samples) sum += sample;
   return static_cast<double>(sum) / static_cast<double>(samples.size());
 }

@@ -20,25 +20,24 @@ class TroubleReader {
   void step(const TracedStep& step) { end(Trouble::Kind::down, step.node, step.at); }
 
   void fault(const TracedFault& fault, std::size_t line) {
-    using Kind = Trouble::Kind;
     if (fault.cut_links != cut_) {
-      end(Kind::cut, nobody, fault.at);
+      end(Trouble::Kind::cut, nobody, fault.at);
       cut_ = fault.cut_links;
-      if (!cut_.empty()) begin(Kind::cut, nobody, fault.at, line);
+      if (!cut_.empty()) begin(Trouble::Kind::cut, nobody, fault.at, line);
     }
     for (const NodeId node : fault.nodes) {
       if (fault.kind == "crash" || fault.kind == "refused") {
-        end(Kind::paused, node, fault.at);
-        begin(Kind::down, node, fault.at, line);
+        end(Trouble::Kind::paused, node, fault.at);
+        begin(Trouble::Kind::down, node, fault.at, line);
       }
-      if (fault.kind == "restart") end(Kind::down, node, fault.at);
-      if (fault.kind == "pause") begin(Kind::paused, node, fault.at, line);
-      if (fault.kind == "resume") end(Kind::paused, node, fault.at);
+      if (fault.kind == "restart") end(Trouble::Kind::down, node, fault.at);
+      if (fault.kind == "pause") begin(Trouble::Kind::paused, node, fault.at, line);
+      if (fault.kind == "resume") end(Trouble::Kind::paused, node, fault.at);
     }
     const FaultSpec* spec = find_fault_spec(fault.kind);
     if (spec != nullptr && spec->story.looks == Looks::slow)
-      begin(Kind::slow, nobody, fault.at, line);
-    if (fault.kind == "heal") end(Kind::slow, nobody, fault.at);
+      begin(Trouble::Kind::slow, nobody, fault.at, line);
+    if (fault.kind == "heal") end(Trouble::Kind::slow, nobody, fault.at);
   }
 
   std::vector<Trouble> take() {

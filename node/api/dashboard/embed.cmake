@@ -55,15 +55,18 @@ if(OUTPUT)
 
 namespace lockstep::node {
 
-std::string_view ${NAME}_page() {
-  static const std::string page = [] {
-    std::string whole;
-    for (const char* part : {
+// Not a lambda: the compiler would spend seconds trying to evaluate a lambda as a constant.
+static std::string join_parts() {
+  std::string whole;
+  for (const char* part : {
       ${literals}}) {
-      whole += part;
-    }
-    return whole;
-  }();
+    whole += part;
+  }
+  return whole;
+}
+
+std::string_view ${NAME}_page() {
+  static const std::string page = join_parts();
   return page;
 }
 

@@ -18,10 +18,9 @@ namespace lockstep::node {
 namespace {
 
 using advanced_bully::AdvancedBully;
-using advanced_bully::Record;
 
-std::vector<Record> records_of(net::MachineLog& store) {
-  auto records = decode_records<Record>(store.take_recovered());
+std::vector<advanced_bully::Record> records_of(net::MachineLog& store) {
+  auto records = decode_records<advanced_bully::Record>(store.take_recovered());
   if (const std::string flaw = advanced_bully::flaw_in(records); !flaw.empty())
     throw net::LogDamaged("the election log is invalid: " + flaw);
   return records;
@@ -54,7 +53,7 @@ Election::Election(net::asio::io_context& io, const Config& config, quorum::Keyr
   open_audit(recovered_);
 }
 
-void Election::open_audit(const std::vector<Record>& records) {
+void Election::open_audit(const std::vector<advanced_bully::Record>& records) {
   const auto refuse = [&](const std::string& why) {
     audit_.reset();
     audit_problem_ = why;
@@ -63,7 +62,7 @@ void Election::open_audit(const std::vector<Record>& records) {
                 {"advice", "the election's log grows until the file is repaired or moved away"}});
   };
   std::vector<audit::Event> events;
-  for (const Record& record : records) {
+  for (const advanced_bully::Record& record : records) {
     if (const auto* event = std::get_if<audit::Event>(&record)) events.push_back(*event);
   }
   try {
@@ -188,7 +187,7 @@ void Election::lay_down() {
     ask(advanced_bully::HandOver{}, seconds(1), [](auto&&) {});
 }
 
-void Election::written(const Record& record) {
+void Election::written(const advanced_bully::Record& record) {
   const auto* event = std::get_if<audit::Event>(&record);
   if (event == nullptr) return;
   events_.push_back(*event);

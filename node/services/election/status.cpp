@@ -18,8 +18,6 @@ std::string time_text(Instant at) {
                      fmt::gmtime(static_cast<std::time_t>(ms / 1000)), ms % 1000);
 }
 
-Json id_or_null(NodeId id) { return id == nobody ? Json() : Json(id.value()); }
-
 Json members_json(const std::vector<Member>& all, const advanced_bully::AdvancedBully& machine) {
   const quorum::Table table = machine.electorate();
   Json members = Json::array();

@@ -1,6 +1,5 @@
 #include "node/services/files/api.hpp"
 
-#include <charconv>
 #include <memory>
 
 #include "core/base/overloaded.hpp"
@@ -8,6 +7,7 @@
 #include "node/config/value.hpp"
 #include "node/services/answers.hpp"
 #include "node/services/files/file_body.hpp"
+#include "node/services/parse_unsigned.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -15,13 +15,6 @@ namespace {
 using answers::failed, answers::refused, answers::unknown;
 
 constexpr Duration longest_fetch = seconds(365LL * 24 * 3600);
-
-std::optional<std::uint64_t> whole(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 std::optional<net::HttpResponse> refusal_of(const std::string& name) {
   if (!is_utf8(name)) return refused(400, "a file name must be valid UTF-8");
@@ -73,7 +66,7 @@ void FilesApi::offer_folder() {
 void FilesApi::log_in(const net::HttpRequest& request, const Respond& answer) {
   NodeId peer = nobody;
   if (const auto* text = request.parameter("peer")) {
-    const auto number = whole(*text);
+    const auto number = parse_unsigned(*text);
     const auto is_it = [&](const Member& member) { return number == member.id.value(); };
     if (std::none_of(members_.begin(), members_.end(), is_it) || *number == config_.id.value())
       return answer(refused(400, "peer must be the ID of another member"));
@@ -117,7 +110,7 @@ void FilesApi::hear(const flood::Notice& notice) {
 }
 
 net::HttpResponse FilesApi::heard_since(const std::string& query) const {
-  const auto number = whole(query);
+  const auto number = parse_unsigned(query);
   for (const Heard& heard : heard_) {
     if (number == heard.query.value()) return answers::json(200, search_json(heard));
   }
@@ -134,7 +127,7 @@ void FilesApi::search(const net::HttpRequest& request, const Respond& answer) {
   const auto* everywhere = request.parameter("everywhere");
   if ((name == nullptr) == (words == nullptr))
     return answer(refused(400, "search for name=… or for words=…"));
-  const auto hops = ttl == nullptr ? std::optional<std::uint64_t>(0) : whole(*ttl);
+  const auto hops = ttl == nullptr ? std::optional<std::uint64_t>(0) : parse_unsigned(*ttl);
   const std::uint64_t most = config_.files.machine.search.max_ttl;
   if (!hops || *hops > most || (ttl != nullptr && *hops == 0))
     return answer(refused(400, "ttl must be from 1 to " + std::to_string(most)));

@@ -2,11 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
-
 #include "core/base/overloaded.hpp"
 #include "node/config/value.hpp"
 #include "node/services/answers.hpp"
+#include "node/services/parse_unsigned.hpp"
 #include "node/system/true_random.hpp"
 
 namespace lockstep::node {
@@ -19,13 +18,6 @@ constexpr std::uint64_t furthest_jump = std::uint64_t{1} << 32;  // of a clock, 
 constexpr std::uint64_t usual_limit = 100, largest_limit = 1000;
 constexpr std::size_t page_bytes = 1024 * 1024;  // of texts; a longer one stands alone
 
-std::optional<std::uint64_t> whole(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
 struct Pair {
   std::uint64_t first, second;
 };
@@ -33,7 +25,8 @@ struct Pair {
 std::optional<Pair> pair_of(std::string_view text) {
   const std::size_t dot = text.find('.');
   if (dot == std::string_view::npos) return std::nullopt;
-  const auto first = whole(text.substr(0, dot)), second = whole(text.substr(dot + 1));
+  const auto first = parse_unsigned(text.substr(0, dot)),
+             second = parse_unsigned(text.substr(dot + 1));
   if (!first || !second) return std::nullopt;
   return Pair{*first, *second};
 }
@@ -63,7 +56,7 @@ std::optional<net::HttpResponse> MessagesApi::refusal(const net::HttpRequest& re
   if (request.header("idempotency-key") != nullptr && !origin_in(request))
     return no(400, "Idempotency-Key must be ORIGIN.SEQUENCE, two positive integers");
   if (const auto* time = request.header("lamport-time")) {
-    const auto number = whole(*time);
+    const auto number = parse_unsigned(*time);
     if (!number || *number > host_.machine().time().value() + furthest_jump)
       return no(400, "Lamport-Time must be the highest time that a member has returned");
   }
@@ -82,7 +75,8 @@ std::optional<net::HttpResponse> MessagesApi::refusal(const net::HttpRequest& re
 void MessagesApi::post(const net::HttpRequest& request, const Respond& answer) {
   if (auto no = refusal(request)) return answer(std::move(*no));
   lamport::Post post;
-  if (const auto* time = request.header("lamport-time")) post.time = LamportTime(*whole(*time));
+  if (const auto* time = request.header("lamport-time"))
+    post.time = LamportTime(*parse_unsigned(*time));
   const auto named = origin_in(request);
   post.origin = named ? *named : Origin{origin_, ++sequence_};
   post.text = request.body;
@@ -153,7 +147,7 @@ net::HttpResponse MessagesApi::read(const net::HttpRequest& request) const {
   const auto& order = host_.machine().log().order();
   const auto number = [&](const char* name, std::uint64_t usual) {
     const auto* text = request.parameter(name);
-    return text == nullptr ? std::optional(usual) : whole(*text);
+    return text == nullptr ? std::optional(usual) : parse_unsigned(*text);
   };
   const auto limit = number("limit", usual_limit), last = number("last", 0);
   const auto* after = request.parameter("after");

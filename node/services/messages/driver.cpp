@@ -11,14 +11,12 @@
 namespace lockstep::node {
 namespace {
 
-using lamport::Record;
-
-std::vector<Record> records_of(net::MachineLog& store, std::uint32_t highest) {
-  auto records = decode_records<Record>(store.take_recovered());
+std::vector<lamport::Record> records_of(net::MachineLog& store, std::uint32_t highest) {
+  auto records = decode_records<lamport::Record>(store.take_recovered());
   if (const std::string flaw = lamport::flaw_in(records); !flaw.empty())
     throw net::LogDamaged("the message log is invalid: " + flaw);
   if (store.releases()) return records;  // the log names the members, and they change
-  for (const Record& record : records) {
+  for (const lamport::Record& record : records) {
     const auto* entry = std::get_if<lamport::Entry>(&record);
     if (entry != nullptr && entry->stamp.node.value() > highest) {
       throw net::LogForeign(
@@ -72,7 +70,7 @@ void MessagesDriver::send(NodeId to, lamport::Message&& message) {
   ServiceDriver::send(to, std::move(message));
 }
 
-void MessagesDriver::written(const Record& record) {
+void MessagesDriver::written(const lamport::Record& record) {
   const auto* entry = std::get_if<lamport::Entry>(&record);
   if (entry != nullptr && lamport::node_of(entry->stamp.node) != machine().self())
     ++counts_.received;

@@ -1,12 +1,11 @@
 // MessagesApi, status: what this member is, holds and counts.
 #include <fmt/format.h>
 
+#include "node/config/described_json.hpp"
 #include "node/services/messages/api.hpp"
 
 namespace lockstep::node {
 namespace {
-
-Json id_or_null(NodeId id) { return id == nobody ? Json() : Json(id.value()); }
 
 std::uint64_t dropped_of(const lamport::Log& log) {
   std::uint64_t sum = 0;
