@@ -64,7 +64,7 @@ LoadResult run_wrk(const std::string& url, unsigned connections, unsigned second
 std::array<LoadResult, 2> run_wrk_in_turns(const std::array<Rival, 2>& rivals, unsigned connections,
                                            unsigned seconds, const std::string& script,
                                            const std::string& folder) {
-  using Clock = std::chrono::steady_clock;
+  using Steady = std::chrono::steady_clock;
   constexpr std::chrono::milliseconds connecting(3000), turn(200);
   constexpr unsigned turns_a_second = 5, spare_seconds = 600;
   struct Side {
@@ -88,11 +88,11 @@ std::array<LoadResult, 2> run_wrk_in_turns(const std::array<Rival, 2>& rivals, u
   for (std::size_t i = 0; i < sides.size(); ++i) sides[i].before = rivals[i].served();
   for (unsigned i = 0; i < 2 * turns_a_second * seconds; ++i) {
     Side& side = sides[(i + i / 2) % 2];  // each is first every other time
-    const auto begun = Clock::now();
+    const auto begun = Steady::now();
     side.wrk->send(SIGCONT);
     std::this_thread::sleep_for(turn);
     side.wrk->send(SIGSTOP);
-    side.had += Clock::now() - begun;
+    side.had += Steady::now() - begun;
   }
   std::array<LoadResult, 2> results;
   for (std::size_t i = 0; i < sides.size(); ++i) {

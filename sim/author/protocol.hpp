@@ -25,7 +25,7 @@ class Protocol {
 
  public:
   // Scenarios name the protocol in their key `protocol`.
-  explicit Protocol(std::string name) : declared_(std::move(name)) {
+  explicit Protocol(const std::string& name) : declared_(name) {
     author::describe<M>(declared_);
     declared_.open = [](const author::Checks& checks, std::uint32_t nodes) {
       return std::unique_ptr<hosted::Session>(new author::TypedSession<M>(checks, nodes));
