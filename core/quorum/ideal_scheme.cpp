@@ -17,8 +17,8 @@ void put_word(std::uint64_t word, std::uint8_t* to) {
 
 SecretKey secret_behind(const PublicKey& key) {
   SecretKey secret;
-  for (std::size_t i = 0; i < key.bytes.size(); ++i)
-    secret.bytes[i] = static_cast<std::uint8_t>(key.bytes[i] ^ veil);
+  secret.bytes = key.bytes;
+  for (std::uint8_t& byte : secret.bytes) byte ^= veil;
   return secret;
 }
 
