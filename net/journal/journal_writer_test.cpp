@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "core/base/random.hpp"
+#include "core/wire/codec.hpp"
 
 namespace lockstep::net {
 namespace {
@@ -125,6 +126,28 @@ TEST_CASE_FIXTURE(Recorder, "a write error ends the recording with one warning")
   record(30, 10'000);
   CHECK(warnings.starts_with("the journal has stopped: cannot open"));
   CHECK(warnings.find('\n') == warnings.size() - 1);
+}
+
+TEST_CASE("a step's record is its wire encoding, for numbers of every length") {
+  for (unsigned shift = 0; shift < 64; ++shift) {
+    for (const std::uint64_t bits : {UINT64_MAX, std::uint64_t{1} << 63, 0x9E37'79B9'7F4A'7C15}) {
+      const std::uint64_t number = bits >> shift;
+      const NodeId node(static_cast<std::uint32_t>(number));
+      const journal::Step step{journal::Kind::failed,
+                               static_cast<std::int64_t>(number),
+                               Instant(static_cast<std::int64_t>(~number)),
+                               std::string(shift, 'e'),
+                               node,
+                               number - 1,
+                               std::vector<journal::Sent>(shift % 4, {node, number}),
+                               number + 1};
+      std::string fields, record = "before";
+      wire::encode(step, fields);
+      journal::append_record(step, record);
+      const std::string length{static_cast<char>(fields.size()), 0, 0, 0};
+      CHECK(record == std::string("before").append(length).append(fields));
+    }
+  }
 }
 
 }  // namespace

@@ -309,7 +309,7 @@ void GenericNode::record(real::Step taken, NodeId from) {
     entry.sent.clear();
     entry.kind = taken.digest ? journal::Kind::step : journal::Kind::failed;
     entry.now = taken.clock;
-    entry.event = std::move(taken.event);
+    entry.event = taken.event;
     entry.from = from;
     entry.cause = taken.cause / 2 * 2;  // a journal does not tell duplicates apart
     entry.digest = taken.digest.value_or(0);
@@ -318,7 +318,6 @@ void GenericNode::record(real::Step taken, NodeId from) {
         entry.sent.push_back({effect.to, taken.sent[entry.sent.size()].tag});
     }
     journal_->append(entry);
-    taken.event = std::move(entry.event);
     if (period_steps_ == 0 && !busy_) journal_alarm_.set({}, net::now() + journal_period);
     if (++period_steps_ > most_quiet_steps) busy_ = true;
   }
