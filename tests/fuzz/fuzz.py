@@ -10,14 +10,16 @@ campaign goes on. The same seeds give the same answer with one process and with 
 
 import json
 import pathlib
+import signal
 import sys
 import tempfile
+import time
 
 sys.dont_write_bytecode = True
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "cli"))
 
-from support import SCENARIOS, Checks, in_parallel, program_from_arguments  # noqa: E402
+from support import SCENARIOS, Checks, answer_of, in_parallel, program_from_arguments  # noqa: E402
 
 try:
     import jsonschema
@@ -109,6 +111,22 @@ def findings(program, checks):
             checks.equal(again.code, 1, "the saved scenario breaks it again", again)
 
 
+def catches_interrupts(process):
+    status = pathlib.Path(f"/proc/{process.pid}/status").read_text(encoding="utf-8")
+    return int(status.partition("SigCgt:")[2].split()[0], 16) >> (signal.SIGINT - 1) & 1
+
+
+def interrupted(program, checks):
+    process = program.start("fuzz", "raft", "--seeds", "1..1000000", "--no-write")
+    deadline = time.monotonic() + 60
+    while process.poll() is None and not catches_interrupts(process) and time.monotonic() < deadline:
+        time.sleep(0.01)
+    process.send_signal(signal.SIGINT)
+    answer = answer_of(process, 60)
+    checks.equal(answer.code, 130, "an interrupted campaign exits with 130", answer)
+    checks.that("verdict: interrupted " in answer.out, "an interrupted campaign does not report a pass", answer)
+
+
 def shrinking(program, checks):
     """Known-bad files become small, keep their rule, and do not become smaller again."""
     with tempfile.TemporaryDirectory() as folder:
@@ -197,6 +215,7 @@ def main():
     drawn_scenarios(program, checks)
     deaths(program, checks)
     findings(program, checks)
+    interrupted(program, checks)
     shrinking(program, checks)
     places(program, checks)
     same_answer(program, checks)

@@ -306,8 +306,9 @@ void print_end(const CampaignPlan& plan, const CampaignResult& result, const Fin
       "{} run twice\n",
       plan.protocol, result.runs, wall, static_cast<double>(result.runs) / wall,
       result.simulated_seconds / wall, result.messages / wall, result.twice);
+  const char* const without_findings = result.interrupted ? "interrupted" : "pass";
   fmt::print("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}\n",
-             findings.none() ? "pass" : "violated", plan.first,
+             findings.none() ? without_findings : "violated", plan.first,
              result.last_seed.value_or(plan.first), result.undecided, result.findings);
 }
 
