@@ -26,7 +26,7 @@ FORMATS = ROOT / "sim" / "protocols"
 SCRATCH = ROOT / "build" / "mutants"
 # What the program is built from.
 SOURCES = ("CMakeLists.txt", "cmake", "packaging/install.cmake", "tools/LockstepProtocol.cmake",
-           "core", "allocator", "command_line", "json", "sim")
+           "tools/new", "core", "allocator", "command_line", "json", "sim")
 FIELDS = ("Title", "Kind", "Rule", "Source")
 OPTIONAL = {"Protocol": "raft"}  # which `lockstep fuzz` attacks it, and whose rules are checked
 KINDS = ("safety", "liveness")

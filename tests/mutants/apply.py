@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
-"""The planted bugs are whole and apply to these sources, whose copy can be configured; known-bad patches are told apart.
+"""The planted bugs are whole and apply to these sources, whose copy lacks no file; known-bad patches are told apart.
 
   tests/mutants/apply.py
 """
 
 import pathlib
+import shlex
+import subprocess
 import sys
 import tempfile
 
@@ -48,6 +50,16 @@ def refusal(folder, text):
     return None
 
 
+def missing_sources(workshop):
+    """CMake notices missing C++ files, but not the missing inputs of generated files."""
+    workshop.configure()
+    targets = {workshop.program(patch.protocol).name for patch in read_patches(PATCHES)}
+    inputs = subprocess.check_output(["ninja", "-t", "inputs", *targets], cwd=workshop.build, text=True)
+    sources = [path for path in map(pathlib.Path, shlex.split(inputs)) if path.is_relative_to(workshop.tree)]
+    assert sources, inputs
+    return [path.relative_to(workshop.tree) for path in sources if not path.exists()]
+
+
 def main():
     failures = []
     for patch in read_patches(PATCHES):
@@ -69,7 +81,8 @@ def main():
                 failures.append(f"{label}: expected a refusal that names '{part}', got {said}")
         if (folder / "a.txt").read_text(encoding="utf-8") != "one\ntwo\n":
             failures.append("checking a patch applies it")
-        Workshop(1, folder / "workshop").configure()  # raises where the copy lacks a file of the build
+        failures += [f"the copy lacks {path}; add the file to SOURCES in tools/mutants.py"
+                     for path in missing_sources(Workshop(1, folder / "workshop"))]
     for failure in failures:
         print(failure)
     print(f"mutants: {len(read_patches(PATCHES))} patches, {len(BAD)} bad cases, {len(failures)} failures")
