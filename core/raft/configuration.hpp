@@ -32,7 +32,10 @@ inline constexpr std::uint32_t naming_level = 2, fencing_level = 3, revisions_le
 // Level 5 adds bound leases, which end with their last key (core/kv/leases.hpp).
 inline constexpr std::uint32_t bound_leases_level = 5;
 inline constexpr std::uint32_t occurrences_level = 5;  // extended commands of the agenda
-inline constexpr std::uint32_t newest_level = occurrences_level;
+// Level 6 adds the desired number of replicas, and the commands that a member of level 5 would
+// apply differently.
+inline constexpr std::uint32_t redundancy_level = 6;
+inline constexpr std::uint32_t newest_level = redundancy_level;
 
 // Where a member is reached, in words of those who send the messages; Raft reads none of them.
 struct Contact {
