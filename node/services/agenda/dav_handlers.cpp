@@ -47,6 +47,10 @@ Background::Step put_event(const SharedContext& context, const Calendar& calenda
   const Listed* const listed = calendar.find(id);
   const Event* const before = listed != nullptr ? &*listed->event : nullptr;
   const Expected expected = expected_by(context->request, listed);
+  for (const Upload& upload : uploads) {
+    const auto* const trouble = std::get_if<ApiError>(&upload.plan);
+    if (trouble != nullptr && upload.uid.empty()) throw malformed(trouble->what());  // a stray line
+  }
   if (uploads.size() != 1 || !text::is_utf8(id))
     return answering(
         context,

@@ -54,7 +54,7 @@ Import import_of(const Calendar& calendar, std::vector<Upload> uploads) {
     const std::string id = ids.contains(upload.uid)
                                ? *ids.at(upload.uid)
                                : event_id(calendar.owner, digest_of(upload.uid).substr(0, 24));
-    if (organizer_of(id) != calendar.owner) {
+    if (organizer_of(id) != calendar.owner && std::holds_alternative<Plan>(upload.plan)) {
       ++import.taken;  // an invitation that the calendar already has
       continue;
     }

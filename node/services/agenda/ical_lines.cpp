@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 
 #include "core/text/saved_text.hpp"
 #include "node/services/agenda/api_error.hpp"
@@ -12,7 +11,7 @@
 namespace lockstep::agenda {
 namespace {
 
-constexpr std::size_t deepest_component = 8, widest_line = 75;
+constexpr std::size_t deepest_component = 8, widest_line = 75, most_stray_lines = 1000;
 
 ApiError bad_line(std::size_t number, const std::string& what) {
   return malformed(
@@ -53,18 +52,29 @@ Line line_of(std::string whole, std::size_t number) {
   return line;
 }
 
+void add_stray_line(const Line& line, std::size_t number, std::vector<Component>& strays) {
+  if (strays.size() == most_stray_lines)
+    throw bad_line(strays.front().begins, "and 1000 more lines are not part of any event");
+  strays.push_back({.name = "",
+                    .begins = number,
+                    .flaw = fmt::format("line {} {} is not part of any event; remove the line",
+                                        number, cited(line.whole))});
+}
+
 // `open`: the file, and the components that have not ended.
-void take_line(Line line, std::size_t number, std::vector<Component>& open) {
+void take_line(Line line, std::size_t number, std::vector<Component>& open,
+               std::vector<Component>& strays) {
   if (line.name.empty()) {
-    const auto flaw = [&] { return bad_line(number, cited(line.whole) + " is not NAME:VALUE"); };
-    if (open.size() < 3) throw flaw();
-    if (open[2].flaw.empty()) open[2].flaw = flaw().what();
+    if (open.size() < 3) return add_stray_line(line, number, strays);
+    if (open[2].flaw.empty())
+      open[2].flaw = bad_line(number, cited(line.whole) + " is not NAME:VALUE").what();
     return;
   }
   std::string kind = line.name == "BEGIN" || line.name == "END" ? upper(line.value) : "";
   std::erase(kind, ' ');
-  if (open.size() == 1 && (line.name != "BEGIN" || kind != "VCALENDAR"))
-    throw bad_line(number, "is not BEGIN:VCALENDAR");
+  if ((open.size() == 1 && (line.name != "BEGIN" || kind != "VCALENDAR")) ||
+      (open.size() == 2 && line.name == "END" && kind != "VCALENDAR"))
+    return add_stray_line(line, number, strays);
   if (line.name == "BEGIN") {
     if (open.size() > deepest_component)
       throw bad_line(number, "begins a ninth component in the others");
@@ -76,6 +86,15 @@ void take_line(Line line, std::size_t number, std::vector<Component>& open) {
   } else {
     open.back().lines.push_back(std::move(line));
   }
+}
+
+std::string zone_named_by(const Component& calendar) {
+  const Line* const line = calendar.find("X-WR-TIMEZONE");
+  // Every component gets a copy. FileZones refuses a name of more than 256 bytes.
+  const std::string name = line != nullptr ? unescaped(line->value.substr(0, 600)) : "";
+  const std::size_t first = name.find_first_not_of(" \t\"");
+  if (first == std::string::npos) return {};
+  return name.substr(first, name.find_last_not_of(" \t\"") + 1 - first);
 }
 
 }  // namespace
@@ -117,27 +136,31 @@ std::vector<Component> components_in(std::string_view file) {
   // A fold may stand within a character, so lines are judged when they are whole.
   const text::Utf8 saved = text::to_utf8(file);
   const std::string_view utf8 = saved.flaw.empty() ? saved.text : text::without_marks(file);
-  std::vector<Component> open(1);
+  std::vector<Component> open(1), all;
   std::string whole;
   std::size_t number = 0, first = 0;
   for (std::string_view part : split(utf8, utf8.find('\n') == std::string::npos ? '\r' : '\n')) {
     ++number;
     while (part.ends_with('\r')) part.remove_suffix(1);
-    if (part.starts_with(' ') || part.starts_with('\t')) {
+    const bool is_after_calendar = whole == "END:VCALENDAR";
+    if (is_after_calendar && part.find_first_not_of(" \t") == std::string_view::npos) continue;
+    if (is_after_calendar) part = text::without_marks(part);  // of files that were concatenated
+    if (!is_after_calendar && (part.starts_with(' ') || part.starts_with('\t'))) {
       whole += part.substr(1);
     } else if (!part.empty()) {
-      if (!whole.empty()) take_line(line_of(std::move(whole), first), first, open);
+      if (!whole.empty()) take_line(line_of(std::move(whole), first), first, open, all);
       whole = part;
       first = number;
     }
   }
-  if (!whole.empty()) take_line(line_of(std::move(whole), first), first, open);
+  if (!whole.empty()) take_line(line_of(std::move(whole), first), first, open, all);
   if (open.size() > 1)
     throw bad_line(open.back().begins, "begins what never ends: the file is cut off");
   if (open.front().inner.empty()) throw bad_line(1, "is not BEGIN:VCALENDAR");
-  std::vector<Component> all;
-  for (Component& calendar : open.front().inner)
-    std::move(calendar.inner.begin(), calendar.inner.end(), std::back_inserter(all));
+  for (Component& calendar : open.front().inner) {
+    const std::string zone = zone_named_by(calendar);
+    for (Component& one : calendar.inner) all.emplace_back(std::move(one)).calendar_zone = zone;
+  }
   return all;
 }
 

@@ -26,14 +26,17 @@ struct Component {
   std::size_t begins = 0;  // on that line of the file
   std::vector<Line> lines = {};
   std::vector<Component> inner = {};
-  std::string flaw = {};  // the first unreadable line in it, at any depth
+  std::string flaw = {};           // the first unreadable line in it, at any depth
+  std::string calendar_zone = {};  // the X-WR-TIMEZONE of its VCALENDAR
 
+  [[nodiscard]] bool is_stray_line() const { return name.empty() && !flaw.empty(); }
   [[nodiscard]] const Line* find(std::string_view wanted) const;
   // As lines that end with \n.
   [[nodiscard]] std::string text() const;
 };
 
 // What is in the VCALENDARs of a file, in UTF-8 or UTF-16 and with any line ends. Throws ApiError.
+// A misplaced line outside the events is returned as a component with a flaw and no name.
 [[nodiscard]] std::vector<Component> components_in(std::string_view file);
 
 // A backslash that begins no escape sequence stands for itself.

@@ -6,6 +6,7 @@
 #include "core/agenda/encoding.hpp"
 #include "core/agenda/occurrences.hpp"
 #include "node/services/agenda/ical_content.hpp"
+#include "node/services/agenda/ical_recurrence.hpp"
 #include "node/services/agenda/ical_series.hpp"
 #include "node/services/agenda/ical_zones.hpp"
 #include "node/services/agenda/times.hpp"
@@ -19,8 +20,9 @@ constexpr std::size_t largest_import = std::size_t{64} * 1024 * 1024;
 // Reads the components of one UID.
 class UploadReader {
  public:
-  UploadReader(FileZones& zones, const Reading& reading, Upload& upload)
-      : zones_(zones), reading_(reading), upload_(upload), plan_{upload.uid} {}
+  UploadReader(FileZones& zones, RecurrenceExpander& expander, const Reading& reading,
+               Upload& upload)
+      : zones_(zones), expander_(expander), reading_(reading), upload_(upload), plan_{upload.uid} {}
 
   Plan read(const SeriesParts& parts) &&;
 
@@ -34,13 +36,20 @@ class UploadReader {
   void read_rule(const Component& series);
   void read_added(const Line& line, std::string_view value);
   void read_occurrence(const Component& event);
+  void check_range(const Component& event, const std::string& range) const;
+  void read_series_content(const Component& series);
+  void read_content(const Override& occurrence);
   void keep(Changed changed);
 
   FileZones& zones_;
+  RecurrenceExpander& expander_;
   const Reading& reading_;
   Upload& upload_;
   Plan plan_;
   bool has_local_organizer_ = false;
+  bool is_cancelled_by_default_ = false;  // for an occurrence without a STATUS
+  std::string floating_zone_;             // of times without a zone; empty: the plan's zone
+  Overrides overrides_, ranges_;
   std::map<Day, Changed> changed_;
   std::size_t bytes_ = 0;
 };
@@ -62,8 +71,9 @@ std::vector<Attendee> attendees_in(const Component& event, const Reading& readin
 
 Moment UploadReader::moment_in(const Line& line, std::string_view value) {
   const Stated stated = stated_in(value, line.name);
-  const std::string label = stated.is_utc ? "" : line.parameter("TZID");
-  return moment_of(label.empty() ? plan_.zone : zones_.named(label), stated);
+  std::string label = line.parameter("TZID");
+  if (label.empty()) label = floating_zone_;
+  return moment_of(stated.is_utc || label.empty() ? plan_.zone : zones_.named(label), stated);
 }
 
 // An occurrence is identified by its instant, in whatever zone that is written.
@@ -113,6 +123,7 @@ Content UploadReader::content_of(const Component& event) {
 }
 
 void UploadReader::check_component(const Component& event) {
+  if (event.is_stray_line()) throw ApiError(400, "stray_line", event.flaw);
   if (event.name != "VEVENT")
     throw ApiError(400, "no_event", cited(event.name) + " is not supported; an agenda has events");
   if (!event.flaw.empty()) throw malformed(event.flaw);
@@ -133,7 +144,9 @@ void UploadReader::check_component(const Component& event) {
 // `begin` is the DTSTART of a series, or the RECURRENCE-ID of an occurrence that has none.
 void UploadReader::read_start(const Component& event, const Line& begin) {
   const Stated start = stated_in(begin.value, begin.name);
-  const std::string label = begin.parameter("TZID");
+  std::string label = begin.parameter("TZID");
+  if (label.empty()) floating_zone_ = event.calendar_zone;
+  if (label.empty() && !start.is_date) label = event.calendar_zone;
   plan_.is_all_day = start.is_date;
   plan_.is_floating = !start.is_date && !start.is_utc && label.empty();
   const bool has_zone = !label.empty() && (!start.is_date || reading_.zones.find(label) != nullptr);
@@ -151,18 +164,18 @@ void UploadReader::read_added(const Line& line, std::string_view value) {
   const Seconds length = end.find('P') != std::string_view::npos
                              ? duration_in(end)
                              : moment_in(line, end) - moment_in(line, start);
-  if (length != plan_.length) keep({id, original_start(plan_, id), length, plan_.wording});
+  if (length != plan_.length) overrides_[id] = {{id, original_start(plan_, id), length}};
 }
 
 void UploadReader::read_rule(const Component& series) {
+  std::vector<Rule> rules;
+  for (const Line& line : series.lines) {
+    if (line.name == "RRULE" && line.value.find_first_not_of(" ;") != std::string::npos)
+      rules.push_back(rule_in(line.value, plan_));
+  }
+  expander_.set_rules(plan_, std::move(rules));
   std::vector<Day> whole_days;
   for (const Line& line : series.lines) {
-    if (line.name == "RRULE" && line.value.find_first_not_of(" ;") != std::string::npos) {
-      const Rule rule = rule_in(line.value, plan_);
-      if (plan_.rule && *plan_.rule != rule)
-        throw malformed("a second RRULE is not supported; make two events");
-      plan_.rule = rule;
-    }
     if (line.name != "RDATE" && line.name != "EXDATE") continue;
     std::string values = line.value;
     std::erase(values, ' ');
@@ -190,14 +203,55 @@ void UploadReader::read_rule(const Component& series) {
 
 void UploadReader::read_occurrence(const Component& event) {
   const Line& id = *event.find("RECURRENCE-ID");
-  if (!id.parameter("RANGE").empty())
-    throw malformed("RANGE is not supported; end the series, and begin another one");
   Changed one = time_in(event);
   one.day = id_in(id, id.value);
   // Programs leave the old time in a RECURRENCE-ID when the series moves within the day.
   if (!plan_.lacks_series && !is_in(plan_.added, one.day))
     one.day = original_start(plan_, one.day).day();
+  overrides_[one.day] = {one, &event};
+  if (const std::string range = upper(id.parameter("RANGE")); !range.empty()) {
+    check_range(event, range);
+    ranges_[one.day] = {one, &event};
+  }
+}
+
+void UploadReader::check_range(const Component& event, const std::string& range) const {
+  if (range != "THISANDFUTURE")
+    throw malformed("RANGE " + cited(range) + " is not supported; use THISANDFUTURE");
+  if (plan_.lacks_series)
+    throw malformed("RANGE=THISANDFUTURE needs its series in the same file; send the whole event");
+  const Line* const line = event.find("RRULE");
+  if (line == nullptr || line->value.empty()) return;
+  // Some programs repeat the rule of the series, with the count that remains.
+  Rule own = rule_in(line->value, plan_);
+  if (plan_.rule && plan_.rule->count != 0 && own.count != 0) own.count = plan_.rule->count;
+  if (own != plan_.rule)
+    throw malformed(
+        "RANGE=THISANDFUTURE cannot change the RRULE; end the series, and begin another one");
+}
+
+void UploadReader::read_series_content(const Component& series) {
+  Content content = content_of(series);
+  plan_.wording = std::move(content.wording);
+  plan_.room = content.room;
+  plan_.leaves_free = content.leaves_free;
+  plan_.is_cancelled = content.is_cancelled.value_or(is_cancelled_by_default_);
+  upload_.people = std::move(content.people);
+  upload_.answer = content.answer;
+  upload_.attendees[std::nullopt] = attendees_in(series, reading_);
+}
+
+void UploadReader::read_content(const Override& occurrence) {
+  Changed one = occurrence.time;
+  if (occurrence.source == nullptr) {
+    one.wording = plan_.wording;
+    return keep(std::move(one));
+  }
+  const Component& event = *occurrence.source;
+  // A range reads its component once for each occurrence.
+  if (!ranges_.empty()) bytes_ += event.text().size();
   Content own = content_of(event);
+  own.is_cancelled = own.is_cancelled.value_or(is_cancelled_by_default_);
   one.wording = std::move(own.wording);
   if (own.room != plan_.room) one.room = own.room;
   if (own.leaves_free != plan_.leaves_free) one.leaves_free = own.leaves_free;
@@ -230,17 +284,14 @@ Plan UploadReader::read(const SeriesParts& parts) && {
   } else {
     check_component(*parts.series);
     read_start(*parts.series, start_line(*parts.series));
-    Content content = content_of(*parts.series);
-    plan_.wording = std::move(content.wording);
-    plan_.room = content.room;
-    plan_.leaves_free = content.leaves_free;
-    plan_.is_cancelled = content.is_cancelled.value_or(false);
-    upload_.people = std::move(content.people);
-    upload_.answer = content.answer;
-    upload_.attendees[std::nullopt] = attendees_in(*parts.series, reading_);
+    read_series_content(*parts.series);
+    is_cancelled_by_default_ = plan_.is_cancelled;
     read_rule(*parts.series);
   }
   for (const Component* const event : parts.occurrences) read_occurrence(*event);
+  if (parts.series != nullptr && !ranges_.empty() && recurs(plan_))
+    read_series_content(expander_.apply_ranges(plan_, *parts.series, ranges_, overrides_));
+  for (const auto& one : overrides_) read_content(one.second);
   for (auto& [day, one] : changed_) {
     if (!is_in(plan_.excluded, day)) plan_.changed.push_back(std::move(one));
   }
@@ -271,13 +322,14 @@ std::vector<std::string> addresses_in(const std::vector<Component>& file,
 
 std::vector<Upload> uploads_in(const std::vector<Component>& file, const Reading& reading) {
   FileZones zones(file, reading.zones);
+  RecurrenceExpander expander;
   std::vector<Upload> uploads;
   std::size_t bytes = 0;
   for (const SeriesParts& parts : series_in(file, !reading.is_extended)) {
     const Component& first = parts.series != nullptr ? *parts.series : *parts.occurrences.front();
     Upload& upload = uploads.emplace_back(Upload{parts.uid, first.begins});
     attempt([&](const ApiError& trouble) { upload.plan = trouble; },
-            [&] { upload.plan = UploadReader(zones, reading, upload).read(parts); });
+            [&] { upload.plan = UploadReader(zones, expander, reading, upload).read(parts); });
     if (auto* const plan = std::get_if<Plan>(&upload.plan)) {
       plan->zone.shifts.shrink_to_fit();
       bytes += encoded(*plan).size();

@@ -77,15 +77,19 @@ std::optional<std::uint64_t> sequence_in(const Component& event) {
 std::vector<SeriesParts> series_in(const std::vector<Component>& file, bool splits_orphans) {
   std::map<std::string, std::pair<Revisions, Revisions>> by_uid;
   std::vector<std::string> order;
+  std::vector<SeriesParts> all;
   for (const Component& one : file) {
     if (one.name == "VTIMEZONE") continue;
+    if (one.name != "VEVENT") {  // a task is no version of an event, whatever its UID
+      all.push_back({one.is_stray_line() ? "" : uid_of(one), &one});
+      continue;
+    }
     const auto [place, is_new] = by_uid.try_emplace(uid_of(one));
     if (is_new) order.push_back(place->first);
     (one.find("RECURRENCE-ID") == nullptr ? place->second.first : place->second.second)
         .push_back({&one, sequence_in(one).value_or(0), value_named(one, "LAST-MODIFIED"),
                     value_named(one, "DTSTAMP")});
   }
-  std::vector<SeriesParts> all;
   for (const std::string& uid : order) {
     auto& [series, occurrences] = by_uid.at(uid);
     sort_revisions(series);

@@ -16,7 +16,8 @@ struct SeriesParts {
   std::vector<const Component*> occurrences = {};  // a later version comes after an earlier one
 };
 
-// In the order of the file. Different events that share a UID get UIDs of their own.
+// Each component that is no event comes first, by itself. The events follow in the order of the
+// file. Different events that share a UID get UIDs of their own.
 // `splits_orphans` makes each occurrence without a series an event, as feature level 4 requires.
 [[nodiscard]] std::vector<SeriesParts> series_in(const std::vector<Component>& file,
                                                  bool splits_orphans);

@@ -2,6 +2,10 @@
 
 // In parts that a server takes, each with the file's zones and whole series.
 function partsOf(text) {
+  if (text.length <= 200000) return [text];
+  // Each calendar of a file has its own X-WR-TIMEZONE.
+  const [before, first, ...others] = `\n${text}`.split(/^(?=BEGIN:VCALENDAR)/im);
+  if (others.length > 0) return [before.slice(1) + first, ...others].flatMap(partsOf);
   const events = /^BEGIN:VEVENT[^]*?^END:VEVENT\r?\n/gim;
   const series = new Map();
   for (const event of text.match(events) ?? []) {
@@ -30,7 +34,7 @@ async function importFile(file, result) {
   for (const part of partsOf(text)) {
     const {imported, refused} = await call('POST', '/import', part);
     count += imported;
-    for (const one of refused) refusals.add(`${one.uid}: ${one.reason}`);
+    for (const one of refused) refusals.add(one.uid ? `${one.uid}: ${one.reason}` : one.reason);
     result.textContent = [t('imported', count, refusals.size), ...refusals].join('\n');
   }
 }
