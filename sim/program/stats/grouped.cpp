@@ -78,6 +78,25 @@ class Groups {
   std::vector<Group> groups_;
 };
 
+// A spreadsheet's error value, such as #DIV/0! or Err:502, or infinity.
+bool is_failed_calculation(std::string_view field) {
+  const std::string key =
+      name_key(field.substr(field.starts_with('-') || field.starts_with('+') ? 1 : 0));
+  return (field.starts_with('#') &&
+          (field.ends_with('!') || field.ends_with('?') || field.ends_with("##"))) ||
+         field.starts_with("Err:") || field.ends_with("∞") || key == "inf" || key == "infinity";
+}
+
+// Also recognises thousands that are separated by apostrophes or no-break spaces.
+bool has_separators(std::string field) {
+  for (const std::string_view mark : {"\u00a0", "\u202f", "\u2009", "'", "’"}) {
+    const bool has_comma = field.find(',') != std::string::npos;
+    for (std::size_t at = 0; (at = field.find(mark, at)) < 64;)
+      field.replace(at, mark.size(), has_comma ? " " : ",");
+  }
+  return has_odd_marks(field);
+}
+
 struct CsvTable {
   std::string file;
   Table table;
@@ -103,9 +122,10 @@ struct CsvTable {
                               const std::string& field) const {
     refuse_table(
         file, fmt::format("line {}: {}: '{}' is not a number; {}", table.line(row), column, field,
-                          has_odd_marks(field)
+                          has_separators(field)
                               ? "use a decimal point and no other separators, as in 1234.5"
-                              : "name another --column"));
+                          : is_failed_calculation(field) ? "correct or empty the cell"
+                                                         : "name another --column"));
   }
 
  private:
@@ -118,29 +138,40 @@ struct CsvTable {
   }
 };
 
-// Columns of which every field is a number or blank. Where all others are numbers, one that is none
-// for its marks alone is refused and not the column left out.
-Texts numeric_columns(const CsvTable& csv) {
+// The columns whose fields are all numbers or blank, apart from those in `by`. A damaged number in
+// such a column is refused. A column that mixes numbers and words is left out with a warning.
+Texts numeric_columns(const CsvTable& csv, const Texts& by) {
   struct Seen {
-    bool numbers = false, words = false;
-    std::optional<std::pair<std::size_t, std::string>> odd;  // the first, with its row
+    bool numbers = false;
+    std::optional<std::pair<std::size_t, std::string>> word, damaged;  // the first, with its row
   };
-  std::vector<Seen> seen(csv.header().size());
+  const Texts& header = csv.header();
+  std::vector<Seen> seen(header.size());
   for (std::size_t row = 0; row < csv.table.size(); ++row) {
     const Texts fields = csv.fields(row);
     for (std::size_t i = 0; i < fields.size(); ++i) {
       const Quantity::Kind kind = csv.quantity(fields[i]).kind;
-      const bool odd = kind == Quantity::Kind::text && has_odd_marks(fields[i]);
       seen[i].numbers = seen[i].numbers || kind == Quantity::Kind::number;
-      seen[i].words = seen[i].words || (kind == Quantity::Kind::text && !odd);
-      if (odd && !seen[i].odd) seen[i].odd.emplace(row, fields[i]);
+      if (kind != Quantity::Kind::text || seen[i].word) continue;
+      auto& first = has_separators(fields[i]) || is_failed_calculation(fields[i]) ? seen[i].damaged
+                                                                                  : seen[i].word;
+      if (!first) first.emplace(row, fields[i]);
     }
   }
   Texts names;
   for (std::size_t i = 0; i < seen.size(); ++i) {
-    if (seen[i].words || csv.header()[i].empty()) continue;
-    if (seen[i].odd) csv.no_number(seen[i].odd->first, csv.header()[i], seen[i].odd->second);
-    names.push_back(csv.header()[i]);
+    const auto is_this = [&](const std::string& name) {
+      return column_place(csv.file, header, name) == i;
+    };
+    if (header[i].empty() || std::any_of(by.begin(), by.end(), is_this)) continue;
+    const auto& [numbers, word, damaged] = seen[i];
+    if (word && numbers)
+      fmt::print(stderr,
+                 "lockstep: {}: line {}: {}: '{}' is not a number, so the column is left out\n",
+                 csv.file, csv.table.line(word->first), header[i], word->second);
+    if (word) continue;
+    if (damaged) csv.no_number(damaged->first, header[i], damaged->second);
+    names.push_back(header[i]);
   }
   return names;
 }
@@ -156,7 +187,7 @@ void choose_columns(const CsvTable& csv, const Wanted& wanted, Grouped& out) {
     if (!wanted.by) out.by.assign(point + 1, seed);
     if (out.columns.empty()) out.columns.assign(digest + 1, header.end());
   } else if (out.columns.empty()) {
-    out.columns = numeric_columns(csv);
+    out.columns = numeric_columns(csv, out.by);
   }
   const bool of_points = header.size() > 1 && header[0] == "point" && header[1] == "figure";
   if (!wanted.by && of_points) out.by = {"figure"};

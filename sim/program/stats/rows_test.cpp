@@ -97,6 +97,9 @@ TEST_CASE("numbers as people write them are read, or refused with their line") {
   CHECK(refused("a.csv", "who,ms\na,1\n\nb,\"1,234\"\n", {}) ==
         "line 4: ms: '1,234' is not a number; use a decimal point and no other separators, as in "
         "1234.5");
+  for (const std::string cell : {"#DIV/0!", "#NAME?", "inf", "-Infinity", "1\u00a0234,5", "1'234"})
+    CHECK(refused("a.csv", "who,ms\na,\"" + cell + "\"\nb,2.5\nc,3.5\n", {})
+              .starts_with("line 2: ms: '" + cell + "' is not a number"));
 }
 
 TEST_CASE("a history gives the latencies of what ended ok, by verb or by window") {
