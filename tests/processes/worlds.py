@@ -28,8 +28,14 @@ SHORT = [
      ["--set", "duration=6 s", "--set", "workload.stop=3 s",
       "--set", 'faults=[{"at":"1 s","crash":"coordinator","for":"1500 ms"}]']),
     ("flood/six_steps", "files fetched", []),
-    ("store/append", "availability", []),
-    ("groups/groups_apart", "availability", []),
+    # The speed of real processes depends on the machine's load, so these two assert only the order of events.
+    # scenarios.all checks the scenarios' own counts and latencies in the simulator.
+    ("store/append", "availability", ["--set", 'expect.figures={"calls_searched":">= 1","dependencies":">= 1"}']),
+    ("groups/groups_apart", "availability",
+     ["--set", "duration=14 s", "--set", "workload.timeout=11 s", "--set", "expect.answers=" + json.dumps([
+         {"client": "c1", "at": "2 s", "takes": "> 4 s"},  # after the partition
+         {"client": "c2", "at": "3 s", "takes": "< 3 s"},  # during the partition
+         {"client": "c3", "at": "3 s", "takes": "< 3 s"}])]),
     ("agenda/dynamic_quorum", "availability", []),
 ]
 LONGEST = {"advanced_bully": 60, "lamport": 60}  # seconds of a story; 30 of another protocol
@@ -105,7 +111,7 @@ def side_by_side(program, folder, story, word, settings):
         ended = run(program, "run", f"scenarios/{story}.json", *world, *settings, "--out", folder + "/" + world[1], "--json")
         answer = json.loads(ended.stdout) if ended.stdout.startswith("{") else {}
         check(ended.returncode == 0 and answer.get("verdict") == "pass", f"{story}, {world[1]}: pass",
-              f"exit {ended.returncode} {ended.stdout[-600:]} {ended.stderr[-600:]}")
+              f"exit {ended.returncode} {ended.stdout} {ended.stderr[-600:]}")
         paths.append(answer.get("path", ""))
     ended = run(program, "compare", *paths)
     check(ended.returncode == 0 and word in ended.stdout, f"{story}: both side by side", ended.stdout + ended.stderr)
