@@ -3,15 +3,35 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/ratio.hpp"
 #include "core/base/strong.hpp"
 
 namespace lockstep::sim {
+
+// A number of messages. Programs for release 18bf908 write Treason{kind, {nodes}}, so this type
+// also accepts a list of nodes, which becomes the default of Treason::to.
+class MessageLimit {
+ public:
+  MessageLimit() = default;
+  MessageLimit(std::uint32_t count) : count_(count) {}
+  MessageLimit(std::initializer_list<NodeId> receivers) : receivers_(receivers) {}
+  MessageLimit(std::vector<NodeId> receivers) : receivers_(std::move(receivers)) {}
+
+  operator std::uint32_t&() { return count_; }
+  operator std::uint32_t() const { return count_; }
+  [[nodiscard]] const std::vector<NodeId>& receivers() const { return receivers_; }
+
+ private:
+  std::uint32_t count_ = UINT32_MAX;
+  std::vector<NodeId> receivers_;
+};
 
 struct Treason {
   // silent: it does not leave. lie: a field of it is changed, or it becomes a message of another
@@ -20,10 +40,10 @@ struct Treason {
   // collude: every other faulty node sends it as well.
   enum class Kind : std::uint8_t { silent, lie, equivocate, replay, forge, collude };
   Kind kind = Kind::silent;
-  std::uint32_t times = UINT32_MAX;  // it ends when it has affected this many messages
+  MessageLimit times = {};  // it ends when it has affected this many messages
   // Which messages: those to these nodes (none: to all), of this name (empty: of all), and of them
   // those that the ratio picks.
-  std::vector<NodeId> to;
+  std::vector<NodeId> to = times.receivers();
   std::string message;
   Ratio ratio{1, 1};
   // lie: "term", "entries.term"; a number is set or added to, held within its type; to a text the
