@@ -5,6 +5,7 @@
 #include "sim/maelstrom/protocol.hpp"
 #include "sim/program/run/run.hpp"
 #include "sim/program/start.hpp"
+#include "sim/protocols/registry.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -19,7 +20,7 @@ std::vector<Word> all_subcommands() {
 }  // namespace
 
 int program(int argc, char** argv, std::vector<Protocol> more) {
-  more.push_back(maelstrom::maelstrom_protocol());
+  add_built_in(maelstrom::maelstrom_protocol());
   return start_program(argc, argv, all_subcommands, std::move(more));
 }
 

@@ -17,9 +17,13 @@ namespace lockstep::sim {
 // Runs a scenario that has a `schedule` (sim/explore/replay.hpp). Throws ScenarioError.
 [[nodiscard]] Outcome run_scheduled(const Scenario& scenario, const RunOptions& options);
 
-// Before any scenario is read. Throws std::invalid_argument where the record is not whole or
-// another protocol has its name.
+// Call this before any scenario is read. The protocol replaces a built-in one of the same name.
+// Throws std::invalid_argument if the record is incomplete, or if the name was added before.
 void add_protocol(Protocol protocol);
+// For a built-in protocol that only some programs link. Does nothing if the name is in use.
+void add_built_in(Protocol protocol);
+// Whether the name means a built-in protocol that no outside protocol has replaced.
+[[nodiscard]] bool is_built_in(std::string_view name);
 
 // Whether a scenario's `protocol` is the path of a program, such as "ring.py", rather than a name.
 [[nodiscard]] inline bool names_program(std::string_view protocol) {

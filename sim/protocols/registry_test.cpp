@@ -84,9 +84,12 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("a protocol that is added has a name of its own and all that a run needs") {
+TEST_CASE("an added protocol replaces a built-in one once, and has all that a run needs") {
   const std::size_t before = protocols().size();
   Protocol copy = protocol_named("bully");
+  CHECK(is_built_in("bully"));
+  add_protocol(copy);
+  CHECK_FALSE(is_built_in("bully"));
   CHECK_THROWS_AS(add_protocol(copy), std::invalid_argument);
   copy.format.name = "";
   CHECK_THROWS_AS(add_protocol(copy), std::invalid_argument);

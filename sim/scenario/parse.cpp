@@ -40,7 +40,10 @@ const ProtocolFormat& read_protocol(Reader& top) {
   for (const Protocol& protocol : protocols()) {
     if (protocol.format.program.empty()) names.push_back(protocol.format.name);
   }
-  return protocol_named(names[value.choice(names)]).format;
+  const ProtocolFormat& format = protocol_named(names[value.choice(names)]).format;
+  if (!format.program.empty())
+    value.fail("a program that this command has loaded has the same name; use two commands");
+  return format;
 }
 
 std::vector<NodeId> read_down(const std::optional<Value>& value, std::uint32_t nodes) {

@@ -17,6 +17,7 @@
 #include "sim/program/scenario_flags.hpp"
 #include "sim/program/terminal.hpp"
 #include "sim/protocols/in_lockstepd.hpp"
+#include "sim/protocols/registry.hpp"
 #include "sim/trace/json_text.hpp"
 #include "sim/trace/story.hpp"
 
@@ -132,7 +133,8 @@ int run(const RunFlags& flags) {
   const Scenario scenario = flags.scenario.load();
   const bool simulated = flags.on == "simulator";
   const auto& served = protocols_in_lockstepd;
-  if (flags.on == "processes" && std::count(served.begin(), served.end(), scenario.protocol) > 0)
+  if (flags.on == "processes" && is_built_in(scenario.protocol) &&
+      std::count(served.begin(), served.end(), scenario.protocol) > 0)
     return run_on_lockstepd(flags);
   const FabricKind kind = flags.scenario.kind();
   std::optional<RunFolder> folder;
