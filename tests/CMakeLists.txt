@@ -129,6 +129,7 @@ lockstep_test(headers.all full CORES 2 TIMEOUT 900 RUN headers/compile_alone.sh 
 lockstep_test(mutants.apply default RUN mutants/apply.py)
 lockstep_test(entry default RUN entry/entry_test.sh)
 lockstep_test(entry.records default RUN entry/records_test.py)
+lockstep_test(released.structs default RUN released/structs_test.py)
 lockstep_test(outside.refused default RUN outside/refused.py)
 
 # The simulator from outside: SCRIPT PROGRAM [ARGUMENT...]. These tests keep two cores busy.
@@ -221,6 +222,7 @@ cluster_test(node.reshape default node/reshape_test.py)
 cluster_test(node.group_outages full node/group_outages_test.py)
 cluster_test(node.rolling_upgrade full node/rolling_upgrade_test.py)
 cluster_test(node.released_kit default node/released_kit_test.py BUILDS lockstep)
+lockstep_test(released.generic_node default WAITS BUILDS lockstep-serve RUN released/generic_node_test.py ${CMAKE_BINARY_DIR})
 cluster_test(released.interface default released/interface_test.py BUILDS lockstep lockstep-bench-node PACKAGES plot)
 foreach(script abuse addresses deployment deploy_page wrong_clock)
   cluster_test(node.${script} default node/${script}.py)
@@ -252,5 +254,7 @@ set_tests_properties(dashboard.election PROPERTIES RUN_SERIAL ON)
 # Tests that follow the manual.
 simulator_test(pages.commands full pages/commands_test.py BUILDS programs lockstep-demo PACKAGES pages plot report TIMEOUT 1200)
 lockstep_test(outside full ALONE TIMEOUT 900 BUILDS programs PACKAGES pages RUN outside/follow.py)
+lockstep_test(released.projects full CORES 2 TIMEOUT 900 BUILDS programs
+              RUN released/projects_test.py ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})
 lockstep_test(packages default ALONE TIMEOUT 900 BUILDS programs PACKAGES package RUN deploy/packages_test.py check_packages)
 lockstep_test(packages.fetch_content full CORES 2 TIMEOUT 900 RUN deploy/packages_test.py check_fetch_content)
