@@ -39,7 +39,7 @@ export extern false float for friend goto if inline int long mutable namespace n
 not_eq nullptr operator or or_eq private protected public register requires return short signed
 sizeof static struct switch template this throw true try typedef typeid typename union unsigned
 using virtual void volatile wchar_t while xor xor_eq main std linux unix""".split())
-NAMESPACES = {"author", "child", "hosted", "net", "real", "serve"}
+NAMESPACES = {"author", "child", "hosted", "maelstrom", "net", "real", "serve"}
 
 
 class Refused(Exception):
@@ -73,15 +73,15 @@ def refuse_bad_spelling(name: str, keywords: set[str], language: str) -> None:
                       f"in ring_election, and no {language} keyword")
 
 
-def refuse_built_in(name: str) -> None:
-    if name == "maelstrom" or (HEADERS / "sim" / "protocols" / name).is_dir():
-        raise Refused(f"there is a '{name}' already: choose another name")
+def is_replaceable(name: str) -> bool:
+    """Whether a built-in protocol of this name leaves its namespace to outside protocols."""
+    return any("::inline built_in" in code_of(path) for path in (HEADERS / "core" / name).glob("*.hpp"))
 
 
-def refuse_bad_name(name: str) -> None:
+def refuse_bad_name(name: str, is_outside: bool = False) -> None:
     refuse_bad_spelling(name, KEYWORDS, "C++")
-    refuse_built_in(name)
-    if name in NAMESPACES or (HEADERS / name).is_dir() or (HEADERS / "core" / name).is_dir():
+    is_taken = name in NAMESPACES or any((HEADERS / parent / name).is_dir() for parent in ("", "core", "sim/protocols"))
+    if is_taken and not (is_outside and is_replaceable(name)):
         raise Refused(f"there is a '{name}' already: choose another name")
     place = meaning_of(name)
     if place:
@@ -152,18 +152,19 @@ def with_libraries(cmake: str, name: str) -> str:
 
 def for_inside(text: str) -> str:
     """A built-in protocol does not register itself. It defines the function that the registry calls."""
+    text = text.replace("namespace lockstep::ring_election", "namespace lockstep::ring_election::inline built_in")
     registration = "LOCKSTEP_REGISTER(define_protocol);\n"
     if registration not in text:
         return text
     header = '#include "sim/author/lockstep.hpp"\n'
     return text.replace(registration, "").replace(header, header + '#include "sim/protocols/protocol.hpp"\n') + """
-namespace lockstep::sim {
+namespace lockstep::sim::inline built_in {
 
 Protocol ring_election_protocol() {
   return author::protocol_of(lockstep::ring_election::define_protocol().definition());
 }
 
-}  // namespace lockstep::sim
+}  // namespace lockstep::sim::inline built_in
 """
 
 
@@ -212,7 +213,7 @@ def for_outside(text: str) -> str:
 def make_outside(name: str, folder: Path) -> str:
     if not HEADERS.is_dir():
         raise Refused("a protocol in C++ needs Lockstep's headers: install the package lockstep-dev, or use --python")
-    refuse_bad_name(name)
+    refuse_bad_name(name, is_outside=True)
     refuse_used_folder(folder)
     configure = "cmake -S . -B build" if INSTALLED else (
         "# The prefix is the folder that you gave to `lockstep install`.\n"
@@ -236,7 +237,6 @@ def make_outside(name: str, folder: Path) -> str:
 def make_python(name: str, folder: Path) -> str:
     texts = {path.name: path.read_text(encoding="utf-8") for path in sorted((TEMPLATES / "python").glob("*.*"))}
     refuse_bad_spelling(name, set(keyword.kwlist), "Python")
-    refuse_built_in(name)
     identifiers = {node.id for node in ast.walk(ast.parse(texts["ring_election.py"])) if isinstance(node, ast.Name)}
     taken = (identifiers | set(keyword.kwlist)) - {"RingElection"}
     if name in sys.stdlib_module_names or name == PYTHON_LIBRARY.stem or class_name(name) in taken:

@@ -4,6 +4,7 @@ HEAD = "// What it is.\n#pragma once\n"
 
 # (rule, path, text): exactly this rule is broken.
 BAD = [
+    ("colliding namespace", "core/paxos/a.cpp", "namespace lockstep::paxos {\n}\n"),
     ("unbounded json", "node/server/a.cpp", "auto json = Json::parse(request.body);\n"),
     ("impure header", "core/raft/a.cpp", "#include <random>\n"),
     ("impure header", "core/raft/a.cpp", "#include <thread>\n"),

@@ -331,6 +331,20 @@ def unbounded_json(source):
         yield from _search(source.code, _PARSES_A_BODY, "`{}`: use json_of_client (node/config/json_body.hpp)")
 
 
+# Users' protocols are in lockstep::NAME, so this list must never grow (docs/reference/compatibility.md).
+_RESERVED_NAMESPACES = """advanced_bully agenda audit author bully byzantine child detail fencing flood groups hosted
+journal kv lamport leadership mutation predict quorum raft real sim text wire""".split()
+_UNRESERVED_NAMESPACE = re.compile(
+    rf"^namespace lockstep::(?!(?:{'|'.join(_RESERVED_NAMESPACES)})\b)\w+\b(?!::inline built_in)")
+
+
+@rule
+def colliding_namespace(source):
+    if source.is_cpp and source.path.startswith(("core/", "sim/")) and not source.is_test:
+        yield from _search(source.code, _UNRESERVED_NAMESPACE,
+                           "`{}` may be a user's protocol: append `::inline built_in`")
+
+
 @rule
 def long_line(source):
     if not source.is_cpp:
