@@ -48,15 +48,20 @@ function(lockstep_test name tier)
     math(EXPR cost "${cost} + 10000")
   endif()
   set_tests_properties(${name} PROPERTIES COST ${cost})
+  set_property(GLOBAL APPEND PROPERTY LOCKSTEP_TESTED_TARGETS ${test_BUILDS})
   list(JOIN test_BUILDS " " targets)
   list(JOIN test_PACKAGES " " packages)
   set_property(GLOBAL APPEND_STRING PROPERTY LOCKSTEP_TESTS "${name}:${tier}:${targets}:${packages}\n")
 endfunction()
 
-# Writes the list that tools/test.sh reads. Call it after the last test is declared.
+# Writes the list that tools/test.sh reads, and adds all programs that tests need to the default target. Call it after
+# the last test is declared.
 function(write_test_list)
   get_property(tests GLOBAL PROPERTY LOCKSTEP_TESTS)
   file(WRITE ${CMAKE_BINARY_DIR}/tests.txt "${tests}")
+  get_property(targets GLOBAL PROPERTY LOCKSTEP_TESTED_TARGETS)
+  add_custom_target(tested_programs ALL)
+  add_dependencies(tested_programs ${targets})
 endfunction()
 
 # unit_tests(NAME HEADERS PRECOMPILED [LINKS LIBRARY...] SOURCES FILE...) makes the program NAME_tests, with the dots

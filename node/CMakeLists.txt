@@ -66,4 +66,4 @@ target_link_libraries(lockstepctl PRIVATE lockstep_node_audit lockstep_node_clie
 target_precompile_headers(lockstepctl REUSE_FROM node_headers)
 compile_together(ACROSS_FOLDERS lockstepctl)
 compile_lightly(lockstepctl lockstepd)
-set_target_properties(lockstepd lockstepctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+set_target_properties(lockstepd lockstepctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

@@ -7,12 +7,12 @@ target_link_libraries(lockstep_processes_parts PUBLIC lockstep_results lockstep_
 target_precompile_headers(lockstep_processes_parts REUSE_FROM node_headers)
 add_executable(lockstep-processes main.cpp)
 target_link_libraries(lockstep-processes PRIVATE lockstep_processes_parts lockstep_command_line)
-set_target_properties(lockstep-processes PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+set_target_properties(lockstep-processes PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
 room_sources(bench ${CMAKE_CURRENT_SOURCE_DIR}/bench)
 add_executable(lockstep-bench-node EXCLUDE_FROM_ALL ${bench})
 target_link_libraries(lockstep-bench-node PRIVATE lockstep_processes_parts lockstep_command_line)
-set_target_properties(lockstep-bench-node PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+set_target_properties(lockstep-bench-node PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 target_precompile_headers(lockstep-processes REUSE_FROM node_headers)
 target_precompile_headers(lockstep-bench-node REUSE_FROM node_headers)
 compile_together(ACROSS_FOLDERS lockstep_processes_parts lockstep-bench-node)
@@ -33,7 +33,7 @@ compile_together(lockstep_serve)
 compile_lightly(lockstep_serve lockstep_serve_main)
 add_executable(lockstep-serve $<TARGET_OBJECTS:lockstep_serve_main>)
 target_link_libraries(lockstep-serve PRIVATE lockstep_serve)
-set_target_properties(lockstep-serve PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+set_target_properties(lockstep-serve PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
 # Everything that ./lockstep starts beside the simulator.
 add_custom_target(programs DEPENDS lockstep lockstepd lockstepctl lockstep-processes lockstep-bench-node lockstep-serve
