@@ -44,6 +44,7 @@ bool World<P>::crash(std::uint32_t n, bool torn) {
   look_ = watch_.take_change() || look_;
   vacancies_.note(now_, n, false);
   if (observed_) observe(n, nullptr);
+  if (!watch_.violations().empty()) collect_violations();
   return lost;
 }
 
