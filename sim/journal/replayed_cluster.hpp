@@ -40,6 +40,11 @@ class ReplayedCluster {
   [[nodiscard]] virtual bool starts_with_data(NodeId) const { return false; }
   // True if the steps so far show that the node does not belong to the cluster of the others.
   [[nodiscard]] virtual bool is_foreign(NodeId) const { return false; }
+  // As stop(), for a node that was not shut down on purpose. Returns the resulting violations.
+  [[nodiscard]] virtual std::vector<Violation> crash(Instant at, NodeId node) {
+    stop(at, node);
+    return {};
+  }
   // After this, the checker is told nothing.
   void stop_checking() { checks_ = false; }
   [[nodiscard]] bool checks() const { return checks_; }
