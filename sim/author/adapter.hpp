@@ -8,6 +8,7 @@
 #include "core/base/random.hpp"
 #include "core/quorum/committee.hpp"
 #include "core/text/to_text.hpp"
+#include "sim/author/choice_source.hpp"
 #include "sim/author/definition.hpp"
 #include "sim/author/json_cursor.hpp"
 
@@ -67,32 +68,50 @@ struct ConfigOf<M> {
   using type = typename M::Config;
 };
 
-// Passes the node's ID, the number of nodes, the config if there is one, and a Random if M takes
-// it.
+template <class M, class... Arguments>
+concept BuiltFrom = requires {
+  M{std::declval<Arguments>()...};
+};
+
+template <class M, class... Arguments>
+concept BuiltFromSeeded =
+    BuiltFrom<M, Arguments..., Random, ChoiceSource> || BuiltFrom<M, Arguments..., Random> ||
+    BuiltFrom<M, Arguments..., ChoiceSource> || BuiltFrom<M, Arguments...>;
+
+// Passes the arguments, and then a Random and a ChoiceSource if M takes them.
+template <class M, class... Arguments>
+[[nodiscard]] M construct_seeded([[maybe_unused]] std::uint64_t seed, Arguments&&... arguments) {
+  if constexpr (BuiltFrom<M, Arguments..., Random, ChoiceSource>) {
+    hosted::ChoiceScope::note(hosted::RandomUse::possible);
+    return M{std::forward<Arguments>(arguments)..., Random(seed), ChoiceSource(mix_seed(seed, 1))};
+  } else if constexpr (BuiltFrom<M, Arguments..., Random>) {
+    hosted::ChoiceScope::note(hosted::RandomUse::possible);
+    return M{std::forward<Arguments>(arguments)..., Random(seed)};
+  } else if constexpr (BuiltFrom<M, Arguments..., ChoiceSource>) {
+    return M{std::forward<Arguments>(arguments)..., ChoiceSource(mix_seed(seed, 1))};
+  } else {
+    static_assert(
+        BuiltFrom<M, Arguments...>,
+        "a state machine is constructed from (NodeId self, std::uint32_t nodes), followed "
+        "by its Config if it has that member type, and optionally by a Random and a ChoiceSource");
+    return M{std::forward<Arguments>(arguments)...};
+  }
+}
+
+// Passes the node's ID, the number of nodes, and the config if there is one.
 template <class M, class... Config>
 [[nodiscard]] M construct(const hosted::MachineOptions& options, std::uint32_t nodes,
                           const Config&... config) {
-  if constexpr (requires { M{options.node, nodes, config..., Random(options.seed)}; }) {
-    return M{options.node, nodes, config..., Random(options.seed)};
-  } else {
-    static_assert(
-        requires {
-          M{options.node, nodes, config...};
-        },
-        "a state machine is constructed from (NodeId self, std::uint32_t nodes), followed "
-        "by its Config if it has that member type, and optionally by a Random");
-    return M{options.node, nodes, config...};
-  }
+  return author::construct_seeded<M>(options.seed, options.node, nodes, config...);
 }
 
 // A Byzantine protocol's machine takes a Committee in place of the first two arguments.
 template <class M, class... Config>
 [[nodiscard]] M construct_in(const hosted::MachineOptions& options, std::uint32_t nodes,
                              const sim::Scenario* scenario, const Config&... config) {
-  if constexpr (requires { M{quorum::Committee(), config..., Random(options.seed)}; }) {
-    return M{committee_for(scenario, nodes, options.node), config..., Random(options.seed)};
-  } else if constexpr (requires { M{quorum::Committee(), config...}; }) {
-    return M{committee_for(scenario, nodes, options.node), config...};
+  if constexpr (BuiltFromSeeded<M, quorum::Committee, const Config&...>) {
+    return author::construct_seeded<M>(options.seed, committee_for(scenario, nodes, options.node),
+                                       config...);
   } else {
     return author::construct<M>(options, nodes, config...);
   }

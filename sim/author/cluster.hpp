@@ -3,6 +3,7 @@
 
 #include <map>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "sim/author/adapter.hpp"
@@ -41,6 +42,10 @@ struct Cluster {
   NodeId node;
   Event<Alphabet> event;
   Effects<Alphabet> effects;
+
+  // The node that has just crashed, or nobody. After a crash, `always` checks see an idle step of a
+  // node that still runs, if there is one: the event is Sampled, and there are no effects.
+  NodeId crashed = {};
 };
 
 namespace author {
@@ -92,7 +97,23 @@ class TypedSession final : public CheckingSession {
 
   void corrupted(NodeId node) override { cluster_.faulty.insert(node); }
 
-  void crashed(Instant, NodeId node, const hosted::Machine&) override {
+  [[gnu::cold]] void crashed(Instant now, NodeId node, const hosted::Machine&) override {
+    cluster_.running.erase(node);
+    cluster_.now = now;
+    cluster_.groups.clear();
+    const bool all_down = cluster_.running.empty();
+    const NodeId stepped_last =
+        std::exchange(cluster_.node, all_down ? node : cluster_.running.begin()->first);
+    Event<A> event = std::exchange(cluster_.event, Event<A>(Sampled{}));
+    Effects<A> effects = std::exchange(cluster_.effects, {});
+    cluster_.crashed = node;
+    check_crash(&cluster_, now, node, all_down);
+    cluster_.crashed = nobody;
+    cluster_.node = stepped_last;
+    cluster_.event = std::move(event);
+    cluster_.effects = std::move(effects);
+  }
+  void stopped(Instant, NodeId node, const hosted::Machine&) override {
     cluster_.running.erase(node);
   }
 

@@ -1,13 +1,20 @@
 #include "sim/author/definition.hpp"
 
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <set>
+#include <span>
 
 #include "core/quorum/ideal_scheme.hpp"
 #include "sim/author/json.hpp"
 #include "sim/byzantine/declaration.hpp"
 #include "sim/byzantine/keys.hpp"
 #include "sim/check/state_key.hpp"
+#include "sim/process/child.hpp"
 #include "sim/protocols/protocol.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -20,6 +27,49 @@ auto evaluate(const auto& check, const void* cluster) {
   } catch (const std::exception& error) {
     fail("the check '" + check.first + "' threw an exception", error);
   }
+}
+
+using Invariant = Checks::Named<std::string>::value_type;
+
+// An invariant such as `running.at(node)->is_valid()` says nothing about an empty cluster.
+std::string evaluate_without_nodes(const Invariant& invariant, const void* cluster) {
+  try {
+    return invariant.second(cluster);
+  } catch (const std::out_of_range&) {
+    return "";
+  } catch (const std::bad_optional_access&) {
+    return "";
+  } catch (const std::exception& error) {
+    fail("the check '" + invariant.first + "' threw an exception", error);
+  }
+}
+
+// An invariant may also dereference `running.begin()`, so a child process tries it first.
+bool survive_without_nodes(std::span<const Invariant> invariants, const void* cluster) {
+  Child trial([&] {
+    const rlimit seconds{5, 5};
+    setrlimit(RLIMIT_CPU, &seconds);
+    prctl(PR_SET_DUMPABLE, 0);
+    signal(SIGSEGV, SIG_DFL);
+    close(STDERR_FILENO);
+    for (const Invariant& invariant : invariants) {
+      try {
+        (void)invariant.second(cluster);
+      } catch (const std::exception&) {  // the parent will see the same exception
+      }
+    }
+  });
+  return trial.wait() == End{};
+}
+
+std::vector<std::string> those_that_need_a_node(std::span<const Invariant> invariants,
+                                                const void* cluster) {
+  std::vector<std::string> names;
+  if (invariants.empty() || survive_without_nodes(invariants, cluster)) return names;
+  for (const Invariant& invariant : invariants) {
+    if (!survive_without_nodes({&invariant, 1}, cluster)) names.push_back(invariant.first);
+  }
+  return names;
 }
 
 void require_unique(const std::vector<std::string>& names, const std::string& plural) {
@@ -61,6 +111,10 @@ hosted::Description complete_description(const Declaration& declaration) {
   std::vector<std::string> rules = description.invariants;
   add_names(declaration.checks.eventually, rules);
   require_unique(rules, "invariants of " + name);
+  std::vector<std::string> metrics;
+  add_names(declaration.checks.metrics, metrics);
+  require_unique(metrics, "metrics of " + name);
+  require_unique(description.coverage, "coverage conditions of " + name);
   for (const auto& types : declaration.type_names) require_unique(types, "types of " + name);
   if (description.byzantine) require_notices(declaration);
   // Without a bound the fuzzer would never check liveness.
@@ -71,9 +125,13 @@ hosted::Description complete_description(const Declaration& declaration) {
 
 }  // namespace
 
-CheckingSession::CheckingSession(const Checks& checks) : checks_(checks) {}
+CheckingSession::CheckingSession(const Checks& checks)
+    : checks_(checks), need_a_node_(std::make_shared<decltype(need_a_node_)::element_type>()) {}
 CheckingSession::CheckingSession(const CheckingSession& original)
-    : Session(original), scenario(original.scenario), checks_(original.checks_) {
+    : Session(original),
+      scenario(original.scenario),
+      checks_(original.checks_),
+      need_a_node_(original.need_a_node_) {
   checks_.metrics.clear();
 }
 CheckingSession::~CheckingSession() = default;
@@ -113,6 +171,19 @@ void CheckingSession::check_step(const void* cluster, Instant now, NodeId node) 
     const bool seen = evaluate(check, cluster);
     if (seen) covered.push_back(check.first);
     return seen;
+  });
+}
+
+void CheckingSession::check_crash(const void* cluster, Instant now, NodeId node, bool all_down) {
+  auto& skipped = *need_a_node_;
+  if (all_down && !skipped) skipped = those_that_need_a_node(checks_.always, cluster);
+  // Each invariant is copied, so that one with a memory does not count the crash as a step.
+  std::erase_if(checks_.always, [&](Invariant copy) {
+    if (all_down && std::count(skipped->begin(), skipped->end(), copy.first) > 0) return false;
+    const std::string problem =
+        all_down ? evaluate_without_nodes(copy, cluster) : evaluate(copy, cluster);
+    if (!problem.empty()) violations.push_back({copy.first, problem, node, now});
+    return !problem.empty();
   });
 }
 

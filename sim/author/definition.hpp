@@ -19,7 +19,7 @@ struct Checks {
   Named<bool> sometimes;
   Named<double> metrics;
   Named<std::string> monitors;        // as `always`; for a null pointer they return their state
-  std::vector<std::string> stateful;  // those of `always` that are mutable
+  std::vector<std::string> stateful;  // those of `always` that may have a memory
 };
 
 // Runs the checks of one run.
@@ -36,11 +36,14 @@ class CheckingSession : public hosted::Session {
 
  protected:
   void check_step(const void* cluster, Instant now, NodeId node);
+  void check_crash(const void* cluster, Instant now, NodeId node, bool all_down);
   [[nodiscard]] std::optional<sim::Violation> check_liveness(const void* cluster, Instant now);
   void check_end(const void* cluster, Instant now);
 
  private:
   Checks checks_;  // a copy, so that each run has its own captured variables
+  // The `always` checks that cannot run on an empty cluster, once known. Forks share the list.
+  std::shared_ptr<std::optional<std::vector<std::string>>> need_a_node_;
 };
 
 // All that a Protocol<M> knows.

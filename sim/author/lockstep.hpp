@@ -50,6 +50,15 @@
 #include "core/text/to_text.hpp"
 #include "sim/author/protocol.hpp"
 
+// An assert in a protocol is a check: it stays on in every build, and its failure is a violation.
+// Including <cassert> again restores the standard macro, which aborts the program instead.
+#undef NDEBUG
+#undef assert
+#define assert(...) \
+  ((__VA_ARGS__)    \
+       ? void()     \
+       : ::lockstep::check_failed(__FILE__, __LINE__, "assert(" #__VA_ARGS__ ") failed"))
+
 namespace lockstep {
 
 // Derive a state machine's Alphabet from this, and name only the types that the protocol has.

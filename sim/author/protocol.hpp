@@ -1,6 +1,7 @@
 // An author's protocol: the type of its state machine, its invariants and its fuzzer settings.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -37,9 +38,11 @@ class Protocol {
   }
 
   // An invariant returns whether it holds, or a description of its violation ("" if it holds).
-  // Safety: checked after every step.
+  // Safety: checked after every step and every crash.
   void always(std::string name, auto invariant) {
-    if (!std::is_invocable_v<const decltype(invariant)&, const Cluster<M>&>)
+    // A std::function or a shared pointer can hide a memory behind a const call.
+    if (!std::is_invocable_v<const decltype(invariant)&, const Cluster<M>&> ||
+        !std::is_trivially_destructible_v<decltype(invariant)>)
       declared_.checks.stateful.push_back(name);
     declared_.checks.always.emplace_back(std::move(name), erase<std::string>(invariant));
   }
@@ -47,9 +50,10 @@ class Protocol {
   // in LOCKSTEP_FIELDS. Its observe(node, machine, event, effects) is called after every step, and
   // returns a description of the violation or "".
   void monitor(std::string name, Described auto state) {
+    const auto known = std::make_shared<std::map<std::string, std::vector<decltype(state)>>>();
     declared_.checks.monitors.emplace_back(
-        std::move(name), [state](const void* erased) mutable -> std::string {
-          if (erased == nullptr) return author::json_of(state);
+        std::move(name), [state, known](const void* erased) mutable -> std::string {
+          if (erased == nullptr) return identify(state, *known);
           const auto& last = *static_cast<const Cluster<M>*>(erased);
           return state.observe(last.node, *last.running.at(last.node), last.event, last.effects);
         });
@@ -118,8 +122,29 @@ class Protocol {
   }
 
  private:
+  // Members that are missing from LOCKSTEP_FIELDS must also keep a monitor's states apart.
+  template <class State>
+  static std::string identify(const State& state,
+                              [[maybe_unused]] std::map<std::string, std::vector<State>>& known) {
+    std::string key = author::json_of(state);
+    if constexpr (std::equality_comparable<State>) {
+      std::vector<State>& similar = known[key];
+      const auto found = std::find(similar.begin(), similar.end(), state);
+      key += std::to_string(found - similar.begin());
+      if (found == similar.end()) similar.push_back(state);
+    }
+    return key;
+  }
+
   template <class Result>
   static std::function<Result(const void*)> erase(auto function) {
+    using Returned = std::decay_t<std::invoke_result_t<decltype(function)&, const Cluster<M>&>>;
+    constexpr bool is_text = std::is_constructible_v<std::string, Returned>;
+    static_assert(!std::same_as<Result, std::string> || std::same_as<Returned, bool> || is_text,
+                  "an invariant returns a bool, or a description of its violation");
+    static_assert(
+        !std::same_as<Result, bool> || !(is_text || std::same_as<Returned, std::optional<bool>>),
+        "a coverage condition returns a bool; a text or an optional bool would count as true");
     return [function](const void* cluster) mutable -> Result {
       auto result = function(*static_cast<const Cluster<M>*>(cluster));
       if constexpr (std::same_as<Result, std::string> && std::same_as<decltype(result), bool>) {

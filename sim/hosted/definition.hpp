@@ -122,6 +122,11 @@ class Session {
   [[nodiscard]] virtual sim::CheckedRules checked_rules() const { return {}; }
   [[nodiscard]] virtual std::string history() const { return {}; }
 
+  // In a replay of journals, the node was shut down on purpose. No invariant needs to survive that.
+  virtual void stopped(Instant now, NodeId node, const Machine& machine) {
+    crashed(now, node, machine);
+  }
+
   // The session's results. The driver removes the violations that it has reported.
   std::vector<sim::Violation> violations;
   std::vector<std::string> covered;                     // of Description::coverage

@@ -166,6 +166,10 @@ class SessionWatch : public sim::PlainWatch {
     notify(now, node, [&] { run_.session().crashed(now, node, machine.get()); });
     note_role(node, {});
   }
+  void stopped(Instant now, NodeId node, const MachineValue& machine) {
+    notify(now, node, [&] { run_.session().stopped(now, node, machine.get()); });
+    note_role(node, {});
+  }
   void corrupted(NodeId node) {
     notify(now_, node, [&] { run_.session().corrupted(node); });
   }

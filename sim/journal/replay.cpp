@@ -216,12 +216,15 @@ class ReplayPass {
   }
 
   void end_process(const MergedStep& merged) {
-    drop_state(merged);
-    nodes_[merged.journal] = {false, true, 0, "", 0};
     const NodeId node = merged.segment->header.node;
     const bool stopped = merged.step.kind == journal::Kind::stopped;
     const std::string text = to_text(node) + (stopped ? " stops" : " records no further step");
     result_.trace.emplace_back(TracedFault{at_, "crash", text, {node}, {}});
+    if (!stopped && std::exchange(nodes_[merged.journal].has_state, false)) {
+      for (Violation& found : cluster_->crash(at_, node)) report(std::move(found));
+    }
+    drop_state(merged);
+    nodes_[merged.journal] = {false, true, 0, "", 0};
   }
 
   void drop_state(const MergedStep& merged) {

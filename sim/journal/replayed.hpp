@@ -84,8 +84,17 @@ class Replayed final : public ReplayedMachines<P> {
   }
 
   void stop(Instant at, NodeId node) override {
+    if constexpr (requires { watch_.stopped(at, node, *this->machine(node)); }) {
+      if (this->checks()) watch_.stopped(at, node, *this->machine(node));
+    } else {
+      if (this->checks()) watch_.crashed(at, node, *this->machine(node));
+    }
+    this->machine(node).reset();
+  }
+  std::vector<Violation> crash(Instant at, NodeId node) override {
     if (this->checks()) watch_.crashed(at, node, *this->machine(node));
     this->machine(node).reset();
+    return std::exchange(watch_.violations(), {});
   }
 
   std::vector<Violation> check_step(const TracedStep& step, [[maybe_unused]] Instant now) override {
