@@ -49,6 +49,7 @@ std::vector<std::string> command_for(const std::string& program) {
   return {"env",
           "PYTHONHASHSEED=0",
           std::string("LOCKSTEP_LIBRARY=") + python_library,
+          std::string("LOCKSTEP_INSPECTOR=") + python_inspector,
           "python3",
           "-B",
           "-c",

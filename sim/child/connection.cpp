@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <system_error>
 #include <utility>
 
@@ -44,6 +45,7 @@ Connection::Connection(std::vector<std::string> command) : owner_(getpid()) {
     setsid();
     for (const int number : {SIGINT, SIGPIPE}) signal(number, SIG_DFL);
     closefrom(STDERR_FILENO + 1);  // a real node's sockets must not outlive the node
+    unsetenv("PYTHONOPTIMIZE");    // it would remove the asserts from checks
     execvp(arguments[0], arguments.data());
     _exit(no_such_tool);
   };

@@ -3,7 +3,8 @@
 
 namespace lockstep::child {
 
-extern const char python_library[];  // lockstep_machine.py
-extern const char python_example[];  // the ring election, for `bench sim`
+extern const char python_library[];    // lockstep_machine.py
+extern const char python_inspector[];  // lockstep_inspector.py
+extern const char python_example[];    // the ring election, for `bench sim`
 
 }  // namespace lockstep::child

@@ -18,11 +18,13 @@ and starts the interpreter itself. See docs/reference/python_machines.md.
 
 from __future__ import annotations
 
+import ast
 import copy
 import dataclasses
 import enum
 import functools
 import hashlib
+import inspect
 import json
 import os
 import random
@@ -32,7 +34,7 @@ import sys
 import traceback
 import types
 import typing
-from typing import Any, Callable, Generic, Iterator, NamedTuple, NewType, Sequence, TypeVar
+from typing import Any, Callable, Generic, Iterable, Iterator, NamedTuple, NewType, Sequence, TypeVar
 
 __all__ = ["Cluster", "Duration", "Fuzzing", "Machine", "NodeId", "Notice", "at_end", "eventually", "invariant",
            "metric", "ms", "on_message", "on_record", "on_request", "on_timer", "seconds", "sometimes",
@@ -47,8 +49,11 @@ _S = TypeVar("_S", bound="Signed")
 _T = TypeVar("_T")
 _Json = dict[str, Any]
 _Convert = Callable[[Any], Any]
-_Call = Callable[[str, str], Any]  # asks Lockstep to sign or verify a payload
+_Call = Callable[[str, str], Any]  # asks Lockstep to sign, verify or choose
 _MAX_EFFECTS = 100_000  # of one step
+_RULES = ("invariant", "eventually", "at_end")
+_CHECKS = (*_RULES, "sometimes", "metric")
+_INSPECTOR_SOURCE = os.environ.pop("LOCKSTEP_INSPECTOR", "")
 
 
 def ms(count: float) -> Duration:
@@ -98,6 +103,13 @@ class Machine:
     @property
     def peers(self) -> list[NodeId]:
         return [node for node in self.nodes if node != self.id]
+
+    def choose(self, options: Iterable[_T]) -> _T:
+        """Returns one of the options. A run draws it from the seed, and `lockstep explore` tries every option."""
+        listed = options if isinstance(options, range) else tuple(options)
+        if not listed:
+            raise ValueError("there is nothing to choose from; pass at least one option")
+        return listed[int(self._lockstep.session.uncached_call("choose", f'"count":{len(listed)}'))]
 
     def send(self, to: int, message: object) -> None:
         """Tries once to send a copy of the message."""
@@ -254,12 +266,43 @@ class Cluster(Generic[_M]):
 
     def notices(self, kind: type[_T]) -> Sequence[Notice[_T]]:
         """The notices of this type from all nodes since the run began, oldest first."""
-        return self._session.notices.get(kind, ())
+        found = self._session.notices.get(kind)
+        if found is None and not (isinstance(kind, type) and hasattr(kind, "__dataclass_fields__")):
+            raise TypeError(f"no notice can have the type {kind!r}; pass one dataclass to notices()")
+        return found or ()
+
+
+class _Check(NamedTuple):
+    """One use of a decorator such as @invariant."""
+
+    purpose: str
+    function: Any
+    file: str
+    line: int
+    importers: list[str]  # the modules that were being executed
+
+
+_decorated: list[_Check] | None = []  # None once the protocol is loaded
+
+
+def _require_plain_function(function: Any, role: str) -> None:
+    lazy = inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
+    if hasattr(function, "__code__") and function.__code__.co_flags & lazy:
+        raise TypeError(f"the body of the {role} '{function.__name__}' would never run; remove its yield or async")
 
 
 def _mark(function: _F, purpose: str) -> _F:
     if not hasattr(function, "__code__"):
         raise TypeError(f"write @{purpose} without arguments, directly above a def")
+    _require_plain_function(function, "@" + purpose)
+    if purpose in _CHECKS:
+        if _decorated is None:
+            raise RuntimeError(f"the @{purpose} '{function.__name__}' is defined after the protocol was loaded; "
+                               "define or import it at the top level")
+        caller = sys._getframe(2)
+        importers = [frame.f_globals.get("__name__", "") for frame, _ in traceback.walk_stack(caller)
+                     if frame.f_code.co_name == "<module>"]
+        _decorated.append(_Check(purpose, function, caller.f_code.co_filename, caller.f_lineno, importers))
     setattr(function, "lockstep_purpose", purpose)
     return function
 
@@ -285,7 +328,7 @@ def on_timer(method: _F) -> _F:
 
 
 def invariant(check: _F) -> _F:
-    """`check(cluster)` must hold after every step. A check fails by a failed assert or by returning False."""
+    """`check(cluster)` must hold after every step and crash. A check uses assert, or returns a bool."""
     return _mark(check, "invariant")
 
 
@@ -478,15 +521,76 @@ def _payload(value: Any) -> str:
 
 # The program's side of the step protocol (docs/reference/step_protocol.md).
 
-def _marked(namespace: _Json, purpose: str) -> _Json:
-    return {name: value for name, value in namespace.items()
-            if isinstance(value, types.FunctionType) and getattr(value, "lockstep_purpose", "") == purpose}
+def _names_of(check: _Check, module: types.ModuleType) -> _Json:
+    """The names under which a check runs, each with the function or its wrapper."""
+    function, name = check.function, check.function.__name__
+    home = getattr(inspect.unwrap(function), "__globals__", {})
+    for namespace in (vars(module), home):
+        bound = {key: value for key, value in namespace.items() if isinstance(value, types.FunctionType)
+                 and inspect.unwrap(value, stop=lambda inner: inner is function) is function}
+        if bound:
+            return bound
+    subject = f"the @{check.purpose} '{name}' at {os.path.basename(check.file)}:{check.line}"
+    scope = function.__qualname__.rpartition(".")[0]
+    if scope and not scope.endswith("<locals>"):
+        raise TypeError(f"{subject} receives the whole cluster; move it out of the class")
+    if name == "<lambda>":
+        raise TypeError(f"{subject} has no name; define it with def")
+    if not scope and name in home:
+        raise TypeError(f"{subject} is hidden by a later definition or by another decorator; give it a name of its "
+                        f"own, and write @{check.purpose} above all other decorators")
+    return {name: function}
+
+
+def _collect_checks(module: types.ModuleType, decorated: list[_Check]) -> dict[str, _Json]:
+    """Every decorated function, by decorator and name."""
+    checks: dict[str, _Json] = {purpose: {} for purpose in _CHECKS}
+    for check in decorated:
+        for name, function in _names_of(check, module).items():
+            if checks[check.purpose].get(name) is function:
+                continue
+            if any(name in checks[other] for other in (_RULES if check.purpose in _RULES else [check.purpose])):
+                raise TypeError(f"two checks are named '{name}', the second at {os.path.basename(check.file)}:"
+                                f"{check.line}; give each check its own name and one decorator")
+            checks[check.purpose][name] = function
+    return checks
+
+
+def _require_callable_checks(checks: dict[str, _Json]) -> None:
+    for purpose, functions in checks.items():
+        for name, function in functions.items():
+            _require_plain_function(function, "@" + purpose)
+            try:
+                inspect.signature(function, follow_wrapped=False).bind(None)
+            except TypeError:
+                raise TypeError(f"declare the @{purpose} as {name}(cluster)") from None
+
+
+def _require_effective_asserts(tree: ast.AST, file: str) -> None:
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Assert) and isinstance(node.test, (ast.Tuple, ast.GeneratorExp, ast.Lambda)):
+            raise TypeError(f"the assert at {os.path.basename(file)}:{node.lineno} is always true; write "
+                            "'assert condition, message' without parentheses, or use all()")
+
+
+def _require_executed_decorators(node: ast.AST, file: str, lines: set[int]) -> None:
+    """Finds a check whose definition was never reached. An ordinary `if` may switch a check off on purpose."""
+    if isinstance(node, ast.expr) or (isinstance(node, ast.If) and "__main__" not in ast.dump(node.test)):
+        return
+    if isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef)):
+        for decorator in node.decorator_list:
+            purpose = getattr(decorator, "id", None) or getattr(decorator, "attr", None)
+            if purpose in _CHECKS and lines.isdisjoint(range(decorator.lineno, node.lineno + 1)):
+                raise TypeError(f"the @{purpose} '{node.name}' at {os.path.basename(file)}:{node.lineno} is not "
+                                "defined when the protocol is loaded; move it to the top level")
+    for child in ast.iter_child_nodes(node):
+        _require_executed_decorators(child, file, lines)
 
 
 class _Protocol:
     """The definitions in a protocol's file."""
 
-    def __init__(self, module: types.ModuleType) -> None:
+    def __init__(self, module: types.ModuleType, decorated: list[_Check]) -> None:
         classes = {value for value in vars(module).values() if isinstance(value, type) and issubclass(value, Machine)}
         leaves = classes - {Machine, ByzantineMachine} - {base for one in classes for base in one.__mro__[1:]}
         if len(leaves) != 1:
@@ -498,8 +602,9 @@ class _Protocol:
             raise TypeError(f"{self.machine.__name__} has a Byzantine declaration; derive it from ByzantineMachine")
         self.hints = typing.get_type_hints(self.machine)
         self.config = None if self.hints["config"] is Any else _codec(self.hints["config"])
-        self.checks = {purpose: _marked(vars(module), purpose)
-                       for purpose in ("invariant", "eventually", "at_end", "sometimes", "metric")}
+        self.checks = _collect_checks(module, decorated)
+        for method in (self.machine.start, self.machine.persisted):
+            _require_plain_function(method, "method")
         self.timers: set[str] = set()
         # By decorator and type name: the type's codec and the method's name.
         self.handlers: dict[str, dict[str, tuple[_Codec, str]]] = {"on_message": {}, "on_request": {}, "on_record": {}}
@@ -515,7 +620,8 @@ class _Protocol:
         if purpose in self.checks:
             raise TypeError(f"the @{purpose} '{name}' receives the whole cluster; move it out of the class")
         base = ByzantineMachine if self.byzantine else Machine
-        if purpose and (hasattr(base, name) or name in Machine.__annotations__):
+        # Protocols that are older than Machine.choose may have a handler of that name.
+        if purpose and name != "choose" and (hasattr(base, name) or name in Machine.__annotations__):
             raise TypeError(f"the handler '{name}' hides {base.__name__}.{name}; rename it")
         if purpose == "on_timer":
             self.timers.add(name)
@@ -577,6 +683,7 @@ class _Runtime:
     effects: list[str]  # of the current step, as JSON
     timers: dict[str, tuple[str, tuple[object, ...]]]  # by label: the handler's name and arguments
     held: list[tuple[int, str]]  # messages, each with the record for which it waits
+    seed: int
     written: int = 0
     durable: int = 0
     released: int = 0
@@ -602,14 +709,38 @@ def _rule(name: str) -> str:
     return name.replace("_", " ")
 
 
+def _as_bool(value: Any) -> bool | None:
+    """Also accepts NumPy's bool."""
+    return bool(value) if type(value).__name__ in ("bool", "bool_") else None
+
+
+def _problem(result: Any) -> str:
+    """Describes the violation that a check's result stands for, or returns "" if the check holds."""
+    if isinstance(result, str):
+        return result
+    is_pair = type(result) is tuple and len(result) == 2 and isinstance(result[1], str)
+    holds = _as_bool(result[0] if is_pair else result)
+    if holds is None:  # a set or a number may stand for the evidence or for the offenders
+        return f"the check returned {_brief(result)} of type {type(result).__name__}; return a bool, or use assert"
+    return "" if holds else (is_pair and result[1]) or "the check returned False"
+
+
 def _violation(name: str, check: _Convert, cluster: Cluster[Any]) -> _Json | None:
     try:
-        if check(cluster) is not False:
+        result = check(cluster)
+        if result is None or result is True or not (text := _problem(result)):
             return None
-        text = "the check returned False"
     except AssertionError as error:
         text = str(error) or f"{traceback.extract_tb(error.__traceback__)[-1].line} failed"
     return {"rule": _rule(name), "text": text}
+
+
+def _is_met(name: str, result: Any) -> bool:
+    """Whether a coverage condition is true. Refuses a result that only looks true."""
+    holds_false = isinstance(result, (tuple, list, set)) and any(_as_bool(item) is False for item in result)
+    if holds_false or callable(result) or isinstance(result, (Iterator, types.CoroutineType)):
+        raise TypeError(f"the @sometimes '{name}' returned a {type(result).__name__}; return a bool")
+    return bool(result)
 
 
 def _brief(value: Any, depth: int = 3) -> str:
@@ -630,13 +761,21 @@ class _Refused(Exception):
     """The protocol cannot be searched."""
 
 
+def _items_of(items: Any, seen: dict[int, tuple[int, Any]]) -> Any:
+    """A set of objects that are hashed by their addresses has another order in each copy, so it is sorted."""
+    by_address: Any = object.__hash__
+    if type(items) in (set, frozenset) and any(type(item).__hash__ is by_address for item in items - {None}):
+        return sorted(items, key=lambda item: repr(_saved(item, dict(seen))))
+    return items.items() if type(items) is dict else items
+
+
 def _saved(value: Any, seen: dict[int, tuple[int, Any]]) -> Any:
     """Plain data that is equal only for values that behave alike, including their order and the objects they share."""
     kind = type(value)
     if value is None or kind in (int, bool, str, bytes, float):
         return value
     if kind in (tuple, frozenset):
-        return [kind.__name__, *(_saved(item, seen) for item in value)]
+        return [kind.__name__, *(_saved(item, seen) for item in _items_of(value, seen))]
     if isinstance(value, types.FunctionType):
         if "<locals>" in value.__qualname__ and (value.__closure__ or value.__defaults__ or value.__kwdefaults__):
             raise _Refused(f"a search cannot copy the local function {value.__qualname__}; store plain data instead")
@@ -652,7 +791,7 @@ def _saved(value: Any, seen: dict[int, tuple[int, Any]]) -> Any:
     if kind is random.Random:
         return ["random", value.getstate()]
     if kind in (list, set, dict):
-        return [kind.__name__, *(_saved(item, seen) for item in (value.items() if kind is dict else value))]
+        return [kind.__name__, *(_saved(item, seen) for item in _items_of(value, seen))]
     try:
         parts = value.__reduce_ex__(4)
     except TypeError as error:
@@ -660,17 +799,36 @@ def _saved(value: Any, seen: dict[int, tuple[int, Any]]) -> Any:
     return ["object", *(_saved(tuple(part) if isinstance(part, Iterator) else part, seen) for part in parts)]
 
 
+@functools.lru_cache(maxsize=256)
+def _initial_random_state(seed: int) -> Any:
+    return random.Random(seed).getstate()
+
+
+def _slots_of(value: Any) -> _Json:
+    return {name: getattr(value, name) for base in type(value).__mro__ for name, member in vars(base).items()
+            if isinstance(member, types.MemberDescriptorType) and hasattr(value, name)}
+
+
+def _new_inspector() -> Any:
+    """Returns an Inspector of lockstep_inspector.py, or None if Lockstep has not started this interpreter."""
+    namespace: _Json = {"__name__": "lockstep_inspector"}
+    exec(compile(_INSPECTOR_SOURCE, serve.__code__.co_filename, "exec"), namespace)
+    return namespace["Inspector"]() if _INSPECTOR_SOURCE else None
+
+
 class _Session:
     """The machines and checks of one run. Each method `op_NAME` answers the command NAME."""
 
-    def __init__(self, protocol: _Protocol, command: _Json, call: _Call) -> None:
+    def __init__(self, protocol: _Protocol, command: _Json, call: _Call, inspector: Any) -> None:
         self.protocol = protocol
+        self.uncached_call = call
         self.call = functools.lru_cache(maxsize=4096)(call)  # all nodes verify the same signatures
         self.leaders: tuple[list[NodeId], list[NodeId]] = ([], [])
         self.faulty: frozenset[NodeId] = frozenset()
         self.nodes = tuple(map(NodeId, range(1, command["nodes"] + 1)))
         self.traced = command["traced"]
-        self.shared: _Json | None = None  # the global variables at the start of a search
+        self.inspector = inspector
+        self.is_forked = False
         self.machines: dict[int, Machine] = {}
         self.running: dict[int, Machine] = {}  # by node: the machines that the checks see
         self.cluster: Cluster[Machine] = Cluster(self, [])
@@ -683,7 +841,7 @@ class _Session:
         machine.id, machine.nodes, machine.now, machine.request_id = command["node"], self.nodes, 0, ""
         machine.random = random.Random(command["seed"])
         machine.config = self.protocol.config and self.protocol.config.decode(command["config"])
-        machine._lockstep = _Runtime(self, [], {}, [])
+        machine._lockstep = _Runtime(self, [], {}, [], command["seed"])
         self.machines[command["machine"]] = machine
 
     def op_leaders(self, command: _Json) -> None:
@@ -702,11 +860,12 @@ class _Session:
         self.running[machine.id] = machine
         self.cluster = self.group(sorted(self.running))
 
-    def op_destroy(self, command: _Json) -> None:
+    def op_destroy(self, command: _Json) -> _Json | None:
         machine = self.machines.pop(command["machine"])
         if self.running.get(machine.id) is machine:
             del self.running[machine.id]
             self.cluster = self.group(sorted(self.running))
+        return {"violations": self.violated_invariants(self.unviolated)} if "crashed" in command else None
 
     def group(self, nodes: list[int]) -> Cluster[Machine]:
         return Cluster(self, [self.running[node] for node in nodes])
@@ -758,7 +917,7 @@ class _Session:
         if self.unviolated and (violations := self.violations(self.unviolated)):
             answer += f',"violations":{_dumps(violations)}'
         for name in tuple(self.uncovered):
-            if self.uncovered[name](self.cluster):
+            if (result := self.uncovered[name](self.cluster)) and _is_met(name, result):
                 del self.uncovered[name]
         if "groups" in command:
             unsettled = self.op_check(command)["unsettled"]
@@ -772,6 +931,18 @@ class _Session:
             if violation := _violation(name, checks[name], self.cluster):
                 found.append(violation)
                 del checks[name]
+        return found
+
+    def violated_invariants(self, invariants: _Json) -> list[_Json]:
+        """As violations(). An invariant such as `max(node.term for node in cluster) < 9` needs a running node."""
+        if self.running:
+            return self.violations(invariants)
+        found = []
+        for name, check in invariants.items():
+            try:
+                found += self.violations({name: check})
+            except (ArithmeticError, AttributeError, LookupError, StopIteration, TypeError, ValueError):
+                continue
         return found
 
     def op_check(self, command: _Json) -> _Json:
@@ -795,28 +966,40 @@ class _Session:
 
     def op_copy(self, command: _Json) -> _Json:
         original = self.machines[command["machine"]]
+        # A global object stays shared, as in a run, so that the inspector sees it change.
+        shared = self.inspector.initial.objects if self.inspector else {}
         try:
-            machine = copy.deepcopy(original, {id(self): self, id(original.random): copy.copy(original.random)})
-        except TypeError as error:
+            memo = {id(self): self, id(original.random): copy.copy(original.random)} | shared
+            machine = copy.deepcopy(original, memo)
+        except (TypeError, NotImplementedError) as error:
             raise _Refused(f"a search cannot copy the machine ({error}); keep plain data in its attributes") from error
         machine._lockstep.noticed = []
         self.machines[command["to"]] = machine
         return {"copied": True}
 
     def op_save(self, command: _Json) -> _Json:
-        self.require_same_globals()
         machine = self.machines[command["machine"]]
         runtime = machine._lockstep
-        library = vars(runtime) | {"noticed": None, "timers": sorted(runtime.timers.items())}
-        state = _saved(sorted((vars(machine) | {"now": 0, "_lockstep": library}).items()), {id(machine): (0, machine)})
-        return {"saved": hashlib.sha256(repr(state).encode()).hexdigest()}
+        library = vars(runtime) | {"noticed": None, "seed": 0, "timers": sorted(runtime.timers.items())}
+        seen: dict[int, tuple[int, Any]] = {id(machine): (0, machine)}
+        if type(machine.random) is random.Random and machine.random.getstate() == _initial_random_state(runtime.seed):
+            seen[id(machine.random)] = (1, None)  # an unused generator does not make the state depend on the seed
+        for sentinel in self.inspector.initial.sentinels if self.inspector else ():
+            seen[id(sentinel)] = (-id(sentinel), None)
+        attributes = vars(machine) | {"now": 0, "_lockstep": library}
+        if hasattr(machine, "__slots__"):
+            attributes |= _slots_of(machine)
+        state = _saved(sorted(attributes.items()), seen)
+        return {"saved": hashlib.sha256(repr(state).encode()).hexdigest(),
+                "drew": any(isinstance(value, random.Random) or type(value).__module__.startswith("numpy.random")
+                            for _, value in seen.values())}
 
     def op_compare(self, command: _Json) -> _Json:
         return {"equal": self.op_save(command) == self.op_save({"machine": command["with"]})}
 
     def op_fork(self, command: _Json) -> _Json:
         checks = self.protocol.checks
-        self.shared = self.global_variables()
+        self.is_forked = True
         return {"forked": True, "at_end": [_rule(name) for name in checks["at_end"]],
                 "covered": [name for name in checks["sometimes"] if name not in self.uncovered]}
 
@@ -831,31 +1014,26 @@ class _Session:
         for number in command["noticed"]:
             for notice in self.machines[number]._lockstep.noticed or ():
                 view.notices.setdefault(type(notice.value), []).append(notice)
-        violations = view.violations(dict(self.protocol.checks["at_end" if "groups" in command else "invariant"]))
-        if "groups" in command and (unsettled := view.op_check(command)["unsettled"]):
-            violations.append(unsettled)
-        covered = [name for name, condition in self.uncovered.items() if condition(view.cluster)]
-        self.require_same_globals()
+        if "groups" in command:
+            violations = view.violations(dict(self.protocol.checks["at_end"]))
+            violations += filter(None, [view.op_check(command)["unsettled"]])
+        else:
+            violations = view.violated_invariants(dict(self.protocol.checks["invariant"]))
+        covered = [name for name, condition in self.uncovered.items()
+                   if view.running and (result := condition(view.cluster)) and _is_met(name, result)]
         view.cluster = self.cluster  # breaks the reference cycle
         return {"violations": violations, "covered": covered}
 
-    def global_variables(self) -> _Json:
-        """The data in the protocol's file and in its machine's class, as text."""
-        def data(value: Any) -> Any:
-            if isinstance(value, types.FunctionType):
-                return value.__defaults__, vars(value)
-            return vars(value) if type(value).__module__ == "__protocol__" and hasattr(value, "__dict__") else value
-
-        return {name: repr(data(value)) for space in (self.protocol.module, self.protocol.machine)
-                for name, value in vars(space).items()
-                if name[:2] != "__" and name not in __all__ and not isinstance(value, (type, types.ModuleType))}
-
-    def require_same_globals(self) -> None:
-        if self.shared is None or (now := self.global_variables()) == self.shared:
-            return
-        name = min(name for name, _ in now.items() ^ self.shared.items())
-        raise _Refused(f"the global variable '{name}' changed, but all paths of a search share it; keep state in the "
-                       "machine, and give checks a memory with notify()")
+    def answer_inspected(self, inspector: Any, method: _Convert, command: _Json) -> Any:
+        """Only a search, which begins with `fork`, is refused. A saved schedule still runs."""
+        op = command["op"]
+        is_due = op == "fork" or (op in ("save", "judge") and inspector.is_due())
+        answer = inspector.watch(method, command) if op == "step" or (op == "judge" and is_due) else method(command)
+        if is_due:
+            inspector.compare_globals()
+        if inspector.finding and self.is_forked and op in ("fork", "save", "judge"):
+            raise _Refused(inspector.finding)
+        return answer
 
 
 class _Program:
@@ -866,6 +1044,7 @@ class _Program:
         self.call = call
         self.folder = os.path.join(os.path.dirname(path), "")
         self.session: _Session | None = None
+        self.decorated: list[_Check] = []  # by the latest load()
 
     @functools.cached_property
     def code(self) -> types.CodeType:
@@ -881,28 +1060,56 @@ class _Program:
 
     def load(self) -> _Protocol:
         """Executes the file again for each run, so that no global variable carries over."""
-        for name in self.imports():
-            del sys.modules[name]
+        global _decorated
+        for name in {*self.imports(), *(name for check in self.decorated for name in check.importers)} - {"__main__"}:
+            package, _, last = name.rpartition(".")
+            if sys.modules.pop(name, None) and package in sys.modules:
+                vars(sys.modules[package]).pop(last, None)  # or `from package import checks` would not import again
+        _decorated = self.decorated = []
         _codec.cache_clear()
         module = sys.modules["__protocol__"] = types.ModuleType("__protocol__")
         module.__file__ = self.path
         exec(self.code, vars(module))
-        return _Protocol(module)
+        _decorated = None
+        return _Protocol(module, self.decorated)
+
+    def describe(self) -> _Json:
+        """Also looks for checks that cannot work, which is too slow to repeat for each run."""
+        protocol = self.load()
+        _require_callable_checks(protocol.checks)
+        imports = sorted(self.imports().values())
+        if os.path.basename(self.path) in imports:
+            raise TypeError("another module imports the protocol's file, which defines all its types twice; move "
+                            "the shared types into a module of their own")
+        files = {self.path, *(self.folder + name for name in imports), *(check.file for check in self.decorated)}
+        if sys.flags.optimize and len(files) > 1:
+            raise RuntimeError("python3 runs with -O, which removes the asserts of imported modules; drop that flag")
+        for file in sorted(file for file in files if file.endswith(".py") and os.path.isfile(file)):
+            with open(file, "rb") as source:
+                tree = ast.parse(source.read(), file)
+            _require_effective_asserts(tree, file)
+            if file == self.path:  # an imported module may offer more checks than this protocol uses
+                _require_executed_decorators(tree, file, {check.line for check in self.decorated if check.file == file})
+        return protocol.describe() | {"imports": imports}
 
     def answer(self, command: _Json) -> _Json | str | None:
         op = command["op"]
-        if op == "step" and self.session:
+        if op == "step" and self.session and not self.session.inspector:
             return self.session.op_step(command)
         if op == "describe":
-            return self.load().describe() | {"imports": sorted(self.imports().values())}
+            return self.describe()
         if op == "configure":
             if config := self.load().config:
                 config.decode(command["config"])
             return None
         if op == "open":
-            self.session = _Session(self.load(), command, self.call)
+            inspector = _new_inspector() if command.get("search") else None
+            protocol = inspector.load(self.load) if inspector else self.load()
+            self.session = _Session(protocol, command, self.call, inspector)
             return None
         method = getattr(self.session, "op_" + op, None)
+        if method and self.session and self.session.inspector:
+            method = functools.partial(self.session.answer_inspected, self.session.inspector, method)
         return method(command) if method else None
 
     def report(self, error: BaseException) -> _Json:

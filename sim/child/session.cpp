@@ -7,96 +7,23 @@
 #include <cmath>
 #include <map>
 
-#include "core/base/overloaded.hpp"
 #include "core/text/one_line.hpp"
 #include "sim/byzantine/keys.hpp"
 #include "sim/child/answer.hpp"
 #include "sim/child/client.hpp"
+#include "sim/child/encoding.hpp"
 #include "sim/child/signatures.hpp"
+#include "sim/hosted/choices.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/suggest.hpp"
+#include "sim/world/outcome.hpp"
 
 namespace lockstep::child {
 
 using hosted::json_string;
 using hosted::Payload;
 using hosted::Timer;
-
-namespace {
-
-using Groups = std::vector<std::vector<std::uint32_t>>;
-
-std::string payload_members(const Payload& payload) {
-  return R"("type":)" + json_string(payload.type) + R"(,"body":)" + payload.body;
-}
-
-// Empty for an event that programs do not receive.
-std::string event_members(const hosted::Event& event) {
-  return std::visit(
-      Overloaded{[](const Started<Payload>& e) {
-                   std::string records;
-                   for (const Payload& record : e.records)
-                     records += (records.empty() ? "{" : ",{") + payload_members(record) + "}";
-                   return R"("event":"started","records":[)" + records + "]";
-                 },
-                 [](const Received<Payload>& e) {
-                   return fmt::format(R"("event":"received","from":{},{})", e.from.value(),
-                                      payload_members(e.message));
-                 },
-                 [](const TimerFired<Timer>& e) {
-                   return R"("event":"timer_fired","timer":)" + json_string(e.timer.label);
-                 },
-                 [](const Requested<Payload>& e) {
-                   // A string, because JavaScript's numbers have only 53 bits.
-                   return fmt::format(R"("event":"requested","id":"{}",{})", e.id.value(),
-                                      payload_members(e.request));
-                 },
-                 [](const Persisted& e) {
-                   return fmt::format(R"("event":"persisted","upto":{})", e.upto.value());
-                 },
-                 [](const Sampled&) { return std::string(); }},
-      event);
-}
-
-std::string groups_member(Groups groups) {
-  for (auto& group : groups) {
-    for (std::uint32_t& node : group) ++node;
-  }
-  return fmt::format(R"("groups":{})", groups);
-}
-
-std::string leaders_command(const quorum::LeaderSchedule& leaders) {
-  const auto numbers = [](const std::vector<NodeId>& nodes) {
-    std::vector<std::uint32_t> list;
-    for (const NodeId node : nodes) list.push_back(node.value());
-    return list;
-  };
-  return fmt::format(R"({{"op":"leaders","listed":{},"later":{}}})", numbers(leaders.listed),
-                     numbers(leaders.later));
-}
-
-Payload read_payload(const JsonTree& effect) {
-  const JsonTree* body = member(effect, "body", JsonTree::Kind::object);
-  return {need_text(effect, "type"), body == nullptr ? "{}" : body->dump()};
-}
-
-RequestId read_request_id(const JsonTree& effect) {
-  const std::string& digits = need_text(effect, "id");
-  const std::uint64_t id = std::strtoull(digits.c_str(), nullptr, 10);
-  if (std::to_string(id) != digits) bad_answer(sim::in_quotes(digits) + " is not a request's id");
-  return RequestId(id);
-}
-
-const std::string& declared(const std::string& name, const std::vector<std::string>& names,
-                            const char* list) {
-  const auto found = std::find(names.begin(), names.end(), name);
-  if (found != names.end()) return *found;
-  bad_answer(fmt::format("{} is not among the protocol's '{}'; {}", sim::in_quotes(name), list,
-                         names.empty() ? "declare it" : sim::suggestion(name, names)));
-}
-
-}  // namespace
 
 class ChildSession final : public hosted::Session {
  public:
@@ -106,16 +33,19 @@ class ChildSession final : public hosted::Session {
         scenario_(options.scenario),
         nodes_(options.nodes),
         client_(program, options.checks && !options.real_time) {
-    defer(fmt::format(R"({{"op":"open","nodes":{},"checks":{},"traced":{}}})", options.nodes,
-                      options.checks, options.traced));
+    defer(fmt::format(R"({{"op":"open","nodes":{},"checks":{},"traced":{}{}}})", options.nodes,
+                      options.checks, options.traced, directed_ ? R"(,"search":true)" : ""));
   }
 
   std::unique_ptr<hosted::Machine> make(const hosted::MachineOptions& options) override;
   std::unique_ptr<Session> fork() override;
 
-  void started(Instant, NodeId, const std::vector<Payload>&) override {
+  void started(Instant, NodeId node, const std::vector<Payload>&) override {
+    observed_[node.value() - 1] = "0";
     defer(fmt::format(R"({{"op":"observe","machine":{}}})", machines_));
   }
+  void crashed(Instant now, NodeId node, const hosted::Machine& machine) override;
+  void stopped(Instant, NodeId, const hosted::Machine&) override {}
   void corrupted(NodeId node) override {
     defer(fmt::format(R"({{"op":"corrupted","node":{}}})", node.value()));
   }
@@ -128,7 +58,12 @@ class ChildSession final : public hosted::Session {
                                           const hosted::ClusterView& cluster) override {
     if (liveness_.member.empty() || cluster.groups != liveness_.groups)
       liveness_ = {.groups = cluster.groups, .member = groups_member(cluster.groups)};
-    if (!liveness_.known) note_liveness(ask(R"({"op":"check",)" + liveness_.member + "}"));
+    if (!liveness_.known) {
+      const JsonTree answer = ask(R"({"op":"check",)" + liveness_.member + "}");
+      if (answer.find("unsettled") == nullptr) allow_keys(answer, {"unsettled", "violations"});
+      note_violations(answer, nobody, now);
+      note_liveness(answer);
+    }
     liveness_.wanted = true;
     if (liveness_.result) liveness_.result->at = now;
     return liveness_.result;
@@ -145,6 +80,16 @@ class ChildSession final : public hosted::Session {
       const JsonTree* value = values ? member(*values, name, JsonTree::Kind::number) : nullptr;
       metrics.emplace_back(name, value ? std::strtod(value->scalar.c_str(), nullptr) : NAN);
     }
+  }
+
+  void amend(sim::Outcome& outcome) override {
+    if (answers_check_.value_or(true) || !scenario_->expect.recovers_within ||
+        outcome.verdict != sim::RunVerdict::pass)
+      return;
+    outcome.verdict = sim::RunVerdict::undecided;
+    outcome.reasons.emplace_back(
+        "the program declares liveness conditions, but no answer to 'check' had the key "
+        "'unsettled'; set it to null if the conditions hold");
   }
 
  private:
@@ -165,12 +110,14 @@ class ChildSession final : public hosted::Session {
     deferred_.push_back(std::move(command));
     liveness_.known = liveness_.wanted = false;  // a node has started or crashed
   }
-  // The program can sign only with the key of the node that is `stepping`.
-  JsonTree ask(std::string command, NodeId stepping = nobody) {
+  // The program can sign and choose only for the machine that is `stepping`.
+  JsonTree ask(std::string command, NodeId stepping = nobody, Random* choices = nullptr) {
     for (std::string& earlier : std::exchange(deferred_, {})) client_.ask(std::move(earlier));
-    return client_.ask(std::move(command), [this, stepping](const JsonTree& call) {
-      return result_of(call, stepping);
-    });
+    const auto handle = [&](const JsonTree& call) {
+      return text_at(call, "call") == "choose" ? result_of_choice(call, choices)
+                                               : result_of(call, stepping);
+    };
+    return client_.ask(std::move(command), std::cref(handle));
   }
 
   // For the commands of a search, which a program refuses if its state cannot be saved.
@@ -190,27 +137,30 @@ class ChildSession final : public hosted::Session {
     keyrings_.emplace(node, std::move(committee.keys));
   }
   [[nodiscard]] std::string result_of(const JsonTree& call, NodeId stepping) const {
+    const std::string& name = need_text(call, "call");
+    if (name != "sign" && name != "verify")
+      bad_answer("unknown call " + sim::in_quotes(name) + "; use choose, sign or verify");
     allow_keys(call, {"call", "type", "body"});
     if (keyrings_.empty()) bad_answer("a call needs the key 'byzantine' in the description");
-    const std::string &name = need_text(call, "call"), &type = need_text(call, "type");
+    const std::string& type = need_text(call, "type");
     const JsonTree* body = member(call, "body", JsonTree::Kind::object);
     if (body == nullptr) bad_answer("a call needs a 'body'");
     if (name == "verify") {
       return fmt::format(R"({{"result":{}}})",
                          has_valid_signature(keyrings_.begin()->second, type, *body));
     }
-    if (name != "sign") bad_answer("unknown call " + sim::in_quotes(name) + "; use sign or verify");
     if (need_integer(*body, "signer", 1) != stepping.value())
       bad_answer("a machine can sign only during its own step, with its node as 'signer'");
     return R"({"result":)" + json_string(signature_of(keyrings_.at(stepping), type, *body)) + "}";
   }
 
-  JsonTree step(std::uint64_t machine, NodeId node, Instant now, const std::string& event) {
+  JsonTree step(std::uint64_t machine, NodeId node, Instant now, const std::string& event,
+                Random& choices) {
     const bool with_liveness = std::exchange(liveness_.wanted, false);
     liveness_.known = false;
     JsonTree answer = ask(fmt::format(R"({{"op":"step","machine":{},"now":{},{}{}}})", machine,
                                       now.ns(), event, with_liveness ? "," + liveness_.member : ""),
-                          node);
+                          node, &choices);
     allow_keys(answer, {"effects", "role", "term", "commit", "state", "released", "violations",
                         "unsettled"});
     note_violations(answer, node, now);
@@ -226,6 +176,7 @@ class ChildSession final : public hosted::Session {
     }
   }
   void note_liveness(const JsonTree& answer) {
+    answers_check_ = answers_check_.value_or(false) || answer.find("unsettled") != nullptr;
     liveness_.known = true;
     liveness_.result.reset();
     if (const JsonTree* item = member(answer, "unsettled", JsonTree::Kind::object)) {
@@ -241,16 +192,21 @@ class ChildSession final : public hosted::Session {
   Client client_;
   std::vector<std::string> deferred_;
   std::uint64_t machines_ = 0;  // the number of the latest one
+  std::uint64_t crashed_ = 0;   // the machine that crashed() has already destroyed
+  std::vector<std::string> observed_{nodes_, "null"};  // by node, as in the command `judge`
+  bool directed_ = hosted::ChoiceScope::is_active();   // by a search or a schedule
   Liveness liveness_;
+  std::optional<bool> answers_check_;  // nothing until the program has been asked
   // In a search or a schedule no timer fires late, so epochs would only keep equal states apart.
   bool counts_epochs_ = true;
 };
 
 class ChildMachine final : public hosted::Machine {
  public:
-  ChildMachine(ChildSession& session, NodeId node)
-      : session_(session), number_(++session.machines_), node_(node) {}
+  ChildMachine(ChildSession& session, NodeId node, const Random& choices)
+      : session_(session), number_(++session.machines_), node_(node), choices_(choices) {}
   ~ChildMachine() override {
+    if (session_.crashed_ == number_) return;
     session_.defer(fmt::format(R"({{"op":"destroy","machine":{}}})", number_));
   }
   ChildMachine(const ChildMachine&) = delete;
@@ -260,7 +216,7 @@ class ChildMachine final : public hosted::Machine {
     const std::string members = event_members(event);
     if (members.empty() || is_outdated(event)) return;
     saved_.reset();
-    const JsonTree answer = session_.step(number_, node_, now, members);
+    const JsonTree answer = session_.step(number_, node_, now, members, choices_);
     for (const JsonTree& effect : list_at(answer, "effects"))
       effects.push_back(read_effect(effect));
     state_.status = {.term = static_cast<std::uint64_t>(integer_at(answer, "term", 0)),
@@ -282,6 +238,8 @@ class ChildMachine final : public hosted::Machine {
     using Kind = hosted::Field::Kind;
     const JsonTree answer = session_.ask(
         fmt::format(R"({{"op":"inspect","machine":{},"field":{}}})", number_, json_string(name)));
+    const JsonTree* value = answer.find("value");
+    if (value == nullptr) bad_answer("the answer to 'inspect' needs 'value', which may be null");
     for (const hosted::Field& field : session_.description_.state) {
       if (field.name != name) continue;
       if (field.kind == Kind::integer || field.kind == Kind::duration)
@@ -290,8 +248,7 @@ class ChildMachine final : public hosted::Machine {
       const std::int64_t node = integer_at(answer, "value", 0);
       return node == 0 ? "none" : fmt::format("n{}", node);
     }
-    const JsonTree* value = answer.find("value");
-    if (value == nullptr || value->kind == JsonTree::Kind::null) return "none";
+    if (value->kind == JsonTree::Kind::null) return "none";
     return value->kind == JsonTree::Kind::text ? value->scalar : value->dump();
   }
 
@@ -299,7 +256,7 @@ class ChildMachine final : public hosted::Machine {
     const JsonTree answer = session_.ask_for_search(
         fmt::format(R"({{"op":"copy","machine":{},"to":{}}})", number_, session_.machines_ + 1));
     if (!boolean_at(answer, "copied", false)) return nullptr;
-    auto copy = std::make_unique<ChildMachine>(session_, node_);
+    auto copy = std::make_unique<ChildMachine>(session_, node_, choices_);
     copy->state_ = state_;
     copy->is_copy_ = true;
     if (session_.scenario_ != nullptr) session_.counts_epochs_ = false;
@@ -332,7 +289,9 @@ class ChildMachine final : public hosted::Machine {
   const std::string& saved() const {
     if (saved_) return *saved_;
     const std::string command = fmt::format(R"({{"op":"save","machine":{}}})", number_);
-    return saved_.emplace(text_at(session_.ask_for_search(command), "saved"));
+    const JsonTree answer = session_.ask_for_search(command);
+    if (boolean_at(answer, "drew", false)) hosted::ChoiceScope::note(hosted::RandomUse::drawn);
+    return saved_.emplace(text_at(answer, "saved"));
   }
 
   bool is_outdated(const hosted::Event& event) {
@@ -373,6 +332,7 @@ class ChildMachine final : public hosted::Machine {
   ChildSession& session_;
   std::uint64_t number_;
   NodeId node_;
+  Random choices_;
   State state_;
   bool is_copy_ = false;
   mutable std::optional<std::string> saved_;
@@ -411,8 +371,14 @@ class ForkedSession final : public hosted::Session {
     if (std::any_of(effects.begin(), effects.end(), is_notice)) noticed_.push_back(number);
     judge(now, node, "");
   }
-  void crashed(Instant, NodeId node, const hosted::Machine&) override {
+  void crashed(Instant now, NodeId node, const hosted::Machine&) override {
     machines_[node.value() - 1] = "null";
+    try {
+      judge(now, node, "");
+    } catch (const hosted::MachineFailed&) {
+      // A check may assume that some node runs. If the program has ended, the next command fails.
+      if (std::count(machines_.begin(), machines_.end(), "null") < std::ssize(machines_)) throw;
+    }
   }
   void finished(Instant now, const hosted::ClusterView& cluster) override {
     judge(now, nobody, "," + groups_member(cluster.groups));
@@ -427,14 +393,33 @@ class ForkedSession final : public hosted::Session {
       bad_answer("the answer to 'judge' needs 'violations'");
     for (const JsonTree& item : list_at(answer, "violations"))
       violations.push_back({need_text(item, "rule"), need_text(item, "text"), node, now});
+    if (const JsonTree* item = member(answer, "unsettled", JsonTree::Kind::object))
+      violations.push_back({need_text(*item, "rule"), need_text(*item, "text"), node, now});
     covered = texts_at(answer, "covered");
   }
 
   ChildSession& session_;
   std::vector<std::string> at_end_;
-  std::vector<std::string> machines_{session_.nodes_, "0"};  // as JSON; 0 is the run's own
+  std::vector<std::string> machines_ = session_.observed_;  // as JSON; 0 is the run's own
   std::vector<std::uint64_t> noticed_;
 };
+
+void ChildSession::crashed(Instant now, NodeId node, const hosted::Machine& machine) {
+  crashed_ = static_cast<const ChildMachine&>(machine).number();
+  observed_[node.value() - 1] = "null";
+  liveness_.known = liveness_.wanted = false;
+  const JsonTree answer =
+      ask(fmt::format(R"({{"op":"destroy","machine":{},"crashed":true}})", crashed_));
+  if (answer.find("violations") != nullptr) return note_violations(answer, node, now);
+  const auto is_report = [](const JsonTree& item) { return !item.items.empty(); };
+  if (std::any_of(answer.items.begin(), answer.items.end(), is_report))
+    allow_keys(answer, {"violations"});
+  // The search judges every crash, so a schedule must do so even if `destroy` runs no checks.
+  if (const auto judge = directed_ ? fork() : nullptr) {
+    judge->crashed(now, node, machine);
+    violations.insert(violations.end(), judge->violations.begin(), judge->violations.end());
+  }
+}
 
 std::unique_ptr<hosted::Session> ChildSession::fork() {
   const JsonTree answer = ask_for_search(R"({"op":"fork"})");
@@ -444,7 +429,8 @@ std::unique_ptr<hosted::Session> ChildSession::fork() {
 
 std::unique_ptr<hosted::Machine> ChildSession::make(const hosted::MachineOptions& options) {
   add_keyring(options.node);
-  auto machine = std::make_unique<ChildMachine>(*this, options.node);
+  auto machine =
+      std::make_unique<ChildMachine>(*this, options.node, Random(mix_seed(options.seed, 1)));
   const std::uint64_t seed = options.seed >> 11;  // 53 bits are exact in every language
   defer(fmt::format(R"({{"op":"create","machine":{},"node":{},"seed":{},"config":{}}})", machines_,
                     options.node.value(), seed, options.config));

@@ -92,8 +92,8 @@ class Explore(Project):
                    "\n    from collections import defaultdict, deque\n    class Box: pass")
         self.assertEqual(self.search()["states"], 4)
 
-    def test_recompute_notices_outside_randomness(self) -> None:
-        self.pings("True", "import os; self.got.append(os.urandom(16))")
+    def test_recompute_notices_outside_state(self) -> None:
+        self.pings("True", "import os; os.count = getattr(os, 'count', 0) + 1; self.got.append(os.count)")
         self.search("--recompute", duplicates=1, code=3)
 
     def test_a_periodic_timer_has_few_states_under_frozen_clocks(self) -> None:

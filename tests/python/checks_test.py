@@ -1,0 +1,104 @@
+"""Every check runs and can fail, or is refused on loading: checks_test.py PROGRAM"""
+
+import unittest
+
+from project import Project
+
+NODE = "class Node(Machine): pass\n"
+FAILS = "def rule(cluster): assert False, 'it ran'\n"
+CRASH = [{"at": "100 ms", "crash": "all"}]
+SHELL = """#!/bin/sh
+while read -r line; do
+  case $line in
+    *'"describe"'*) echo '{"version": 1, "invariants": ["safe"], "liveness": ["live"]}' ;;
+    *'"op":"%s"'*) echo '%s' ;;
+    *) echo '{}' ;;
+  esac
+done
+"""
+
+
+class Checks(Project):
+    def violated(self, **keys):
+        lines = self.simulate(code=1, **keys).splitlines()
+        return dict(line.split(": ", 1) for line in lines if line.startswith(("rule", "machine failure")))
+
+    def test_results(self):
+        holding = ["None", "True", "''", "True, 'why'"]
+        failing = ["False", "set()", "0", "'why'", "False, 'why'", "[False]", "(False for _ in cluster)", "{2}", "3",
+                   "lambda: False", "float('nan')"]
+        for decorator in ("invariant", "at_end"):
+            self.protocol(NODE + "".join(f"@{decorator}\ndef rule{number}(cluster): return {result}\n"
+                                         for number, result in enumerate(failing + holding)))
+            found = self.violated()
+            self.assertEqual(list(found), [f"rule{number}" for number in range(len(failing))])
+            self.assertEqual((found["rule3"], found["rule4"]), ("why", "why"))
+
+    def test_results_that_only_look_true(self):
+        for check, error in (("@sometimes\ndef f(cluster): return (False for _ in cluster)", "return a bool"),
+                             ("@invariant\ndef f(cluster): return not cluster.notices('ping')", "one dataclass")):
+            self.protocol(NODE + check)
+            self.assertIn(error, self.violated()["machine failure"])
+
+    def test_checks_run_wherever_they_are_defined(self):
+        (self.folder / "far/package").mkdir(parents=True)
+        for number, name in enumerate(("near.py", "far/package/checks.py")):
+            self.write(name, "from lockstep_machine import *\n@invariant\n" + FAILS.replace("rule", f"rule{number}"))
+        self.environment |= {"PYTHONOPTIMIZE": "1", "PYTHONPATH": str(self.folder / "far")}
+        self.protocol(NODE + f"""
+import functools, near
+from package import checks
+def make():
+    @invariant
+    {FAILS}
+    return rule
+rule2, rule3, _ = make(), make(), [make()]
+def negated(check):
+    return functools.wraps(check)(lambda cluster: not check(cluster))
+@negated
+@invariant
+def rule4(cluster): return True
+@metric
+@invariant
+def rule5(cluster): return False
+""")
+        self.assertEqual(set(self.violated()), {"rule", *(f"rule{number}" for number in range(6))})
+
+    def test_checks_that_cannot_run_are_refused(self):
+        for source, error in (("@invariant\ndef f(cluster): yield False", "would never run"),
+                              ("@eventually\nasync " + FAILS, "would never run"),
+                              ("class Lazy(Node):\n  async def start(self): pass", "would never run"),
+                              (("@invariant\n" + FAILS) * 2, "hidden by a later definition"),
+                              ("import functools\n@functools.cache\n@invariant\n" + FAILS, "above all other"),
+                              ("@at_end\n@invariant\n" + FAILS, "two checks are named 'rule'"),
+                              ("class Rules:\n  @staticmethod\n  @invariant\n  " + FAILS, "out of the class"),
+                              ("if __name__ == '__main__':\n  @invariant\n  " + FAILS, "to the top level"),
+                              ("def unused():\n  @invariant\n  " + FAILS, "to the top level"),
+                              ("invariant(lambda cluster: False)", "has no name"),
+                              ("@eventually\ndef f(): pass", "f(cluster)"),
+                              ("@invariant\ndef f(cluster): assert (False, 'why')", "p.py:9 is always true")):
+            self.protocol(NODE + source)
+            self.assertIn(error, self.simulate(code=65))
+
+    def test_invariants_run_after_a_crash(self):
+        self.protocol(NODE + "@invariant\ndef rule(cluster): return len(cluster) > 0\n"
+                             "@invariant\ndef rule2(cluster): return max(node.id for node in cluster) > 0")
+        self.assertEqual(list(self.violated(faults=CRASH, explore={"crashes": 3})), ["rule"])
+        self.assertIn("3 n3 crashed", self.lockstep("explore", "s.json", code=1))
+
+    def test_no_answer_of_a_program_hides_a_violation(self):
+        live = {"expect": {"recovers_within": "100 ms"}}
+        for op, answer, keys, code, text in (
+                ("check", '{"unsettled": null}', live, 0, "verdict: pass"),
+                ("check", "{}", live, 2, "no answer to 'check'"),
+                ("check", '{"unsetled": {"rule": "live", "text": "t"}}', live, 1, "did you mean 'unsettled'"),
+                ("check", '{"violations": [{"rule": "safe", "text": "t"}]}', live, 1, "safe: t"),
+                ("destroy", '{"ok": true}', {"faults": CRASH}, 0, "verdict: pass"),
+                ("destroy", '{"violations": [{"rule": "safe", "text": "t"}]}', {"faults": CRASH}, 1, "safe: t"),
+                ("destroy", '{"violation": {"rule": "safe"}}', {"faults": CRASH}, 1, "did you mean 'violations'")):
+            self.write("p.sh", SHELL % (op, answer))
+            self.assertIn(text, self.simulate(protocol="p.sh", code=code, **keys))
+
+
+if __name__ == "__main__":
+    unittest.main()
