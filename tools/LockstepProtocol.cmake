@@ -3,6 +3,7 @@
 function(lockstep_protocol)
   add_library(protocol OBJECT ${ARGN})
   target_link_libraries(protocol PUBLIC Lockstep::author)
+  target_compile_options(protocol PRIVATE -UNDEBUG)  # an assert is a check, also in a Release build
 
   # Where Lockstep itself is part of the build, its own programs have the plain target names.
   set(prefix "")
@@ -18,6 +19,13 @@ function(lockstep_protocol)
       target_link_libraries(${prefix}${program} PRIVATE protocol ${main})
       set_target_properties(${prefix}${program} PROPERTIES OUTPUT_NAME ${program})
     endif()
+  endforeach()
+
+  # Lets `lockstep explore` see calls of the system's randomness and clocks (sim/explore/inspection.cpp).
+  foreach(symbol rand random lrand48 drand48 getentropy getrandom _ZNSt13random_device9_M_getvalEv
+                 time clock clock_gettime gettimeofday
+                 _ZNSt6chrono3_V212system_clock3nowEv _ZNSt6chrono3_V212steady_clock3nowEv)
+    target_link_options(${prefix}lockstep PRIVATE LINKER:--wrap=${symbol},--undefined=${symbol})
   endforeach()
 endfunction()
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/check/state_key.hpp"
+#include "sim/explore/inspection.hpp"
 #include "sim/explore/replaying_checker.hpp"
 #include "sim/explore/traitors.hpp"
 #include "sim/hosted/machine.hpp"
@@ -23,7 +24,7 @@ bool is_listed(const std::vector<std::string>& names, const std::string& name) {
 
 CheckerGraph::CheckerGraph(const Scenario& scenario, DirectedWorld& world, const NodeGraph& nodes,
                            const std::vector<Id>& initial_nodes)
-    : plan_(plan_of(scenario)), world_(world), nodes_(nodes) {
+    : scenario_(scenario), plan_(plan_of(scenario)), world_(world), nodes_(nodes) {
   Entry first{world.checker(), {}, {}};
   if (!first.checker)
     refuse(scenario, "protocol",
@@ -80,7 +81,7 @@ const Checked& CheckerGraph::compute(const Entry& before, const Step& step) {
     after.checker->add_witnesses(witnesses_);
     return add(std::move(after));
   };
-  // No invariant runs after a crash, so that result says nothing about the cluster.
+  // A checker need not run its invariants after a crash, so that result is not reused.
   if (rules_.inputs != Inputs::cluster || !nodes_.state(step.after).machine) return evaluate();
   const Checked*& known = known_clusters_[state_key(after.nodes, after.outputs)];
   if (known == nullptr) known = &evaluate();
@@ -104,7 +105,9 @@ std::vector<Violation> CheckerGraph::show(Checker& checker, const Step& step) co
 
 std::vector<Violation> CheckerGraph::violations_in(Checker& checker,
                                                    const std::function<void()>& call) const {
-  if (const auto failure = failure_of(call)) return {*failure};
+  std::optional<Violation> failure;
+  run_inspected(scenario_, "in a check", [&] { failure = failure_of(call); });
+  if (failure) return {*failure};
   auto found = std::exchange(checker.violations(), {});
   std::erase_if(found, [&](const Violation& one) { return is_listed(unchecked_, one.rule); });
   return found;

@@ -45,6 +45,7 @@ class CheckerGraph {
   std::vector<Violation> violations_in(Checker& checker, const std::function<void()>& call) const;
   const Checked& add(Entry entry);
 
+  const Scenario& scenario_;
   const Exploration& plan_;
   DirectedWorld& world_;
   const NodeGraph& nodes_;

@@ -35,10 +35,11 @@ struct Finding {
 };
 
 struct Report {
-  enum class Verdict : std::uint8_t { complete, violation, stopped };
+  enum class Verdict : std::uint8_t { complete, violation, stopped, undecided };
   [[nodiscard]] Verdict verdict() const {
     if (!violations.empty()) return Verdict::violation;
-    return stopped.empty() ? Verdict::complete : Verdict::stopped;
+    if (!stopped.empty()) return Verdict::stopped;
+    return undecided.empty() ? Verdict::complete : Verdict::undecided;
   }
 
   std::string stopped;              // the reason, if the search did not finish
@@ -53,6 +54,11 @@ struct Report {
   std::set<std::string> timers;  // the names of all that were set
   CheckedRules rules;
   std::vector<std::string> unchecked;
+
+  std::string undecided = {};             // the reason, if the search finished but judged nothing
+  std::vector<std::string> caveats = {};  // what the verdict `complete` does not cover
+  hosted::RandomUse random_use = hosted::RandomUse::none;
+  bool decided = false;  // some node of a Byzantine protocol reported a decision
 };
 
 // Throws ScenarioError and NotDeterministic.

@@ -17,6 +17,8 @@ class DropProof {
       vertices_[step.after].previous.push_back(step.before);
     }
     for (const std::uint64_t pair : occurrences) vertices_[pair >> 32].checkers.push_back(Id(pair));
+    // The checks run in this order, which must not be that of a hashed container.
+    for (Vertex& vertex : vertices_) std::sort(vertex.checkers.begin(), vertex.checkers.end());
   }
 
   bool holds() {

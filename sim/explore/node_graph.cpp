@@ -5,7 +5,9 @@
 #include "core/base/random.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/check/state_key.hpp"
+#include "sim/explore/inspection.hpp"
 #include "sim/hosted/machine.hpp"
+#include "sim/scenario/formats.hpp"
 #include "sim/world/encoded_events.hpp"
 #include "sim/world/purpose.hpp"
 
@@ -41,6 +43,26 @@ std::string action_text(const Input& input, const TracedStep& event) {
 }
 
 }  // namespace
+
+void throw_two_results(const std::string& step, const char* circumstances) {
+  throw NotDeterministic("the step '" + step + "' had two results " + circumstances +
+                         "; look for global variables, shared pointers, and the system's "
+                         "randomness or clock in the state machine and its checks");
+}
+
+void limit_choices(const Scenario& scenario, const std::string& step, const hosted::Choices& latest,
+                   std::size_t outcomes) {
+  constexpr std::size_t max_outcomes = 4096;
+  if (latest.size() == hosted::ChoiceScope::max_choices)
+    refuse(
+        scenario, "protocol",
+        step + ": " + std::to_string(latest.size()) +
+            " or more choices were made at once; look for a loop that chooses until it succeeds");
+  if (outcomes > max_outcomes)
+    refuse(scenario, "protocol",
+           step + ": the choices have more than " + std::to_string(max_outcomes) +
+               " combinations; offer fewer options");
+}
 
 std::optional<Violation> failure_of(const std::function<void()>& call) {
   try {
@@ -113,7 +135,14 @@ void NodeGraph::add_choices(NodeState& state) {
 
 Id NodeGraph::add_initial(std::uint32_t node) {
   NodeSnapshot snapshot;
-  if (const auto failure = failure_of([&] { world_.snapshot(node, snapshot); }))
+  const auto failure = failure_of([&] {
+    world_.snapshot(node, snapshot);
+    if (!snapshot.machine || scenario_.format->program.empty()) return;
+    NodeSnapshot second;
+    world_.snapshot(node, second);
+    compares_machines_ = compares_machines_ && snapshot.machine->equals(*second.machine);
+  });
+  if (failure)
     refuse(scenario_, "protocol",
            "a search must copy the state machines, which failed (" + failure->text +
                "); use lockstep fuzz instead");
@@ -134,25 +163,47 @@ Id NodeGraph::add_initial(std::uint32_t node) {
 }
 
 const Step& NodeGraph::step(Id state, Id input, bool recompute) {
-  const auto known = known_steps_.find(pair_key(state, input));
-  const bool is_new = known == known_steps_.end();
-  if (!is_new && !recompute) return steps_[known->second];
-  Step repeated;
-  Step& step = is_new ? steps_.add() : repeated;
-  step.before = step.after = state;
-  step.input = input;
-  if (auto failure = failure_of([&] { compute(step); }))
-    step.failure = std::make_unique<Violation>(*std::move(failure));
-  if (is_new) {
-    known_steps_[pair_key(state, input)] = step.id = steps_.size() - 1;
-    return steps_[step.id];
+  if (const auto known = known_steps_.find(pair_key(state, input)); known != known_steps_.end()) {
+    const Step& first = steps_[known->second];
+    for (const Step* one = &first; recompute && one != nullptr; one = one->alternative)
+      repeat(*one);
+    return first;
   }
-  const Step& first = steps_[known->second];
-  if (first != repeated || !first.failure != !repeated.failure)
-    throw NotDeterministic("the step '" + inputs_[input].text +
-                           "' had two results from the same state; look for global variables, "
-                           "shared pointers and outside randomness in the state machine");
-  return first;
+  const Id first = steps_.size();
+  for (std::optional script = hosted::Choices(); script;) {
+    Step& step = steps_.add();
+    step.id = steps_.size() - 1;
+    step.before = step.after = state;
+    step.input = input;
+    script = compute_with(*script, step);
+    limit_choices(scenario_, inputs_[input].text, step.choices, steps_.size() - first);
+    if (step.id != first) steps_[step.id - 1].alternative = &step;
+  }
+  known_steps_[pair_key(state, input)] = first;
+  return steps_[first];
+}
+
+void NodeGraph::repeat(const Step& first) {
+  Step again;
+  again.before = again.after = first.before;
+  again.input = first.input;
+  const bool has_alternative = compute_with(first.choices, again).has_value();
+  if (!compares_machines_) again.after = first.after;
+  if (first != again || !first.failure != !again.failure || first.choices != again.choices ||
+      has_alternative != (first.alternative != nullptr))
+    throw_two_results(inputs_[first.input].text, "from the same state");
+}
+
+std::optional<hosted::Choices> NodeGraph::compute_with(const hosted::Choices& script, Step& step) {
+  hosted::ChoiceScope scope(script);
+  run_inspected(scenario_, inputs_[step.input].text, [&] {
+    if (auto failure = failure_of([&] { compute(step); }))
+      step.failure = std::make_unique<Violation>(*std::move(failure));
+  });
+  step.choices = scope.taken();
+  step.idle = step.idle && step.choices.empty();  // another option may have an effect
+  random_use_ = std::max(random_use_, scope.random_use());
+  return scope.next();
 }
 
 void NodeGraph::compute(Step& step) {

@@ -8,6 +8,7 @@
 
 #include "sim/explore/start.hpp"
 #include "sim/explore/tables.hpp"
+#include "sim/hosted/choices.hpp"
 
 namespace lockstep::sim::explore {
 
@@ -73,12 +74,20 @@ struct Step : StepResult {
   mutable bool must_keep = false;
   std::unique_ptr<Violation> failure;            // the machine threw an exception
   std::shared_ptr<const FrozenMachine> machine;  // after the step; for a crash, before it
+  hosted::Choices choices = {};                  // that the machine made
+  const Step* alternative = nullptr;  // the same input with the next combination of choices
 };
 
 // Thrown if a repeated step has a different result.
 struct NotDeterministic : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
+
+[[noreturn]] void throw_two_results(const std::string& step, const char* circumstances);
+
+// Throws ScenarioError if a step, which has had this many outcomes so far, has too many.
+void limit_choices(const Scenario& scenario, const std::string& step, const hosted::Choices& latest,
+                   std::size_t outcomes);
 
 // Calls the protocol's code, and returns the violation if that code fails.
 [[nodiscard]] std::optional<Violation> failure_of(const std::function<void()>& call);
@@ -99,14 +108,22 @@ class NodeGraph {
   Id add(Input input);
   Id add(NodeState state);
   Id add_initial(std::uint32_t node);
-  // With `recompute`, a remembered step is computed again and compared.
+  // Returns the first of the step's alternatives. With `recompute`, remembered ones are repeated.
   const Step& step(Id state, Id input, bool recompute = false);
+  // Computes the step again, and throws NotDeterministic if the result differs.
+  void repeat(const Step& first);
+
+  // False for a program that does not even find two copies of one machine equal.
+  [[nodiscard]] bool compares_machines() const { return compares_machines_; }
+  [[nodiscard]] hosted::RandomUse random_use() const { return random_use_; }
 
   [[nodiscard]] std::string started_event_of(const NodeState& state) const;
 
  private:
   void describe(Input& input) const;
   void add_choices(NodeState& state);
+  // Returns the script for the step's next alternative, if it has one.
+  std::optional<hosted::Choices> compute_with(const hosted::Choices& script, Step& step);
   void compute(Step& step);
   void prepare(NodeState& state, Id input);
   void perform(const std::vector<EncodedEffect>& effects, NodeState& state, StepResult& step);
@@ -121,6 +138,8 @@ class NodeGraph {
   // Machines can be compared but not hashed, so the key has only their text.
   std::unordered_map<std::string, std::vector<Id>> similar_states_;
   std::unordered_map<std::uint64_t, Id> known_steps_;
+  bool compares_machines_ = true;
+  hosted::RandomUse random_use_ = hosted::RandomUse::none;
 };
 
 }  // namespace lockstep::sim::explore

@@ -30,6 +30,7 @@ class ScheduledNodes final : private RealNodes {
       advance();
       step_ = followed.steps[i];
       next_send_ = 0;
+      hosted::ChoiceScope scope(step_ == nullptr ? hosted::Choices() : step_->choices);
       perform(followed.moves[i]);
     }
     advance();
@@ -161,8 +162,12 @@ Outcome run_schedule(const Scenario& scenario, const RunOptions& options) {
   RunOptions own = options;
   if (own.listener) own.listener = without_arrivals_after(plan_of(scenario).from, options.listener);
   std::string obstacle;
+  const Exploration& plan = plan_of(scenario);
+  hosted::ChoiceScope scope(start_choices(plan));
   Outcome outcome = run_directed(scenario, own, [&](DirectedWorld& world) {
-    if (world.violations().empty() || !plan_of(scenario).schedule->empty())
+    obstacle = start_obstacle(plan, scope.taken());
+    const bool has_moves = plan.schedule->size() > (scope.taken().empty() ? 0u : 1u);
+    if (obstacle.empty() && (world.violations().empty() || has_moves))
       obstacle = ScheduledNodes(scenario, world, options.listener).run();
   });
   if (obstacle.empty()) return outcome;

@@ -25,6 +25,17 @@ bool is_reached(const Exploration::Goal& goal, const NodeGraph& nodes, const Sta
   return count >= goal.nodes;
 }
 
+Move move_between(Transitions& transitions, const State& parent, const State& child) {
+  State next;
+  for (Move move : transitions.moves(parent)) {
+    do {
+      if (transitions.apply(parent, move, next) == Result::moved && next == child) return move;
+      move.outcome = transitions.next_outcome();
+    } while (move.outcome != nullptr);
+  }
+  check_failed(__FILE__, __LINE__, "a move leads from each stored parent to its child");
+}
+
 // One attempt. With `drop_ignored` an attempt may be refuted, and another one follows.
 class Search {
  public:
@@ -166,11 +177,14 @@ class Search {
       self.transitions.cuts.counts[Cuts::max_depth] += moves.size();
       return;
     }
-    for (const Move& move : moves) {
-      const Result result = self.transitions.apply(self.state, move, self.next);
-      if (result != Result::cut) ++self.counts.transitions;
-      if (result == Result::moved) add_successor(self, ref);
-      if (result == Result::violated) add_hits(self.transitions.violations(), ref, move);
+    for (Move move : moves) {
+      do {
+        const Result result = self.transitions.apply(self.state, move, self.next);
+        if (result != Result::cut) ++self.counts.transitions;
+        if (result == Result::moved) add_successor(self, ref);
+        if (result == Result::violated) add_hits(self.transitions.violations(), ref, move);
+        move.outcome = self.transitions.next_outcome();
+      } while (move.outcome != nullptr);
     }
   }
 
@@ -241,12 +255,7 @@ class Search {
     state.unpack(states_.bytes(chain.back()));
     for (auto ref = chain.rbegin() + 1; ref != chain.rend(); ++ref, state = wanted) {
       wanted.unpack(states_.bytes(*ref));
-      const std::vector<Move>& moves = transitions.moves(state);
-      const auto move = std::find_if(moves.begin(), moves.end(), [&](const Move& one) {
-        return transitions.apply(state, one, next) == Result::moved && next == wanted;
-      });
-      check(move != moves.end(), "a move leads from each stored parent to its child");
-      transitions.apply(state, *move, next, &path);
+      transitions.apply(state, move_between(transitions, state, wanted), next, &path);
     }
     if (then) transitions.apply(state, *then, next, &path);
     return path;

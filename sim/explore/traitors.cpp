@@ -148,4 +148,20 @@ void check_progress(const Scenario& scenario, DirectedWorld& world) {
     world.report(*missing);
 }
 
+bool saw_decision(const Scenario& scenario, DirectedWorld& world, const NodeGraph& nodes) {
+  if (world.engine() == nullptr) return false;
+  for (NodeId node(1); node <= NodeId(scenario.nodes); ++node) {
+    if (world.engine()->decisions().latest(node)) return true;
+  }
+  for (Id id = 0; id < nodes.step_count(); ++id) {
+    const Step& step = nodes.step(id);
+    std::vector<hosted::Payload> notices;
+    if (step.taken) step.machine->add_notices(*world.engine(), notices);
+    for (const hosted::Payload& notice : notices) {
+      if (notice.type != scenario.format->byzantine->proposal) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace lockstep::sim::explore

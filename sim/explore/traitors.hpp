@@ -1,7 +1,7 @@
 // Byzantine nodes in a search, and the invariants on what the honest nodes decide.
 #pragma once
 
-#include "sim/explore/start.hpp"
+#include "sim/explore/node_graph.hpp"
 
 namespace lockstep::sim::explore {
 
@@ -17,5 +17,9 @@ void corrupt_traitors(const Scenario& scenario, DirectedWorld& world);
                                                       DirectedWorld& world);
 // Checks progress at the end of a replay.
 void check_progress(const Scenario& scenario, DirectedWorld& world);
+
+// Whether a node has reported a decision, in the run so far or in a step that the search took.
+[[nodiscard]] bool saw_decision(const Scenario& scenario, DirectedWorld& world,
+                                const NodeGraph& nodes);
 
 }  // namespace lockstep::sim::explore

@@ -118,7 +118,8 @@ void Transitions::add_request_moves(const State& state, std::vector<Move>& moves
   for (const Id proposal : model_.proposals[state.used[State::proposals]]) {
     if (!receiver(state, proposal).machine) continue;
     const Step& step = step_of(state, proposal);
-    const bool rejected = step.after == step.before && step.sent.empty() && !step.failure;
+    const bool rejected =
+        step.after == step.before && step.sent.empty() && !step.failure && step.choices.empty();
     if (!rejected || judge(state, step) == Result::violated)
       moves.push_back({Move::Kind::propose, proposal});
   }
@@ -145,10 +146,13 @@ auto Transitions::apply(const State& from, const Move& move, State& to, std::vec
     -> Result {
   if (path != nullptr) path->push_back(move);
   if (move.kind == Move::Kind::lose) {
+    next_outcome_ = nullptr;
     charge(to = from, move);
     return Result::moved;
   }
-  const Step& step = step_of(from, move.input);
+  const Step& step = move.outcome != nullptr ? *move.outcome : step_of(from, move.input);
+  next_outcome_ = step.alternative;
+  if (path != nullptr) path->back().outcome = &step;
   if (const Result result = judge(from, step); result != Result::moved) return result;
   const bool stays =
       move.kind == Move::Kind::forge || move.kind == Move::Kind::duplicate ||
@@ -209,6 +213,7 @@ void Transitions::charge(State& state, const Move& move) const {
 auto Transitions::sync_at_once(State& state, Id input, std::vector<Move>* path) -> Result {
   for (int i = 0; i < max_immediate_syncs && !receiver(state, input).syncs.empty(); ++i) {
     const Step& step = step_of(state, receiver(state, input).syncs.back());
+    if (!step.choices.empty()) break;  // each of its outcomes is a move of its own
     if (path != nullptr) path->push_back({Move::Kind::local, step.input});
     if (const Result result = judge(state, step); result != Result::moved) return result;
     take(state, step);

@@ -18,7 +18,8 @@ struct Move {
   };
   Kind kind = Kind::local;
   Id input = 0;
-  std::uint32_t index = 0;  // in State::messages or Model::requests
+  std::uint32_t index = 0;        // in State::messages or Model::requests
+  const Step* outcome = nullptr;  // one of the step's alternatives; null for the first
 };
 
 // How often each bound prevented a move.
@@ -54,6 +55,8 @@ class Transitions {
   const std::vector<Move>& moves(const State& state);
   // Sets `to` only if the result is `moved`. Adds the move and its immediate syncs to `path`.
   Result apply(const State& from, const Move& move, State& to, std::vector<Move>* path = nullptr);
+  // After apply(): the outcome with which to apply the same move next, or null after the last.
+  [[nodiscard]] const Step* next_outcome() const { return next_outcome_; }
   // After the result `violated`.
   [[nodiscard]] const std::vector<Violation>& violations() const { return checked_->violations; }
 
@@ -93,6 +96,7 @@ class Transitions {
   Cache<Checked> checks_;
   std::vector<Move> moves_;
   const Checked* checked_ = nullptr;  // by the latest judge()
+  const Step* next_outcome_ = nullptr;
 };
 
 }  // namespace lockstep::sim::explore

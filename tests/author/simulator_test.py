@@ -41,7 +41,7 @@ class Simulator(Case):
         bounds = {"nodes": 2, "faults": [add("1 s", "n1", 42)], "explore": {"crashes": 1, "timers": 0}}
         self.assertIn("verdict: complete", self.lockstep("explore", self.write(bounds)))
         flawed = self.write({**bounds, "config": {"flaw": "answers_early"}})
-        found = json.loads(self.lockstep("explore", flawed, "--json", code=1))["violations"][0]
+        found = json.loads(self.lockstep("explore", flawed, "--json", code=1).splitlines()[0])["violations"][0]
         self.assertEqual(found["schedule"][1:], ["n1 crashed", "n1 restarted"])
         self.assertIn("durability: n1 has lost added{value=42}", self.lockstep("run", found["file"], code=1))
 

@@ -26,7 +26,8 @@ struct ExploreFlags {
 int search_exit_code(const explore::Report& report) {
   if (!report.violations.empty()) return exit_violated;
   if (!report.stopped.empty()) return NotesInterrupts::came() ? exit_interrupted : exit_undecided;
-  return report.unreached.empty() ? exit_pass : exit_violated;
+  if (!report.unreached.empty()) return exit_violated;
+  return report.undecided.empty() ? exit_pass : exit_undecided;
 }
 
 // The defaults of the key `explore` depend on the rest of the scenario.

@@ -118,23 +118,31 @@ void print_search_verdict(const Json& summary) {
   const bool complete = summary["verdict"] == "complete";
   if (summary["stopped"] != "")
     fmt::print("stopped: {}\n", text::one_line(summary["stopped"].get<std::string>()));
-  fmt::print(
-      "verdict: {}{}{}{}\n", summary["verdict"].get<std::string>(),
-      complete ? " within these bounds" : "",
-      complete && !summary["checked_in_part"].empty() ? ", with some rules checked in part" : "",
-      complete && !summary["unreached"].empty()
-          ? ", but the search never reached " + comma_list(summary["unreached"])
-          : "");
+  std::string verdict = summary["verdict"].get<std::string>();
+  if (complete) verdict += " within these bounds";
+  if (complete && !summary["checked_in_part"].empty())
+    verdict += ", with some rules checked in part";
+  auto remarks = summary["caveats"].get<std::vector<std::string>>();
+  if (summary["undecided"] != "") remarks.push_back(summary["undecided"].get<std::string>());
+  if ((complete || !remarks.empty()) && !summary["unreached"].empty())
+    remarks.insert(remarks.begin(), "the search never reached " + comma_list(summary["unreached"]));
+  const char* separator = complete ? ", but " : ", because ";
+  for (const std::string& remark : remarks) verdict += std::exchange(separator, ", and ") + remark;
+  fmt::print("verdict: {}\n", text::one_line(verdict));
 }
 
 }  // namespace
 
 Json summarise_search(const Scenario& scenario, const explore::Report& report,
                       const std::string& out) {
-  constexpr const char* verdicts[] = {"complete", "violation", "stopped"};
+  constexpr const char* verdicts[] = {"complete", "violation", "stopped", "undecided"};
+  constexpr const char* random_uses[] = {"none", "possible", "drawn"};
   Json summary{{"title", scenario.title},
                {"verdict", verdicts[static_cast<int>(report.verdict())]},
                {"stopped", report.stopped},
+               {"undecided", report.undecided},
+               {"caveats", report.caveats},
+               {"random_numbers", random_uses[static_cast<int>(report.random_use)]},
                {"states", report.counts.states},
                {"transitions", report.counts.transitions},
                {"generated", report.counts.transitions + 1},

@@ -1,0 +1,24 @@
+// A snapshot of this program's static variables, apart from those of the simulator and the standard
+// library. They are found in the ELF symbol table, so a stripped program has none. The snapshot
+// omits thread-local and very large variables, and the memory to which a variable points.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace lockstep::sim::explore {
+
+class StaticVariables {
+ public:
+  StaticVariables();
+
+  // The name of a variable that has changed since the snapshot, or an empty string. The
+  // initialisation of a function's static variable is not a change.
+  [[nodiscard]] std::string first_changed() const;
+
+ private:
+  std::vector<std::uint64_t> hashes_;  // 0 if the variable is not initialised yet
+};
+
+}  // namespace lockstep::sim::explore
