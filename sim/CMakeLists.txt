@@ -51,7 +51,7 @@ add_custom_command(
   OUTPUT ${python_sources}
   COMMAND ${CMAKE_COMMAND} -DLIBRARY=${python_library} -DEXAMPLE=${python_example} -DOUTPUT=${python_sources}
           -P ${CMAKE_CURRENT_SOURCE_DIR}/child/embed.cmake
-  DEPENDS ${python_library} ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/child/embed.cmake
+  DEPENDS ${python_library} child/lockstep_inspector.py ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/child/embed.cmake
   VERBATIM)
 target_sources(lockstep_sim_author PRIVATE ${python_sources})
 set_source_files_properties(${python_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
