@@ -135,8 +135,13 @@ class Soundness(Project):
         self.pings(decorator="at_end")
         self.assertIn("no step was possible", self.search(2, down=["n1", "n2", "n3"])["undecided"])
         self.assertIn("explore.check_end", self.search(2)["undecided"])
-        self.write("p.py", (self.folder / "p.py").read_text().replace("(Machine)", "(ByzantineMachine)"))
-        self.assertIn("no node emitted the notice 'decided'", self.search(2)["undecided"])
+
+    def test_a_byzantine_search_needs_a_decision(self):
+        for notice, code, verdict in (("Decided", 0, "complete"), ("Ping", 2, "undecided")):
+            self.pings(f"self.notify({notice}(1))", "@dataclass\nclass Decided: value: int\n"
+                       "class Machine(ByzantineMachine): byzantine = Byzantine(['value'], proposal='')",
+                       decorator="at_end")
+            self.assertEqual(self.search(code, nodes=2)["verdict"], verdict)
 
 
 if __name__ == "__main__":
