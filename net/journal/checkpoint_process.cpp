@@ -6,6 +6,7 @@
 
 #include <cerrno>
 #include <csignal>
+#include <utility>
 
 #include "net/driver/signals_blocked.hpp"
 #include "net/journal/journal_file.hpp"
@@ -13,7 +14,8 @@
 namespace lockstep::net {
 
 CheckpointProcess::CheckpointProcess(const std::filesystem::path& file, std::uint64_t max_bytes,
-                                     const SaveState& save) {
+                                     const SaveState& save)
+    : file_(file) {
   const SignalsBlocked blocked;  // the child must not run the node's handlers
   const pid_t parent = ::getpid();
   child_ = ::fork();
@@ -46,6 +48,18 @@ CheckpointProcess::Status CheckpointProcess::status() {
   return status_;
 }
 
+bool CheckpointProcess::kill_if_stuck(std::chrono::nanoseconds timeout) {
+  const auto current = std::chrono::steady_clock::now();
+  if (killed_ || current - measured_ < timeout || status() != Status::running) return false;
+  measured_ = current;
+  std::error_code missing;
+  const std::uintmax_t size = std::filesystem::file_size(file_, missing);
+  if (!missing && size > std::exchange(size_, size)) return false;
+  ::kill(child_, SIGKILL);
+  killed_ = true;
+  return true;
+}
+
 void CheckpointProcess::reap(int flags) {
   int ending = 0;
   const pid_t ended = ::waitpid(child_, &ending, flags);
@@ -53,6 +67,7 @@ void CheckpointProcess::reap(int flags) {
   const bool reported =
       ended > 0 && WIFEXITED(ending) && WEXITSTATUS(ending) < static_cast<int>(Status::running);
   status_ = reported ? static_cast<Status>(WEXITSTATUS(ending)) : Status::failed;
+  if (killed_) status_ = Status::timed_out;
 }
 
 }  // namespace lockstep::net

@@ -125,7 +125,9 @@ void JournalWriter::begin_segment() {
 }
 
 void JournalWriter::append(journal::Step& step) {
-  step.wall_ns = std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds(1);
+  step.wall_ns =
+      given_ns_ ? *given_ns_
+                : std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds(1);
   if (!file_) return;
   if (step.kind == journal::Kind::omitted || step.event.size() > largest_event()) {
     journal::append_record({journal::Kind::omitted, step.wall_ns, step.now, "", step.from,
@@ -207,8 +209,13 @@ void JournalWriter::begin_checkpoint() {
 
 void JournalWriter::collect_checkpoint() {
   using Status = CheckpointProcess::Status;
+  if (checkpoint_->kill_if_stuck(std::chrono::nanoseconds(options_.checkpoint_timeout.ns())))
+    warn_("a journal checkpoint made no progress for " + to_text(options_.checkpoint_timeout) +
+          " and was cancelled; if this happens again, check the disk of " +
+          options_.directory.string());
   const Status status = checkpoint_->status();
   if (status == Status::running) return;
+  if (status == Status::timed_out) return abandon_checkpoint();
   const auto segment = std::find_if(segments_.begin(), segments_.end(), [this](const Segment& one) {
     return one.number == checkpoint_segment_;
   });

@@ -23,6 +23,7 @@ struct JournalOptions {
   static constexpr std::uint64_t least_bytes = std::uint64_t{1} << 20;
   std::filesystem::path directory;
   std::uint64_t max_bytes = std::uint64_t{1} << 30;  // of all files, at all times
+  Duration checkpoint_timeout = seconds(60);         // without any progress
 };
 
 class JournalWriter {
@@ -36,6 +37,8 @@ class JournalWriter {
 
   // Sets the step's wall-clock time and buffers the step. Call it before the next step begins.
   void append(journal::Step& step);
+  // Gives the following steps this time instead of the wall clock's.
+  void set_time(std::int64_t wall_ns) { given_ns_ = wall_ns; }
   // Passes the buffer to the kernel, where it survives a crash of the process. append() does so
   // after at most 256 KiB or 100 ms.
   void flush();
@@ -73,6 +76,7 @@ class JournalWriter {
   std::uint64_t base_ = 0;           // the newest segment at which a replay can begin
   std::string buffer_;
   std::int64_t flushed_ns_ = 0;
+  std::optional<std::int64_t> given_ns_;
   bool warned_of_gap_ = false;
 
   std::optional<CheckpointProcess> checkpoint_;

@@ -1,6 +1,7 @@
 #include "net/journal/journal_writer.hpp"
 
 #include <doctest/doctest.h>
+#include <unistd.h>
 
 #include <cstdlib>
 #include <fstream>
@@ -98,6 +99,16 @@ TEST_CASE_FIXTURE(Recorder, "without checkpoints the start and the newest steps 
   CHECK(*segments.rbegin() > 50);
   CHECK(warnings.find("the state is too large") != std::string::npos);
   CHECK(warnings.find("the journal is full") != std::string::npos);
+}
+
+TEST_CASE_FIXTURE(Recorder, "a stuck checkpoint is cancelled with a warning, and tried again") {
+  writer.emplace(
+      JournalOptions{directory, limit, milliseconds(5)}, journal::Header{"ring", NodeId(1)},
+      [this](const std::string& text) { warnings += text + "\n"; }, [](const auto&) { ::pause(); });
+  record(60, 10'000);
+  CHECK(warnings.starts_with("a journal checkpoint made no progress for 5 ms"));
+  CHECK(warnings.find("\na journal checkpoint made no progress") != std::string::npos);
+  CHECK(numbers(".partial").empty());
 }
 
 TEST_CASE_FIXTURE(Recorder, "only the owner can read a journal") {
