@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 #include <fstream>
 #include <sstream>
 
@@ -31,6 +32,17 @@ std::string local_node_program() {
                     "docs/how-to/run_on_real_nodes.md describes",
                     path));
   return path;
+}
+
+// Quotes a path for the host's shell, which is left to expand a leading ~ or ~USER.
+std::string remote_path(const std::string& path) {
+  const std::string home = path.substr(0, path.find('/'));
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '_' || c == '-' || c == '.';
+  };
+  if (!home.starts_with('~') || !std::all_of(home.begin() + 1, home.end(), is_plain))
+    return shell_word(path);
+  return home == path ? home : home + "/" + shell_word(path.substr(home.size() + 1));
 }
 
 // Returns why the session failed, or an empty string. REQUIRES: !ssh.is_open().
@@ -63,7 +75,7 @@ Hosts::Hosts(const sim::Scenario& scenario, Placement placement,
     const auto& [host, process, directory] = sessions_[n % entries.size()];
     const auto program = host.program.empty() ? directory + "/" + node_program : host.program;
     site.host = host.destination;
-    site.command = over_ssh(host, "exec " + shell_word(program) + " --controlled");
+    site.command = over_ssh(host, "exec " + remote_path(program) + " --controlled");
     site.timeout = host.timeout;
     site.address = host.address;
     site.listen.host = host.listen.empty() ? host.address : host.listen;
@@ -101,7 +113,7 @@ std::string Hosts::archive_for(const HostEntry& host) const {
 Hosts::Session Hosts::open_session(const HostEntry& host) const {
   const std::string archive = archive_for(host);
   const std::string parent =
-      host.directory.empty() ? R"("${TMPDIR:-/tmp}")" : shell_word(host.directory);
+      host.directory.empty() ? R"("${TMPDIR:-/tmp}")" : remote_path(host.directory);
   const auto command = over_ssh(host, fmt::format(session_script, parent, archive.size()));
   Session session{
       host, std::make_unique<PipedProcess>(command, nodes_folder_ / "ssh.txt", host.timeout), {}};

@@ -29,6 +29,14 @@ std::string read_hosts_text(const std::string& path) {
   return std::move(converted.text);
 }
 
+// Converts the line ends CR and CR LF to LF.
+std::string with_line_feeds(std::string text) {
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '\r') text[i] = text[i + 1] == '\n' ? ' ' : '\n';
+  }
+  return text;
+}
+
 void read_host_setting(const std::string& word, HostEntry& host) {
   const std::size_t equals = word.find('=');
   if (equals == std::string::npos || equals + 1 == word.size())
@@ -67,7 +75,7 @@ std::vector<HostEntry> read_hosts_file(const std::string& path) {
   std::vector<HostEntry> hosts;
   text::Position position;
   try {
-    std::istringstream lines(read_hosts_text(path));
+    std::istringstream lines(with_line_feeds(read_hosts_text(path)));
     for (std::string line; std::getline(lines, line); ++position.line) {
       std::istringstream words(line.substr(0, line.find('#')));
       HostEntry host;
