@@ -56,6 +56,7 @@ class ControlledNode final : private StepObserver {
   }
   void obey(const real::ReadClock&) { report(real::ClockReading{real::host_clock()}); }
   void obey(const real::Exit& exit) {
+    report(real::Exiting{});
     if (exit.crash) std::raise(SIGKILL);
     io_.stop();
   }

@@ -85,9 +85,11 @@ bool GenericNode::is_connected() const {
   return std::all_of(peers.begin(), peers.end(), [](const auto& peer) { return peer.connected; });
 }
 
-// Always after the start, even if the estimate of this host's clock is slightly off.
+// Always after the start and never decreasing, even if the estimate of this host's clock is off.
 Instant GenericNode::now() const {
-  return std::max(start_->at + nanoseconds(1), Instant() + (real::host_clock() - start_->zero));
+  if (time_stopped_) return earliest_;
+  const Instant running = Instant() + (real::host_clock() - start_->zero);
+  return std::max(earliest_, std::min(running, start_->end.value_or(running)));
 }
 
 void GenericNode::apply(const real::Connect& connect) {
@@ -102,6 +104,7 @@ void GenericNode::apply(const real::Connect& connect) {
 void GenericNode::apply(const real::Start& start) {
   const real::Configure& settings = options_.settings;
   start_ = start;
+  earliest_ = start.at + nanoseconds(1);
   last_tag_ = start.seed / 4 * 2;  // even, and far from the tags of other processes
   if (options_.emulates) emulation_.emplace(scenario_, self_, start.seed).set_network(network_);
   if (!settings.journal.empty()) {
@@ -148,6 +151,17 @@ void GenericNode::apply(const real::ChangeClock& change) {
   schedule();
 }
 
+void GenericNode::apply(const real::StopTime&) {
+  if (start_) earliest_ = now();
+  time_stopped_ = true;
+}
+
+void GenericNode::apply(const real::ResumeTime& resume) {
+  start_.value().zero = resume.zero;
+  time_stopped_ = false;
+  schedule();
+}
+
 bool GenericNode::receive(NodeId from, std::string_view bytes) {
   Envelope envelope;
   if (!wire::decode_into(bytes, envelope)) return false;
@@ -177,7 +191,10 @@ std::optional<GenericNode::Work> GenericNode::next_work() const {
 }
 
 void GenericNode::schedule() {
-  if (const auto next = next_work()) alarm_.set({}, net::now() + (next->first - now()));
+  const auto next = next_work();
+  if (!next || time_stopped_) return;
+  const Instant current = now();
+  if (!start_->end || current < *start_->end) alarm_.set({}, net::now() + (next->first - current));
 }
 
 void GenericNode::work() {
@@ -317,6 +334,7 @@ void GenericNode::record(real::Step taken, NodeId from) {
       if (effect.kind == EffectKind::send)
         entry.sent.push_back({effect.to, taken.sent[entry.sent.size()].tag});
     }
+    if (start_->origin_ns) journal_->set_time(*start_->origin_ns + taken.at.since_start().ns());
     journal_->append(entry);
     if (period_steps_ == 0 && !busy_) journal_alarm_.set({}, net::now() + journal_period);
     if (++period_steps_ > most_quiet_steps) busy_ = true;

@@ -53,6 +53,8 @@ class GenericNode {
   void apply(const real::NetworkState& network);
   void apply(const real::NodeState& state);
   void apply(const real::ChangeClock& change);
+  void apply(const real::StopTime& stop);
+  void apply(const real::ResumeTime& resume);
   // Takes the steps that are due, without waiting for the event loop.
   void work();
 
@@ -105,6 +107,8 @@ class GenericNode {
   std::optional<Emulation> emulation_;
 
   std::optional<real::Start> start_;
+  Instant earliest_;  // a lower bound of now(), and its value while the time is stopped
+  bool time_stopped_ = false;
   real::NetworkState network_;
   real::NodeState state_;
   sim::NodeClock clock_;

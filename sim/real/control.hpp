@@ -56,7 +56,20 @@ struct Start {
   std::uint64_t seed = 0;
   Instant zero;  // the node's host_clock() at time 0 of the run
   Instant at;
-  LOCKSTEP_FIELDS(Start, seed, zero, at);
+  std::optional<Instant> end = {};  // the node's time does not advance beyond this
+  // The wall-clock time of instant 0. With it, the journal leaves out the periods of StopTime.
+  std::optional<std::int64_t> origin_ns = {};
+  LOCKSTEP_FIELDS(Start, seed, zero, at, end, origin_ns);
+};
+
+// Stops the time of the run on the node until ResumeTime. It may precede Start.
+struct StopTime {
+  LOCKSTEP_FIELDS(StopTime);
+};
+
+struct ResumeTime {
+  Instant zero;  // replaces Start::zero
+  LOCKSTEP_FIELDS(ResumeTime, zero);
 };
 
 struct Deliver {
@@ -110,7 +123,7 @@ struct Exit {
 };
 
 using Command = std::variant<Configure, Connect, ReadClock, Start, Deliver, NetworkState, NodeState,
-                             ChangeClock, Exit>;
+                             ChangeClock, Exit, StopTime, ResumeTime>;
 
 struct Listening {
   std::uint16_t port = 0;
@@ -149,7 +162,12 @@ struct Step {
   LOCKSTEP_FIELDS(Step, at, clock, event, cause, message, digest, sent, unsynced);
 };
 
-using Report = std::variant<Listening, Connected, ClockReading, Step>;
+// The reply to Exit. All of the node's steps have been reported.
+struct Exiting {
+  LOCKSTEP_FIELDS(Exiting);
+};
+
+using Report = std::variant<Listening, Connected, ClockReading, Step, Exiting>;
 
 struct BadFrame : std::runtime_error {
   using std::runtime_error::runtime_error;

@@ -4,6 +4,8 @@
 #include <poll.h>
 #include <sys/random.h>
 
+#include <algorithm>
+
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/real/keys.hpp"
@@ -12,13 +14,22 @@ namespace lockstep::real {
 namespace {
 
 // By default, sshd begins to refuse connections at 10 logins in progress.
-constexpr std::uint32_t concurrent_starts = 8;
+constexpr int concurrent_starts = 8;
 
 // The transport refuses nodes of another cluster, such as those of another run.
 std::string unique_cluster_name() {
   std::uint64_t number = 0;
   check(getrandom(&number, sizeof number, 0) == sizeof number, "the kernel has random numbers");
   return fmt::format("run-{:016x}", number);
+}
+
+// Recognises what loaders and shells print about a program that was built for another system.
+bool is_loader_error(const std::string& text) {
+  for (const char* part :
+       {"shared librar", "symbol", "not found", "cannot execute", "format error", "yntax error"}) {
+    if (text.find(part) != std::string::npos) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -37,11 +48,11 @@ NodeProcesses::NodeProcesses(const sim::Scenario& scenario, const Hosts& hosts)
                           .wiped = 0,
                           .journal = site.directory + "/journal",
                           .journal_setup = setup_for(scenario, NodeId(n + 1))};
-    if (n >= concurrent_starts) await_listening(n - concurrent_starts);
     respawn(n, false);
   }
+  if (const auto failed = await_logins())
+    throw RunFailed("cannot start the nodes: " + trouble(*failed));
   for (std::uint32_t n = 0; n < scenario.nodes; ++n) {
-    await_listening(n);
     members_.members.push_back({hosts.site_of(n).address, nodes_[n].settings.listen.port});
   }
   for (std::uint32_t n = 0; n < scenario.nodes; ++n) send(n, members_);
@@ -60,16 +71,59 @@ void NodeProcesses::respawn(std::uint32_t n, bool wipe) {
   const Site& site = hosts_.site_of(n);
   if (wipe) ++node.settings.wiped;
   node.settings.data = fmt::format("{}/data/{}", site.directory, node.settings.wiped);
+  // A login that is cut short could still start a process, which would take the port.
+  if (node.is_logging_in()) await(n, [&] { return node.listening; });
   node.process.reset();  // frees the port and the data directory
   node.steps.clear();
-  node.process = std::make_unique<PipedProcess>(site.command, site.log, site.timeout);
-  send(n, node.settings);
-  if (!members_.members.empty()) send(n, members_);
+  node.listening = node.connected = node.exiting = node.silent = false;
 }
 
-void NodeProcesses::await_listening(std::uint32_t n) {
-  if (!await(n, [&] { return nodes_[n].listening; }))
-    throw RunFailed("cannot start the nodes: " + trouble(n));
+void NodeProcesses::start_queued() {
+  auto logins = std::count_if(nodes_.begin(), nodes_.end(), std::mem_fn(&Node::is_logging_in));
+  for (std::uint32_t n = 0; n < nodes_.size() && logins < concurrent_starts; ++n) {
+    if (nodes_[n].process) continue;
+    const Site& site = hosts_.site_of(n);
+    nodes_[n].process = std::make_unique<PipedProcess>(site.command, site.log, site.timeout);
+    ++logins;
+    send(n, nodes_[n].settings);
+    if (!members_.members.empty()) send(n, members_);
+  }
+}
+
+std::optional<std::uint32_t> NodeProcesses::await_logins() {
+  while (true) {
+    start_queued();
+    const auto node = std::find_if(nodes_.begin(), nodes_.end(), std::mem_fn(&Node::is_logging_in));
+    if (node == nodes_.end()) return std::nullopt;
+    const auto n = static_cast<std::uint32_t>(node - nodes_.begin());
+    if (!await(n, [&] { return node->listening; })) return n;
+  }
+}
+
+bool NodeProcesses::await_connected(std::uint32_t n) {
+  return await(n, [&] {
+    for (std::uint32_t other = 0; other < nodes_.size(); ++other) {
+      if (has_ended(other)) return true;
+    }
+    return nodes_[n].connected;
+  });
+}
+
+// A node takes the steps that are due before it obeys a command, and its reports keep their order.
+std::optional<std::uint32_t> NodeProcesses::synchronize() {
+  for (std::uint32_t n = 0; n < nodes_.size(); ++n) {
+    nodes_[n].clock_reading.reset();
+    send(n, ReadClock{});
+  }
+  for (std::uint32_t n = 0; n < nodes_.size(); ++n) {
+    const Node& node = nodes_[n];
+    if (node.listening && !await(n, [&] { return node.clock_reading || has_ended(n); })) return n;
+  }
+  return std::nullopt;
+}
+
+bool NodeProcesses::await_exit(std::uint32_t n) {
+  return !nodes_[n].process || (await(n, [&] { return has_ended(n); }) && nodes_[n].exiting);
 }
 
 // Cristian's algorithm: each round trip bounds the offset from both sides.
@@ -90,6 +144,7 @@ void NodeProcesses::measure_clock(std::uint32_t n) {
 }
 
 void NodeProcesses::send(std::uint32_t n, const Command& command) {
+  if (!nodes_[n].process) return;
   std::string frame;
   append_frame(command, frame);
   nodes_[n].process->write(frame);
@@ -98,7 +153,8 @@ void NodeProcesses::send(std::uint32_t n, const Command& command) {
 void NodeProcesses::receive(Duration timeout) {
   std::vector<pollfd> outputs;
   for (std::uint32_t n = 0; n < nodes_.size(); ++n)
-    outputs.push_back({has_ended(n) ? -1 : nodes_[n].process->descriptor(), POLLIN, 0});
+    outputs.push_back(
+        {!nodes_[n].process || has_ended(n) ? -1 : nodes_[n].process->descriptor(), POLLIN, 0});
   const std::int64_t ns = std::max(timeout, Duration()).ns();
   const timespec limit{ns / seconds(1).ns(), ns % seconds(1).ns()};
   if (ppoll(outputs.data(), outputs.size(), &limit, nullptr) <= 0) return;
@@ -115,6 +171,7 @@ void NodeProcesses::read_reports(std::uint32_t n) {
                               node.listening = true;
                               node.settings.listen.port = listening.port;
                             },
+                            [&](Exiting&) { node.exiting = true; },
                             [&](Connected&) { node.connected = true; },
                             [&](ClockReading& reading) { node.clock_reading = reading.host_time; },
                             [&](Step& step) { node.steps.push_back(std::move(step)); }},
@@ -129,14 +186,15 @@ void NodeProcesses::read_reports(std::uint32_t n) {
 bool NodeProcesses::await(std::uint32_t n, const std::function<bool()>& done) {
   const Instant deadline = host_clock() + hosts_.site_of(n).timeout;
   while (!done()) {
-    if (has_ended(n) || host_clock() >= deadline) return false;
+    if (host_clock() >= deadline) nodes_[n].silent = true;
+    if (has_ended(n) || nodes_[n].silent) return false;
     receive(deadline - host_clock());
   }
   return true;
 }
 
 bool NodeProcesses::has_ended(std::uint32_t n) const {
-  return !nodes_[n].process || !nodes_[n].process->is_open();
+  return nodes_[n].process && !nodes_[n].process->is_open();
 }
 
 std::string NodeProcesses::trouble(std::uint32_t n) {
@@ -147,8 +205,12 @@ std::string NodeProcesses::trouble(std::uint32_t n) {
                        name_of(n), to_text(site.timeout),
                        site.host.empty() ? "" : ", or raise timeout= on the host's line");
   const End end = process.wait();
-  return fmt::format("{} exited unexpectedly with {}{}", name_of(n), end.text(),
-                     process.last_words());
+  std::string reason = process.last_words();
+  if (!site.host.empty() && !nodes_[n].listening && is_loader_error(reason))
+    reason += fmt::format(
+        "; install or build {} on that host, and name it with program= on the host's line",
+        node_program);
+  return fmt::format("{} exited unexpectedly with {}{}", name_of(n), end.text(), reason);
 }
 
 std::string NodeProcesses::name_of(std::uint32_t n) const {

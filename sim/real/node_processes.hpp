@@ -1,7 +1,7 @@
 // The node processes of a run, and the steps that they have reported. Nodes are counted from 0.
 //
-// A node that is down has a fresh process too, which waits for its Start command. A restart thus
-// happens when the scenario says, however long a login or the loading of a program takes.
+// A node that is down has a fresh process too, which waits for its Start command. The login and the
+// loading of the program thus overlap with the time for which the node is down.
 #pragma once
 
 #include <deque>
@@ -19,8 +19,19 @@ class NodeProcesses {
   // Returns when all nodes are connected to one another. Throws RunFailed.
   NodeProcesses(const sim::Scenario& scenario, const Hosts& hosts);
 
-  // Replaces the node's process by a fresh one.
+  // Ends the node's process and queues the start of a fresh one.
   void respawn(std::uint32_t node, bool wipe);
+  // Starts queued processes, as far as the limit on simultaneous logins allows.
+  void start_queued();
+  // Waits until every node has a process that listens. Returns a node for which that failed.
+  [[nodiscard]] std::optional<std::uint32_t> await_logins();
+  // Waits until the node has reached all the others, or one of them has ended.
+  bool await_connected(std::uint32_t node);
+  // Receives every step that was due before this call. Returns a node that stays silent.
+  [[nodiscard]] std::optional<std::uint32_t> synchronize();
+  // Waits for the node to end. Returns whether it ended because of an Exit command.
+  bool await_exit(std::uint32_t node);
+  // Does nothing while the node's process is queued.
   void send(std::uint32_t node, const Command& command);
   // Reads what the nodes have reported, and waits up to `timeout` if there is nothing.
   void receive(Duration timeout);
@@ -37,15 +48,17 @@ class NodeProcesses {
  private:
   struct Node {
     Configure settings;
-    std::unique_ptr<PipedProcess> process;
-    bool listening = false, connected = false;
+    std::unique_ptr<PipedProcess> process;  // null: queued
+    bool listening = false, connected = false, exiting = false;
+    bool silent = false;  // a wait has timed out
     std::optional<Instant> clock_reading;
     Duration offset;
     std::deque<Step> steps;
+
+    [[nodiscard]] bool is_logging_in() const { return process && !listening; }
   };
 
   void read_reports(std::uint32_t node);
-  void await_listening(std::uint32_t node);
   void measure_clock(std::uint32_t node);
   [[nodiscard]] std::string name_of(std::uint32_t node) const;
 

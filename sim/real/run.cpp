@@ -1,5 +1,7 @@
 #include "sim/real/run.hpp"
 
+#include <fmt/format.h>
+
 #include "sim/protocols/registry.hpp"
 #include "sim/real/keys.hpp"
 #include "sim/real/limits.hpp"
@@ -25,6 +27,11 @@ Result run(const sim::Scenario& scenario, const Placement& placement,
     options.digest = false;
     options.real = &runner;
     result.outcome = sim::runner_of(scenario.protocol)(adapted, runner, options);
+    if (runner.time_stopped() >= seconds(1))
+      result.differences.push_back(
+          fmt::format("time: the run stood still for {:.1f} s while nodes started or ended, or "
+                      "checks caught up",
+                      runner.time_stopped().seconds()));
   }
   result.outcome.digest = 0;
   for (std::string& problem : hosts.collect(result.outcome.verdict != sim::RunVerdict::pass))

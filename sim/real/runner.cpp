@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
+#include <utility>
 
 #include "core/journal/describe.hpp"
 #include "sim/real/limits.hpp"
@@ -28,20 +30,44 @@ void Runner::start_flow(Instant now, std::uint32_t from, std::uint32_t to, std::
 
 void Runner::run(sim::Stepper& stepper) {
   stepper_ = &stepper;
-  world_->at(Instant() + scenario_.duration, [] {});  // the run lasts until then
-  zero_ = host_clock();
+  world_->at(end(), [] {});  // the run lasts until then
+  origin_ns_ = std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds(1);
+  stopped_since_ = zero_ = host_clock();
   start_together();
+  catch_up(Instant());
   while (!stepper.finished()) {
+    processes_.start_queued();
+    resume_time();
     if (!next_to_step()) processes_.receive(stepper.agenda().next().at - real_now());
     // Read the clock first, so that all steps up to the horizon are among those received.
     const Instant horizon = real_now();
     processes_.receive(Duration());
+    const auto silent = horizon >= end() ? processes_.synchronize() : std::nullopt;
     catch_up(horizon);
+    if (silent) report_trouble(*silent);
     for (std::uint32_t n = 0; n < nodes_.size(); ++n) {
       if (processes_.has_ended(n) && processes_.steps(n).empty()) report_trouble(n);
     }
   }
   stop_nodes();
+}
+
+void Runner::stop_time() {
+  if (stopped_since_) return;
+  stopped_since_ = host_clock();
+  for (std::uint32_t n = 0; n < nodes_.size(); ++n) {
+    if (nodes_[n].seed) processes_.send(n, StopTime{});
+  }
+}
+
+void Runner::resume_time() {
+  if (!stopped_since_) return;
+  const Duration length = host_clock() - *std::exchange(stopped_since_, std::nullopt);
+  zero_ = zero_ + length;
+  time_stopped_ = time_stopped_ + length;
+  for (std::uint32_t n = 0; n < nodes_.size(); ++n) {
+    if (nodes_[n].seed) processes_.send(n, ResumeTime{zero_ + processes_.clock_offset(n)});
+  }
 }
 
 // The World starts one node after the other, which would put a round trip between their starts.
@@ -54,11 +80,14 @@ void Runner::start_together() {
 }
 
 void Runner::catch_up(Instant horizon) {
+  constexpr Duration greatest_lag = milliseconds(50);
   while (!stepper_->finished()) {
     const Instant planned = stepper_->agenda().next().at;
     const auto n = next_to_step();
     const Instant stepped = n ? std::max(processes_.steps(*n).front().at, world_->now()) : planned;
     if (std::min(stepped, planned) > horizon) return;
+    // Otherwise slow checks would delay the clients and the faults, but not the nodes' timers.
+    if (real_now() - horizon > greatest_lag) stop_time();
     if (stepped < planned) world_->at(stepped, [this, n] { repeat_step(*n); });
     stepper_->perform();
   }
@@ -81,6 +110,7 @@ void Runner::take_step(std::uint32_t n) {
   step_ = std::move(processes_.steps(n).front());
   processes_.steps(n).pop_front();
   next_fate_ = 0;
+  if (!step_.event.empty() && !step_.digest) failed_ = true;  // the state machine threw
   nodes_[n].unsynced = step_.unsynced;
 }
 
@@ -95,10 +125,9 @@ void Runner::repeat_step(std::uint32_t n) {
 bool Runner::confirm(std::uint64_t digest) {
   const std::uint64_t no_effects = journal::digest_of(std::vector<Nothing>());
   if (digest == step_.digest.value_or(no_effects)) return true;
-  world_->abort(stepping_,
-                fmt::format("a step of n{} had other effects when it was repeated; either the "
-                            "state machine is not deterministic, or {} must be built again",
-                            stepping_ + 1, node_program));
+  fail(stepping_, fmt::format("a step of n{} had other effects when it was repeated; either the "
+                              "state machine is not deterministic, or {} must be built again",
+                              stepping_ + 1, node_program));
   return false;
 }
 
@@ -141,11 +170,20 @@ void Runner::send_start(std::uint32_t n, std::uint64_t seed) {
   processes_.send(n, network_of(n));
   processes_.send(n, nodes_[n].state);
   for (const ChangeClock& change : nodes_[n].clock_changes) processes_.send(n, change);
-  processes_.send(n, Start{seed, zero_ + processes_.clock_offset(n), world_->now()});
+  processes_.send(n, StopTime{});
+  processes_.send(
+      n, Start{seed, zero_ + processes_.clock_offset(n), world_->now(), end(), origin_ns_});
 }
 
 std::optional<std::string> Runner::start(std::uint32_t n, std::uint64_t seed) {
-  if (!nodes_[n].seed) send_start(n, seed);
+  stop_time();
+  if (!nodes_[n].seed) {
+    if (const auto failed = processes_.await_logins(); failed || !processes_.await_connected(n)) {
+      report_trouble(failed.value_or(n));
+      return std::nullopt;
+    }
+    send_start(n, seed);
+  }
   check(nodes_[n].seed == seed, "start_together() derives seeds as the World does");
   if (!processes_.await(n, [&] { return !processes_.steps(n).empty(); })) {
     report_trouble(n);
@@ -157,8 +195,9 @@ std::optional<std::string> Runner::start(std::uint32_t n, std::uint64_t seed) {
 }
 
 bool Runner::crash(std::uint32_t n) {
+  stop_time();
   processes_.send(n, Exit{.crash = true});
-  if (!processes_.await(n, [&] { return processes_.has_ended(n); })) report_trouble(n);
+  const bool obeyed = processes_.await_exit(n);
   // The node's last steps may depend on steps of other nodes that are still on their way here.
   while (!world_->stopped() && !processes_.steps(n).empty()) {
     if (const auto next = next_to_step()) {
@@ -170,6 +209,7 @@ bool Runner::crash(std::uint32_t n) {
     }
     processes_.receive(milliseconds(100));
   }
+  if (!obeyed) report_trouble(n);
   Node& node = nodes_[n];
   node.seed.reset();
   node.up = node.state.paused = false;
@@ -178,6 +218,11 @@ bool Runner::crash(std::uint32_t n) {
   }
   processes_.respawn(n, false);
   return node.unsynced;
+}
+
+void Runner::wipe(std::uint32_t n) {
+  stop_time();
+  processes_.respawn(n, true);
 }
 
 void Runner::deliver(std::uint32_t n, std::string event, std::uint64_t message) {
@@ -245,13 +290,31 @@ void Runner::refuse(const char* what) const {
 }
 
 void Runner::report_trouble(std::uint32_t n) {
-  if (!world_->stopped()) world_->abort(n, processes_.trouble(n));
+  if (can_check()) fail(n, processes_.trouble(n));
 }
 
+void Runner::fail(std::uint32_t n, std::string reason) {
+  failed_ = true;
+  world_->abort(n, std::move(reason));
+}
+
+// The World stops after a failure, but also when the leader has been stable for long enough.
+bool Runner::can_check() const {
+  return !world_->stopped() || (scenario_.until.leader_stable_for && !failed_);
+}
+
+// Also checks the steps that are reported only now, so that no journal has an unchecked step.
 void Runner::stop_nodes() {
   for (std::uint32_t n = 0; n < nodes_.size(); ++n) processes_.send(n, Exit{});
-  for (std::uint32_t n = 0; n < nodes_.size(); ++n) {
-    if (!processes_.await(n, [&] { return processes_.has_ended(n); })) return report_trouble(n);
+  std::uint32_t exited = 0;
+  while (exited < nodes_.size() && processes_.await_exit(exited)) ++exited;
+  for (auto n = next_to_step(); n && can_check(); n = next_to_step()) repeat_step(*n);
+  if (exited < nodes_.size()) report_trouble(exited);
+  for (std::uint32_t n = 0; n < nodes_.size() && can_check(); ++n) {
+    if (!processes_.steps(n).empty())
+      fail(n, fmt::format("the last steps of n{} cannot be checked, because no node reported their "
+                          "cause; look at the nodes' logs",
+                          n + 1));
   }
 }
 

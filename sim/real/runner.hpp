@@ -3,6 +3,9 @@
 // The World gets the nodes' steps in the order of their timestamps, except that the receipt of a
 // message always follows its sending. The checks thus see a causally consistent run even if the
 // hosts' clocks differ.
+//
+// The World cannot run the clients while it waits for a node to start or to end. The time of the
+// run therefore stands still during such a wait, here and on all nodes.
 #pragma once
 
 #include <map>
@@ -33,13 +36,16 @@ class Runner final : public sim::Fabric, public sim::RealNodes {
   bool confirm(std::uint64_t digest) override;
   std::span<const sim::TracedSend> sent(std::uint32_t to, std::string_view name,
                                         std::uint64_t& last_message) override;
-  void wipe(std::uint32_t node) override { processes_.respawn(node, true); }
+  void wipe(std::uint32_t node) override;
   void set_paused(std::uint32_t node, bool paused) override;
   void slow_disk(std::uint32_t node, std::optional<Duration> latency) override;
   void stall_disk(std::uint32_t node, bool stalls) override;
   void change_clock(std::uint32_t node, Duration jump, std::optional<std::int32_t> ppm) override;
   void network_changed(bool calm) override;
   void refuse(const char* what) const override;
+
+  // The real time for which the time of the run has stood still.
+  [[nodiscard]] Duration time_stopped() const { return time_stopped_; }
 
  private:
   struct Node {
@@ -57,6 +63,9 @@ class Runner final : public sim::Fabric, public sim::RealNodes {
   };
 
   [[nodiscard]] Instant real_now() const { return Instant() + (host_clock() - zero_); }
+  [[nodiscard]] Instant end() const { return Instant() + scenario_.duration; }
+  void stop_time();
+  void resume_time();
   void start_together();
   void send_start(std::uint32_t node, std::uint64_t seed);
   void catch_up(Instant horizon);
@@ -66,6 +75,8 @@ class Runner final : public sim::Fabric, public sim::RealNodes {
   void drop_if_down(std::uint64_t tag);
   [[nodiscard]] NetworkState network_of(std::uint32_t node) const;
   void report_trouble(std::uint32_t node);
+  void fail(std::uint32_t node, std::string reason);
+  [[nodiscard]] bool can_check() const;
   void stop_nodes();
 
   const sim::Scenario& scenario_;
@@ -74,6 +85,10 @@ class Runner final : public sim::Fabric, public sim::RealNodes {
   sim::StepChecker* world_ = nullptr;
   sim::Stepper* stepper_ = nullptr;
   Instant zero_;
+  std::int64_t origin_ns_ = 0;            // as in Start
+  std::optional<Instant> stopped_since_;  // by host_clock()
+  Duration time_stopped_;
+  bool failed_ = false;  // a node has ended, or its copy in the World is unusable
   std::vector<Node> nodes_;
   std::map<std::uint64_t, InFlight> in_flight_;  // by tag
   bool calm_ = false;

@@ -7,6 +7,7 @@ lockstep_test(author default BUILDS protocol-lockstep RUN simulator_test.py ${CM
 lockstep_test(author.mistakes default BUILDS ${both} RUN mistakes_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.byzantine default BUILDS protocol-lockstep RUN byzantine_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.nodes default BUILDS ${both} RUN nodes_test.py ${CMAKE_CURRENT_BINARY_DIR})
+lockstep_test(author.logins default BUILDS ${both} RUN logins_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.hosts default BUILDS ${both} PACKAGES hosts RUN hosts_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.built_in full ALONE BUILDS lockstep lockstep-serve PACKAGES hosts RUN built_in_test.py ${CMAKE_BINARY_DIR})
 lockstep_test(author.signatures default BUILDS lockstep lockstep-serve lockstepctl RUN signatures_test.py ${CMAKE_BINARY_DIR})
