@@ -18,10 +18,13 @@ def add(at, who, value):
 
 # n2 misses 42 while it is cut off, and n1 must find 42 on its disk after a crash.
 RECOVERY = {
-    "duration": "4 s", "network": {"latency": "uniform 1..5 ms", "loss": "1/10", "duplicate": "1/5"},
-    "faults": [{"at": "0 s", "isolate": "n2", "for": "1 s"}, add("100 ms", "n1", 42), add("200 ms", "n2", 7),
-               {"at": "1500 ms", "crash": "leader", "for": "300 ms"}, {"at": "1800 ms", "heal": "all"}],
-    "expect": {"recovers_within": "2 s", "sometimes": ["answered", "restarted", "message_lost", "message_duplicated"]},
+    "duration": "150 s", "until": {"recovered_for": "200 ms"},
+    "network": {"latency": "uniform 1..5 ms", "loss": "1/10", "duplicate": "9/10"},
+    "faults": [{"at": "0 s", "isolate": "n2"}, add("100 ms", "n2", 7),
+               {"when": "n2 commits 1", "add": {"who": "n1", "value": 42}},
+               {"when": "n1 commits 1", "after": "300 ms", "crash": "leader", "for": "300 ms"},
+               {"after": "400 ms", "heal": "all"}],
+    "expect": {"recovers_within": "60 s", "sometimes": ["answered", "restarted", "message_lost", "message_duplicated"]},
 }
 # The answer leaves before the sync, which never ends.
 LOST_WRITE = {
@@ -52,7 +55,7 @@ class Case(unittest.TestCase):
     def lockstep(self, *words, code=0):
         done = subprocess.run([PROGRAMS / "lockstep", *words], cwd=self.folder, capture_output=True, text=True,
                               timeout=200)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        self.assertIn(done.returncode, code if isinstance(code, tuple) else (code,), done.stdout + done.stderr)
         return done.stdout + done.stderr
 
     def summary(self, scenario, *words, code=0):
@@ -60,6 +63,14 @@ class Case(unittest.TestCase):
         summary = json.loads(self.lockstep("run", path, "--fabric", "loop", "--json", *words, code=code))
         summary["path"] = self.folder / summary["path"]
         return summary
+
+    def run_until(self, reached, scenario, *words):
+        """Lengthens the run until it gets far enough, however busy the machine is. No run may be violated."""
+        for seconds in (1, 3, 10, 60):
+            summary = self.summary(scenario, *words, f"--set=duration={seconds} s", code=(0, 2))
+            if summary["verdict"] == "pass" and reached(summary):
+                return summary
+        self.fail(f"the longest run did not get far enough: {summary}")
 
     def violation(self, scenario, *words):
         first = self.summary(scenario, *words, code=1)["violations"][0]

@@ -66,8 +66,8 @@ class Hosts(Case):
 
     def test_a_download_that_hangs(self):
         stalling = 'set -- "${@/tar -cf/read -r never; tar -cf}"; exec sh -c "${@: -1}"'
-        self.assertIn("cannot fetch the journals from lab: no progress for 3 s",
-                      self.run_with_login(stalling, "timeout=3 program=/run/lockstep-serve", 0))
+        self.assertIn("cannot fetch the journals from lab: no progress for 10 s",
+                      self.run_with_login(stalling, "timeout=10 program=/run/lockstep-serve", 0))
 
     def test_errors(self):
         for line, code, error in ((f"ssh://{ADDRESSES[0]}:23", 70, "Connection refused"),

@@ -63,12 +63,14 @@ struct Ledger {
   Instant clock = {};
   RecordSeq written = {};
   std::map<RecordSeq, Answer<Added>> waiting = {};
-  LOCKSTEP_FIELDS(Ledger, role, values, recovered, clock);
+  std::uint64_t commit = 0;  // the number of values when no request last waited for the disk
+  LOCKSTEP_FIELDS(Ledger, role, values, recovered, clock, commit);
 
   void step(Instant now, const Event<Alphabet>& event, Out& out) {
     clock = now;
     const std::size_t before = values.size();
     std::visit([&](const auto& one) { this->on(one, out); }, event);
+    if (waiting.empty()) commit = values.size();
     if (values.size() != before) out.push_back(Notify<Holds>{{values}});
   }
 

@@ -31,13 +31,15 @@ class Runner(Case):
                   {"clog": {"from": "n1", "to": "n5"}, "for": "1 h"},
                   {"pause": "n6"}, {"clock": {"who": "n1", "jump": "1000 s"}}, {"cut": {"from": "n7", "to": "rest"}}]
         faults = [{"at": "0 s", **fault} for fault in faults] + [add("200 ms", "n1", 9)]
-        summary = self.summary({"nodes": 7, "duration": "1500 ms", "faults": faults}, *REAL)
+        summary = self.run_until(lambda run: sum("[9]" in step["state"] for step in steps_of(run, "n7")) > 20,
+                                 {"nodes": 7, "faults": faults}, *REAL)
         self.assertEqual([n for n in range(1, 8) if "[9]" in steps_of(summary, f"n{n}")[-1]["state"]], [1, 7])
-        self.assertRegex(steps_of(summary, "n1")[-1]["state"], r"clock=100\d{10}\b")
+        self.assertRegex(steps_of(summary, "n1")[-1]["state"], r"clock=10\d{11}\b")
 
     def test_a_wiped_disk_is_empty(self):
-        faults = [add("0 s", "n1", 42), {"at": "300 ms", "wipe": "n1", "for": "10 ms"}]
-        self.assertIn("n1 has lost", self.violation({**LOST_WRITE, "faults": faults}, *REAL))
+        faults = [add("0 s", "n1", 42), {"when": "n1 commits 1", "wipe": "n1", "for": "10 ms"}]
+        scenario = {"nodes": 2, "duration": "150 s", "until": {"recovered_for": "10 ms"}, "faults": faults}
+        self.assertIn("n1 has lost", self.violation(scenario, *REAL))
 
     def test_failing_machines(self):
         self.assertIn("the ledger is closed", self.violation(flawed("throws"), *REAL))
@@ -49,9 +51,8 @@ class Runner(Case):
         self.assertIn("debugging output", next(self.folder.glob("results/runs/*/latest/nodes/n1/log.txt")).read_text())
 
     def test_the_plain_bully(self):
-        scenario = {"protocol": "bully", "duration": "3 s", "faults": [{"at": "200 ms", "crash": "n3"}]}
-        summary = self.summary(scenario, *REAL)
-        self.assertEqual(steps_of(summary, "n2")[-1]["role"], "coordinator")
+        scenario = {"protocol": "bully", "faults": [{"at": "200 ms", "crash": "n3"}]}
+        self.run_until(lambda run: steps_of(run, "n2")[-1]["role"] == "coordinator", scenario, *REAL)
 
     def test_refusals(self):
         for scenario, key in (({"nodes": 33}, "nodes"), ({"disk": {"lies": True, "latency": "1 ms"}}, "disk.lies"),

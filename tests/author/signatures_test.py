@@ -12,9 +12,10 @@ PBFT = ROOT / "scenarios/pbft/normal_case.json"
 
 class Runner(Case):
     def check_run(self, protocol: str, *overrides: str) -> None:
-        settings = [f"--set={setting}" for setting in ("duration=2 s", "expect={}", *overrides)]
-        path = self.summary(ROOT / f"scenarios/{protocol}/normal_case.json", "--on", "processes", *settings)["path"]
-        self.assertRegex((path / "trace.ndjson").read_text(), "notify (decided|delivered)")
+        settings = [f"--set={setting}" for setting in ("expect={}", *overrides)]
+        path = self.run_until(
+            lambda run: re.search("notify (decided|delivered)", (run["path"] / "trace.ndjson").read_text()),
+            ROOT / f"scenarios/{protocol}/normal_case.json", "--on", "processes", *settings)["path"]
         files = [file for file in path.rglob("*") if file.is_file()]
         for number in range(1, 5):
             journal = next(path.glob(f"nodes/n{number}/journal/*.journal"))
@@ -30,7 +31,7 @@ class Runner(Case):
         self.check_run("hotstuff", "config.block_interval=100 ms", "config.round_timeout=1 s")
 
     def test_bracha(self) -> None:
-        self.check_run("bracha")
+        self.check_run("bracha", "calm={}")
 
 
 class ByHand(Case):
