@@ -90,13 +90,11 @@ void Supervisor::watch_computation(Thread& thread, Duration used) {
     throw Stuck{
         "computed for " + to_text(cpu_limit_) +
         " without waiting; unless that is an endless loop, raise --cpu-limit or use --real-time"};
-  const bool is_alone = std::none_of(threads_.begin(), threads_.end(), [&](const Thread& other) {
-    return other.process_id == thread.process_id && &other != &thread;
-  });
-  if (is_alone || thread.polling >= pause_at) return;
+  if (!has_siblings(thread) || thread.polling >= pause_at) return;
   if (used < (thread.preempted ? Host::tick / 2 : first_preemption)) return;
   spun_ = spun_ + used;
   step_.repeatable = false;
+  preemption_ = {};  // the thread may be spinning on a lock whose holder was preempted
   thread.preempted = true;
   thread.polling = pause_at;
   thread.pause = Host::tick / 4;
@@ -118,6 +116,7 @@ void Supervisor::on_clone(Thread& thread, bool is_vfork) {
                         : add_thread(id, thread.process_id, thread.parent_id));
   if (threads_.size() > most_threads)
     throw Stuck{"has more than " + std::to_string(most_threads) + " threads and processes"};
+  if (!is_process) step_.started_thread = true;
   if (is_process) thread.forked = id;
   if (is_vfork) suspend(thread, Wait::vfork, std::nullopt);
 }

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/ratio.hpp"
 #include "core/base/time.hpp"
 
 namespace lockstep::sim::supervisor {
@@ -21,6 +22,7 @@ struct Command {
   std::vector<std::string> arguments;  // the first one is the program's path
   std::string directory;               // the working directory
   Duration cpu_limit = seconds(5);     // computing this long without waiting is an endless loop
+  Ratio preemption = {};  // in virtual time: how often a system call holds its thread back
 };
 
 // What the program would otherwise get from the host.
@@ -34,9 +36,11 @@ struct Step {
   std::string output, errors;   // what the program wrote to stdout and stderr
   std::optional<Instant> wake;  // when the next step is due if there is no input before
   State state = State::running;
-  std::string reason;         // unless running: a predicate, such as "exited with code 3"
-  bool may_be_stuck = false;  // the program is busy and has not looked at its input
-  bool repeatable = true;     // false if the step depended on the speed of the host
+  std::string reason;             // unless running: a predicate, such as "exited with code 3"
+  bool may_be_stuck = false;      // the program is busy and has not looked at its input
+  bool repeatable = true;         // false if the step depended on the speed of the host
+  bool started_thread = false;    // known only in virtual time
+  std::uint64_t preemptions = 0;  // at seeded points
 };
 
 // The destructor kills the program and every process that the program started.

@@ -28,7 +28,7 @@ Step Supervisor::step(Instant now, std::string_view input) {
   for (Thread& thread : threads_) {
     if (thread.wait == Wait::pause) {
       if (!input.empty()) thread.wait = Wait::none;
-    } else if (thread.wait != Wait::none) {
+    } else if (thread.wait != Wait::none && thread.wait != Wait::preempted) {
       thread.polling = 0;
       thread.pause = Duration();
     }
@@ -142,12 +142,18 @@ void Supervisor::handle_call(Thread& thread) {
     thread.polling += cost_of_call;
   }
   thread.call = call;
+  const Preemption preemption = choose_preemption(thread);
+  if (preemption == Preemption::before_call) {
+    thread.set(call.repeating());
+    return preempt(thread);
+  }
   try {
     handlers().at(call.call())(*this, thread);
   } catch (const BadAddress&) {
     thread.answer(-EFAULT);
   }
   thread.retrying = false;
+  if (preemption == Preemption::after_call && thread.wait == Wait::none) preempt(thread);
 }
 
 void Supervisor::suspend(Thread& thread, Wait wait, std::optional<Instant> deadline) {

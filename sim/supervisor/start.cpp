@@ -60,6 +60,8 @@ void submit_to_supervision(Pipe& traced) {
 Supervisor::Supervisor(const Command& command, const VirtualHost& host)
     : entropy_(mix_seed(host.seed, 1)),
       schedule_(mix_seed(host.seed, 2)),
+      preemption_random_(mix_seed(host.seed, 3)),
+      preemption_(command.preemption),
       epoch_(host.epoch),
       cpu_limit_(command.cpu_limit),
       first_virtual_id_(static_cast<pid_t>(entropy_.between(least_virtual_id, greatest_first_id))) {

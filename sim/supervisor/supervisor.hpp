@@ -35,7 +35,8 @@ struct Thread : Tracee {
     pause,   // it polls, so it is held back to let time pass
     vfork,   // until its child calls exec or exits
     zombie,  // the first thread of a process has exited before the others
-    gone
+    gone,
+    preempted  // at a seeded point
   };
   pid_t process_id = 0, parent_id = 0;
   Wait wait = Wait::none;
@@ -55,6 +56,7 @@ struct Thread : Tracee {
   [[nodiscard]] Address argument(int index) { return call.argument(index); }
   [[nodiscard]] int int_argument(int index) { return static_cast<int>(argument(index)); }
   [[nodiscard]] bool is_alive() const { return wait != Wait::zombie && wait != Wait::gone; }
+  [[nodiscard]] bool is_held_back() const { return wait == Wait::pause || wait == Wait::preempted; }
   // Ends its call, and its wait, with this result.
   void answer(long result) {
     set(call.returning(result));
@@ -113,6 +115,12 @@ class Supervisor final : public Process {
   void pause(Thread& thread);
   void check_responsive(Instant now);
 
+  // preemption.cpp: threads overtake one another.
+  enum class Preemption : std::uint8_t { none, before_call, after_call };
+  [[nodiscard]] bool has_siblings(const Thread& thread) const;
+  Preemption choose_preemption(const Thread& thread);
+  void preempt(Thread& thread);
+
   // lifecycle.cpp: threads and processes start, stop and end.
   Thread& add_thread(pid_t id, pid_t process, pid_t parent);
   int await_stop(Thread& thread);
@@ -162,7 +170,9 @@ class Supervisor final : public Process {
 
   std::shared_ptr<Host> host_ = Host::shared();
   StandardStreams streams_;
-  Random entropy_, schedule_;
+  Random entropy_, schedule_, preemption_random_;
+  Ratio preemption_;
+  Instant next_preemption_;  // at the earliest
   Duration epoch_, cpu_limit_;
   pid_t first_virtual_id_;
 

@@ -177,7 +177,9 @@ void Supervisor::finish_or_wait(Thread& thread, long result, std::optional<Insta
 }
 
 void Supervisor::time_out(Thread& thread) {
-  if (std::exchange(thread.wait, Wait::none) == Wait::pause) return;
+  const bool in_call = !thread.is_held_back();
+  thread.wait = Wait::none;
+  if (!in_call) return;
   switch (thread.call.call()) {
     case SYS_futex: return thread.answer(-ETIMEDOUT);
     case SYS_rt_sigtimedwait: return thread.answer(-EAGAIN);
@@ -217,7 +219,7 @@ bool Supervisor::wake_for_signal() {
       Registers interrupted = thread.call;  // the kernel restarts the call if the handler asks
       interrupted.rax = static_cast<Address>(thread.interrupted);
       thread.set(interrupted);
-    } else if (thread.wait != Wait::pause) {
+    } else if (!thread.is_held_back()) {
       thread.answer(thread.wait == Wait::sleep ? interrupt_sleep(thread) : -EINTR);
     }
     thread.wait = Wait::none;
