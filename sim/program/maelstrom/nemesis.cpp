@@ -15,16 +15,55 @@ Json slice(const Names& names, std::size_t from, std::size_t to) {
   return Names(names.data() + from, names.data() + to);
 }
 
-// One node alone, a minority and a majority, or two sides with one node that reaches both.
-Json partition_groups(const Names& nodes, Random& random) {
-  const std::size_t count = nodes.size(), shape = random.below(count > 2 ? 3 : 1);
-  const std::size_t split = shape == 0 ? 1 : count / 2;
-  return Json::array({slice(nodes, 0, split), slice(nodes, split, shape == 2 ? count - 1 : count)});
+// Each node reaches only its neighbours in a ring, which are a different majority for each node.
+std::vector<Json> majority_ring(const Names& nodes) {
+  const std::size_t count = nodes.size(), reach = (count / 2 + 1) / 2;
+  std::vector<Json> cuts;
+  for (std::size_t node = 0; node + reach + 1 < count; ++node) {
+    cuts.push_back(
+        Json::array({slice(nodes, node, node + 1),
+                     slice(nodes, node + reach + 1, std::min(count, node + count - reach))}));
+  }
+  return cuts;
+}
+
+// The groups of each `partition` fault that a random shape consists of. `nodes` is in random order.
+std::vector<Json> partition_cuts(const Names& nodes, Random& random) {
+  constexpr std::size_t largest_ring = 32;  // its description grows with the square of its size
+  const std::size_t count = nodes.size();
+  const auto two_sides = [&](std::size_t split, std::size_t end) {
+    return std::vector<Json>(1, Json::array({slice(nodes, 0, split), slice(nodes, split, end)}));
+  };
+  switch (random.below(count < 3 ? 1 : count == 3 ? 3 : count > largest_ring ? 4 : 5)) {
+    case 0: return two_sides(1, count);
+    case 1: return two_sides(count / 2, count);
+    case 2: return two_sides(count / 2, count - 1);  // the last node reaches both sides
+    case 3: return two_sides((count - 1) / 3, count);
+    default: return majority_ring(nodes);
+  }
+}
+
+// As in Jepsen, each partition and each gap lasts for up to twice the interval.
+void add_partitions(const Nemesis& nemesis, Names nodes, Random& random,
+                    std::multimap<Duration, Json>& by_time) {
+  const auto up_to = [&](Duration most) {
+    return milliseconds(1 + random.between(0, most.ns() / milliseconds(1).ns()));
+  };
+  const Duration limit = nemesis.time_limit, first = up_to(std::min(nemesis.interval, limit / 10));
+  for (Duration at = first; at < limit; at = at + up_to(nemesis.interval * 2)) {
+    Duration length = std::min(up_to(nemesis.interval * 2), limit - at);
+    // Otherwise the clients of a short test would hardly ever see the network heal.
+    if (at == first && at + length == limit && random.below(2) == 0) length = length * 3 / 4;
+    random.shuffle(nodes);
+    for (const Json& groups : partition_cuts(nodes, random))
+      by_time.emplace(at,
+                      Json{{"at", to_text(at)}, {"partition", groups}, {"for", to_text(length)}});
+    at = at + length;
+  }
 }
 
 // `nodes` is in random order.
 Json fault_action(const std::string& kind, const Names& nodes, Random& random) {
-  if (kind == "partition") return {{"partition", partition_groups(nodes, random)}};
   if (kind == "lose" || kind == "duplicate") return {{kind, "1/5"}};
   if (kind == "reorder") return {{kind, {{"ratio", "1/3"}, {"by", "500 ms"}}}};
   if (kind == "clock") {
@@ -55,7 +94,10 @@ Json generate_faults(const Nemesis& nemesis, std::uint64_t seed) {
   while (nodes.size() < nemesis.nodes) nodes.push_back("n" + std::to_string(nodes.size() + 1));
   std::multimap<Duration, Json> by_time;
   for (const std::string& kind : nemesis.kinds) {
-    if (kind == "partition" && nodes.size() < 2) continue;
+    if (kind == "partition") {
+      if (nodes.size() > 1) add_partitions(nemesis, nodes, random, by_time);
+      continue;
+    }
     for (Duration at = span(); at < nemesis.time_limit; at = at + span()) {
       random.shuffle(nodes);
       Json& fault = by_time.emplace(at, Json{{"at", to_text(at)}})->second;

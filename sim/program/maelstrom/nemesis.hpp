@@ -17,7 +17,8 @@ struct Nemesis {
 };
 
 [[nodiscard]] const std::vector<std::string>& nemesis_names();
-// Each kind of fault starts and ends in turn, once in each interval on average.
+// Each kind of fault starts and ends in turn, once in each interval on average. In a short test,
+// faults other than partitions come more often.
 [[nodiscard]] Json generate_faults(const Nemesis& nemesis, std::uint64_t seed);
 
 }  // namespace lockstep::sim::maelstrom
