@@ -1,4 +1,6 @@
 // The workload `lin-kv`: reads, writes and compare-and-set operations are linearizable.
+#include <algorithm>
+
 #include "sim/check/linearizable.hpp"
 #include "sim/maelstrom/workload.hpp"
 
@@ -23,16 +25,33 @@ HistoryOperation register_operation(const Rpc& rpc, std::uint64_t id) {
   return operation;
 }
 
+bool has_operation(const Settings& settings, const char* name) {
+  const std::vector<std::string>& chosen = settings.operations;
+  return chosen.empty() || std::count(chosen.begin(), chosen.end(), name) > 0;
+}
+
+bool lacks_only_cas(const History& history) {
+  const auto has = [&](const char* type, bool ok) {
+    return std::any_of(history.begin(), history.end(),
+                       [&](const Rpc& rpc) { return rpc.type() == type && rpc.ok() == ok; });
+  };
+  return has("write", true) && has("cas", false) && !has("cas", true);
+}
+
 class LinKv final : public Workload {
  public:
   explicit LinKv(const Settings& settings)
-      : keys_(settings.key_count.value_or(2), settings.max_writes_per_key) {}
+      : keys_(settings.key_count.value_or(2), settings.max_writes_per_key),
+        has_read_(has_operation(settings, "read")),
+        has_cas_(has_operation(settings, "cas")) {}
 
   Body generate(Random& random) override {
     constexpr std::uint64_t values = 5;  // so few that many comparisons match
-    if (random.below(2) == 0) return {{"type", "read"}, {"key", keys_.for_read(random)}};
+    if (has_read_ && random.below(2) == 0)
+      return {{"type", "read"}, {"key", keys_.for_read(random)}};
     const std::uint64_t key = keys_.for_write(random).first, value = random.below(values);
-    if (random.below(2) == 0) return {{"type", "write"}, {"key", key}, {"value", value}};
+    if (!has_cas_ || random.below(2) == 0)
+      return {{"type", "write"}, {"key", key}, {"value", value}};
     return {{"type", "cas"}, {"key", key}, {"from", random.below(values)}, {"to", value}};
   }
   bool admit(const Body& request) override {
@@ -50,6 +69,9 @@ class LinKv final : public Workload {
   }
 
   void check(const History& history, Findings& findings) const override {
+    if (lacks_only_cas(history))
+      findings.doubts.emplace_back(
+          "cas was not checked; for a register without cas, use --operations read,write");
     std::vector<HistoryOperation> operations;
     for (const Rpc& rpc : history) operations.push_back(register_operation(rpc, operations.size()));
     const Linearizability result = check_linearizable(operations);
@@ -62,6 +84,7 @@ class LinKv final : public Workload {
 
  private:
   KeyPool keys_;
+  bool has_read_, has_cas_;
 };
 
 }  // namespace

@@ -47,7 +47,7 @@ std::string_view telling_line(std::string_view errors) {
 ProgramNode::ProgramNode(Testbed& testbed, NodeId id, std::uint64_t seed)
     : testbed_(testbed),
       node_(testbed.node_of(id)),
-      name_(node_name(node_)),
+      name_(testbed.settings.name_of(node_)),
       random_(seed),
       is_restart_(testbed.now > Instant()),
       // Programs that seed their random numbers with the time must not start at the same instant.
@@ -55,7 +55,7 @@ ProgramNode::ProgramNode(Testbed& testbed, NodeId id, std::uint64_t seed)
   if (!is_restart_) testbed.starting.insert(node_);
   Body names = Body::array();
   for (std::uint32_t node = 0; node < testbed.settings.nodes; ++node)
-    names.push_back(node_name(node));
+    names.push_back(testbed.settings.name_of(node));
   handshake_.push_back({{"type", "init"}, {"node_id", name_}, {"node_ids", names}});
   if (auto setup = testbed.workload->setup_request()) handshake_.push_back(*std::move(setup));
 }
@@ -65,9 +65,10 @@ void ProgramNode::step(Instant clock, const hosted::Event& event, hosted::Effect
   if (std::holds_alternative<TimerFired<hosted::Timer>>(event)) timer_.reset();
   if (const auto* received = std::get_if<Received<hosted::Payload>>(&event)) {
     const auto& [type, body] = received->message;
-    from_nodes_.push_back(type == forwarded_type
-                              ? parse_message(body)
-                              : Message{node_name(testbed_.node_of(received->from)), name_, body});
+    from_nodes_.push_back(
+        type == forwarded_type
+            ? parse_message(body)
+            : Message{testbed_.settings.name_of(testbed_.node_of(received->from)), name_, body});
   }
   try {
     if (testbed_.now >= start_at_) advance(clock);
@@ -126,11 +127,13 @@ void ProgramNode::collect_input() {
   if (std::exchange(handshake_due_, false)) send_handshake();
   while (!service_traffic_.empty() && service_traffic_.begin()->first <= now) {
     Message message = std::move(service_traffic_.extract(service_traffic_.begin()).mapped());
-    if (is_service(message.dest)) {
-      route(testbed_.services.answer(message));
-    } else {
+    if (!is_service(message.dest)) {
       note(message);
       deliver(message);
+    } else if (is_service_request(message)) {
+      route(testbed_.services.answer(message));
+    } else if (!testbed_.unanswered) {
+      testbed_.unanswered = std::move(message);
     }
   }
   if (handshake_.empty() || handshake_waited_ > longest_hold) {
@@ -152,6 +155,8 @@ void ProgramNode::run_program(Instant clock) {
   supervisor::Step step = program_->step(time, std::exchange(input_, {}));
   program_wakes_ = step.wake ? std::optional(clock + (*step.wake - time)) : std::nullopt;
   if (!step.repeatable) testbed_.repeatable = false;
+  if (step.started_thread) testbed_.has_threads = true;
+  testbed_.preemptions += step.preemptions;
   if (step.may_be_stuck) testbed_.earliest_end = testbed_.now + milliseconds(100);
   errors_ = std::move(step.errors);
   recent_errors_ += errors_;
@@ -197,13 +202,12 @@ void ProgramNode::handle_line(std::string_view line) {
                               excerpt(line), error.what())};
   }
   for (const std::string& name : {message.src, message.dest}) {
-    const auto node = number_in(name, 'n');
-    if (node ? *node < testbed_.settings.nodes : number_in(name, 'c').has_value()) continue;
+    if (testbed_.settings.node_named(name) || number_in(name, 'c')) continue;
     if (is_service(name) && name != message.src) continue;
     throw Failure{"malformed message", fmt::format("wrote {}, but there is no node or client {}",
                                                    excerpt(line), excerpt(name))};
   }
-  if (message.dest.starts_with('n')) count_repetition(message);
+  if (testbed_.settings.node_named(message.dest)) count_repetition(message);
   route(std::move(message));
 }
 
@@ -230,7 +234,7 @@ void ProgramNode::count_repetition(const Message& message) {
 }
 
 void ProgramNode::route(Message message) {
-  if (message.dest.starts_with('c')) {
+  if (number_in(message.dest, 'c')) {
     note(message);
     if (message.dest == handshake_client) return receive_handshake(message);
     try {
@@ -239,14 +243,14 @@ void ProgramNode::route(Message message) {
       throw Failure{"malformed reply", error.what()};
     }
   }
-  if (!message.src.starts_with('c')) ++testbed_.server_messages;
+  if (!number_in(message.src, 'c')) ++testbed_.server_messages;
   if (is_service(message.dest) || (is_service(message.src) && message.dest == name_)) {
     if (is_service(message.dest)) note(message);
     const Instant arrival = testbed_.now + draw_latency(testbed_.service_latency, random_);
     service_traffic_.emplace(arrival, std::move(message));
     return;
   }
-  const NodeId to = testbed_.id_of(*number_in(message.dest, 'n'));
+  const NodeId to = testbed_.id_of(*testbed_.settings.node_named(message.dest));
   effects_.emplace_back(Send<hosted::Payload>{to, payload_of(std::move(message), name_)});
 }
 

@@ -165,6 +165,16 @@ std::string caveat(const Testbed& testbed, const std::optional<std::string>& obs
   return {};
 }
 
+std::string untried_races(std::uint64_t preemptions) {
+  if (preemptions == 0)
+    return "the program has threads, but none was preempted, so races inside a node were not "
+           "tried; see --preempt";
+  return fmt::format(
+      "threads were preempted at {} of their system calls; races inside a node were not tried "
+      "between system calls",
+      preemptions);
+}
+
 Outcome run_test(const Scenario& scenario, Fabric& fabric, const RunOptions& options) {
   if (options.real != nullptr || options.encoded != nullptr || options.replay != nullptr) {
     throw ScenarioError(scenario.file, {}, "protocol",
@@ -190,6 +200,13 @@ Outcome run_test(const Scenario& scenario, Fabric& fabric, const RunOptions& opt
   if (testbed.settings.real_time) outcome.digest = 0;
   if (const std::string text = caveat(testbed, obstacle); !text.empty())
     outcome.reasons.push_back("note: " + text);
+  if (const auto& message = testbed.unanswered) {
+    outcome.reasons.push_back(
+        fmt::format("note: {} did not answer {} from {}, because it has no request of that type",
+                    message->dest, excerpt(message->body), message->src));
+  }
+  if (testbed.has_threads && outcome.verdict != RunVerdict::violated)
+    outcome.reasons.push_back("note: " + untried_races(testbed.preemptions));
   return outcome;
 }
 

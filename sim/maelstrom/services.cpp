@@ -41,6 +41,12 @@ bool is_service(std::string_view name) {
   return name == "lin-kv" || name == "seq-kv" || name == "lww-kv" || name == "lin-tso";
 }
 
+bool is_service_request(const Message& message) {
+  const Body type = Body::parse(member_text(message.body, "type"));
+  return message.dest == "lin-tso" ? type == "ts"
+                                   : type == "read" || type == "write" || type == "cas";
+}
+
 Message Services::answer(const Message& request) {
   const std::string key = Body::parse(member_text(request.body, "key")).dump();
   std::string members;

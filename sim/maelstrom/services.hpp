@@ -15,6 +15,8 @@
 namespace lockstep::sim::maelstrom {
 
 [[nodiscard]] bool is_service(std::string_view name);
+// Whether the service knows the message's type. As in Maelstrom, other messages get no answer.
+[[nodiscard]] bool is_service_request(const Message& message);
 
 class Services {
  public:

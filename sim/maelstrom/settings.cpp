@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <cctype>
 #include <filesystem>
 
 #include "sim/maelstrom/isolation.hpp"
+#include "sim/maelstrom/services.hpp"
 #include "sim/maelstrom/topology.hpp"
 #include "sim/maelstrom/workload.hpp"
 #include "sim/scenario/reader.hpp"
@@ -40,7 +43,59 @@ void read_script(Reader& config, Settings& settings) {
   }
 }
 
+void read_operations(Reader& config, Settings& settings) {
+  std::vector<std::string>& chosen = settings.operations;
+  for (const Value& item : items_of(config, "operations"))
+    chosen.push_back(operation_names()[item.choice(operation_names())]);
+  if (chosen.empty()) return;
+  if (settings.workload != "lin-kv")
+    config.fail("operations", "only the workload lin-kv has a choice of operations; leave it out");
+  const auto writes = std::count(chosen.begin(), chosen.end(), "write");
+  if (writes == 0 || writes == std::ssize(chosen))
+    config.fail("operations", "no written value could be checked; choose write, and read or cas");
+}
+
+// The list may be longer than the cluster, because the shrinker removes nodes.
+void read_node_names(Reader& config, Settings& settings) {
+  std::vector<std::string>& names = settings.node_names;
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '_' || c == '-' || c == '.';
+  };
+  for (const Value& item : items_of(config, "node_names")) {
+    const std::string name = item.string();
+    if (name.empty() || name.size() > 64 || !std::all_of(name.begin(), name.end(), is_plain))
+      item.fail(excerpt(name) +
+                " cannot name a node; use up to 64 letters, digits, '.', '-' and '_'");
+    if (number_in(name, 'c') || is_service(name) ||
+        std::count(names.begin(), names.end(), name) > 0)
+      item.fail(excerpt(name) +
+                " already names a node, a client or a service; choose another name");
+    names.push_back(name);
+  }
+  if (names.empty()) return;
+  if (names.size() < settings.nodes)
+    config.fail("node_names",
+                fmt::format("there are {} nodes; give a name for each", settings.nodes));
+  names.resize(settings.nodes);
+}
+
 }  // namespace
+
+const std::vector<std::string>& operation_names() {
+  static const std::vector<std::string> names{"read", "write", "cas"};
+  return names;
+}
+
+std::string Settings::name_of(std::uint32_t node) const {
+  return node_names.empty() ? node_name(node) : node_names[node];
+}
+
+std::optional<std::uint32_t> Settings::node_named(const std::string& name) const {
+  const auto place = std::find(node_names.begin(), node_names.end(), name) - node_names.begin();
+  const std::uint32_t node =
+      node_names.empty() ? number_in(name, 'n').value_or(nodes) : static_cast<std::uint32_t>(place);
+  return node < nodes ? std::optional(node) : std::nullopt;
+}
 
 Settings read_settings(Reader& config, std::uint32_t nodes) {
   if (nodes > most_nodes)
@@ -51,6 +106,7 @@ Settings read_settings(Reader& config, std::uint32_t nodes) {
   for (const Value& item : items_of(config, "args"))
     settings.command.arguments.push_back(item.string());
   settings.command.cpu_limit = config.positive_duration("cpu_limit", settings.command.cpu_limit);
+  settings.command.preemption = config.ratio("preempt", {});
   settings.real_time = config.boolean("real_time", false);
   settings.message_limit = config.integer("message_limit", settings.message_limit, 1, 100'000'000);
 
@@ -70,6 +126,8 @@ Settings read_settings(Reader& config, std::uint32_t nodes) {
   if (!models.empty()) settings.consistency_models.clear();
   for (const Value& model : models)
     settings.consistency_models.push_back(model_names()[model.choice(model_names())]);
+  read_operations(config, settings);
+  read_node_names(config, settings);
   read_script(config, settings);
   config.finish();
   return settings;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/ratio.hpp"
+#include "core/base/strong.hpp"
 #include "sim/maelstrom/message.hpp"
 #include "sim/supervisor/process.hpp"
 
@@ -43,7 +44,24 @@ struct Settings {
 
   Ratio availability;
   std::vector<std::string> consistency_models{"strict-serializable"};
+
+  std::vector<std::string> operations = {};  // of lin-kv; empty: all
+  std::vector<std::string> node_names = {};  // one for each node; empty: n0, n1 and so on
+
+  // Nodes are counted from 0.
+  [[nodiscard]] std::string name_of(std::uint32_t node) const;
+  [[nodiscard]] std::optional<std::uint32_t> node_named(const std::string& name) const;
+  // The simulator counts from 1. Nodes with given names keep their order. Otherwise n0 is the
+  // simulator's last node, so that all other nodes have the same name in both.
+  [[nodiscard]] std::uint32_t node_of(NodeId id) const {
+    return node_names.empty() ? id.value() % nodes : id.value() - 1;
+  }
+  [[nodiscard]] NodeId id_of(std::uint32_t node) const {
+    return NodeId(!node_names.empty() ? node + 1 : node == 0 ? nodes : node);
+  }
 };
+
+[[nodiscard]] const std::vector<std::string>& operation_names();
 
 // Throws ScenarioError.
 [[nodiscard]] Settings read_settings(Reader& config, std::uint32_t nodes);

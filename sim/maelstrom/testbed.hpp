@@ -21,12 +21,8 @@ struct Testbed {
   // Checks the history, unless a node has failed, and computes the metrics.
   void judge();
 
-  // Maelstrom counts nodes from 0 and the simulator counts from 1. So that all other nodes have the
-  // same name in both, Maelstrom's n0 is the simulator's last node.
-  [[nodiscard]] std::uint32_t node_of(NodeId id) const { return id.value() % settings.nodes; }
-  [[nodiscard]] NodeId id_of(std::uint32_t node) const {
-    return NodeId(node == 0 ? settings.nodes : node);
-  }
+  [[nodiscard]] std::uint32_t node_of(NodeId id) const { return settings.node_of(id); }
+  [[nodiscard]] NodeId id_of(std::uint32_t node) const { return settings.id_of(node); }
 
   Settings settings;
   ScratchDirectory directory;
@@ -44,6 +40,9 @@ struct Testbed {
   std::uint64_t delivered = 0, server_messages = 0;
   bool repeatable = true;
   Findings findings;
+  bool has_threads = false;
+  std::uint64_t preemptions = 0;
+  std::optional<Message> unanswered;  // the first message that a service ignored
 };
 
 }  // namespace lockstep::sim::maelstrom

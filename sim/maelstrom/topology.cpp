@@ -27,13 +27,20 @@ const std::vector<std::string>& topology_names() {
 }
 
 Body make_topology(const std::string& name, std::uint32_t nodes) {
+  Settings settings;
+  settings.topology = name;
+  settings.nodes = nodes;
+  return make_topology(settings);
+}
+
+Body make_topology(const Settings& settings) {
   Body topology;
-  for (std::uint32_t high = 0; high < nodes; ++high) {
-    topology[node_name(high)] = Body::array();
+  for (std::uint32_t high = 0; high < settings.nodes; ++high) {
+    topology[settings.name_of(high)] = Body::array();
     for (std::uint32_t low = 0; low < high; ++low) {
-      if (!are_neighbours(name, nodes, low, high)) continue;
-      topology[node_name(low)].push_back(node_name(high));
-      topology[node_name(high)].push_back(node_name(low));
+      if (!are_neighbours(settings.topology, settings.nodes, low, high)) continue;
+      topology[settings.name_of(low)].push_back(settings.name_of(high));
+      topology[settings.name_of(high)].push_back(settings.name_of(low));
     }
   }
   return topology;

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/maelstrom/message.hpp"
+#include "sim/maelstrom/settings.hpp"
 
 namespace lockstep::sim::maelstrom {
 
@@ -13,5 +13,7 @@ namespace lockstep::sim::maelstrom {
 [[nodiscard]] const std::vector<std::string>& topology_names();
 // An object with the list of neighbours for each node's name.
 [[nodiscard]] Body make_topology(const std::string& name, std::uint32_t nodes);
+// The chosen topology, with the names that the settings give to the nodes.
+[[nodiscard]] Body make_topology(const Settings& settings);
 
 }  // namespace lockstep::sim::maelstrom

@@ -139,6 +139,43 @@ class VirtualTime(unittest.TestCase):
         self.assertRegex(summary["reasons"][0], "real time.*cannot be repeated.*ptrace is refused")
 
 
+class Preemption(unittest.TestCase):
+    def count(self, guard, options=""):
+        """Each request has a thread, which logs between reading and writing a counter."""
+        return run(f"-w unique-ids --node-count 1 --concurrency 10 --time-limit 0.5 --rate 1000 {options}",
+                   [*PYTHON, "-c", f"""
+import _thread, json, os, sys
+count, lock = 0, _thread.allocate_lock()
+def serve(src, body, **_):
+    global count
+    {guard}:
+        seen = count
+        os.write(2, b"counting")
+        count = seen + 1
+    reply = dict(type=body["type"] + "_ok", in_reply_to=body["msg_id"], id=seen)
+    os.write(1, (json.dumps(dict(src="n0", dest=src, body=reply)) + os.linesep).encode())
+for line in sys.stdin:
+    _thread.start_new_thread(serve, (), json.loads(line))
+"""])
+
+    def test_a_race_is_found_and_repeats(self):
+        first, second = (self.count("if True", "--test-count 10") for _ in range(2))
+        self.assertIn("duplicate id", first["reasons"][0])
+        self.assertEqual(first["digest"], second["digest"])
+
+    def test_a_pass_says_which_races_were_not_tried(self):
+        for options, note in [("--preempt 1", "not tried between system calls"),
+                              ("--preempt 0", "none was preempted")]:
+            summary = self.count("with lock", f"{options} --availability total")
+            self.assertEqual(summary["verdict"], "pass")
+            self.assertIn(note, summary["reasons"][-1])
+
+    def test_a_program_without_threads_is_not_affected(self):
+        first, second = (run(f"{ONE_REQUEST} --preempt {share}", generating("return 1")) for share in (0, 1))
+        self.assertEqual(first["digest"], second["digest"])
+        self.assertNotIn("races", " ".join(second["reasons"]))
+
+
 class BrokenPrograms(unittest.TestCase):
     def test_one_line_names_the_node_and_no_process_is_left(self):
         for code, options, line in [

@@ -8,12 +8,14 @@
 
 #include "sim/fuzz/pretty.hpp"
 #include "sim/maelstrom/settings.hpp"
+#include "sim/maelstrom/workload.hpp"
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/maelstrom/node_logs.hpp"
 #include "sim/program/own_command.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/program/terminal.hpp"
 #include "sim/program/words.hpp"
+#include "sim/scenario/reader.hpp"
 #include "sim/trace/client_story.hpp"
 #include "sim/trace/json_text.hpp"
 #include "sim/trace/story.hpp"
@@ -25,6 +27,22 @@ using maelstrom::TestOptions;
 
 constexpr std::uint64_t recorded_steps = 100'000;
 
+maelstrom::Settings test_settings(const Scenario& scenario) {
+  const Document document = Document::from_text(scenario.file, scenario.config);
+  Reader config(document);
+  return maelstrom::read_settings(config, scenario.nodes);
+}
+
+void print_differing_names(const maelstrom::Settings& settings) {
+  std::string clauses;
+  for (std::uint32_t node = 0; node < settings.nodes; ++node) {
+    const std::string ours = fmt::format("n{}", settings.id_of(node).value());
+    if (ours != settings.name_of(node))
+      clauses += fmt::format(", {} is the program's {}", ours, settings.name_of(node));
+  }
+  if (!clauses.empty()) fmt::print("In the following faults{}.\n", clauses);
+}
+
 void print_statistics(const RunRecord& record) {
   const Scenario& scenario = *record.scenario;
   const Outcome& outcome = *record.outcome;
@@ -34,8 +52,7 @@ void print_statistics(const RunRecord& record) {
     const auto* fault = std::get_if<TracedFault>(&line);
     if (fault != nullptr && fault->kind != "skipped") faults.push_back(line);
   }
-  if (!faults.empty())
-    fmt::print("In the following faults, n{} is the program's n0.\n", scenario.nodes);
+  if (!faults.empty()) print_differing_names(test_settings(scenario));
   const auto timeline = faults.empty() ? tell_clients(faults, outcome.history, outcome.ended)
                                        : tell_story(faults, outcome.history, scenario.protocol);
   for (const std::string& line : timeline) fmt::print("{}\n", line);
@@ -78,7 +95,7 @@ std::string write_results(const TestOptions& options, const RunRecord& record,
 int test_seed(const TestOptions& options, std::uint64_t seed, bool is_last) {
   const Scenario scenario = options.scenario(seed);
   Recording recording(options.no_write ? 0 : recorded_steps);
-  maelstrom::NodeLogs logs(options, scenario.nodes);
+  maelstrom::NodeLogs logs(options, test_settings(scenario));
   RunOptions run;
   if (!options.no_write || !options.json || options.log_stderr || options.log_net_send ||
       options.log_net_recv) {
@@ -126,6 +143,29 @@ int test_program(const TestOptions& options) {
   return code;
 }
 
+int list_reports(const std::string& out) {
+  fmt::print(
+      "Lockstep needs no web server. Each test writes a report.html to open in a browser.\n");
+  bool found = false;
+  for (const std::string& workload : maelstrom::workload_names()) {
+    const std::string report = fmt::format("{}/maelstrom-{}/latest/report.html", out, workload);
+    if (access(report.c_str(), F_OK) != 0) continue;
+    fmt::print("{}\n", report);
+    found = true;
+  }
+  if (!found)
+    fmt::print("There is no report in {}; run {} maelstrom test first.\n", out, own_command());
+  return exit_pass;
+}
+
+Word maelstrom_serve_word() {
+  Word serve("serve", "List the latest report of each workload. Reports need no web server.");
+  auto& out = serve.keep<TestOptions>().out;
+  serve.flag("--out FOLDER", out, "the folder to which the tests wrote their results");
+  serve.runs([&] { return list_reports(out); });
+  return serve;
+}
+
 }  // namespace
 
 Word maelstrom_word() {
@@ -136,7 +176,7 @@ Word maelstrom_word() {
   options.add_to(test);
   test.runs([&] { return test_program(options); });
   Word word("maelstrom", "Test an unmodified Maelstrom program, repeatably.");
-  word.words = {test};
+  word.words = {test, maelstrom_serve_word()};
   return word;
 }
 

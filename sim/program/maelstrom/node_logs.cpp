@@ -16,9 +16,10 @@ constexpr std::size_t most_log_bytes = 32 << 20, most_traced_bytes = 500;
 }  // namespace
 
 void NodeLogs::take_from(TracedStep& step) {
-  const auto node = static_cast<std::uint32_t>(step.node.value() % logs_.size());
+  const std::uint32_t node = settings_.node_of(step.node);
   const auto print = [&](const std::string& line) {
-    fmt::print(stderr, "{} {}: {}\n", time_text(step.at), node_name(node), text::one_line(line));
+    fmt::print(stderr, "{} {}: {}\n", time_text(step.at), settings_.name_of(node),
+               text::one_line(line));
   };
   if (options_.log_net_recv && step.event == "received") print(step.text);
   for (const std::string& effect : step.effects) {
@@ -44,7 +45,7 @@ void NodeLogs::take_from(TracedStep& step) {
 void NodeLogs::write(const RunFolder& folder) const {
   require_writable(folder.partial() / "node-logs");
   for (std::uint32_t node = 0; node < logs_.size(); ++node)
-    folder.write("node-logs/" + node_name(node) + ".log", logs_[node]);
+    folder.write("node-logs/" + settings_.name_of(node) + ".log", logs_[node]);
 }
 
 }  // namespace lockstep::sim::maelstrom

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/maelstrom/settings.hpp"
 #include "sim/program/maelstrom/options.hpp"
 #include "sim/program/run/results.hpp"
 #include "sim/trace/step.hpp"
@@ -13,7 +14,11 @@ namespace lockstep::sim::maelstrom {
 
 class NodeLogs {
  public:
-  NodeLogs(const TestOptions& options, std::uint32_t nodes) : options_(options), logs_(nodes) {}
+  NodeLogs(const TestOptions& options, std::uint32_t nodes) : options_(options), logs_(nodes) {
+    settings_.nodes = nodes;
+  }
+  NodeLogs(const TestOptions& options, const Settings& settings)
+      : options_(options), settings_(settings), logs_(settings.nodes) {}
 
   // Leaves only the start of a long output in the step.
   void take_from(TracedStep& step);
@@ -22,6 +27,7 @@ class NodeLogs {
 
  private:
   const TestOptions& options_;
+  Settings settings_;
   std::vector<std::string> logs_;
 };
 

@@ -28,13 +28,44 @@ constexpr std::int64_t most_nemesis_intervals = 2000;
 
 Duration from_seconds(double count) { return microseconds(std::llround(count * 1e6)); }
 
+std::vector<std::string> list_items(std::string text) {
+  std::replace(text.begin(), text.end(), ',', ' ');
+  std::istringstream words(text);
+  std::vector<std::string> items;
+  for (std::string word; words >> word;) items.push_back(word);
+  return items;
+}
+
 command_line::Value comma_separated(std::vector<std::string>& to,
                                     const std::vector<std::string>& choices) {
-  return command_line::read_by([&](std::string text) {
-    std::replace(text.begin(), text.end(), ',', ' ');
-    std::istringstream words(text);
-    for (std::string word; words >> word;) one_of(to.emplace_back(), choices).take(word);
+  return command_line::read_by([&](const std::string& text) {
+    for (const std::string& item : list_items(text)) one_of(to.emplace_back(), choices).take(item);
   });
+}
+
+void add_node_flags(command_line::Word& word, TestOptions& to) {
+  command_line::Value count = within(to.node_count, 1, most_nodes);
+  count.take = [&to, take = count.take](const std::string& text) {
+    take(text);
+    to.has_node_count = true;
+    to.node_names.clear();
+  };
+  word.flag("--node-count N", count, "number of nodes, named n0, n1 and so on; overrides --nodes");
+  command_line::Value names([&to](const std::string& text) {
+    if (to.has_node_count) return;
+    for (const std::string& name : list_items(text)) to.node_names.push_back(name);
+    if (to.node_names.empty() || to.node_names.size() > most_nodes)
+      throw command_line::BadValue(
+          fmt::format("expected 1 to {} names, such as n1,n2,n3", most_nodes));
+    to.node_count = static_cast<std::uint32_t>(to.node_names.size());
+  });
+  word.flag("--nodes NAMES", names, "comma-separated names of the nodes, such as n1,n2,n3");
+  names.repeats = true;
+  word.flag("-n, --node NAME", names, "the name of one node; may be repeated");
+}
+
+std::string fraction_text(double fraction) {
+  return fmt::format("{}/1000000", std::llround(fraction * 1e6));
 }
 
 std::uint64_t client_count(const TestOptions& options) {
@@ -78,8 +109,7 @@ Json config_json(const TestOptions& options) {
   if (const double rate = options.rate.value_or(5); rate > 0)
     config["rate"] = fmt::format("{} /s", std::max(std::round(rate * 1e4), 1.0) / 1e4);
   if (options.workload == "broadcast") config["topology"] = options.topology;
-  if (options.availability)
-    config["availability"] = fmt::format("{}/1000000", std::llround(*options.availability * 1e6));
+  if (options.availability) config["availability"] = fraction_text(*options.availability);
   if (!options.consistency_models.empty())
     config["consistency_models"] = options.consistency_models;
   if (options.key_count) config["key_count"] = *options.key_count;
@@ -89,6 +119,10 @@ Json config_json(const TestOptions& options) {
   if (options.timeout) config["timeout"] = to_text(from_seconds(*options.timeout));
   if (options.cpu_limit) config["cpu_limit"] = to_text(from_seconds(*options.cpu_limit));
   if (options.real_time) config["real_time"] = true;
+  if (!options.real_time)
+    config["preempt"] = options.preempt ? fraction_text(*options.preempt) : "1/20";
+  if (!options.operations.empty()) config["operations"] = options.operations;
+  if (!options.node_names.empty()) config["node_names"] = options.node_names;
   return config;
 }
 
@@ -97,7 +131,7 @@ void add_maelstrom_flags(command_line::Word& word, TestOptions& to) {
   word.flag("--bin FILE", to.bin, "the program that runs a node").required = true;
   word.flag("-w, --workload NAME", one_of(to.workload, workload_names()),
             fmt::format("{}", fmt::join(workload_names(), ", ")));
-  word.flag("--node-count N", within(to.node_count, 1, most_nodes), "number of nodes");
+  add_node_flags(word, to);
   word.flag("--time-limit SECONDS", within(to.time_limit, 0.001, longest_seconds),
             "how long clients make requests (default: 60)");
   word.flag("--rate N", within(to.rate, 0, 100'000), "requests per second (default: 5)");
@@ -108,9 +142,8 @@ void add_maelstrom_flags(command_line::Word& word, TestOptions& to) {
             "distribution of the latency");
   word.flag("--nemesis FAULTS", comma_separated(to.nemesis, nemesis_names()),
             fmt::format("comma-separated faults: {}", fmt::join(nemesis_names(), ", ")));
-  word.flag(
-      "--nemesis-interval SECONDS", within(to.nemesis_interval, 0.001, longest_seconds),
-      "mean time until a fault starts or ends; at most a fifth of the time limit (default: 10)");
+  word.flag("--nemesis-interval SECONDS", within(to.nemesis_interval, 0.001, longest_seconds),
+            "mean time until a fault starts or ends (default: 10)");
   word.flag("--availability FRACTION", command_line::read_by([&to](const std::string& text) {
               to.availability = text == "total" ? 1 : command_line::read_number(text, 0, 1);
             }),
@@ -146,6 +179,10 @@ void TestOptions::add_to(command_line::Word& word) {
             "how long a node may compute without waiting (default: 5)");
   word.flag("--message-limit N", within(message_limit, 1, 100'000'000),
             "how many messages a node may send in one second (default: 25000)");
+  word.flag("--operations NAMES", comma_separated(operations, operation_names()),
+            "comma-separated operations of lin-kv (default: read,write,cas)");
+  word.flag("--preempt FRACTION", within(preempt, 0, 1),
+            "how often a thread is preempted at a read or write (default: 0.05)");
   word.flag("--real-time", real_time, "run without the supervisor; such a run cannot be repeated");
   word.flag("--out FOLDER", out, "write results to FOLDER/maelstrom-<workload>/<stamp>/");
   word.flag("--no-write", no_write, "do not write a results folder");
@@ -170,6 +207,7 @@ Scenario TestOptions::scenario(std::uint64_t run_seed) const {
             {"network", Json::object({{"latency", latency_text(*this)}})},
             {"config", config_json(*this)},
             {"faults", generate_faults(plan, run_seed)}};
+  if (!node_names.empty()) text["why"] = "n1, n2 and so on are the nodes of config.node_names.";
   for (const std::string& fault : faults)
     text["faults"].push_back(Document::from_text("--fault", fault).json());
   return parse_scenario(workload, text.dump(-1, ' ', false, Json::error_handler_t::replace),

@@ -23,6 +23,9 @@ struct TestOptions {
   std::string out = "results/runs";
   bool log_stderr = false, log_net_send = false, log_net_recv = false;
   bool real_time = false, json = false, no_write = false;
+  std::vector<std::string> operations = {}, node_names = {};
+  std::optional<double> preempt = {};
+  bool has_node_count = false;  // as in Maelstrom, --node-count overrides the names
 
   void add_to(command_line::Word& word);
   // Throws BadUsage or ScenarioError.
