@@ -54,6 +54,7 @@ void Clients::connect(std::uint32_t node, Instant now, bool was_down) {
     if (!workload_.complete(client, body)) continue;
     history_.push_back({client, node, std::move(body), "", Rpc::Result::failed, at, at});
     history_.back().met_fault = true;
+    history_.back().dest = settings_.name_of(node);
   }
 }
 
@@ -104,8 +105,9 @@ Message Clients::invoke(PlannedRequest planned) {
   caller.open = history_.size();
   history_.push_back(
       {planned.client, node, planned.body, "", Rpc::Result::unknown, planned.at, planned.at});
+  history_.back().dest = settings_.name_of(node);
   planned.body["msg_id"] = ++caller.last_id;
-  return {fmt::format("c{}", planned.client + 1), node_name(node), planned.body.dump()};
+  return {fmt::format("c{}", planned.client + 1), history_.back().dest, planned.body.dump()};
 }
 
 std::optional<Message> Clients::next_final(std::uint32_t node, Instant now) {

@@ -51,8 +51,7 @@ class GrowingSet final : public Workload {
   }
   std::optional<Body> setup_request() const override {
     if (!is_broadcast_) return std::nullopt;
-    return Body{{"type", "topology"},
-                {"topology", make_topology(settings_.topology, settings_.nodes)}};
+    return Body{{"type", "topology"}, {"topology", make_topology(settings_)}};
   }
   const char* missing(const Rpc& rpc, const Body& reply) const override {
     if (rpc.type() != "read" || (reply.contains(list_key_) && is_list(reply[list_key_])))

@@ -21,7 +21,7 @@ const auto& workload_factories() {
 
 const std::string& Rpc::type() const { return request.at("type").get_ref<const std::string&>(); }
 Body Rpc::replied(std::string_view key) const { return Body::parse(member_text(reply, key)); }
-std::string Rpc::origin() const { return node_name(node) + " at " + time_text(invoked); }
+std::string Rpc::origin() const { return dest + " at " + time_text(invoked); }
 
 HistoryOperation history_operation(const Rpc& rpc, std::uint64_t id) {
   HistoryOperation operation;

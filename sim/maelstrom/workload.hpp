@@ -24,6 +24,7 @@ struct Rpc {
   Instant invoked, returned;
   bool is_final = false;   // made after the recovery period
   bool met_fault = false;  // the node was down, or did not run, while the client waited
+  std::string dest = node_name(node);
 
   [[nodiscard]] bool ok() const { return result == Result::ok; }
   [[nodiscard]] const std::string& type() const;
