@@ -165,6 +165,8 @@ void Node::receive(Turn& turn, NodeId from, const Message& message) {
   } else if (const auto* relay = std::get_if<Relay>(&message)) {
     relayed_[router_.call_directly(turn.now, relay->ask.word, turn.routed)] = {
         from, {relay->ask.ticket, relay->ask.group, {}}};
+  } else if (const auto* term = std::get_if<VoterTerm>(&std::get<Told>(message).answer)) {
+    end_tick(turn, clock_reader_.hear(clock_context(turn), std::get<Told>(message).ticket, *term));
   } else {
     router_.hear(turn.now, from, std::get<Told>(message), turn.routed);
   }
@@ -282,8 +284,7 @@ void Node::send(Turn& turn, NodeId to, Message message) const {
 void Node::settle(Turn& turn) {
   while (!turn.with_errands.empty() || !turn.routed.asks.empty() || !turn.routed.ended.empty() ||
          !turn.to_itself.empty() || clock_queue_.is_tick_due(turn.now)) {
-    if (clock_queue_.is_tick_due(turn.now))
-      clock_queue_.send_tick(turn.now, replica(map_group), router_, turn.routed);
+    if (clock_queue_.is_tick_due(turn.now)) send_tick(turn);
     for (const GroupId group : std::exchange(turn.with_errands, {})) begin_errands(turn, group);
     for (auto& [ticket, outcome] : std::exchange(turn.routed.ended, {}))
       ended(turn, ticket, std::move(outcome));

@@ -22,6 +22,7 @@
 #include "core/groups/admission.hpp"
 #include "core/groups/alarms.hpp"
 #include "core/groups/change_collector.hpp"
+#include "core/groups/clock_reader.hpp"
 #include "core/groups/errands.hpp"
 #include "core/groups/group_table.hpp"
 #include "core/groups/log_shares.hpp"
@@ -128,6 +129,10 @@ class Node {
   }
   bool is_taken_by_clock(Turn& turn, NodeId from, const Ask& ask, const Replica& replica);
   void send_answer(Turn& turn, NodeId to, Told told, const Replica& replica);
+  [[nodiscard]] Outcome advance_clock(Turn& turn, const Replica& map, Ticked asked);
+  [[nodiscard]] ClockReader::Context clock_context(Turn& turn);
+  void send_tick(Turn& turn);
+  void end_tick(Turn& turn, const std::optional<ClockReader::Result>& result);
   void end_tick(Turn& turn, Ticket ticket, const std::optional<Outcome>& outcome);
   void reserve_revisions(Turn& turn, const Replica& map);
   void tend_clock(Turn& turn);
@@ -182,6 +187,7 @@ class Node {
   RevisionClock clock_;  // while this node leads the map group
   Ticket reserving_;     // its latest ReserveRevisions
   ClockQueue clock_queue_{config_.raft.heartbeat / 25};
+  ClockReader clock_reader_{self_, config_.raft.heartbeat / 5};
   std::map<GroupId, Subscriptions> subscriptions_;
   ChangeCollector collector_;
 

@@ -112,6 +112,8 @@ void Node::ended(Turn& turn, Ticket ticket, std::optional<Outcome> outcome) {
   } else if (const auto relayed = relayed_.extract(ticket)) {
     const auto& [caller, told] = relayed.mapped();
     if (outcome) send(turn, caller, Told{told.ticket, told.group, *std::move(outcome)});
+  } else if (clock_reader_.awaits(ticket)) {
+    end_tick(turn, clock_reader_.end_call(clock_context(turn), ticket, std::move(outcome)));
   } else if (clock_queue_.awaits(ticket)) {
     end_tick(turn, ticket, outcome);
   } else if (collector_.awaits(ticket)) {

@@ -20,12 +20,28 @@ kv::Revision revision_shown(const Outcome& outcome, kv::Revision of_group) {
   return followed->changes.empty() ? kv::Revision{} : followed->changes.back().revision;
 }
 
+VoterTerm voter_term_of(const Replica& map) {
+  return {{map.raft().self(), map.raft().folder()}, map.raft().term()};
+}
+
 }  // namespace
 
 bool Node::is_taken_by_clock(Turn& turn, NodeId from, const Ask& ask, const Replica& replica) {
   if (const auto* tick = std::get_if<Tick>(&ask.word)) {
     if (!RevisionClock::is_confirmed(replica, *tick)) return false;
     send_answer(turn, from, {ask.ticket, ask.group, Ticked{tick->floor, tick->count}}, replica);
+    return true;
+  }
+  if (std::holds_alternative<AskTerm>(ask.word)) {
+    send(turn, from, Told{ask.ticket, ask.group, voter_term_of(replica)});
+    return true;
+  }
+  if (const auto* read = std::get_if<ReadClock>(&ask.word)) {
+    Outcome outcome = advance_clock(turn, replica, {read->floor, read->count});
+    const raft::Configuration& members = replica.raft().configuration();
+    if (const auto* revisions = std::get_if<Ticked>(&outcome))
+      outcome = ClockReading{*revisions, voter_term_of(replica), members.voters, members.outgoing};
+    send(turn, from, Told{ask.ticket, ask.group, std::move(outcome)});
     return true;
   }
   const auto* const request = std::get_if<kv::ClientRequest>(&ask.word);
@@ -40,11 +56,7 @@ bool Node::is_taken_by_clock(Turn& turn, NodeId from, const Ask& ask, const Repl
 void Node::send_answer(Turn& turn, NodeId to, Told told, const Replica& replica) {
   // The replica has only confirmed its leadership, and repeats what the tick asked for.
   if (const auto* asked = std::get_if<Ticked>(&told.answer)) {
-    if (replica.knows_all_committed())
-      told.answer = clock_.advance(replica, *asked);
-    else
-      told.answer = replica.leads() ? Outcome(Later{}) : NotLeader{replica.raft().leader()};
-    reserve_revisions(turn, replica);
+    told.answer = advance_clock(turn, replica, *asked);
   } else if (uses_clock(told.group)) {
     const kv::Revision shown =
         revision_shown(told.answer, replica.state().shards().tables().revision);
@@ -52,6 +64,32 @@ void Node::send_answer(Turn& turn, NodeId to, Told told, const Replica& replica)
       return clock_queue_.add_answer(shown, {to, std::move(told)});
   }
   send(turn, to, std::move(told));
+}
+
+Outcome Node::advance_clock(Turn& turn, const Replica& map, Ticked asked) {
+  if (!map.knows_all_committed())
+    return map.leads() ? Outcome(Later{}) : NotLeader{map.raft().leader()};
+  Outcome outcome = clock_.advance(map, asked);
+  reserve_revisions(turn, map);
+  return outcome;
+}
+
+ClockReader::Context Node::clock_context(Turn& turn) {
+  return {turn.now, replica(map_group), router_, turn.routed};
+}
+
+void Node::send_tick(Turn& turn) {
+  const Replica* const map = replica(map_group);
+  if (level() < raft::redundancy_level || !ClockReader::saves_round_trip(map))
+    return clock_queue_.send_tick(turn.now, map, router_, turn.routed);
+  const Ticket ticket = clock_reader_.begin(clock_context(turn), clock_queue_.next_tick(map));
+  clock_queue_.add_tick(turn.now, ticket);
+}
+
+// A later reading may have served the same writes already.
+void Node::end_tick(Turn& turn, const std::optional<ClockReader::Result>& result) {
+  if (result && clock_queue_.awaits(result->ticket))
+    end_tick(turn, result->ticket, result->outcome);
 }
 
 void Node::end_tick(Turn& turn, Ticket ticket, const std::optional<Outcome>& outcome) {

@@ -69,12 +69,20 @@ bool ClockQueue::is_tick_due(Instant now) const {
 }
 
 void ClockQueue::send_tick(Instant now, const Replica* map, Router& router, Router::Out& out) {
+  add_tick(now, router.call(now, next_tick(map), out));
+}
+
+Tick ClockQueue::next_tick(const Replica* map) const {
   Tick tick{required_, writes_.size() * revisions_per_write};
   if (map != nullptr) {
     tick.voter = {map->raft().self(), map->raft().folder()};
     tick.term = map->raft().term();
   }
-  ticks_.emplace(router.call(now, tick, out), SentTick{now, arrived_, required_});
+  return tick;
+}
+
+void ClockQueue::add_tick(Instant now, Ticket ticket) {
+  ticks_.emplace(ticket, SentTick{now, arrived_, required_});
 }
 
 ClockQueue::Released ClockQueue::end_tick(Ticket ticket, const std::optional<Outcome>& outcome) {

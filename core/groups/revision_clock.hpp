@@ -29,7 +29,7 @@ class RevisionClock {
   [[nodiscard]] static bool is_confirmed(const Replica& map, const Tick& tick);
 
   // Ticked, or Later until enough revisions are reserved. `asked.base` is the tick's floor.
-  // REQUIRES: the leadership is confirmed.
+  // REQUIRES: the leadership is confirmed, or the caller confirms it before it uses the answer.
   [[nodiscard]] Outcome advance(const Replica& map, Ticked asked);
   // The entry to propose if the reserved revisions are running out.
   [[nodiscard]] std::optional<ReserveRevisions> reservation(const Replica& map);
@@ -70,6 +70,9 @@ class ClockQueue {
   [[nodiscard]] bool is_tick_due(Instant now) const;
   // `map` is null if this node has no replica of the map group.
   void send_tick(Instant now, const Replica* map, Router& router, Router::Out& out);
+  // The two halves of send_tick(), for a caller that reads the clock in another way.
+  [[nodiscard]] Tick next_tick(const Replica* map) const;
+  void add_tick(Instant now, Ticket ticket);
   [[nodiscard]] bool awaits(Ticket ticket) const { return ticks_.contains(ticket); }
   // Without a reading, what waited for the tick is dropped, and the callers ask again.
   // REQUIRES: awaits(ticket).

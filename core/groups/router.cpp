@@ -12,7 +12,7 @@ bool is_relayable(const Call& call) {
   if (const auto* read = std::get_if<ReadMap>(&call)) return read->is_fresh;
   return std::holds_alternative<Tick>(call) || std::holds_alternative<AskUsage>(call) ||
          std::holds_alternative<Take>(call) || std::holds_alternative<Recall>(call) ||
-         std::holds_alternative<Drop>(call);
+         std::holds_alternative<Drop>(call) || std::holds_alternative<ReadClock>(call);
 }
 
 }  // namespace

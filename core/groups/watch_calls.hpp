@@ -38,6 +38,48 @@ struct Ticked {
   }
   friend bool operator==(const Ticked&, const Ticked&) = default;
 };
+// Like a Tick, but the leader answers at once with a ClockReading, which the caller has to confirm
+// (clock_reader.hpp). This call and AskTerm need raft::redundancy_level.
+struct ReadClock {
+  kv::Revision floor;
+  std::uint64_t count = 0;
+  static constexpr std::string_view name = "read_clock";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("floor", self.floor);
+    visit("count", self.count);
+  }
+  friend bool operator==(const ReadClock&, const ReadClock&) = default;
+};
+// Any replica of the map group answers with a VoterTerm.
+struct AskTerm {
+  static constexpr std::string_view name = "ask_term";
+  static constexpr void fields(auto& /*self*/, auto&& /*visit*/) {}
+  friend bool operator==(const AskTerm&, const AskTerm&) = default;
+};
+struct VoterTerm {
+  raft::Member voter;
+  raft::Term term;
+  static constexpr std::string_view name = "voter_term";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("voter", self.voter);
+    visit("term", self.term);
+  }
+  friend bool operator==(const VoterTerm&, const VoterTerm&) = default;
+};
+struct ClockReading {
+  Ticked revisions;
+  VoterTerm leader;
+  Seats voters;  // of the leader's configuration
+  Seats outgoing;
+  static constexpr std::string_view name = "clock_reading";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("revisions", self.revisions);
+    visit("leader", self.leader);
+    visit("voters", self.voters);
+    visit("outgoing", self.outgoing);
+  }
+  friend bool operator==(const ClockReading&, const ClockReading&) = default;
+};
 // An entry of the map group. The clock may run up to here, and the next leader starts here.
 struct ReserveRevisions {
   kv::Revision upto;
