@@ -41,7 +41,7 @@ Call for_one_group(Call call, const Router& router) {
 }  // namespace
 
 void Node::serve(Turn& turn, RequestId id, const kv::ClientRequest& request) {
-  if (auto wide = Walk::of(request.operation))
+  if (auto wide = Walk::of(request.operation, level()))
     return walk(turn, {id, request.serial, std::move(wide)});
   if (auto refusal = refusal_of(request, level()))
     turn.out.emplace_back(Answer<Reply>{id, *std::move(refusal)});

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/groups/config.hpp"
+
 namespace lockstep::groups {
 
 Walk::Walk(KeyRange range, Question question)
@@ -30,7 +32,16 @@ std::optional<Walk> Walk::of(const kv::Operation& operation) {
       kv::Range{{}, wish->detail, {}, wish->limit == 0 ? most : std::min(wish->limit, most)});
 }
 
+std::optional<Walk> Walk::of(const kv::Operation& operation, std::uint32_t level) {
+  std::optional<Walk> walk = of(operation);
+  const auto* const list = walk ? std::get_if<kv::Range>(&walk->question_) : nullptr;
+  if (list != nullptr && level >= one_store_level)
+    walk->page_reader_.emplace(walk->range_, list->detail, list->limit);
+  return walk;
+}
+
 Call Walk::first() const {
+  if (page_reader_) return page_reader_->call();
   Scan scan{{from_, range_.to}, stage_ == Stage::last ? floor_ : kv::Revision{}, question_};
   // The groups behind a full page are raised as well: its position is that of the next pages too.
   if (stage_ == Stage::revisions || page_.more_after) {
@@ -42,6 +53,7 @@ Call Walk::first() const {
 }
 
 std::optional<std::variant<Call, kv::Result>> Walk::next(Outcome outcome) {
+  if (page_reader_) return page_reader_->next(std::move(outcome));
   if (!std::exchange(awaits_scan_, true)) return first();
   if (auto* const scanned = std::get_if<Scanned>(&outcome)) return go_on(std::move(*scanned));
   if (!std::holds_alternative<Pending>(outcome)) return std::nullopt;

@@ -5,12 +5,14 @@
 // and a second one raises each group to it as it reads. So the position of a page is one after
 // which nothing is missed, though a change above it may be in the page already; and what is
 // followed is whole up to its position, in the order of revisions, and no transaction by halves.
+// From one_store_level on, a PageReader reads lists instead, and a page has no such later change.
 #pragma once
 
 #include <optional>
 #include <variant>
 
 #include "core/groups/calls.hpp"
+#include "core/groups/page_reader.hpp"
 
 namespace lockstep::groups {
 
@@ -18,6 +20,8 @@ class Walk {
  public:
   // Nothing where the operation is none for a walk. That of a kv::RevokeLease deletes its keys.
   [[nodiscard]] static std::optional<Walk> of(const kv::Operation& operation);
+  // Likewise, with the calls that a cluster at this level understands.
+  [[nodiscard]] static std::optional<Walk> of(const kv::Operation& operation, std::uint32_t level);
   explicit Walk(KeysOf wish) : question_(wish), stage_(Stage::last) {}
 
   [[nodiscard]] Call first() const;
@@ -45,6 +49,7 @@ class Walk {
   kv::Page page_;  // of a count, with the last key alone
   std::size_t bytes_ = 0;
   std::optional<kv::Followed> followed_;
+  std::optional<PageReader> page_reader_;
 };
 
 }  // namespace lockstep::groups

@@ -44,6 +44,7 @@ void Ledger::asked(kv::Serial serial, const kv::Action& action) {
   Visit& visit = visits_[serial] = {action, {}};
   const auto* const range = std::get_if<kv::Range>(&action);
   if (range == nullptr) return;
+  visit.is_exact = are_pages_exact_;
   for (const auto& [key, versions] : keys_) {
     if (range->span.has(key) && !versions.empty())
       visit.newest = std::max(visit.newest, versions.back().revision);
@@ -75,8 +76,8 @@ void Ledger::judge() {
   }
 }
 
-// A page has each key as it was at its position, or later; and that is behind all that was written
-// before it was asked for.
+// A page has each key as it was at its position, or later unless the page is exact. The position
+// is after all that was written before the page was requested.
 void Ledger::judge(const Visit& visit, const kv::Range& range, const kv::Page& page) {
   const auto wrong = [&](const std::string& what) {
     findings_.broke("wrong page",
@@ -94,11 +95,12 @@ void Ledger::judge(const Visit& visit, const kv::Range& range, const kv::Page& p
         std::partition_point(versions.begin(), versions.end(),
                              [&](const Version& one) { return one.revision <= page.revision; });
     const bool was_unwritten = later == versions.begin();
-    const auto same = std::find_if(was_unwritten ? later : std::prev(later), versions.end(),
-                                   [shown](const Version& one) {
-                                     return shown == (one.is_there ? one.revision : kv::Revision{});
-                                   });
-    if (same != versions.end())
+    const auto end = visit.is_exact ? later : versions.end();
+    const auto same =
+        std::find_if(was_unwritten ? later : std::prev(later), end, [shown](const Version& one) {
+          return shown == (one.is_there ? one.revision : kv::Revision{});
+        });
+    if (same != end)
       groups.insert(same->group);
     else if (!was_unwritten || shown != kv::Revision{})
       wrong(fmt::format("has {} at revision {}", store::cited(key), shown.value()));

@@ -29,6 +29,9 @@ class Ledger {
                const groups::Call& call);
   void wrote(Instant now, const std::string& key, Version version);
   void asked(kv::Serial serial, const kv::Action& action);
+  // Applies to the lists that are requested from now on. An exact page holds no change after its
+  // position.
+  void expect_exact_pages(bool are_exact) { are_pages_exact_ = are_exact; }
   void answered(Instant now, const kv::Completed& reply);
   void judge();
 
@@ -38,6 +41,7 @@ class Ledger {
     kv::Revision newest;  // of its span, when it was asked
     std::optional<kv::Result> result = {};
     Instant at = {};
+    bool is_exact = false;
   };
 
   void judge(const Visit& visit, const kv::Range& range, const kv::Page& page);
@@ -46,6 +50,7 @@ class Ledger {
   store::Findings& findings_;
   std::map<std::string, std::vector<Version>> keys_;  // oldest first
   std::map<kv::Serial, Visit> visits_;
+  bool are_pages_exact_ = false;
 };
 
 }  // namespace lockstep::sim::sharded

@@ -130,6 +130,7 @@ void Watch::stepped(Instant now, NodeId node, const groups::Node& machine,
       look_at(now, node, group, *replica, done);
   }
   order_.stepped(now, node, machine.level(), event, effects);
+  ledger_.expect_exact_pages(machine.level() >= groups::one_store_level);
   if (has_visitors_) follow_visitors(now, event, effects);
   take_findings();
 }
