@@ -119,13 +119,22 @@ std::optional<Call> Errand::next(std::optional<Outcome> outcome) {
         return last(Placed{std::get<Place>(only_).group, std::get<Place>(only_).number});
       if (!outcome && claim_) return last(*claim_);
       break;
-    case Duty::Kind::divide:
-      if (const auto* split = told<SplitShard>(outcome)) return ChangeMap{*split};
-      if (told<MapChanged>(outcome) != nullptr) return last(ChangeMap{Balance{}});
-      break;
+    case Duty::Kind::divide: return divide(outcome);
     case Duty::Kind::touch: break;
   }
   return std::nullopt;
+}
+
+// Splits and balances until the first part of the shard is light enough.
+std::optional<Call> Errand::divide(const std::optional<Outcome>& outcome) {
+  if (const auto* split = told<SplitShard>(outcome)) {
+    std::get<Weigh>(only_).range.to = split->key;
+    return ChangeMap{*split};
+  }
+  const auto* const changed = told<MapChanged>(outcome);
+  if (changed == nullptr || changed->refusal) return std::nullopt;
+  if (std::holds_alternative<SplitShard>(changed->asked.wish)) return ChangeMap{Balance{}};
+  return first();
 }
 
 // The tail is not paced, because it grows meanwhile.

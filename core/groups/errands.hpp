@@ -71,6 +71,7 @@ class Errand {
  private:
   [[nodiscard]] std::optional<Call> last(Call call);
   [[nodiscard]] bool is_paced(const Call& next) const;
+  [[nodiscard]] std::optional<Call> divide(const std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> fetch(const std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> gather(std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> check_fence(const std::optional<Outcome>& outcome);

@@ -92,6 +92,7 @@ struct EndLease {
 };
 
 // To the owner of a shard: Done, or, where it weighs more, a SplitShard behind half of so much.
+// If the rest would still be too heavy, the split takes that half from the end instead.
 struct Weigh {
   KeyRange range;
   std::uint64_t bytes = 0;

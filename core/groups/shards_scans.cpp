@@ -10,6 +10,18 @@ namespace {
 
 constexpr std::size_t any_number = std::numeric_limits<std::size_t>::max();
 
+// The part has one key, or as many as fit into `bytes`.
+// REQUIRES: the range has two keys, and weighs more than that.
+const std::string& start_of_last_part(const kv::Data& data, const KeyRange& range,
+                                      std::uint64_t bytes) {
+  const auto weight_at = [](auto row) { return kv::weight_of(row->first, row->second.size()); };
+  auto start = std::prev(range.to.empty() ? data.end() : data.lower_bound(range.to));
+  for (std::uint64_t weight = weight_at(start);; --start) {
+    weight += weight_at(std::prev(start));
+    if (weight > bytes) return start->first;
+  }
+}
+
 }  // namespace
 
 KeyRange Shards::served_part(const KeyRange& range) const {
@@ -103,9 +115,11 @@ Outcome Shards::weigh(const Weigh& asked) const {
        next != data.end() && asked.range.has(next->first); ++next) {
     if (weight > 0 && (middle == nullptr || weight <= asked.bytes / 2)) middle = &next->first;
     weight += kv::weight_of(next->first, next->second.size());
-    if (weight > asked.bytes && middle != nullptr) return SplitShard{*middle};
+    // Balancing gives away a group's last shards, so the heavy rest must come first and stay.
+    if (middle != nullptr && weight > asked.bytes + asked.bytes / 2)
+      return SplitShard{start_of_last_part(data, asked.range, asked.bytes / 2)};
   }
-  return Done{};
+  return weight > asked.bytes && middle != nullptr ? Outcome(SplitShard{*middle}) : Done{};
 }
 
 Outcome Shards::perform(const Raise& asked) {
