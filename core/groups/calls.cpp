@@ -28,6 +28,7 @@ Destination destination_of(const Call& call) {
                                [&](const Commit& one) { return first_of(one.intents, its_key); },
                                [](const Release& one) { return Destination(one.key); },
                                [](const Raise& one) { return Destination(one.key); },
+                               [](const CheckLock& one) { return Destination(one.key); },
                                [](const Placed& /*one*/) { return Destination(map_group); },
                                [](const CheckFence& /*one*/) { return Destination(system_group); },
                                [](const Take& one) { return Destination(one.move.to); },

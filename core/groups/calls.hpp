@@ -54,11 +54,12 @@ struct Touch {
 };
 
 // In the log an alternative is its place here: add at the end only.
-using Call = std::variant<kv::ClientRequest, kv::OpenSession, Found, Touch, ReadMap, ChangeMap,
-                          Take, Lend, ReadPiece, Install, Freeze, Publish, Drop, EndMove, Prepare,
-                          Decide, Abort, Commit, Forget, Inquire, Release, Scan, Raise, EndLease,
-                          Weigh, Place, Placed, AskPlace, Survey, Tick, ReserveRevisions, Subscribe,
-                          Recall, CutCall, AskUsage, CheckFence, ReadClock, AskTerm>;
+using Call =
+    std::variant<kv::ClientRequest, kv::OpenSession, Found, Touch, ReadMap, ChangeMap, Take, Lend,
+                 ReadPiece, Install, Freeze, Publish, Drop, EndMove, Prepare, Decide, Abort, Commit,
+                 Forget, Inquire, Release, Scan, Raise, EndLease, Weigh, Place, Placed, AskPlace,
+                 Survey, Tick, ReserveRevisions, Subscribe, Recall, CutCall, AskUsage, CheckFence,
+                 ReadClock, AskTerm, CheckLock, AskWrites>;
 
 // A command in a group's log. The group is raised to `floor` before it applies the call
 // (revision_clock.hpp). The floor is encoded after the call, and omitted if it is 0.
@@ -143,7 +144,7 @@ struct Underway {
 
 using Outcome = std::variant<NotLeader, Elsewhere, Later, kv::Reply, Done, Pending, Gone, ShardMap,
                              MapChanged, Piece, Prepared, Confirmed, Underway, Scanned, SplitShard,
-                             Report, Ticked, CutReply, Usage, ClockReading, VoterTerm>;
+                             Report, Ticked, CutReply, Usage, ClockReading, VoterTerm, LockChecked>;
 
 }  // namespace lockstep::groups
 

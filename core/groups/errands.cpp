@@ -66,6 +66,11 @@ Errand::Errand(Duty duty, const State& state, std::uint32_t level, NodeId self)
   } else if (duty_.kind == gather) {
     transaction_.request = tables.belongings.transactions.find(duty_.transaction)->request;
     keys_ = keys_of(transaction_.request.operation);
+    const std::string* const fence_key = fence_only_key_of(transaction_.request.operation);
+    if (fence_key != nullptr && level >= raft::redundancy_level) {
+      std::erase(keys_, *fence_key);
+      fence_key_.emplace().item.key = *fence_key;
+    }
   } else if (duty_.kind == complete) {
     transaction_.decision = tables.belongings.transactions.find(duty_.transaction)->decision;
   }
@@ -94,6 +99,8 @@ std::optional<Call> Errand::last(Call call) {
 
 std::optional<Call> Errand::next(std::optional<Outcome> outcome) {
   if (ends_) return std::nullopt;
+  if (gives_way_) return unlock(outcome);
+  if (lock_checks_ > 0) return check_lock(outcome);
   switch (duty_.kind) {
     case Duty::Kind::steer:
       if (!outcome && level_ >= one_store_level) {
@@ -182,6 +189,7 @@ std::optional<Call> Errand::gather(std::optional<Outcome>& outcome) {
   keys_.erase(keys_.begin(),
               keys_.begin() + std::min(std::ssize(keys_), std::ssize(prepared->keys)));
   if (!keys_.empty()) return first();
+  if (fence_key_) return ask_for_lock();
   if (granted_fence_of(transaction_.request.operation) == nullptr) return conclude();
   // The clock passes the transaction's revision first, so writes under a later grant get higher
   // ones.
@@ -203,6 +211,51 @@ std::optional<Call> Errand::check_fence(const std::optional<Outcome>& outcome) {
   Decide decision{duty_.transaction, refusal->result, {}};
   for (const LockedKey& key : locked_) decision.intents.push_back({key.item.key, key.ticket});
   return last(std::move(decision));
+}
+
+std::optional<Call> Errand::ask_for_lock() {
+  constexpr std::uint32_t most_checks = 3;
+  if (++lock_checks_ > most_checks) return give_way();
+  CheckLock call{fence_key_.value().item.key, duty_.transaction.at};
+  for (const LockedKey& key : locked_) call.floor = std::max(call.floor, key.ticket);
+  return call;
+}
+
+// Takes the answer to CheckLock, or to AskWrites.
+std::optional<Call> Errand::check_lock(const std::optional<Outcome>& outcome) {
+  LockedKey& fence = fence_key_.value();
+  if (const auto* checked = told<LockChecked>(outcome)) {
+    fence = checked->key;
+    if (checked->locked_by) return AskWrites{*checked->locked_by, fence.item.key};
+  } else if (told<Done>(outcome) == nullptr) {
+    return told<Gone>(outcome) != nullptr ? ask_for_lock() : give_way();
+  }
+  const auto is_before = [&](const LockedKey& one) { return one.item.key < fence.item.key; };
+  locked_.insert(std::partition_point(locked_.begin(), locked_.end(), is_before), fence);
+  std::optional<Call> decision = conclude();
+  std::erase_if(std::get<Decide>(decision.value()).intents,
+                [&](const Intent& one) { return one.key == fence.item.key; });
+  return decision;
+}
+
+// Waiting could deadlock, because the lock's key is checked out of ascending order.
+std::optional<Call> Errand::give_way() {
+  gives_way_ = true;
+  return Abort{duty_.transaction};
+}
+
+// Frees the keys once the abort has succeeded, so that nobody has to wait for an inquiry.
+std::optional<Call> Errand::unlock(const std::optional<Outcome>& outcome) {
+  if (const auto* confirmed = told<Confirmed>(outcome)) {
+    const auto freed = std::min<std::ptrdiff_t>(std::ssize(locked_), confirmed->count);
+    locked_.erase(locked_.begin(), locked_.begin() + freed);
+  } else if (told<Done>(outcome) == nullptr) {
+    return std::nullopt;
+  }
+  if (locked_.empty()) return std::nullopt;
+  Commit no_writes{duty_.transaction, {}};
+  for (const LockedKey& key : locked_) no_writes.intents.push_back({key.item.key, key.ticket});
+  return no_writes;
 }
 
 std::optional<Call> Errand::conclude() {

@@ -75,6 +75,10 @@ class Errand {
   [[nodiscard]] std::optional<Call> fetch(const std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> gather(std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> check_fence(const std::optional<Outcome>& outcome);
+  [[nodiscard]] std::optional<Call> ask_for_lock();
+  [[nodiscard]] std::optional<Call> check_lock(const std::optional<Outcome>& outcome);
+  [[nodiscard]] std::optional<Call> give_way();
+  [[nodiscard]] std::optional<Call> unlock(const std::optional<Outcome>& outcome);
   [[nodiscard]] std::optional<Call> conclude();
   [[nodiscard]] std::optional<Call> complete(const std::optional<Outcome>& outcome);
 
@@ -97,6 +101,10 @@ class Errand {
   std::vector<std::string> keys_;  // that are not locked yet
   std::vector<LockedKey> locked_;
   bool has_skipped_ = false;  // a key whose group does not answer
+
+  std::optional<LockedKey> fence_key_;  // is checked without being locked
+  std::uint32_t lock_checks_ = 0;
+  bool gives_way_ = false;  // to a transaction that may write that key
 };
 
 }  // namespace lockstep::groups

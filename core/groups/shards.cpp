@@ -56,6 +56,7 @@ std::optional<Outcome> Shards::settled(const Call& call) const {
   const auto* const key = std::get_if<std::string>(&destination);
   if (key == nullptr) return settled_step(call);
   if (auto refused = refusal(*key)) return refused;
+  if (const auto* asked = std::get_if<AskWrites>(&call)) return answer(*asked);
   const auto* const raise = std::get_if<Raise>(&call);
   if (raise != nullptr && raise->to <= tables_.revision) return Done{};
   const auto* const prepare = std::get_if<Prepare>(&call);

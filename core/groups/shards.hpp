@@ -141,7 +141,9 @@ class Shards {
   [[nodiscard]] const TransactionId* underway(const kv::ClientRequest& request,
                                               const std::string& home) const;
   [[nodiscard]] bool may_lock(const TransactionId& id, const std::string& key) const;
+  [[nodiscard]] Outcome answer(const AskWrites& asked) const;
   Outcome perform(const Prepare& asked);
+  Outcome perform(const CheckLock& asked);
   Outcome perform(const Decide& asked);
   Outcome perform(const Abort& asked);
   Outcome perform(const Commit& asked, Feed& feed);

@@ -44,6 +44,12 @@ Outcome Shards::perform(const Forget& asked) {
   return Done{};
 }
 
+Outcome Shards::answer(const AskWrites& asked) const {
+  const OpenTransaction* const open = tables_.belongings.transactions.find(asked.id);
+  if (open == nullptr) return Gone{};
+  return may_write(open->request.operation, asked.key) ? Outcome(Pending{}) : Done{};
+}
+
 // A participant.
 
 bool Shards::may_lock(const TransactionId& id, const std::string& key) const {
@@ -66,6 +72,16 @@ Outcome Shards::perform(const Prepare& asked) {
                              store_.stamps().weight(), store_.stamps().of(key).owner});
   }
   return prepared;
+}
+
+Outcome Shards::perform(const CheckLock& asked) {
+  raise_to(asked.floor);
+  const kv::Item item = store_.item(asked.key);
+  LockChecked checked{{{asked.key, {}, item.revision, item.lease}, ++tables_.revision}};
+  ++tables_.revision;  // the transaction's own
+  if (const Lock* const lock = tables_.belongings.locks.find(asked.key))
+    checked.locked_by = lock->holder;
+  return checked;
 }
 
 Outcome Shards::perform(const Commit& asked, Feed& feed) {

@@ -68,15 +68,41 @@ std::optional<std::string> appended_to(const std::string& key, const kv::Feed& f
   return suffix;
 }
 
+const kv::Transaction* transaction_in(const kv::Operation& operation) {
+  const auto* const asked = std::get_if<kv::Authorized>(&operation);
+  return asked != nullptr ? std::get_if<kv::Transaction>(&asked->action) : nullptr;
+}
+
+bool has_step(const kv::Transaction& wish, const auto& matches) {
+  return std::any_of(wish.then.begin(), wish.then.end(), matches) ||
+         std::any_of(wish.otherwise.begin(), wish.otherwise.end(), matches);
+}
+
 }  // namespace
 
 const kv::Fence* granted_fence_of(const kv::Operation& operation) {
-  const auto* const asked = std::get_if<kv::Authorized>(&operation);
-  const auto* const wish =
-      asked != nullptr ? std::get_if<kv::Transaction>(&asked->action) : nullptr;
+  const kv::Transaction* const wish = transaction_in(operation);
   if (wish == nullptr || !wish->fence || wish->fence->issuer.starts_with(kv::lock_prefix))
     return nullptr;
   return &*wish->fence;
+}
+
+const std::string* fence_only_key_of(const kv::Operation& operation) {
+  const kv::Transaction* const wish = transaction_in(operation);
+  if (wish == nullptr || !wish->fence || !wish->fence->issuer.starts_with(kv::lock_prefix))
+    return nullptr;
+  const auto names_key = [wish](const auto& one) { return one.key == wish->fence->issuer; };
+  const bool is_named = has_step(*wish, names_key) ||
+                        std::any_of(wish->conditions.begin(), wish->conditions.end(), names_key);
+  return is_named ? nullptr : &wish->fence->issuer;
+}
+
+bool may_write(const kv::Operation& operation, const std::string& key) {
+  const kv::Transaction* const wish = transaction_in(operation);
+  const auto writes = [&](const kv::Step& one) {
+    return one.key == key && one.verb != kv::Verb::get;
+  };
+  return wish == nullptr || has_step(*wish, writes);
 }
 
 std::vector<std::string> keys_of(const kv::Operation& operation) {

@@ -140,6 +140,46 @@ struct CheckFence {
 // commit even if one group has all its keys.
 [[nodiscard]] const kv::Fence* granted_fence_of(const kv::Operation& operation);
 
+// Reads the key of the lock that fences a transaction, after the other keys are locked. Unlike a
+// Prepare it does not lock the key, so the holder's writes do not wait for one another. The
+// transaction takes effect at this entry, and later changes of the key get higher revisions.
+// This call and AskWrites need raft::redundancy_level.
+struct CheckLock {
+  std::string key;
+  kv::Revision floor;  // the ticket in the answer is above it
+  static constexpr std::string_view name = "check_lock";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("key", self.key);
+    visit("floor", self.floor);
+  }
+  friend bool operator==(const CheckLock&, const CheckLock&) = default;
+};
+struct LockChecked {
+  LockedKey key;  // without its value
+  std::optional<TransactionId> locked_by = {};
+  static constexpr std::string_view name = "lock_checked";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("key", self.key);
+    visit("locked_by", self.locked_by);
+  }
+  friend bool operator==(const LockChecked&, const LockChecked&) = default;
+};
+// To the home: Done if the transaction cannot write the key, Pending if it can, or Gone.
+struct AskWrites {
+  TransactionId id;
+  std::string key;
+  static constexpr std::string_view name = "ask_writes";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("id", self.id);
+    visit("key", self.key);
+  }
+  friend bool operator==(const AskWrites&, const AskWrites&) = default;
+};
+// The key of the lock that fences the operation, unless a condition or step names it too, or null.
+[[nodiscard]] const std::string* fence_only_key_of(const kv::Operation& operation);
+// REQUIRES: the key is one of the operation's.
+[[nodiscard]] bool may_write(const kv::Operation& operation, const std::string& key);
+
 // To the home. Of several Decide and Abort the first one counts.
 struct Decide {
   TransactionId id;
