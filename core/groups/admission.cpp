@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/groups/key_holders.hpp"
+
 namespace lockstep::groups {
 namespace {
 
@@ -110,6 +112,8 @@ std::optional<kv::Why> exceeded_limit(Amount growth, Amount limits, Amount used)
 }  // namespace
 
 bool Admission::submit(Context& context, NodeId from, const Ask& ask, kv::Revision floor) {
+  if (std::holds_alternative<Take>(ask.word) && !context.replica.state().settled(ask.word))
+    cancel_credit(ask.group);
   const kv::Authorized* const write = write_in(ask.word, context.replica.state().shards());
   if (write == nullptr || !context.replica.leads()) return false;
   if (!write->budget && context.level < one_store_level) return false;
@@ -172,11 +176,31 @@ void Admission::begin_round(Context& context, AccountId id, Duration after) {
     account.awaited.insert(ticket);
     tickets_[ticket] = id;
   };
-  call(ReadMap{map_number_, true});
-  for (const auto& [group, nodes] : members_) {
+  account.moved = map_.moved;
+  call(ReadMap{map_.number, true});
+  for (const auto& [group, nodes] : groups_to_ask(context, id)) {
     account.question.group = group;
     call(account.question);
   }
+}
+
+Admission::Members Admission::groups_to_ask(const Context& context, AccountId id) const {
+  if (context.level < raft::redundancy_level) return members_;
+  const auto* const scope =
+      accounts_.at(id).limits.store == 0 ? scopes_.ranges.find(id.second) : nullptr;
+  const std::set<GroupId> holders = scope != nullptr ? holders_of(map_, *scope) : holders_of(map_);
+  Members asked;
+  for (const auto& [group, nodes] : members_) {
+    if (group == id.first || holders.contains(group)) asked.insert(group, nodes);
+  }
+  return asked;
+}
+
+// Until a shard arrives, other leaders may have left this group and its credit out of their sums.
+void Admission::cancel_credit(GroupId group) {
+  for (auto one = accounts_.lower_bound({group, {}});
+       one != accounts_.end() && one->first.first == group; ++one)
+    one->second.credit = one->second.needed = one->second.spare = {};
 }
 
 std::optional<GroupId> Admission::group_of(Ticket ticket) const {
@@ -197,25 +221,33 @@ void Admission::hear(Context& context, Ticket ticket, std::optional<Outcome> out
   if (const auto* usage = std::get_if<Usage>(&*outcome))
     account.rounds.back()[usage->asked.group] = *usage;
   if (const auto* map = std::get_if<ShardMap>(&*outcome);
-      map != nullptr && map->number > map_number_) {
-    map_number_ = map->number;
-    const auto before = std::exchange(members_, {});
+      map != nullptr && map->number > map_.number) {
+    const Members before = groups_to_ask(context, id);
+    map_ = *map;
+    members_.clear();
     for (const auto& [group, one] : map->groups) {
       if (group != map_group && !one.members.empty() && !map->is_forming(group))
         members_[group] = one.members;
     }
-    if (members_ != before) return end_survey(context, id, {account.used, account.limits}, false);
+    if (groups_to_ask(context, id) != before)
+      return end_survey(context, id, {account.used, account.limits}, false);
   }
   if (!account.awaited.empty()) return;
   if (account.rounds.size() == 1) return begin_round(context, id, {});
-  if (!is_stable(account.rounds))
+  const Members asked = groups_to_ask(context, id);
+  if (!is_stable(account, asked))
     return end_survey(context, id, {account.used, account.limits}, false);
-  end_survey(context, id, total_usage(account.rounds[0], account.rounds[1], members_),
+  end_survey(context, id, total_usage(account.rounds[0], account.rounds[1], asked),
              account.question.is_exact);
 }
 
-bool Admission::is_stable(const std::vector<Usages>& rounds) const {
-  return std::all_of(members_.begin(), members_.end(), [&](const auto& group) {
+bool Admission::is_stable(const Account& account, const Members& asked) const {
+  const std::vector<Usages>& rounds = account.rounds;
+  // A group that is left out may have had a shard during the survey.
+  if (asked.size() < members_.size() &&
+      (account.moved != map_.moved || rounds[1].size() != asked.size()))
+    return false;
+  return std::all_of(asked.begin(), asked.end(), [&](const auto& group) {
     const Usage* const first = rounds[0].find(group.first);
     const Usage* const second = rounds[1].find(group.first);
     return first != nullptr && second != nullptr && first->holdings == second->holdings;

@@ -7,7 +7,8 @@
 //
 // The entry states how far the write may grow the group, so a wrong estimate costs only a retry.
 // A write that adds nothing never waits. If a group does not answer, writes under a quota wait, and
-// the store's size is estimated from this node's replicas.
+// the store's size is estimated from this node's replicas. From raft::redundancy_level on, only the
+// groups that can hold keys under the limit are asked.
 #pragma once
 
 #include <cstdint>
@@ -50,6 +51,7 @@ class Admission {
   void answered(GroupId group, Replica::Asker asker, Outcome& outcome);
   // When this node does not lead the group.
   void forget(GroupId group, Router& router);
+  void set_scopes(TokenScopes scopes) { scopes_ = std::move(scopes); }
 
   [[nodiscard]] std::uint64_t estimates() const { return estimates_; }  // of the store's size
 
@@ -57,6 +59,7 @@ class Admission {
 
  private:
   using AccountId = std::pair<GroupId, kv::TokenId>;  // kv::anybody: all writes without a quota
+  using Members = FlatMap<GroupId, std::vector<NodeId>>;
   struct Waiting {
     Write write;
     kv::Amount limits, growth;  // a limit of 0 is none, and its growth is 0
@@ -72,6 +75,7 @@ class Admission {
     AskUsage question;
     std::set<Ticket> awaited;
     std::vector<Usages> rounds;
+    std::uint64_t moved = 0;  // ShardMap::moved when the latest round began
     friend bool operator==(const Account&, const Account&) = default;
   };
 
@@ -80,15 +84,18 @@ class Admission {
   void begin_round(Context& context, AccountId id, Duration after);
   void end_survey(Context& context, AccountId id, TotalUsage total, bool may_refuse);
   void cancel_survey(Account& account, Router& router);
-  [[nodiscard]] bool is_stable(const std::vector<Usages>& rounds) const;
+  [[nodiscard]] Members groups_to_ask(const Context& context, AccountId id) const;
+  [[nodiscard]] bool is_stable(const Account& account, const Members& asked) const;
+  void cancel_credit(GroupId group);
   void add_reservations(GroupId group, Usage& usage);
 
   std::map<AccountId, Account> accounts_;
   std::map<Ticket, AccountId> tickets_;
   // Writes that wait here or for the replica's answer, with the credit that they have taken.
   std::map<std::pair<GroupId, Replica::Asker>, std::pair<kv::TokenId, kv::Amount>> open_;
-  MapNumber map_number_;
-  FlatMap<GroupId, std::vector<NodeId>> members_;  // of the groups that hold keys
+  ShardMap map_;
+  Members members_;  // of the groups that can hold keys
+  TokenScopes scopes_;
   std::uint64_t estimates_ = 0;
 };
 

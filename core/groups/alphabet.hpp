@@ -140,7 +140,7 @@ struct ClusterLevel {
 // which nodes there are; neither is answered. KeysOf has a kv::Reply.
 using Request = std::variant<kv::ClientRequest, kv::OpenSession, ChangeMap, ReadMap, HandOver,
                              raft::TakeSnapshot, Roster, Survey, KeysOf, EndLease, Abort,
-                             ClusterLevel, AwaitChanges, Tick, CutCall, AskUsage>;
+                             ClusterLevel, AwaitChanges, Tick, CutCall, AskUsage, TokenScopes>;
 using Reply = std::variant<kv::Reply, MapChanged, ShardMap, Done, HandedOver, Unanswered, Report,
                            Ticked, CutReply, Usage>;
 

@@ -1,5 +1,8 @@
 #include "core/groups/cut_reader.hpp"
 
+#include <algorithm>
+
+#include "core/groups/key_holders.hpp"
 #include "core/wire/codec.hpp"
 
 namespace lockstep::groups {
@@ -10,16 +13,20 @@ void CutReader::hear(const Reply& reply) {
   if (const auto* answer = std::get_if<CutReply>(&reply)) hear(*answer);
 }
 
-// The map is read again after the pause, because a group that was added meanwhile may hold keys.
+// Only groups with shards take part. The map is read again after the pause, because a shard may
+// have moved to another group meanwhile, or even there and back.
 void CutReader::hear(const ShardMap& map) {
   if (!std::exchange(awaits_map_, false)) return;
   const std::size_t known = calls_.size();
-  for (const auto& [id, group] : map.groups) {
-    if (id != map_group && !group.members.empty() && !map.is_forming(id))
-      calls_.emplace(id, CutCall{id, cut_});
+  for (const GroupId id : holders_of(map)) calls_.emplace(id, CutCall{id, cut_});
+  if (known == 0) {
+    first_map_ = map.number;
+    return begin_round(CutStep::probe);
   }
-  if (known == 0) return begin_round(CutStep::probe);
-  known == calls_.size() ? begin_round(CutStep::read) : end();
+  const auto has_moved = [this](const auto& shard) { return shard.second.since > first_map_; };
+  const bool is_whole =
+      known == calls_.size() && std::none_of(map.shards.begin(), map.shards.end(), has_moved);
+  is_whole ? begin_round(CutStep::read) : end();
 }
 
 void CutReader::hear(const CutReply& reply) {

@@ -58,6 +58,7 @@ class CutReader {
   std::set<GroupId> awaited_;
   MergedStore merged_;
   std::vector<kv::Saved> part_;
+  MapNumber first_map_;
 };
 
 }  // namespace lockstep::groups

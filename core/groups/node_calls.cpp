@@ -69,6 +69,7 @@ void Node::serve(Turn& turn, RequestId id, const Request& request) {
                         },
                         [&](const AwaitChanges& asked) { await_changes(turn, id, asked); },
                         [&](const Roster& roster) { router_.know(roster.nodes()); },
+                        [&](const TokenScopes& scopes) { admission_.set_scopes(scopes); },
                         [&](const HandOver& /*asked*/) {
                           leaving_.push_back(id);
                           leaves_until_ = turn.now + config_.patience();

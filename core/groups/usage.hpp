@@ -53,6 +53,15 @@ struct Usage {
   friend bool operator==(const Usage&, const Usage&) = default;
 };
 
+// Tells a node which keys the tokens with a quota can name (key_holders.hpp). A token that is not
+// listed can name all keys. This request is not answered.
+struct TokenScopes {
+  FlatMap<kv::TokenId, std::vector<KeyRange>> ranges;
+  static constexpr std::string_view name = "token_scopes";
+  static constexpr void fields(auto& self, auto&& visit) { visit("ranges", self.ranges); }
+  friend bool operator==(const TokenScopes&, const TokenScopes&) = default;
+};
+
 class Shards;
 // The part of the answer that follows from the replicated state.
 [[nodiscard]] Usage usage_of(const Shards& shards, const AskUsage& asked);

@@ -81,12 +81,14 @@ class Coordinator final : public KeyValueService {
   void limit_grant(kv::Authorized grant, const Then<kv::Authorized>& then, bool is_exact = false);
   void grant_lease(kv::Authorized grant, const Perform& perform, Gateway::Done done);
   // Unless `is_exact`, the keys of a moving shard may count twice.
-  void read_bytes_in_groups(bool is_exact, const std::function<void(TokenBytes&&)>& then);
+  void read_bytes_in_groups(const std::vector<groups::KeyRange>& scope, bool is_exact,
+                            const std::function<void(TokenBytes&&)>& then);
 
   // coordinator_upkeep.cpp
   void found();
   void serve_system_group(NodeId from, groups::Message&& message);
   void ask_for_replicas();
+  void pass_on_token_scopes();
 
   net::asio::io_context& io_;
   const Config& config_;
@@ -102,6 +104,7 @@ class Coordinator final : public KeyValueService {
   RestoredLayout restored_{config_, driver_, gateway_, part_, log_};
   UpkeepSchedule upkeep_;
   Instant connected_until_;
+  kv::TokenId newest_scoped_;  // the newest token at the latest pass_on_token_scopes()
   std::shared_ptr<ShardedBackup> backup_;
 };
 

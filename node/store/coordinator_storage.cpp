@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/groups/key_holders.hpp"
 #include "node/store/coordinator.hpp"
 #include "node/store/sharded_backup.hpp"
 #include "node/system/true_random.hpp"
@@ -53,7 +54,9 @@ void Coordinator::limit_grant(kv::Authorized grant, const Then<kv::Authorized>& 
   if (token == nullptr || token->bytes == 0 || !has_one_store_level())
     return then(std::move(limited));
   const std::uint64_t needed = system.stamps().weight(grant.by) + kv::lease_weight;
-  read_bytes_in_groups(is_exact, [=, this, quota = token->bytes](TokenBytes&& keys) mutable {
+  const std::vector<groups::KeyRange> scope = groups::scope_of(token->roles);
+  const auto quota = token->bytes;
+  read_bytes_in_groups(scope, is_exact, [=, this](TokenBytes&& keys) mutable {
     if (!keys.is_complete) return then(std::nullopt);
     const std::uint64_t left = remainder_of(quota, keys.used[grant.by]);
     // An exact count walks over the moving shards, so only a refusal is worth one.
@@ -77,7 +80,8 @@ std::uint64_t Coordinator::local_bytes() const {
 
 void Coordinator::read_token_bytes(std::function<void(TokenBytes&&)> then) {
   if (!has_one_store_level()) return KeyValueService::read_token_bytes(std::move(then));
-  read_bytes_in_groups(true, [this, next = std::move(then)](TokenBytes&& sums) {
+  const std::vector<groups::KeyRange> all_keys(1);
+  read_bytes_in_groups(all_keys, true, [this, next = std::move(then)](TokenBytes&& sums) {
     const kv::Store& system = driver_.replica().store();
     if (!has_copies(system)) {
       for (const auto& [token, bytes] : system.stamps().weights()) sums.used[token] += bytes;
@@ -86,14 +90,11 @@ void Coordinator::read_token_bytes(std::function<void(TokenBytes&&)> then) {
   });
 }
 
-void Coordinator::read_bytes_in_groups(bool is_exact,
+void Coordinator::read_bytes_in_groups(const std::vector<groups::KeyRange>& scope, bool is_exact,
                                        const std::function<void(TokenBytes&&)>& then) {
-  read_map(true, [this, is_exact, then](std::optional<groups::ShardMap>&& map) {
+  read_map(true, [this, scope, is_exact, then](std::optional<groups::ShardMap>&& map) {
     if (!map) return then({{}, false});
-    std::vector<groups::GroupId> asked;
-    for (const auto& [id, group] : map->groups) {
-      if (id != groups::map_group && !map->is_forming(id)) asked.push_back(id);
-    }
+    const std::set<groups::GroupId> asked = groups::holders_of(*map, scope);
     const auto sums = std::make_shared<TokenBytes>();
     const auto awaited = std::make_shared<std::size_t>(asked.size());
     const auto add = [sums, awaited, then](groups::Reply&& reply) {

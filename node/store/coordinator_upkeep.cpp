@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/groups/key_holders.hpp"
 #include "core/groups/system_group.hpp"
 #include "core/wire/codec.hpp"
 #include "node/store/coordinator.hpp"
@@ -17,11 +18,24 @@ void Coordinator::end_of_burst() {
   if (!has_groups(cluster.cluster) && !handover.has_begun()) return;
   if (!part_.is_founded()) return found();
   if (!part_.runs()) return;
+  pass_on_token_scopes();
   const auto probe = [this] { probe_groups(); };
   upkeep_.run(net::now, probe, [&](Instant now) {
     if (!handover.is_copying()) leases_.collect(now);
     if (!unheld_.empty() && !asks_) ask_for_replicas();
   });
+}
+
+// A token's roles never change, and a new token has a higher id than all earlier ones.
+void Coordinator::pass_on_token_scopes() {
+  const auto& tokens = driver_.replica().store().tokens().all();
+  if (tokens.empty() || std::prev(tokens.end())->first <= newest_scoped_) return;
+  newest_scoped_ = std::prev(tokens.end())->first;
+  groups::TokenScopes scopes;
+  for (const auto& [id, token] : tokens) {
+    if (token.bytes != 0) scopes.ranges.insert(id, groups::scope_of(token.roles));
+  }
+  part_.ask(std::move(scopes));
 }
 
 void Coordinator::serve_system_group(NodeId from, groups::Message&& message) {
