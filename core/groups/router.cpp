@@ -105,6 +105,7 @@ void Router::attempt(Instant now, Ticket ticket, Out& out) {
     return back_off(now, ticket);
   }
   open.group = *group;
+  ++open.attempts;
   const Members& members = groups_[*group];
   open.at = members.target;
   out.asks.emplace_back(open.at, Ask{ticket, *group, open.call});
@@ -171,8 +172,14 @@ void Router::hear(Instant now, NodeId from, Told told, Out& out) {
   if (!is_refusal) {
     if (open->second.may_relay && from == open->second.at && groups_.contains(told.group))
       groups_[told.group].relay = nobody;
+    // The map has refused one attempt, but another one may have succeeded, or may still do so.
+    const auto* const changed = std::get_if<MapChanged>(&told.answer);
+    const bool is_unknown = changed != nullptr && changed->refusal && open->second.attempts > 1;
     cancel(told.ticket);
-    out.ended.emplace_back(told.ticket, std::move(told.answer));
+    if (is_unknown)
+      out.ended.emplace_back(told.ticket, std::nullopt);
+    else
+      out.ended.emplace_back(told.ticket, std::move(told.answer));
   } else if (from == open->second.at && told.group == open->second.group) {
     refused(now, told.ticket, told.answer, out);
   }

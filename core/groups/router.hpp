@@ -28,7 +28,7 @@ class Router {
  public:
   struct Out {
     std::vector<std::pair<NodeId, Ask>> asks;
-    // No refusal; none: Config::patience() has passed.
+    // No refusal; none: the outcome is unknown, usually because Config::patience() has passed.
     std::vector<std::pair<Ticket, std::optional<Outcome>>> ended;
     std::vector<std::pair<NodeId, Relay>> relays = {};  // never to this node
   };
@@ -82,6 +82,7 @@ class Router {
     bool followed = false;  // that attempt followed a hint
     bool may_relay = false;
     NodeId relay = {};  // has the call since the latest timeout
+    std::uint32_t attempts = 0;
     friend bool operator==(const Open&, const Open&) = default;
   };
   struct Members {
