@@ -7,6 +7,7 @@
 
 #include "node/api/api.hpp"
 #include "node/config/json_body.hpp"
+#include "node/services/answers.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -88,7 +89,7 @@ void Api::transfer(Exchange& exchange) {
   if (leader == nobody)
     return answer(refused(409, "no leader is known, so there is nothing to hand over"));
   gateway_.ask_once(leader, wish, [answer](std::optional<kv::Reply>&& reply) {
-    answer(reply ? response_of(*reply) : refused(504, "the leader did not answer"));
+    answer(reply ? response_of(*reply) : answers::unknown("the leader did not answer"));
   });
 }
 

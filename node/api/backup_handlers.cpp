@@ -4,6 +4,7 @@
 
 #include "core/wire/codec.hpp"
 #include "node/api/api.hpp"
+#include "node/services/answers.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -49,8 +50,8 @@ void Api::take_snapshot(Exchange& exchange) {
   service().ask_groups(raft::TakeSnapshot{}, nullptr);
   gateway_.ask_once(config_.id, kv::TakeSnapshot{}, [answer](std::optional<kv::Reply>&& reply) {
     answer(reply ? response_of(*reply)
-                 : refused(504,
-                           "the result is not known yet; check the current state before retrying"));
+                 : answers::unknown(
+                       "the result is not known yet; check the current state before retrying"));
   });
 }
 

@@ -98,9 +98,11 @@ int faults(const Common& common, const FaultWords& words) {
   if (!wrong.empty()) throw Stop(exit_usage, wrong);
   require_token(common);
   const Place place = place_of(common, words.target);
+  Order order{.place = place, .target = "/v1/admin/faults"};
   const auto send = [&](const std::string& body) {
-    Order order{.place = place, .target = "/v1/admin/faults", .body = body};
+    order.body = body;
     expect_taken(order, give(common, order));
+    order.doubt = place.text() + " confirmed the change for only some of its links";
   };
   if (words.crash) {
     send(R"({"crash":true})");

@@ -12,13 +12,6 @@
 namespace lockstep::ctl {
 namespace {
 
-// It went out, and nobody says what became of it.
-bool is_unknown(const Answer& answer) {
-  if (answer.status == 0) return !answer.error.starts_with("cannot connect");
-  return answer.status >= 500 && answer.status != 501 && answer.status != 503 &&
-         answer.status != 507;
-}
-
 int print_unknown(const Common& common, const Order& order, const Answer& answer) {
   const std::string why =
       answer.status == 0 ? answer.error : fmt::format("({}) {}", answer.status, reason_in(answer));
@@ -33,7 +26,7 @@ int print_guarded(const Common& common, const Order& order, const Answer& answer
   const auto json = nlohmann::ordered_json::parse(answer.body, nullptr, false);
   const nlohmann::json::json_pointer epoch("/token/epoch"), number("/token/number");
   if (!json.is_object() || !json.contains(epoch) || !json.contains(number))
-    throw Stop(exit_failed, order.place.text() + ": its response contains no token");
+    throw Stop(exit_unknown, order.place.text() + ": its response contains no token");
   if (common.json) {
     fmt::print("{}\n", json.dump());
   } else {

@@ -42,7 +42,20 @@ bool is_asked_from_outside(const Common& common, const Place& place) {
   return list && !list->has_all({place});
 }
 
+void expect_no_doubt(const Order& order) {
+  if (order.doubt.empty()) return;
+  throw Stop(exit_unknown, order.doubt + "; the request may have taken effect, or may still do so");
+}
+
 }  // namespace
+
+bool is_unknown(const Answer& answer) {
+  if (answer.status == 0)
+    return !answer.error.starts_with("cannot connect") &&
+           !answer.error.starts_with("cannot find") && !answer.error.starts_with("no TLS");
+  return answer.status >= 500 && answer.status != 501 && answer.status != 503 &&
+         answer.status != 507;
+}
 
 Answer give(const Common& common, Order& order) {
   for (int redirects = 0;; ++redirects) {
@@ -52,7 +65,11 @@ Answer give(const Common& common, Order& order) {
                             .headers = {{"Content-Type", order.type}},
                             .body = order.body};
     Answer answer = ask(question, common.timeout);
+    if (order.method != "GET" && is_unknown(answer))
+      order.doubt =
+          order.place.text() + ": " + (answer.status == 0 ? answer.error : reason_in(answer));
     if (answer.status != 307) return answer;
+    if (redirects == most_redirects) expect_no_doubt(order);
     if (redirects == most_redirects)
       throw Stop(exit_failed, "every server redirects to another leader; nothing was done");
     if (!order.target.ends_with("forward=1") && is_asked_from_outside(common, order.place)) {
@@ -79,6 +96,7 @@ Answer give_patiently(const Common& common, const std::vector<Known>& members, O
 }
 
 void expect_taken(const Order& order, const Answer& answer) {
+  if (answer.status == 0 || answer.status >= 300) expect_no_doubt(order);
   if (answer.status == 0) throw Stop(exit_no_server, order.place.text() + ": " + answer.error);
   if (answer.status < 300) return;
   expect_admitted(order.place, answer);
@@ -91,6 +109,7 @@ void expect_taken(const Order& order, const Answer& answer) {
 
 void expect_done(const Order& order, const Answer& answer) {
   if (answer.status != 409) return expect_taken(order, answer);
+  expect_no_doubt(order);
   throw Stop(exit_refused,
              fmt::format("{} refuses (409): {}", order.place.text(), reason_in(answer)));
 }

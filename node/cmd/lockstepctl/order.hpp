@@ -19,7 +19,11 @@ struct Order {
   std::string body = {};
   std::string type = "application/json";  // of the body
   std::string method = "POST";
+  std::string doubt = {};  // set by give(): why an attempt may have taken effect unconfirmed
 };
+
+// The request may have reached the server, and the answer does not say what became of it.
+[[nodiscard]] bool is_unknown(const Answer& answer);
 
 // POST. Who does not lead passes it on (307), a few times at most. Throws Stop if somebody passes
 // it on to nowhere.
@@ -28,7 +32,8 @@ struct Order {
 // where it is a GET, do not answer. It begins at `order.place`.
 [[nodiscard]] Answer give_patiently(const Common& common, const std::vector<Known>& members,
                                     Order& order);
-// Throws Stop unless it was taken.
+// Throws Stop unless it was taken. After an attempt in doubt, the exit code is exit_unknown,
+// because exit_failed and exit_refused promise that nothing has changed.
 void expect_taken(const Order& order, const Answer& answer);
 // Likewise, of a call that needs level 4: 409 is a refusal there, and not a matter of time.
 void expect_done(const Order& order, const Answer& answer);

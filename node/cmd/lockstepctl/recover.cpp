@@ -120,7 +120,13 @@ void found_anew(const Survivor& from, kv::Store& store, SurvivingGroups& replica
     cluster.add(std::move(part));
   }
   replicas.read_keys([&](std::vector<kv::Saved>&& part) { cluster.add(std::move(part)); });
-  cluster.finish();
+  try {
+    cluster.finish();
+  } catch (const std::runtime_error& error) {
+    throw Stop(exit_unknown, fmt::format("{}; {} may already hold the new cluster. Fix the cause "
+                                         "and run recover with that directory alone",
+                                         error.what(), from.folder));
+  }
 }
 
 int recover(const RecoverWords& words) {
