@@ -34,6 +34,25 @@ struct Surveying {
   }
 };
 
+// Empty if every group of the map could elect a leader now.
+std::string obstacle_to_groups(const groups::ShardMap& map, NodeId self,
+                               const std::vector<net::PeerStatus>& peers) {
+  const auto is_reached = [&](NodeId id) {
+    return id == self || std::any_of(peers.begin(), peers.end(), [id](const net::PeerStatus& peer) {
+             return peer.id == id && peer.connected;
+           });
+  };
+  for (const auto& [id, group] : map.groups) {
+    const auto reached = std::count_if(group.members.begin(), group.members.end(), is_reached);
+    if (2 * reached <= std::ssize(group.members))
+      return fmt::format(
+          "the new group {} would have no majority, because only {} of its {} members can be "
+          "reached; start all members first",
+          group.label, reached, group.members.size());
+  }
+  return {};
+}
+
 }  // namespace
 
 bool Api::lacks_map(const Exchange& exchange) {
@@ -108,6 +127,11 @@ void Api::shard_cluster(const Json& asked, const Exchange& exchange) {
   wanted.count = *wanted_count;
   wanted.replicas = config_.groups.replicas;
   wanted.split_bytes = config_.groups.split_bytes;
+  if (!driver_.replica().store().handover().has_begun()) {
+    const std::string obstacle = obstacle_to_groups(founding_of(wanted, cluster.voters).map,
+                                                    config_.id, driver_.transport().status());
+    if (!obstacle.empty()) return refuse(obstacle);
+  }
   // Only the first request takes effect, and the store shows which one that was.
   const auto outcome = [this, count = wanted.count] {
     const auto first = wire::decode<Founding>(driver_.replica().store().handover().bootstrap);
@@ -120,7 +144,11 @@ void Api::shard_cluster(const Json& asked, const Exchange& exchange) {
       [this, outcome, answer = exchange.answer](std::optional<kv::Reply>&& reply) {
         if (!reply || std::holds_alternative<kv::LeadershipLost>(*reply))
           return answer(answers::unknown("the store has lost its leader; it is safe to retry"));
-        read_here(answer, outcome);
+        reads_.confirm([answer, outcome](bool is_current) {
+          answer(is_current
+                     ? outcome()
+                     : answers::unknown("the store has lost its leader; it is safe to retry"));
+        });
       });
 }
 

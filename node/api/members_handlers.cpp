@@ -9,6 +9,7 @@
 #include "node/api/api.hpp"
 #include "node/config/json.hpp"
 #include "node/membership/change.hpp"
+#include "node/services/answers.hpp"
 #include "node/system/true_random.hpp"
 
 namespace lockstep::node {
@@ -93,8 +94,8 @@ void Api::finish_upgrade(Exchange& exchange) {
   if (!reason.empty()) return answer(refused(409, reason));
   gateway_.ask_once(config_.id, driver_.naming(), [answer](std::optional<kv::Reply>&& reply) {
     answer(reply ? response_of(*reply)
-                 : refused(504,
-                           "the result is not known yet; check the current state before retrying"));
+                 : answers::unknown(
+                       "the result is not known yet; check the current state before retrying"));
   });
 }
 
@@ -133,8 +134,8 @@ void Api::change_members(Exchange& exchange) {
   unless_replicas_stay(wish.remove, answer, [this, leader, request, answer, join] {
     gateway_.ask_once(leader, request, [answer, join](std::optional<kv::Reply>&& reply) {
       if (!reply)
-        return answer(
-            refused(504, "the result is not known yet; check the current state before retrying"));
+        return answer(answers::unknown(
+            "the result is not known yet; check the current state before retrying"));
       const auto* const begun = std::get_if<kv::ChangeBegun>(&*reply);
       if (begun == nullptr) return answer(response_of(*reply));
       answer({202,

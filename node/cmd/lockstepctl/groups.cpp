@@ -115,9 +115,10 @@ std::string still_to_do(const MapJson& map, const MapJson& wish, std::uint64_t n
     const std::string target = move.value("target", "");
     const bool is_own = wish.value("to", "") == target && has_key(move, wish, "move");
     if ((balances || is_own) && move.at("step") == "cancelled" && move.at("number") > number)
-      throw Stop(exit_failed, fmt::format("the move of {} to {} was cancelled; if that group is "
-                                          "unavailable, start its members or delete the group",
-                                          keys_text(move), target));
+      throw Stop(balances ? exit_unknown : exit_failed,
+                 fmt::format("the move of {} to {} was cancelled; if that group is "
+                             "unavailable, start its members or delete the group",
+                             keys_text(move), target));
     if (balances || (is_own && move.at("number") <= number))
       return fmt::format("{} move to {}", keys_text(move), target);
   }
@@ -131,6 +132,17 @@ std::string still_to_do(const MapJson& map, const MapJson& wish, std::uint64_t n
   return "";
 }
 
+// The change is accepted, so a failure to read the map is not a refusal of the change.
+MapJson read_progress(const auto& read_map) {
+  try {
+    return read_map();
+  } catch (const Stop&) {
+    throw Stop(exit_unknown,
+               "the change has begun and continues in the background, but the shard map cannot be "
+               "read; run lockstepctl groups to see why");
+  }
+}
+
 int change_map(const Common& common, const MapWords& words, const MapJson& wish) {
   constexpr auto before_a_word = std::chrono::seconds(2);
   require_token(common);
@@ -140,7 +152,8 @@ int change_map(const Common& common, const MapWords& words, const MapJson& wish)
                       wish.contains("shard"));
   };
   const bool cancels = node::bytes_in(wish, "cancel").has_value();
-  const std::string source = cancels ? owner_of(read_map(), wish) : "";
+  const MapJson before = cancels ? read_map() : MapJson();
+  const std::string source = cancels ? owner_of(before, wish) : "";
   const std::uint64_t number =
       ask_of_map(common, all,
                  {.place = {}, .target = "/v1/admin/groups", .body = node::dumped(wish)})
@@ -148,11 +161,11 @@ int change_map(const Common& common, const MapWords& words, const MapJson& wish)
   const auto begun = std::chrono::steady_clock::now();
   for (std::string told; !words.detach;
        std::this_thread::sleep_for(std::chrono::milliseconds(50))) {
-    const MapJson map = read_map();
+    const MapJson map = read_progress(read_map);
     const std::string rest = still_to_do(map, wish, number);
     if (rest.empty() && cancels && owner_of(map, wish) != source)
       throw Stop(
-          exit_failed,
+          before.value("balancing", false) ? exit_unknown : exit_failed,  // balancing has stopped
           "the move finished before it could be cancelled; move the shard back to " + source);
     if (rest.empty()) break;
     if (rest != told && std::chrono::steady_clock::now() > begun + before_a_word)
