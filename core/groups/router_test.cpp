@@ -56,6 +56,18 @@ TEST_CASE_FIXTURE(Routed, "a call for later is made then, with all of its patien
   CHECK(now.since_start() == seconds(9) + config.patience());
 }
 
+TEST_CASE_FIXTURE(Routed, "the map's refusal is certain only if the change was sent once") {
+  router.cancel(ticket);
+  const ChangeMap split{SplitShard{"k"}};
+  for (const bool is_repeated : {false, true}) {
+    ticket = router.call(now, split, out);
+    if (is_repeated) when_due();
+    router.hear(now, NodeId(9), {ticket, map_group, MapChanged{split, {}, NoChange::moving}}, out);
+    REQUIRE(out.ended.back().first == ticket);
+    CHECK(out.ended.back().second.has_value() == !is_repeated);
+  }
+}
+
 TEST_CASE_FIXTURE(Routed, "a hint is followed at once, and the next one after a pause") {
   CHECK(after(1, NotLeader{NodeId(3)}) == "client_request@3");
   CHECK(after(1, NotLeader{NodeId(2)}).empty());

@@ -82,6 +82,30 @@ TEST_CASE("a change that is refused leaves the map as it is") {
   CHECK(map == before);
 }
 
+TEST_CASE("no refusal changes the map, whatever came before") {
+  Random random(3);
+  ShardMap map = map_of("1123", 3);
+  std::size_t refusals = 0;
+  for (int round = 0; round < 3000; ++round) {
+    const auto place = static_cast<std::ptrdiff_t>(random.below(map.groups.size()));
+    const GroupId group = (map.groups.begin() + place)->first;
+    const NodeId node(static_cast<std::uint32_t>(1 + random.below(3)));
+    const std::string key(random.below(3), static_cast<char>('a' + random.below(5)));
+    const Wish wish = random.pick(std::vector<Wish>{
+        MoveShard{key, group}, SplitShard{key}, MergeShards{key}, JoinGroup{group},
+        LeaveGroup{group}, Balance{}, AddReplica{group, node}, RemoveReplica{group, node},
+        Vacate{node, {NodeId(1)}}, CancelMove{key}, CreateGroup{key, {node}}, DeleteGroup{group}});
+    if (random.below(4) == 0) end_change(map, group, map.groups[group].changed);
+    if (!map.moves.empty())
+      (random.below(2) == 0 ? publish : end_move)(map, random.pick(map.moves).move.number);
+    const ShardMap before = map;
+    if (!change(map, {wish})) continue;
+    ++refusals;
+    REQUIRE(map == before);
+  }
+  CHECK(refusals > 300);
+}
+
 TEST_CASE("balancing makes even shares with the fewest moves that any assignment takes") {
   Random random(1);
   for (int round = 0; round < 300; ++round) {
