@@ -16,6 +16,7 @@ import time
 from checks import check, expect, verdict
 from cluster import TOKEN, Cluster, Ctl, FakeServers, free_ports, until
 from command_lines import command_lines
+from refusals import refusals
 
 
 def leader_of(ctl):
@@ -306,6 +307,7 @@ def main():
             logs(ctl, cluster, folder)
             no_majority(ctl, cluster)
         fakes(build / "lockstepctl")
+        refusals(build / "lockstepctl", status_of)
     return verdict()
 
 

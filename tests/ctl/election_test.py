@@ -232,7 +232,7 @@ def guard(ctl, members, _):
     expect(write("-", stdin=odd), 0, "any bytes from stdin")
     check(asked(two) == [(path, None, odd)], "as they are")
     post(two, path, 200, b"{}")
-    expect(write(), 3, "an answer without a token", "", "contains no token")
+    expect(write(), 2, "an answer without a token", "", "contains no token")
     post(two, path, 503, {"outcome": "no_lease", "reason": "the lease has run out"})
     expect(write(), 3, "no lease", "", "(503): the lease has run out")
     post(two, path, 413, {"reason": "a body is at most 7 bytes"})

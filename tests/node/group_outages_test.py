@@ -33,6 +33,34 @@ def check_quota(program, _, folder):
         check("small" in said.out and "did not answer" in said.err, "the list of tokens says that it omits one", said)
 
 
+def check_group_without_needed_keys(program, _, folder):
+    with started(program.parent, folder, *APART) as (cluster, ctl):
+        place = cluster.api[1]
+        made = admin(place, "POST", "/v1/admin/tokens", json.dumps({"name": "app", "write": ["app/"], "bytes": 9000}))
+        app = {"Authorization": "Bearer " + made.json()["token"]}
+        cluster.kill(3)
+        check(until(lambda: ask(place, "PUT", "/v1/kv/app/a?ttl=600", b"v", app).status == 200),
+              "a token with a quota does not need a group whose keys it cannot name")
+        cluster.start(3)
+        change(ctl, "move", "m", "a")
+        cluster.kill(3)
+        said = ctl("backup", folder / "backup", "--timeout", "20s")
+        check(said.code == 0, "a backup does not need a group without shards", said)
+        tokens = admin(place, "GET", "/v1/admin/tokens").json()
+        check("tokens" in tokens and "incomplete" not in tokens, "nor does the list of tokens", tokens)
+
+
+def check_refused_conversion(program, _, folder):
+    with started(program.parent, folder, "--groups.replicas", "1") as (cluster, ctl):
+        place = cluster.api[1]
+        cluster.kill(3)
+        check(until(lambda: ask(place, "PUT", "/v1/kv/a?forward=1", b"v").status == 200), "two members go on")
+        said = ctl("shard", 3)
+        check(said.code == 77 and "would have no majority" in said.err, "a conversion that would stall is refused", said)
+        cluster.start(3)
+        check(until(lambda: ctl("shard", 2).code == 0), "and has not fixed the number of groups")
+
+
 def check_hold_of_forming_group(program, _, folder):
     words = ("--groups.shards", "=a", "--groups.members", "map=1,a=1,b=2", "--groups.replicas", "1")
     with started(program.parent, folder, *words) as (cluster, ctl):
@@ -75,4 +103,4 @@ def check_move_to_dead_group(program, ctl_program, folder):
 
 if __name__ == "__main__":
     sys.exit(run_all(check_quota, check_hold_of_forming_group, check_recovery_of_frozen_range,
-                     check_move_to_dead_group))
+                     check_move_to_dead_group, check_group_without_needed_keys, check_refused_conversion))
