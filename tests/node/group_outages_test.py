@@ -56,7 +56,7 @@ def check_refused_conversion(program, _, folder):
         cluster.kill(3)
         check(until(lambda: ask(place, "PUT", "/v1/kv/a?forward=1", b"v").status == 200), "two members go on")
         said = ctl("shard", 3)
-        check(said.code == 77 and "would have no majority" in said.err, "a conversion that would stall is refused", said)
+        check(said.code == 77 and "would have no majority" in said.err, "the conversion is refused", said)
         cluster.start(3)
         check(until(lambda: ctl("shard", 2).code == 0), "and has not fixed the number of groups")
 
