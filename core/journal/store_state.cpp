@@ -78,7 +78,6 @@ LOCKSTEP_STRUCT(ReplicaBase::Write, index, term, writer)
 LOCKSTEP_STRUCT(kv::Config, consensus, reads, sessions, max_sessions, value_bytes, part_bytes,
                 session_idle, answer_bytes, watch_bytes, acknowledges_first)
 LOCKSTEP_STRUCT(kv::PendingRead, id, serial, read)
-LOCKSTEP_STRUCT(kv::Replica::Ticked, term, at, index)
 LOCKSTEP_STRUCT(kv::Replica::Backup, name, parts, index, term, asked)
 LOCKSTEP_CLASS(kv::Underway, x.places_)
 LOCKSTEP_CLASS(kv::Feed, x.changes_, x.inherited_, x.horizon_, x.bytes_, x.limit_)
@@ -96,10 +95,14 @@ LOCKSTEP_CLASS(kv::Leases, x.leases_, x.renewed_, x.counting_, x.keys_, x.binds_
 LOCKSTEP_CLASS(kv::Tokens, x.tokens_, x.by_hash_, x.closed_)
 LOCKSTEP_CLASS(kv::Scan, x.others_, x.from_, x.left_)
 LOCKSTEP_CLASS(kv::Replica, base_of(x), x.config_, x.feed_, x.began_revisions_, x.began_at_level_,
-               x.put_off_, x.underway_, x.ticked_, x.grown_to_, x.grown_at_, x.backup_,
-               x.confirmed_, x.said_)
+               x.put_off_, x.underway_, x.clock_, x.grown_to_, x.grown_at_, x.backup_, x.confirmed_,
+               x.said_)
 #undef LOCKSTEP_STRUCT
 #undef LOCKSTEP_CLASS
+
+// Members that were added later follow the replica, so that older checkpoints can still be read.
+auto members_of(Is<kv::TickClock> auto& x) { return std::tie(x.term_, x.since_, x.index_); }
+auto later_members_of(Is<kv::Replica> auto& x) { return std::tie(x.clock_.counted_until_); }
 
 // Raft's effects are empty between steps.
 auto members_of(Is<raft::Raft::Out> auto&) { return std::tuple(); }
@@ -250,10 +253,15 @@ std::optional<StoreSetup> decode_store_setup(std::string_view bytes) {
 
 void save_replica(const kv::Replica& replica, const std::function<void(std::string_view)>& write) {
   write_state(replica, write);
+  write_state(later_members_of(replica), write);
 }
 
 bool restore_replica(std::string_view bytes, kv::Replica& replica) {
-  return read_state(bytes, replica);
+  StateReader reader(bytes);
+  reader.get(replica);
+  replica.clock_.counted_until_ = replica.clock_.since_;
+  if (auto later = later_members_of(replica); !reader.complete()) reader.get(later);
+  return reader.complete();
 }
 
 }  // namespace lockstep::journal

@@ -5,7 +5,7 @@
 namespace lockstep::kv {
 namespace {
 
-// A leader that falls takes so much of the count with it, at most.
+// A restart of all members takes so much of the count with it, at most.
 constexpr Duration longest_between_ticks = seconds(1);
 // A lease lasts longer by this part of its time to live, at most, until its count begins.
 constexpr std::int64_t late_part = 16;

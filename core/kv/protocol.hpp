@@ -119,7 +119,7 @@ using Request = std::variant<ClientRequest, OpenSession, Campaign, TransferLeade
 // A leader's entry, at level 2: the log's time goes on. It carries the limits, so that it does the
 // same on every server, whatever each is configured with.
 struct Tick {
-  Duration elapsed;                // on this leader's clock, since its last one or its election
+  Duration elapsed;                // on this leader's clock, since the last one (tick_clock.hpp)
   Duration session_idle;           // sessions that were not used for so long end; 0: none does
   std::uint64_t answer_bytes = 0;  // kept answers beyond it are forgotten
   static constexpr std::string_view name = "tick";

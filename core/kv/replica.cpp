@@ -49,12 +49,6 @@ bool is_sane(const raft::Message& message) {
   return part == nullptr || holds_store(*part);
 }
 
-bool restore(Store& store, std::string_view bytes) {
-  auto part = wire::decode<std::vector<Saved>>(bytes);
-  if (part) store.restore(std::move(*part));
-  return part.has_value();
-}
-
 }  // namespace
 
 Replica::Replica(NodeId self, std::vector<NodeId> members, Config config, std::uint64_t seed)
@@ -78,6 +72,8 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
   visit_inline(
       Overloaded{[&](const Received<raft::Message>& e) {
                    if (is_sane(e.message)) raft_.receive(now, e.from, e.message, said_);
+                   if (!leads() && e.from == raft_.leader())
+                     clock_.follow(now, config_.raft.heartbeat);
                  },
                  [&](const Persisted& e) { raft_.persisted(now, e.upto, said_); },
                  [&](const TimerFired<raft::Timer>& e) {
@@ -85,19 +81,19 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
                    tick(now);
                  },
                  [&](const Requested<Request>& e) { ask(now, e.id, e.request, out); },
-                 [&](const Started<raft::Record>& e) { raft_.start(now, e.records, said_); },
+                 [&](const Started<raft::Record>& e) {
+                   raft_.start(now, e.records, said_);
+                   clock_.reset(now);
+                 },
                  [&](const Sampled& e) { raft_.disk_filled(now, e.vitals.disk_full, said_); }},
       event);
   const auto* const requested = std::get_if<Requested<Request>>(&event);
   forward(requested != nullptr ? requested->id : RequestId{}, out);
-  if (install_snapshot([this] { return Store(limits_of(config_)); }, restore)) {
-    end_backup();
-    feed_.begin_after(applied_);
-  }
+  if (raft_.has_arrived()) restore_snapshot(now);
   if (config_.acknowledges_first &&
       puts_off_applying(event, was_applied && last < raft_.log().last_index()))
     return;
-  if (applied_ != raft_.commit()) apply(out);
+  if (applied_ != raft_.commit()) apply(now, out);
   const auto fail = [&](PendingWrite to) { answer(out, to.first, LeadershipLost{to.second}); };
   if (fail_writes_if_deposed(fail)) underway_.clear();
   if (!confirmed_.empty()) answer_reads(out);
@@ -262,11 +258,26 @@ bool Replica::puts_off_applying(const Event<Alphabet>& event, bool took_entries)
   return took_entries || acknowledges;
 }
 
-void Replica::apply(Out& out) {
+void Replica::restore_snapshot(Instant now) {
+  const auto restore = [&](Store& store, std::string_view bytes) {
+    auto part = wire::decode<std::vector<Saved>>(bytes);
+    if (!part) return false;
+    store.restore(std::move(*part));
+    return true;
+  };
+  if (!install_snapshot([this] { return Store(limits_of(config_)); }, restore)) return;
+  end_backup();
+  clock_.reset(now);
+  feed_.begin_after(applied_);
+}
+
+void Replica::apply(Instant now, Out& out) {
   Command command;
   const auto execute = [&](std::string_view bytes) -> std::optional<Reply> {
     if (!wire::decode_over(bytes, command)) return std::nullopt;
     if (const auto* request = std::get_if<ClientRequest>(&command)) underway_.applied(*request);
+    if (std::holds_alternative<Tick>(command) && raft_.log().term_at(applied_) != clock_.term())
+      clock_.reset(now);
     return std::optional<Reply>(std::in_place,
                                 InPlace([&] { return state_.apply(applied_, command, &feed_); }));
   };
@@ -274,6 +285,9 @@ void Replica::apply(Out& out) {
     if (!reply) return answer(out, to.first, LeadershipLost{to.second});
     answer(out, to.first, std::move(*reply));
   });
+  if (!leads() || clock_.term() == raft_.term()) return;
+  tick(now);  // the leadership may end before the first heartbeat
+  forward({}, out);
 }
 
 // While clients write, a part goes down together with an entry: on its own it would keep the next
@@ -330,19 +344,20 @@ void Replica::end_backup() {
   state_.end_scan(Store::for_backup);
 }
 
-// The time between two leaders is counted by nobody: a session or a lease ends late, never early. A
-// store without either writes nothing.
+// A session or a lease ends late, never early. A store without either writes nothing.
 void Replica::tick(Instant now) {
-  if (raft_.role() != raft::RoleName::leader || raft_.level() < 2) return;
-  if (ticked_.term != raft_.term()) ticked_ = {raft_.term(), now, {}};
+  // An entry of an earlier term may be a tick that has counted the same time.
+  if (!leads() || raft_.log().term_at(applied_) != raft_.term()) return;
+  clock_.lead(now, raft_.term(), config_.raft.heartbeat);
+  if (raft_.level() < 2) return;
   const auto patience = state_.leases().patience(state_.time());
-  if (applied_ < ticked_.index || (state_.session_count() == 0 && !patience)) return;
-  const Duration elapsed = now - ticked_.at, idle = config_.session_idle;
+  if (applied_ < clock_.index() || (state_.session_count() == 0 && !patience)) return;
+  const Duration elapsed = clock_.elapsed(), idle = config_.session_idle;
   const bool is_time = (idle > Duration{} && elapsed >= std::min(idle / 8, seconds(60))) ||
                        (patience && elapsed >= *patience);
   if (!is_time && state_.answer_bytes() <= config_.max_answer_bytes) return;
   const Command command = Tick{elapsed, idle, config_.max_answer_bytes};
-  if (const auto index = propose(now, command, said_)) ticked_ = {raft_.term(), now, *index};
+  if (const auto index = propose(now, command, said_)) clock_.proposed(now, *index);
 }
 
 // Once in a term for each level: the level may rise while this server leads.

@@ -21,6 +21,7 @@
 #include "core/kv/config.hpp"
 #include "core/kv/protocol.hpp"
 #include "core/kv/store.hpp"
+#include "core/kv/tick_clock.hpp"
 #include "core/kv/underway.hpp"
 #include "core/raft/replicated_state_machine.hpp"
 
@@ -78,7 +79,8 @@ class Replica : public raft::ReplicatedStateMachine<Store, PendingWrite, Pending
   void forward_effects(RequestId asker, Out& out);
   void hear(RequestId asker, RequestId id, const raft::Reply& reply, Out& out);
   bool puts_off_applying(const Event<Alphabet>& event, bool took_entries);
-  void apply(Out& out);
+  void restore_snapshot(Instant now);
+  void apply(Instant now, Out& out);
   [[nodiscard]] bool leaves_disk_to_writes(Instant now);
   void tend_snapshot(Instant now, Out& out);
   void answer_reads(Out& out);
@@ -96,13 +98,7 @@ class Replica : public raft::ReplicatedStateMachine<Store, PendingWrite, Pending
   std::uint32_t began_at_level_ = 0;
   bool put_off_ = false;              // applying, by the latest step, which took entries
   Underway underway_;                 // in writes_term_
-  struct Ticked {
-    raft::Term term;  // that it leads, or led
-    Instant at;
-    raft::LogIndex index;
-    friend bool operator==(const Ticked&, const Ticked&) = default;
-  };
-  Ticked ticked_;
+  TickClock clock_;
   raft::LogIndex grown_to_;  // the end of the log while a snapshot is written, and since when
   Instant grown_at_;
   struct Backup {
