@@ -91,7 +91,7 @@ LOCKSTEP_CLASS(kv::Versions, x.versions_, x.present_, x.last_, x.kept_)
 LOCKSTEP_STRUCT(kv::Versions::Version, key, content, longest, sights)
 LOCKSTEP_CLASS(kv::GuardedValues, x.encoded_, x.taken_over_, x.scans_)
 LOCKSTEP_CLASS(kv::Stamps, x.since_, x.encoded_, x.weight_, x.weights_, x.scans_)
-LOCKSTEP_CLASS(kv::Leases, x.leases_, x.renewed_, x.counting_, x.keys_, x.binds_, x.bound_)
+LOCKSTEP_CLASS(kv::Leases, x.leases_, x.renewed_, x.counting_, x.keys_, x.rules_, x.bound_)
 LOCKSTEP_CLASS(kv::Tokens, x.tokens_, x.by_hash_, x.closed_)
 LOCKSTEP_CLASS(kv::Scan, x.others_, x.from_, x.left_)
 LOCKSTEP_CLASS(kv::Replica, base_of(x), x.config_, x.feed_, x.began_revisions_, x.began_at_level_,

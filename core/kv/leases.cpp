@@ -31,11 +31,11 @@ bool Leases::has_keys(LeaseId id) const {
 }
 
 void Leases::bind(LeaseId id) {
-  if (binds_) bound_.insert(id);
+  if (binds()) bound_.insert(id);
 }
 
 void Leases::save_bound(std::vector<Saved>& pieces) const {
-  if (!binds_) return;
+  if (!binds()) return;
   constexpr std::size_t in_a_piece = 16;
   SavedBoundLeases piece;
   for (const LeaseId id : bound_) {
@@ -46,7 +46,7 @@ void Leases::save_bound(std::vector<Saved>& pieces) const {
 }
 
 void Leases::restore(const SavedBoundLeases& saved) {
-  binds_ = true;
+  begin_binding();
   bound_.insert(saved.leases.begin(), saved.leases.end());
 }
 

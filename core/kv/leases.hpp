@@ -10,7 +10,9 @@
 // or attaches a key to it, the client relies on the lease, which is then no longer bound.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -40,8 +42,11 @@ class Leases {
   void detach(LeaseId id, const std::string& key) { keys_.erase({id, key}); }
 
   // Whether the log has reached BeginBoundLeases. Until then bind() does nothing.
-  [[nodiscard]] bool binds() const { return binds_; }
-  void begin_binding() { binds_ = true; }
+  [[nodiscard]] bool binds() const { return rules_ >= Rules::binding; }
+  void begin_binding() { rules_ = std::max(rules_, Rules::binding); }
+  // Whether the log has reached BeginLeaseRefunds.
+  [[nodiscard]] bool refunds() const { return rules_ == Rules::refunding; }
+  void begin_refunding() { rules_ = Rules::refunding; }
   [[nodiscard]] bool is_bound(LeaseId id) const { return bound_.contains(id); }
   [[nodiscard]] bool has_keys(LeaseId id) const;
   void bind(LeaseId id);
@@ -61,12 +66,13 @@ class Leases {
 
  private:
   using Queue = std::set<std::pair<Duration, LeaseId>>;
+  enum class Rules : std::uint8_t { ordinary, binding, refunding };  // each includes those before
 
   std::map<LeaseId, Lease> leases_;
   Queue renewed_;   // that wait for a tick, by their time to live
   Queue counting_;  // the others, by their end
   std::set<std::pair<LeaseId, std::string>> keys_;
-  bool binds_ = false;
+  Rules rules_ = Rules::ordinary;
   std::set<LeaseId> bound_;
 };
 

@@ -146,10 +146,18 @@ struct BeginBoundLeases {
   friend bool operator==(const BeginBoundLeases&, const BeginBoundLeases&) = default;
 };
 
+// A leader's entry at raft::redundancy_level. From here on, the size limits subtract the bound
+// leases that a write ends. The entry also does what BeginBoundLeases does.
+struct BeginLeaseRefunds {
+  static constexpr std::string_view name = "begin_lease_refunds";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(const BeginLeaseRefunds&, const BeginLeaseRefunds&) = default;
+};
+
 // What the log holds. The first two are at their places in Request, so such a request is its own
 // command.
-using Command =
-    std::variant<ClientRequest, OpenSession, Tick, BeginRevisions, BeginBoundLeases, HandoverStep>;
+using Command = std::variant<ClientRequest, OpenSession, Tick, BeginRevisions, BeginBoundLeases,
+                             HandoverStep, BeginLeaseRefunds>;
 
 // Replies. Each echoes the serial it answers; 0 where the request has none.
 

@@ -37,6 +37,7 @@ raft::Record Refounding::add(std::vector<Saved>&& part, const std::set<LeaseId>&
     return std::holds_alternative<SavedSession>(saved) ||
            std::holds_alternative<SavedVersion>(saved) ||
            std::holds_alternative<SavedOwner>(saved) ||
+           std::holds_alternative<SavedLeaseRefunds>(saved) ||
            (kept.empty() && std::holds_alternative<SavedBoundLeases>(saved));
   });
   for (Saved& saved : part) {

@@ -49,6 +49,18 @@ bool is_sane(const raft::Message& message) {
   return part == nullptr || holds_store(*part);
 }
 
+// Whether the store applies entries by the rules of this feature level.
+bool has_reached(const Store& store, std::uint32_t level) {
+  if (level >= raft::redundancy_level) return store.leases().refunds();
+  if (level >= raft::bound_leases_level) return store.leases().binds();
+  return level < raft::revisions_level || store.has_revisions();
+}
+
+Command entry_that_begins(std::uint32_t level) {
+  if (level >= raft::redundancy_level) return BeginLeaseRefunds{};
+  return level >= raft::bound_leases_level ? Command(BeginBoundLeases{}) : BeginRevisions{};
+}
+
 }  // namespace
 
 Replica::Replica(NodeId self, std::vector<NodeId> members, Config config, std::uint64_t seed)
@@ -98,10 +110,7 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
   if (fail_writes_if_deposed(fail)) underway_.clear();
   if (!confirmed_.empty()) answer_reads(out);
   if (raft_.configured_at() == raft::LogIndex{}) return;
-  if (const std::uint32_t level = raft_.configuration().level;
-      level >= raft::bound_leases_level ? !state_.leases().binds()
-                                        : level >= raft::revisions_level && !state_.has_revisions())
-    begin_revisions(now, out);
+  if (!has_reached(state_, raft_.configuration().level)) begin_revisions(now, out);
   tend_snapshot(now, out);
 }
 
@@ -366,8 +375,7 @@ void Replica::begin_revisions(Instant now, Out& out) {
   if (raft_.role() != raft::RoleName::leader || level < raft::revisions_level ||
       (began_revisions_ == raft_.term() && began_at_level_ == level))
     return;
-  const bool binds = level >= raft::bound_leases_level;
-  if (propose(now, binds ? Command(BeginBoundLeases{}) : BeginRevisions{}, said_)) {
+  if (propose(now, entry_that_begins(level), said_)) {
     began_revisions_ = raft_.term();
     began_at_level_ = level;
   }

@@ -264,9 +264,17 @@ struct SavedTailKey {
   friend bool operator==(const SavedTailKey&, const SavedTailKey&) = default;
 };
 
-using Saved = std::variant<SavedValue, SavedSession, SavedVersion, SavedTime, Fences, SavedGuarded,
-                           TakenOver, SavedRevisions, SavedStamp, SavedLease, SavedToken,
-                           SavedOwner, SavedBoundLeases, SavedHandover, SavedTailKey>;
+// Written to snapshots, but not to backups, once the log has reached BeginLeaseRefunds.
+struct SavedLeaseRefunds {
+  static constexpr std::string_view name = "saved_lease_refunds";
+  static constexpr void fields(auto&, auto&&) {}
+  friend bool operator==(const SavedLeaseRefunds&, const SavedLeaseRefunds&) = default;
+};
+
+using Saved =
+    std::variant<SavedValue, SavedSession, SavedVersion, SavedTime, Fences, SavedGuarded, TakenOver,
+                 SavedRevisions, SavedStamp, SavedLease, SavedToken, SavedOwner, SavedBoundLeases,
+                 SavedHandover, SavedTailKey, SavedLeaseRefunds>;
 
 }  // namespace lockstep::kv
 

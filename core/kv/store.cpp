@@ -65,6 +65,7 @@ Reply Store::apply(raft::LogIndex index, const Command& command, Feed* feed) {
     if (feed != nullptr) feed->begin_after(index);
   }
   if (std::holds_alternative<BeginBoundLeases>(command)) leases_.begin_binding();
+  if (std::holds_alternative<BeginLeaseRefunds>(command)) leases_.begin_refunding();
   return Completed{Serial{}, Done{}};
 }
 
@@ -294,6 +295,7 @@ void Store::begin_scan(Purpose purpose) {
   if (purpose == for_snapshot || leases_.has_bound()) leases_.save_bound(others);
   tokens_.save(others);
   if (purpose == for_snapshot) save_handover(others);
+  if (purpose == for_snapshot && leases_.refunds()) others.emplace_back(SavedLeaseRefunds{});
   stamps_.begin_scan(purpose);
   // Told from the back: in ascending order restore() appends each session, and moves none.
   std::reverse(others.begin(), others.end());
@@ -323,6 +325,7 @@ void Store::restore(std::vector<Saved>&& part) {
                           [&](SavedStamp& one) { restore_stamp(one); },
                           [&](SavedLease& one) { add_lease(one.id, one.lease); },
                           [&](SavedBoundLeases& some) { leases_.restore(some); },
+                          [&](SavedLeaseRefunds&) { leases_.begin_refunding(); },
                           [&](SavedHandover& one) {
                             handover_ = {std::move(one.bootstrap), one.frozen_at, {}};
                           },

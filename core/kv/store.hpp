@@ -159,6 +159,7 @@ class Store {
   [[nodiscard]] std::optional<Refused> steps_refusal(const Authorized& asked,
                                                      const std::vector<Step>& steps,
                                                      Growth growth) const;
+  void refund_ending_leases(TokenId by, const std::vector<Step>& steps, Growth& growth) const;
   void write(const Turn& turn, const Step& step, TokenId by, LeaseId lease);
   void erase(const Turn& turn, const std::string& key, Happened how);
   void let_go(const std::string& key, const std::string& value, const Stamp& stamp);

@@ -1,6 +1,8 @@
 // Store, from raft::revisions_level on: the actions of actions.hpp.
 #include <algorithm>
 #include <limits>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "core/base/overloaded.hpp"
@@ -166,7 +168,27 @@ std::optional<Refused> Store::steps_refusal(const Authorized& asked, const std::
   for (const Touched& key : touched) {
     if (key.is_written && key.size) growth.added += weight_of(key.key, *key.size);
   }
+  if (!room_refusal(asked, growth)) return std::nullopt;
+  if (leases_.refunds()) refund_ending_leases(asked.by, steps, growth);
   return room_refusal(asked, growth);
+}
+
+// Counts the leases that end_keyless_leases() will end after these steps.
+void Store::refund_ending_leases(TokenId by, const std::vector<Step>& steps, Growth& growth) const {
+  std::map<LeaseId, std::set<std::string_view>> detached;
+  for (const Step& step : steps) {
+    if ((step.verb == Verb::put || step.verb == Verb::erase) && data_.contains(step.key))
+      detached[stamps_.of(step.key).lease].insert(step.key);
+  }
+  for (const Step& step : steps) {
+    if (step.verb == Verb::put) detached.erase(step.lease);
+  }
+  for (const auto& [id, keys] : detached) {
+    const Lease* const lease = leases_.is_bound(id) ? leases_.find(id) : nullptr;
+    if (lease == nullptr || leases_.keys_of(id, keys.size() + 1).size() > keys.size()) continue;
+    growth.freed += lease_weight;
+    if (by != anybody && lease->owner == by) growth.freed_own += lease_weight;
+  }
 }
 
 // Writes.
