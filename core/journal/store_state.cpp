@@ -80,7 +80,8 @@ LOCKSTEP_STRUCT(kv::Config, consensus, reads, sessions, max_sessions, value_byte
 LOCKSTEP_STRUCT(kv::PendingRead, id, serial, read)
 LOCKSTEP_STRUCT(kv::Replica::Backup, name, parts, index, term, asked)
 LOCKSTEP_CLASS(kv::Underway, x.places_)
-LOCKSTEP_CLASS(kv::Feed, x.changes_, x.inherited_, x.horizon_, x.bytes_, x.limit_)
+LOCKSTEP_STRUCT(kv::ChangeSummary, since, entries)
+LOCKSTEP_STRUCT(kv::ChangeSummary::Entry, key, revision, is_deletion)
 LOCKSTEP_CLASS(kv::Store, x.limits_, x.data_, x.versions_, x.fences_, x.guarded_, x.sessions_,
                x.owners_, x.answers_, x.stamps_, x.leases_, x.tokens_, x.handover_, x.time_,
                x.scans_)
@@ -102,7 +103,12 @@ LOCKSTEP_CLASS(kv::Replica, base_of(x), x.config_, x.feed_, x.began_revisions_, 
 
 // Members that were added later follow the replica, so that older checkpoints can still be read.
 auto members_of(Is<kv::TickClock> auto& x) { return std::tie(x.term_, x.since_, x.index_); }
-auto later_members_of(Is<kv::Replica> auto& x) { return std::tie(x.clock_.counted_until_); }
+auto members_of(Is<kv::Feed> auto& x) {
+  return std::tie(x.changes_, x.inherited_, x.horizon_, x.bytes_, x.limit_);
+}
+auto later_members_of(Is<kv::Replica> auto& x) {
+  return std::tie(x.clock_.counted_until_, x.feed_.summary_);
+}
 
 // Raft's effects are empty between steps.
 auto members_of(Is<raft::Raft::Out> auto&) { return std::tuple(); }

@@ -1,7 +1,10 @@
 #include "core/kv/feed.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
+#include <map>
+#include <set>
 #include <utility>
 
 namespace lockstep::kv {
@@ -59,6 +62,7 @@ void Feed::add(Change change) {
 }
 
 void Feed::trim(std::uint64_t bytes) {
+  if (summary_ && bytes_ > bytes) summary_.reset();
   for (; bytes_ > bytes; changes_.pop_front()) {
     const Change& oldest = changes_.front();
     bytes_ -= size_of(oldest);
@@ -74,14 +78,59 @@ void Feed::begin_after(Revision revision) {
   inherited_ = {};
   bytes_ = 0;
   horizon_ = revision;
+  summary_.reset();
 }
 
-Revision Feed::horizon_of(const KeyRange& range) const {
+SavedDeletions Feed::deletions(std::uint64_t bytes) const {
+  Revision since = highest_horizon({}, summary_ ? summary_->since : horizon_);
+  std::map<std::string_view, Revision> latest;
+  std::uint64_t used = 0;
+  const auto note = [&](std::string_view key, Revision revision) {
+    if (revision <= since) return;
+    if (const auto known = latest.find(key); known != latest.end()) {
+      known->second = std::max(known->second, revision);
+    } else if (used += deletion_overhead + key.size(); used <= bytes) {
+      latest.emplace(key, revision);
+    } else {
+      since = revision;
+    }
+  };
+  for (auto change = changes_.rbegin(); change != changes_.rend(); ++change) {
+    if (change->what == Happened::erase || change->what == Happened::expire)
+      note(change->key, change->revision);
+  }
+  if (summary_) {
+    std::set<std::pair<Revision, std::string_view>, std::greater<>> newest_first;
+    for (const ChangeSummary::Entry& entry : summary_->entries) {
+      if (entry.is_deletion) newest_first.emplace(entry.revision, entry.key);
+    }
+    for (const auto& [revision, key] : newest_first) note(key, revision);
+  }
+  return {since, {latest.begin(), latest.end()}};
+}
+
+void Feed::summarise(const SavedDeletions& deletions, const Stamps& stamps) {
+  summary_ = summary_of(deletions, stamps, limit_);
+  if (summary_->since >= horizon_) summary_.reset();
+}
+
+Revision Feed::highest_horizon(const KeyRange& range, Revision own) const {
   Revision highest;
-  inherited_.each(range, [&](const KeyRange& /*part*/, std::optional<Revision> own) {
-    highest = std::max(highest, own.value_or(horizon_));
+  inherited_.each(range, [&](const KeyRange& /*part*/, std::optional<Revision> inherited) {
+    highest = std::max(highest, inherited.value_or(own));
   });
   return highest;
+}
+
+// The summary may include deletions that happened while the snapshot was being written.
+Revision Feed::horizon_of(const KeyRange& range) const {
+  return highest_horizon(
+      range, summary_ ? std::min(horizon_, summary_->unchanged_after(range)) : horizon_);
+}
+
+// The first comparison saves most callers the search through the summary.
+bool Feed::is_too_old(const KeyRange& range, Revision position) const {
+  return position < highest_horizon(range, horizon_) && position < horizon_of(range);
 }
 
 Feed::Changes::const_iterator Feed::after(Revision revision) const {
@@ -89,7 +138,7 @@ Feed::Changes::const_iterator Feed::after(Revision revision) const {
 }
 
 Result Feed::follow(const KeyRange& range, Revision position, Revision upto) const {
-  if (position < horizon_of(range)) return Refused{Why::too_old};
+  if (is_too_old(range, position)) return Refused{Why::too_old};
   Followed followed{std::max(position, upto)};
   std::uint64_t bytes = 0;
   for (auto next = after(position); next != end() && next->revision <= followed.upto; ++next) {

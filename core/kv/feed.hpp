@@ -2,7 +2,8 @@
 //
 // The feed has every change of a key above that key's horizon. A horizon rises when the changes
 // outgrow their limit, and when a snapshot replaces the store. A range that arrives from another
-// group brings its own horizon. The feed is not part of the replicated state.
+// group brings its own horizon, and a snapshot's summary lowers the horizons of keys that were
+// idle. The feed is not part of the replicated state.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/kv/change_summary.hpp"
 #include "core/kv/key_range.hpp"
 #include "core/kv/operation.hpp"
 
@@ -46,6 +48,10 @@ class Feed {
   void add(Change change);
   // What happened up to there is not known.
   void begin_after(Revision revision);
+  // For a snapshot that has begun earlier: the newest deletions that fit into `bytes`.
+  [[nodiscard]] SavedDeletions deletions(std::uint64_t bytes) const;
+  // REQUIRES: the feed has just begun after the snapshot from which both arguments come.
+  void summarise(const SavedDeletions& deletions, const Stamps& stamps);
   // Forgets the oldest changes until no more than `bytes` are left.
   void trim(std::uint64_t bytes);
   // Hands each change over, oldest first, and is as a new one then.
@@ -57,9 +63,14 @@ class Feed {
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
   // The highest horizon of any key, or of the keys in a range.
   [[nodiscard]] Revision horizon() const {
-    return inherited_.starts.empty() ? horizon_ : horizon_of({});
+    return inherited_.starts.empty() ? horizon_ : highest_horizon({}, horizon_);
   }
   [[nodiscard]] Revision horizon_of(const KeyRange& range) const;
+  // Whether a change of these keys after the position may be missing.
+  [[nodiscard]] bool is_too_old(const KeyRange& range, Revision position) const;
+  [[nodiscard]] bool is_too_old(const Span& span, Revision position) const {
+    return position < horizon() && is_too_old(range_of(span), position);
+  }
   [[nodiscard]] Changes::const_iterator after(Revision revision) const;
   [[nodiscard]] Changes::const_iterator end() const { return changes_.end(); }
   // Followed, with about a page of changes and never part of a revision, or Refused as too_old.
@@ -77,10 +88,14 @@ class Feed {
   friend bool operator==(const Feed&, const Feed&) = default;
 
  private:
+  // `own` is the horizon of the keys that have not arrived from another group.
+  [[nodiscard]] Revision highest_horizon(const KeyRange& range, Revision own) const;
+
   Changes changes_;
   Intervals<std::optional<Revision>> inherited_;  // the horizons of ranges that have arrived
   Revision horizon_;                              // of all other keys
   std::uint64_t bytes_ = 0, limit_;
+  std::optional<ChangeSummary> summary_;  // up to horizon_; dropped when a change is forgotten
 };
 
 }  // namespace lockstep::kv

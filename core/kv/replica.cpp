@@ -268,9 +268,11 @@ bool Replica::puts_off_applying(const Event<Alphabet>& event, bool took_entries)
 }
 
 void Replica::restore_snapshot(Instant now) {
+  std::optional<SavedDeletions> deletions;
   const auto restore = [&](Store& store, std::string_view bytes) {
     auto part = wire::decode<std::vector<Saved>>(bytes);
     if (!part) return false;
+    if (const SavedDeletions* const found = deletions_in(*part)) deletions = *found;
     store.restore(std::move(*part));
     return true;
   };
@@ -278,6 +280,7 @@ void Replica::restore_snapshot(Instant now) {
   end_backup();
   clock_.reset(now);
   feed_.begin_after(applied_);
+  if (deletions) feed_.summarise(*deletions, state_.stamps());
 }
 
 void Replica::apply(Instant now, Out& out) {
@@ -320,12 +323,16 @@ void Replica::tend_snapshot(Instant now, Out& out) {
     // The write that it goes down with waits for all of it.
     const bool delays_write = grown_at_ == now && !is_snapshot_awaited(raft_);
     const std::uint64_t least = delays_write ? (usual + 3) / 4 : usual;
-    const std::vector<Saved> part =
+    std::vector<Saved> part =
         state_.next_part(std::clamp(raft_.bytes_ahead_of_snapshot(), least, 64 * usual));
+    const bool is_last = part.empty();
+    // Keys that were handed over to groups disappear without a change in the feed.
+    if (is_last && raft_.level() >= raft::redundancy_level && !state_.handover().is_frozen())
+      part.emplace_back(feed_.deletions(bytes_for_deletions(config_.raft.snapshot_bytes)));
     std::string bytes;
     wire::encode(part, bytes);
-    raft_.add_part(now, std::move(bytes), part.empty(), said_);
-    if (part.empty()) state_.end_scan();
+    raft_.add_part(now, std::move(bytes), is_last, said_);
+    if (is_last) state_.end_scan();
   }
   forward({}, out);
 }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -271,10 +272,23 @@ struct SavedLeaseRefunds {
   friend bool operator==(const SavedLeaseRefunds&, const SavedLeaseRefunds&) = default;
 };
 
+// From raft::redundancy_level on, this alone is the last part of a snapshot. It belongs to the
+// writer's feed (change_summary.hpp), and not to the replicated state.
+struct SavedDeletions {
+  Revision since;
+  std::vector<std::pair<std::string, Revision>> keys;  // each key's latest deletion after `since`
+  static constexpr std::string_view name = "saved_deletions";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("since", self.since);
+    visit("keys", self.keys);
+  }
+  friend bool operator==(const SavedDeletions&, const SavedDeletions&) = default;
+};
+
 using Saved =
     std::variant<SavedValue, SavedSession, SavedVersion, SavedTime, Fences, SavedGuarded, TakenOver,
                  SavedRevisions, SavedStamp, SavedLease, SavedToken, SavedOwner, SavedBoundLeases,
-                 SavedHandover, SavedTailKey, SavedLeaseRefunds>;
+                 SavedHandover, SavedTailKey, SavedLeaseRefunds, SavedDeletions>;
 
 }  // namespace lockstep::kv
 

@@ -36,6 +36,15 @@ void Stamps::fill_in(std::vector<Item>& items) const {
   }
 }
 
+std::vector<std::pair<std::string, Revision>> Stamps::newer_than(Revision revision) const {
+  std::vector<std::pair<std::string, Revision>> keys;
+  for (const auto& [key, encoded] : encoded_) {
+    if (const Revision own = stamp_in(encoded).revision; own > revision)
+      keys.emplace_back(key, own);
+  }
+  return keys;
+}
+
 Stamp Stamps::leave(const std::string& key, const std::string* encoded) {
   for (auto& scan : scans_) {
     if (scan) scan->leave(key, encoded);

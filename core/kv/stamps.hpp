@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/flat_map.hpp"
@@ -35,6 +36,8 @@ class Stamps {
   // Gives each item its revision and lease, with one search for all. REQUIRES: their keys follow
   // one another in the store.
   void fill_in(std::vector<Item>& items) const;
+  // The keys that were written after this revision, each with its own revision.
+  [[nodiscard]] std::vector<std::pair<std::string, Revision>> newer_than(Revision revision) const;
   // What it was before, if the key was in the store.
   Stamp exchange(const std::string& key, const Stamp& stamp);
   Stamp erase(const std::string& key);

@@ -326,6 +326,7 @@ void Store::restore(std::vector<Saved>&& part) {
                           [&](SavedLease& one) { add_lease(one.id, one.lease); },
                           [&](SavedBoundLeases& some) { leases_.restore(some); },
                           [&](SavedLeaseRefunds&) { leases_.begin_refunding(); },
+                          [](SavedDeletions& /*for_the_feed*/) {},
                           [&](SavedHandover& one) {
                             handover_ = {std::move(one.bootstrap), one.frozen_at, {}};
                           },

@@ -66,7 +66,7 @@ Watches::Next Watches::next(WatchId id, const Feed& feed, std::vector<const Chan
   Watch& watch = watches_.at(id);
   changes.clear();
   if (!watch.is_due) return Next::nothing;
-  if (watch.after < feed.horizon()) return Next::too_old;
+  if (feed.is_too_old(watch.span, watch.after)) return Next::too_old;
   for (auto change = feed.after(watch.after); change != feed.end(); ++change) {
     if (!changes.empty() && change->revision != watch.after) break;
     watch.after = change->revision;

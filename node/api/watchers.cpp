@@ -152,7 +152,7 @@ void Watchers::begin(std::uint64_t number, const WatchRequest& wish) {
     say_why(listener, wish.name, "ended", advice_on(no->why));
   } else if (listener.named.size() >= most_of_a_stream || !has_room(listener.by)) {
     say_why(listener, wish.name, "ended", too_many);
-  } else if (after == Changes::too_old || source_->is_forgotten(after)) {
+  } else if (after == Changes::too_old || source_->is_forgotten(*wish.span, after)) {
     say_why(listener, wish.name, "too_old", advice_on(kv::Why::too_old));
   } else {
     say(listener, wish.name, "watching", after);
@@ -313,7 +313,7 @@ void Watchers::look_after(std::uint64_t number, bool tells_progress) {
   for (const auto& [name, id] : listener.named) {
     const kv::Revision position = source_->position(id);
     if (!is_full) say(listener, name, "progress", position);
-    if (!is_full || !source_->is_forgotten(position)) continue;
+    if (!is_full || !source_->is_forgotten(owners_.at(id.value()).span, position)) continue;
     say_why(listener, name, "too_old", advice_on(kv::Why::too_old));
     ++dropped_;
     is_lost = true;
@@ -346,6 +346,7 @@ void Watchers::end_waits() {
 
 void Watchers::wake_all() {
   for (const auto& one : std::exchange(deadlines_, {})) remove(one.second).then();
+  for (auto next = listeners_.begin(); next != listeners_.end();) look_after(next++->first, true);
 }
 
 }  // namespace lockstep::node

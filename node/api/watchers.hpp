@@ -45,7 +45,7 @@ class Watchers {
   // `until`. REQUIRES: has_room(by).
   void await(kv::TokenId by, kv::Span span, kv::Revision after, Instant until,
              std::function<void()> then);
-  // Ends every wait at once.
+  // Before the member stops: ends every wait, and sends each watch the position to resume from.
   void wake_all();
   void end_of_burst();
 

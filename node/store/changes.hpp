@@ -27,7 +27,7 @@ class Changes {
   // Whether the watch's keys have been unavailable for longer than an election takes.
   [[nodiscard]] virtual bool is_stalled(kv::WatchId /*id*/) const { return false; }
   // As far as is known without asking.
-  [[nodiscard]] virtual bool is_forgotten(kv::Revision after) const = 0;
+  [[nodiscard]] virtual bool is_forgotten(const kv::Span& span, kv::Revision after) const = 0;
   // Whether two watches that are told the same change are told it at the same address.
   [[nodiscard]] virtual bool are_shared() const = 0;
 
@@ -44,15 +44,14 @@ class OwnChanges final : public Changes {
  public:
   explicit OwnChanges(const kv::Replica& replica) : replica_(replica) {}
 
-  void find_start(const kv::Span& /*span*/, std::optional<kv::Revision> after,
-                  Start then) override {
+  void find_start(const kv::Span& span, std::optional<kv::Revision> after, Start then) override {
     // After a handover, the groups continue from the freeze.
     const kv::Handover& handover = replica_.store().handover();
     const kv::Revision now = handover.is_frozen() ? handover.frozen_at : replica_.applied();
-    then(after && is_forgotten(*after) ? too_old : after.value_or(now));
+    then(after && is_forgotten(span, *after) ? too_old : after.value_or(now));
   }
-  [[nodiscard]] bool is_forgotten(kv::Revision after) const override {
-    return after < replica_.feed().horizon();
+  [[nodiscard]] bool is_forgotten(const kv::Span& span, kv::Revision after) const override {
+    return replica_.feed().is_too_old(span, after);
   }
   [[nodiscard]] bool are_shared() const override { return true; }
   void add(kv::WatchId id, kv::Span span, kv::Revision after) override {

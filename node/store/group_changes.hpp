@@ -28,7 +28,7 @@ class GroupChanges final : public Changes {
   GroupChanges(net::asio::io_context& io, Ask ask, std::function<bool()> is_connected);
 
   void find_start(const kv::Span& span, std::optional<kv::Revision> after, Start then) override;
-  [[nodiscard]] bool is_forgotten(kv::Revision /*after*/) const override { return false; }
+  [[nodiscard]] bool is_forgotten(const kv::Span&, kv::Revision) const override { return false; }
   [[nodiscard]] bool is_stalled(kv::WatchId id) const override;
   [[nodiscard]] bool are_shared() const override { return false; }
   void add(kv::WatchId id, kv::Span span, kv::Revision after) override;
