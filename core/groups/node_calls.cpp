@@ -65,6 +65,7 @@ void Node::serve(Turn& turn, RequestId id, const Request& request) {
                         },
                         [&](const ClusterLevel& reached) {
                           config_.level = std::max(config_.level, reached.level);
+                          for (auto& one : hosted_) one.second.replica.reach(level());
                           if (level() >= one_store_level) router_.use_relays(self_);
                         },
                         [&](const AwaitChanges& asked) { await_changes(turn, id, asked); },

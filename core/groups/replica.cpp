@@ -30,7 +30,8 @@ Replica::Replica(GroupId group, raft::Member self, const Config& config, std::ui
       limits_(config.limits),
       piece_bytes_(config.piece_bytes),
       watch_bytes_(config.watch_bytes),
-      is_paced_(config.move_bytes_per_s != 0) {}
+      is_paced_(config.move_bytes_per_s != 0),
+      level_(config.level) {}
 
 void Replica::start(Instant now, const std::vector<raft::Record>& records, Out& out) {
   raft_.start(now, records, out.raft);
@@ -242,6 +243,10 @@ void Replica::tend_snapshot(Instant now, Out& out) {
 void Replica::write_part(Instant now, std::uint64_t bytes, Out& out) {
   std::string part = state_.next_part(std::clamp(bytes, piece_bytes_, 64 * piece_bytes_));
   const bool is_last = part.empty();
+  if (is_last && level_ >= raft::redundancy_level && group_ != map_group) {
+    const std::uint64_t space = kv::bytes_for_deletions(raft_.config().snapshot_bytes);
+    wire::encode(std::vector<kv::Saved>{state_.feed().deletions(space)}, part);
+  }
   raft_.add_part(now, std::move(part), is_last, out.raft);
 }
 

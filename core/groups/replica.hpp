@@ -40,6 +40,7 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
   void disk_filled(Instant now, bool full, Out& out);
   // A write gets a revision above `floor`.
   void ask(Instant now, Asker asker, const Call& call, Out& out, kv::Revision floor = {});
+  void reach(std::uint32_t level) { level_ = level; }  // the cluster's feature level
   void trim_feed(std::uint64_t bytes) { state_.trim_feed(bytes); }
   [[nodiscard]] Outcome answer_cut(Instant now, const Config& config, const CutCall& call);
   void expire_cut(Instant now) { state_.expire_cut(now); }
@@ -74,6 +75,7 @@ class Replica : public raft::ReplicatedStateMachine<State, Asker, std::pair<Aske
   SessionLimits limits_;
   std::uint64_t piece_bytes_, watch_bytes_;
   bool is_paced_;
+  std::uint32_t level_;
 
   std::set<Asker> proposed_;                           // whose entries are not applied yet
   std::set<std::pair<TransactionId, Asker>> waiting_;  // for a decision

@@ -104,6 +104,10 @@ bool State::restore(std::string_view part) {
   if (std::exchange(has_head_, true)) {
     auto saved = wire::decode<std::vector<kv::Saved>>(part);
     if (!saved) return false;
+    if (const kv::SavedDeletions* const deletions = kv::deletions_in(*saved)) {
+      feed_.summarise(*deletions, shards_.store().stamps());
+      has_head_ = false;  // this is the last part
+    }
     shards_.scanned_store().restore(*std::move(saved));
     return true;
   }

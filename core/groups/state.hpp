@@ -11,7 +11,8 @@
 
 namespace lockstep::groups {
 
-// The first part of a snapshot. The others are those of a kv::Store, and the last one is empty.
+// The first part of a snapshot. The others are those of a kv::Store, and the last one is empty or
+// holds kv::SavedDeletions.
 struct Head {
   Place place;
   ShardMap map;
