@@ -1,6 +1,7 @@
 // Api, keys and values: where an operation of the store goes, and the calls on one key.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -46,6 +47,13 @@ net::HttpResponse write_response(kv::Plain plain, kv::Result&& result, bool leav
   if (grants)
     response.headers.emplace_back("Lockstep-Lease", etags.text(lease_granted(*committed, 0)));
   return response;
+}
+
+// Until a leader reports what is committed, the store is that of the last snapshot, or empty.
+bool has_applied_own_log(const StoreDriver& driver) {
+  const std::uint64_t applied = driver.replica().applied().value();
+  return applied > 0 && applied >= std::min(driver.timings().committed_at_start,
+                                            driver.raft().log().last_index().value());
 }
 
 }  // namespace
@@ -249,8 +257,14 @@ void Api::read_locally(kv::Operation read, const Exchange& exchange, bool may_be
                                     std::to_string(driver_.replica().applied().value()));
     answer(std::move(response));
   };
-  if (exchange.is_current || (may_be_stale && !Authenticator::is_revocable(exchange.by)))
-    return look();
+  if (exchange.is_current) return look();
+  if (may_be_stale && !Authenticator::is_revocable(exchange.by)) {
+    if (has_applied_own_log(driver_) && !authenticator_.is_new()) return look();
+    if (driver_.raft().leader() == nobody || driver_.raft().configured_at() == raft::LogIndex())
+      return exchange.answer(
+          answers::failed("this member has not caught up with a leader since it started, so it "
+                          "may lack keys; retry, or use another member"));
+  }
   reads_.wait([this, answer = exchange.answer, then = std::move(look),
                begun = net::now()](bool is_current) {
     if (!is_current) return answer(answers::failed("timed_out"));

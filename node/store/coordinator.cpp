@@ -179,7 +179,9 @@ std::optional<kv::Result> Coordinator::look(const kv::Operation& read) const {
   const auto* const range = asked != nullptr ? std::get_if<kv::Range>(&asked->action) : nullptr;
   const auto* const shards =
       range != nullptr && !range->span.is_prefix ? shards_with(range->span.key) : nullptr;
-  if (shards == nullptr) return std::nullopt;
+  if (shards == nullptr ||
+      !part_.has_caught_up(part_.machine().router().owner_of(range->span.key).group))
+    return std::nullopt;
   return shards->store().page(*range, shards->tables().revision);
 }
 

@@ -212,6 +212,7 @@ void GroupsService::persist(std::vector<groups::Record>&& records) {
 }
 
 void GroupsService::notify(groups::Notice&& notice) {
+  if (std::holds_alternative<raft::Committed>(notice.notice)) has_caught_up(notice.group);
   if (streams_ == nullptr || !std::holds_alternative<raft::BecameLeader>(notice.notice)) return;
   streams_->add_event("leads_group",
                       fmt::format("leads group {} in term {}", label_of(notice.group),

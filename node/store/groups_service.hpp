@@ -15,6 +15,7 @@
 #include "node/services/driver.hpp"
 #include "node/services/service.hpp"
 #include "node/store/groups_bootstrap.hpp"
+#include "node/store/local_replicas.hpp"
 
 namespace lockstep::node {
 
@@ -36,6 +37,11 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   // It runs when the records that this makes are durable. Throws net::LogDamaged.
   void found(const std::string& encoded);
   [[nodiscard]] Sums sums() const;
+  // See LocalReplicas.
+  bool has_caught_up(groups::GroupId group) { return local_.has_caught_up(machine(), group); }
+  [[nodiscard]] std::uint64_t key_bytes(std::uint64_t harmless = 0) {
+    return runs() ? local_.key_bytes(machine(), harmless) : 0;
+  }
   // Sets the receiver of the messages for the system group (core/groups/system_group.hpp).
   using Receiver = std::function<void(NodeId from, groups::Message&& message)>;
   void on_system_message(Receiver receiver) { to_system_ = std::move(receiver); }
@@ -69,6 +75,7 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   const Setting node_;
   std::function<void()> works_;
   std::vector<groups::Record> recovered_;
+  LocalReplicas local_;
   groups::BulkQueue bulk_;
   net::Alarm bulk_alarm_;
   std::optional<Founding> founding_;
