@@ -72,6 +72,11 @@ class Coordinator final : public KeyValueService {
   void check_fence(kv::Authorized write, const Perform& perform, Gateway::Done done);
   void unbind(kv::LeaseId lease, kv::Authorized write, const Perform& perform, Gateway::Done done);
   void write_with_ttl(kv::Authorized write, const Perform& perform, Gateway::Done done);
+  // While the keys on this member are smaller than this, the store's limit cannot refuse the grant.
+  [[nodiscard]] std::uint64_t ample_key_bytes(const kv::Authorized& grant) const;
+  void grant_for_write(kv::Authorized grant, const std::set<std::string>& replaced,
+                       const Perform& perform, Gateway::Done done);
+  void find_bound_lease(const std::set<std::string>& keys, const Then<bool>& then);
   static void revoke(const kv::Authorized& asked, const Perform& perform, Gateway::Done done);
 
   // coordinator_storage.cpp

@@ -7,6 +7,19 @@
 namespace lockstep::node {
 namespace {
 
+// Room for the leases whose grant or collection is still in progress.
+constexpr std::uint64_t leases_in_flight_bytes = 4096 * kv::lease_weight;
+
+std::set<std::string> keys_replaced_by(const kv::Transaction& transaction) {
+  std::set<std::string> keys;
+  for (const auto* const steps : {&transaction.then, &transaction.otherwise}) {
+    for (const kv::Step& step : *steps) {
+      if (step.verb == kv::Verb::put || step.verb == kv::Verb::erase) keys.insert(step.key);
+    }
+  }
+  return keys;
+}
+
 void each_put(auto& transaction, const auto& visit) {
   for (auto* const steps : {&transaction.then, &transaction.otherwise}) {
     for (auto& step : *steps) {
@@ -153,8 +166,9 @@ void Coordinator::write_with_ttl(kv::Authorized write, const Perform& perform, G
   };
   kv::Authorized grant{write.by, write.own_session, write.capacity, kv::GrantLease{ttl}};
   if (driver_.replica().store().leases().binds()) grant.action = kv::GrantBoundLease{ttl};
-  grant_lease(
-      std::move(grant), perform,
+  const std::set<std::string> replaced = keys_replaced_by(transaction);
+  grant_for_write(
+      std::move(grant), replaced, perform,
       [perform, written, done, asked = std::move(write)](kv::ClientReply&& granted) mutable {
         const auto* const committed = result_in<kv::Committed>(granted);
         if (committed == nullptr) return done(std::move(granted));
@@ -165,6 +179,54 @@ void Coordinator::write_with_ttl(kv::Authorized write, const Perform& perform, G
         perform(At::groups, std::move(asked),
                 [written, lease](kv::ClientReply&& reply) { written(lease, std::move(reply)); });
       });
+}
+
+std::uint64_t Coordinator::ample_key_bytes(const kv::Authorized& grant) const {
+  if (grant.capacity == 0) return UINT64_MAX;
+  const std::uint64_t leases = driver_.replica().store().stamps().weight() + leases_in_flight_bytes;
+  return grant.capacity - std::min(grant.capacity, leases);
+}
+
+// A refresh needs its new lease before the old one can end, so its grant may exceed the limits. The
+// leases alone stay bounded, because a client can keep an old lease by renewing it just in time.
+void Coordinator::grant_for_write(kv::Authorized grant, const std::set<std::string>& replaced,
+                                  const Perform& perform, Gateway::Done done) {
+  const kv::Store& system = driver_.replica().store();
+  const kv::Token* const token = system.tokens().all().find(grant.by);
+  const std::uint64_t quota = token != nullptr ? token->bytes : 0, ample = ample_key_bytes(grant);
+  if (!system.leases().binds() || (quota == 0 && part_.key_bytes(ample) < ample))
+    return grant_lease(std::move(grant), perform, std::move(done));
+  find_bound_lease(replaced, [=, this](std::optional<bool>&& is_refresh) mutable {
+    if (!is_refresh) return done(kv::Failed{kv::Reason::never_sent});
+    if (!*is_refresh) return grant_lease(std::move(grant), perform, std::move(done));
+    const auto widened = [](std::uint64_t limit) {
+      return limit + std::min(leases_in_flight_bytes, UINT64_MAX - limit);
+    };
+    if (grant.capacity != 0) grant.capacity = widened(grant.capacity);
+    if (quota != 0) grant.budget = kv::Budget{widened(quota)};
+    perform(At::store, std::move(grant), std::move(done));
+  });
+}
+
+// A lease that this member does not know has just been granted or replaced, and counts as bound.
+void Coordinator::find_bound_lease(const std::set<std::string>& keys, const Then<bool>& then) {
+  const auto awaited = std::make_shared<std::size_t>(keys.size());  // 0: `then` has been called
+  const auto examine = [this, awaited, then](kv::ClientReply&& reply) {
+    if (*awaited == 0) return;
+    const auto* const page = result_in<kv::Page>(reply);
+    const kv::LeaseId id =
+        page == nullptr || page->items.empty() ? kv::LeaseId{} : page->items[0].lease;
+    const kv::Leases& leases = driver_.replica().store().leases();
+    const bool is_bound =
+        id != kv::LeaseId{} && (leases.is_bound(id) || leases.find(id) == nullptr);
+    *awaited = is_bound || page == nullptr ? 0 : *awaited - 1;
+    if (*awaited == 0) then(page != nullptr ? std::optional(is_bound) : std::nullopt);
+  };
+  for (const std::string& key : keys) {
+    kv::Operation get = kv::Authorized{.action = kv::Range{{key}, kv::Detail::keys}};
+    Gateway& lane = lane_for(get);
+    lane.run(std::move(get), examine);
+  }
 }
 
 void Coordinator::revoke(const kv::Authorized& asked, const Perform& perform, Gateway::Done done) {

@@ -49,7 +49,7 @@ void Coordinator::limit_grant(kv::Authorized grant, const Then<kv::Authorized>& 
   const kv::Store& system = driver_.replica().store();
   if (has_copies(system)) return then(std::move(grant));  // the copies stand in for the groups
   kv::Authorized limited = grant;
-  limited.capacity = remainder_of(grant.capacity, part_.sums().bytes);
+  limited.capacity = remainder_of(grant.capacity, part_.key_bytes(ample_key_bytes(grant)));
   const kv::Token* const token = system.tokens().all().find(grant.by);
   if (token == nullptr || token->bytes == 0 || !has_one_store_level())
     return then(std::move(limited));
@@ -75,7 +75,7 @@ void Coordinator::grant_lease(kv::Authorized grant, const Perform& perform, Gate
 }
 
 std::uint64_t Coordinator::local_bytes() const {
-  return driver_.replica().store().leases().size() * kv::lease_weight + part_.sums().bytes;
+  return driver_.replica().store().leases().size() * kv::lease_weight + part_.key_bytes();
 }
 
 void Coordinator::read_token_bytes(std::function<void(TokenBytes&&)> then) {
