@@ -87,7 +87,7 @@ sim_part(sim_registry COLD TAKES "protocols/")
 sim_part(sim_fuzz TAKES "(fuzz|search)/" USES sim_world)
 sim_part(sim_explore TAKES "explore/" USES sim_author sim_fuzz)
 sim_part(sim_tools COLD TAKES "(journal|maelstrom|real|report|supervisor)/"
-         USES sim_author protocol_raft core_journal core_store_state)
+         USES sim_author protocol_raft core_groups core_journal core_store_state)
 sim_part(sim_topology TAKES "topology/")
 # Any other folder but the program's joins sim_rest.
 set(rest ${sources})

@@ -6,6 +6,7 @@
 #include <type_traits>
 
 #include "core/journal/format.hpp"
+#include "core/journal/groups_event.hpp"
 #include "core/wire/codec.hpp"
 
 namespace lockstep::journal {
@@ -40,6 +41,10 @@ ReplicaBase& base_of(kv::Replica& replica) { return replica; }
 const ReplicaBase& base_of(const kv::Replica& replica) { return replica; }
 
 LOCKSTEP_STRUCT(StoreSetup, folder, config)
+LOCKSTEP_STRUCT(GroupsSetup, config, seed)
+LOCKSTEP_STRUCT(groups::Config, consensus, map_members, nodes, limits, watch_bytes, holds_groups,
+                piece_bytes, move_bytes_per_s, spreads_leaders, level, backup_timeout)
+LOCKSTEP_STRUCT(groups::SessionLimits, sessions, answer_bytes)
 LOCKSTEP_CLASS(Random, x.state_)
 LOCKSTEP_STRUCT(raft::Config, timeout_low, timeout_high, heartbeat, pre_vote, sticky, check_quorum,
                 check_disk, dynamic_quorum, message_entries, message_bytes, flight_entries,
@@ -255,6 +260,23 @@ std::optional<StoreSetup> decode_store_setup(std::string_view bytes) {
   const bool valid = read_state(bytes, setup) && setup.folder != raft::FolderId() &&
                      raft::flaw_in(setup.config.raft).empty() && setup.config.max_sessions > 0;
   return valid ? std::optional(setup) : std::nullopt;
+}
+
+std::string encode_groups_setup(const GroupsSetup& setup) {
+  std::string bytes;
+  write_state(setup, [&](std::string_view piece) { bytes += piece; });
+  return bytes;
+}
+
+std::optional<GroupsSetup> take_groups_setup(std::string_view& bytes) {
+  GroupsSetup setup;
+  StateReader(bytes).get(setup);
+  const std::string encoded = encode_groups_setup(setup);
+  if (!bytes.starts_with(encoded) || !raft::flaw_in(setup.config.raft).empty() ||
+      setup.config.map_members.empty())
+    return std::nullopt;
+  bytes.remove_prefix(encoded.size());
+  return setup;
 }
 
 void save_replica(const kv::Replica& replica, const std::function<void(std::string_view)>& write) {

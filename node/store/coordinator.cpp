@@ -22,6 +22,7 @@ Coordinator::Coordinator(net::asio::io_context& io, const Config& config, StoreD
       unheld_(config.groups.hold.begin(), config.groups.hold.end()),
       leases_(host, gateway, part),
       upkeep_(longest_silence_of_groups / 6, config.kv.raft.heartbeat) {
+  part_.record_with(host.observer());
   part_.on_system_message([this](NodeId from, groups::Message&& message) {
     serve_system_group(from, std::move(message));
   });

@@ -24,6 +24,7 @@
 #include "node/services/driver.hpp"
 #include "node/store/envelope.hpp"
 #include "node/store/round_trips.hpp"
+#include "node/store/store_journal.hpp"
 #include "node/telemetry/events.hpp"
 #include "node/telemetry/replication_watch.hpp"
 #include "node/telemetry/timings.hpp"
@@ -99,6 +100,7 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   [[nodiscard]] const Timings& timings() const { return timings_; }
   [[nodiscard]] Timings& timings() { return timings_; }
   [[nodiscard]] const Histogram& round_trip(NodeId peer) { return links_[peer].round_trip; }
+  [[nodiscard]] StoreObserver* observer() { return journal_.get(); }
   [[nodiscard]] RoundTrips& pings() { return pings_; }
   [[nodiscard]] Instant heard_from(NodeId peer) { return links_[peer].heard; }
 
@@ -161,7 +163,7 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   ReplicationWatch replication_;
   Instant waiting_since_;  // of the first record that waits
   std::uint64_t waiting_ = 0;
-  std::uint64_t latest_batch_ = 0;  // so many went down together
+  std::uint64_t latest_batch_ = 0;                          // so many went down together
   std::uint32_t burst_requests_ = 0, latest_requests_ = 0;  // of the latest burst that had any
   Duration disk_delay_, latest_sync_;
   std::atomic<std::uint64_t> capacity_ = UINT64_MAX;  // for all segments; unknown: no end
@@ -169,7 +171,7 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   Room room_ = Room::ample;                                  // as the machine was told
   std::deque<std::pair<raft::LogIndex, Instant>> proposed_;  // not committed yet; while it leads
   std::optional<Instant> standing_since_;
-  std::unique_ptr<net::StepObserver<kv::Replica::Alphabet>> journal_;  // null: none is recorded
+  std::unique_ptr<StoreObserver> journal_;  // null: none is recorded
 };
 
 }  // namespace lockstep::node

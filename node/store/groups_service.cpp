@@ -84,7 +84,10 @@ void GroupsService::found(const std::string& bytes) {
 }
 
 void GroupsService::run() {
-  load({node_.config.id, machine_config(node_.config, founding_.value(), level_), true_random()});
+  const groups::Config settings = machine_config(node_.config, founding_.value(), level_);
+  const std::uint64_t seed = true_random();
+  load({node_.config.id, settings, seed});
+  if (journal_ != nullptr) driver_.value().observe(journal_->groups_observer(settings, seed));
   begin(std::exchange(recovered_, {}));
   follow(roster_);
 }

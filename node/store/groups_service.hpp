@@ -16,6 +16,7 @@
 #include "node/services/service.hpp"
 #include "node/store/groups_bootstrap.hpp"
 #include "node/store/local_replicas.hpp"
+#include "node/store/store_journal.hpp"
 
 namespace lockstep::node {
 
@@ -47,6 +48,9 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   void on_system_message(Receiver receiver) { to_system_ = std::move(receiver); }
   [[nodiscard]] bool hands_over() const { return hands_over_; }
 
+  // Call this before start(). Null: no journal is recorded.
+  void record_with(StoreObserver* journal) { journal_ = journal; }
+
   void start() override;
   bool deliver(NodeId from, std::string_view bytes) override;
   void send(NodeId to, groups::Message&& message) override;
@@ -76,6 +80,7 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   std::function<void()> works_;
   std::vector<groups::Record> recovered_;
   LocalReplicas local_;
+  StoreObserver* journal_ = nullptr;
   groups::BulkQueue bulk_;
   net::Alarm bulk_alarm_;
   std::optional<Founding> founding_;

@@ -1,4 +1,4 @@
-// Records the steps of the store's replica in the directory of the `journal` setting.
+// Records the steps of the store and the groups in the directory of the `journal` setting.
 #pragma once
 
 #include <cstdint>
@@ -9,9 +9,19 @@
 #include "net/log/log.hpp"
 #include "node/config/config.hpp"
 
+namespace lockstep::groups {
+struct Alphabet;
+struct Config;
+}  // namespace lockstep::groups
+
 namespace lockstep::node {
 
-using StoreObserver = net::StepObserver<kv::Replica::Alphabet>;
+class StoreObserver : public net::StepObserver<kv::Replica::Alphabet> {
+ public:
+  // Returns the observer for a new groups::Node, which was constructed with these arguments.
+  [[nodiscard]] virtual net::StepObserver<groups::Alphabet>* groups_observer(
+      const groups::Config& config, std::uint64_t seed) = 0;
+};
 
 // Returns null if no journal is configured. The replica was constructed with `settings` and `seed`,
 // and has taken no step yet. Throws ConfigError.

@@ -104,7 +104,11 @@ class ReplayPass {
     if (step.from != nobody && merged.message == 0 && needs_all_steps())
       stop_checking("no journal shows " + to_text(step.from) + " sending the message that " +
                     to_text(traced_.node) + " receives");
-    if (nodes_[merged.journal].has_state) return verify(merged);
+    if (nodes_[merged.journal].has_state) {
+      if (cluster_->can_step(traced_.node)) return verify(merged);
+      cluster_->skip(traced_.node);
+      cluster_->trace_role(traced_);
+    }
     ++result_.nodes[merged.journal].unverified;
     trace(merged, false);
   }
@@ -285,6 +289,10 @@ class ReplayPass {
       if (merge_.correction(i) >= milliseconds(1))
         note("the clock of " + to_text(node.node) + " was behind; its times were advanced by " +
              to_text(merge_.correction(i)));
+    }
+    for (const ReplayedCluster::Omission& omission : cluster_->omissions()) {
+      outcome.reasons.push_back("not checked: " + omission.text);
+      complete = complete && !omission.prevents_pass;
     }
     result_.recorded_digest = recorded.value();
     outcome.digest = replayed.value();

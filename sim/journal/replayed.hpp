@@ -13,6 +13,16 @@
 
 namespace lockstep::sim {
 
+template <class Alphabet>
+void trace_replayed_effects(const Effects<Alphabet>& effects, TracedStep& step) {
+  auto sent = step.sent.begin();
+  for (const auto& effect : effects) {
+    step.effects.push_back(to_text(effect));
+    const auto* send = std::get_if<Send<typename Alphabet::Message>>(&effect);
+    if (send != nullptr && sent != step.sent.end()) (sent++)->name = traced_name(send->message);
+  }
+}
+
 // Steps and traces the state machines. A derived class constructs and checks them.
 template <class P>
 class ReplayedMachines : public ReplayedCluster {
@@ -22,8 +32,8 @@ class ReplayedMachines : public ReplayedCluster {
 
   explicit ReplayedMachines(std::uint32_t nodes) : machines_(nodes) {}
 
-  bool decode(std::string_view event) final { return wire::decode_into(event, event_); }
-  std::uint64_t step(NodeId node, Instant now) final {
+  bool decode(std::string_view event) override { return wire::decode_into(event, event_); }
+  std::uint64_t step(NodeId node, Instant now) override {
     effects_.clear();
     machine(node)->step(now, event_, effects_);
     return journal::digest_of(effects_);
@@ -34,15 +44,10 @@ class ReplayedMachines : public ReplayedCluster {
     step.term = view.term;
     step.commit = view.commit;
   }
-  void trace_input(TracedStep& step) const final { trace_event(step, event_); }
-  void trace_output(TracedStep& step) const final {
+  void trace_input(TracedStep& step) const override { trace_event(step, event_); }
+  void trace_output(TracedStep& step) const override {
     step.state = P::state_text(*machines_[step.node.value() - 1]);
-    auto sent = step.sent.begin();
-    for (const auto& effect : effects_) {
-      step.effects.push_back(to_text(effect));
-      const auto* send = std::get_if<Send<typename Alphabet::Message>>(&effect);
-      if (send != nullptr && sent != step.sent.end()) (sent++)->name = traced_name(send->message);
-    }
+    trace_replayed_effects<Alphabet>(effects_, step);
   }
 
  protected:

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -45,6 +46,16 @@ class ReplayedCluster {
     stop(at, node);
     return {};
   }
+  // False if the event is for a second state machine of the node, whose state is unknown.
+  [[nodiscard]] virtual bool can_step(NodeId) const { return true; }
+  // Takes the place of step() for such an event.
+  virtual void skip(NodeId) {}
+  // What the replay has not checked, one sentence each.
+  struct Omission {
+    std::string text;
+    bool prevents_pass = false;
+  };
+  [[nodiscard]] virtual std::vector<Omission> omissions() const { return {}; }
   // After this, the checker is told nothing.
   void stop_checking() { checks_ = false; }
   [[nodiscard]] bool checks() const { return checks_; }

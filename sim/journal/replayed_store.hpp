@@ -1,4 +1,4 @@
-// ReplayedCluster for the store in lockstepd.
+// ReplayedCluster for the store and the groups in lockstepd.
 #pragma once
 
 #include <cstdint>
