@@ -17,7 +17,7 @@ struct SimulatedStore : RaftProtocol {
   static Config config(const Scenario& scenario) { return store::servers_of(scenario); }
   static std::vector<std::vector<raft::Record>> initial_records(const Scenario& scenario) {
     raft::Configuration first = first_members(config(scenario).members, scenario.nodes);
-    first.level = raft::bound_leases_level;
+    first.level = raft::redundancy_level;
     std::vector<std::vector<raft::Record>> records(first.voters.size(),
                                                    {raft::founding_record(first)});
     records.resize(scenario.nodes);

@@ -1,6 +1,7 @@
 #include "sim/protocols/store/streams.hpp"
 
 #include <limits>
+#include <set>
 #include <utility>
 
 #include "core/text/to_text.hpp"
@@ -14,7 +15,10 @@ constexpr std::uint64_t steps_at_one_server = 200;  // on average
 }  // namespace
 
 Streams::Streams(const kv::Config& config, std::uint64_t seed)
-    : random_(seed), store_({.sessions = config.max_sessions, .deduplicate = config.sessions}) {
+    : random_(seed),
+      store_({.sessions = config.max_sessions, .deduplicate = config.sessions}),
+      watch_bytes_(config.watch_bytes),
+      deletion_bytes_(kv::bytes_for_deletions(config.raft.snapshot_bytes)) {
   for (const std::uint64_t slowness : {1U, 1U, 2U, 4U, 40U}) streams_.push_back({{}, slowness});
 }
 
@@ -44,7 +48,7 @@ void Streams::stepped(Instant now, NodeId node, const kv::Replica& server) {
     const kv::WatchId id(place);
     if (stream.at == nobody && random_.below(4) == 0) open(stream, id, node, server);
     if (stream.at != node) continue;
-    if (const std::string flaw = serve(stream, id, server); !flaw.empty())
+    if (const std::string flaw = serve(now, stream, id, server); !flaw.empty())
       findings_.broke("stream differs",
                       "a stream of " + cited(stream.listener.span.key) + " at n" +
                           std::to_string(node.value()) + " " + flaw,
@@ -70,7 +74,7 @@ void Streams::open(Stream& stream, kv::WatchId id, NodeId node, const kv::Replic
   stream.is_due = true;
 }
 
-std::string Streams::serve(Stream& stream, kv::WatchId id, const kv::Replica& server) {
+std::string Streams::serve(Instant now, Stream& stream, kv::WatchId id, const kv::Replica& server) {
   kv::Watches& watches = watches_[stream.at];
   Listener& listener = stream.listener;
   if (std::string flaw = listener.hear_position(changes_, watches.position(id)); !flaw.empty())
@@ -84,11 +88,33 @@ std::string Streams::serve(Stream& stream, kv::WatchId id, const kv::Replica& se
   stream.is_due = false;
   if (next == kv::Watches::Next::nothing) return {};
   findings_.witnesses.insert("stream_too_old");
+  if (must_continue(listener))
+    findings_.broke(
+        "idle watch ends",
+        "a stream of " + cited(listener.span.key) + " at " + to_text(stream.at) +
+            " is rejected as too old, although none of its keys has changed since revision " +
+            to_text(listener.upto),
+        now);
   close(stream, id);
   const kv::Revision upto = std::exchange(listener.upto, {});
   return upto < server.feed().horizon()
              ? ""
              : "is rejected as too old at revision " + to_text(upto) + ", which is still retained";
+}
+
+// True if the listener has missed nothing, and no server can have exceeded a limit of its history.
+bool Streams::must_continue(const Listener& listener) const {
+  std::uint64_t history = 0, deletions = 0;
+  std::set<std::string_view> deleted;
+  for (const kv::Change& change : changes_) {
+    history += kv::size_of(change);
+    if (change.revision <= listener.upto) continue;
+    if (listener.span.has(change.key)) return false;
+    const bool deletes = change.what == kv::Happened::erase || change.what == kv::Happened::expire;
+    if (deletes && deleted.insert(change.key).second)
+      deletions += kv::deletion_overhead + change.key.size();
+  }
+  return history <= watch_bytes_ && deletions <= deletion_bytes_;
 }
 
 void Streams::close(Stream& stream, kv::WatchId id) {

@@ -37,7 +37,9 @@ class Streams {
   void follow_log(const kv::Replica& server);
   void open(Stream& stream, kv::WatchId id, NodeId node, const kv::Replica& server);
   // What is wrong, or nothing.
-  [[nodiscard]] std::string serve(Stream& stream, kv::WatchId id, const kv::Replica& server);
+  [[nodiscard]] std::string serve(Instant now, Stream& stream, kv::WatchId id,
+                                  const kv::Replica& server);
+  [[nodiscard]] bool must_continue(const Listener& listener) const;
   void close(Stream& stream, kv::WatchId id);
 
   Random random_;
@@ -48,6 +50,7 @@ class Streams {
   std::vector<Stream> streams_;  // a watch's id is the place here
   Findings findings_;
   bool has_ended_ = false;
+  std::uint64_t watch_bytes_, deletion_bytes_;
 };
 
 }  // namespace lockstep::sim::store

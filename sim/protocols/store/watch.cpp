@@ -11,6 +11,9 @@ void Watch::stepped(Instant now, NodeId node, const kv::Replica& machine,
                     const Event<Alphabet>& event, const Effects<Alphabet>& effects) {
   RaftWatch::stepped(now, node, machine, event, effects);
   streams_.stepped(now, node, machine);
+  if (const std::string flaw = has_true_clocks_ ? lease_time_.stepped(now, machine, event) : "";
+      !flaw.empty())
+    violations().push_back({"lease time lost", member_name(node) + " " + flaw, node, now});
   if (machine.applied() <= applied_) return;
   applied_ = machine.applied();
   look_at_leases(now, node, machine.store());
@@ -19,6 +22,7 @@ void Watch::stepped(Instant now, NodeId node, const kv::Replica& machine,
 void Watch::crashed(Instant now, NodeId node, const kv::Replica& machine) {
   RaftWatch::crashed(now, node, machine);
   streams_.crashed(node);
+  lease_time_.crashed(node);
 }
 
 void Watch::refounded(NodeId founder, const std::vector<raft::Record>& records) {

@@ -11,6 +11,7 @@
 #include "sim/protocols/raft/watch.hpp"
 #include "sim/protocols/store/check/judge.hpp"
 #include "sim/protocols/store/client.hpp"
+#include "sim/protocols/store/lease_time.hpp"
 #include "sim/protocols/store/streams.hpp"
 
 namespace lockstep::sim::store {
@@ -38,6 +39,8 @@ class Watch : public RaftWatch {
   Findings findings_;
   raft::LogIndex applied_;        // by the server that is furthest
   std::set<kv::LeaseId> leases_;  // in its store then
+  LeaseTime lease_time_;
+  bool has_true_clocks_ = !has_fault<ClockFault>(scenario_);
 };
 
 }  // namespace lockstep::sim::store
