@@ -75,7 +75,7 @@ void Coordinator::grant_lease(kv::Authorized grant, const Perform& perform, Gate
 }
 
 std::uint64_t Coordinator::local_bytes() const {
-  return driver_.replica().store().leases().size() * kv::lease_weight + part_.key_bytes();
+  return driver_.replica().store().leases().size() * kv::lease_weight + part_.key_bytes(UINT64_MAX);
 }
 
 void Coordinator::read_token_bytes(std::function<void(TokenBytes&&)> then) {

@@ -40,7 +40,7 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   [[nodiscard]] Sums sums() const;
   // See LocalReplicas.
   bool has_caught_up(groups::GroupId group) { return local_.has_caught_up(machine(), group); }
-  [[nodiscard]] std::uint64_t key_bytes(std::uint64_t harmless = 0) {
+  [[nodiscard]] std::uint64_t key_bytes(std::uint64_t harmless) {
     return runs() ? local_.key_bytes(machine(), harmless) : 0;
   }
   // Sets the receiver of the messages for the system group (core/groups/system_group.hpp).
