@@ -1,6 +1,7 @@
 // Leases and revisions at a leader: what it proposes by itself, and when.
 #include <doctest/doctest.h>
 
+#include "core/base/random.hpp"
 #include "core/kv/acting_store_for_tests.hpp"
 #include "core/kv/lone_replica_for_tests.hpp"
 #include "core/kv/refounding.hpp"
@@ -120,6 +121,49 @@ TEST_CASE("a transaction that deletes its own key leaves no lease") {
   s.apply(BeginBoundLeases{});
   s.act(Transaction{.then = {{Verb::put, "a"}, {Verb::erase, "a"}}, .ttl = seconds(60)});
   CHECK(s.store.leases().size() == 0);
+}
+
+TEST_CASE("a full store accepts a refresh, but an older log replays as it was written") {
+  ActingStore s;
+  s.apply(BeginBoundLeases{});
+  s.act(put_for(seconds(60)));
+  s.capacity = s.store.stamps().weight();
+  CHECK(s.act(put_for(seconds(60))) == Result(Refused{Why::store_full}));
+  s.apply(BeginLeaseRefunds{});
+  s.store.begin_scan();
+  s.store = restored_from(s.store, [] {});
+  CHECK(std::holds_alternative<Committed>(s.act(put_for(seconds(60)))));
+  CHECK(s.store.stamps().weight() == s.capacity);
+}
+
+TEST_CASE("a quota counts an ending lease only for the token that owns the lease") {
+  ActingStore s;
+  s.apply(BeginLeaseRefunds{});
+  const TokenId owner = s.add_token("owner", {.admin = true}, weight_of("a", 1) + lease_weight);
+  const TokenId other = s.add_token("other", {.admin = true}, weight_of("a", 1));
+  for (int i = 0; i < 3; ++i)
+    CHECK(std::holds_alternative<Committed>(s.act(put_for(seconds(60)), owner)));
+  CHECK(s.act(put_for(seconds(60)), other) == Result(Refused{Why::over_quota}));
+}
+
+TEST_CASE("a full store refuses exactly the writes that would make it grow") {
+  Random random(5);
+  ActingStore s;
+  s.apply(BeginLeaseRefunds{});
+  for (int round = 0; round < 500; ++round) {
+    Transaction write{.ttl = seconds(random.below(2) == 0 ? 0 : 60)};
+    for (const char* key : {"a", "b", "c"}) {
+      if (random.below(2) == 0) continue;
+      const Verb verb = random.below(2) == 0 ? Verb::put : static_cast<Verb>(random.below(4));
+      write.then.push_back({verb, key, std::string(100 * random.below(3), 'x'),
+                            random.below(8) == 0 ? s.store.item("a").lease : LeaseId{}});
+    }
+    ActingStore full = s;
+    full.capacity = s.store.stamps().weight();
+    s.act(write);
+    REQUIRE((full.act(write) == Result(Refused{Why::store_full})) ==
+            (s.store.stamps().weight() > full.capacity));
+  }
 }
 
 TEST_CASE("a snapshot records which leases are bound") {

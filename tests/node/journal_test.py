@@ -16,11 +16,12 @@ LIMIT = 2 << 20
 lockstep = Ctl(BUILD / "lockstep", [])
 
 
-def recording(folder, size=3):
+def recording(folder, size=3, sharded=False):
     """A cluster whose state is small enough for checkpoints within LIMIT."""
     folder.mkdir()
     small = ["--journal-bytes", str(LIMIT), "--raft.snapshot_bytes", "65536", "--raft.watch_bytes", "16384"]
-    return Cluster(BUILD / "lockstepd", folder, size, words=lambda n: ["--journal", folder / f"journal-{n}", *small])
+    return Cluster(BUILD / "lockstepd", folder, size, words=lambda n: ["--journal", folder / f"journal-{n}", *small],
+                   sharded=sharded)
 
 
 def write(cluster, count):
@@ -91,6 +92,26 @@ def check_errors(folder, journals):
     check(said.code == 0 and "is torn" in said.out, "its intact part can be replayed", said)
 
 
+def check_groups(cluster):
+    journals = [cluster.folder / f"journal-{node}" for node in cluster.api]
+    with cluster:
+        write(cluster, 2)
+        cluster.kill(1)
+        cluster.start(1)
+        write(cluster, 2)
+        stop(cluster)
+    said = lockstep("replay", *journals, "--json", "--allow-torn", "--out", cluster.folder / "results")
+    check(said.code == 0 and said.json()["same"], "a sharded cluster replays to the same digests", said)
+    check("00000001" * 2 in (pathlib.Path(said.json()["path"]) / "trace.ndjson").read_text(), "the trace has its writes")
+    check("not checked: the invariants between groups" in said.out, "the replay says what it has left out", said.out)
+    with cluster:
+        write(cluster, 300)
+        stop(cluster)
+    check(sum(file.stat().st_size for file in journals[0].iterdir()) <= LIMIT, "the groups share the journal's limit")
+    said = lockstep("replay", journals[0], "--no-write")
+    check(said.code == 2 and "steps of the groups of n1" in said.out, "unverified groups are no pass", said.out)
+
+
 def main():
     with tempfile.TemporaryDirectory() as name:
         cluster = recording(pathlib.Path(name) / "first")
@@ -98,6 +119,7 @@ def main():
         check_failover(cluster, journals)
         check_rotation(cluster, journals)
         check_errors(pathlib.Path(name) / "second", journals)
+        check_groups(recording(pathlib.Path(name) / "sharded", sharded=True))
     return report()
 
 

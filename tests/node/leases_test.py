@@ -7,6 +7,7 @@ import re
 import socket
 import sys
 import tempfile
+import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import SHARDED, Cluster, until  # noqa: E402
@@ -95,6 +96,65 @@ def check_waiter_hangs_up(place):
     check(taken.status == 200, "a client that has hung up is not given the lock", taken)
 
 
+def check_transfers(cluster):
+    place, began = cluster.api[1], time.monotonic()
+    check(ask(place, "PUT", "/v1/kv/brief?ttl=2&forward=1", b"").status == 200, "a key gets a TTL")
+
+    def is_gone():
+        ask(place, "POST", "/v1/admin/transfer?forward=1", None, ADMIN)
+        return ask(place, "GET", "/v1/kv/brief?forward=1").status == 404
+    check(until(is_gone), "the key expires although the leader changes all the time")
+    check(time.monotonic() - began >= 2, "but not early")
+
+
+def check_move(place):
+    moved = ask(place, "POST", "/v1/admin/groups", json.dumps({"move": "w/b", "to": "b"}), ADMIN)
+    check(moved.status in (200, 202), "a shard begins to move", moved)
+    statuses = set()
+
+    def has_moved():
+        statuses.update(ask(place, method, "/v1/kv/new" + query, b"").status
+                        for method, query in (("PUT", "?ttl=60"), ("DELETE", "")))
+        return not ask(place, "GET", "/v1/groups?map").json()["moves"]
+    check(until(has_moved) and statuses == {200}, "its second copy takes no space from leases", statuses)
+
+
+def check_full_store(place):
+    put_with_ttl(place, "service")
+    ask(place, "POST", f"/v1/leases/{put_with_ttl(place, 'renewed')}/keep-alive")
+    ask(place, "PUT", "/v1/kv/lasting", b"v")
+    for number in range(14):
+        ask(place, "PUT", f"/v1/kv/w/c{number}", b"x" * 5000)
+    if SHARDED:
+        check_move(place)
+        check_count(place, 2, "the leases of deleted keys have ended")
+    check(any(ask(place, "POST", "/v1/leases?ttl=1d").status == 507 for _ in range(200)), "the store fills up")
+    for key, value in (("new", b"v"), ("lasting", b"v"), ("renewed", b"v"), ("service", b"v" * 1000)):
+        check(ask(place, "PUT", f"/v1/kv/{key}?ttl=1d", value).status == 507, "a write that grows is refused", key)
+    statuses = {ask(place, "PUT", "/v1/kv/service?ttl=1d", b"v").status for _ in range(20)}
+    check(statuses == {200}, "a full store accepts refreshes", statuses)
+
+
+def check_full_quota(place):
+    token = ask(place, "POST", "/v1/admin/tokens", json.dumps({"name": "small", "write": [""], "bytes": 600}), ADMIN)
+    owner = {"Authorization": "Bearer " + token.json()["token"]}
+    ask(place, "DELETE", "/v1/kv/w/c0", None, owner)
+    check(until(lambda: ask(place, "PUT", "/v1/kv/q?ttl=1d", b"v", owner).status == 200), "a token uses its quota")
+    statuses = [ask(place, "PUT", f"/v1/kv/{key}?ttl=1d", b"v", owner).status for key in "qqqr"]
+    check(statuses == [200, 200, 200, 507], "the token can refresh its key, but not add one", statuses)
+
+
+def check_limits(folder):
+    words = ["--limits.store_bytes", "100000"]
+    if SHARDED:
+        words += ["--groups.move_bytes_per_s", "200000", "--groups.piece_bytes", "4096"]
+    with Cluster(pathlib.Path(sys.argv[1]) / "lockstepd", folder, 1, words=lambda node: words) as cluster:
+        place = cluster.api[settle(cluster)]
+        check(until(lambda: ask(place, "GET", "/v1/kv").status == 200), "the member serves keys", cluster.log(1))
+        check_full_store(place)
+        check_full_quota(place)
+
+
 def check_cut_link(cluster):
     """The store's leader cannot reach the only replica of the locks' group, but the third member reaches both."""
     def leads():
@@ -121,7 +181,10 @@ def main():
         check(until(lambda: ask(place, "GET", "/v1/kv").status == 200), "the cluster serves keys", cluster.log(1))
         for one in (check_no_leaks, check_leases_in_use_stay, check_fencing, check_ended_lease, check_waiter_hangs_up):
             one(place)
+        check_transfers(cluster)
         check_cut_link(cluster)
+    with tempfile.TemporaryDirectory(prefix="lockstep-leases-") as name:
+        check_limits(pathlib.Path(name))
     return report()
 
 
