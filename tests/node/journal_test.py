@@ -102,7 +102,7 @@ def check_groups(cluster):
         stop(cluster)
     said = lockstep("replay", *journals, "--json", "--allow-torn", "--out", cluster.folder / "results")
     check(said.code == 0 and said.json()["same"], "a sharded cluster replays to the same digests", said)
-    check("00000001" * 2 in (pathlib.Path(said.json()["path"]) / "trace.ndjson").read_text(), "the trace has its writes")
+    check("00000001" * 2 in (pathlib.Path(said.json()["path"]) / "trace.ndjson").read_text(), "the trace has a write")
     check("not checked: the invariants between groups" in said.out, "the replay says what it has left out", said.out)
     with cluster:
         write(cluster, 300)
