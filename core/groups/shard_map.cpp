@@ -223,6 +223,23 @@ std::optional<NoChange> grant(ShardMap& map, const DeleteGroup& wish) {
   return std::nullopt;
 }
 
+std::optional<NoChange> grant(ShardMap& /*map*/, const SetReplicas& wish) {
+  return wish.replicas == 0 ? std::optional(NoChange::last_replica) : std::nullopt;
+}
+
+std::optional<NoChange> grant(ShardMap& map, const PlaceReplicas& wish) {
+  for (const auto& [id, members] : wish.members) {
+    if (!map.groups.contains(id)) return NoChange::no_such_group;
+    if (members.empty()) return NoChange::last_replica;
+  }
+  for (const auto& [id, members] : wish.members) {
+    const bool is_forming = map.is_forming(id);
+    place(map, *map.groups.find(id), members);
+    if (is_forming) form_again(map, id, {});
+  }
+  return std::nullopt;
+}
+
 auto pending_move(ShardMap& map, MapNumber number) {
   return std::find_if(map.moves.begin(), map.moves.end(),
                       [number](const PendingMove& one) { return one.move.number == number; });
@@ -265,6 +282,10 @@ std::string ShardMap::label_of(GroupId group) const {
 }
 
 bool needs_one_store_level(const Wish& wish) { return wish.index() >= Wish(CancelMove{}).index(); }
+
+bool needs_redundancy_level(const Wish& wish) {
+  return wish.index() >= Wish(SetReplicas{}).index();
+}
 
 std::string_view name_of(NoChange reason) {
   switch (reason) {

@@ -242,10 +242,37 @@ struct DeleteGroup {
   static constexpr void fields(auto& self, auto&& visit) { visit("group", self.group); }
   friend bool operator==(const DeleteGroup&, const DeleteGroup&) = default;
 };
-using Wish =
-    std::variant<MoveShard, SplitShard, MergeShards, JoinGroup, LeaveGroup, Balance, AddReplica,
-                 RemoveReplica, Vacate, CancelMove, CreateGroup, ClaimGroup, DeleteGroup>;
+// The remaining changes need raft::redundancy_level (replica_policy.hpp).
+
+// Sets the desired number of replicas.
+struct SetReplicas {
+  std::uint32_t replicas = 3;
+  bool is_initial = false;                      // has no effect once a number is set
+  FlatMap<GroupId, std::uint32_t> manual = {};  // used only with the first number
+  static constexpr std::string_view name = "set_replicas";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("replicas", self.replicas);
+    visit("is_initial", self.is_initial);
+    visit("manual", self.manual);
+  }
+  friend bool operator==(const SetReplicas&, const SetReplicas&) = default;
+};
+// One step of the controller (replica_controller.hpp).
+struct PlaceReplicas {
+  FlatMap<GroupId, std::vector<NodeId>> members;
+  std::vector<NodeId> departed = {};  // former members that the policy still excludes
+  static constexpr std::string_view name = "place_replicas";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("members", self.members);
+    visit("departed", self.departed);
+  }
+  friend bool operator==(const PlaceReplicas&, const PlaceReplicas&) = default;
+};
+using Wish = std::variant<MoveShard, SplitShard, MergeShards, JoinGroup, LeaveGroup, Balance,
+                          AddReplica, RemoveReplica, Vacate, CancelMove, CreateGroup, ClaimGroup,
+                          DeleteGroup, SetReplicas, PlaceReplicas>;
 [[nodiscard]] bool needs_one_store_level(const Wish& wish);
+[[nodiscard]] bool needs_redundancy_level(const Wish& wish);
 
 struct ChangeMap {
   Wish wish;

@@ -70,7 +70,7 @@ Outcome State::apply_to_map(raft::LogIndex index, const Call& call) {
   if (std::holds_alternative<kv::OpenSession>(call))
     return kv::Reply(kv::SessionOpened{kv::SessionId(index.value())});
   if (const auto* asked = std::get_if<ChangeMap>(&call)) {
-    const auto refusal = change(map_, *asked);
+    const auto refusal = change(map_, policy_, *asked);
     return MapChanged{*asked, map_.number, refusal};
   }
   if (const auto* reserve = std::get_if<ReserveRevisions>(&call)) shards_.raise_to(reserve->upto);
@@ -83,6 +83,7 @@ Outcome State::apply_to_map(raft::LogIndex index, const Call& call) {
 void State::begin_scan() {
   untold_head_.clear();
   wire::encode(head(), untold_head_);
+  if (policy_.is_set()) wire::encode(policy_, untold_head_);
   shards_.scanned_store().begin_scan();
 }
 
@@ -111,12 +112,15 @@ bool State::restore(std::string_view part) {
     shards_.scanned_store().restore(*std::move(saved));
     return true;
   }
-  auto head = wire::decode<Head>(part);
-  if (!head) return false;
-  place_ = std::move(head->place);
-  feed_.begin_after(head->tables.revision);
-  map_ = std::move(head->map);
-  shards_.restore(std::move(head->tables), head->tails);
+  Head head;
+  wire::Reader reader(part);
+  reader.get(head);
+  if (!reader.complete()) reader.get(policy_);
+  if (!reader.complete()) return false;
+  place_ = std::move(head.place);
+  feed_.begin_after(head.tables.revision);
+  map_ = std::move(head.map);
+  shards_.restore(std::move(head.tables), head.tails);
   return true;
 }
 

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "core/groups/cut_source.hpp"
+#include "core/groups/replica_policy.hpp"
 #include "core/groups/shards.hpp"
 
 namespace lockstep::groups {
@@ -54,6 +55,7 @@ class State {
   }
   [[nodiscard]] const Place& place() const { return place_; }
   [[nodiscard]] const ShardMap& map() const { return map_; }
+  [[nodiscard]] const ReplicaPolicy& policy() const { return policy_; }
   [[nodiscard]] const Shards& shards() const { return shards_; }
   [[nodiscard]] const Feed& feed() const { return feed_; }
   void trim_feed(std::uint64_t bytes) { feed_.trim(bytes); }
@@ -86,6 +88,7 @@ class State {
   CutSource cut_;
   std::string untold_head_;  // of the scan
   bool has_head_ = false;    // of what is restored
+  ReplicaPolicy policy_;     // of the map group; follows the Head in a snapshot once it is set
 };
 
 }  // namespace lockstep::groups
