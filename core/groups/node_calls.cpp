@@ -51,7 +51,9 @@ void Node::serve(Turn& turn, RequestId id, const kv::ClientRequest& request) {
 
 void Node::serve(Turn& turn, RequestId id, const Request& request) {
   if (const auto* change = std::get_if<ChangeMap>(&request);
-      change != nullptr && needs_one_store_level(change->wish) && level() < one_store_level) {
+      change != nullptr &&
+      ((needs_one_store_level(change->wish) && level() < one_store_level) ||
+       (needs_redundancy_level(change->wish) && level() < raft::redundancy_level))) {
     turn.out.emplace_back(Answer<Reply>{id, MapChanged{*change, {}, NoChange::low_level}});
     return;
   }
