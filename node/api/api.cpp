@@ -13,6 +13,7 @@
 #include "node/services/election/service.hpp"
 #include "node/services/files/service.hpp"
 #include "node/services/messages/service.hpp"
+#include "node/store/groups_service.hpp"
 #include "node/system/free_memory.hpp"
 
 namespace lockstep::node {
@@ -93,7 +94,9 @@ Api::Api(net::asio::io_context& io, const Config& config, StoreDriver& host, Gat
       started_(net::now()),
       started_at_(std::chrono::system_clock::now()),
       ticker_(io),
-      paused_batches_(std::make_shared<net::Turns>(io)) {
+      paused_batches_(std::make_shared<net::Turns>(io)),
+      health_(io, config, host, *services.find<GroupsService>()),
+      catch_up_(host, *services.find<GroupsService>()) {
   events_.watch([this](const EventLine& line) {
     if (watched()) send(R"({"event":)" + event_json(line) + "}");
   });
@@ -107,6 +110,7 @@ void Api::end_of_burst() {
     watchers_.use(current.changes());
   while (!ungranted_.empty() && ungranted_.front()()) ungranted_.pop_front();
   while (!unnamed_.empty() && unnamed_.front()()) unnamed_.pop_front();
+  catch_up_.advance();
   critical_.end_of_burst();
   authenticator_.end_of_burst();
   reads_.end_of_burst();
@@ -232,6 +236,7 @@ void Api::handle_monitor(Request&& request, const net::HttpAnswer& answer) {
 
 void Api::retire() {
   retired_ = true;
+  health_.retire();
   watchers_.wake_all();
 }
 

@@ -25,13 +25,16 @@
 #include "node/auth/origin_policy.hpp"
 #include "node/config/config.hpp"
 #include "node/crypto/certificates.hpp"
+#include "node/membership/change.hpp"
 #include "node/services/agenda/service.hpp"
 #include "node/services/leadership.hpp"
 #include "node/services/registry.hpp"
 #include "node/services/service.hpp"
+#include "node/store/catch_up_check.hpp"
 #include "node/store/driver.hpp"
 #include "node/store/follower_reads.hpp"
 #include "node/store/gateway.hpp"
+#include "node/store/health_monitor.hpp"
 #include "node/store/key_value_service.hpp"
 #include "node/telemetry/events.hpp"
 
@@ -93,6 +96,8 @@ class Api final : public Streams {
   [[nodiscard]] std::string log_json(const net::HttpRequest& request) const;
   [[nodiscard]] std::string events_json(const net::HttpRequest& request) const;
   [[nodiscard]] net::HttpResponse ready(const net::HttpRequest& request) const;
+  void show_status(Exchange& exchange);
+  void show_readiness(Exchange& exchange);
   [[nodiscard]] std::string metrics_text() const;
   void ping(Exchange& exchange);
   void campaign(Exchange& exchange);
@@ -187,6 +192,15 @@ class Api final : public Streams {
   void hand_groups_over(const Exchange& exchange);
   void survey(const net::HttpAnswer& answer, const std::function<Json(const Overview&)>& show,
               bool is_fresh = true);
+  void submit_to_map(groups::Wish wish, const net::HttpAnswer& answer);
+
+  // health_handlers.cpp. The guards answer with a refusal, or else call `then`.
+  [[nodiscard]] std::string obstacle_to_restart(const HealthMonitor::Health& health) const;
+  [[nodiscard]] std::vector<NodeId> connected_members() const;
+  void guard_placement(groups::Wish wish, const net::HttpAnswer& answer,
+                       const std::function<void(groups::Wish)>& then);
+  void guard_removal(const MemberChange& change, const net::HttpAnswer& answer,
+                     const std::function<void()>& then);
   void unless_replicas_stay(std::vector<NodeId> leaving, const net::HttpAnswer& answer,
                             std::function<void()> then);
 
@@ -240,6 +254,8 @@ class Api final : public Streams {
   bool ticking_ = false;
   Timings last_timings_;  // of the tick before, for rates
   Instant last_tick_;
+  HealthMonitor health_;
+  CatchUpCheck catch_up_;
 };
 
 // The reply to one attempt, for those who bring their own session, and for operators.

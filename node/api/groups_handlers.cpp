@@ -17,10 +17,6 @@ namespace {
 constexpr const char* already_sharded =
     "this cluster is already sharded; add groups with lockstepctl groups create";
 
-net::HttpResponse no_map() {
-  return answers::failed("no member of the group map answers; start a majority of them");
-}
-
 // The reports that come in time, and who waits for them.
 struct Surveying {
   Overview overview;
@@ -99,16 +95,6 @@ void Api::show_leaders(Exchange& exchange) {
   });
 }
 
-void Api::show_cluster(Exchange& exchange) {
-  survey(exchange.answer, [this](const Overview& all) {
-    std::vector<NodeId> reached{config_.id};
-    for (const net::PeerStatus& peer : driver_.transport().status()) {
-      if (peer.connected) reached.push_back(peer.id);
-    }
-    return cluster_json(all, driver_.raft().leader(), driver_.members(), reached);
-  });
-}
-
 void Api::shard_cluster(const Json& asked, const Exchange& exchange) {
   const auto refuse = [&](const std::string& reason) { exchange.answer(refused(409, reason)); };
   const auto wanted_count = shard_count_in(asked);
@@ -161,16 +147,25 @@ void Api::change_groups(Exchange& exchange) {
     if (!map) return answer(no_map());
     auto wish = map_change_in(asked, *map, driver_.raft().roster(), config_.groups.replicas);
     if (const auto* wrong = std::get_if<std::string>(&wish)) return answer(refused(400, *wrong));
-    service().map_service().ask_groups(
-        groups::ChangeMap{std::get<groups::Wish>(std::move(wish))},
-        [answer](groups::Reply&& reply) {
-          const auto* const changed = std::get_if<groups::MapChanged>(&reply);
-          if (changed == nullptr)
-            return answer(answers::unknown("the group map has no leader; it is safe to retry"));
-          if (changed->refusal) return answer(refused(409, advice_on(*changed->refusal)));
-          answer(answers::json(202, {{"outcome", "begun"}, {"number", changed->number.value()}}));
-        });
+    guard_placement(std::get<groups::Wish>(std::move(wish)), answer,
+                    [this, answer](groups::Wish safe) { submit_to_map(std::move(safe), answer); });
   });
+}
+
+void Api::submit_to_map(groups::Wish wish, const net::HttpAnswer& answer) {
+  if (groups::needs_redundancy_level(wish) &&
+      driver_.raft().configuration().level < raft::redundancy_level)
+    return answer(refused(409,
+                          "this needs a cluster at level 6; with all members running, run "
+                          "lockstepctl upgrade --finish"));
+  service().map_service().ask_groups(
+      groups::ChangeMap{std::move(wish)}, [answer](groups::Reply&& reply) {
+        const auto* const changed = std::get_if<groups::MapChanged>(&reply);
+        if (changed == nullptr)
+          return answer(answers::unknown("the group map has no leader; it is safe to retry"));
+        if (changed->refusal) return answer(refused(409, advice_on(*changed->refusal)));
+        answer(answers::json(202, {{"outcome", "begun"}, {"number", changed->number.value()}}));
+      });
 }
 
 void Api::hand_groups_over(const Exchange& exchange) {
@@ -181,28 +176,6 @@ void Api::hand_groups_over(const Exchange& exchange) {
         if (done == nullptr) return answer(no_map());
         answer(answers::json(200, {{"outcome", "done"}, {"still_leads", done->left}}));
       });
-}
-
-// Nobody is asked before a learner goes, as the services are before a voter does.
-void Api::unless_replicas_stay(std::vector<NodeId> leaving, const net::HttpAnswer& answer,
-                               std::function<void()> then) {
-  const auto& learners = driver_.raft().configuration().learners;
-  std::erase_if(leaving, [&](NodeId id) {
-    return std::none_of(learners.begin(), learners.end(),
-                        [id](const raft::Member& one) { return one.node == id; });
-  });
-  if (leaving.empty()) return then();
-  service().map_service().read_map(true, [leaving, answer, next = std::move(then)](
-                                             std::optional<groups::ShardMap>&& map) {
-    if (!map) return answer(no_map());
-    for (const NodeId id : leaving) {
-      if (map->needs(id))
-        return answer(refused(
-            409, fmt::format("member {0} holds replicas; run lockstepctl groups vacate {0} first",
-                             id.value())));
-    }
-    next();
-  });
 }
 
 }  // namespace lockstep::node

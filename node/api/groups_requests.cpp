@@ -13,7 +13,7 @@ constexpr const char* no_map_change =
     R"(a change is {"split":KEY}, {"merge":KEY}, {"move":KEY,"to":GROUP}, {"balance":true}, )"
     R"({"join":GROUP}, {"leave":GROUP}, {"add_replica":ID,"of":GROUP}, )"
     R"({"remove_replica":ID,"of":GROUP}, {"vacate":ID}, {"cancel":KEY}, )"
-    R"({"create":GROUP}, {"delete":GROUP} or {"shard":COUNT})";
+    R"({"create":GROUP}, {"delete":GROUP}, {"replicas":COUNT} or {"shard":COUNT})";
 
 // Keeps the first thing that is wrong.
 struct MapChangeReader {
@@ -48,7 +48,14 @@ struct MapChangeReader {
           "nor store";
     return {label, Roster{{}, members.voters, {}, {}}.nodes(), replicas};
   }
+  groups::SetReplicas desired_replicas() {
+    const Json& count = json["replicas"];
+    if (count.is_number_unsigned() && count >= 1 && count <= 9) return {count.get<std::uint32_t>()};
+    wrong = "replicas: must be a number from 1 to 9";
+    return {};
+  }
   std::optional<groups::Wish> of_one_field() {
+    if (json.contains("replicas")) return desired_replicas();
     if (auto key = bytes_in(json, "cancel")) return groups::CancelMove{*key};
     if (json.contains("create")) return new_group();
     if (json.contains("delete")) return groups::DeleteGroup{group("delete")};

@@ -5,6 +5,7 @@
 
 #include "node/config/json_bytes.hpp"
 #include "node/config/parse.hpp"
+#include "node/services/answers.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -112,6 +113,29 @@ Json cluster_json(const Overview& all, NodeId of_store, const std::vector<Member
           {"leaderless", std::move(leaderless)},
           {"moves", all.map.moves.size()},
           {"nodes", std::move(nodes)}};
+}
+
+Json health_json(const std::optional<groups::ClusterHealth>& health) {
+  constexpr std::size_t most_problems = 10;
+  Json json{{"healthy", nullptr},
+            {"failures_tolerated", nullptr},
+            {"desired_replicas", nullptr},
+            {"problems", Json::array()}};
+  if (!health) return json;
+  json["healthy"] = health->is_healthy();
+  json["failures_tolerated"] = health->failures_tolerated;
+  if (health->policy.is_set()) json["desired_replicas"] = health->policy.replicas;
+  const std::size_t count = health->problems.size();
+  for (std::size_t i = 0; i < std::min(count, most_problems); ++i)
+    json["problems"].push_back(health->problems[i]);
+  if (count > most_problems)
+    json["problems"].push_back("other groups with problems: " +
+                               std::to_string(count - most_problems));
+  return json;
+}
+
+net::HttpResponse no_map() {
+  return answers::failed("no member of the group map answers; start a majority of them");
 }
 
 }  // namespace lockstep::node

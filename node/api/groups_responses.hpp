@@ -1,10 +1,13 @@
 // Groups, shards and nodes as clients are shown them (docs/how-to/shard.md).
 #pragma once
 
+#include <optional>
 #include <vector>
 
+#include "core/groups/cluster_health.hpp"
 #include "core/groups/placement.hpp"
 #include "core/groups/shard_map.hpp"
+#include "net/http/server.hpp"
 #include "node/config/config.hpp"
 #include "node/config/json.hpp"
 
@@ -21,5 +24,8 @@ struct Overview {
 [[nodiscard]] Json cluster_json(const Overview& all, NodeId of_store,
                                 const std::vector<Member>& members,
                                 const std::vector<NodeId>& reached);
+// The fields are null if the health is unknown.
+[[nodiscard]] Json health_json(const std::optional<groups::ClusterHealth>& health);
+[[nodiscard]] net::HttpResponse no_map();
 
 }  // namespace lockstep::node

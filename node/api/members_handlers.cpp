@@ -111,11 +111,7 @@ void Api::change_members(Exchange& exchange) {
     return answer(response_of(kv::ChangeRefused{raft::NoChange::unnamed}));
   const MemberChange& wish = std::get<MemberChange>(change);
   const raft::Configuration& is = driver_.raft().configuration();
-  std::vector<NodeId> reached{config_.id};
-  for (const net::PeerStatus& peer : driver_.transport().status()) {
-    if (peer.connected) reached.push_back(peer.id);
-  }
-  const std::string objection = objection_to(wish, is, driver_.members(), reached);
+  const std::string objection = objection_to(wish, is, driver_.members(), connected_members());
   if (!objection.empty()) return answer(refused(409, objection));
   std::vector<std::string> keys;
   Json join = Json::array();
@@ -131,7 +127,7 @@ void Api::change_members(Exchange& exchange) {
                       net::address_text(here.host, here.port), key)}});
   }
   const raft::ChangeMembers request = request_for(wish, keys, is, driver_.members());
-  unless_replicas_stay(wish.remove, answer, [this, leader, request, answer, join] {
+  guard_removal(wish, answer, [this, leader, request, answer, join] {
     gateway_.ask_once(leader, request, [answer, join](std::optional<kv::Reply>&& reply) {
       if (!reply)
         return answer(answers::unknown(

@@ -108,6 +108,15 @@ void add_peers(Exposition& out, StoreDriver& host) {
     out.value(host.round_trip(peer.id), fmt::format(R"(peer="{}")", peer.id.value()));
 }
 
+void add_health(Exposition& out, const HealthMonitor::Health& health) {
+  out.metric("lockstep_cluster_failures_tolerated", "gauge",
+             "How many more members may fail before a group loses its majority.");
+  if (health) out.value(static_cast<double>(health->failures_tolerated));
+  out.metric("lockstep_cluster_healthy", "gauge",
+             "1 if every group has its desired replicas, and all of them have caught up.");
+  if (health) out.value(health->is_healthy() ? 1.0 : 0.0);
+}
+
 void add_process(Exposition& out, std::chrono::system_clock::time_point started) {
   struct rusage used {};
   getrusage(RUSAGE_SELF, &used);
@@ -133,6 +142,7 @@ std::string Api::metrics_text() const {
   add_raft(out, driver_);
   driver_.replication().add_metrics(out, driver_.raft(), net::now());
   add_peers(out, driver_);
+  add_health(out, health_.latest());
   for (const auto& part : parts_) part->add_metrics(out);
   if (tracing_ != nullptr) tracing_->add_metrics(out);
   out.metric("lockstep_wal_bytes", "gauge", "Bytes of the log on disk.");

@@ -24,7 +24,8 @@ const char* why_no_change(raft::NoChange reason) {
     case raft::NoChange::another_pending:
       return "another change is under way, or the leader is new; ask again in a moment";
     case raft::NoChange::no_majority:
-      return "too few of the new voters are reachable; start them first";
+      return "group store would have no majority, because too few of the new voters are reachable; "
+             "start them first";
     case raft::NoChange::named: return "the membership is already stored in the log";
     case raft::NoChange::older_member:
       return "a member runs a version that could not read the new log entries; upgrade it first";

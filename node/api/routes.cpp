@@ -80,7 +80,7 @@ constexpr Route table[] = {
      [](Api& api, Exchange& e) { e.answer(json(openapi_text(api.config().body_bytes))); }},
     {"GET", "/v1/status", Caller::client, no_body,
      "Get this member's status and its view of its peers",
-     [](Api& api, Exchange& e) { e.answer(json(api.status_json())); }},
+     [](Api& api, Exchange& e) { api.show_status(e); }, "fresh"},
     {"GET", "/v1/members", Caller::client, no_body, "List the members and any change in progress",
      [](Api& api, Exchange& e) { e.answer(json(api.members_json())); }},
     {"GET", "/v1/leaders", Caller::client, no_body, "List the leader of each group",
@@ -104,7 +104,7 @@ constexpr Route table[] = {
      }},
     {"GET", "/readyz", Caller::monitor, no_body,
      "Check whether this member can serve clients, and if not, why",
-     [](Api& api, Exchange& e) { e.answer(api.ready(e.request)); }, "verbose"},
+     [](Api& api, Exchange& e) { api.show_readiness(e); }, "verbose restart"},
     {"GET", "/metrics", Caller::scraper, no_body, "Get Prometheus metrics",
      [](Api& api, Exchange& e) { e.answer(metrics(api.metrics_text())); }},
 

@@ -144,6 +144,7 @@ std::string Api::status_json() const {
     json[std::string(name_of(service))] = services_.find(service) != nullptr;
   }
   service().add_status(json);
+  json["health"] = health_json(health_.latest());
   if (leadership_ != nullptr) json["leaders"] = leadership_->json();
   return dumped(json);
 }
@@ -194,7 +195,9 @@ net::HttpResponse Api::ready(const Request& request) const {
       messages != nullptr && config_.messages.machine.mode == lamport::Mode::replicated;
   const bool takes_posts = !replicated || messages->leader();
   const std::optional<bool> routes = service().reaches_groups();
-  const bool good = leader && room && !behind && !retired_ && takes_posts && routes.value_or(true);
+  const std::string& awaited = catch_up_.awaited();
+  const bool good = leader && room && !behind && !retired_ && takes_posts &&
+                    routes.value_or(true) && awaited.empty();
   std::string text = good ? "ready\n" : "not ready\n";
   if (request.parameter("verbose") != nullptr || !good) {
     text = line(leader, "leader", "known",
@@ -205,6 +208,8 @@ net::HttpResponse Api::ready(const Request& request) const {
     if (replicated) text += line(takes_posts, "messages", "leader known", "no leader known");
     if (routes)
       text += line(*routes, "groups", "known", "the leader of the shard map is not reached");
+    if (!awaited.empty())
+      text += fmt::format("[-] replicas: not caught up with group {} yet\n", awaited);
   }
   return {good ? 200U : 503U, "text/plain", std::move(text), {}};
 }

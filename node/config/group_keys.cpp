@@ -129,7 +129,7 @@ std::vector<Key> group_keys() {
                 of_groups(&GroupsConfig::split_bytes),
                 "Size above which a shard is split automatically; applies with groups.count"),
       whole_key("groups.replicas", 1, 9, of_groups(&GroupsConfig::replicas),
-                "Number of replicas of each new group, limited to the number of members"),
+                "Initial desired number of replicas of each group, at most one for each member"),
       group_members_key(),
       hold_key(),
       whole_key("groups.piece_bytes", 1, kv::page_bytes, of_groups(&GroupsConfig::piece_bytes),

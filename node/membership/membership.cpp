@@ -296,6 +296,12 @@ std::uint32_t Membership::common_level() const {
   return level;
 }
 
+std::uint32_t Membership::level_of(NodeId peer) const {
+  const auto said = introduced_.find(peer);
+  if (said == introduced_.end()) return 0;
+  return said->second ? said->second->level : 1;
+}
+
 std::string Membership::refusal_to_finish(const raft::Raft& raft) const {
   for (const Member& member : members_) {
     if (member.id == config_.id) continue;

@@ -80,6 +80,8 @@ class Membership {
   [[nodiscard]] std::string refusal_to_finish(const raft::Raft& raft) const;
   // The newest that all members who introduced themselves know.
   [[nodiscard]] std::uint32_t common_level() const;
+  // The newest level that the peer supports; 0 if it has not introduced itself.
+  [[nodiscard]] std::uint32_t level_of(NodeId peer) const;
   [[nodiscard]] std::vector<raft::Contact> contacts() const;
   // Drawn; it says whether the cluster has groups (node/store/groups_bootstrap.hpp).
   [[nodiscard]] raft::ClusterId new_id(const raft::Raft& raft) const;

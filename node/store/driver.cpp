@@ -351,6 +351,7 @@ bool StoreDriver::deliver(NodeId from, std::string_view bytes) {
                         },
                         [&](LeadsLog) { on_leads_log_(from); },
                         [&](const Traced& write) { on_traced_(write); },
+                        [&](const HealthPoll& poll) { on_health_(from, poll); },
                         [&](Ping ping) { pings_.hear(net::now(), from, ping); },
                         [&](Poll& poll) { on_poll_(from, std::move(poll)); }, [](const Parcel&) {}},
              *envelope);

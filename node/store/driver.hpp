@@ -81,6 +81,9 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   void announce(const Envelope& word);
   void send(NodeId to, const Envelope& envelope, net::Channel channel = net::Channel::reliable);
   void on_traced(std::function<void(const Traced&)> hear) { on_traced_ = std::move(hear); }
+  void on_health(std::function<void(NodeId from, const HealthPoll&)> hear) {
+    on_health_ = std::move(hear);
+  }
   void on_leads_log(std::function<void(NodeId from)> hear) { on_leads_log_ = std::move(hear); }
 
   [[nodiscard]] const kv::Replica& replica() const { return machine(); }
@@ -151,6 +154,7 @@ class StoreDriver final : public ServiceDriver<kv::Replica> {
   std::function<void(NodeId from, Poll&&)> on_poll_;
   std::function<void(NodeId from)> on_leads_log_ = [](NodeId) {};
   std::function<void(const Traced&)> on_traced_ = [](const Traced&) {};
+  std::function<void(NodeId from, const HealthPoll&)> on_health_ = [](NodeId, const HealthPoll&) {};
   net::Transport transport_;
   net::asio::steady_timer look_again_;  // whether there is a cluster, while it knows none
   net::asio::steady_timer dial_again_;  // elsewhere, whoever does not answer

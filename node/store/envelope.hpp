@@ -91,8 +91,22 @@ struct Traced {
   friend bool operator==(const Traced&, const Traced&) = default;
 };
 
+// Asks for a member's health report, or carries it (health_monitor.hpp). Sent only to members that
+// support level 6.
+struct HealthPoll {
+  std::uint64_t round = 0;
+  std::optional<std::string> report;  // an encoded groups::HealthReport; none: the question
+  static constexpr std::string_view name = "health_poll";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("round", self.round);
+    visit("report", self.report);
+  }
+  friend bool operator==(const HealthPoll&, const HealthPoll&) = default;
+};
+
 // On the wire an alternative is its place here: add at the end only.
-using Envelope = std::variant<raft::Message, Asked, Replied, Parcel, Poll, Ping, LeadsLog, Traced>;
+using Envelope =
+    std::variant<raft::Message, Asked, Replied, Parcel, Poll, Ping, LeadsLog, Traced, HealthPoll>;
 
 // A parcel without a copy of its message, which may be large.
 struct ParcelView {

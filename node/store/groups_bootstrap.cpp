@@ -32,8 +32,27 @@ Founding founding_of(const GroupsConfig& config, const Seats& nodes) {
     std::vector<NodeId>& there = map.groups[add(label, false)].members = members;
     std::erase_if(there, [&](NodeId id) { return !groups::is_among(all, id); });
   }
+  std::vector<NodeId>& of_map = map.groups[groups::map_group].members;
+  const bool is_map_placed = !of_map.empty();
   groups::deal(map, all, std::min<std::size_t>(config.replicas, all.size()));
+  for (const NodeId id : all) {
+    if (!is_map_placed && of_map.size() < groups::map_replicas && !groups::is_among(of_map, id))
+      of_map.push_back(id);
+  }
   return founding;
+}
+
+groups::ReplicaPolicy initial_policy(const GroupsConfig& config, const Founding& founding) {
+  groups::ReplicaPolicy policy{config.replicas};
+  const std::size_t dealt = std::min<std::size_t>(config.replicas, founding.nodes.size());
+  for (const auto& [id, group] : founding.map.groups) {
+    // A member that joined later may lack the bootstrap settings, and goes by the groups' sizes.
+    const bool is_manual = config.is_on()
+                               ? config.members.contains(group.label)
+                               : id != groups::map_group && group.members.size() != dealt;
+    if (is_manual) policy.manual[id] = static_cast<std::uint32_t>(group.members.size());
+  }
+  return policy;
 }
 
 kv::HandoverStep conversion_to(const GroupsConfig& config, const Seats& nodes) {

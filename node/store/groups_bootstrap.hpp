@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/groups/shard_map.hpp"
+#include "core/groups/replica_policy.hpp"
 #include "core/kv/store.hpp"
 #include "core/raft/configuration.hpp"
 #include "node/config/groups.hpp"
@@ -44,6 +44,9 @@ struct Founding {
 
 // REQUIRES: config.is_on(), and a node.
 [[nodiscard]] Founding founding_of(const GroupsConfig& config, const Seats& nodes);
+// The policy of a cluster that has none yet.
+[[nodiscard]] groups::ReplicaPolicy initial_policy(const GroupsConfig& config,
+                                                   const Founding& founding);
 // The request that gives a plain cluster those groups, with all keys in one of them.
 [[nodiscard]] kv::HandoverStep conversion_to(const GroupsConfig& config, const Seats& nodes);
 

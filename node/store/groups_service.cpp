@@ -153,6 +153,7 @@ std::optional<ReconfigurationVote> GroupsService::opinion(RosterNumber roster, c
             fmt::format("replicas are moved off member {}, which needs a majority of each of their "
                         "groups; see lockstepctl groups",
                         seat.node.value())};
+    if (level_ >= raft::redundancy_level) continue;  // the replica controller moves them
     const auto stays_there = [&](const auto& one) {
       return groups::is_among(one.second.members, seat.node);
     };

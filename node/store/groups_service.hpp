@@ -35,6 +35,7 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   [[nodiscard]] ServiceId service() const override { return kind; }
 
   [[nodiscard]] bool is_founded() const { return founding_.has_value(); }
+  [[nodiscard]] const Founding& founding() const { return founding_.value(); }
   // It runs when the records that this makes are durable. Throws net::LogDamaged.
   void found(const std::string& encoded);
   [[nodiscard]] Sums sums() const;
@@ -57,7 +58,7 @@ class GroupsService final : public Service, public ServiceDriver<groups::Node> {
   void reach(std::uint32_t level) override;
   void end_of_burst(Duration sync) override;
   void follow(const Roster& roster) override;
-  // The map's leader moves the replicas off a voter that leaves, and consents when that is done.
+  // The map's leader consents when the voters that leave hold no replicas.
   [[nodiscard]] std::optional<ReconfigurationVote> opinion(RosterNumber roster,
                                                            const Seats& next) override;
   void lay_down() override;

@@ -37,6 +37,8 @@ LOCKSTEPCTL = [
         ("groups add", "g1 2"), ("groups remove", "g1 2"), ("groups vacate", "2"), ("groups join", "g1"),
         ("groups create", "g1"), ("groups delete", "g1"), ("groups cancel", "k"),
         ("groups leave", "g1"), ("split", "k"), ("merge", "k"), ("move", "k g1"), ("balance", ""))),
+    ("groups replicas", "3", {}),
+    ("ready", "", {"--restart": SWITCH}),
     ("shard", "2", {"--detach": SWITCH}),
     ("transfer", "2", {}),
     ("campaign", "2", {}),

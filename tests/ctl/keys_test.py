@@ -204,7 +204,7 @@ def main() -> int:
         if not leader_of(ctl):
             sys.exit(f"the cluster has no leader: {ctl('status')}\n{cluster.log(1)}")
         lists(ctl, cluster)
-        expect(ctl("upgrade"), 0, "a cluster of this version", "level 5: nothing to finish\n")
+        expect(ctl("upgrade"), 0, "a cluster of this version", "level 6: nothing to finish\n")
         expect(ctl("tokens", "--token", TOKEN), 0, "is open", "none: the cluster is open to anyone who can reach it\n")
         example(build, cluster)
         locks(ctl, cluster)

@@ -13,8 +13,9 @@ run(async (browser) => {
   process.on('exit', () => nodes.stop());
   await nodes.start();
   const page = await openPage(browser, nodes.address(await nodes.leader() % 3 + 1));
-  const settled = () => document.getElementById('roster-source').textContent.includes('level 5') && document.getElementById('roster-headline').dataset.tone === 'good';
+  const settled = () => document.getElementById('roster-source').textContent.includes('level 6') && document.getElementById('roster-headline').dataset.tone === 'good';
   await becomes(page, 'the log names the members', settled);
+  await becomes(page, 'the redundancy shows', () => document.getElementById('roster-health').textContent === 'Healthy: 1 more member may fail.');
   const [peer, api] = (await freePorts(2, nodes.host)).map((port) => `${nodes.host}:${port}`);
   await page.click('#add-learner');
   await typePlace(page, {id: 9, peer, api});

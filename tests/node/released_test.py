@@ -105,7 +105,7 @@ def check_upgrade(cluster, ctl):
 
     def level():
         return {cluster.get(n, "/v1/members").json().get("level") for n in MEMBERS}
-    check(until(lambda: level() == {5}), "all members are at the new level", level())
+    check(until(lambda: level() == {6}), "all members are at the new level", level())
     lists = [cluster.get(n, "/v1/kv?follower&limit=10000").json().get("keys", []) for n in MEMBERS]
     check(lists[0] == lists[1] == lists[2] and len({one["etag"] for one in lists[0]}) == 1,
           "and give all that was there one ETag", lists[0][:3])

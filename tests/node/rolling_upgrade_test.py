@@ -7,7 +7,7 @@ The programs lie beside the checkout in ../shared/released; without them the tes
 import pathlib
 import sys
 
-from groups_test import Appends, is_ready, started  # sets the path for cluster.py
+from groups_test import Appends, is_ready, started, voters_of  # sets the path for cluster.py
 from cluster import TOKEN, Ctl, until
 from keys_test import transact
 from members_test import stop
@@ -65,13 +65,27 @@ def check_plain(build, released):
         check(keys and listed(place) == keys, "the key keeps its ETag")
 
 
+def check_five_members(build, released):
+    with started(released, released, "--groups.shards", "=a,m=b", size=5) as (cluster, _), Appends([cluster.api[1]]):
+        ctl, place = new_ctl(build, cluster), cluster.api[1]
+        for node in cluster.api:
+            upgrade(build, cluster, node)
+            check(until(lambda: ctl("ready", "--restart").code == 0), "the next member may restart")
+        check(len(until(lambda: voters_of(place).get("map"))) == 3, "nothing moves before the upgrade is finished")
+        check("level 6" in ctl("groups", "replicas", 5).err, "the number of replicas has to wait for the new level")
+        said = ctl("upgrade")
+        check("two round trips" in said.out and "five voters" in said.out, "the cost is stated beforehand", said)
+        change(ctl, "upgrade", "--finish")
+        check(until(lambda: voters_of(place).get("map") == [1, 2, 3, 4, 5]), "the map grows", voters_of(place))
+
+
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
-    archive = RELEASED / "18bf908" / "programs.tar.xz"
-    if not archive.exists() or not can_run():
+    level_4, level_5 = (RELEASED / release / "programs.tar.xz" for release in ("18bf908", "c045483"))
+    if not level_4.exists() or not level_5.exists() or not can_run():
         print(f"skipped: no released programs for this machine in {RELEASED}")
         return SKIPPED
-    for one in (check_sharded, check_plain):
+    for one, archive in ((check_sharded, level_4), (check_plain, level_4), (check_five_members, level_5)):
         with unpacked(archive) as released:
             one(build, released)
     return report()

@@ -213,6 +213,17 @@ Word shard_word(const Common& common) {
   return word;
 }
 
+Word replicas_word(const Common& common) {
+  Word word("replicas", "Set the desired number of replicas; groups grow in the background");
+  auto& words = word.keep<MapWords>();
+  words.detach = true;
+  word.argument("COUNT", command_line::within(words.count, 1, 9), "Replicas of each group");
+  asks_servers(word, common, [&common, &words] {
+    return change_map(common, words, {{"replicas", words.count}});
+  });
+  return word;
+}
+
 }  // namespace
 
 std::vector<Word> group_words(const Common& common) {
@@ -231,6 +242,7 @@ std::vector<Word> group_words(const Common& common) {
       change_word(common, {"remove", "Remove a group's replica from a member", nullptr, "of",
                            "remove_replica"}),
       change_word(common, {"vacate", "Move all replicas off a member", nullptr, nullptr, "vacate"}),
+      replicas_word(common),
       change_word(common, {"join", "Give a group its share of the shards", nullptr, "join"}),
       change_word(common,
                   {"leave", "Move all of a group's shards to other groups", nullptr, "leave"})};

@@ -158,22 +158,43 @@ std::string brought_between(std::uint32_t level, std::uint32_t newest) {
     gains.emplace_back("ends the lease of a key with a TTL when the key is replaced or deleted");
   if (level < raft::occurrences_level && newest >= raft::occurrences_level)
     gains.emplace_back("supports the calendar's per-occurrence changes, mail addresses and quotas");
+  if (level < raft::redundancy_level && newest >= raft::redundancy_level)
+    gains.emplace_back("maintains the desired number of replicas when it is sharded");
   if (newest > raft::newest_level)
     gains.emplace_back("gains features that this lockstepctl does not know");
   return fmt::format("the store {}", fmt::join(gains, " and "));
 }
 
+// Empty if finishing makes nothing slower or less available.
+std::string upgrade_cost(const Json& members) {
+  const auto level = members.value("level", 0U), newest = members.value("newest_level", level);
+  if (!members.value("sharded", false) || level >= newest || level >= raft::redundancy_level)
+    return {};
+  std::string cost =
+      "every write needs the revision clock of the group map: a put takes two round trips, and no "
+      "group accepts writes while map has no majority";
+  if (newest >= raft::redundancy_level)
+    cost +=
+        ". The group map grows to up to five voters, so that it survives the loss of any two of "
+        "five members. A write then waits for three of those five, which can add latency if they "
+        "are far apart. Groups that have fewer than groups.replicas replicas are copied to more "
+        "members";
+  return cost;
+}
+
 int upgrade(const Common& common, bool finish) {
   // Only the leader's own machine may be let in.
   const Place place = finish ? best_informed(common) : anybody(common);
+  if (finish) require_token(common);
+  const Json members = members_at(common, place);
+  const std::string cost = upgrade_cost(members);
   if (finish) {
-    require_token(common);
+    if (!cost.empty()) fmt::print(stderr, "lockstepctl: after this upgrade, {}\n", cost);
     return carry_out(common, {.place = place, .target = "/v1/admin/upgrade"}, "started");
   }
-  const Json members = members_at(common, place);
   const auto level = members.value("level", 0U);
   if (common.json) {
-    fmt::print("{{\"level\":{}}}\n", level);
+    fmt::print("{{\"level\":{}{}}}\n", level, cost.empty() ? "" : ",\"cost\":" + json_text(cost));
   } else if (level < 2) {
     fmt::print(
         "level {}: every member can still be downgraded to the previous version. With --finish the "
@@ -184,6 +205,7 @@ int upgrade(const Common& common, bool finish) {
         "level {}: every member can still be downgraded to the previous version. With --finish {}, "
         "and downgrading becomes impossible\n",
         level, brought_between(level, newest));
+    if (!cost.empty()) fmt::print("cost: after --finish, {}\n", cost);
   } else {
     fmt::print("level {}: nothing to finish\n", level);
   }

@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
+#include <thread>
 #include <vector>
 
 #include "node/cmd/lockstepctl/cluster.hpp"
@@ -12,12 +14,28 @@
 namespace lockstep::ctl {
 namespace {
 
+struct ReadyWords {
+  bool restart = false;
+};
+
+// A member that is not ready itself is not waited for, because a restart may be its repair.
+bool lacks_only_redundancy(const Answer& answer) {
+  return answer.status == 503 && answer.body.starts_with("[-] redundancy");
+}
+
 // Those that are named and no others: a member is well although another one is down.
-int tell_readiness(const Common& common) {
+int tell_readiness(const Common& common, bool restart) {
   std::vector<Question> questions;
   for (const Place& place : parse_places(common, common.servers))
-    questions.push_back({.place = place, .target = "/readyz?verbose"});
-  const auto answers = ask(questions, common.timeout, common.timeout);
+    questions.push_back(
+        {.place = place, .target = restart ? "/readyz?verbose&restart" : "/readyz?verbose"});
+  const auto end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(common.timeout.ns());
+  auto answers = ask(questions, common.timeout, common.timeout);
+  while (std::any_of(answers.begin(), answers.end(), lacks_only_redundancy) &&
+         std::chrono::steady_clock::now() < end) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(250));
+    answers = ask(questions, common.timeout, common.timeout);
+  }
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const Answer& answer = answers[i];
     const std::string server = questions[i].place.text();
@@ -39,7 +57,10 @@ Word ready_word(const Common& common) {
   Word word(
       "ready",
       "Check that each address in --servers (an API or listen.monitor address) is ready to serve");
-  asks_servers(word, common, [&] { return tell_readiness(common); });
+  auto& words = word.keep<ReadyWords>();
+  word.flag("--restart", words.restart,
+            "Also wait, for up to --timeout, until one more member may fail");
+  asks_servers(word, common, [&] { return tell_readiness(common, words.restart); });
   return word;
 }
 

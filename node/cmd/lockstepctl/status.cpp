@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <set>
 #include <string>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "node/cmd/lockstepctl/exit_codes.hpp"
 #include "node/cmd/lockstepctl/leaders.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
+#include "node/config/value.hpp"
 
 namespace lockstep::ctl {
 namespace {
@@ -115,6 +117,29 @@ void print_json(const std::vector<Row>& rows, const std::vector<std::string>& li
   print_as_json(members, lines);
 }
 
+// The health in a member's status can be a second old, so one member is asked to poll again.
+void print_health(const Common& common, const std::vector<Row>& rows) {
+  const Row* asked = nullptr;
+  for (const Row& row : rows) {
+    if (row.status && (asked == nullptr || row.status->role == "leader")) asked = &row;
+  }
+  if (asked == nullptr) return;
+  const Answer answer =
+      ask({.place = asked->server.place, .target = "/v1/status?fresh"}, common.timeout);
+  auto json = nlohmann::json::parse(answer.body, nullptr, false);
+  if (!json.contains("health") || !json["health"].is_object()) return;  // an older version
+  auto& health = json["health"];
+  if (!health["failures_tolerated"].is_number())
+    return fmt::print(
+        "redundancy unknown: the cluster is not bootstrapped, or is being upgraded\n");
+  fmt::print("{}: {} more {} may fail\n", health["healthy"] == true ? "healthy" : "not healthy",
+             health["failures_tolerated"].dump(),
+             health["failures_tolerated"] == 1 ? "member" : "members");
+  for (const auto& problem : health["problems"]) {
+    if (problem.is_string()) fmt::print("  {}\n", node::one_line(problem.get<std::string>()));
+  }
+}
+
 int status(const Common& common) {
   const std::vector<Row> rows = all_rows(common);
   std::vector<std::string> lines = disagreements(rows);
@@ -126,6 +151,7 @@ int status(const Common& common) {
   if (lines.empty() && !common.json && !leadership.agreed.empty()) lines = {leadership.agreed};
   lines.insert(lines.end(), leadership.disagreements.begin(), leadership.disagreements.end());
   common.json ? print_json(rows, lines) : print_table(rows, lines);
+  if (!common.json) print_health(common, rows);
   const bool led = std::any_of(rows.begin(), rows.end(),
                                [](const Row& row) { return row.status && row.status->leader; });
   return led ? exit_ok : exit_failed;

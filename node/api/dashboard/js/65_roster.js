@@ -32,6 +32,12 @@ function rosterNotes(roster, now) {
   }
   return notes;
 }
+// Empty if the member runs an older version, or cannot tell during an upgrade.
+function healthText(health) {
+  if (typeof health?.failures_tolerated !== 'number') return '';
+  const figure = `${health.healthy ? 'Healthy' : 'Not healthy'}: ${counted(health.failures_tolerated, 'more member')} may fail.`;
+  return [figure, ...health.problems.slice(0, 3).map((problem) => `${capital(problem)}.`)].join(' ');
+}
 function prospectOf(seat, roster) {
   if (!seat.counts) return 'returned with a different data directory: does not count yet';
   if (seat.role === 'coming') return 'in the new configuration only';
@@ -58,7 +64,9 @@ function drawRoster(now) {
   const stale = age > staleAfter + pollEvery;
   const verdict = rosterVerdict(roster, now);
   say(byId('roster-verdict'), (stale ? 'Last known. ' : '') + verdict.text);
-  put(byId('roster-headline'), 'data-tone', stale ? 'wait' : verdict.tone);
+  const health = teller.status.health;
+  say(byId('roster-health'), stale ? '' : healthText(health));
+  put(byId('roster-headline'), 'data-tone', stale ? 'wait' : verdict.tone === 'good' && health?.healthy === false ? 'pending' : verdict.tone);
   list(byId('roster-notes'), rosterNotes(roster, now), (note) => note, (note) => make('li', {}, note));
   const entry = roster.cluster_id === null ? '' : ` · entry ${whole(roster.index)} · cluster id ${roster.cluster_id}`;
   say(byId('roster-source'), `By node ${teller.id}${stale ? ', ' + ago(age) : ''} · level ${roster.level}${entry}`);

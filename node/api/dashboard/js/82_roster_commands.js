@@ -20,6 +20,7 @@ const changes = {
   upgrade: {title: () => 'Finish the upgrade?', go: 'Finish the upgrade', parts: [], confirms: true,
     why: 'This cannot be undone: the membership will be stored in the log, and older versions cannot read that log.'},
 };
+const shardedUpgradeCost = ' Every write will need the group map, which grows to up to five voters. A put takes two round trips.';
 let draft = null;              // {kind, id, learner}: what the dialog was last opened for
 
 function openChange(kind, id = null) {
@@ -29,7 +30,7 @@ function openChange(kind, id = null) {
   const seat = roster?.members.find((one) => one.id === id);
   draft = {kind, id, learner: kind === 'learner' || (kind === 'replace' && promotable(roster).includes(id))};
   say(byId('change-title'), change.title(id));
-  say(byId('change-why'), change.why);
+  say(byId('change-why'), change.why + (kind === 'upgrade' && roster?.sharded ? shardedUpgradeCost : ''));
   say(byId('change-go'), change.go);
   say(byId('change-outcome'), '');
   put(byId('change-go'), 'class', change.confirms ? 'grave' : null);

@@ -1,0 +1,70 @@
+// HealthMonitor: polls all members for their health reports, once a second and on request. On the
+// leader of the map group, the monitor also runs the replica controller after each poll.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "core/groups/cluster_health.hpp"
+#include "node/store/driver.hpp"
+
+namespace lockstep::node {
+
+class GroupsService;
+
+class HealthMonitor {
+ public:
+  // Empty at feature level 1, and while a running member is too old to report its replicas.
+  using Health = std::optional<groups::ClusterHealth>;
+  using Then = std::function<void(const Health&)>;
+
+  HealthMonitor(net::asio::io_context& io, const Config& config, StoreDriver& driver,
+                GroupsService& groups);
+
+  // Calls back later, with the result of a poll that begins after this call.
+  void assess(Then then);
+  [[nodiscard]] const Health& latest() const { return latest_; }
+  // Calls back when the map has a replica policy, or needs none at this level. False: the map group
+  // did not answer.
+  void ensure_policy(const std::function<void(bool)>& then);
+  // This member is shutting down, so the others must not count on it.
+  void retire() { is_retired_ = true; }
+  [[nodiscard]] bool has_map() const;
+
+ private:
+  struct Round {
+    net::asio::steady_timer deadline;
+    std::vector<Then> waiting;
+    groups::HealthReports reports = {};
+    std::set<NodeId> awaited = {};
+    bool is_assessable = true;
+  };
+
+  void schedule(Duration after_last);
+  void begin_round();
+  void hear(NodeId from, const HealthPoll& poll);
+  void end_round(std::uint64_t number);
+  void control(const groups::ClusterHealth& health);
+  [[nodiscard]] groups::HealthReport own_report() const;
+  [[nodiscard]] std::optional<groups::ReplicaPolicy> assumed_policy() const;
+  [[nodiscard]] bool has_controller() const;
+
+  const Config& config_;
+  StoreDriver& driver_;
+  GroupsService& groups_;
+  net::asio::steady_timer next_round_;
+  Instant last_began_, next_begins_;
+  std::vector<Then> waiting_;  // for the next round
+  std::map<std::uint64_t, Round> rounds_;
+  std::uint64_t last_round_;        // begins at random, so that no answer predates a restart
+  std::uint64_t latest_round_ = 0;  // gave latest_
+  Health latest_;
+  bool is_retired_ = false;
+  bool is_controlling_ = false;  // a step is under way
+};
+
+}  // namespace lockstep::node
