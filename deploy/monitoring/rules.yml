@@ -101,6 +101,19 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "Member {{ $labels.peer }} is more than 5 s behind its leader."}
 
+      # A cluster that was set up without redundancy is healthy, and does not fire this alert.
+      - alert: LockstepNoFailureTolerated
+        expr: max by (job) (lockstep_cluster_failures_tolerated) == 0 and max by (job) (lockstep_cluster_healthy) == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations: {summary: "No more members of {{ $labels.job }} may fail."}
+
+      - alert: LockstepRedundancyDegraded
+        expr: max by (job) (lockstep_cluster_healthy) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "A group of {{ $labels.job }} lacks a replica that has caught up."}
+
       # A snapshot stands beside the log that it replaces.
       - alert: LockstepDiskLowSpace
         expr: lockstep_disk_free_bytes < 2 * lockstep_store_bytes + 256 * 2 ^ 20 or lockstep_wal_has_room == 0

@@ -42,17 +42,17 @@ ask() { curl --silent --max-time 10 --noproxy '*' --cacert authority.pem --heade
 
 voters_in() { tr '{' '\n' | sed -n '/"role":"voter"/s/.*"id":\([0-9]*\).*/\1/p' | sort -n | paste -sd,; }
 
-# Whether all are ready, and just these vote. Founds the cluster when all answer and none knows one.
+# Whether all are ready, just these vote, and one may fail. Founds the cluster when all answer and none knows one.
 is_whole() {
   local server said unfounded=0 whole=0
   for server in "${servers[@]}"; do
     said=$(ask --fail "$server/v1/members") || { waits="$server does not answer" && return 1; }
     [[ $said != *'"cluster_id":null'* ]] || unfounded=$((unfounded + 1))
     if [[ $said == *'"changing":false'* && $said != *'"counts":false'* && $(voters_in <<<"$said") == "$ids" ]] &&
-      ask --fail --output /dev/null "$server/readyz"; then
+      ask --fail --output /dev/null "$server/readyz?restart"; then
       whole=$((whole + 1))
     else
-      waits="$server is not ready, or not all members vote"
+      waits="$server is not ready, or not all members vote in all of their groups"
     fi
   done
   ((unfounded < ${#servers[@]})) || waits="the founding: $(ask --request POST "${servers[0]}/v1/admin/bootstrap")"

@@ -89,6 +89,7 @@ def check_well(cluster):
     until(lambda: put(place) == 200)
     late = {"lockstep_peer_ping_seconds", "lockstep_disk_free_bytes"}
     until(lambda: late <= {name.split("{")[0] for name in scrape(cluster.api)})
+    until(lambda: ask(place, "GET", "/v1/cluster/status").json().get("healthy"))
     before = scrape(cluster.api)
     for _ in range(20):
         put(place)
@@ -134,7 +135,8 @@ def check_failures(cluster, ctl):
         until(lambda: status(cluster, leader).get("leader") not in (leader, None))
         leader = settle(cluster)
     first, second = (node for node in cluster.api if node != leader)
-    with fires(cluster.api, "MembersDown", "MemberLags", quiet=["InsufficientMembers", "NoLeader"]):
+    with fires(cluster.api, "MembersDown", "MemberLags", "NoFailureTolerated", "RedundancyDegraded",
+               quiet=["InsufficientMembers", "NoLeader"]):
         cluster.kill(first)
         put(cluster.api[leader])
         until(lambda: any(name.startswith("lockstep_raft_replication_lag_seconds") and age > 5

@@ -49,6 +49,7 @@ spec:
       # A service called lockstep would set LOCKSTEP_PORT and the like.
       enableServiceLinks: false
       automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 150
       securityContext:
         runAsNonRoot: true
         runAsUser: 7000
@@ -96,6 +97,9 @@ spec:
             {{- end }}
           # Ready is a member that serves: one that is down makes no other one unready.
           readinessProbe: { httpGet: { path: /readyz, port: 7200 }, periodSeconds: 2 }
+          # A member that serves delays its stop until one more member may fail.
+          lifecycle:
+            preStop: { exec: { command: [lockstepctl, ready, --restart, --timeout, 120s] } }
           # A start reads the whole log.
           startupProbe: { httpGet: { path: /livez, port: 7200 }, periodSeconds: 2, failureThreshold: 900 }
           livenessProbe: { httpGet: { path: /livez, port: 7200 }, timeoutSeconds: 5, failureThreshold: 6 }

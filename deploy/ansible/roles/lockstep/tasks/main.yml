@@ -2,6 +2,15 @@
   ansible.builtin.uri: { url: "http://127.0.0.1:7200/readyz", use_proxy: false, status_code: [200, 503, -1] }
   register: lockstep_before
 
+# A member that does not serve is not waited for, because this run may be its repair.
+- name: Wait until one more member may fail
+  ansible.builtin.uri: { url: "http://127.0.0.1:7200/readyz?restart", use_proxy: false, return_content: true }
+  register: lockstep_redundancy
+  until: lockstep_redundancy.status == 200
+  retries: 120
+  delay: 1
+  when: lockstep_before.status == 200
+
 - name: Copy the package
   ansible.builtin.copy: { src: "{{ lockstep_package }}", dest: /var/cache/lockstep-node.deb, mode: "0644" }
 
