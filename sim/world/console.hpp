@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/check.hpp"
 #include "core/base/time.hpp"
 #include "sim/check/history.hpp"
 
@@ -40,6 +41,12 @@ class Console {
   virtual void narrate(const char* witness, std::string text) = 0;  // a line of the run's story
   virtual void disturbed() = 0;                                     // recovery is owed from here on
   virtual void broke(Violation violation) = 0;
+
+  // Crashes the node if it runs, and empties its disk if `wipes` is set.
+  virtual void stop_node(std::uint32_t /*node*/, bool /*wipes*/) {
+    check(false, "this console can stop nodes");
+  }
+  virtual void start_node(std::uint32_t /*node*/) { check(false, "this console can start nodes"); }
 
  protected:
   ~Console() = default;

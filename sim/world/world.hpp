@@ -330,6 +330,8 @@ class World final : public Stepper,
   void request(std::uint32_t n, typename Alphabet::Request asked) override;
   [[gnu::cold]] std::optional<Records> read_disk(std::uint32_t n) const override;
   [[gnu::cold]] void refound(std::uint32_t n, Records records) override;
+  [[gnu::cold]] void stop_node(std::uint32_t n, bool wipes) override;
+  [[gnu::cold]] void start_node(std::uint32_t n) override;
   [[gnu::cold]] void narrate(const char* witness, std::string text) override;
 
   // world_real.ipp: a run on real nodes

@@ -39,6 +39,21 @@ void World<P>::refound(std::uint32_t n, Records records) {
 }
 
 template <class P>
+void World<P>::stop_node(std::uint32_t n, bool wipes) {
+  sim::crash(faults_, {n});
+  if (!wipes) return;
+  wipe(n);
+  faults_.tell("wipe", "emptied the disk of " + faults_.names({{n}}), {n});
+}
+
+template <class P>
+void World<P>::start_node(std::uint32_t n) {
+  if (is_up(n)) return;
+  faults_.tell("restart", "restarted " + faults_.names({{n}}), {n});
+  restart(n);
+}
+
+template <class P>
 void World<P>::narrate(const char* witness, std::string text) {
   if (witness != nullptr) witnesses_.insert(witness);
   faults_.tell("tell", std::move(text), {});
