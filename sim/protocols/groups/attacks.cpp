@@ -50,9 +50,35 @@ void draw_lossy_conversion(Sketch& sketch) {
       {"clients", 5}, {"keys", 4}, {"think", "20 ms"}, {"mix", {{"append", 3}, {"get", 1}}}};
 }
 
+// Only the operator takes nodes down, so the cluster must become healthy again after each step.
+void draw_maintenance(Sketch& sketch) {
+  Dice& dice = sketch.dice;
+  const std::uint32_t nodes = sketch.stage.nodes;
+  sketch.still = true;
+  sketch.owes = false;
+  sketch.stage.beat = raft::Config().election_timeout_low;
+  sketch.calm = seconds(10);
+  Json config = {{"groups", dice.between(1, 3)}, {"piece_bytes", "400 B"}};
+  config["replicas"] = std::min(nodes, dice.pick({1U, 3U, 3U, 5U}));
+  config["raft"]["snapshot_bytes"] = dice.pick({"2 KiB", "64 KiB"});
+  sketch.scenario["config"] = std::move(config);
+  if (dice.one_in(2)) sketch.scenario["network"] = {{"loss", "1/50"}};
+  sketch.scenario["setup"]["system"] = {{"maintenance", true}, {"healthy_within", "8 s"}};
+  if (dice.one_in(4))
+    sketch.scenario["setup"]["system"]["upgrade_at"] = dice.span(milliseconds(300), seconds(1));
+  sketch.scenario["workload"] = {{"clients", 2}, {"keys", 6}, {"think", "100 ms"}};
+  for (std::uint32_t left = dice.below(5); left > 0; --left) {
+    const std::string at = to_text(sketch.calm * dice.between(1, 1000) / 1000);
+    const std::string verb = dice.pick({"isolate", "isolate", "move_shard", "create_group"});
+    Json& fault = sketch.scenario["faults"].emplace_back(Json{{"at", at}, {verb, "random"}});
+    if (verb == "isolate") fault["for"] = dice.span(milliseconds(50), milliseconds(600));
+  }
+}
+
 void draw_settings(Sketch& sketch) {
   if (sketch.stage.nodes >= 3 && sketch.dice.one_in(16)) return draw_partial_partition(sketch);
   if (sketch.dice.one_in(16)) return draw_lossy_conversion(sketch);
+  if (sketch.stage.nodes >= 3 && sketch.dice.one_in(10)) return draw_maintenance(sketch);
   of_raft().draw_settings(sketch);
   Dice& dice = sketch.dice;
   Stage& stage = sketch.stage;
@@ -68,6 +94,7 @@ void draw_settings(Sketch& sketch) {
   stage.disks_are_named = !sketch.owes && dice.one_in(2);
   stage.always_told = nullptr;
   Json& config = sketch.scenario["config"] = {{"raft", raft}, {"level", groups::one_store_level}};
+  if (!dice.one_in(4)) config["level"] = raft::redundancy_level;
   const std::uint32_t alone = stage.nodes > 3 && dice.one_in(3) ? 1 : 0;
   if (alone > 0) config["coordinators"] = alone;
   if (dice.one_in(4)) config["replicas"] = dice.between(1, stage.nodes - alone);

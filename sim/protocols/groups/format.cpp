@@ -13,7 +13,11 @@ void judge_parts(const Value& config, const Value& setup, std::uint32_t nodes) {
   Reader settings(config);
   Reader changes(setup);
   const Plan plan = read_plan(settings, nodes);
-  (void)read_setup(changes, &plan.map, nodes);
+  const auto system = read_setup(changes, &plan.map, nodes).system;
+  if (system && system->maintenance && (nodes < 3 || plan.node.nodes.size() < nodes))
+    changes.fail("system",
+                 "maintenance needs at least three nodes and no coordinators; add nodes, or leave "
+                 "out config.coordinators");
 }
 
 std::vector<std::string> rules() {
@@ -27,7 +31,8 @@ std::vector<std::string> rules() {
                  "lock never ends",  "change never ends", "revision falls",      "wrong page",
                  "wrong changes",    "watch order",       "lease outlives",      "room sold twice",
                  "answer lost",      "wrong notice",      "free room refused",   "wrong view",
-                 "above the level",  "lease ends early",  "inconsistent backup", "limit exceeded"});
+                 "above the level",  "lease ends early",  "inconsistent backup", "limit exceeded",
+                 "group lost",       "never healthy"});
 }
 
 }  // namespace
@@ -71,7 +76,9 @@ ProtocolFormat format() {
            "lease_ended",         "room_refused",        "answer_read",
            "move_cancelled",      "group_created",       "group_deleted",
            "level_raised",        "became_sharded",      "lease_expired",
-           "backup_taken",        "store_full",          "over_quota"},
+           "backup_taken",        "store_full",          "over_quota",
+           "member_restarted",    "member_wiped",        "member_added",
+           "member_removed",      "member_replaced"},
           true),
       .rules = rules(),
       .other_roles = {"coordinator"},

@@ -19,6 +19,14 @@ groups::Config config_of_member(NodeId node, const Plan& plan) {
   return own;
 }
 
+kv::Request membership_request(const Roster& roster, const raft::Raft& system) {
+  if (roster.names_folders())
+    return raft::Consent{raft::LogIndex(roster.number.value()), roster.voters};
+  raft::ChangeMembers change{roster.nodes(), system.members(), {}};
+  std::erase_if(change.remove, [&](NodeId node) { return groups::is_among(change.add, node); });
+  return change;
+}
+
 }  // namespace
 
 Member::Member(NodeId self, const Plan& plan, std::uint64_t seed)
@@ -72,8 +80,9 @@ void Member::boot(Step& step, const std::vector<groups::Record>& records) {
       of_groups.records.push_back(one);
     }
   }
-  const kv::Config config{
+  kv::Config config{
       .raft = settings_.raft, .session_idle = Duration(), .watch_bytes = settings_.watch_bytes};
+  config.raft.asks_consent = setup_->maintenance;
   system_.emplace(raft::Member{id_, folder}, config, system_seed_);
   expires_next_ = step.now;
   step_system(step, of_system);
@@ -100,6 +109,9 @@ void Member::deliver(Step& step, NodeId from, const groups::Message& message) {
 void Member::route(Step& step, const Requested<groups::Request>& asked) {
   if (const auto* wanted = std::get_if<groups::ClusterLevel>(&asked.request))
     return step_system(step, Requested<kv::Request>{{}, kv::RaiseLevel{wanted->level}});
+  if (const auto* roster = std::get_if<Roster>(&asked.request))
+    return step_system(step,
+                       Requested<kv::Request>{{}, membership_request(*roster, system_->raft())});
   if (asked.request == groups::Request(groups::ChangeMap{groups::LeaveGroup{system_group}}))
     return step_system(
         step, Requested<kv::Request>{{}, kv::HandoverStep{kv::BeginHandover{"simulated"}}});

@@ -2,8 +2,9 @@
 // joined by core/groups/system_group.hpp and lease_expiry.hpp as a real node joins them.
 //
 // The system group's messages and records travel in the Node's alphabet, so that the simulator is
-// instantiated only once. Two requests have a special meaning: ClusterLevel raises the cluster's
-// level, and LeaveGroup of the system group shards a plain cluster.
+// instantiated only once. Three requests have a special meaning: ClusterLevel raises the cluster's
+// level, and LeaveGroup of the system group shards a plain cluster. A Roster asks the system group
+// for those voters or, if it has a number, consents to that step of the change.
 #pragma once
 
 #include <deque>

@@ -42,6 +42,8 @@ class NodeConsole {
     const Member* const member = members_ != nullptr ? members_->machine(node) : nullptr;
     return member != nullptr ? member->system() : nullptr;
   }
+  // Null if the machines are plain groups::Nodes.
+  [[nodiscard]] Console<Member>* members() const { return members_; }
 
  private:
   Console<Member>* members_ = nullptr;

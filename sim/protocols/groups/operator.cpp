@@ -20,6 +20,8 @@ void Operator::begin() {
   visitors_.begin();
   backups_.begin();
   writers_.begin();
+  if (console_.members() != nullptr && plan_.setup.system && plan_.setup.system->maintenance)
+    maintenance_.emplace(*console_.members(), scenario_, plan_).begin();
   go_on();
 }
 

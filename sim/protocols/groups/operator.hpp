@@ -10,6 +10,7 @@
 #include "core/groups/node.hpp"
 #include "sim/protocols/groups/backups.hpp"
 #include "sim/protocols/groups/limited_writers.hpp"
+#include "sim/protocols/groups/maintenance.hpp"
 #include "sim/protocols/groups/plan.hpp"
 #include "sim/protocols/groups/system_users.hpp"
 #include "sim/protocols/groups/visitors.hpp"
@@ -47,6 +48,7 @@ class Operator {
   LimitedWriters writers_{console_, scenario_, plan_};
   std::size_t next_ = 0;        // of the changes
   std::uint64_t attempts_ = 0;  // so far; a later one makes those void that are planned
+  std::optional<Maintenance> maintenance_;
 };
 
 }  // namespace lockstep::sim::sharded

@@ -161,8 +161,12 @@ SystemSetup read_system(const Value& value) {
     const auto given = system.take(key);
     return given ? std::optional(given->duration()) : std::nullopt;
   };
-  const SystemSetup read{duration("upgrade_at"), duration("shard_at"), duration("lease_ttl"),
-                         duration("keys_expire_within")};
+  SystemSetup read{duration("upgrade_at"), duration("shard_at"), duration("lease_ttl"),
+                   duration("keys_expire_within")};
+  read.maintenance = system.boolean("maintenance", false);
+  read.healthy_within = duration("healthy_within");
+  if (read.healthy_within && !read.maintenance)
+    system.fail("healthy_within", R"(is checked by the operator; add "maintenance": true)");
   if (read.lease_ttl && !kv::is_well_formed(kv::GrantLease{*read.lease_ttl}))
     system.fail("lease_ttl", "must be longer than 0 and at most a year");
   system.finish();
@@ -189,8 +193,8 @@ Plan read_plan(Reader& config, std::uint32_t nodes) {
   groups::Config& node = plan.node;
   node.raft = read_raft(config);
   // Level 5 changes which partitions stop writes, so a released scenario must stay at level 4.
-  node.level = static_cast<std::uint32_t>(config.integer(
-      "level", raft::revisions_level, raft::revisions_level, groups::one_store_level));
+  node.level = static_cast<std::uint32_t>(
+      config.integer("level", raft::revisions_level, raft::revisions_level, raft::newest_level));
   node.piece_bytes = config.size("piece_bytes", node.piece_bytes);
   if (node.piece_bytes == 0 || node.piece_bytes > kv::page_bytes)
     config.fail("piece_bytes", "must be from 1 B to 4 MiB");
@@ -241,8 +245,11 @@ Plan plan_of(const Scenario& scenario) {
   const Document document = Document::from_text(scenario.file, scenario.setup);
   Reader setup(document);
   plan.setup = read_setup(setup, &plan.map, scenario.nodes);
-  if (uses_level_5(plan.setup)) plan.node.level = groups::one_store_level;
-  if (const auto& system = plan.setup.system) {
+  if (uses_level_5(plan.setup))
+    plan.node.level = std::max(plan.node.level, groups::one_store_level);
+  if (auto& system = plan.setup.system) {
+    if (system->maintenance) plan.node.level = std::max(plan.node.level, raft::redundancy_level);
+    system->final_level = plan.node.level;
     if (system->upgrade_at) plan.node.level = raft::revisions_level;
     if (system->shard_at) groups::begin_with_conversion(plan.map);
   }

@@ -25,6 +25,9 @@ struct SystemSetup {
   std::optional<Duration> upgrade_at;  // the cluster begins at level 4
   std::optional<Duration> shard_at;    // the cluster begins as a plain one
   std::optional<Duration> lease_ttl, keys_expire_within;
+  bool maintenance = false;  // maintenance.hpp
+  std::optional<Duration> healthy_within = {};
+  std::uint32_t final_level = groups::one_store_level;  // after upgrade_at
   friend bool operator==(const SystemSetup&, const SystemSetup&) = default;
 };
 

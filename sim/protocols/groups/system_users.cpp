@@ -13,7 +13,7 @@ void SystemUsers::begin() {
   const SystemSetup& setup = *plan_.setup.system;
   if (setup.upgrade_at)
     insist(
-        Instant() + *setup.upgrade_at, groups::ClusterLevel{groups::one_store_level},
+        Instant() + *setup.upgrade_at, groups::ClusterLevel{setup.final_level},
         [](const kv::Replica& system) { return system.raft().level() >= groups::one_store_level; });
   if (setup.shard_at)
     insist(Instant() + *setup.shard_at, groups::ChangeMap{groups::LeaveGroup{groups::system_group}},
