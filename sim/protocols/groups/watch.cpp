@@ -21,7 +21,7 @@ constexpr FolderId no_replica{std::uint64_t{1} << 62};
 bool are_equal(const groups::State& a, const groups::State& b) {
   const kv::Store& one = a.shards().store();
   const kv::Store& other = b.shards().store();
-  return a.head() == b.head() && one.data() == other.data() &&
+  return a.head() == b.head() && a.policy() == b.policy() && one.data() == other.data() &&
          std::all_of(one.data().begin(), one.data().end(), [&](const auto& row) {
            return one.stamps().of(row.first) == other.stamps().of(row.first);
          });
