@@ -57,6 +57,9 @@ class Replica {
     Request request;
     std::optional<RequestId> asked;  // none: a replica has forwarded it
     bool proposed = false;           // in the current view
+    // The request that holds this place in the queue. The client may have sent a later one, because
+    // it needs the replies of only f+1 replicas.
+    Timestamp awaited = request.timestamp;
     friend bool operator==(const Pending&, const Pending&) = default;
   };
   struct Held {
@@ -125,6 +128,7 @@ class Replica {
   void check_progress();
   void send_status(NodeId to, bool is_answer);
   void help(NodeId peer, const Status& status);
+  [[nodiscard]] bool resends_new_view_to(NodeId peer) const;
   void resend_slot(const Status& status, Sequence sequence, const Slot& slot);
   [[nodiscard]] bool has_unfinished_work() const;
 

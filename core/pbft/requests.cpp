@@ -26,7 +26,7 @@ void Replica::on(const Request& request, Out& out, std::optional<RequestId> aske
   if (known == nullptr) {
     pending_.push_back({request, asked});
   } else if (request.timestamp > known->request.timestamp) {
-    *known = {request, asked};
+    *known = {.request = request, .asked = asked, .awaited = known->awaited};
   } else if (asked && request == known->request) {
     known->asked = asked;
   }
@@ -44,10 +44,15 @@ void Replica::submit_next(Out& out) {
   on(request, out, next.id);
 }
 
-// The timer follows the oldest request, so that a primary cannot starve one client.
+// The timer follows the oldest request, so that a primary cannot starve one client. It
+// restarts when that request is executed (section 4.4).
 void Replica::answer_executed(Out& out) {
   const auto is_done = [&](const Pending& one) { return service_.has_executed(one.request); };
-  if (!pending_.empty() && is_done(pending_.front()) && !changing_view()) {
+  const auto waits = [&](const Pending& one) {
+    const LastReply* const last = service_.last_reply(one.request.signer);
+    return last == nullptr || last->timestamp < one.awaited;
+  };
+  if (!pending_.empty() && !waits(pending_.front()) && !changing_view()) {
     view_timeout_ = config_.view_timeout;
     view_alarm_.running = false;
   }
@@ -55,6 +60,10 @@ void Replica::answer_executed(Out& out) {
     if (one.asked && is_done(one)) answer(*one.asked, one.request, out);
   }
   std::erase_if(pending_, is_done);
+  // A later request of the same client starts to wait now, behind all others.
+  for (auto later = std::stable_partition(pending_.begin(), pending_.end(), waits);
+       later != pending_.end(); ++later)
+    later->awaited = later->request.timestamp;
 }
 
 void Replica::answer(RequestId id, const Request& request, Out& out) const {

@@ -49,11 +49,19 @@ void Replica::help(NodeId peer, const Status& status) {
   if (status.view < view_ || (status.view == view_ && status.changing_view)) {
     if (changing_view()) {
       send(peer, view_changes_[self()]);
-    } else if (view_ != View()) {
+    } else if (view_ != View() && resends_new_view_to(peer)) {
       send(peer, new_view_);
     }
   }
   for (const auto& [sequence, slot] : log_) resend_slot(status, sequence, slot);
+}
+
+// A NewView can hold megabytes, so only the primary and the peer's next neighbours repeat it. If
+// none of them does, the primary has failed and another view change may follow.
+bool Replica::resends_new_view_to(NodeId peer) const {
+  constexpr std::uint32_t neighbours = 6;
+  const std::uint32_t nodes = committee_.nodes;
+  return is_primary() || (self().value() + nodes - peer.value()) % nodes <= neighbours;
 }
 
 void Replica::resend_slot(const Status& status, Sequence sequence, const Slot& slot) {
