@@ -65,6 +65,7 @@ class NodeDisk {
   bool misdirected(RecordSeq upto, Random& random, bool& hit) {
     const std::size_t count = end_sync(upto);
     hit = log_.append_elsewhere(waiting_.begin(), count, random);
+    damaged_ = damaged_ || hit;
     return next_sync(count);
   }
 
@@ -83,12 +84,17 @@ class NodeDisk {
   }
 
   // Flips a bit in what is down. False when there is nothing whose damage would be noticed.
-  bool flip(Random& random) { return log_.flip(random); }
+  bool flip(Random& random) {
+    const bool hit = log_.flip(random);
+    damaged_ = damaged_ || hit;
+    return hit;
+  }
 
   // REQUIRES, as for all below: crashed, or nothing written yet.
   void wipe() {
     log_ = {};
-    found_ = gone_ = released_ = 0;
+    found_ = gone_ = released_ = freed_ = 0;
+    damaged_ = false;
     ++wiped_;
   }
   [[nodiscard]] std::uint32_t wiped() const { return wiped_; }  // how often
@@ -100,11 +106,11 @@ class NodeDisk {
   // there again.
   [[nodiscard]] typename RecordLog<Record>::Recovered recover() {
     auto found = log_.recover();
-    found_ = found.records.size();
+    found_ = freed_ + found.records.size();
     const auto gone = std::min(found_, released_ / segment * segment);
     gone_ = gone;
     found.records.erase(found.records.begin(),
-                        found.records.begin() + static_cast<std::ptrdiff_t>(gone));
+                        found.records.begin() + static_cast<std::ptrdiff_t>(gone - freed_));
     return found;
   }
   // Records below this one, of this incarnation, and all of earlier ones are needed no more; 0:
@@ -114,6 +120,15 @@ class NodeDisk {
   }
   // So many, from the first that the last start found.
   void release_oldest(std::size_t count) { released_ = std::max(released_, gone_ + count); }
+  // Frees the records that no start will find again, once there are more than `limit` of them. A
+  // damaged disk keeps everything, so that the next start notices the damage.
+  void free_released(std::size_t limit) {
+    const std::size_t durable = found_ + down_.value(), first = released_ / segment * segment;
+    if (first <= freed_ + limit || damaged_ || first > durable) return;
+    if (durable - first > log_.unframed()) return;
+    log_.keep_last(durable - first);
+    freed_ = first;
+  }
   [[nodiscard]] const std::string& bytes() { return log_.image().bytes(); }
 
   DiskFaults faults;
@@ -139,6 +154,8 @@ class NodeDisk {
   std::vector<Record> waiting_;
   std::size_t in_sync_ = 0;  // of those that wait, how many the running sync takes
   RecordSeq issued_, down_;
+  std::size_t freed_ = 0;  // the records before the first one in log_; at most released_
+  bool damaged_ = false;
 };
 
 }  // namespace lockstep::sim

@@ -29,6 +29,38 @@ IntDisk written(const std::vector<Records>& batches) {
   return disk;
 }
 
+TEST_CASE("freeing released records bounds a disk and changes nothing that a start finds") {
+  Random random(7);
+  NodeDisk<std::string> freeing, keeping;
+  for (int round = 0; round < 600; ++round) {
+    const std::string record = std::to_string(round) + std::string(random.below(3) * 200, 'x');
+    const std::uint64_t count = 1 + random.below(5), needed = random.below(12);
+    for (auto* disk : {&freeing, &keeping}) {
+      (void)disk->write(std::vector(count, record));
+      (void)disk->synced(disk->issued());
+      if (disk->issued().value() > needed)
+        disk->release(RecordSeq(disk->issued().value() - needed));
+    }
+    freeing.free_released(16);
+    if (random.below(20) != 0) continue;
+    REQUIRE(freeing.crash() == keeping.crash());
+    REQUIRE(freeing.recover().records == keeping.recover().records);
+  }
+  CHECK(freeing.bytes().size() * 20 < keeping.bytes().size());
+}
+
+TEST_CASE("freeing released records does not hide damage") {
+  Random random(7);
+  IntDisk disk = written({{1}, {2}});
+  REQUIRE(disk.flip(random));
+  (void)disk.write(Records(40, 3));
+  (void)disk.synced(disk.issued());
+  disk.release(disk.issued());
+  disk.free_released(16);
+  (void)disk.crash();
+  CHECK_FALSE(disk.recover().flaw.empty());
+}
+
 TEST_CASE("the first write begins a sync; what it wrote is durable when the sync has ended") {
   IntDisk disk;
   CHECK(durable(disk).empty());

@@ -5,6 +5,7 @@
 // values, because they share their contents with the state machine.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -29,7 +30,7 @@ class RecordLog {
   void append(Iterator first, std::size_t count) {
     if (count == 0) return;
     for (Iterator it = first; it != after(first, count); ++it) {
-      if (packed_.size() > small_record * (packed_ends_.size() + 16)) {
+      if (!fresh_.empty() || packed_.size() > small_record * (packed_ends_.size() + 16)) {
         fresh_.push_back(std::move(*it));
       } else {
         wire::encode(*it, packed_);
@@ -53,6 +54,28 @@ class RecordLog {
   bool flip(Random& random) {
     write_out();
     return image_.flip(random);
+  }
+
+  // The number of records at the end of the log that are not yet framed.
+  [[nodiscard]] std::size_t unframed() const { return packed_ends_.size() + fresh_.size(); }
+  // Deletes all but the last `count` records. REQUIRES: count <= unframed().
+  void keep_last(std::size_t count) {
+    std::size_t excess = unframed() - count;
+    const std::size_t packed = std::min(excess, packed_ends_.size());
+    const std::size_t bytes = packed == 0 ? 0 : packed_ends_[packed - 1];
+    packed_.erase(0, bytes);
+    packed_ends_.erase(packed_ends_.begin(),
+                       packed_ends_.begin() + static_cast<std::ptrdiff_t>(packed));
+    for (std::size_t& end : packed_ends_) end -= bytes;
+    fresh_.erase(fresh_.begin(), after(fresh_.begin(), excess - packed));
+    for (std::size_t& batch : batches_) {
+      const std::size_t deleted = std::min(batch, excess);
+      batch -= deleted;
+      excess -= deleted;
+    }
+    std::erase(batches_, std::size_t{0});
+    image_ = {};
+    read_.clear();
   }
 
   struct Recovered {
