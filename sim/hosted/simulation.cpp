@@ -287,6 +287,7 @@ struct Simulated : sim::WithoutClients {
   using Machine = MachineValue;
   using Config = RunConfig;
   using Watch = SessionWatch;
+  static constexpr std::size_t released_records_kept = 512;
 
   struct Byzantine {
     static const Payload& erase(const Payload& payload) { return payload; }

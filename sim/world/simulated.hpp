@@ -11,6 +11,8 @@
 // - P::DiskContents: what of a node's disk its messages carry, put in as they leave;
 // - machine.released(): below which record, of those that it persisted since its start, none is
 //   needed again; then a later start may do without them; or machine.obsolete();
+// - P::released_records_kept: a disk frees its released records when it holds more than this;
+// - P::shares_memory(message): the original is delivered in place of its equal, decoded copy;
 // - P::field(machine, name): what a scenario may claim of it (StateField,
 // sim/scenario/formats.hpp);
 // - P::flaw_in(records): why a node must not start from these; empty: there is no reason;

@@ -26,6 +26,13 @@ template <class P>
 template <class Message>
 void World<P>::decode_sent(std::string_view bytes, Message& message) {
   wire::Reader reader(bytes, latest_bytes_);
+  if constexpr (requires { P::shares_memory(message); }) {
+    if (P::shares_memory(message)) {
+      Message decoded;
+      reader.get(decoded);
+      return check(reader.complete() && decoded == message, "what was encoded is decoded");
+    }
+  }
   reader.get(message);
   check(reader.complete(), "what was encoded is decoded");
 }
@@ -64,7 +71,7 @@ template <class Message, class MakeItem>
   note_sent(number, from);
   // Decoding replaces all of a variant, so the original need not be moved.
   const auto content = [&] {
-    if constexpr (Variant<Message>) {
+    if constexpr (Variant<Message> && !requires { P::shares_memory(message); }) {
       if (round_trip) return Message(first_alternative());
     }
     return Message(std::move(message));
@@ -157,6 +164,8 @@ void World<P>::perform_node_effects(std::uint32_t n) {
   } else if constexpr (requires { node.machine->obsolete(); }) {
     if (node.machine) node.disk.release_oldest(node.machine->obsolete());
   }
+  if constexpr (requires { P::released_records_kept; })
+    node.disk.free_released(P::released_records_kept);
 }
 
 template <class P>
