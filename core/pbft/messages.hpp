@@ -13,6 +13,7 @@
 #include "core/base/fields.hpp"
 #include "core/base/hash.hpp"
 #include "core/kv/operation.hpp"
+#include "core/pbft/shared_vector.hpp"
 #include "core/quorum/signature.hpp"
 #include "core/wire/instantiate.hpp"
 
@@ -128,24 +129,43 @@ struct Snapshot {
   LOCKSTEP_FIELDS(Snapshot, values, replies);
 };
 
-// View changes.
+// View changes. A NewView holds about n^2/2 votes for each prepared request and goes to n replicas,
+// so its copies share their memory.
 
 struct ViewChange {
   View view;  // the view to enter
   StableCheckpoint checkpoint;
-  std::vector<PreparedCertificate> prepared;  // above the checkpoint, sorted by sequence number
+  SharedVector<PreparedCertificate> prepared;  // above the checkpoint, sorted by sequence number
   NodeId signer = {};
   Signature signature = {};
-  LOCKSTEP_FIELDS(ViewChange, view, checkpoint, prepared, signer, signature);
+  static constexpr std::string_view name = "view_change";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("view", self.view);
+    visit("checkpoint", self.checkpoint);
+    visit("prepared", self.prepared.items());
+    visit("signer", self.signer);
+    visit("signature", self.signature);
+  }
+  friend bool operator==(const ViewChange&, const ViewChange&) = default;
+  // A trace shows only the number of certificates if they hold many votes.
+  friend void say(text::Line& line, const ViewChange& change);
 };
 
 struct NewView {
   View view;
-  std::vector<ViewChange> view_changes;  // a quorum
+  SharedVector<ViewChange> view_changes;  // a quorum
   std::vector<PrePrepare> pre_prepares;  // the signed result of reproposals()
   NodeId signer = {};
   Signature signature = {};
-  LOCKSTEP_FIELDS(NewView, view, view_changes, pre_prepares, signer, signature);
+  static constexpr std::string_view name = "new_view";
+  static constexpr void fields(auto& self, auto&& visit) {
+    visit("view", self.view);
+    visit("view_changes", self.view_changes.items());
+    visit("pre_prepares", self.pre_prepares);
+    visit("signer", self.signer);
+    visit("signature", self.signature);
+  }
+  friend bool operator==(const NewView&, const NewView&) = default;
 };
 
 // Retransmission and state transfer.

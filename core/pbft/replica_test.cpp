@@ -110,6 +110,52 @@ TEST_CASE("pbft: a request that reaches only one backup needs no view change") {
   CHECK(cluster[3].view() == View(0));
 }
 
+TEST_CASE(
+    "pbft: a backup that is always one request behind stays, unless another request starves") {
+  for (const bool starves : {false, true}) {
+    Cluster cluster({.local_requests = true});
+    std::vector<Commit> delayed;
+    cluster.drops = [&](std::uint32_t to, const Message& message) {
+      const auto* commit = to == 4 ? std::get_if<Commit>(&message) : nullptr;
+      if (commit != nullptr) delayed.push_back(*commit);
+      return commit != nullptr || std::holds_alternative<Request>(message);
+    };
+    for (std::uint64_t i = 1; i <= 20; ++i) {
+      const std::vector<Commit> due = std::exchange(delayed, {});
+      cluster.ask(append(i, "a"));
+      if (starves && i == 1)
+        cluster.deliver(4, Requested<Alphabet::Request>{{}, Submit{kv::Get{"k"}}});
+      for (const Commit& vote : due) cluster.deliver(4, Received<Message>{vote.signer, vote});
+      cluster.wait(milliseconds(50));
+    }
+    CHECK(cluster[4].changing_view() == starves);
+  }
+}
+
+TEST_CASE("pbft: the replicas share one copy of a new view, which only a few of them repeat") {
+  Cluster cluster({}, 13);
+  cluster.ask(append(1, "a"));
+  cluster.nodes[1].replica.reset();
+  cluster.ask(append(2, "b"));
+  cluster.wait(seconds(1));
+  const NewView& entered = cluster[2].last_new_view();
+  REQUIRE(entered.view == View(1));
+  CHECK(&entered.view_changes[0] == &cluster[9].last_new_view().view_changes[0]);
+
+  NewView changed = entered;
+  changed.view_changes[0].prepared.pop_back();
+  CHECK(entered.view_changes[0].prepared.size() == 1);
+
+  int repeated = 0;
+  cluster.drops = [&](std::uint32_t, const Message& message) {
+    repeated += std::holds_alternative<NewView>(message);
+    return true;
+  };
+  for (std::uint32_t n = 2; n <= 13; ++n)
+    cluster.deliver(n, Received<Message>{NodeId(3), member(3, 13).sign(Status{})});
+  CHECK(repeated == 7);
+}
+
 TEST_CASE("pbft: a flood of status messages is answered once") {
   Cluster cluster;
   for (int i = 0; i < 10; ++i) {

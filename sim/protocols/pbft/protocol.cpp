@@ -37,6 +37,7 @@ struct PbftProtocol {
   using Config = pbft::Config;
   using Watch = PbftWatch;
   static constexpr bool has_clients = true;
+  static constexpr std::size_t released_records_kept = 256;
 
   struct Byzantine : byzantine::Typed {
     static byzantine::Position position(const pbft::Message& message) {
@@ -55,6 +56,10 @@ struct PbftProtocol {
     return {byzantine::committee_of(scenario, node), config};
   }
   static std::vector<std::vector<pbft::Record>> initial_records(const Scenario&) { return {}; }
+  static bool shares_memory(const pbft::Message& message) {
+    return std::holds_alternative<pbft::ViewChange>(message) ||
+           std::holds_alternative<pbft::NewView>(message);
+  }
   static std::optional<pbft::Alphabet::Request> tell(std::string_view verb) {
     if (!verb.starts_with("submit ")) return std::nullopt;
     return pbft_submit(verb);
