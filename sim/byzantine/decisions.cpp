@@ -44,6 +44,15 @@ std::vector<sim::Violation> Decisions::decided(Instant now, NodeId node, const P
                          ", but " + but,
                      node, now});
   };
+  if (first_.size() >= archives_at_) archive_old_slots();
+  // The validity of an archived value was checked when it was first decided.
+  if (const auto late = archive_.decide(node, decision.slot, decision.value)) {
+    if (!late->agrees) violates("agreement", "an honest node decided another value earlier");
+    if (late->repeated)
+      violates("integrity", "had already made a decision" + in_slot(decision.slot));
+    if (late->is_new) nodes_[node].latest = now;
+    return found;
+  }
   const Entry& first = first_.try_emplace(decision.slot, decision).first->second;
   if (first.value != decision.value)
     violates("agreement", display_name(first.node) + " decided " + first.value);
@@ -62,6 +71,25 @@ std::vector<sim::Violation> Decisions::decided(Instant now, NodeId node, const P
   return found;
 }
 
+void Decisions::archive_old_slots() {
+  if (declaration_->progress == Progress::broadcast) return;  // missing_delivery() reads all slots
+  std::map<std::uint64_t, std::string> numbered;
+  for (const auto& [slot, first] : first_) {
+    if (const auto number = slot_number(slot)) numbered.emplace(*number, slot);
+  }
+  for (; numbered.size() > recent_slots; numbered.erase(numbered.begin())) {
+    const auto& [number, slot] = *numbered.begin();
+    if (!archive_.add(number, first_.at(slot).value)) continue;
+    first_.erase(slot);
+    for (auto& [node, log] : nodes_) {
+      if (const auto entry = log.slots.extract(slot))
+        archive_.add_decider(node, entry.mapped() == log.starts);
+    }
+  }
+  std::erase_if(proposals_, [&](const auto& item) { return archive_.contains(item.second.slot); });
+  archives_at_ = 2 * first_.size();
+}
+
 bool Decisions::is_valid(const Entry& decision, NodeId proposer) const {
   if (declaration_->proposal.empty()) return true;
   if (proposer == nobody ? altered_ && declaration_->traitors_propose : faulty_.contains(proposer))
@@ -78,7 +106,7 @@ std::string Decisions::history() const {
   std::set<std::string> proposed;
   for (const auto& [value, one] : proposals_)
     proposed.insert(sim::state_key(value, one.node, one.slot));
-  std::string key = sim::state_key(faulty_, altered_, proposed, first_.size());
+  std::string key = sim::state_key(faulty_, altered_, archive_, proposed, first_.size());
   for (const auto& [slot, first] : first_) sim::append_key(key, slot, first.value);
   for (const auto& [node, log] : nodes_) sim::append_key(key, node, log.starts, log.slots);
   return key;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/byzantine/declaration.hpp"
+#include "sim/byzantine/slot_archive.hpp"
 #include "sim/check/history.hpp"
 
 namespace lockstep::byzantine {
@@ -17,7 +18,10 @@ class Decisions {
   explicit Decisions(const Declaration& declaration) : declaration_(&declaration) {}
 
   void corrupted(NodeId node) { faulty_.insert(node); }
-  void started(NodeId node) { ++nodes_[node].starts; }
+  void started(NodeId node) {
+    ++nodes_[node].starts;
+    archive_.started(node);
+  }
   void message_altered() { altered_ = true; }
   void proposed(NodeId node, const Payload& notice);
   [[nodiscard]] std::vector<sim::Violation> decided(Instant now, NodeId node,
@@ -46,6 +50,9 @@ class Decisions {
 
   [[nodiscard]] bool is_valid(const Entry& decision, NodeId proposer) const;
   [[nodiscard]] std::string missing_delivery(const std::vector<NodeId>& running) const;
+  void archive_old_slots();
+
+  static constexpr std::size_t recent_slots = 1024;  // are never archived
 
   const Declaration* declaration_;
   std::set<NodeId> faulty_;
@@ -53,6 +60,8 @@ class Decisions {
   std::multimap<std::string, Entry> proposals_;  // by value
   std::map<std::string, Entry> first_;           // the first decision of each slot
   std::map<NodeId, Log> nodes_;
+  SlotArchive archive_;
+  std::size_t archives_at_ = 2 * recent_slots;  // a size of first_
 };
 
 }  // namespace lockstep::byzantine
