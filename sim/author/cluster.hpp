@@ -83,6 +83,11 @@ class TypedSession final : public CheckingSession {
     cluster_.node = node;
     cluster_.event = adapter.event;
     cluster_.effects = adapter.effects;
+    if (!keeps_history()) {
+      cluster_.requests.clear();
+      cluster_.replies.clear();
+      cluster_.notices.clear();
+    }
     if (const auto* asked = std::get_if<Requested<typename A::Request>>(&adapter.event))
       cluster_.requests.push_back({now, node, asked->id, asked->request});
     for (const auto& effect : adapter.effects) {

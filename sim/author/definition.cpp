@@ -21,9 +21,9 @@
 namespace lockstep::author {
 namespace {
 
-auto evaluate(const auto& check, const void* cluster) {
+auto evaluate(const auto& check, const void* cluster, auto... more) {
   try {
-    return check.second(cluster);
+    return check.second(cluster, more...);
   } catch (const std::exception& error) {
     fail("the check '" + check.first + "' threw an exception", error);
   }
@@ -133,6 +133,7 @@ CheckingSession::CheckingSession(const CheckingSession& original)
       checks_(original.checks_),
       need_a_node_(original.need_a_node_) {
   checks_.metrics.clear();
+  checks_.running_metrics.clear();
 }
 CheckingSession::~CheckingSession() = default;
 
@@ -167,6 +168,7 @@ void CheckingSession::check_step(const void* cluster, Instant now, NodeId node) 
   };
   std::erase_if(checks_.always, fails);
   std::erase_if(checks_.monitors, fails);
+  for (const auto& metric : checks_.running_metrics) evaluate(metric, cluster, false);
   std::erase_if(checks_.sometimes, [&](const auto& check) {
     const bool seen = evaluate(check, cluster);
     if (seen) covered.push_back(check.first);
@@ -202,6 +204,8 @@ void CheckingSession::check_end(const void* cluster, Instant now) {
   }
   for (const auto& metric : checks_.metrics)
     metrics.emplace_back(metric.first, evaluate(metric, cluster));
+  for (const auto& metric : checks_.running_metrics)
+    metrics.emplace_back(metric.first, evaluate(metric, cluster, true));
 }
 
 Declaration::Declaration(std::string name) { description.name = std::move(name); }

@@ -20,6 +20,10 @@ struct Checks {
   Named<double> metrics;
   Named<std::string> monitors;        // as `always`; for a null pointer they return their state
   std::vector<std::string> stateful;  // those of `always` that may have a memory
+  // Called after every step, and at the end of the run for their value.
+  std::vector<std::pair<std::string, std::function<double(const void*, bool ended)>>>
+      running_metrics = {};
+  bool keeps_history = true;
 };
 
 // Runs the checks of one run.
@@ -39,6 +43,7 @@ class CheckingSession : public hosted::Session {
   void check_crash(const void* cluster, Instant now, NodeId node, bool all_down);
   [[nodiscard]] std::optional<sim::Violation> check_liveness(const void* cluster, Instant now);
   void check_end(const void* cluster, Instant now);
+  [[nodiscard]] bool keeps_history() const { return checks_.keeps_history; }
 
  private:
   Checks checks_;  // a copy, so that each run has its own captured variables

@@ -76,6 +76,20 @@ class Protocol {
     declared_.description.metrics.emplace_back(name, std::move(meaning));
     declared_.checks.metrics.emplace_back(std::move(name), erase<double>(value));
   }
+  // A metric that needs no history. Each run calls observe(cluster) on its own copy of `state`
+  // after every step, and value(cluster) at the end.
+  void running_metric(std::string name, std::string meaning, auto state) {
+    declared_.description.metrics.emplace_back(name, std::move(meaning));
+    declared_.checks.running_metrics.emplace_back(
+        std::move(name), [state](const void* erased, bool ended) mutable {
+          const auto& cluster = *static_cast<const Cluster<M>*>(erased);
+          if (ended) return static_cast<double>(state.value(cluster));
+          state.observe(cluster);
+          return 0.0;
+        });
+  }
+  // Limits a Cluster's requests, replies and notices to those of the latest step.
+  void discard_history() { declared_.checks.keeps_history = false; }
 
   // `error_of(config, nodes)` returns why a scenario is rejected, or "".
   void validate(auto error_of) {
