@@ -17,6 +17,16 @@ namespace lockstep::sim {
 // Whether those that are left can go on when so many are lost: as long as they are a majority.
 [[nodiscard]] bool majority_goes_on(const Scenario& scenario, std::size_t lost);
 
+// The network on which a protocol with its default timeouts must keep its leader
+// (sim/fuzz/uneven_links.hpp).
+struct TimelyLinks {
+  Duration longest_delay;        // of one message
+  Duration elected_within = {};  // from the start of the run
+  Duration observed_for;         // after the election; several timeouts
+  // Changes the finished scenario, whose assertion needs the state field `leader`.
+  void (*adjust)(Sketch&) = nullptr;
+};
+
 struct Attacks {
   std::vector<FaultKind> survives;           // in the order in which a seed draws them
   std::vector<Unreachable> unreachable;      // witnesses that coverage does not ask for
@@ -36,6 +46,7 @@ struct Attacks {
   // Set if the number of tolerated traitors depends on the settings: draw_settings then chooses
   // Stage::culprits. Otherwise the fuzzer chooses them, within the protocol's fault bound.
   bool chooses_culprits = false;
+  std::optional<TimelyLinks> timely_links = {};  // none: the protocol has no leader to keep
 };
 
 // What the protocols' estimates share.

@@ -140,7 +140,11 @@ Attacks advanced_bully_attacks() {
           .draw_workload = draw_crash_while_moving,
           .goes_on = elects_without,
           .owes = owes_advanced_bully,
-          .chooses_culprits = true};
+          .chooses_culprits = true,
+          // From 100 ms on, the failure predictor may ask for a handover on purpose.
+          .timely_links = TimelyLinks{.longest_delay = milliseconds(60),
+                                      .elected_within = seconds(100),
+                                      .observed_for = seconds(400)}};
 }
 
 }  // namespace lockstep::sim

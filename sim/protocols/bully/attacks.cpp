@@ -77,7 +77,10 @@ Attacks bully_attacks() {
           .roles = {"coordinator", "follower"},
           .draw_settings = draw_bully_settings,
           .goes_on = anybody_goes_on,
-          .owes = owes_bully};
+          .owes = owes_bully,
+          .timely_links = TimelyLinks{.longest_delay = milliseconds(80),
+                                      .elected_within = seconds(3),
+                                      .observed_for = seconds(5)}};
 }
 
 }  // namespace lockstep::sim

@@ -177,7 +177,10 @@ Attacks lamport_attacks() {
           .judged_after =
               [](const Scenario& scenario) { return lamport_patience(lamport_settings(scenario)); },
           .goes_on = log_goes_on,
-          .owes = owes_lamport};
+          .owes = owes_lamport,
+          .timely_links = TimelyLinks{.longest_delay = milliseconds(80),
+                                      .elected_within = seconds(3),
+                                      .observed_for = seconds(3)}};
 }
 
 }  // namespace lockstep::sim

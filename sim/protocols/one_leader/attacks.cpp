@@ -61,6 +61,14 @@ std::optional<Duration> owes(const Scenario& scenario, const Harms& harms) {
   return raft_attacks().owes(side_of(scenario, "raft"), harms);
 }
 
+void expect_one_steady_leader(Sketch& sketch) {
+  Json& scenario = sketch.scenario;
+  scenario["config"]["advanced_bully"]["profile"] = "lan";
+  scenario["workload"]["think"] = "100 ms";  // the run is long
+  for (const char* field : {"elected", "log_leader"})
+    scenario["expect"]["states"][0]["all"][field] = "same";
+}
+
 }  // namespace
 
 Attacks attacks() {
@@ -79,7 +87,11 @@ Attacks attacks() {
             // Most of such a run is the wait.
             return scenario.seed % 4 == 0 ? longest_apart(plan) : lamport_patience(plan.messages);
           },
-      .owes = owes};
+      .owes = owes,
+      .timely_links = TimelyLinks{.longest_delay = milliseconds(25),
+                                  .elected_within = seconds(15),
+                                  .observed_for = seconds(5),
+                                  .adjust = expect_one_steady_leader}};
   for (const char* verb : {"campaign", "transfer_leadership", "hand_over"})
     all.survives.push_back(told(verb));
   for (const char* witness :

@@ -86,7 +86,8 @@ Attacks pbft_attacks() {
       .draw_workload = draw_pbft_workload,
       .linearizable = true,
       .goes_on = pbft_goes_on,
-      .owes = owes_pbft};
+      .owes = owes_pbft,
+      .timely_links = TimelyLinks{.longest_delay = milliseconds(60), .observed_for = seconds(2)}};
 }
 
 }  // namespace lockstep::sim

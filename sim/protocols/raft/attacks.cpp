@@ -292,7 +292,10 @@ Attacks raft_attacks() {
           .hand_over = "transfer_leadership",
           .linearizable = true,
           .keeps_leader = true,
-          .owes = owes_raft};
+          .owes = owes_raft,
+          .timely_links = TimelyLinks{.longest_delay = milliseconds(25),
+                                      .elected_within = seconds(4),
+                                      .observed_for = seconds(2)}};
 }
 
 }  // namespace lockstep::sim
