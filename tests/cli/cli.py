@@ -18,6 +18,7 @@ import bundles  # noqa: E402
 import command_lines  # noqa: E402
 import commands_page  # noqa: E402
 import lin  # noqa: E402
+import memory  # noqa: E402
 import pages  # noqa: E402
 import prints  # noqa: E402
 import replays  # noqa: E402
@@ -29,7 +30,7 @@ import usage  # noqa: E402
 from support import Checks, Program, in_parallel  # noqa: E402
 
 PARTS = (usage, command_lines, commands_page, bad_input, results, replays, sweeps, stats, pages, prints, lin,
-         bundles, shrinks)
+         bundles, shrinks, memory)
 
 
 class Context:

@@ -5,6 +5,9 @@
 namespace lockstep::hotstuff {
 namespace {
 
+// The rounds and heights that the invariants remember. Agreement is checked at all heights.
+constexpr std::size_t remembered = 2048;
+
 template <class T>
 const T* sent_in(const Effect<Alphabet>& effect) {
   const auto* send = std::get_if<Send<Message>>(&effect);
@@ -48,8 +51,12 @@ std::string DurableVotes::operator()(const Replicas& cluster) {
   Disk& disk = disks_[cluster.node];
   if (const auto* started = std::get_if<Started<Record>>(&cluster.event))
     disk = {{}, started->records.empty() ? 0 : started->records.back().safety.last_voted};
-  if (const auto* done = std::get_if<Persisted>(&cluster.event))
-    disk.durable = disk.written.at(done->upto.value() - 1);
+  if (const auto* done = std::get_if<Persisted>(&cluster.event)) {
+    for (; disk.synced < done->upto; ++disk.synced) {
+      disk.durable = disk.written.at(0);
+      disk.written.pop_front();
+    }
+  }
   for (const auto& effect : cluster.effects) {
     if (const auto* write = std::get_if<Persist<Record>>(&effect)) {
       for (const Record& record : write->records) disk.written.push_back(record.safety.last_voted);
@@ -66,13 +73,17 @@ std::string DurableVotes::operator()(const Replicas& cluster) {
 std::string GenuineCertificates::operator()(const Replicas& cluster) {
   const Replica& replica = *cluster.running.at(cluster.node);
   if (const auto& vote = replica.vote())
-    cast_.try_emplace({vote->block.id, cluster.node}, vote->block);
+    cast_[vote->block.round].try_emplace({vote->block.id, cluster.node}, vote->block);
+  for (; cast_.size() > remembered; cast_.erase(cast_.begin()))
+    forgotten_ = std::max(forgotten_, cast_.begin()->first);
   const auto& [block, votes] = replica.safety().high_qc;
   if (std::exchange(checked_[cluster.node], block.round) >= block.round) return "";
+  if (block.round <= forgotten_) return "";
+  const auto& genuine = cast_[block.round];
   std::set<NodeId> voters;
   for (const Endorsement& vote : votes) {
-    const auto cast = cast_.find({block.id, vote.voter});
-    if (cluster.faulty.contains(vote.voter) || (cast != cast_.end() && cast->second == block))
+    const auto cast = genuine.find({block.id, vote.voter});
+    if (cluster.faulty.contains(vote.voter) || (cast != genuine.end() && cast->second == block))
       voters.insert(vote.voter);
   }
   if (voters.size() >= replica.config().quorum) return "";
@@ -91,6 +102,7 @@ std::string CommittedChain::operator()(const Replicas& cluster) {
       return concat(cluster.node, " commits a block at height ", decided->slot,
                     " that does not extend the committed chain");
   }
+  while (committed_.size() > remembered) committed_.erase(committed_.begin());
   return "";
 }
 

@@ -3,6 +3,7 @@
 // and returns a description of the violation or an empty string.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <set>
 #include <string>
@@ -35,8 +36,9 @@ class DurableVotes {
 
  private:
   struct Disk {
-    std::vector<Round> written;  // since the last start
+    std::deque<Round> written;  // and not yet durable
     Round durable = 0;
+    RecordSeq synced = {};
   };
   std::map<NodeId, Disk> disks_;
 };
@@ -47,7 +49,8 @@ class GenuineCertificates {
   std::string operator()(const Replicas& cluster);
 
  private:
-  std::map<std::pair<Hash, NodeId>, BlockInfo> cast_;
+  std::map<Round, std::map<std::pair<Hash, NodeId>, BlockInfo>> cast_;
+  Round forgotten_ = 0;  // the votes up to this round are no longer in cast_
   std::map<NodeId, Round> checked_;
 };
 
@@ -57,7 +60,7 @@ class CommittedChain {
   std::string operator()(const Replicas& cluster);
 
  private:
-  std::map<Height, Hash> committed_;
+  std::map<Height, Hash> committed_;  // the latest heights
 };
 
 // Under the two correct rules, the highest committed block begins a certified chain of consecutive

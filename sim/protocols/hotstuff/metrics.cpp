@@ -3,77 +3,123 @@
 #include <algorithm>
 #include <limits>
 
+#include "sim/protocols/hotstuff/invariants.hpp"
+
 namespace lockstep::hotstuff {
 namespace {
 
 constexpr double unmeasured = std::numeric_limits<double>::quiet_NaN();
 
-void for_each_commit(const Cluster<Replica>& cluster, const auto& visit) {
-  for (const auto& notice : cluster.notices) {
-    const auto* decided = std::get_if<Decided>(&notice.value);
-    if (decided != nullptr && !cluster.faulty.contains(notice.node)) visit(notice.at, *decided);
+// Visits the commits of the latest step, if an honest replica took it.
+void for_each_commit(const Replicas& cluster, const auto& visit) {
+  if (cluster.notices.empty() || cluster.faulty.contains(cluster.node)) return;
+  for (const auto& effect : cluster.effects) {
+    if (const auto* decided = notice_in<Decided>(effect)) visit(*decided);
   }
 }
 
-double commits(const Cluster<Replica>& cluster) {
+struct Commits {
   Height highest = 0;
-  for_each_commit(cluster,
-                  [&](Instant, const Decided& block) { highest = std::max(highest, block.slot); });
-  return static_cast<double>(highest);
-}
 
-double commit_latency(const Cluster<Replica>& cluster) {
-  std::map<Hash, Instant> proposed;
-  for (const auto& notice : cluster.notices) {
-    if (const auto* block = std::get_if<Proposed>(&notice.value))
-      proposed.emplace(block->value, notice.at);
+  void observe(const Replicas& cluster) {
+    for_each_commit(cluster,
+                    [&](const Decided& block) { highest = std::max(highest, block.slot); });
   }
-  std::vector<Duration> latencies;
-  for_each_commit(cluster, [&](Instant at, const Decided& block) {
-    if (const auto found = proposed.find(block.value); found != proposed.end())
-      latencies.push_back(at - found->second);
-  });
-  std::sort(latencies.begin(), latencies.end());
-  return latencies.empty() ? unmeasured : latencies[latencies.size() / 2].milliseconds();
-}
+  [[nodiscard]] double value(const Replicas&) const { return static_cast<double>(highest); }
+};
 
-double longest_gap(const Cluster<Replica>& cluster) {
+class CommitLatency {
+ public:
+  void observe(const Replicas& cluster) {
+    for (const auto& effect : cluster.effects) {
+      if (const auto* block = notice_in<Proposed>(effect))
+        proposed_.try_emplace({block->slot, block->value}, cluster.now);
+    }
+    while (proposed_.size() > most_entries) proposed_.erase(proposed_.begin());
+    for_each_commit(cluster, [&](const Decided& block) {
+      if (const auto found = proposed_.find({block.slot, block.value}); found != proposed_.end())
+        add(cluster.now - found->second);
+    });
+  }
+  [[nodiscard]] double value(const Replicas&) const {
+    std::uint64_t seen = 0;
+    for (const auto& [latency, count] : histogram_) {
+      seen += count;
+      if (seen > samples_ / 2) return latency.milliseconds();
+    }
+    return unmeasured;
+  }
+
+ private:
+  static constexpr std::size_t most_entries = 8192;
+
+  // A full histogram keeps four significant digits of each further sample.
+  void add(Duration latency) {
+    std::int64_t unit = 1;
+    while (histogram_.size() >= most_entries && latency.ns() / unit >= 10'000) unit *= 10;
+    ++histogram_[latency / unit * unit];
+    ++samples_;
+  }
+
+  std::map<std::pair<Height, Hash>, Instant> proposed_;
+  std::map<Duration, std::uint64_t> histogram_;
+  std::uint64_t samples_ = 0;
+};
+
+struct LongestGap {
   Height highest = 0;
   Instant latest;
   Duration longest;
-  for_each_commit(cluster, [&](Instant at, const Decided& block) {
-    if (block.slot <= highest) return;
-    highest = block.slot;
-    longest = std::max(longest, at - std::exchange(latest, at));
-  });
-  return std::max(longest, cluster.now - latest).milliseconds();
-}
 
-double messages_per_commit(const Cluster<Replica>& cluster) {
-  const double blocks = commits(cluster);
-  return blocks == 0 ? unmeasured : static_cast<double>(cluster.messages_sent) / blocks;
-}
+  void observe(const Replicas& cluster) {
+    for_each_commit(cluster, [&](const Decided& block) {
+      if (block.slot <= highest) return;
+      highest = block.slot;
+      longest = std::max(longest, cluster.now - std::exchange(latest, cluster.now));
+    });
+  }
+  [[nodiscard]] double value(const Replicas& cluster) const {
+    return std::max(longest, cluster.now - latest).milliseconds();
+  }
+};
 
-double commands_committed(const Cluster<Replica>& cluster) {
-  const auto committed = [&](const Observed<Reply>& reply) {
-    return std::holds_alternative<Committed>(reply.value) && !cluster.faulty.contains(reply.node);
-  };
-  return static_cast<double>(
-      std::count_if(cluster.replies.begin(), cluster.replies.end(), committed));
-}
+struct MessagesPerCommit {
+  Commits commits;
+
+  void observe(const Replicas& cluster) { commits.observe(cluster); }
+  [[nodiscard]] double value(const Replicas& cluster) const {
+    const double blocks = commits.value(cluster);
+    return blocks == 0 ? unmeasured : static_cast<double>(cluster.messages_sent) / blocks;
+  }
+};
+
+struct CommandsCommitted {
+  std::uint64_t count = 0;
+
+  void observe(const Replicas& cluster) {
+    for (const auto& effect : cluster.effects) {
+      const auto* answer = std::get_if<Answer<Reply>>(&effect);
+      count += answer != nullptr && std::holds_alternative<Committed>(answer->reply) &&
+               !cluster.faulty.contains(cluster.node);
+    }
+  }
+  [[nodiscard]] double value(const Replicas&) const { return static_cast<double>(count); }
+};
 
 }  // namespace
 
 void add_metrics(Protocol<Replica>& protocol) {
-  protocol.metric("commits", "height of the highest committed block", commits);
-  protocol.metric("commit_latency_ms", "median time from a proposal to its commit at a replica",
-                  commit_latency);
-  protocol.metric("longest_commit_gap_ms", "longest time without a newly committed block",
-                  longest_gap);
-  protocol.metric("messages_per_commit", "messages sent for each committed block",
-                  messages_per_commit);
-  protocol.metric("commands_committed", "submitted commands that were reported as committed",
-                  commands_committed);
+  protocol.running_metric("commits", "height of the highest committed block", Commits());
+  protocol.running_metric("commit_latency_ms",
+                          "median time from a proposal to its commit at a replica",
+                          CommitLatency());
+  protocol.running_metric("longest_commit_gap_ms", "longest time without a newly committed block",
+                          LongestGap());
+  protocol.running_metric("messages_per_commit", "messages sent for each committed block",
+                          MessagesPerCommit());
+  protocol.running_metric("commands_committed",
+                          "submitted commands that were reported as committed",
+                          CommandsCommitted());
 }
 
 }  // namespace lockstep::hotstuff

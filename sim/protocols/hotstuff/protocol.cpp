@@ -61,6 +61,7 @@ Protocol<Replica> define_protocol() {
   add_invariants(protocol);
   add_coverage(protocol);
   add_metrics(protocol);
+  protocol.discard_history();
   protocol.examples("commit_rule", {"three_chain", "two_chain"});
   protocol.examples("retained_blocks", {"2", "8", "64"});
   protocol.examples("block_interval", {"20 ms"});
@@ -70,13 +71,23 @@ Protocol<Replica> define_protocol() {
   return protocol;
 }
 
+// The leaders take turns, so a leader is deposed if its round times out.
+void expect_no_timeout(sim::Sketch& sketch) {
+  sketch.scenario["config"]["commit_rule"] = sketch.dice.pick({"three_chain", "two_chain"});
+  sketch.scenario["expect"] = {{"messages", {{"timeout", 0}}}};
+}
+
 }  // namespace
 }  // namespace lockstep::hotstuff
 
 namespace lockstep::sim {
 
 Protocol hotstuff_protocol() {
-  return author::protocol_of(hotstuff::define_protocol().definition());
+  Protocol protocol = author::protocol_of(hotstuff::define_protocol().definition());
+  protocol.attacks->timely_links = {.longest_delay = milliseconds(20),
+                                    .observed_for = seconds(2),
+                                    .adjust = hotstuff::expect_no_timeout};
+  return protocol;
 }
 
 }  // namespace lockstep::sim
