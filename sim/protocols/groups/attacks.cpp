@@ -213,6 +213,13 @@ std::optional<Duration> owes(const Scenario& scenario, const Harms& harms) {
   return *one_call + plan_of(scenario).node.patience() * 3 + way * 200;
 }
 
+// With the map's group there is one group for each node, which is its preferred leader.
+void expect_one_group_each(Sketch& sketch) {
+  sketch.scenario["config"] = {{"groups", sketch.stage.nodes - 1},
+                               {"replicas", sketch.stage.nodes}};
+  sketch.scenario["expect"]["states"][0]["all"] = {{"groups_led", 1}};
+}
+
 }  // namespace
 
 Attacks attacks() {
@@ -233,6 +240,10 @@ Attacks attacks() {
        {"throttled", "kept_silent", "start_refused", "bit_flipped", "misdirected"})
     all.unreachable.push_back({witness, "covered by fuzzing the raft protocol"});
   all.survives.push_back(faults_of_members().front());  // wipe
+  all.timely_links = TimelyLinks{.longest_delay = milliseconds(25),
+                                 .elected_within = seconds(5),
+                                 .observed_for = seconds(2),
+                                 .adjust = expect_one_group_each};
   return all;
 }
 
