@@ -1,6 +1,7 @@
 // The loop: time is the next due instant. Nothing between two instants costs anything.
 #include "sim/fabric/fabric.hpp"
 #include "sim/fabric/layout.hpp"
+#include "sim/process/heartbeat.hpp"
 
 namespace lockstep::sim {
 
@@ -12,6 +13,18 @@ Duration transmission_time(std::uint64_t bytes, std::uint64_t bandwidth) {
 }
 
 namespace {
+
+// Every event counts as progress, unless the simulated clock seems to have stopped.
+void perform_with_heartbeat(Stepper& stepper, Heartbeat& heartbeat) {
+  constexpr std::uint64_t most_simultaneous = 100'000;
+  const Agenda& agenda = stepper.agenda();
+  Instant now;
+  for (std::uint64_t simultaneous = 0; !stepper.finished() && !agenda.empty(); stepper.perform()) {
+    simultaneous = agenda.next().at == now ? simultaneous + 1 : 0;
+    now = agenda.next().at;
+    if (simultaneous < most_simultaneous) heartbeat.beat();
+  }
+}
 
 class LoopFabric final : public Fabric {
  public:
@@ -36,7 +49,11 @@ class LoopFabric final : public Fabric {
 
   void run(Stepper& stepper) override {
     stepper_ = &stepper;
-    stepper.perform_all();
+    if (Heartbeat::current != nullptr) {
+      perform_with_heartbeat(stepper, *Heartbeat::current);
+    } else {
+      stepper.perform_all();
+    }
     stepper_ = nullptr;
   }
 

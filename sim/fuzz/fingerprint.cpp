@@ -116,8 +116,13 @@ RunEnd died_end(int signal) {
 }
 
 RunEnd hung_end() {
-  return {RunEnd::Kind::hung, "hang", "the run did not finish within the timeout (--patience)",
+  return {RunEnd::Kind::hung, "hang", "the run made no progress within the timeout (--patience)",
           "hang"};
+}
+
+RunEnd timed_out_end() {
+  return {RunEnd::Kind::undecided, "timeout",
+          "the run timed out while it was still making progress; raise --patience", "timeout"};
 }
 
 }  // namespace lockstep::sim

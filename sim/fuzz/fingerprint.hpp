@@ -42,5 +42,6 @@ struct RunEnd {
 [[nodiscard]] RunEnd failed_end(std::string text);
 [[nodiscard]] RunEnd died_end(int signal);
 [[nodiscard]] RunEnd hung_end();
+[[nodiscard]] RunEnd timed_out_end();  // undecided: the run was slow, but made progress
 
 }  // namespace lockstep::sim

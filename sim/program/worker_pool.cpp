@@ -84,6 +84,7 @@ WorkerPool::~WorkerPool() {
 }
 
 void WorkerPool::start(Worker& worker) {
+  if (limits_.time_limit) worker.heartbeat = std::make_unique<Heartbeat>();
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     throw std::runtime_error(std::string("cannot make a socket: ") + std::strerror(errno));
@@ -93,6 +94,7 @@ void WorkerPool::start(Worker& worker) {
     for (const Worker& other : workers_) {
       if (other.file >= 0) close(other.file);
     }
+    Heartbeat::current = worker.heartbeat.get();
     serve(ends[1]);
   });
   close(ends[1]);
@@ -209,9 +211,18 @@ void WorkerPool::read_from(Worker& worker) {
 
 void WorkerPool::end_the_hung() {
   for (Worker& worker : workers_) {
-    if (!worker.tasks.empty() && limits_.patience &&
-        Clock::now() - worker.since > *limits_.patience)
-      lose(worker, WorkerAnswer::Kind::hung);
+    if (worker.tasks.empty()) continue;
+    const auto now = Clock::now();
+    if (worker.heartbeat && worker.heartbeat->count() != worker.beats) {
+      worker.beats = worker.heartbeat->count();
+      worker.last_beat = now;
+    }
+    const bool stalled =
+        limits_.patience && now - std::max(worker.since, worker.last_beat) > *limits_.patience;
+    const bool slow = limits_.time_limit && now - worker.since > *limits_.time_limit;
+    if (!stalled && !slow) continue;
+    lose(worker, WorkerAnswer::Kind::hung);
+    answers_.back().progressing = !stalled;
   }
 }
 

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/process/child.hpp"
+#include "sim/process/heartbeat.hpp"
 
 namespace lockstep::sim {
 
@@ -28,6 +29,7 @@ struct WorkerAnswer {
   Kind kind = Kind::answered;
   std::string text;
   int signal = 0;
+  bool progressing = false;  // with `hung`: the task was only slow, and reached the time limit
 };
 
 struct WorkerLimits {
@@ -37,6 +39,8 @@ struct WorkerLimits {
   std::optional<std::uint64_t> memory = std::uint64_t{4} << 30;
   bool process_each =
       false;  // a process of its own for every task: SimGrid's engine serves one run
+  // For one task. If this is set, each beat of the worker's Heartbeat renews the patience.
+  std::optional<std::chrono::seconds> time_limit = {};
 };
 
 class WorkerPool {
@@ -58,6 +62,8 @@ class WorkerPool {
   std::optional<WorkerAnswer> take(std::chrono::milliseconds wait);
   // Forgets what is open; workers in the middle of something are replaced.
   void clear();
+  // REQUIRES: the pool was created with a time limit.
+  void set_time_limit(std::chrono::seconds limit) { limits_.time_limit = limit; }
 
  private:
   struct Task {
@@ -71,6 +77,9 @@ class WorkerPool {
     std::deque<Task> tasks;  // the first one is being worked on
     Clock::time_point since;
     std::size_t ahead = 2;  // so many tasks it may have
+    std::unique_ptr<Heartbeat> heartbeat;
+    std::uint64_t beats = 0;
+    Clock::time_point last_beat;
   };
 
   void start(Worker& worker);

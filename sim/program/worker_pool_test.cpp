@@ -16,6 +16,7 @@ std::string work(const std::string& task) {
   if (task == "throw") throw std::runtime_error("as told");
   if (task == "die") raise(SIGKILL);
   if (task == "hang") pause();
+  for (; task == "crawl"; usleep(1000)) Heartbeat::current->beat();
   if (task == "hoard") return std::string(std::size_t{1} << 30, 'x').substr(0, 1);
   return task + "!";
 }
@@ -110,6 +111,18 @@ TEST_CASE("jobs are answered by their numbers, and one that dies costs itself al
     const std::set<std::string> errors(results.errors.begin(), results.errors.end());
     CHECK(errors ==
           std::set<std::string>{"run 7: its process was ended by signal 9", "run 9: as told"});
+  }
+}
+
+TEST_CASE("a task with a heartbeat outlasts the patience, and ends at the time limit") {
+  WorkerPool pool(work, 2, {.patience = 2s, .time_limit = 3s});
+  pool.give(0, "hang");
+  pool.give(1, "crawl");
+  while (pool.open() > 0) {
+    const auto answer = pool.take(60s);
+    REQUIRE(answer);
+    CHECK(answer->kind == WorkerAnswer::Kind::hung);
+    CHECK(answer->progressing == (answer->number == 1));
   }
 }
 
