@@ -50,7 +50,7 @@ def files_with_rules(protocol: str) -> list[pathlib.Path]:
         files += (ROOT / "sim/byzantine").glob("*.?pp")
     if any("sim/author/" in text or "author::" in text for text in own):
         files += (ROOT / "sim/hosted").glob("*.?pp")
-    return files
+    return [*files, ROOT / "sim/claims/state_check.cpp"]
 
 
 class Patch:

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "core/base/random.hpp"
+#include "sim/fuzz/uneven_links.hpp"
 #include "sim/program/interrupts.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/program/worker_pool.hpp"
@@ -53,7 +54,7 @@ RunEnd end_from(const WorkerAnswer& answer, const Json& told) {
   switch (answer.kind) {
     case WorkerAnswer::Kind::failed: return failed_end(answer.text);
     case WorkerAnswer::Kind::died: return died_end(answer.signal);
-    case WorkerAnswer::Kind::hung: return hung_end();
+    case WorkerAnswer::Kind::hung: return answer.progressing ? timed_out_end() : hung_end();
     case WorkerAnswer::Kind::answered: break;
   }
   RunEnd end;
@@ -72,7 +73,8 @@ class Campaign {
         events_(events),
         result_(plan.protocol),
         pool_([&plan](const std::string& task) { return perform(plan, std::stoull(task)); },
-              plan.jobs, {.patience = plan.patience}),
+              plan.jobs,
+              {.patience = plan.patience, .time_limit = plan.patience * slow_run_factor}),
         next_(plan.first) {}
 
   CampaignResult run() {
@@ -123,6 +125,8 @@ class Campaign {
     const bool answered = answer.kind == WorkerAnswer::Kind::answered;
     const Json told = answered ? Json::parse(answer.text) : Json();
     const RunEnd end = end_from(answer, told);
+    result_.timed_out += answer.progressing ? 1 : 0;
+    if (run.digest && answer.progressing) return;
     if (run.digest) return take_second(run, answered, told);
     ++result_.runs;
     if (answered) add(told);
@@ -178,6 +182,8 @@ class Campaign {
 Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
   const Protocol& protocol = protocol_named(plan.protocol);
   if (plan.byzzfuzz) return draw_byzzfuzz(protocol, plan.base, *plan.byzzfuzz, seed, plan.budget);
+  if (!plan.base && plan.budget == Budget::majority && tests_uneven_links(protocol, seed))
+    return draw_uneven_links(protocol, seed);
   return plan.base ? draw_around(*plan.base, seed, plan.budget)
                    : draw_by_any_method(protocol, seed, plan.budget);
 }

@@ -18,6 +18,8 @@ namespace lockstep::sim {
 
 // A third of a second of search: what is not decided by then is counted, and is no finding.
 constexpr std::uint64_t campaign_search_steps = 300'000;
+// A run that makes progress may take this many times --patience.
+constexpr int slow_run_factor = 10;
 
 struct CampaignPlan {
   std::string protocol;
@@ -50,6 +52,7 @@ struct CampaignResult {
   std::string undecided_text;                    // of it
   Coverage coverage;
   bool interrupted = false;
+  std::uint64_t timed_out = 0;  // runs that were too slow to finish; the campaign cannot pass
 };
 
 // The scenario of a seed.
