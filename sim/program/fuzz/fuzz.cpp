@@ -277,6 +277,7 @@ Json json_of(const CampaignPlan& plan, const CampaignResult& result, const Findi
            {"runs", result.runs},
            {"twice", result.twice},
            {"undecided", result.undecided},
+           {"timed_out", result.timed_out},
            {"findings", result.findings},
            {"by_fingerprint", kinds},
            {"firsts", findings.firsts()},
@@ -300,13 +301,16 @@ void print_end(const CampaignPlan& plan, const CampaignResult& result, const Fin
     fmt::print("undecided: {} runs, the first with seed {}: {}\n", result.undecided,
                *result.first_undecided, result.undecided_text);
   }
+  if (result.timed_out > 0) fmt::print("timed out: {} runs; raise --patience\n", result.timed_out);
   const double wall = result.wall_seconds;
   fmt::print(
       "{}: {} runs in {:.1f} s, {:.0f} runs/s, {:.0f} simulated seconds/s, {:.0f} messages/s; "
       "{} run twice\n",
       plan.protocol, result.runs, wall, static_cast<double>(result.runs) / wall,
       result.simulated_seconds / wall, result.messages / wall, result.twice);
-  const char* const without_findings = result.interrupted ? "interrupted" : "pass";
+  const char* const without_findings = result.interrupted     ? "interrupted"
+                                       : result.timed_out > 0 ? "undecided"
+                                                              : "pass";
   fmt::print("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}\n",
              findings.none() ? without_findings : "violated", plan.first,
              result.last_seed.value_or(plan.first), result.undecided, result.findings);
@@ -350,7 +354,7 @@ int fuzz(const FuzzFlags& flags) {
     print_end(plan, *result, findings);
   }
   if (result->interrupted) return exit_interrupted;
-  if (findings.none()) return exit_pass;
+  if (findings.none()) return result->timed_out > 0 ? exit_undecided : exit_pass;
   return findings.differs_only() ? exit_not_deterministic : exit_violated;
 }
 
@@ -390,7 +394,7 @@ Word fuzz_word() {
             "percentage of seeds to run twice; exit 3 if the digests differ");
   word.flag("--stop-at N", flags.stop_at, "stop after N findings");
   word.flag("--patience N", within(flags.patience, 1, 86'400),
-            "timeout in seconds after which a run counts as hung");
+            "seconds without progress until a run counts as hung");
   word.flag("--print SEED", flags.print,
             "print the scenario generated from this seed without running it");
   word.flag("--no-write", flags.no_write, "do not save failing scenarios");
