@@ -8,6 +8,7 @@
 #include "sim/claims/run_check.hpp"
 #include "sim/fuzz/shrink_care.hpp"
 #include "sim/fuzz/shrink_edits.hpp"
+#include "sim/fuzz/shrink_limits.hpp"
 #include "sim/fuzz/shrink_rounds.hpp"
 #include "sim/protocols/registry.hpp"
 
@@ -82,6 +83,7 @@ void keep_simpler(Candidates& candidates, const Json& than, Care care) {
   std::erase_if(candidates, [&](const Json& one) { return !bears(one, care); });
   const Size most = size_of(than);
   std::erase_if(candidates, [&](const Json& one) { return size_of(one) >= most; });
+  keep_declared(candidates, than);
   keep_fair(candidates, than);
 }
 
@@ -264,6 +266,8 @@ Json stripped(Json scenario, const RunEnd& end) {
   if ((rests_on_recovery(scenario, end.rule) || steady) && before.contains("recovers_within"))
     expect["recovers_within"] = before["recovers_within"];
   if (steady) expect["steady"] = true;
+  if (is_of_claim(end.rule) && before.contains("may_violate"))
+    expect["may_violate"] = before["may_violate"];
   if (is_of_claim(end.rule)) expect.update(claim_told_of(before, end.rule, end.text));
   scenario.erase("expect");
   if (!expect.empty()) scenario["expect"] = expect;

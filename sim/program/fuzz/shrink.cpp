@@ -1,6 +1,7 @@
 // shrink: a scenario that goes wrong to a small one that goes wrong in the same way.
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 
@@ -93,7 +94,9 @@ std::string count_text(const Json& scenario) {
 class Laboratory {
  public:
   Laboratory(const ShrinkFlags& flags, ProgressLog log)
-      : pool_(try_scenario, flags.jobs, {.patience = std::chrono::seconds(flags.patience)}),
+      : patience_(flags.patience),
+        time_limit_(std::max(patience_ * slow_run_factor, std::chrono::seconds(flags.seconds))),
+        pool_(try_scenario, flags.jobs, {.patience = patience_, .time_limit = time_limit_}),
         until_(Clock::now() + std::chrono::seconds(flags.seconds)),
         log_(std::move(log)) {}
   ~Laboratory() { log_.end(state()); }
@@ -110,15 +113,21 @@ class Laboratory {
   Seen run(const Json& scenario) {
     pool_.clear();  // or the answer would be that of a candidate which nobody waits for any more
     smallest_ = count_text(scenario);
+    pool_.set_time_limit(std::max(time_limit_, candidate_limit()));
     pool_.give(0, scenario.dump());
+    const auto start = Clock::now();
     while (!interrupted()) {
-      if (const auto answer = take()) return seen(*answer);
+      const auto answer = take();
+      if (!answer) continue;
+      latest_ = {scenario, seen(*answer), Clock::now() - start};
+      return latest_.seen;
     }
     throw Interrupted();
   }
 
   std::optional<std::size_t> first_same(const std::vector<Json>& candidates) {
     pool_.clear();
+    pool_.set_time_limit(candidate_limit());
     std::vector<int> same(candidates.size(), -1);
     std::size_t given = 0, known = 0;
     while (known < candidates.size() && !expired()) {
@@ -137,7 +146,8 @@ class Laboratory {
   }
 
   std::optional<Look> look(const Json& scenario) {
-    const Seen found = run(scenario);
+    if (expired()) return std::nullopt;
+    const Seen found = scenario == latest_.scenario ? latest_.seen : run(scenario);
     if (found.answer.is_null()) return std::nullopt;
     Look look;
     for (const Json& told : found.answer.at("history"))
@@ -160,6 +170,16 @@ class Laboratory {
   }
 
  private:
+  struct Run {
+    Json scenario;
+    Seen seen;
+    Clock::duration took;
+  };
+
+  // A candidate that is much slower than the scenario is not worth waiting for.
+  [[nodiscard]] std::chrono::seconds candidate_limit() const {
+    return std::max(patience_, std::chrono::ceil<std::chrono::seconds>(latest_.took * 3));
+  }
   [[nodiscard]] bool is_wanted(const Seen& found) const { return wanted_of(found).has_value(); }
 
   [[nodiscard]] std::string state() const { return fmt::format("{} runs, {}", runs_, smallest_); }
@@ -174,7 +194,8 @@ class Laboratory {
     switch (answer.kind) {
       case WorkerAnswer::Kind::failed: return {{failed_end(answer.text)}, nullptr};
       case WorkerAnswer::Kind::died: return {{died_end(answer.signal)}, nullptr};
-      case WorkerAnswer::Kind::hung: return {{hung_end()}, nullptr};
+      case WorkerAnswer::Kind::hung:
+        return {{answer.progressing ? timed_out_end() : hung_end()}, nullptr};
       case WorkerAnswer::Kind::answered: break;
     }
     Seen found{{}, Json::parse(answer.text)};
@@ -183,19 +204,38 @@ class Laboratory {
   }
 
   NotesInterrupts notes_;
+  std::chrono::seconds patience_, time_limit_;
   WorkerPool pool_;
   Clock::time_point until_;
   ProgressLog log_;
   std::string wanted_, smallest_;
   std::uint64_t runs_ = 0;
+  Run latest_{};  // of run()
 };
 
-// The end to keep: of the rule that was asked for or is expected, or else the first one.
-std::optional<RunEnd> choose(const Laboratory::Seen& seen, const std::string& rule) {
+// The end to keep: that of the given rule, or else the first one that makes the run fail. If the
+// scenario allows all of its violations, the first of those is kept.
+std::optional<RunEnd> choose(const Laboratory::Seen& seen, const std::string& rule,
+                             const std::vector<std::string>& allowed) {
+  std::optional<RunEnd> excused;
   for (const RunEnd& end : seen.ends) {
-    if (end.finding() && (rule.empty() || end.rule == rule)) return end;
+    if (!end.finding() || (!rule.empty() && end.rule != rule)) continue;
+    if (!excused && std::count(allowed.begin(), allowed.end(), end.rule) > 0) excused = end;
+    if (!excused || is_of_claim(end.rule)) return end;
   }
-  return std::nullopt;
+  return excused;
+}
+
+// Why the run gave no verdict, or an empty string if it gave one.
+std::string why_no_verdict(const Laboratory::Seen& seen) {
+  const bool decided = seen.ends.empty() || seen.ends.front().kind == RunEnd::Kind::violated;
+  return decided ? "" : seen.ends.front().text;
+}
+
+int report_undecided(const ShrinkFlags& flags, const Laboratory::Seen& seen) {
+  fmt::print(stderr, "{}: cannot shrink a run without a verdict: {}\n", flags.file,
+             why_no_verdict(seen));
+  return exit_undecided;
 }
 
 // A file, or what the folder of a run says that it ran.
@@ -235,7 +275,9 @@ int shrink_file(const ShrinkFlags& flags) {
     if (plain.contains("expect")) plain["expect"].erase(key);
   }
   const std::string rule = flags.rule.empty() ? loaded.expect.violates : flags.rule;
-  const auto first = choose(laboratory.run(plain), rule);
+  const auto original = laboratory.run(plain);
+  const auto first = choose(original, rule, loaded.expect.may_violate);
+  if (!first && !why_no_verdict(original).empty()) return report_undecided(flags, original);
   if (!first) {
     fmt::print(
         stderr, "{}: {}; there is nothing to shrink\n", flags.file,
@@ -245,13 +287,15 @@ int shrink_file(const ShrinkFlags& flags) {
   laboratory.look_for(first->fingerprint);
   const bool recovery = rests_on_recovery(plain, first->rule);
   const Json bare = stripped(plain, *first);
-  const auto again = laboratory.wanted_of(laboratory.run(bare));
+  const bool again = bare == plain || laboratory.wanted_of(laboratory.run(bare));
   const Trial trial{[&](const std::vector<Json>& some) { return laboratory.first_same(some); },
                     [&](const Json& one) { return laboratory.look(one); },
                     [&] { return laboratory.expired(); }};
   const Json small = again ? shrink(bare, trial, recovery) : plain;
   if (laboratory.interrupted()) throw Interrupted();
-  const auto last = laboratory.wanted_of(laboratory.run(small));
+  const auto repeated = laboratory.run(small);
+  const auto last = laboratory.wanted_of(repeated);
+  if (!last && repeated.answer.is_null()) return report_undecided(flags, repeated);
   if (!last) {
     fmt::print(stderr,
                "{}: the failure is not reproducible; check determinism with lockstep run --twice\n",
@@ -302,7 +346,7 @@ Word shrink_word() {
             "stop after N seconds and keep the smallest scenario so far");
   word.flag("--jobs N", within(flags.jobs, 1, 1024), "number of worker processes");
   word.flag("--patience N", within(flags.patience, 1, 86'400),
-            "timeout in seconds after which a run counts as hung");
+            "seconds without progress until a run counts as hung");
   word.flag("--json", flags.json, "print only one JSON object");
   word.runs([&] { return shrink_file(flags); });
   return word;
