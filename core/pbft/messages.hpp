@@ -154,7 +154,7 @@ struct ViewChange {
 struct NewView {
   View view;
   SharedVector<ViewChange> view_changes;  // a quorum
-  std::vector<PrePrepare> pre_prepares;  // the signed result of reproposals()
+  std::vector<PrePrepare> pre_prepares;   // the signed result of reproposals()
   NodeId signer = {};
   Signature signature = {};
   static constexpr std::string_view name = "new_view";

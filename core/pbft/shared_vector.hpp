@@ -66,7 +66,7 @@ class SharedVector {
   }
 
  private:
-  static inline const Vector no_items{};
+  inline static const Vector no_items{};
 
   std::shared_ptr<Vector> items_;  // may be null if there are no elements
 };
