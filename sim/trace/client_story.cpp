@@ -172,12 +172,23 @@ LongestWait longest_wait(const std::vector<HistoryOperation>& history, Instant e
   // from then on.
   struct Event {
     Instant at;
-    enum Kind : std::uint8_t { completed, failed, invoked, invoked_unknown } kind;
+    enum Kind : std::uint8_t {
+      completed,
+      failed,
+      completed_at_once,
+      invoked,
+      invoked_unknown
+    } kind;
   };
   std::vector<Event> events;
   for (const HistoryOperation& operation : history) {
     const bool known = operation.outcome != Status::unknown;
-    if (known && operation.returned == operation.invoked) continue;  // no wait at all
+    if (known && operation.returned == operation.invoked) {
+      // This client did not wait, but a success still ends the time without one.
+      if (operation.outcome == Status::ok)
+        events.push_back({operation.returned, Event::completed_at_once});
+      continue;
+    }
     events.push_back({operation.invoked, known ? Event::invoked : Event::invoked_unknown});
     if (!known) continue;
     events.push_back(
@@ -205,8 +216,8 @@ LongestWait longest_wait(const std::vector<HistoryOperation>& history, Instant e
         waited(event.at, false);
         waiting = false;
         break;
-      case Event::completed:
-        --open;
+      case Event::completed: --open; [[fallthrough]];
+      case Event::completed_at_once:
         waited(event.at, false);
         since = event.at;
         waiting = open > 0;

@@ -192,6 +192,10 @@ TEST_CASE("the longest wait counts only while somebody waits") {
   CHECK(wait({operation(100, 200, failed), operation(400, 450)}) ==
         std::tuple(at_ms(100), milliseconds(100), false));
   CHECK(wait({operation(100, 100)}) == std::tuple(Instant(), Duration(0), false));
+  CHECK(wait({operation(100, 0, unknown), operation(120, 120), operation(5000, 5000)}) ==
+        std::tuple(at_ms(100), milliseconds(20), false));
+  CHECK(wait({operation(100, 900), operation(400, 400)}) ==
+        std::tuple(at_ms(400), milliseconds(500), false));
 }
 
 TEST_CASE("campaigns: who stood, who voted, how it ended") {
