@@ -9,6 +9,7 @@ namespace lockstep::sim::maelstrom {
 namespace {
 
 constexpr Instant first_request(milliseconds(100).ns());  // when most programs have started
+constexpr Duration final_retry_interval = milliseconds(100);
 
 }  // namespace
 
@@ -110,9 +111,16 @@ Message Clients::invoke(PlannedRequest planned) {
   return {fmt::format("c{}", planned.client + 1), history_.back().dest, planned.body.dump()};
 }
 
+// An error may be temporary, so the next attempt waits a little.
+Instant Clients::final_due(const NodeLoad& load) const {
+  if (!load.last_final) return final_at_;
+  const Rpc& last = history_[*load.last_final];
+  return last.ok() || last.reply.empty() ? final_at_ : last.returned + final_retry_interval;
+}
+
 std::optional<Message> Clients::next_final(std::uint32_t node, Instant now) {
   NodeLoad& load = nodes_[node];
-  if (now < final_at_ || load.finished || next_timeout(node)) return std::nullopt;
+  if (now < final_due(load) || load.finished || next_timeout(node)) return std::nullopt;
   std::optional<Body> request;
   if (workload_.has_final_requests())
     request =
@@ -141,7 +149,7 @@ std::optional<Instant> Clients::next_timeout(std::uint32_t node) const {
 std::optional<Instant> Clients::next_due(std::uint32_t node, Instant now) const {
   const NodeLoad& load = nodes_[node];
   if (load.finished) return std::nullopt;
-  Instant due = load.plan.empty() ? final_at_ : load.plan.front().at;
+  Instant due = load.plan.empty() ? final_due(load) : load.plan.front().at;
   const auto timeout = next_timeout(node);
   if (!timeout) return std::max(due, now);
   // The awaited reply may come from another node, without a step of this one.

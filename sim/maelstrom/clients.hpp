@@ -48,6 +48,7 @@ class Clients {
   void expire(std::uint32_t node, Instant until, Instant now);
   [[nodiscard]] std::optional<std::uint32_t> idle_client(const PlannedRequest& planned) const;
   [[nodiscard]] std::optional<Instant> next_timeout(std::uint32_t node) const;
+  [[nodiscard]] Instant final_due(const NodeLoad& load) const;
   Message invoke(PlannedRequest planned);
   std::optional<Message> next_final(std::uint32_t node, Instant now);
 

@@ -50,7 +50,8 @@ std::string ranges_text(const Ranges& ranges) {
 
 class Counter final : public Workload {
  public:
-  explicit Counter(bool only_grows) : only_grows_(only_grows) {}
+  explicit Counter(const Settings& settings)
+      : only_grows_(settings.workload == "g-counter"), nodes_(settings.nodes) {}
 
   Body generate(Random& random) override {
     // As in Maelstrom, a third of the requests to a growing counter are additions.
@@ -70,6 +71,7 @@ class Counter final : public Workload {
   bool has_final_requests() const override { return true; }
 
   void check(const History& history, Findings& findings) const override {
+    require_final_reads(history, nodes_, findings);
     const Ranges sums = possible_sums(history);
     for (const Rpc& rpc : history) {
       if (!rpc.is_final || !rpc.ok()) continue;
@@ -84,12 +86,13 @@ class Counter final : public Workload {
 
  private:
   bool only_grows_;
+  std::uint32_t nodes_;
 };
 
 }  // namespace
 
 std::unique_ptr<Workload> counter_workload(const Settings& settings) {
-  return std::make_unique<Counter>(settings.workload == "g-counter");
+  return std::make_unique<Counter>(settings);
 }
 
 }  // namespace lockstep::sim::maelstrom

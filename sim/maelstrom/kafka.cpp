@@ -20,7 +20,8 @@ bool is_pair_list(const Body& pairs) { return is_list(pairs) && all_items(pairs,
 class Kafka final : public Workload {
  public:
   explicit Kafka(const Settings& settings)
-      : keys_(settings.key_count.value_or(10), settings.max_writes_per_key) {}
+      : nodes_(settings.nodes),
+        keys_(settings.key_count.value_or(10), settings.max_writes_per_key) {}
 
   // The `keys` of a poll or commit become `offsets` when the request is sent.
   Body generate(Random& random) override {
@@ -72,13 +73,18 @@ class Kafka final : public Workload {
 
   void succeeded(const Rpc& rpc) override {
     if (rpc.type() == "send") {
-      std::int64_t& last = unpolled_[rpc.request["key"]];
-      last = std::max(last, rpc.replied("offset").get<std::int64_t>());
+      note_offset(rpc.request["key"], rpc.replied("offset").get<std::int64_t>());
     } else if (rpc.type() == "poll") {
       const Body messages = rpc.replied("msgs");
       for (const auto& [key, pairs] : messages.items()) {
-        if (!pairs.empty()) positions_[rpc.client][key] = pairs.back()[0].get<std::int64_t>() + 1;
+        if (pairs.empty()) continue;
+        const auto last = pairs.back()[0].get<std::int64_t>();
+        positions_[rpc.client][key] = last + 1;
+        if (!rpc.is_final) note_offset(key, last);
       }
+    } else if (rpc.type() == "commit_offsets") {
+      for (const auto& [key, offset] : rpc.request["offsets"].items())
+        logs_[key].commits.add(rpc, offset);
     } else if (rpc.type() == "list_committed_offsets") {
       // The client starts again, as a consumer does that has been assigned these keys.
       for (const Body& key : rpc.request["keys"])
@@ -88,39 +94,63 @@ class Kafka final : public Workload {
 
   bool has_final_requests() const override { return true; }
 
-  // Each log is read from its start to its last acknowledged offset, through one of the nodes.
+  // Each node polls each log from its start to its last known offset, and lists its commit.
   std::optional<Body> final_request(std::uint32_t node, const Rpc* previous) override {
-    Scan& scan = scans_[node];
-    if (previous != nullptr && positions_[previous->client][scan.key] > scan.next &&
-        previous->ok() && !member(previous->replied("msgs"), scan.key).empty()) {
-      scan.next = positions_[previous->client][scan.key];
-      scan.attempts = 0;
+    Scan& scan = scans_.try_emplace(node, Scan{logs_.begin()}).first->second;
+    if (previous != nullptr && !may_continue_after(*previous)) return std::nullopt;
+    if (previous != nullptr && previous->ok()) advance(scan, *previous);
+    for (; scan.log != logs_.end(); scan = {std::next(scan.log)}) {
+      const auto& [key, log] = *scan.log;
+      if (scan.attempts == final_poll_attempts) continue;
+      if (scan.next <= log.last)
+        return Body{{"type", "poll"}, {"offsets", Body::object({{key, scan.next}})}};
+      if (!scan.listed && log.commits.lowest_at(node) > 0)
+        return Body{{"type", "list_committed_offsets"}, {"keys", Body::array({key})}};
     }
-    if (scan.next > scan.last || scan.attempts == final_poll_attempts) {
-      if (unpolled_.empty()) return std::nullopt;
-      scan = {unpolled_.begin()->first, unpolled_.begin()->second};
-      unpolled_.erase(unpolled_.begin());
-    }
-    ++scan.attempts;
-    return Body{{"type", "poll"}, {"offsets", Body::object({{scan.key, scan.next}})}};
+    return std::nullopt;
   }
 
   void check(const History& history, Findings& findings) const override {
     check_logs(history, findings);
+    require_final_reads(history, nodes_, findings);
   }
 
  private:
+  struct Log {
+    std::int64_t last = -1;    // the highest offset that was acknowledged or polled
+    CommittedOffsets commits;  // only the acknowledged ones
+  };
   struct Scan {
-    std::string key;
-    std::int64_t last = -1, next = 0;
-    int attempts = 0;  // at the offset `next`
+    std::map<std::string, Log>::const_iterator log;
+    std::int64_t next = 0;
+    bool listed = false;
+    int attempts = 0;  // replies in a row that brought no progress
   };
   using Offsets = std::map<std::string, std::int64_t>;
 
+  void note_offset(const std::string& key, std::int64_t offset) {
+    logs_[key].last = std::max(logs_[key].last, offset);
+  }
+
+  static void advance(Scan& scan, const Rpc& answered) {
+    const auto& [key, log] = *scan.log;
+    ++scan.attempts;
+    if (answered.type() != "poll") {
+      scan.listed = listed_offset(answered, key) >= log.commits.lowest_at(answered.node);
+      return;
+    }
+    const Body messages = answered.replied("msgs");
+    const Body& pairs = member(messages, key);
+    if (pairs.empty() || pairs.back()[0].get<std::int64_t>() < scan.next) return;
+    scan.next = pairs.back()[0].get<std::int64_t>() + 1;
+    scan.attempts = 0;
+  }
+
+  std::uint32_t nodes_;
   KeyPool keys_;
   std::map<std::uint32_t, Offsets> positions_;  // by client: the next offsets to poll
-  Offsets unpolled_;                            // the last offsets of logs without a final scan
-  std::map<std::uint32_t, Scan> scans_;         // by node
+  std::map<std::string, Log> logs_;
+  std::map<std::uint32_t, Scan> scans_;  // by node
   std::set<std::string> admitted_;
 };
 

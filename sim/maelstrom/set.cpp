@@ -1,4 +1,5 @@
-// The workloads `broadcast` and `g-set`: every acknowledged element reaches every node.
+// The workloads `broadcast` and `g-set`: every element that was acknowledged or read reaches every
+// node.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,6 +18,8 @@ struct Element {
   std::optional<Instant> known = {};  // when it was first acknowledged or read
   Instant last_missed = {};           // the start of the last read that lacked it
   const Rpc* last_seen_by = nullptr;
+  const Rpc* first_seen_by = nullptr;      // the read that returned first
+  const Rpc* finally_missed_by = nullptr;  // the final read that started last
 };
 using Elements = std::map<std::int64_t, Element>;
 
@@ -70,8 +73,13 @@ class GrowingSet final : public Workload {
     for (const Rpc& rpc : history) {
       if (rpc.type() != "read" || !rpc.ok()) continue;
       note_present(rpc, elements, findings);
-      note_absent(rpc, elements, findings);
+      note_absent(rpc, elements);
     }
+    for (const auto& [value, element] : elements) check_not_lost(value, element, findings);
+    require_final_reads(history, settings_.nodes, findings);
+    const auto is_known = [](const auto& entry) { return entry.second.known.has_value(); };
+    if (findings.doubts.empty() && std::none_of(elements.begin(), elements.end(), is_known))
+      findings.doubts.emplace_back("no value was added; raise the rate or the time limit");
     add_stable_latencies(elements, findings);
   }
 
@@ -87,20 +95,37 @@ class GrowingSet final : public Workload {
         continue;
       }
       Element& element = found->second;
+      if (element.add->result == Rpc::Result::failed) {
+        findings.report("aborted read", read.returned,
+                        fmt::format("{} returned {}, which {} had refused with a definite error",
+                                    read.origin(), found->first, element.add->origin()));
+      }
       element.last_seen_by = &read;
+      if (element.first_seen_by == nullptr || read.returned < element.first_seen_by->returned)
+        element.first_seen_by = &read;
       element.known = std::min(element.known.value_or(read.returned), read.returned);
     }
   }
 
-  static void note_absent(const Rpc& read, Elements& elements, Findings& findings) {
+  static void note_absent(const Rpc& read, Elements& elements) {
     for (auto& [value, element] : elements) {
       if (element.last_seen_by == &read) continue;
       element.last_missed = std::max(element.last_missed, read.invoked);
-      if (!read.is_final || !element.add->ok()) continue;
-      findings.report("lost value", element.add->returned,
-                      fmt::format("{} acknowledged {}, but the final read from {} lacks it",
-                                  element.add->origin(), value, read.origin()));
+      const Rpc*& latest = element.finally_missed_by;
+      if (read.is_final && (latest == nullptr || read.invoked > latest->invoked)) latest = &read;
     }
+  }
+
+  static void check_not_lost(std::int64_t value, const Element& element, Findings& findings) {
+    const Rpc* const read = element.finally_missed_by;
+    if (read == nullptr || !element.known) return;
+    const bool acknowledged = element.add->ok();
+    // An addition without a result may take effect as late as during the final reads.
+    if (!acknowledged && *element.known >= read->invoked) return;
+    const Rpc& witness = acknowledged ? *element.add : *element.first_seen_by;
+    findings.report("lost value", witness.returned,
+                    fmt::format("{} {} {}, but the final read from {} lacks it", witness.origin(),
+                                acknowledged ? "acknowledged" : "returned", value, read->origin()));
   }
 
   const Settings& settings_;

@@ -82,9 +82,9 @@ bool Testbed::is_over() const {
 void Testbed::judge() {
   const History& history = clients.history();
   if (findings.violations.empty()) {
+    require_successes(history, workload->has_final_requests(), findings);
     workload->check(history, findings);
     check_availability(history, settings.availability, findings);
-    require_successes(history, workload->has_final_requests(), findings);
   }
   const auto messages = static_cast<double>(server_messages);
   findings.metrics.emplace_back("server_messages", messages);

@@ -10,10 +10,25 @@ namespace lockstep::sim::maelstrom {
 
 namespace {
 
-// Parsing rounds integers of more than 64 bits to floating-point numbers.
-bool may_be_rounded(const Body& value) {
-  if (!value.is_structured()) return value.is_number_float();
-  return std::any_of(value.begin(), value.end(), may_be_rounded);
+// Equal for equal values. Parsing would round integers of more than 64 bits, so long integers are
+// turned into strings first. A prefix keeps real strings apart from those.
+std::string canonical_id(std::string_view json) {
+  constexpr std::size_t exact_digits = 18;
+  std::string marked;
+  while (!json.empty()) {
+    std::size_t length = 1;
+    if (json.front() == '"') {
+      while (json[length] != '"') length += json[length] == '\\' ? 2U : 1U;
+      marked += fmt::format("\"s{}", json.substr(1, length++));
+    } else {
+      length = std::clamp(json.find_first_of("[]{},:"), length, json.size());
+      const std::string_view token = json.substr(0, length);
+      const bool is_long = length > exact_digits && token.find_first_of(".eE") == token.npos;
+      marked += is_long ? fmt::format("\"{}\"", token) : std::string(token);
+    }
+    json.remove_prefix(length);
+  }
+  return Body::parse(marked).dump();
 }
 
 class UniqueIds final : public Workload {
@@ -28,9 +43,8 @@ class UniqueIds final : public Workload {
     std::map<std::string, const Rpc*> first_use;
     for (const Rpc& rpc : history) {
       if (!rpc.ok()) continue;
-      const Body id = rpc.replied("id");
-      const std::string text = may_be_rounded(id) ? member_text(rpc.reply, "id") : id.dump();
-      const auto [first, is_new] = first_use.emplace(text, &rpc);
+      const std::string text = member_text(rpc.reply, "id");
+      const auto [first, is_new] = first_use.emplace(canonical_id(text), &rpc);
       if (is_new) continue;
       return findings.report("duplicate id", rpc.returned,
                              fmt::format("{} and {} both generated {}", first->second->origin(),

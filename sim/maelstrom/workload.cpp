@@ -1,5 +1,7 @@
 #include "sim/maelstrom/workload.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 
@@ -48,8 +50,38 @@ void Findings::report(std::string rule, Instant at, std::string text) {
     violations.push_back({std::move(rule), std::move(text), nobody, at});
 }
 
+void require_final_reads(const History& history, std::uint32_t nodes, Findings& findings) {
+  std::vector<bool> answered(nodes);
+  std::vector<const Rpc*> last(nodes);
+  for (const Rpc& rpc : history) {
+    if (rpc.is_final && rpc.ok()) answered.at(rpc.node) = true;
+    last.at(rpc.node) = &rpc;
+  }
+  std::vector<std::string> silent;
+  for (std::uint32_t node = 0; node < nodes; ++node) {
+    if (!answered[node])
+      silent.push_back(last[node] != nullptr ? last[node]->origin() : node_name(node));
+  }
+  if (silent.empty()) return;
+  findings.doubts.push_back(
+      fmt::format("some nodes answered no final read, so they may lack values; the last requests "
+                  "went to {}",
+                  fmt::join(silent, ", ")));
+}
+
+bool Workload::may_continue_after(const Rpc& final_rpc) {
+  constexpr int most_errors = 50, most_timeouts = 3;
+  Failures& failures = final_failures_[final_rpc.node];
+  if (final_rpc.ok())
+    failures = {};
+  else
+    ++(final_rpc.reply.empty() ? failures.timeouts : failures.errors);
+  return failures.errors < most_errors && failures.timeouts < most_timeouts;
+}
+
 std::optional<Body> Workload::final_request(std::uint32_t, const Rpc* previous) {
-  if (previous != nullptr) return std::nullopt;
+  if (previous != nullptr && (previous->ok() || !may_continue_after(*previous)))
+    return std::nullopt;
   return Body{{"type", "read"}};
 }
 

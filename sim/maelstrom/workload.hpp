@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,10 +42,14 @@ struct Findings {
   std::vector<Violation> violations;
   std::vector<std::string> doubts;  // reasons why a run without violations is undecided
   std::vector<std::pair<std::string, double>> metrics;
+  std::vector<std::string> notes = {};  // parts of a check that were not completed
 
   // Keeps only the first violation of each rule.
   void report(std::string rule, Instant at, std::string text);
 };
+
+// Makes the run undecided unless every node has answered a final request.
+void require_final_reads(const History& history, std::uint32_t nodes, Findings& findings);
 
 class Workload {
  public:
@@ -69,6 +74,16 @@ class Workload {
   [[nodiscard]] virtual std::optional<Body> final_request(std::uint32_t node, const Rpc* previous);
 
   virtual void check(const History& history, Findings& findings) const = 0;
+
+ protected:
+  // Counts a node's final request. False after too many failures in a row.
+  [[nodiscard]] bool may_continue_after(const Rpc& final_rpc);
+
+ private:
+  struct Failures {
+    int errors = 0, timeouts = 0;
+  };
+  std::map<std::uint32_t, Failures> final_failures_;  // by node
 };
 
 [[nodiscard]] const std::vector<std::string>& workload_names();
