@@ -19,8 +19,17 @@ std::optional<DependencyGraph::State> DependencyGraph::follow(State from, Edge e
                                                               Search search) {
   if (edge.kind > search.up_to) return std::nullopt;
   if (edge.kind == Kind::onward) return 2 * edge.to + from % 2;
+  if (edge.kind == Kind::ww && !search.rw_after_ww) return 2 * edge.to + 1;
   if (edge.kind != Kind::rw || search.adjacent_rw) return 2 * edge.to;
   return from % 2 == 0 ? std::optional(2 * edge.to + 1) : std::nullopt;
+}
+
+std::vector<DependencyGraph::State> DependencyGraph::successors(State state, Search search) const {
+  std::vector<State> all;
+  for (const Edge& edge : edges_[state / 2]) {
+    if (const auto next = follow(state, edge, search)) all.push_back(*next);
+  }
+  return all;
 }
 
 // A depth-first search with its own stack, because paths can be as long as the history.

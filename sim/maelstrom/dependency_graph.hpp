@@ -20,6 +20,7 @@ class DependencyGraph {
   struct Search {
     Kind up_to = Kind::ww;    // later kinds are ignored
     bool adjacent_rw = true;  // whether one rw edge may follow another
+    bool rw_after_ww = true;  // whether an rw edge may follow a ww edge
   };
 
   explicit DependencyGraph(std::size_t transactions) : edges_(transactions) {}
@@ -32,9 +33,13 @@ class DependencyGraph {
   // The edges of a short cycle, without junctions; empty if there is none. Takes linear time.
   [[nodiscard]] std::vector<Edge> find_cycle(Search search) const;
 
- private:
-  // A vertex and whether an rw edge led to it, as 2 * vertex + flag.
+  // A vertex and whether an rw edge must not come next, as 2 * vertex + flag. The cycles of a
+  // search are the cycles among the states.
   using State = std::size_t;
+  [[nodiscard]] std::size_t states() const { return 2 * edges_.size(); }
+  [[nodiscard]] std::vector<State> successors(State state, Search search) const;
+
+ private:
   [[nodiscard]] static std::optional<State> follow(State from, Edge edge, Search search);
   [[nodiscard]] std::optional<State> state_on_a_cycle(Search search) const;
 

@@ -6,259 +6,100 @@
 #include <map>
 #include <set>
 
-#include "sim/maelstrom/dependency_graph.hpp"
+#include "sim/maelstrom/commit_order.hpp"
 
 namespace lockstep::sim::maelstrom {
 
 namespace {
 
 using EdgeKind = DependencyGraph::Kind;
-using Txn = std::size_t;                  // a position in the history
-using Values = std::vector<std::string>;  // each as JSON
-
-// Each level forbids everything that the levels before it forbid.
-enum class Level : std::uint8_t { uncommitted, committed, atomic_view, atomic, snapshot, serial };
-struct IsolationModel {
-  const char* name;
-  Level level;
-  EdgeKind edges;  // the last kind of edge that may be part of a forbidden cycle
-};
-constexpr IsolationModel isolation_models[] = {
-    {"read-uncommitted", Level::uncommitted, EdgeKind::ww},
-    {"read-committed", Level::committed, EdgeKind::wr},
-    {"monotonic-atomic-view", Level::atomic_view, EdgeKind::wr},
-    {"read-atomic", Level::atomic, EdgeKind::wr},
-    {"snapshot-isolation", Level::snapshot, EdgeKind::rw},
-    {"strong-session-snapshot-isolation", Level::snapshot, EdgeKind::session},
-    {"strong-snapshot-isolation", Level::snapshot, EdgeKind::real_time},
-    {"repeatable-read", Level::serial, EdgeKind::rw},  // the same without predicate reads
-    {"serializable", Level::serial, EdgeKind::rw},
-    {"strong-session-serializable", Level::serial, EdgeKind::session},
-    {"strong-serializable", Level::serial, EdgeKind::real_time},
-    {"strict-serializable", Level::serial, EdgeKind::real_time}};
-
-// The state of a key after one write, or before all writes.
-struct Version {
-  std::optional<Txn> writer;
-  const Version* previous = nullptr;  // the writer's previous write to the key
-  bool intermediate = false;          // the writer writes the key again
-  std::set<Txn> readers, overwriters;
-};
-
-struct KeyHistory {
-  Version initial;
-  std::map<std::string, Version> versions;  // by the written value
-  Values longest;                           // the longest list that was read
-  Txn longest_reader = 0;
-};
 
 class IsolationCheck {
  public:
-  IsolationCheck(const History& history, bool lists, const IsolationModel& model,
-                 Findings& findings)
-      : history_(history), lists_(lists), model_(model), findings_(findings) {}
+  IsolationCheck(const History& history, const IsolationOptions& options,
+                 const IsolationModel& model, Findings& findings)
+      : history_(history),
+        options_(options),
+        model_(model),
+        findings_(findings),
+        reporter_{history, findings, options.origin},
+        versions_(find_versions(history, options.lists, model.level, reporter_)) {}
 
+  // Each stage relies on the stages before it, so the check ends at the first that finds something.
   void run() {
-    for (Txn txn = 0; txn < history_.size(); ++txn) index_writes(txn);
-    for (Txn txn = 0; txn < history_.size(); ++txn) {
-      if (history_[txn].ok()) replay(txn);
+    if (is_violated()) return;
+    for (Versions::Key& key : versions_.keys) {
+      if (!options_.lists && model_.recency >= Recency::session) order_writes_by_client(key);
+      if (!options_.lists && model_.recency == Recency::real_time) order_writes_by_time(key);
+      for (const auto& [writer, version] : key) add_edges(writer, version);
     }
-    // Dependencies that rest on impossible reads would only confuse.
-    if (!findings_.violations.empty()) return;
-    for (auto& [name, key] : keys_) {
-      if (lists_)
-        order_list(key);
-      else
-        order_register(key);
-      add_edges(key.initial);
-      for (const auto& [value, version] : key.versions) add_edges(version);
-    }
-    add_session_edges();
-    add_real_time_edges();
-    if (model_.level == Level::atomic_view || model_.level == Level::atomic) find_fractured_read();
+    if (model_.recency >= Recency::session) add_session_edges();
+    if (model_.recency == Recency::real_time) add_real_time_edges();
     find_cycle();
+    if (!is_violated() && model_.level >= IsolationLevel::atomic_view) find_fractured_read();
+    if (!is_violated()) find_commit_order();
   }
 
  private:
-  void index_writes(Txn txn) {
-    std::map<std::string, Version*> latest;
-    for (const Body& operation : history_[txn].request["txn"]) {
-      if (operation[0] == "r") continue;
-      const std::string key = operation[1].dump();
-      Version& version = keys_[key].versions[operation[2].dump()];
-      version.writer = txn;
-      if (Version* const previous = std::exchange(latest[key], &version)) {
-        version.previous = previous;
-        previous->intermediate = true;
-      }
+  [[nodiscard]] bool is_violated() const { return !findings_.violations.empty(); }
+
+  void order_writes_by_client(Versions::Key& key) const {
+    std::map<std::uint32_t, Txn> latest;
+    for (const auto& [writer, version] : key) {
+      if (writer == initial_state) continue;
+      const std::uint32_t client = history_[writer].client;
+      if (latest.contains(client)) key.at(latest[client]).overwriters.insert(writer);
+      if (history_[writer].ok()) latest[client] = writer;
     }
   }
 
-  void replay(Txn txn) {
-    std::map<std::string, Values> own_writes;
-    std::map<std::string, Version*> last_read;
-    const Body results = history_[txn].replied("txn");
-    for (std::size_t index = 0; index < results.size(); ++index) {
-      const Body& operation = history_[txn].request["txn"][index];
-      const std::string key = operation[1].dump();
-      if (operation[0] == "r") {
-        last_read[key] = read(txn, key, values_in(results[index][2], keys_[key]), own_writes[key]);
-        continue;
-      }
-      if (!lists_) own_writes[key].clear();
-      own_writes[key].push_back(operation[2].dump());
-      if (last_read[key] != nullptr) last_read[key]->overwriters.insert(txn);
-    }
-  }
-
-  [[nodiscard]] Values values_in(const Body& result, const KeyHistory& key) const {
-    // Many programs return 0 for a register that does not exist, and Maelstrom accepts that.
-    if (result == 0 && !key.versions.contains("0")) return {};
-    if (!lists_ && !result.is_null()) return {result.dump()};
-    Values values;
-    for (const Body& value : result) values.push_back(value.dump());
-    return values;
-  }
-
-  // Returns the version by another transaction that the read saw, if it saw one.
-  Version* read(Txn txn, const std::string& name, Values values, const Values& own_writes) {
-    KeyHistory& key = keys_[name];
-    if (values.size() < own_writes.size() ||
-        !std::equal(own_writes.rbegin(), own_writes.rend(), values.rbegin())) {
-      report("internal consistency", txn, "does not read its own latest write to key " + name);
-      return nullptr;
-    }
-    if (!lists_ && !own_writes.empty()) return nullptr;
-    // Below snapshot isolation, other appends may still come before the transaction's own.
-    const Values whole = values;
-    values.resize(values.size() - own_writes.size());
-    Version* version = &key.initial;
-    for (const std::string& value : values) {
-      version = version_read(txn, name, value);
-      if (version == nullptr) return nullptr;
-    }
-    if (lists_) note_list(txn, name, model_.level >= Level::snapshot ? whole : values);
-    if (version->intermediate && model_.level >= Level::committed) {
-      report("intermediate read", txn,
-             fmt::format("reads key {} between two writes of {} (G1b)", name,
-                         described(*version->writer)));
-    }
-    version->readers.insert(txn);
-    reads_[txn].push_back(version);
-    return version;
-  }
-
-  // Null if the transaction cannot have read this value.
-  Version* version_read(Txn txn, const std::string& name, const std::string& value) {
-    auto& versions = keys_[name].versions;
-    const auto found = versions.find(value);
-    const auto reject = [&](const char* rule, const char* why) -> Version* {
-      report(rule, txn, fmt::format("reads {} from key {}, {}", excerpt(value), name, why));
-      return nullptr;
+  // Of the writers that start after a version was acknowledged, takes the first that finishes.
+  void order_writes_by_time(Versions::Key& key) const {
+    const auto is_acknowledged = [&](Txn txn) {
+      return txn != initial_state && history_[txn].ok();
     };
-    if (found == versions.end() || history_[*found->second.writer].invoked > history_[txn].returned)
-      return reject("unwritten value", "which no client had written");
-    const Txn writer = *found->second.writer;
-    if (writer == txn) return reject("internal consistency", "before writing that value itself");
-    if (history_[writer].result == Rpc::Result::failed && model_.level >= Level::committed)
-      return reject("aborted read", "which a failed transaction wrote (G1a)");
-    return &found->second;
-  }
-
-  void note_list(Txn txn, const std::string& name, const Values& list) {
-    KeyHistory& key = keys_[name];
-    if (std::set<std::string>(list.begin(), list.end()).size() < list.size())
-      report("duplicate value", txn, "reads an element twice in key " + name);
-    const auto [ours, theirs] =
-        std::mismatch(list.begin(), list.end(), key.longest.begin(), key.longest.end());
-    if (ours == list.end()) return;
-    if (theirs == key.longest.end()) {
-      key.longest = list;
-      key.longest_reader = txn;
-    } else if (model_.level >= Level::committed) {
-      report("incompatible order", txn,
-             fmt::format("and {} read lists from key {} of which neither starts with the other",
-                         described(key.longest_reader), name));
+    std::multimap<Instant, Txn> writers;  // by their start
+    for (const auto& [writer, version] : key) {
+      if (is_acknowledged(writer)) writers.emplace(history_[writer].invoked, writer);
     }
-  }
-
-  void order_list(KeyHistory& key) {
-    std::set<std::string> seen;
-    Version* last = &key.initial;
-    for (const std::string& value : key.longest) {
-      Version& next = key.versions.at(value);
-      if (history_[*next.writer].result == Rpc::Result::failed) continue;
-      if (next.previous != (last->intermediate ? last : nullptr)) {
-        report("write cycle", key.longest_reader,
-               "reads a list in which the appends of one transaction are not consecutive (G0)");
-      }
-      std::exchange(last, &next)->overwriters.insert(*next.writer);
-      seen.insert(value);
-    }
-    // If reads may disagree, the longest list says nothing about the elements that it lacks.
-    if (model_.level < Level::committed) return;
-    for (const auto& [value, version] : key.versions) {
-      if (history_[*version.writer].ok() && !seen.contains(value))
-        last->overwriters.insert(*version.writer);
-    }
-  }
-
-  void order_register(KeyHistory& key) {
-    std::multimap<Instant, Txn> writers;  // the acknowledged ones, by their start
-    for (const auto& [value, version] : key.versions) {
-      const Rpc& writer = history_[*version.writer];
-      if (writer.ok() || !version.readers.empty()) key.initial.overwriters.insert(*version.writer);
-      if (writer.ok()) writers.emplace(writer.invoked, *version.writer);
-    }
-    if (model_.edges < EdgeKind::session) return;
-    order_writes_of_clients(key);
-    if (model_.edges < EdgeKind::real_time) return;
-    // Of the writers that start after a version was acknowledged, take the first that finishes.
     std::optional<Txn> first;
     for (auto writer = writers.rbegin(); writer != writers.rend(); ++writer) {
       if (!first || history_[writer->second].returned < history_[*first].returned)
         first = writer->second;
       writer->second = *first;
     }
-    for (auto& [value, version] : key.versions) {
-      const Rpc& writer = history_[*version.writer];
-      const auto later = writers.upper_bound(writer.returned);
-      if (writer.ok() && later != writers.end()) version.overwriters.insert(later->second);
+    for (auto& [writer, version] : key) {
+      if (!is_acknowledged(writer)) continue;
+      const auto later = writers.upper_bound(history_[writer].returned);
+      if (later != writers.end()) version.overwriters.insert(later->second);
     }
   }
 
-  void order_writes_of_clients(KeyHistory& key) const {
-    std::map<Txn, Version*> acknowledged;
-    for (auto& [value, version] : key.versions) {
-      if (history_[*version.writer].ok() && !version.intermediate)
-        acknowledged[*version.writer] = &version;
+  void add_edges(Txn writer, const Versions::Version& version) {
+    if (writer != initial_state) {
+      for (const Txn overwriter : version.overwriters) graph_.add(writer, overwriter, EdgeKind::ww);
+      if (model_.level == IsolationLevel::read_uncommitted) return;
+      for (const Txn reader : version.readers) graph_.add(writer, reader, EdgeKind::wr);
     }
-    std::map<Txn, Version*> latest;  // by client
-    for (const auto& [txn, version] : acknowledged) {
-      if (Version* const previous = std::exchange(latest[history_[txn].client], version))
-        previous->overwriters.insert(txn);
-    }
-  }
-
-  void add_edges(const Version& version) {
-    const std::size_t junction = graph_.add_junction();
-    for (const Txn overwriter : version.overwriters) {
-      if (version.writer) graph_.add(*version.writer, overwriter, EdgeKind::ww);
-      graph_.add(junction, overwriter, EdgeKind::onward);
-    }
-    std::optional<Txn> updater;
+    std::vector<Txn> updaters;
     for (const Txn reader : version.readers) {
-      if (version.writer) graph_.add(*version.writer, reader, EdgeKind::wr);
-      if (!version.overwriters.contains(reader)) {
-        graph_.add(reader, junction, EdgeKind::rw);
-      } else if (!updater) {
-        updater = reader;  // the junction would lead it back to itself
-        for (const Txn other : version.overwriters) graph_.add(reader, other, EdgeKind::rw);
-      } else if (model_.level >= Level::snapshot) {
-        report("lost update", reader,
-               fmt::format("and {} read the same version of a key, and both write that key",
-                           described(*updater)));
-      }
+      if (version.overwriters.contains(reader)) updaters.push_back(reader);
+    }
+    if (updaters.size() > 1 && model_.forbids_lost_updates()) {
+      reporter_.report("lost update", updaters[1],
+                       fmt::format("and {} read the same version of a key, and both write that key",
+                                   reporter_.quoted(updaters[0])));
+      updaters.resize(1);
+    }
+    if (!model_.reads_prefixes() || version.readers.empty()) return;
+    const std::size_t junction = graph_.add_junction();
+    for (const Txn reader : version.readers) {
+      if (!version.overwriters.contains(reader)) graph_.add(reader, junction, EdgeKind::rw);
+    }
+    for (const Txn overwriter : version.overwriters) {
+      graph_.add(junction, overwriter, EdgeKind::onward);
+      // The junction would lead an updater back to itself.
+      for (const Txn updater : updaters) graph_.add(updater, overwriter, EdgeKind::rw);
     }
   }
 
@@ -291,17 +132,36 @@ class IsolationCheck {
   }
 
   void find_fractured_read() {
-    for (const auto& [txn, versions] : reads_) {
-      for (auto seen = versions.begin(); seen != versions.end(); ++seen) {
-        const std::optional<Txn> writer = (*seen)->writer;
-        const auto is_older = [&](const Version* other) {
-          return other->overwriters.contains(*writer);
-        };
-        const auto from = model_.level == Level::atomic ? versions.begin() : seen;
-        if (writer && std::any_of(from, versions.end(), is_older))
-          return report("fractured read", txn, "sees only some writes of " + described(*writer));
+    if (options_.lists && model_.reads_prefixes()) return;  // it would have caused a cycle
+    for (Txn reader = 0; reader < history_.size() && !is_violated(); ++reader) {
+      const auto& reads = versions_.transactions[reader].reads;
+      std::set<Txn> seen;
+      if (model_.level >= IsolationLevel::read_atomic) {
+        for (const Versions::Read& read : reads) seen.insert(read.seen.begin(), read.seen.end());
+      }
+      for (const Versions::Read& read : reads) {
+        require_writes_of(seen, reader, read);
+        seen.insert(read.seen.begin(), read.seen.end());
       }
     }
+    if (!is_violated() && !inferred_.empty()) find_cycle();
+  }
+
+  // The read must return what these transactions wrote to its key, or a later version.
+  void require_writes_of(const std::set<Txn>& writers, Txn reader, const Versions::Read& read) {
+    const std::set<Txn> shown(read.seen.begin(), read.seen.end());
+    for (const Txn writer : writers) {
+      if (shown.contains(writer) || !versions_.keys[read.key].contains(writer)) continue;
+      if (options_.lists || shown.empty()) return report_fractured_read(reader, writer);
+      if (!versions_.keys[read.key].at(writer).overwriters.contains(read.writer()) &&
+          inferred_.try_emplace({writer, read.writer()}, reader).second)
+        graph_.add(writer, read.writer(), EdgeKind::ww);
+    }
+  }
+
+  void report_fractured_read(Txn reader, Txn writer, const std::string& proof = "") const {
+    reporter_.report("fractured read", reader,
+                     "sees only some writes of " + reporter_.quoted(writer) + proof);
   }
 
   // Reports the cycle with the weakest kinds of edges.
@@ -315,60 +175,119 @@ class IsolationCheck {
                                      {EdgeKind::rw, "rw", "anti-dependency cycle"},
                                      {EdgeKind::session, "session", "session cycle"},
                                      {EdgeKind::real_time, "real time", "real-time cycle"}};
+    DependencyGraph::Search search = forbidden_cycles(model_);
+    if (graph_.find_cycle(search).empty()) return;
     for (const Anomaly& anomaly : anomalies) {
-      if (anomaly.kind > model_.edges) return;
-      const auto cycle = graph_.find_cycle({anomaly.kind, model_.level == Level::serial});
+      search.up_to = anomaly.kind;
+      const auto cycle = graph_.find_cycle(search);
       if (cycle.empty()) continue;
       std::string path;
       Instant end;
+      auto inferred = inferred_.end();
       for (Txn from = cycle.back().to; const auto& [to, kind] : cycle) {
-        path += fmt::format("{} ({}) -{}-> ", operations_text(from), history_[from].origin(),
+        path += fmt::format("{} -{}-> ", reporter_.text(from),
                             anomalies[static_cast<int>(kind) - 1].edge);
         end = std::max(end, history_[from].invoked);
+        if (kind == EdgeKind::ww && inferred == inferred_.end())
+          inferred = inferred_.find({from, to});
         from = to;
       }
-      return findings_.report(
-          anomaly.rule, end,
-          fmt::format("{} forbids the cycle {}", model_.name, excerpt(path + "the first", 2000)));
+      path = excerpt(path + "the first", longest_text);
+      if (inferred != inferred_.end()) {
+        return report_fractured_read(inferred->second, inferred->first.first,
+                                     ", or else there is the cycle " + path);
+      }
+      return findings_.report(anomaly.rule, end,
+                              fmt::format("{} forbids the cycle {}", model_.name, path));
     }
   }
 
-  [[nodiscard]] std::string operations_text(Txn txn) const {
-    const Rpc& rpc = history_[txn];
-    return rpc.ok() ? member_text(rpc.reply, "txn") : rpc.request["txn"].dump();
-  }
-  [[nodiscard]] std::string described(Txn txn) const {
-    return fmt::format("{} ({})", excerpt(operations_text(txn)), history_[txn].origin());
-  }
-  void report(const char* rule, Txn txn, const std::string& text) {
-    findings_.report(rule, history_[txn].returned, described(txn) + " " + text);
+  void find_commit_order() {
+    const CommitOrderResult result =
+        search_commit_order(history_, versions_, graph_, model_, options_.steps);
+    if (result.verdict == CommitOrderResult::Verdict::undecided) {
+      findings_.notes.push_back(fmt::format(
+          "the check for {} is incomplete: it found no violation, but the search for an "
+          "order of the writes reached its limit",
+          model_.name));
+    }
+    if (result.verdict != CommitOrderResult::Verdict::impossible) return;
+    std::string involved;
+    Instant end;
+    for (const Txn txn : result.involved) {
+      involved += (involved.empty() ? "" : ", ") + reporter_.text(txn);
+      end = std::max(end, history_[txn].invoked);
+    }
+    findings_.report("anti-dependency cycle", end,
+                     fmt::format("every order of the writes leads to a cycle that {} forbids; the "
+                                 "cycles involve {}",
+                                 model_.name, excerpt(involved, longest_text)));
   }
 
+  static constexpr std::size_t longest_text = 2000;
+
   const History& history_;
-  bool lists_;
+  const IsolationOptions& options_;
   const IsolationModel& model_;
   Findings& findings_;
-  std::map<std::string, KeyHistory> keys_;
-  std::map<Txn, std::vector<const Version*>> reads_;
+  TxnReporter reporter_;
+  Versions versions_;
   DependencyGraph graph_{history_.size()};
+  // The ww edges without which a read would be fractured, each with that reader.
+  std::map<std::pair<Txn, Txn>, Txn> inferred_;
 };
+
+// A stronger model leaves the search fewer choices, so it can be easier to prove.
+bool satisfies_stronger_model(const History& history, const IsolationOptions& options,
+                              const IsolationModel& model) {
+  for (const Recency recency : {Recency::real_time, Recency::session, Recency::none}) {
+    for (const IsolationLevel level : {IsolationLevel::serializable, IsolationLevel::snapshot}) {
+      if (level < model.level || recency < model.recency) continue;
+      if (level == model.level && recency == model.recency) continue;
+      Findings findings;
+      IsolationCheck(history, options, {model.name, level, recency}, findings).run();
+      if (findings.violations.empty()) return findings.notes.empty();
+    }
+  }
+  return false;
+}
 
 }  // namespace
 
 const std::vector<std::string>& model_names() {
   static const std::vector<std::string> names = [] {
     std::vector<std::string> all;
-    for (const IsolationModel& model : isolation_models) all.emplace_back(model.name);
+    for (const IsolationModel& model : all_models()) all.emplace_back(model.name);
     return all;
   }();
   return names;
 }
 
+Findings check_isolation(const History& history, const IsolationOptions& options) {
+  const auto models = all_models();
+  const auto model = std::find_if(models.begin(), models.end(),
+                                  [&](const auto& known) { return known.name == options.model; });
+  check(model != models.end(), "the consistency model is known");
+  Findings findings;
+  IsolationCheck(history, options, *model, findings).run();
+  if (!findings.notes.empty() && satisfies_stronger_model(history, options, *model))
+    findings.notes.clear();
+  if (findings.violations.empty() && !model->checked_as.empty()) {
+    findings.notes.push_back(
+        fmt::format("the check for {} is incomplete: it covers only the rules of {}", model->name,
+                    model->checked_as));
+  }
+  return findings;
+}
+
 void check_isolation(const History& history, bool lists, const std::string& model,
                      Findings& findings) {
-  for (const IsolationModel& known : isolation_models) {
-    if (known.name == model) IsolationCheck(history, lists, known, findings).run();
-  }
+  IsolationOptions options{lists, model};
+  options.steps += 1000 * history.size();
+  const Findings found = check_isolation(history, options);
+  for (const Violation& violation : found.violations)
+    findings.report(violation.rule, violation.at, violation.text);
+  findings.notes.insert(findings.notes.end(), found.notes.begin(), found.notes.end());
 }
 
 }  // namespace lockstep::sim::maelstrom

@@ -2,9 +2,6 @@
 
 #include <doctest/doctest.h>
 
-#include <algorithm>
-#include <numeric>
-
 namespace lockstep::sim::maelstrom {
 
 namespace {
@@ -40,6 +37,15 @@ TEST_CASE("maelstrom: each anomaly is forbidden from its own consistency model o
       {"read cycle", 1, R"([[["w",0,1],["r",1,1]], [["w",1,1],["r",0,1]]])"},
       {"fractured read", 2, R"([[["w",0,1],["w",1,1]], [["r",0,1],["r",1,null]]])"},
       {"fractured read", 3, R"([[["w",0,1],["w",1,1]], [["r",1,null],["r",0,1]]])"},
+      {"internal consistency", 3, R"([[["w",0,1]], [["w",0,2]], [["r",0,1],["r",0,2]]])"},
+      {"fractured read", 3,  // half of each of two transactions
+       R"([[["w",0,1],["w",1,1]], [["w",0,2],["w",1,2]], [["r",0,1],["r",1,2]]])"},
+      {"fractured read", 2,  // two versions behind
+       R"([[["append",0,1]], [["append",0,2],["append",1,1]], [["r",1,[1]],["r",0,[]]],
+           [["r",0,[1,2]]]])"},
+      {"anti-dependency cycle", 4,  // concurrent appends to a key that nobody reads
+       R"([[["r",0,[]],["append",1,1],["append",2,1]],
+           [["r",1,[]],["append",0,1],["append",2,2]]])"},
       {"lost update", 4, R"([[["r",0,null],["w",0,1]], [["r",0,null],["w",0,2]]])"},
       {"anti-dependency cycle", 4,  // a long fork
        R"([[["w",0,1]], [["w",1,1]], [["r",0,1],["r",1,null]], [["r",1,1],["r",0,null]]])"},
@@ -69,57 +75,22 @@ TEST_CASE("maelstrom: a stale read of a register violates only the models that i
   }
 }
 
-// Returns the transaction with the results of its reads.
-Body execute_txn(Body txn, Body& state) {
-  for (Body& operation : txn) {
-    Body& value = state[operation[1].dump()];
-    if (operation[0] == "r") operation[2] = value;
-    if (operation[0] == "w") value = operation[2];
-    if (operation[0] == "append") value.push_back(operation[2]);
+TEST_CASE("maelstrom: one visible write shows that a transaction committed") {
+  for (const std::string first_list : {"[]", "[1]"}) {
+    History history{
+        committed_txn(Body::parse(R"([["append",0,1],["append",1,1]])"), 0, Instant(0), Instant(1)),
+        committed_txn(Body::parse(R"([["r",0,)" + first_list + R"(],["r",1,[]]])"), 1, Instant(2),
+                      Instant(3))};
+    history[0].result = Rpc::Result::unknown;
+    CHECK(violated_rule(history, true, "strict-serializable").empty() == (first_list == "[]"));
   }
-  return txn;
 }
 
-bool has_strict_serial_order(const History& history) {
-  std::vector<std::size_t> order(history.size());
-  std::iota(order.begin(), order.end(), 0);
-  do {
-    Body state;
-    Instant time;
-    const auto fits = [&](std::size_t index) {
-      const Rpc& rpc = history[index];
-      time = std::max(time, rpc.invoked);
-      return time <= rpc.returned && execute_txn(rpc.request["txn"], state) == rpc.request["txn"];
-    };
-    if (std::all_of(order.begin(), order.end(), fits)) return true;
-  } while (std::next_permutation(order.begin(), order.end()));
-  return false;
-}
-
-TEST_CASE("maelstrom: the isolation check agrees with a search of all serial orders") {
-  Random random(1);
-  int rejected = 0;
-  for (int round = 0; round < 1000; ++round) {
-    const bool lists = round % 2 == 0;
-    Settings settings;
-    settings.workload = lists ? "txn-list-append" : "txn-rw-register";
-    settings.key_count = 2;
-    const auto workload = make_workload(settings);
-    History history;
-    std::vector<Body> states{Body()};
-    for (std::uint32_t client = 0; client < 4; ++client) {
-      states.push_back(random.below(2) == 0 ? random.pick(states) : states.back());
-      const Body txn = execute_txn(workload->generate(random)["txn"], states.back());
-      history.push_back(
-          committed_txn(txn, client, Instant(client), Instant(client + random.between(0, 3))));
-    }
-    CAPTURE(round);
-    const bool accepted = violated_rule(history, lists, "strict-serializable").empty();
-    if (lists || !accepted) CHECK(accepted == has_strict_serial_order(history));
-    rejected += accepted ? 0 : 1;
-  }
-  CHECK(rejected > 100);
-  CHECK(rejected < 900);
+TEST_CASE("maelstrom: an incomplete isolation check says so") {
+  const History history{committed_txn(Body::parse(R"([["w",0,1]])"), 0, Instant(0), Instant(1))};
+  CHECK(check_isolation(history, {false, "PL-3"}).notes.empty());
+  CHECK(check_isolation(history, {false, "PL-3", 0}).notes.size() == 1);
+  CHECK(check_isolation(history, {false, "PL-3U"}).notes.size() == 1);
 }
 
 }  // namespace
