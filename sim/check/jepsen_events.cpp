@@ -27,6 +27,11 @@ std::string word_of(const Edn& event, std::string_view key) {
   return value->text;
 }
 
+bool is_list_of_lists(const Edn& value) {
+  const auto is_list = [](const Edn& item) { return item.kind == Edn::Kind::vector; };
+  return is_list(value) && std::all_of(value.items.begin(), value.items.end(), is_list);
+}
+
 std::vector<JepsenEvent> events_of_maps(std::vector<Edn> values) {
   if (values.size() == 1 && values[0].kind == Edn::Kind::vector) {
     std::vector<Edn> inside = std::move(values[0].items);
@@ -39,9 +44,12 @@ std::vector<JepsenEvent> events_of_maps(std::vector<Edn> values) {
     JepsenEvent event{value.line, word_of(value, ":process"), "", "", {}};
     if (!is_client(event.process)) continue;
     event.type = word_of(value, ":type");
-    event.operation = word_of(value, ":f");
     const Edn* const found = value.find(":value");
     event.value = found != nullptr ? *found : Edn{Edn::Kind::word, "nil", {}, value.line};
+    // Elle ignores :f, so histories of transactions often omit it.
+    const bool is_txn =
+        is_list_of_lists(event.value) || (!events.empty() && events.back().operation == ":txn");
+    event.operation = is_txn && value.find(":f") == nullptr ? ":txn" : word_of(value, ":f");
     events.push_back(std::move(event));
   }
   return events;

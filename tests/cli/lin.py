@@ -184,4 +184,43 @@ def check_own_runs(context):
             checks.equal(answer.json().get("format"), "lockstep", "a folder is one of lockstep's")
 
 
-CHECKS = (check_verdicts, check_forms, check_appends, check_json_and_page, check_own_runs)
+def check_transactions(context):
+    """Histories of Elle's list-append and rw-register workloads."""
+    stale = """{:type :invoke, :f :txn, :process 0, :value [[:append :x 1]]}
+{:type :ok, :f :txn, :process 0, :value [[:append :x 1]]}
+{:type :info, :f :start, :process :nemesis}
+{:type :invoke, :f :txn, :process 1, :value [[:r :x nil]]}
+{:type :ok, :f :txn, :process 1, :value [[:r :x []]]}
+"""
+    fresh = stale.replace("[]", "[1]")
+    skew = json.dumps([{"type": kind, "process": key, "value": [["r", key, None], ["w", 1 - key, 1]]}
+                       for kind in ("invoke", "ok") for key in (0, 1)])
+    replies = "\n".join(line for line in stale.splitlines() if ":invoke" not in line)
+    with context.scratch() as folder:
+        for text, options, code, output in (
+                (stale, "", 1, "(process 1, line 4) -rw->"),
+                (stale, "--model multi-register --json", 1, '"rules":["real-time cycle"]'),
+                (stale, "--consistency-models serializable,cursor-stability", 0, "valid"),
+                (stale.replace(":ok", ":info", 1), "", 0, "valid"),
+                (stale.replace(":ok", ":info"), "", 2, "no transaction succeeded"),
+                (fresh, "--model list-append", 0, "2 list-append transactions"),
+                (fresh, "--steps 0", 2, "reached its limit"),
+                (fresh.replace(":ok", ":fail", 1), "", 1, "aborted read"),
+                (skew, "", 1, "anti-dependency cycle"),
+                (skew, "--consistency-models snapshot-isolation", 0, "rw-register"),
+                (replies, "", 2, "needs :invoke events"),
+                (replies, "--consistency-models serializable", 0, "valid"),
+                (fresh + fresh, "", 65, "must be unique"),
+                (fresh, "--model rw-register", 65, "line 1"),
+                (fresh.replace(":x [1]", ":y [1]"), "", 65, "line 5"),
+                (fresh.replace("[1]", "1"), "", 65, "must return a list"),
+                (LOCK, "--model mutex --consistency-models serializable", 65, "needs --model"),
+                (fresh, "--consistency-models eventual", 64, "eventual")):
+            name = "history.json" if text == skew else "history.edn"
+            (folder / name).write_text(text)
+            answer = context.program.run("lin", name, *options.split(), cwd=folder)
+            context.checks.equal((answer.code, output in answer.out + answer.err), (code, True),
+                                 f"lin {options} prints {output}", answer)
+
+
+CHECKS = (check_verdicts, check_forms, check_appends, check_json_and_page, check_own_runs, check_transactions)

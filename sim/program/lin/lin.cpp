@@ -1,4 +1,5 @@
-// lin: judges histories, of lockstep's own runs or published by others, for linearizability.
+// lin: judges histories, of lockstep's own runs or published by others, for linearizability or
+// for the isolation of transactions.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -15,6 +16,9 @@
 #include "sim/check/judge.hpp"
 #include "sim/check/operations.hpp"
 #include "sim/program/exit_codes.hpp"
+#include "sim/program/lin/elle_history.hpp"
+#include "sim/program/lin/transactions.hpp"
+#include "sim/program/maelstrom/consistency_models.hpp"
 #include "sim/program/run/results.hpp"
 #include "sim/program/words.hpp"
 #include "sim/report/order_page.hpp"
@@ -27,7 +31,7 @@ namespace fs = std::filesystem;
 using nlohmann::ordered_json;
 
 struct Flags {
-  std::vector<std::string> files;
+  std::vector<std::string> files, consistency_models;
   std::string model, format, html;
   std::optional<std::string> start;
   std::uint64_t steps = SearchLimit().steps;
@@ -109,11 +113,9 @@ std::vector<HistoryOperation> read_history(const Flags& flags, const Judged& it,
   return read_history_ndjson(text);
 }
 
-Judged judged(const Flags& flags, const std::string& name) {
+Judged judged(const Flags& flags, const fs::path& file, const std::string& text) {
   Judged out;
-  const fs::path file = history_in(name);
   out.file = file.string();
-  const std::string text = content_of(file);
   out.format = &format_of(flags, file, text);
   out.model = flags.model.empty() ? out.format->model : *model_of(flags.model);
   try {
@@ -123,7 +125,7 @@ Judged judged(const Flags& flags, const std::string& name) {
     // All logs of old Jepsen versions have this layout, also those with errors, keys or locks.
     Flags general = flags;
     general.format = "jepsen";
-    return judged(general, name);
+    return judged(general, file, text);
   }
   if (out.history.empty())
     throw HistoryRefused("has no client operations in the format " + std::string(out.format->name) +
@@ -205,9 +207,43 @@ int worse(int a, int b) {
   return rank(a) >= rank(b) ? a : b;
 }
 
+// Nothing if the history is to be checked for linearizability instead.
+std::optional<ElleHistory> transactions_in(const Flags& flags, const fs::path& file,
+                                           const std::string& text) {
+  const std::string_view format = format_of(flags, file, text).name;
+  const bool of_jepsen = format == "jepsen" || format == "knossos-edn" ||
+                         (format == "porcupine-etcd" && flags.format.empty());
+  if (flags.model == "list-append" || flags.model == "rw-register") {
+    if (!of_jepsen)
+      throw HistoryRefused("--model " + flags.model +
+                           " needs a Jepsen history; use --format jepsen");
+    return read_elle_history(jepsen_events(text), flags.model == "list-append");
+  }
+  if (!of_jepsen || (!flags.model.empty() && flags.model != "multi-register")) return std::nullopt;
+  // Most other histories need not be parsed twice.
+  const auto contains = [&](const char* part) { return text.find(part) != std::string::npos; };
+  if (!contains("append") && !contains(":w ") && !contains(":w,") && !contains("\"w\""))
+    return std::nullopt;
+  const std::vector<JepsenEvent> events = jepsen_events(text);
+  if (has_micro_operation(events, "append")) return read_elle_history(events, true);
+  if (flags.model.empty() && has_micro_operation(events, "w"))
+    return read_elle_history(events, false);
+  return std::nullopt;
+}
+
 int judge_file(const Flags& flags, const std::string& file) {
   try {
-    const Judged it = judged(flags, file);
+    const fs::path path = history_in(file);
+    const std::string text = content_of(path);
+    if (const auto history = transactions_in(flags, path, text)) {
+      if (flags.start || !flags.html.empty())
+        throw HistoryRefused("--start and --html do not apply to Elle's histories; omit them");
+      return check_transactions(*history, {path.string(), format_of(flags, path, text).name,
+                                           flags.consistency_models, flags.steps, flags.json});
+    }
+    if (!flags.consistency_models.empty())
+      throw HistoryRefused("--consistency-models needs --model list-append or --model rw-register");
+    const Judged it = judged(flags, path, text);
     if (!flags.html.empty()) write_page(flags.html, it);
     if (flags.json)
       fmt::print("{}\n", as_json(it).dump(-1, ' ', false, ordered_json::error_handler_t::replace));
@@ -235,13 +271,17 @@ int judge_files(const Flags& flags) {
 
 Word lin_word() {
   Word word("lin",
-            "Check histories for linearizability. Exit 0 if linearizable, 1 if violated, 2 if "
-            "undecided within the step limit.");
+            "Check histories for linearizability or transaction isolation. Exit 0 if valid, 1 if "
+            "violated, 2 if undecided.");
   auto& flags = word.keep<Flags>();
   word.argument("FILE", flags.files, "history files, run folders, or folders of a Jepsen store");
   word.flag("--model",
-            one_of(flags.model, {"register", "cas-register", "kv", "multi-register", "mutex"}),
-            "data model to check against (default: depends on the format)");
+            one_of(flags.model, {"register", "cas-register", "kv", "multi-register", "mutex",
+                                 "list-append", "rw-register"}),
+            "data model to check against (default: depends on the format and content)");
+  word.flag(
+      "--consistency-models MODELS", maelstrom::model_list(flags.consistency_models),
+      "comma-separated models for list-append and rw-register (default: strict-serializable)");
   word.flag(
       "--format",
       one_of(flags.format, {"lockstep", "jepsen", "knossos-edn", "porcupine-etcd", "porcupine-kv"}),
