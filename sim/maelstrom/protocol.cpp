@@ -17,20 +17,40 @@ namespace lockstep::sim::maelstrom {
 
 namespace {
 
-constexpr Duration longest_final_phase = seconds(60);
+// A run ends as soon as the final reads are done, but reading every log of `kafka` can take long.
+constexpr Duration longest_final_phase = seconds(3600);
 
 hosted::Description maelstrom_description() {
   hosted::Description description{.name = "maelstrom"};
-  description.invariants = {"startup",           "node exited",           "node stuck",
-                            "malformed message", "malformed reply",       "availability",
-                            "wrong echo",        "duplicate id",          "lost value",
-                            "unwritten value",   "duplicate value",       "wrong sum",
-                            "linearizability",   "offset conflict",       "offset order",
-                            "skipped offset",    "uncommitted offset",    "internal consistency",
-                            "aborted read",      "intermediate read",     "incompatible order",
-                            "fractured read",    "lost update",           "write cycle",
-                            "read cycle",        "anti-dependency cycle", "session cycle",
-                            "real-time cycle"};
+  description.invariants = {"startup",
+                            "node exited",
+                            "node stuck",
+                            "malformed message",
+                            "malformed reply",
+                            "availability",
+                            "wrong echo",
+                            "duplicate id",
+                            "lost value",
+                            "unwritten value",
+                            "duplicate value",
+                            "wrong sum",
+                            "linearizability",
+                            "offset conflict",
+                            "offset order",
+                            "skipped offset",
+                            "uncommitted offset",
+                            "internal consistency",
+                            "aborted read",
+                            "intermediate read",
+                            "incompatible order",
+                            "fractured read",
+                            "lost update",
+                            "write cycle",
+                            "read cycle",
+                            "anti-dependency cycle",
+                            "session cycle",
+                            "real-time cycle",
+                            "lost commit"};
   description.metrics = {
       {"server_messages", "Messages among nodes and services"},
       {"messages_per_op", "`server_messages` divided by the number of client requests"},
@@ -68,6 +88,8 @@ class TestSession final : public hosted::Session {
   void amend(Outcome& outcome) override {
     outcome.history = std::move(history_);
     outcome.ended = testbed_.now;
+    for (const std::string& note : testbed_.findings.notes)
+      outcome.reasons.push_back("note: " + note);
     const std::vector<std::string>& doubts = testbed_.findings.doubts;
     if (outcome.verdict != RunVerdict::pass || !outcome.violations.empty() || doubts.empty())
       return;

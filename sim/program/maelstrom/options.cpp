@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <sstream>
 
-#include "sim/maelstrom/isolation.hpp"
 #include "sim/maelstrom/topology.hpp"
+#include "sim/program/maelstrom/consistency_models.hpp"
 #include "sim/program/maelstrom/nemesis.hpp"
 #include "sim/scenario/parse.hpp"
 
@@ -148,7 +148,7 @@ void add_maelstrom_flags(command_line::Word& word, TestOptions& to) {
               to.availability = text == "total" ? 1 : command_line::read_number(text, 0, 1);
             }),
             "fraction of the requests that must succeed, or total");
-  word.flag("--consistency-models MODELS", comma_separated(to.consistency_models, model_names()),
+  word.flag("--consistency-models MODELS", model_list(to.consistency_models),
             "comma-separated models for transactions (default: strict-serializable)");
   word.flag("--topology NAME", one_of(to.topology, topology_names()),
             fmt::format("neighbours for broadcast: {}", fmt::join(topology_names(), ", ")));
