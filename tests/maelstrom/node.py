@@ -10,6 +10,7 @@ import sys
 import time
 
 WORKLOAD, BUG = (sys.argv[1:] + [""])[:2]
+STARTED = time.monotonic()
 
 
 class Node:
@@ -28,7 +29,7 @@ class Node:
 
     def update(self, key, change):
         """Applies `change` to a dictionary that all nodes share, and returns its result."""
-        if BUG == "local":
+        if BUG == "local" or (BUG, key) == ("local-commits", "committed"):
             return change(self.memory.setdefault(key, {}))
         service = BUG if BUG.endswith("-kv") else "lin-kv"
         while True:
@@ -43,6 +44,11 @@ class Node:
 
     def serve(self, message):
         body = message["body"]
+        age = time.monotonic() - STARTED
+        if BUG == "hang" and self.name == "n1" and age > 1:
+            return
+        if BUG == "recovering" and 5 < age < 13:
+            return self.send(message["src"], type="error", code=11, in_reply_to=body["msg_id"])
         result = getattr(self, "append" if body["type"] == "send" else body["type"])(body)
         if hasattr(result, "send"):
             result = yield from result
@@ -101,6 +107,8 @@ class GrowingSet(Node):
 
     def add(self, body):
         self.gossip({"values": [body.get("element", body.get("message"))], "sender": None})
+        if BUG == "forget" and body["element"] == 0:
+            return {"type": "error", "code": 13}
 
     broadcast = add
 
@@ -117,6 +125,8 @@ class GrowingSet(Node):
 
     def read(self, body):
         values = list(range(100)) if BUG == "guess" else sorted(self.values)
+        if BUG == "forget":
+            self.values.discard(0)
         return {"messages" if WORKLOAD == "broadcast" else "value": values}
 
 
@@ -158,6 +168,10 @@ class Kafka(Node):
 
     def poll(self, body):
         part = {"skip": slice(0, None, 2), "empty": slice(0)}.get(BUG, slice(3))
+        if BUG == "unreadable" and "1" in body["offsets"]:
+            return {"type": "error", "code": 13}
+        if BUG == "blind-node" and self.name == "n1":
+            part = slice(0)
         messages = {}
         for key, start in body["offsets"].items():
             log = yield from self.update(key, lambda state: state.get("log", []))
@@ -165,7 +179,7 @@ class Kafka(Node):
         return {"msgs": messages}
 
     def commit_offsets(self, body):
-        return self.update("committed", lambda state: state.update(body["offsets"]))
+        return self.update("committed", lambda state: state.update({} if BUG == "forget" else body["offsets"]))
 
     def list_committed_offsets(self, body):
         state = yield from self.update("committed", dict)

@@ -33,7 +33,10 @@ class Workloads(unittest.TestCase):
             ("pn-counter", "unsure", "--latency 20 --latency-dist uniform"),
             ("lin-kv", "", f"{BUSY} {ALL_FAULTS} --latency-dist exponential"),
             ("lin-kv", "forward", f"{BUSY} --availability total"),
+            ("g-counter", "recovering", ""),
             ("kafka", "", BUSY),
+            ("kafka", "seq-kv", BUSY),
+            ("kafka", "local-commits", BUSY),
             ("txn-rw-register", "", f"{BUSY} --nemesis kill"),
             ("txn-rw-register", "local", "--consistency-models read-uncommitted,read-committed"),
             ("txn-list-append", "", BUSY),
@@ -52,6 +55,7 @@ class Workloads(unittest.TestCase):
             ("broadcast", "no-retry", "--nemesis partition", "lost value"),
             ("broadcast", "guess", one, "unwritten value"),
             ("g-set", "", f"{one} --nemesis kill", "lost value"),
+            ("g-set", "forget", one, "lost value"),
             ("g-counter", "no-cas", BUSY, "wrong sum"),
             ("g-counter", "deny", one, "wrong sum"),
             ("pn-counter", "unsigned", one, "wrong sum"),
@@ -63,6 +67,8 @@ class Workloads(unittest.TestCase):
             ("kafka", "from-start", one, "offset order"),
             ("kafka", "twice", one, "duplicate value"),
             ("kafka", "empty", one, "lost value"),
+            ("kafka", "blind-node", "--key-count 1", "lost value"),
+            ("kafka", "forget", f"{one} --rate 60", "lost commit"),
             ("kafka", "ahead", one, "uncommitted offset"),
             ("txn-list-append", "relabel", one, "malformed reply"),
             ("txn-list-append", "local", "", "incompatible order"),
@@ -88,6 +94,20 @@ class Workloads(unittest.TestCase):
             summary = test(*case)
             self.assertEqual(summary["verdict"], "undecided")
             self.assertIn(reason, summary["reasons"][0])
+
+    def test_final_reads_must_cover_every_node_and_log(self):
+        for *case, reason in [("broadcast", "hang", "", "the last requests went to n1 at"),
+                              ("g-counter", "hang", "", "the last requests went to n1 at"),
+                              ("kafka", "unreadable", "--node-count 1 --key-count 2", "incomplete for the logs")]:
+            with self.subTest(case):
+                summary = test(*case)
+                self.assertEqual(summary["verdict"], "undecided")
+                self.assertIn(reason, " ".join(summary["reasons"]))
+
+    def test_an_incomplete_check_has_a_note(self):
+        summary = test("txn-list-append", "", "--node-count 1 --consistency-models cursor-stability,PL-3U")
+        self.assertEqual(summary["verdict"], "pass")
+        self.assertIn("note: the check for PL-3U is incomplete", summary["reasons"][0])
 
     def test_a_failure_repeats_and_shrinks(self):
         def lockstep(*words):
