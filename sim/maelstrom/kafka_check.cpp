@@ -1,6 +1,7 @@
 #include "sim/maelstrom/kafka_check.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

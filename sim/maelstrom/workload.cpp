@@ -1,6 +1,7 @@
 #include "sim/maelstrom/workload.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
