@@ -62,7 +62,9 @@ std::vector<HistoryOperation> draw_history(Choices& choices, ModelName model) {
     clock += choices.between(0, 4);
     operation.invoked = Instant(std::max<std::int64_t>(0, clock - choices.between(0, 8)));
     operation.returned = Instant(clock + choices.between(0, 8));
-    if (honest && operation.outcome == Outcome::ok) {
+    const bool takes_effect = operation.outcome == Outcome::ok ||
+                              (operation.outcome == Outcome::unknown && choices.chance(1, 2));
+    if (honest && takes_effect) {
       PlainObject after = object;
       if (after.perform(operation))
         object = after;
