@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace lockstep::bracha {
+namespace lockstep::bracha::inline built_in {
 namespace {
 
 // Counts the statement unless its signer has been counted, and returns the votes for its value.
@@ -63,4 +63,4 @@ void Bracha::become_ready(const Statement& statement, Effects<Alphabet>& out) {
     send_to_all(Ready{statement}, out);
 }
 
-}  // namespace lockstep::bracha
+}  // namespace lockstep::bracha::inline built_in

@@ -14,7 +14,7 @@
 #include "core/base/machine.hpp"
 #include "core/quorum/committee.hpp"
 
-namespace lockstep::bracha {
+namespace lockstep::bracha::inline built_in {
 
 // Identifies a broadcast.
 struct Slot {
@@ -94,4 +94,4 @@ class Bracha {
   void send_to_all(const T& message, Effects<Alphabet>& out);
 };
 
-}  // namespace lockstep::bracha
+}  // namespace lockstep::bracha::inline built_in

@@ -9,7 +9,7 @@
 #include "core/base/machine.hpp"
 #include "core/quorum/signature.hpp"
 
-namespace lockstep::fast_bft {
+namespace lockstep::fast_bft::inline built_in {
 
 using View = std::uint64_t;  // starts at 1
 using Value = std::uint32_t;
@@ -91,4 +91,4 @@ struct Alphabet {
   using Notice = fast_bft::Notice;
 };
 
-}  // namespace lockstep::fast_bft
+}  // namespace lockstep::fast_bft::inline built_in

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace lockstep::fast_bft {
+namespace lockstep::fast_bft::inline built_in {
 namespace {
 
 template <class T>
@@ -132,4 +132,4 @@ void Replica::broadcast(const Message& message, Out& out) {
   for (NodeId to(1); to <= NodeId(committee_.nodes); ++to) send(to, message, out);
 }
 
-}  // namespace lockstep::fast_bft
+}  // namespace lockstep::fast_bft::inline built_in

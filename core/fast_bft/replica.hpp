@@ -14,7 +14,7 @@
 #include "core/fast_bft/selection.hpp"
 #include "core/quorum/committee.hpp"
 
-namespace lockstep::fast_bft {
+namespace lockstep::fast_bft::inline built_in {
 
 struct Config {
   Selection selection = Selection::repaired;
@@ -67,4 +67,4 @@ class Replica {
   std::map<NodeId, Vote> votes_, confirmations_;
 };
 
-}  // namespace lockstep::fast_bft
+}  // namespace lockstep::fast_bft::inline built_in

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-namespace lockstep::fast_bft {
+namespace lockstep::fast_bft::inline built_in {
 namespace {
 
 constexpr Value a = 1, b = 2, own = 3, none = 0;
@@ -37,4 +37,4 @@ TEST_CASE("one replica cannot outrank a certificate by reporting a late view") {
 }
 
 }  // namespace
-}  // namespace lockstep::fast_bft
+}  // namespace lockstep::fast_bft::inline built_in

@@ -5,7 +5,7 @@
 #include "core/base/sha256.hpp"
 #include "core/wire/codec.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 
 BlockInfo info_of(const Block& block) {
   std::string bytes;
@@ -43,4 +43,4 @@ Round highest_qc_round(const TimeoutCertificate& tc) {
   return highest;
 }
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

@@ -8,7 +8,7 @@
 
 #include "core/hotstuff/safety_rules.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 
 class BlockStore {
  public:
@@ -36,4 +36,4 @@ class BlockStore {
   std::map<std::pair<Height, Hash>, Block> blocks_;
 };
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

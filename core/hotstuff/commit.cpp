@@ -1,7 +1,7 @@
 // Commits blocks, and fetches those that the replica has missed.
 #include "core/hotstuff/replica.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 
 void Replica::commit_blocks(Out& out) {
   const BlockStore::Path path = blocks_.path_to(safety_.high_qc.block, commit_, config_);
@@ -44,4 +44,4 @@ void Replica::receive(NodeId, const BlockResponse& response, Out& out) {
   commit_blocks(out);
 }
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

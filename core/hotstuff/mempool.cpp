@@ -1,6 +1,6 @@
 #include "core/hotstuff/mempool.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 
 void Mempool::submit(RequestId id, const std::string& command, Effects<Alphabet>& out) {
   const auto reject = [&](const std::string& reason) {
@@ -38,4 +38,4 @@ void Mempool::committed(const BlockInfo& block, Effects<Alphabet>& out) {
   });
 }
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

@@ -8,7 +8,7 @@
 
 #include "core/hotstuff/messages.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 
 class Mempool {
  public:
@@ -31,4 +31,4 @@ class Mempool {
   std::vector<Pending> pending_;  // oldest first
 };
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

@@ -9,7 +9,7 @@
 #include "core/base/machine.hpp"
 #include "core/hotstuff/safety_rules.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 
 struct Proposal {
   Round round = 0;
@@ -112,4 +112,4 @@ struct Alphabet {
   using Notice = hotstuff::Notice;
 };
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

@@ -3,7 +3,7 @@
 
 #include "core/hotstuff/replica.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 
 // Adopts the certificates of a message, if they prove that the message's round has begun.
 bool Replica::accept_certificates(Round round, const QuorumCertificate& qc,
@@ -82,4 +82,4 @@ void Replica::receive(NodeId from, const Timeout& timeout, Out& out) {
   }
 }
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

@@ -5,7 +5,7 @@
 
 #include "core/base/overloaded.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 namespace {
 
 bool within_limits(const std::vector<std::string>& commands) {
@@ -102,4 +102,4 @@ void Replica::set(Timer timer, Duration delay, Out& out) {
 
 bool Replica::leads(Round round) const { return committee_.leader(round) == committee_.self(); }
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

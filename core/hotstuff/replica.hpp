@@ -16,7 +16,7 @@
 #include "core/hotstuff/block_store.hpp"
 #include "core/hotstuff/mempool.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 
 LOCKSTEP_ENUM(Role, leader, follower);
 
@@ -106,4 +106,4 @@ class Replica {
   std::size_t records_since_snapshot_ = 0;
 };
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

@@ -4,7 +4,7 @@
 
 #include "core/quorum/ideal_scheme.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 namespace {
 
 quorum::Committee member(std::uint32_t node) {
@@ -218,4 +218,4 @@ TEST_CASE("a command is proposed again only when its block can no longer be comm
 }
 
 }  // namespace
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

@@ -6,7 +6,7 @@
 #include "core/hotstuff/block.hpp"
 #include "core/hotstuff/config.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 
 // Must be durable before a proposal, vote or timeout leaves the replica.
 struct SafetyState {
@@ -43,4 +43,4 @@ struct SafetyState {
          rule == CommitRule::two_chain_with_gaps;
 }
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

@@ -9,7 +9,7 @@
 #include "core/base/machine.hpp"
 #include "core/pbft/messages.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 struct Config {
   // How long a request may wait. It doubles with every view that executes no request.
@@ -81,7 +81,7 @@ struct Alphabet {
   using Notice = pbft::Notice;
 };
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Record);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Notice);

@@ -2,7 +2,7 @@
 #include "core/pbft/replica.hpp"
 #include "core/pbft/validation.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 void Replica::take_checkpoint(Slot& slot) {
   Snapshot snapshot = service_.snapshot();
@@ -45,4 +45,4 @@ void Replica::adopt(State state) {
   executed_ = stable();
 }
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

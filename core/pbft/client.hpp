@@ -10,7 +10,7 @@
 #include "core/pbft/messages.hpp"
 #include "core/quorum/committee.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 class Client {
  public:
@@ -51,4 +51,4 @@ class Client {
   TimerEpoch epoch_;
 };
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

@@ -4,7 +4,7 @@
 
 #include "core/pbft/cluster_for_tests.hpp"
 
-namespace lockstep::pbft::testing {
+namespace lockstep::pbft::inline built_in::testing {
 namespace {
 
 struct WaitingClient {
@@ -45,4 +45,4 @@ TEST_CASE_FIXTURE(WaitingClient, "pbft: a client repeats its request until the t
 }
 
 }  // namespace
-}  // namespace lockstep::pbft::testing
+}  // namespace lockstep::pbft::inline built_in::testing

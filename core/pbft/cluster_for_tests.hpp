@@ -9,7 +9,7 @@
 #include "core/pbft/validation.hpp"
 #include "core/quorum/ideal_scheme.hpp"
 
-namespace lockstep::pbft::testing {
+namespace lockstep::pbft::inline built_in::testing {
 
 inline constexpr std::uint32_t client = client_base;
 
@@ -103,4 +103,4 @@ struct Cluster {
   std::vector<Reply> replies;
 };
 
-}  // namespace lockstep::pbft::testing
+}  // namespace lockstep::pbft::inline built_in::testing

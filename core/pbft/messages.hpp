@@ -17,7 +17,7 @@
 #include "core/quorum/signature.hpp"
 #include "core/wire/instantiate.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 using View = Strong<struct ViewTag>;            // from 0
 using Sequence = Strong<struct SequenceTag>;    // from 1
@@ -191,7 +191,7 @@ struct State {
 using Message = std::variant<Request, PrePrepare, Prepare, Commit, Checkpoint, ViewChange, NewView,
                              Status, CommitCertificate, State>;
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Operation);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Result);

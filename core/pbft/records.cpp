@@ -6,7 +6,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/pbft/replica.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 void Replica::persist(Record record, Out& out) {
   ++written_;
@@ -70,4 +70,4 @@ void Replica::recover(const std::vector<Record>& records, Out& out) {
   send_status(nobody, false);
 }
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

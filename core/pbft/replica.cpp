@@ -4,7 +4,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/pbft/validation.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 Replica::Replica(quorum::Committee committee, const Config& config)
     : committee_(std::move(committee)), config_(config), view_timeout_(config.view_timeout) {
@@ -101,4 +101,4 @@ void Replica::flush(Out& out) {
   }
 }
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

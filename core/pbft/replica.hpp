@@ -16,7 +16,7 @@
 #include "core/pbft/service.hpp"
 #include "core/quorum/committee.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 class Replica {
  public:
@@ -168,4 +168,4 @@ class Replica {
   std::deque<Held> outbox_;
 };
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

@@ -2,7 +2,7 @@
 
 #include "core/pbft/cluster_for_tests.hpp"
 
-namespace lockstep::pbft::testing {
+namespace lockstep::pbft::inline built_in::testing {
 namespace {
 
 static_assert(Machine<Replica>);
@@ -192,4 +192,4 @@ TEST_CASE("pbft: a replica submits its operator's requests in order, if that is 
 }
 
 }  // namespace
-}  // namespace lockstep::pbft::testing
+}  // namespace lockstep::pbft::inline built_in::testing

@@ -4,7 +4,7 @@
 #include "core/pbft/replica.hpp"
 #include "core/pbft/validation.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 void Replica::ask(const Requested<Alphabet::Request>& asked, Out& out) {
   const auto* const request = std::get_if<Request>(&asked.request);
@@ -79,4 +79,4 @@ Replica::Pending* Replica::pending_of(NodeId client) {
   return found == pending_.end() ? nullptr : &*found;
 }
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

@@ -4,7 +4,7 @@
 
 #include "core/pbft/replica.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 void Replica::check_progress() {
   helped_.clear();
@@ -77,4 +77,4 @@ void Replica::resend_slot(const Status& status, Sequence sequence, const Slot& s
   resend_own(slot.commits);
 }
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

@@ -1,7 +1,7 @@
 // The encoders, decoders and trace text of this folder's variants (core/wire/instantiate.hpp).
 #include "core/pbft/alphabet.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 void say(text::Line& line, const ViewChange& change) {
   using Word = text::Line::Word;
@@ -18,7 +18,7 @@ void say(text::Line& line, const ViewChange& change) {
   line.put(Word{"}"});
 }
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in
 
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::pbft::Operation);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::pbft::Result);

@@ -1,6 +1,6 @@
 #include "core/pbft/service.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 Service::Service(const Snapshot& snapshot) {
   for (const kv::Put& put : snapshot.values) store_.restore({kv::SavedValue{put.key, put.value}});
@@ -28,4 +28,4 @@ Snapshot Service::snapshot() const {
   return snapshot;
 }
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

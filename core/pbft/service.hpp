@@ -5,7 +5,7 @@
 #include "core/kv/store.hpp"
 #include "core/pbft/messages.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 class Service {
  public:
@@ -27,4 +27,4 @@ class Service {
   FlatMap<NodeId, LastReply> replies_;
 };
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

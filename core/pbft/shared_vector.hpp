@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 template <class T>
 class SharedVector {
@@ -71,4 +71,4 @@ class SharedVector {
   std::shared_ptr<Vector> items_;  // may be null if there are no elements
 };
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

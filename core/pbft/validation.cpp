@@ -4,7 +4,7 @@
 
 #include "core/base/sha256.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 namespace {
 
 Hash hash_of_encoding(const auto& value) {
@@ -129,4 +129,4 @@ bool Validator::valid(const NewView& new_view) const {
                     });
 }
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

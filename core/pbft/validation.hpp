@@ -8,7 +8,7 @@
 #include "core/pbft/alphabet.hpp"
 #include "core/quorum/committee.hpp"
 
-namespace lockstep::pbft {
+namespace lockstep::pbft::inline built_in {
 
 // SHA-256 of the encoding.
 [[nodiscard]] Hash digest_of(const std::optional<Request>& request);
@@ -54,4 +54,4 @@ class Validator {
   const Config& config_;
 };
 
-}  // namespace lockstep::pbft
+}  // namespace lockstep::pbft::inline built_in

@@ -2,7 +2,7 @@
 
 #include "core/pbft/cluster_for_tests.hpp"
 
-namespace lockstep::pbft::testing {
+namespace lockstep::pbft::inline built_in::testing {
 namespace {
 
 bool valid(const auto& message) { return Validator(member(4), Config()).valid(message); }
@@ -69,4 +69,4 @@ TEST_CASE("pbft: a transferred state needs a quorum for its digest") {
 }
 
 }  // namespace
-}  // namespace lockstep::pbft::testing
+}  // namespace lockstep::pbft::inline built_in::testing

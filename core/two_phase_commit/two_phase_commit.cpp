@@ -1,6 +1,6 @@
 #include "core/two_phase_commit/two_phase_commit.hpp"
 
-namespace lockstep::two_phase_commit {
+namespace lockstep::two_phase_commit::inline built_in {
 
 using Message = Member::Alphabet::Message;
 
@@ -44,4 +44,4 @@ void Member::become(Role next, Effects<Alphabet>& out) {
     out.push_back(Send<Message>{peer, decision});
 }
 
-}  // namespace lockstep::two_phase_commit
+}  // namespace lockstep::two_phase_commit::inline built_in

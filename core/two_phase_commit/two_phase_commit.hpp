@@ -12,7 +12,7 @@
 #include "core/base/fields.hpp"
 #include "core/base/machine.hpp"
 
-namespace lockstep::two_phase_commit {
+namespace lockstep::two_phase_commit::inline built_in {
 
 struct Prepared {
   LOCKSTEP_FIELDS(Prepared);
@@ -58,4 +58,4 @@ struct Member {
   void become(Role next, Effects<Alphabet>& out);
 };
 
-}  // namespace lockstep::two_phase_commit
+}  // namespace lockstep::two_phase_commit::inline built_in

@@ -292,9 +292,11 @@ struct AdvancedBullyProtocol : WithoutClients {
 
 }  // namespace
 
+inline namespace built_in {
 Protocol advanced_bully_protocol() {
   return {advanced_bully_format(), run_in_world<AdvancedBullyProtocol>, advanced_bully_attacks()};
 }
+}  // namespace built_in
 
 }  // namespace lockstep::sim
 

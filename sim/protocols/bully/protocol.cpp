@@ -157,8 +157,10 @@ struct BullyProtocol : WithoutClients {
 
 }  // namespace
 
+inline namespace built_in {
 Protocol bully_protocol() {
   return {bully_format(), run_in_world<BullyProtocol>, bully_attacks()};
 }
+}  // namespace built_in
 
 }  // namespace lockstep::sim

@@ -4,7 +4,7 @@
 #include "core/fast_bft/replica.hpp"
 #include "sim/author/lockstep.hpp"
 
-namespace lockstep::fast_bft {
+namespace lockstep::fast_bft::inline built_in {
 namespace {
 
 byzantine::Position position_of(const Message& message) {
@@ -53,12 +53,12 @@ Protocol<Replica> define_protocol() {
 }
 
 }  // namespace
-}  // namespace lockstep::fast_bft
+}  // namespace lockstep::fast_bft::inline built_in
 
-namespace lockstep::sim {
+namespace lockstep::sim::inline built_in {
 
 Protocol fast_bft_protocol() {
   return author::protocol_of(fast_bft::define_protocol().definition());
 }
 
-}  // namespace lockstep::sim
+}  // namespace lockstep::sim::inline built_in

@@ -9,9 +9,11 @@ namespace {
 struct SimulatedFlood : FloodProtocol {};
 }  // namespace
 
+inline namespace built_in {
 Protocol flood_protocol() {
   return {flood_format(), run_in_world<SimulatedFlood>, flood_attacks()};
 }
+}  // namespace built_in
 
 }  // namespace lockstep::sim
 

@@ -120,8 +120,10 @@ struct SimulatedGroups {
 
 }  // namespace
 
+inline namespace built_in {
 Protocol groups_protocol() {
   return {sharded::format(), run_in_world<SimulatedGroups>, sharded::attacks()};
 }
+}  // namespace built_in
 
 }  // namespace lockstep::sim

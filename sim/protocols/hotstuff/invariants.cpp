@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 namespace {
 
 // The rounds and heights that the invariants remember. Agreement is checked at all heights.
@@ -139,4 +139,4 @@ std::string responsiveness(const Replicas& cluster) {
   return "";
 }
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

@@ -12,7 +12,7 @@
 #include "core/hotstuff/replica.hpp"
 #include "sim/author/lockstep.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 
 using Replicas = Cluster<Replica>;
 
@@ -80,4 +80,4 @@ template <class T>
   return notify == nullptr ? nullptr : std::get_if<T>(&notify->notice);
 }
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

@@ -5,7 +5,7 @@
 
 #include "sim/protocols/hotstuff/invariants.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 namespace {
 
 constexpr double unmeasured = std::numeric_limits<double>::quiet_NaN();
@@ -122,4 +122,4 @@ void add_metrics(Protocol<Replica>& protocol) {
                           CommandsCommitted());
 }
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

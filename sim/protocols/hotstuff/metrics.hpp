@@ -4,8 +4,8 @@
 #include "core/hotstuff/replica.hpp"
 #include "sim/author/lockstep.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 
 void add_metrics(Protocol<Replica>& protocol);
 
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in

@@ -6,7 +6,7 @@
 #include "sim/protocols/hotstuff/invariants.hpp"
 #include "sim/protocols/hotstuff/metrics.hpp"
 
-namespace lockstep::hotstuff {
+namespace lockstep::hotstuff::inline built_in {
 namespace {
 
 // The simulator re-signs whole structs by itself, but not the abbreviated votes within a QC.
@@ -78,9 +78,9 @@ void expect_no_timeout(sim::Sketch& sketch) {
 }
 
 }  // namespace
-}  // namespace lockstep::hotstuff
+}  // namespace lockstep::hotstuff::inline built_in
 
-namespace lockstep::sim {
+namespace lockstep::sim::inline built_in {
 
 Protocol hotstuff_protocol() {
   Protocol protocol = author::protocol_of(hotstuff::define_protocol().definition());
@@ -90,4 +90,4 @@ Protocol hotstuff_protocol() {
   return protocol;
 }
 
-}  // namespace lockstep::sim
+}  // namespace lockstep::sim::inline built_in

@@ -96,9 +96,11 @@ struct LamportProtocol {
 
 }  // namespace
 
+inline namespace built_in {
 Protocol lamport_protocol() {
   return {lamport_format(), run_in_world<LamportProtocol>, lamport_attacks()};
 }
+}  // namespace built_in
 
 }  // namespace lockstep::sim
 

@@ -86,8 +86,10 @@ struct OneLeaderProtocol {
 
 }  // namespace
 
+inline namespace built_in {
 Protocol one_leader_protocol() {
   return {one_leader::format(), run_in_world<OneLeaderProtocol>, one_leader::attacks()};
 }
+}  // namespace built_in
 
 }  // namespace lockstep::sim

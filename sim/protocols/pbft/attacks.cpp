@@ -2,7 +2,7 @@
 
 #include "sim/protocols/pbft/format.hpp"
 
-namespace lockstep::sim {
+namespace lockstep::sim::inline built_in {
 namespace {
 
 // Short intervals give even a short run several checkpoints and views.
@@ -90,4 +90,4 @@ Attacks pbft_attacks() {
       .timely_links = TimelyLinks{.longest_delay = milliseconds(60), .observed_for = seconds(2)}};
 }
 
-}  // namespace lockstep::sim
+}  // namespace lockstep::sim::inline built_in

@@ -3,8 +3,8 @@
 
 #include "sim/fuzz/attacks.hpp"
 
-namespace lockstep::sim {
+namespace lockstep::sim::inline built_in {
 
 [[nodiscard]] Attacks pbft_attacks();
 
-}  // namespace lockstep::sim
+}  // namespace lockstep::sim::inline built_in

@@ -10,7 +10,7 @@
 #include "sim/protocols/raft/clients.hpp"
 #include "sim/world/world.hpp"
 
-namespace lockstep::sim {
+namespace lockstep::sim::inline built_in {
 namespace {
 
 // A round is a view. Requests, checkpoints, status messages and transferred states have none.
@@ -105,4 +105,4 @@ Protocol pbft_protocol() {
   return {std::move(format), run_in_world<PbftProtocol>, pbft_attacks()};
 }
 
-}  // namespace lockstep::sim
+}  // namespace lockstep::sim::inline built_in

@@ -12,7 +12,7 @@
 #include "core/quorum/committee.hpp"
 #include "sim/check/history.hpp"
 
-namespace lockstep::sim {
+namespace lockstep::sim::inline built_in {
 
 class PbftRules {
  public:
@@ -61,4 +61,4 @@ class PbftRules {
   NodeId node_;
 };
 
-}  // namespace lockstep::sim
+}  // namespace lockstep::sim::inline built_in

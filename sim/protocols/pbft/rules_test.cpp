@@ -4,7 +4,7 @@
 
 #include "core/pbft/cluster_for_tests.hpp"
 
-namespace lockstep::sim {
+namespace lockstep::sim::inline built_in {
 namespace {
 
 TEST_CASE("pbft: each invariant fails on the step that violates it") {
@@ -50,4 +50,4 @@ TEST_CASE("pbft: each invariant fails on the step that violates it") {
 }
 
 }  // namespace
-}  // namespace lockstep::sim
+}  // namespace lockstep::sim::inline built_in

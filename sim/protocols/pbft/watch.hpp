@@ -5,7 +5,7 @@
 #include "sim/protocols/pbft/rules.hpp"
 #include "sim/world/simulated.hpp"
 
-namespace lockstep::sim {
+namespace lockstep::sim::inline built_in {
 
 class PbftWatch : public PlainWatch {
  public:
@@ -32,4 +32,4 @@ class PbftWatch : public PlainWatch {
   std::uint64_t ordering_messages_ = 0;
 };
 
-}  // namespace lockstep::sim
+}  // namespace lockstep::sim::inline built_in

@@ -9,7 +9,9 @@ namespace {
 struct SimulatedRaft : RaftProtocol {};
 }  // namespace
 
+inline namespace built_in {
 Protocol raft_protocol() { return {raft_format(), run_in_world<SimulatedRaft>, raft_attacks()}; }
+}  // namespace built_in
 
 }  // namespace lockstep::sim
 

@@ -127,8 +127,10 @@ struct RaftAndFloodProtocol {
 
 }  // namespace
 
+inline namespace built_in {
 Protocol raft_and_flood_protocol() {
   return {raft_and_flood_format(), run_in_world<RaftAndFloodProtocol>, {}};
 }
+}  // namespace built_in
 
 }  // namespace lockstep::sim

@@ -36,8 +36,10 @@ struct SimulatedStore : RaftProtocol {
 
 }  // namespace
 
+inline namespace built_in {
 Protocol store_protocol() {
   return {store::format(), run_in_world<SimulatedStore>, store::attacks()};
 }
+}  // namespace built_in
 
 }  // namespace lockstep::sim

@@ -4,7 +4,7 @@
 #include "core/two_phase_commit/two_phase_commit.hpp"
 #include "sim/author/lockstep.hpp"
 
-namespace lockstep::two_phase_commit {
+namespace lockstep::two_phase_commit::inline built_in {
 namespace {
 
 struct Atomicity {
@@ -29,12 +29,12 @@ Protocol<Member> declare() {
 }
 
 }  // namespace
-}  // namespace lockstep::two_phase_commit
+}  // namespace lockstep::two_phase_commit::inline built_in
 
-namespace lockstep::sim {
+namespace lockstep::sim::inline built_in {
 
 Protocol two_phase_commit_protocol() {
   return author::protocol_of(two_phase_commit::declare().definition());
 }
 
-}  // namespace lockstep::sim
+}  // namespace lockstep::sim::inline built_in
