@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The data of releases from 18bf908 on opens whole: released_kit_test.py BUILD_FOLDER.
 
-The kits lie beside the checkout in ../shared/released, and their README describes them. Each has a cluster that
+The kits lie in tests/released/data, and their README describes them. Each has a cluster that
 requires tokens, a sharded cluster with an agenda, backups of both, and results of the simulator. The clusters start
 with this version on all members, and again with the released program on one. The logs name the members' ports, so the
 ports are fixed. released_test.py opens the older kit, which has another layout.
@@ -23,7 +23,8 @@ from cluster import Ctl, environment, free_ports, until  # noqa: E402
 from node_test import ask, check, report  # noqa: E402
 from released_programs import can_run  # noqa: E402
 
-RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"
+RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"  # the programs
+DATA = pathlib.Path(__file__).resolve().parents[1] / "released" / "data"
 SKIPPED = 77
 # Guarded values are served only by a member that runs an election.
 ELECTION = ["--election.quorum", "majority", "--election.profile", "lan", "--election.keys", "../store/keys",
@@ -203,6 +204,19 @@ def check_results(build, folder):
     check(expected["digest_of_run"] in lockstep("replay", expected["run"]), "the run repeats with its digest")
     lockstep("replay", expected["bundle"])
     lockstep("report", expected["run"], expected["sweep"], "-o", "report.html")
+    for file, rule in expected.get("violations", {}).items():
+        done = subprocess.run([build / "lockstep", "run", file], cwd=folder, capture_output=True, text=True)
+        check(done.returncode in (0, 1) and rule in done.stdout, f"{file} still violates '{rule}'", done)
+
+
+def check_journals(build, folder, release):
+    """A journal repeats exactly, or the replay names the version that wrote it."""
+    for file in folder.glob("expected.json"):
+        for name, expected in json.loads(file.read_text()).items():
+            done = subprocess.run([build / "lockstep", "replay", *expected["folders"]], cwd=folder, text=True,
+                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+            check(done.returncode == 0 and expected["digest"] in done.stdout
+                  or done.returncode == 3 and release in done.stdout, f"the journals of {name} open", done)
 
 
 @contextlib.contextmanager
@@ -225,20 +239,21 @@ def check_clusters(build, kit, first_program):
 
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
-    kits = [archive.parent for archive in sorted(RELEASED.glob("*/folders.tar.xz"))]
-    if not kits:
-        print(f"skipped: no released data in {RELEASED}")
-        return SKIPPED
+    kits = [archive.parent for archive in sorted(DATA.glob("*/folders.tar.xz"))]
+    check(kits, f"there is released data in {DATA}")
     for kit in kits:
         print(f"{kit.name}: all members of this version", flush=True)
         check_clusters(build, kit, build / "lockstepd")
         with unpacked(kit / "folders.tar.xz") as folder:
             check_backups(build, folder / "backup")
             check_results(build, folder / "results")
-        if not can_run():
+            check_journals(build, folder / "journals", kit.name)
+        archive = RELEASED / kit.name / "programs.tar.xz"
+        if not archive.exists() or not can_run():
+            print(f"skipped: clusters of mixed versions need {archive}")
             continue
         print(f"{kit.name}: one member of that version", flush=True)
-        with unpacked(kit / "programs.tar.xz") as programs:
+        with unpacked(archive) as programs:
             check_clusters(build, kit, programs / "lockstepd")
     return report()
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Data folders that released versions left open as they are: released_test.py BUILD_FOLDER.
 
-They lie beside the checkout, in ../shared/released, one folder a version; without them this is skipped. Three members start on each:
+They lie in tests/released/data, one folder a version. Three members start on each:
 every key, the session, the message log, the shared files and the audit trails are there and go on. Then one member runs the released
 program itself, beside two of this version.
 """
@@ -21,8 +21,8 @@ from cluster import PATIENCE, TOKEN, Ctl, environment, free_ports, until  # noqa
 from node_test import ask, check, report  # noqa: E402
 from released_programs import can_run  # noqa: E402
 
-RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"
-SKIPPED = 77
+RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"  # the programs
+DATA = pathlib.Path(__file__).resolve().parents[1] / "released" / "data"
 MEMBERS = (1, 2, 3)
 
 
@@ -178,17 +178,15 @@ def check_guarded_values(build, release, folder, released, ours):
 
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
-    releases = sorted(RELEASED.glob("*/data.tar.xz"))
-    if not releases:
-        print(f"skipped: no released data in {RELEASED}")
-        return SKIPPED
+    releases = sorted(DATA.glob("*/data.tar.xz"))
+    check(releases, f"there is released data in {DATA}")
     for release in (data.parent for data in releases):
         with tempfile.TemporaryDirectory(prefix="lockstep-released-") as name:
             folder = pathlib.Path(name)
             ours = {n: str(build / "lockstepd") for n in MEMBERS}
             check_release(build, release, folder / "ours", ours, "all members of this version")
             check_recovered(build, release, folder / "recovered", ours)
-            packed = release / "lockstepd.xz"
+            packed = RELEASED / release.name / "lockstepd.xz"
             if not can_run() or not packed.exists():
                 print("skipped: the released program does not run here")
                 continue

@@ -11,7 +11,7 @@ sys.dont_write_bytecode = True
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ("ctl", "node")]
 from cluster import free_ports, until  # noqa: E402
 from node_test import check, report  # noqa: E402
-from released_kit_test import RELEASED, unpacked  # noqa: E402
+from released_kit_test import DATA, unpacked  # noqa: E402
 
 
 @contextlib.contextmanager
@@ -42,15 +42,13 @@ def check_nodes(program, folder, expected):
 
 def main():
     tested = False
-    for archive in sorted(RELEASED.glob("*/folders.tar.xz")):
+    for archive in sorted(DATA.glob("*/folders.tar.xz")):
         with unpacked(archive) as folder:
             for file in folder.glob("generic/expected.json"):
                 for name, expected in json.loads(file.read_text()).items():
                     check_nodes(pathlib.Path(sys.argv[1]).resolve() / "lockstep-serve", file.parent / name, expected)
                     tested = True
-    if not tested:
-        print(f"skipped: no data of generic nodes in {RELEASED}")
-        return 77
+    check(tested, f"there is data of generic nodes in {DATA}")
     return report()
 
 

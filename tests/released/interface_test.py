@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """interface_test.py BUILD_FOLDER: every name that a release offered still exists.
 
-Each line of a kit's interface.txt, in ../shared/released, is a kind, a tab and a name. Interface has one method for
+Each line of a kit's interface.txt, in tests/released/data, is a kind, a tab and a name. Interface has one method for
 each kind. Names are looked up in the running programs where these can list them, and otherwise in the source tree.
 """
 
@@ -181,10 +181,8 @@ def full_cluster(build, folder, agenda, collector):
 
 def main():
     build, checks = pathlib.Path(sys.argv[1]).resolve(), Checks()
-    lists = sorted(ROOT.parent.glob("shared/released/*/interface.txt"))
-    if not lists:
-        print("skipped: no interface.txt in ../shared/released")
-        return 77
+    lists = sorted(ROOT.glob("tests/released/data/*/interface.txt"))
+    checks.that(lists, "there are lists of released names")
     names = sorted({tuple(line.split("\t")) for file in lists for line in source(file).splitlines()})
     agenda = f"127.0.0.1:{free_ports(1)[0]}"
     with tempfile.TemporaryDirectory(prefix="lockstep-") as folder, socket.create_server(("127.0.0.1", 0)) as sink, \

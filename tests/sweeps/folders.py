@@ -17,7 +17,7 @@ import time
 from common import NAME, ROOT, SMALL, STORY, TABLES, Checks, files, newest, one_line, scratch, shown
 from support import answer_of, in_parallel, program_from_arguments
 
-RELEASED = ROOT.parent / "shared/released/f885ff7/results.tar.xz"
+RELEASED = ROOT / "tests/released/data/f885ff7/results.tar.xz"
 TINY = (STORY, "--set", "expect={}", "--set", "faults=[]", "--set", "duration=1 s", "--quiet")
 
 
@@ -117,9 +117,6 @@ def check_unstamped(checks, program):
 
 
 def check_released(checks, program):
-    if not RELEASED.is_file():
-        print(f"skipped: {RELEASED} is not here")
-        return
     with scratch() as place:
         with tarfile.open(RELEASED) as archive:
             archive.extractall(place)

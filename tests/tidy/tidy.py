@@ -42,7 +42,7 @@ def read_tree(root):
                           if f not in SKIPPED_AT_ROOT and not f.startswith("build-")]
         for name in sorted(names):
             path = name if inside == "." else f"{inside}/{name}".replace(os.sep, "/")
-            if not is_text(name) or path in SKIPPED_FILES:
+            if not is_text(name) or path in SKIPPED_FILES or path.startswith("tests/released/data/"):
                 continue
             with open(os.path.join(folder, name), encoding="utf-8", errors="surrogateescape",
                       newline="") as file:
