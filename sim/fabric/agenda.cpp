@@ -28,6 +28,12 @@ void Agenda::add(Instant at, Slot slot) {
   *hole = {at, order_++, slot};
 }
 
+std::vector<Agenda::Due> Agenda::pending() const {
+  std::vector<Due> all = heap_;
+  all.insert(all.end(), sorted_.data() + first_, sorted_.data() + end_);
+  return all;
+}
+
 [[gnu::noinline]] void Agenda::make_room_and_add(Instant at, Slot slot) {
   const std::size_t count = end_ - first_, margin = count / 4 + 8;
   sorted_.resize(std::max(sorted_.size(), 2 * count + 128));

@@ -32,6 +32,8 @@ class Agenda {
   [[nodiscard]] std::uint64_t next_order() const { return order_; }
 
   void add(Instant at, Slot slot);
+  // All events, in no particular order.
+  [[nodiscard]] std::vector<Due> pending() const;
 
   [[gnu::always_inline]] Due pop() {
     check(!empty(), "something is on the agenda");

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
@@ -51,6 +52,9 @@ class Stepper {
   virtual void perform_all() {
     while (!finished() && !agenda().empty()) perform();
   }
+  // finished() looks only at the agenda. A flow that arrives by this instant gives the stepper more
+  // to do. None: the run has been stopped.
+  [[nodiscard]] virtual std::optional<Instant> awaits_flows_until() const { return std::nullopt; }
 };
 
 class Fabric {
@@ -66,8 +70,11 @@ class Fabric {
   // Gives the endpoint's own link, in and out, this bandwidth at most, in bits a second; 0: its own
   // again. Not on a platform file.
   virtual void throttle(std::uint32_t endpoint, std::uint64_t bandwidth) = 0;
-  // Performs what is due, in order, until the stepper has finished. Once per fabric.
+  // Performs what is due, in order, until the stepper has finished. Once per fabric. A flow that is
+  // unfinished then is left on the agenda, at the earliest instant at which it could still arrive.
   virtual void run(Stepper& stepper) = 0;
+  // Whether run() returned on purpose before the stepper had finished.
+  [[nodiscard]] virtual bool ended_early() const { return false; }
 };
 
 // Latencies only: flows take latency plus bytes over bandwidth and do not disturb one another.

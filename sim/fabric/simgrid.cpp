@@ -9,6 +9,7 @@
 #include <cmath>
 #include <exception>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -25,6 +26,9 @@ namespace sg = simgrid::s4u;
 
 // The one place where SimGrid's seconds become nanoseconds.
 std::int64_t nanoseconds_of(double seconds) { return std::llround(seconds * 1e9); }
+
+// The engine runs a little past the end, so that rounding hides no flow that arrives at the end.
+constexpr Duration end_margin = milliseconds(1);
 
 class SimGridFabric final : public Fabric {
  public:
@@ -65,13 +69,13 @@ class SimGridFabric final : public Fabric {
   void start_flow(Instant, std::uint32_t from, std::uint32_t to, std::uint64_t bytes, Duration late,
                   Slot slot) override {
     start_engine();
-    ++flows_;
+    flows_.insert(slot);
     auto worker =
         simgrid_calls::add_actor("flow", hosts_[from], [this, from, to, bytes, late, slot] {
           sg::Comm::sendto(hosts_[from], hosts_[to], bytes);
           const Instant arrived(nanoseconds_of(sg::Engine::get_clock()));
           stepper_->agenda().add(std::max(arrived, reached_) + late, slot);
-          --flows_;
+          flows_.erase(slot);
           wake_->release();
         });
     worker->daemonize();
@@ -82,15 +86,14 @@ class SimGridFabric final : public Fabric {
   void run(Stepper& stepper) override {
     stepper_ = &stepper;
     wake_ = sg::Semaphore::create(0);
-    const Agenda& agenda = stepper.agenda();
-    while (!stepper.finished() && (!agenda.empty() || flows_ > 0)) {
-      if (flows_ == 0) {
-        reach(agenda.next().at);
-        stepper.perform();
-      } else {
-        run_with_flows();
-      }
+    Agenda& agenda = stepper.agenda();
+    while (flows_.empty() && !stepper.finished() && !agenda.empty()) {
+      reach(agenda.next().at);
+      stepper.perform();
+      if (!flows_.empty()) run_with_flows();
     }
+    for (const Slot slot : flows_)
+      agenda.add(Instant(nanoseconds_of(sg::Engine::get_clock())), slot);
   }
 
  private:
@@ -126,7 +129,7 @@ class SimGridFabric final : public Fabric {
     if (date >= sg::Engine::get_clock()) simgrid_engine().run_until(date);
   }
 
-  // A dispatcher that performs what is due while flows are under way.
+  // A dispatcher that performs what is due until no flow is under way or the run is over.
   void run_with_flows() {
     simgrid_calls::add_actor("dispatcher", hosts_.front(), [this] {
       try {
@@ -141,8 +144,11 @@ class SimGridFabric final : public Fabric {
 
   void dispatch() {
     Agenda& agenda = stepper_->agenda();
-    while (flows_ > 0 && !stepper_->finished()) {
-      if (agenda.empty()) {
+    while (!flows_.empty()) {
+      if (stepper_->finished()) {
+        const auto end = stepper_->awaits_flows_until();
+        if (!end || came(*end + end_margin)) return;
+      } else if (agenda.empty()) {
         wake_->acquire();
       } else if (came(agenda.next().at)) {
         reached_ = agenda.next().at;
@@ -170,7 +176,7 @@ class SimGridFabric final : public Fabric {
   Route last_route_;
   Stepper* stepper_ = nullptr;
   sg::SemaphorePtr wake_;
-  int flows_ = 0;
+  std::set<Slot> flows_;  // under way
   Instant reached_{-1};
   std::exception_ptr failure_;
 };

@@ -23,9 +23,13 @@ class WatchedFabric final : public Fabric, private Stepper {
     world_ = &world;
     fabric_.run(*this);
   }
+  [[nodiscard]] bool ended_early() const override { return testbed_.is_over(); }
 
  private:
   [[nodiscard]] bool finished() const override { return testbed_.is_over() || world_->finished(); }
+  [[nodiscard]] std::optional<Instant> awaits_flows_until() const override {
+    return testbed_.is_over() ? std::nullopt : world_->awaits_flows_until();
+  }
   Agenda& agenda() override { return world_->agenda(); }
   void perform() override {
     testbed_.now = agenda().next().at;

@@ -160,6 +160,23 @@ bool Channels::waits_for_others(Instant now, std::uint64_t pair, std::uint64_t m
   return false;
 }
 
+void Channels::count_loss(Instant now, const Fate& fate) {
+  if (fate.lost == "cut") return count_loss(&LostMessages::cut);
+  count_loss(fate.lost == "corrupt" ? &LostMessages::corrupt : &LostMessages::loss);
+  counts.last_loss = now;
+}
+
+MessageAccount Channels::account() const {
+  MessageAccount messages{.sent = counts.sent,
+                          .duplicated = counts.doubled,
+                          .delivered = counts.delivered,
+                          .refused = counts.refused,
+                          .lost = counts.lost_by,
+                          .pending = {.clogged = clogged_.size()}};
+  for (const auto& [link, stream] : streams_) messages.pending.fifo += stream.early.size();
+  return messages;
+}
+
 void Channels::add_witnesses(std::set<std::string>& witnesses) const {
   const std::pair<bool, const char*> seen[] = {
       {counts.lost > 0, "message_lost"},

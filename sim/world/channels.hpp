@@ -20,6 +20,7 @@
 #include "sim/faults/draw.hpp"
 #include "sim/faults/links.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/message_account.hpp"
 
 namespace lockstep::sim {
 
@@ -86,8 +87,19 @@ class Channels {
     std::uint64_t sent = 0, delivered = 0, lost = 0, doubled = 0, clogged = 0, damaged = 0,
                   bytes = 0;
     Instant last_loss;  // by chance
+    LostMessages lost_by = {};
+    std::uint64_t refused = 0;  // see MessageAccount
   };
   Counts counts;
+  using LossReason = std::uint64_t LostMessages::*;
+  void count_loss(LossReason reason) {
+    ++counts.lost;
+    ++(counts.lost_by.*reason);
+  }
+  // REQUIRES: the fate is to be lost.
+  void count_loss(Instant now, const Fate& fate);
+  // Lacks the messages that are on the agenda or at a paused node.
+  [[nodiscard]] MessageAccount account() const;
   // What was seen of them, and what that comes to.
   void add_witnesses(std::set<std::string>& witnesses) const;
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const;

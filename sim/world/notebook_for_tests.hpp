@@ -15,6 +15,7 @@ namespace lockstep::sim::notebook {
 // "told"), "shout", "lead", "break". Rules: "no 42" (a note with that value), "same notes" (once
 // quiet, all live nodes hold the same).
 [[nodiscard]] Outcome run(const Scenario& scenario, const RunOptions& options);
+[[nodiscard]] Outcome run_on(Fabric& fabric, const Scenario& scenario);
 
 [[nodiscard]] constexpr Instant ms(std::int64_t count) { return Instant() + milliseconds(count); }
 

@@ -156,6 +156,11 @@ Outcome run(const Scenario& scenario, const RunOptions& options) {
   return World<Protocol>(scenario, *fabric, options).run();
 }
 
+Outcome run_on(Fabric& fabric, const Scenario& scenario) {
+  const RunOptions options;
+  return World<Protocol>(scenario, fabric, options).run();
+}
+
 Scenario with(std::vector<Fault> faults, std::uint32_t nodes) {
   Scenario scenario = two_nodes();
   scenario.nodes = nodes;

@@ -12,6 +12,7 @@
 #include "sim/check/history.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/trace/step.hpp"
+#include "sim/world/message_account.hpp"
 
 namespace lockstep::sim {
 
@@ -54,6 +55,7 @@ struct Outcome {
   std::vector<Struck> struck;          // by kind, role and phase
   std::vector<HistoryOperation> history;
   Instant ended;
+  std::optional<MessageAccount> messages = {};  // none on real nodes and in a scheduled run
 
   [[nodiscard]] std::optional<double> find_figure(std::string_view name) const;
   [[nodiscard]] double figure(std::string_view name) const;  // asserts that there is one

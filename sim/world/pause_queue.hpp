@@ -13,6 +13,7 @@ namespace lockstep::sim {
 class PauseQueue {
  public:
   [[nodiscard]] bool is_on() const { return on_; }
+  [[nodiscard]] const std::vector<Slot>& waiting() const { return waiting_; }
   void begin() { on_ = true; }
   void end(Instant now, Agenda& agenda) {
     on_ = false;

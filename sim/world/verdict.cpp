@@ -89,6 +89,16 @@ void settle_verdict(const Expect& expect, const std::vector<Violation>& violatio
   }
 }
 
+void judge_message_account(Outcome& outcome) {
+  const std::string text = outcome.messages ? outcome.messages->discrepancy() : "";
+  if (text.empty()) return;
+  outcome.verdict = RunVerdict::violated;
+  // It comes first, because it may have caused the other violations.
+  outcome.violations.insert(outcome.violations.begin(),
+                            {"internal check", text, nobody, outcome.ended});
+  outcome.reasons.insert(outcome.reasons.begin(), "internal check: " + text);
+}
+
 double recovery_ms(const Recovery& recovery) {
   return recovery.recovered ? (*recovery.recovered - recovery.calm_since).milliseconds()
                             : std::nan("");

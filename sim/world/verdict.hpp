@@ -31,6 +31,9 @@ void settle_verdict(const Expect& expect, const std::vector<Violation>& violatio
                     const std::set<std::string>& witnesses, Outcome& outcome,
                     const std::set<std::string, std::less<>>& unknowable = {});
 
+// A message that is not accounted for violates "internal check", whatever the scenario expects.
+void judge_message_account(Outcome& outcome);
+
 using Figures = std::vector<std::pair<std::string, double>>;
 [[nodiscard]] double recovery_ms(const Recovery& recovery);  // NaN: none
 // Adds each figure that has a second name under that as well (FigureSpec::same_as).

@@ -91,6 +91,9 @@ class World final : public Stepper,
   [[nodiscard, gnu::always_inline]] bool finished() const override {
     return stop_ || recovered_long_ago() || agenda_.empty() || agenda_.next().at > end_;
   }
+  [[nodiscard]] std::optional<Instant> awaits_flows_until() const override {
+    return stop_ || recovered_long_ago() ? std::nullopt : std::optional(end_);
+  }
   Agenda& agenda() override { return agenda_; }
   void perform() override;
   void perform_all() override {
@@ -244,7 +247,10 @@ class World final : public Stepper,
   [[gnu::cold]] void broke(Violation violation) override;
   void deliver(const ForNode& item);
   void deliver(const ForClient& item);
-  void drop(std::uint32_t endpoint, std::uint64_t message) override;
+  void drop(std::uint32_t endpoint, std::uint64_t message) override {
+    lose(endpoint, message, &LostMessages::receiver_down);
+  }
+  void lose(std::uint32_t endpoint, std::uint64_t message, Channels::LossReason reason);
 
   // world_faults.ipp: what faults do (sim/faults/faultable.hpp says what each means)
   Instant now() const override { return now_; }
@@ -362,6 +368,7 @@ class World final : public Stepper,
   void look_for_elections();
   [[gnu::cold]] void look_for_stragglers();
   std::string field(std::uint32_t n, const std::string& name) const;
+  [[gnu::cold]] MessageAccount account_for_messages();
   [[gnu::cold]] void judge(Outcome& outcome);
   [[gnu::cold]] void add_figures(Outcome& outcome);
 

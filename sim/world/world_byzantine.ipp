@@ -76,7 +76,7 @@ void World<P>::route(bool to_second_copy, const Post& post) {
         envelope_ ? engine_->route(*envelope_, to_second_copy) : byzantine::Passage();
     if (passage.cut) {
       ++channels_.counts.sent;
-      ++channels_.counts.lost;
+      channels_.count_loss(&LostMessages::cut);
       withhold("cut");
     } else {
       round_delay_ = passage.delay;

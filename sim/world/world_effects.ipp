@@ -108,11 +108,7 @@ void World<P>::transmit_in_detail(std::uint32_t from, std::uint32_t to, Message&
     channels_.carry(now_, from, to, bytes.size(), fate, way, slot);
   };
   trace_copy(number, arrival(fate.copy));
-  if (!fate.lost.empty()) {
-    ++channels_.counts.lost;
-    if (fate.lost != "cut") channels_.counts.last_loss = now_;
-    return;
-  }
+  if (!fate.lost.empty()) return channels_.count_loss(now_, fate);
   if (scenario_.network.wire && fate.damage == 0) decode_sent(bytes, message);
   channels_.leaves(from, to, number);
   if (fate.duplicate) {

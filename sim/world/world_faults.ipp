@@ -105,10 +105,11 @@ bool World<P>::finds_no_room(const ForNode& item) {
     using Request = typename Alphabet::Request;
     if (const auto* got = std::get_if<Received<typename Alphabet::Message>>(&item.event)) {
       if (!P::needs_room(got->message)) return false;
-      drop(item.node, item.message);
+      lose(item.node, item.message, &LostMessages::disk_full);
     } else if (const auto* asked = std::get_if<Requested<Request>>(&item.event)) {
       auto reply = P::busy(asked->request);
       if (!reply) return false;
+      if (item.message != 0) ++channels_.counts.refused;
       if (options_.listener) begin_trace(item.node, item.event, item.message);
       for_machine_ = true;
       answer(item.node, asked->id, std::move(*reply));

@@ -73,6 +73,28 @@ std::string World<P>::field(std::uint32_t n, const std::string& name) const {
   return std::to_string(P::role(machine).commit);
 }
 
+// Looks for the pending messages where they wait, independently of the counters.
+template <class P>
+MessageAccount World<P>::account_for_messages() {
+  const auto is_message = [this](Slot slot) {
+    if (const auto* item = std::get_if<ForNode>(&items_[slot])) return item->message != 0;
+    const auto* item = std::get_if<ForClient>(&items_[slot]);
+    return item != nullptr && item->message != 0;
+  };
+  MessageAccount account = channels_.account();
+  const bool stopped_early = stop_ || recovered_long_ago() || fabric_.ended_early();
+  for (const Agenda::Due& due : agenda_.pending()) {
+    const bool overdue = !stopped_early && due.at <= end_;
+    if (is_message(due.slot)) ++(overdue ? account.overdue : account.pending.not_due);
+  }
+  for (std::uint32_t n = 0; n < endpoints_.nodes; ++n) {
+    for (const Slot slot : nodes_[n].pause.waiting()) {
+      if (is_message(slot)) ++account.pending.receiver_paused;
+    }
+  }
+  return account;
+}
+
 template <class P>
 void World<P>::judge(Outcome& outcome) {
   const Expect& expect = scenario_.expect;
@@ -115,6 +137,7 @@ void World<P>::judge(Outcome& outcome) {
   }
   if (options_.keep_history) outcome.history = std::move(load_.history());
   outcome.ended = now_;
+  judge_message_account(outcome);
 }
 
 template <class P>

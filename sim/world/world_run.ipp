@@ -49,10 +49,10 @@ Outcome World<P>::run() {
   }
 
   options_.director ? direct() : fabric_.run(*this);
+  Outcome outcome;
+  if (!real_ && !options_.director) outcome.messages = account_for_messages();
   if (look_) look_for_recovery();
   if (!stop_ && !recovered_long_ago()) now_ = end_;
-
-  Outcome outcome;
   judge(outcome);
   return outcome;
 }
@@ -124,8 +124,8 @@ void World<P>::perform() {
 }
 
 template <class P>
-void World<P>::drop(std::uint32_t endpoint, std::uint64_t message) {
-  ++channels_.counts.lost;
+void World<P>::lose(std::uint32_t endpoint, std::uint64_t message, Channels::LossReason reason) {
+  channels_.count_loss(reason);
   if (options_.listener) options_.listener(TracedDrop{now_, id(endpoint), message});
 }
 
@@ -141,7 +141,8 @@ inline void World<P>::deliver(const ForNode& item) {
   // What waited in a paused node has arrived, whatever was cut since.
   const bool cut = item.from != to && !node.pause.kept(due_) && channels_.is_cut(item.from, to);
   if (!node.machine || cut || (item.message <= old_messages_ && item.message != 0)) {
-    if (item.message != 0) drop(to, item.message);
+    if (item.message != 0)
+      lose(to, item.message, cut ? &LostMessages::cut : &LostMessages::receiver_down);
     return;
   }
   if (waits(item.node)) return;
@@ -162,7 +163,7 @@ void World<P>::deliver(const ForClient& item) {
       return;
     }
     if (channels_.is_cut(from, endpoint)) {
-      drop(endpoint, item.message);
+      lose(endpoint, item.message, &LostMessages::cut);
       return;
     }
   }

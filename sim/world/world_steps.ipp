@@ -101,6 +101,7 @@ void World<P>::begin_trace(std::uint32_t n, const NodeEvent& event, std::uint64_
 template <class P>
 void World<P>::step_client(std::uint32_t c, const ClientEvent& event, std::uint64_t message) {
   ++steps_;
+  if (message != 0) ++channels_.counts.delivered;
   client_effects_.clear();
   ClientSeat& seat = clients_[c];
   const std::uint32_t endpoint = endpoints_.nodes + c;
@@ -109,7 +110,6 @@ void World<P>::step_client(std::uint32_t c, const ClientEvent& event, std::uint6
   } catch (const CheckFailed& failed) {
     return step_failed(endpoint, event, failed.what());
   }
-  if (message != 0) ++channels_.counts.delivered;
   if constexpr (requires { watch_.delivered(message, endpoint); })
     watch_.delivered(message, endpoint);
   if constexpr (requires { watch_.client_stepped(now_, id(endpoint), client_effects_); })

@@ -114,6 +114,25 @@ nlohmann::ordered_json violations_json(const Outcome& outcome) {
   return list;
 }
 
+nlohmann::ordered_json messages_json(const std::optional<MessageAccount>& account) {
+  if (!account) return nullptr;
+  return {{"sent", account->sent},
+          {"duplicated", account->duplicated},
+          {"delivered", account->delivered},
+          {"refused", account->refused},
+          {"lost",
+           {{"loss", account->lost.loss},
+            {"cut", account->lost.cut},
+            {"corrupt", account->lost.corrupt},
+            {"receiver_down", account->lost.receiver_down},
+            {"disk_full", account->lost.disk_full}}},
+          {"pending",
+           {{"not_due", account->pending.not_due},
+            {"clogged", account->pending.clogged},
+            {"receiver_paused", account->pending.receiver_paused},
+            {"fifo", account->pending.fifo}}}};
+}
+
 }  // namespace
 
 nlohmann::ordered_json summary_json(const RunRecord& record) {
@@ -129,6 +148,7 @@ nlohmann::ordered_json summary_json(const RunRecord& record) {
           {"reasons", outcome.reasons},
           {"witnesses", outcome.witnesses},
           {"steps", outcome.steps},
+          {"messages", messages_json(outcome.messages)},
           {"ended_ns", outcome.ended.ns()},
           {"title", record.scenario->title},
           {"why", record.scenario->why},
