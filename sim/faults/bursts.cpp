@@ -205,7 +205,7 @@ void end_burst(FaultInjector& faults, const Hold& hold) {
   if (!faults.bursts().undo(hold.rule)) return;
   faults.world().disturbed();
   faults.world().links_changed(false);
-  faults.tell("heal", "healed", {});
+  faults.tell("heal", hold.ending, {});
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/text/to_text.hpp"
 #include "sim/faults/conditions.hpp"
 #include "sim/faults/copies.hpp"
 #include "sim/faults/schedule.hpp"
@@ -75,6 +76,10 @@ void FaultInjector::strike(const Fault& fault, NodeId it) {
   if (copies > 0) strike_copies(fault, *this);
   if (hold.rule != 0) world_.links_changed(false);
   const bool holds = hold.rule != 0 || hold.condition != nullptr;
+  if (fault.lasts && listener_) {
+    const std::string targeted = who->size() == 1 ? " " + names(*who) : "";
+    hold.ending = key_of(action) + targeted + " ended after " + to_text(*fault.lasts);
+  }
   if (fault.lasts && holds) end_after(*fault.lasts, spec.end, std::move(hold));
   if (const Fault* next = triggers_.struck(world_.now(), fault)) {
     const bool hit = !who->empty() && !who->front().empty() && is_node(who->front().front());

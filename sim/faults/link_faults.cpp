@@ -16,7 +16,7 @@ void mend_links(FaultInjector& faults, const Hold& hold) {
   if (!faults.links().undo(hold.rule)) return;
   faults.world().disturbed();
   faults.world().links_changed(false);
-  faults.tell("heal", "healed", {});
+  faults.tell("heal", hold.ending, {});
 }
 
 Hold cuts(FaultInjector& faults, Links::RuleId rule, std::string_view kind, std::string text,
@@ -100,7 +100,8 @@ Hold swizzle(const Fault& fault, FaultInjector& faults, const Sets& who) {
       if (faults.healed_since(strike)) return;
       faults.world().disturbed();
       const EndpointSet alone{endpoint};
-      const Hold hold{.rule = faults.links().isolate(alone, Isolate::Way::both)};
+      const Hold hold{.rule = faults.links().isolate(alone, Isolate::Way::both),
+                      .ending = "swizzle " + faults.names({alone}) + " ended"};
       faults.world().links_changed(false);
       faults.at(until, [&faults, hold] { mend_links(faults, hold); });
       cuts(faults, hold.rule, "isolate", "isolated " + faults.names({alone}), alone);

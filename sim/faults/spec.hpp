@@ -54,6 +54,7 @@ struct Hold {
   const Condition* condition = nullptr;
   EndpointSet who = {};
   std::uint64_t strike = 0;  // the injector's to fill in
+  std::string ending = {};   // the timeline's text for the end of a rule
 };
 
 // What of a node is not to be trusted where a fault hit it.

@@ -6,6 +6,7 @@
 
 #include <cstdio>
 #include <cstdlib>
+#include <new>
 #include <utility>
 
 #include "sim/program/exit_codes.hpp"
@@ -57,6 +58,12 @@ int exit_code_of_failure() {
   } catch (const Interrupted&) {
     fmt::print(stderr, "lockstep: interrupted; nothing was finished\n");
     return exit_interrupted;
+  } catch (const std::bad_alloc&) {
+    std::fputs(
+        "lockstep: out of memory; use fewer nodes or a shorter duration, keep less of the trace "
+        "(--trace-steps, or --no-write --quiet), or raise the memory limit (ulimit -v)\n",
+        stderr);
+    return exit_internal;
   } catch (const std::exception& error) {
     fmt::print(stderr, "lockstep: internal error: {}\n", error.what());
     return exit_internal;

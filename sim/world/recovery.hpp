@@ -21,6 +21,7 @@ struct Recovery {
   std::optional<Instant> waiting_since;  // >= calm_since; none: nobody waits
   Duration waited_before;                // the longest wait that a good answer ended
   std::optional<Instant> agreed;         // the nodes, while nobody waited
+  Instant waited_before_since = {};      // when the wait of `waited_before` began
 
   void disturbed(Instant now) {
     const std::uint64_t still_open = open;
@@ -39,6 +40,7 @@ struct Recovery {
     if (invoked >= calm_since) {
       recovered = now;
     } else if (open == 0) {
+      if (now - *waiting_since > waited_before) waited_before_since = *waiting_since;
       waited_before = std::max(waited_before, now - *waiting_since);
       waiting_since.reset();
     }

@@ -15,7 +15,8 @@ void judge_recovery(const Expect& expect, const Recovery& recovery, Instant now,
   if (!expect.recovers_within) return;
   const Duration bound = *expect.recovers_within, waited = recovery.waited(now);
   if (waited > bound) {
-    const Instant since = recovery.owed_since();
+    const Instant since =
+        recovery.waited_before > bound ? recovery.waited_before_since : recovery.owed_since();
     violations.push_back(
         {"recovery",
          "no progress within " + to_text(bound) + " of " + to_text(since) +

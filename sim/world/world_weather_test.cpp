@@ -171,7 +171,8 @@ TEST_CASE("a swizzle isolates each in the first half of its time and heals each 
       CHECK(std::stod(line) >= 100);
       CHECK(std::stod(line) <= 300);
     }
-    for (const std::string& line : told.of("fault", "healed")) CHECK(std::stod(line) > 300);
+    CHECK(told.of("fault", "ended").size() == 3);
+    for (const std::string& line : told.of("fault", "ended")) CHECK(std::stod(line) > 300);
     std::vector<std::size_t> cut_links;
     for (const TraceLine& line : told.trace) {
       if (const auto* fault = std::get_if<TracedFault>(&line))
@@ -185,6 +186,14 @@ TEST_CASE("a swizzle isolates each in the first half of its time and heals each 
     other_orders += cut != Lines{"isolated n1", "isolated n2", "isolated n3"};
   }
   CHECK(other_orders > 5);
+}
+
+TEST_CASE("the end of a fault names that fault, because others may go on") {
+  const Told told = play(with({at(100, Isolate{{n1}, Isolate::Way::both}, 500),
+                               at(200, Partition{{{n2}, {n3}}}, 100)},
+                              3));
+  CHECK(told.of("fault", "heal") == Lines{"300 ms fault heal partition ended after 100 ms",
+                                          "600 ms fault heal isolate n1 ended after 500 ms"});
 }
 
 TEST_CASE("a heal ends a swizzle, with what is yet to come of it") {
