@@ -9,9 +9,22 @@
 namespace lockstep::byzantine {
 namespace {
 
+// Gives equal values the same text. The order of an object's members has no meaning, and 1.0 is 1.
+void canonicalize(JsonTree& tree) {
+  if (tree.kind == JsonTree::Kind::number && tree.scalar.ends_with(".0"))
+    tree.scalar.resize(tree.scalar.size() - 2);
+  for (JsonTree& item : tree.items) canonicalize(item);
+  if (tree.kind != JsonTree::Kind::object) return;
+  std::sort(tree.items.begin(), tree.items.end(),
+            [](const JsonTree& a, const JsonTree& b) { return a.key < b.key; });
+}
+
 std::string member_json(const JsonTree& body, std::string_view key) {
   const JsonTree* member = body.find(key);
-  return member == nullptr ? "" : member->dump();
+  if (member == nullptr) return "";
+  JsonTree value = *member;
+  canonicalize(value);
+  return value.dump();
 }
 
 std::string in_slot(const std::string& slot) { return slot.empty() ? "" : " in slot " + slot; }
