@@ -70,6 +70,7 @@ struct Declaration {
   std::vector<sim::MessageFormat> messages = {}, replies = {};
   std::function<Position(const Payload&)> position = {};  // of a hosted protocol
   Resign resign = {}, resign_reply = {};
+  bool has_rounds = true;  // false if it is known that no message carries a round
 };
 
 // Takes the round from the first of these paths that the message has.

@@ -148,6 +148,7 @@ class RunEngine final : public Engine {
     if (notice.type == declaration_.proposal) return decisions_.proposed(instance.node, notice);
     for (auto& violation : decisions_.decided(host_.faults.world().now(), instance.node, notice))
       note(std::move(violation));
+    if (!decisions_.is_faulty(instance.node)) ++honest_decisions_;
     if (progress_) progress_->decided(instance.node);
     // The decisions of a log would crowd everything else out of the timeline.
     const bool few =
@@ -163,6 +164,8 @@ class RunEngine final : public Engine {
 
   void finish(bool aborted, sim::Outcome& outcome) override {
     if (progress_ && !aborted) progress_->finish(outcome);
+    if (!aborted && !host_.options.director) rounds_.finish(outcome);
+    if (!declaration_.decision.empty()) outcome.decisions = honest_decisions_;
     for (const Treason::Kind kind : coalition_.done())
       host_.faults.saw(coverage_names[static_cast<std::size_t>(kind)]);
     for (const std::string& field : coalition_.misfits())
@@ -204,6 +207,7 @@ class RunEngine final : public Engine {
                        message_choices(scenario_)};
   RoundFaults rounds_{host_, declaration_, schedule_};
   Decisions decisions_{declaration_};
+  std::uint64_t honest_decisions_ = 0;
   std::optional<ProgressCheck> progress_;
   std::map<NodeId, const std::vector<Treason>*> traitors_;
   std::set<NodeId> own_requests_;  // twins whose second copy a request of the scenario names

@@ -22,6 +22,10 @@ bool matches(const std::vector<Instance>& named, Instance instance) {
   return named.empty() ? !is_client(instance.node) : includes(named, instance);
 }
 
+bool cuts_links(const Round& round) {
+  return !round.partition.empty() || !round.phases.empty() || !round.drops.empty();
+}
+
 std::string groups_text(const Groups& groups) {
   std::string text;
   for (const auto& group : groups) {
@@ -55,7 +59,9 @@ bool blocks(const Round& round, const Envelope& envelope, Instance to) {
 
 void RoundFaults::sends(const Envelope& envelope) {
   const auto number = envelope.position.round;
+  saw_message_ = true;
   if (!number) return;
+  saw_round_ = true;
   if (*number > highest(envelope.from)) highest_[envelope.from] = *number;
   if (const Round* round = schedule_.find(*number)) begin(*number, *round);
 }
@@ -72,6 +78,26 @@ Passage RoundFaults::route(const Envelope& envelope, Instance to) {
   host_.faults.saw("partitioned");
   if (after && declaration_.reliable_links) return {.delay = begun + *after - now};
   return {.cut = true};
+}
+
+void RoundFaults::finish(sim::Outcome& outcome) const {
+  if (!saw_message_ || !begun_.empty()) return;
+  // Changes also apply to messages without a round.
+  const auto needs_round = [](const Round& round) {
+    return cuts_links(round) || !round.crash.empty() || !round.wipe.empty();
+  };
+  if (std::none_of(schedule_.rounds.begin(), schedule_.rounds.end(), needs_round)) return;
+  // The nodes may finish before a later round, but they cannot skip the first one.
+  if (saw_round_ && schedule_.find(declaration_.first_round) == nullptr) {
+    outcome.reasons.emplace_back("warning: the run reached no round that 'rounds' lists");
+    return;
+  }
+  if (outcome.verdict == sim::RunVerdict::pass) outcome.verdict = sim::RunVerdict::undecided;
+  outcome.reasons.emplace_back(
+      saw_round_ ? "no message carried a listed round, so the faults of 'rounds' never applied; "
+                   "check the rounds' numbers, and 'first_round' in the Byzantine declaration"
+                 : "no message carried a round, so the faults of 'rounds' never applied; give the "
+                   "messages' round in the Byzantine declaration");
 }
 
 std::uint64_t RoundFaults::round_of(const Envelope& envelope) const {
@@ -95,8 +121,7 @@ Instant RoundFaults::begin(std::uint64_t number, const Round& round) {
   if (host_.options.listener) host_.faults.tell("round", round_text(number, round), {});
   // A machine is in the middle of a step, so it cannot crash yet.
   world.at(now, [this, &round] { strike(round); });
-  const bool cuts = !round.partition.empty() || !round.phases.empty() || !round.drops.empty();
-  if (!cuts || !schedule_.calm.after) return now;
+  if (!cuts_links(round) || !schedule_.calm.after) return now;
   healed_at_ = now + *schedule_.calm.after;
   world.at(healed_at_, [this, number] {
     host_.faults.world().disturbed();

@@ -22,6 +22,8 @@ class RoundFaults {
 
   void sends(const Envelope& envelope);
   [[nodiscard]] Passage route(const Envelope& envelope, Instance to);
+  // Makes a pass undecided if the nodes sent messages, but none that these faults apply to.
+  void finish(sim::Outcome& outcome) const;
 
   // The round that the message carries, or else the highest round in which its sender has sent.
   [[nodiscard]] std::uint64_t round_of(const Envelope& envelope) const;
@@ -43,6 +45,7 @@ class RoundFaults {
   std::map<std::uint64_t, Instant> begun_;
   std::set<std::uint64_t> struck_;  // entries, by their first round
   Instant healed_at_;
+  bool saw_message_ = false, saw_round_ = false;
 };
 
 }  // namespace lockstep::byzantine

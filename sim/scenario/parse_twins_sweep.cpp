@@ -69,6 +69,11 @@ std::shared_ptr<const TwinsSweep> read_twins_sweep(Reader sweep, const ParseCont
     }
   }
   search.restarts = reader.boolean("restarts", false);
+  if (!format.byzantine->has_rounds && (search.partitions > 1 || search.restarts)) {
+    reader.fail("the Byzantine declaration of " + format.name +
+                " names no round, so no partition or restart would apply; list the message fields "
+                "that hold the round in the declaration's 'round'");
+  }
   if (const auto sample = reader.take("sample"))
     search.sample = sample->integer(1, TwinsSweep::max_runs);
   reader.finish();

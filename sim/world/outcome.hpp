@@ -56,6 +56,8 @@ struct Outcome {
   std::vector<HistoryOperation> history;
   Instant ended;
   std::optional<MessageAccount> messages = {};  // none on real nodes and in a scheduled run
+  std::uint64_t client_steps = 0;               // included in `steps`
+  std::optional<std::uint64_t> decisions = {};  // of honest nodes; none unless they are checked
 
   [[nodiscard]] std::optional<double> find_figure(std::string_view name) const;
   [[nodiscard]] double figure(std::string_view name) const;  // asserts that there is one

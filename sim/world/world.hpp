@@ -429,6 +429,7 @@ class World final : public Stepper,
   std::uint64_t next_message_ = 0;
   std::uint64_t old_messages_ = 0;  // up to this number they were meant for an earlier cluster
   std::uint64_t steps_ = 0;
+  std::uint64_t client_steps_ = 0;
   std::uint64_t requests_ = 0;  // that clients sent, each attempt
   std::vector<Violation> violations_;
   std::set<std::string> witnesses_;

@@ -1,6 +1,7 @@
 // World, part six: what a run comes to. Included by world.hpp.
 #pragma once
 
+#include "sim/world/evidence.hpp"
 #include "sim/world/verdict.hpp"
 #include "sim/world/world.hpp"
 
@@ -128,6 +129,7 @@ void World<P>::judge(Outcome& outcome) {
   for (std::string& line : faults_.triggers().unfired()) outcome.reasons.push_back(std::move(line));
   outcome.digest = digest_.value();
   outcome.steps = steps_;
+  outcome.client_steps = client_steps_;
   outcome.delivered = channels_.counts.delivered;
   outcome.violations = std::move(violations_);
   outcome.witnesses.assign(witnesses_.begin(), witnesses_.end());
@@ -138,6 +140,7 @@ void World<P>::judge(Outcome& outcome) {
   if (options_.keep_history) outcome.history = std::move(load_.history());
   outcome.ended = now_;
   judge_message_account(outcome);
+  if (!options_.director) judge_evidence(scenario_, outcome);
 }
 
 template <class P>

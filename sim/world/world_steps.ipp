@@ -101,6 +101,7 @@ void World<P>::begin_trace(std::uint32_t n, const NodeEvent& event, std::uint64_
 template <class P>
 void World<P>::step_client(std::uint32_t c, const ClientEvent& event, std::uint64_t message) {
   ++steps_;
+  ++client_steps_;
   if (message != 0) ++channels_.counts.delivered;
   client_effects_.clear();
   ClientSeat& seat = clients_[c];

@@ -25,6 +25,7 @@ Json answer_of(const Scenario& scenario, const Outcome& outcome) {
   Json answer{{"end", static_cast<int>(end.kind)},
               {"digest", outcome.digest},
               {"steps", outcome.steps},
+              {"judged", evidence_of(outcome).json()},
               {"delivered", outcome.delivered},
               {"ended_ns", outcome.ended.ns()},
               {"struck", struck},
@@ -157,6 +158,7 @@ class Campaign {
     result_.simulated_seconds += told.at("ended_ns").get<double>() / 1e9;
     result_.messages += told.at("delivered").get<double>();
     result_.steps += told.at("steps").get<double>();
+    result_.judged += CheckEvidence::from_json(told.at("judged"));
     std::vector<Struck> struck;
     for (const Json& s : told.at("struck")) {
       struck.push_back({s[0].get<std::string>(), s[1].get<std::string>(), s[2].get<std::string>(),

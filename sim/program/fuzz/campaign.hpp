@@ -13,6 +13,7 @@
 #include "sim/fuzz/draw.hpp"
 #include "sim/fuzz/fingerprint.hpp"
 #include "sim/search/draw_rounds.hpp"
+#include "sim/world/evidence.hpp"
 
 namespace lockstep::sim {
 
@@ -53,6 +54,7 @@ struct CampaignResult {
   Coverage coverage;
   bool interrupted = false;
   std::uint64_t timed_out = 0;  // runs that were too slow to finish; the campaign cannot pass
+  CheckEvidence judged = {};
 };
 
 // The scenario of a seed.

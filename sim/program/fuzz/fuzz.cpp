@@ -12,6 +12,7 @@
 #include <sstream>
 
 #include "core/base/random.hpp"
+#include "sim/byzantine/declaration.hpp"
 #include "sim/fuzz/anchor.hpp"
 #include "sim/fuzz/pretty.hpp"
 #include "sim/hosted/fuzzing.hpp"
@@ -74,6 +75,10 @@ ByzzFuzz read_byzzfuzz(const std::string& text, const ProtocolFormat& format) {
   if (!format.byzantine) {
     throw BadUsage("--byzzfuzz: the protocol " + format.name +
                    " makes no Byzantine declaration, so it has no rounds; omit the flag");
+  }
+  if (!format.byzantine->has_rounds && bounds.partitioned > 0) {
+    throw BadUsage("--byzzfuzz: the Byzantine declaration of " + format.name +
+                   " names no round, so no partition would apply; set its 'round', or use D = 0");
   }
   return bounds;
 }
@@ -228,7 +233,8 @@ class Findings {
                  plan_.byzzfuzz ? " --byzzfuzz " + flags_.byzzfuzz : "",
                  flags_.from.empty() ? "" : " --from " + command_argument(flags_.from));
     } else {
-      fmt::print("  again: {} run {} --fabric loop\n", own_command(), command_argument(file));
+      fmt::print("  again: {} run {} --fabric loop{}\n", own_command(), command_argument(file),
+                 finding.end.kind == RunEnd::Kind::differs ? " --twice" : "");
     }
     std::fflush(stdout);
   }
@@ -268,10 +274,26 @@ class Findings {
   Json firsts_ = Json::array();
 };
 
+// Why a campaign that ended without findings is not a pass; otherwise empty.
+std::string why_undecided(const CampaignResult& result) {
+  if (result.findings > 0 || result.interrupted) return {};
+  if (result.runs == 0) return "no run was started; raise --minutes or --stop-at";
+  if (std::string gap = result.judged.gap(); !gap.empty()) return gap;
+  return result.undecided == result.runs ? "every run was undecided" : "";
+}
+
+const char* campaign_verdict(const CampaignResult& result) {
+  if (result.findings > 0) return "violated";
+  if (result.interrupted) return "interrupted";
+  return why_undecided(result).empty() ? "pass" : "undecided";
+}
+
 Json json_of(const CampaignPlan& plan, const CampaignResult& result, const Findings& findings) {
   Json kinds = Json::object();
   for (const auto& [fingerprint, times] : findings.times()) kinds[fingerprint] = times;
   Json out{{"protocol", plan.protocol},
+           {"verdict", campaign_verdict(result)},
+           {"judged", result.judged.json()},
            {"first_seed", plan.first},
            {"last_seed", result.last_seed.value_or(plan.first)},
            {"runs", result.runs},
@@ -289,6 +311,7 @@ Json json_of(const CampaignPlan& plan, const CampaignResult& result, const Findi
            {"messages_per_s", result.messages / result.wall_seconds},
            {"coverage", result.coverage.json()},
            {"interrupted", result.interrupted}};
+  if (const std::string why = why_undecided(result); !why.empty()) out["reason"] = why;
   if (findings.first()) out["lowest_seed_found"] = findings.first()->seed;
   return out;
 }
@@ -308,12 +331,10 @@ void print_end(const CampaignPlan& plan, const CampaignResult& result, const Fin
       "{} run twice\n",
       plan.protocol, result.runs, wall, static_cast<double>(result.runs) / wall,
       result.simulated_seconds / wall, result.messages / wall, result.twice);
-  const char* const without_findings = result.interrupted     ? "interrupted"
-                                       : result.timed_out > 0 ? "undecided"
-                                                              : "pass";
-  fmt::print("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}\n",
-             findings.none() ? without_findings : "violated", plan.first,
-             result.last_seed.value_or(plan.first), result.undecided, result.findings);
+  fmt::print("judged: {}\n", result.judged.text());
+  if (const std::string why = why_undecided(result); !why.empty()) fmt::print("{}\n", why);
+  fmt::print("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}\n", campaign_verdict(result),
+             plan.first, result.last_seed.value_or(plan.first), result.undecided, result.findings);
 }
 
 int fuzz(const FuzzFlags& flags) {
@@ -354,7 +375,7 @@ int fuzz(const FuzzFlags& flags) {
     print_end(plan, *result, findings);
   }
   if (result->interrupted) return exit_interrupted;
-  if (findings.none()) return result->timed_out > 0 ? exit_undecided : exit_pass;
+  if (findings.none()) return why_undecided(*result).empty() ? exit_pass : exit_undecided;
   return findings.differs_only() ? exit_not_deterministic : exit_violated;
 }
 
@@ -366,7 +387,7 @@ Word fuzz_word() {
     if (protocol.attacks) attacked.push_back(protocol.format.name);
   Word word("fuzz",
             "Fuzz a protocol with randomly generated scenarios. Exit 1 if an invariant is "
-            "violated, or a run crashes or hangs.");
+            "violated, or a run crashes or hangs. Exit 2 if nothing was judged.");
   auto& flags = word.keep<FuzzFlags>();
   command_line::Value protocol = one_of(flags.protocol, attacked);
   protocol.take = [&flags, take_name = protocol.take](const std::string& text) {

@@ -253,7 +253,8 @@ class Collector {
     ask({title, said(scenario, "why"), said(scenario, "source"), protocols_of(runs, manifest),
          scenario.dump(2)});
     const bool held = add_claims(title, runs);
-    const std::string verdict = runs.not_passed == 0 && held ? "pass" : "violated";
+    std::string verdict = runs.not_passed == 0 && held ? "pass" : "violated";
+    if (said(manifest, "verdict") == "undecided") verdict = "undecided";
     page_.results.rows.push_back({folder.string(), title, std::to_string(runs.rows),
                                   std::to_string(runs.not_passed), verdict, said(manifest, "seed"),
                                   ""});

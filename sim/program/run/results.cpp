@@ -22,6 +22,7 @@
 #include "sim/scenario/figures.hpp"
 #include "sim/trace/json_text.hpp"
 #include "sim/trace/ndjson.hpp"
+#include "sim/world/evidence.hpp"
 
 namespace lockstep::sim {
 namespace fs = std::filesystem;
@@ -148,6 +149,7 @@ nlohmann::ordered_json summary_json(const RunRecord& record) {
           {"reasons", outcome.reasons},
           {"witnesses", outcome.witnesses},
           {"steps", outcome.steps},
+          {"judged", evidence_of(outcome).json()},
           {"messages", messages_json(outcome.messages)},
           {"ended_ns", outcome.ended.ns()},
           {"title", record.scenario->title},

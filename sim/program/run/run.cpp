@@ -20,6 +20,7 @@
 #include "sim/protocols/registry.hpp"
 #include "sim/trace/json_text.hpp"
 #include "sim/trace/story.hpp"
+#include "sim/world/evidence.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -189,6 +190,7 @@ int run(const RunFlags& flags) {
   }
   if (!flags.quiet) {
     print_story(scenario, recording, outcome);
+    fmt::print("judged: {}\n", evidence_of(outcome).text());
     if (!path.empty()) fmt::print("report: {}/report.html\n", path);
     if (!recording.complete()) {
       fmt::print("the trace keeps the first {} of {} steps in full; --trace-steps keeps more\n",

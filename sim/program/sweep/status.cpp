@@ -8,6 +8,7 @@
 #include "sim/program/run/results.hpp"
 #include "sim/program/sweep/engines.hpp"
 #include "sim/program/sweep/judged.hpp"
+#include "sim/program/sweep/verdict.hpp"
 #include "sim/program/sweep/whole.hpp"
 #include "sim/program/whole_files.hpp"
 
@@ -26,23 +27,23 @@ int tell_finished(const SweepFlags& flags, const OpenedSweep& sweep) {
   const auto path = sweep.folder / "runs.csv";
   std::istringstream lines(read_whole(path, "run the sweep again"));
   const JudgedSweep judged = judge_sweep(sweep.work.scenario, lines.str());
+  const SweepVerdict verdict = sweep_verdict(sweep.work, lines.str(), judged);
   std::uint64_t runs = 0, not_passed = 0;
   std::string line;
   std::getline(lines, line);
   for (; std::getline(lines, line); ++runs) not_passed += !row_passed(line);
   if (flags.json) {
-    fmt::print("{}\n", nlohmann::ordered_json{{"state", "finished"},
-                                              {"runs", runs},
-                                              {"runs_done", runs},
-                                              {"not_passed", not_passed},
-                                              {"path", path.string()},
-                                              {"claims_broken", judged.broken}}
-                           .dump());
+    nlohmann::ordered_json status{{"state", "finished"},   {"runs", runs},
+                                  {"runs_done", runs},     {"not_passed", not_passed},
+                                  {"path", path.string()}, {"claims_broken", judged.broken}};
+    status.update(verdict.json());
+    fmt::print("{}\n", status.dump());
   } else {
     print_judged(judged, false);
+    verdict.print(false);
     fmt::print("finished: {} runs, {} not passed: {}\n", runs, not_passed, path.string());
   }
-  return not_passed == 0 && judged.broken.empty() ? exit_pass : exit_violated;
+  return verdict.exit_code;
 }
 
 void tell_in_json(const OpenedSweep& sweep, const ShardSurvey& found, const std::string& job) {
@@ -92,9 +93,14 @@ int sweep_status(const SweepFlags& flags) {
   const std::string job = slurm_job_text(shards);
   flags.json ? tell_in_json(sweep, found, job) : tell_in_words(sweep, found, job);
   if (!found.missing.empty()) return exit_undecided;
-  const JudgedSweep judged = judge_sweep(sweep.work.scenario, shards.merged());
-  if (!flags.json) print_judged(judged, false);
-  return found.not_passed == 0 && judged.broken.empty() ? exit_pass : exit_violated;
+  const std::string runs = shards.merged();
+  const JudgedSweep judged = judge_sweep(sweep.work.scenario, runs);
+  const SweepVerdict verdict = sweep_verdict(sweep.work, runs, judged);
+  if (!flags.json) {
+    print_judged(judged, false);
+    verdict.print(false);
+  }
+  return verdict.exit_code;
 }
 
 }  // namespace lockstep::sim

@@ -10,6 +10,7 @@
 #include "sim/program/sweep/home.hpp"
 #include "sim/program/sweep/rows.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
+#include "sim/program/sweep/verdict.hpp"
 #include "sim/program/sweep/whole.hpp"
 #include "sim/program/terminal.hpp"
 #include "sim/program/whole_files.hpp"
@@ -49,6 +50,8 @@ int sweep_part(const SweepFlags& flags) {
   const auto& twins = sweep.work.twins;
   const std::string findings = twins ? twins->save_findings(runs, sweep.home) : "";
   if (!flags.quiet) fmt::print("{}", findings);
+  const SweepVerdict verdict = sweep_verdict(sweep.work, runs, {});
+  verdict.print(flags.quiet);
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;
   fmt::print("{} runs of {} in {:.1f} s on {}, {} not passed: {}\n", results.answers.size(),
              sweep_size(sweep.work.scenario), wall.count(), name_of(sweep.work.fabric), not_passed,
@@ -63,6 +66,8 @@ int sweep_part(const SweepFlags& flags) {
     fmt::print(
         stderr,
         "lockstep: expect.sweep is not checked for a single shard; omit --shard to check it\n");
+  // Other shards may have the decisions that this one lacks.
+  if (of == 1) return verdict.exit_code;
   return not_passed == 0 ? exit_pass : exit_violated;
 }
 
@@ -131,7 +136,7 @@ Word sweep_word() {
   Word word("sweep",
             "Run a scenario for every parameter combination and seed in its sweep. Writes runs.csv "
             "and points.csv, and resumes an interrupted sweep. Exit 1 if any run did not pass, or "
-            "an assertion about the sweep does not hold.");
+            "an assertion about the sweep does not hold. Exit 2 if nothing was judged.");
   auto& flags = word.keep<SweepFlags>();
   word.given = &flags.given;
   flags.scenario.add_to(word, "loop", "scenario file or sweep folder");

@@ -17,6 +17,7 @@
 #include "sim/program/sweep/judged.hpp"
 #include "sim/program/sweep/rows.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
+#include "sim/program/sweep/verdict.hpp"
 #include "sim/program/terminal.hpp"
 #include "sim/program/whole_files.hpp"
 
@@ -139,10 +140,13 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
   const SweepShards shards = sweep.shards();
   const std::string runs = shards.merged(), points = points_table(runs);
   const JudgedSweep judged = judge_sweep(sweep.work.scenario, runs);
+  const SweepVerdict verdict = sweep_verdict(sweep.work, runs, judged);
+  auto manifest = sweep.plan.manifest;
+  manifest.update(verdict.json());
   if (judged.rows > 0) write_whole(sweep.folder / "claims.csv", judged.table);
   write_whole(sweep.folder / "runs.csv", runs);
   write_whole(sweep.folder / "points.csv", points);
-  write_whole(sweep.folder / "manifest.json", sweep.plan.manifest.dump(2) + "\n");
+  write_whole(sweep.folder / "manifest.json", manifest.dump(2) + "\n");
   const auto& twins = sweep.work.twins;
   const std::string findings = twins ? twins->save_findings(runs, sweep.folder) : "";
   describe_results(sweep.folder, sweep.plan.manifest);
@@ -154,11 +158,12 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
   if (!flags.quiet) fmt::print("{}", findings);
   if (!flags.quiet && not_passed > 0) tell_first_not_passed(runs, sweep.folder);
   print_judged(judged, flags.quiet);
+  verdict.print(flags.quiet);
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;
   fmt::print("{} runs of {} in {:.1f} s on {}, {} not passed: {}\n", sweep.plan.runs,
              sweep.plan.runs, wall.count(), name_of(sweep.work.fabric), not_passed,
              (sweep.folder / "runs.csv").string());
-  return not_passed == 0 && judged.broken.empty() ? exit_pass : exit_violated;
+  return verdict.exit_code;
 }
 
 int perform_one_shard(const SweepFlags& flags, std::uint64_t shard, std::uint64_t of) {

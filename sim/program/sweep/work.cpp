@@ -5,8 +5,11 @@
 #include <algorithm>
 #include <cmath>
 
+#include "sim/byzantine/declaration.hpp"
 #include "sim/program/sweep/rows.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
+#include "sim/program/sweep/verdict.hpp"
+#include "sim/scenario/formats.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -38,6 +41,7 @@ SweepWork::SweepWork(Scenario of, FabricKind on)
     const FigureSpecs own = figures_of(one);
     mixed = mixed || own != figures || one.protocol != at_point.front().protocol;
     add_missing(figures, own);
+    if (one.format->byzantine && !one.format->byzantine->decision.empty()) checks_decisions = true;
   }
   if (scenario.sweep.twins) twins = std::make_shared<TwinsRuns>(scenario, at_point);
 }
@@ -68,6 +72,7 @@ Jobs jobs_of(const SweepWork& work, std::vector<std::uint64_t> runs, unsigned pr
     options.keep_history = false;
     Outcome outcome = execute(scenario_of_run(work, number), work.fabric, options);
     fit_columns(work, outcome);
+    add_evidence_columns(work, outcome);
     return runs_header(work.scenario, outcome) +
            runs_row(work.scenario, run, work.points[run.point], outcome);
   };

@@ -26,6 +26,7 @@ struct SweepWork {
   FigureSpecs figures;             // that some point has
   bool mixed = false;              // not all points have the same
   std::shared_ptr<const TwinsRuns> twins;  // null without `sweep.twins`
+  bool checks_decisions = false;           // the protocol of some point declares decisions
 
   SweepWork(Scenario of, FabricKind on);  // throws ScenarioError
 };

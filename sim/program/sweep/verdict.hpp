@@ -1,0 +1,32 @@
+// The verdict of a sweep and what it judged. Both come from runs.csv alone, so they do not depend
+// on where or when the shards ran.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "sim/program/exit_codes.hpp"
+#include "sim/program/sweep/judged.hpp"
+#include "sim/program/sweep/work.hpp"
+#include "sim/world/evidence.hpp"
+
+namespace lockstep::sim {
+
+// Appends the run's evidence to its metrics, which become the columns of its row.
+void add_evidence_columns(const SweepWork& work, Outcome& outcome);
+
+struct SweepVerdict {
+  RunVerdict verdict = RunVerdict::violated;
+  std::string reason = {};                   // if undecided
+  std::optional<CheckEvidence> judged = {};  // none for a table of an older version
+  int exit_code = exit_violated;
+
+  void print(bool quiet) const;
+  [[nodiscard]] Json json() const;
+};
+
+// Throws OutputError if `runs` is not a table of this sweep.
+[[nodiscard]] SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
+                                         const JudgedSweep& assertions);
+
+}  // namespace lockstep::sim

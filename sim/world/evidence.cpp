@@ -1,0 +1,106 @@
+#include "sim/world/evidence.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "sim/scenario/rounds.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+std::string count_with_noun(std::uint64_t count, const char* noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+bool has_own_assertions(const Scenario& scenario) {
+  const RunClaims& claims = scenario.expect.claims;
+  return !scenario.expect.violates.empty() || !claims.figures.empty() || !claims.messages.empty() ||
+         !claims.states.empty() || !claims.answers.empty() || !scenario.sweep.claims.empty();
+}
+
+bool may_prevent_progress(const Scenario& scenario) {
+  const auto is_request = [](const Fault& fault) {
+    return std::holds_alternative<Tell>(fault.action);
+  };
+  const auto& schedule = scenario.byzantine;
+  return !std::all_of(scenario.faults.begin(), scenario.faults.end(), is_request) ||
+         !scenario.down.empty() || !scenario.network.loss.never() ||
+         (schedule && (!schedule->rounds.empty() || !schedule->twins.empty()));
+}
+
+}  // namespace
+
+CheckEvidence& CheckEvidence::operator+=(const CheckEvidence& more) {
+  steps += more.steps;
+  if (more.operations) operations = operations.value_or(0) + *more.operations;
+  if (more.decisions) decisions = decisions.value_or(0) + *more.decisions;
+  return *this;
+}
+
+std::string CheckEvidence::text() const {
+  std::string line = count_with_noun(steps, "node step");
+  if (operations) line += ", " + count_with_noun(*operations, "operation");
+  if (decisions) line += ", " + count_with_noun(*decisions, "decision");
+  return line;
+}
+
+Json CheckEvidence::json() const {
+  Json counts{{"steps", steps}};
+  if (operations) counts["operations"] = *operations;
+  if (decisions) counts["decisions"] = *decisions;
+  return counts;
+}
+
+CheckEvidence CheckEvidence::from_json(const Json& json) {
+  CheckEvidence evidence{json.at("steps").get<std::uint64_t>()};
+  if (json.contains("operations")) evidence.operations = json["operations"].get<std::uint64_t>();
+  if (json.contains("decisions")) evidence.decisions = json["decisions"].get<std::uint64_t>();
+  return evidence;
+}
+
+std::string CheckEvidence::gap() const {
+  // Of lockstepd's steps, only those with a notice are seen.
+  if (steps == 0 && operations.value_or(0) == 0)
+    return "no node took a step, so no invariant was checked; remove a node from 'down'";
+  if (decisions == 0U)
+    return "no honest node decided anything, so agreement was not checked; let the nodes reach a "
+           "decision, and check that 'decision' in the Byzantine declaration names their notice";
+  if (operations == 0U)
+    return "no operation succeeded, so no response was checked; make the run longer or its faults "
+           "milder";
+  return {};
+}
+
+std::string CheckEvidence::gap(const Scenario& scenario) const {
+  CheckEvidence needed = *this;
+  const bool asserts = has_own_assertions(scenario);
+  if (operations == 0U && (asserts || scenario.expect.linearizable != true))
+    needed.operations.reset();
+  // A Twins search is about agreement, whatever else it asserts.
+  if (asserts && !scenario.sweep.twins) needed.decisions.reset();
+  return needed.gap();
+}
+
+CheckEvidence evidence_of(const Outcome& outcome) {
+  CheckEvidence evidence{.steps = outcome.steps - outcome.client_steps,
+                         .decisions = outcome.decisions};
+  if (const auto ok = outcome.find_figure("operations_ok"); ok && *ok >= 0)
+    evidence.operations = static_cast<std::uint64_t>(*ok);
+  return evidence;
+}
+
+void judge_evidence(const Scenario& scenario, Outcome& outcome) {
+  if (outcome.verdict != RunVerdict::pass || !outcome.violations.empty()) return;
+  const CheckEvidence evidence = evidence_of(outcome);
+  const std::string gap = evidence.gap(scenario);
+  if (gap.empty()) return;
+  if (evidence.steps > 0 && may_prevent_progress(scenario)) {
+    outcome.reasons.push_back("warning: " + gap);
+    return;
+  }
+  outcome.verdict = RunVerdict::undecided;
+  outcome.reasons.insert(outcome.reasons.begin(), gap);
+}
+
+}  // namespace lockstep::sim

@@ -1,0 +1,36 @@
+// How much the checks of a run or a campaign had to judge. A pass without evidence is undecided.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "sim/scenario/document.hpp"
+#include "sim/world/outcome.hpp"
+
+namespace lockstep::sim {
+
+struct CheckEvidence {
+  std::uint64_t steps = 0;                       // of nodes; the invariants run after each
+  std::optional<std::uint64_t> operations = {};  // that succeeded; none without clients
+  std::optional<std::uint64_t> decisions = {};   // of honest nodes; none unless they are checked
+
+  CheckEvidence& operator+=(const CheckEvidence& more);
+  // "120 node steps, 4 operations".
+  [[nodiscard]] std::string text() const;
+  [[nodiscard]] Json json() const;
+  [[nodiscard]] static CheckEvidence from_json(const Json& json);
+  // Names a check that had nothing to judge, with advice; empty if there is none.
+  [[nodiscard]] std::string gap() const;
+  // Ignores the operations and decisions that the scenario can do without. A scenario with
+  // assertions of its own may be meant to show that nothing happens.
+  [[nodiscard]] std::string gap(const Scenario& scenario) const;
+};
+
+[[nodiscard]] CheckEvidence evidence_of(const Outcome& outcome);
+
+// Makes a pass undecided if the evidence has a gap. If the scenario's faults can explain a lack of
+// operations or decisions, the run only gets a warning: a sweep or campaign judges the total.
+void judge_evidence(const Scenario& scenario, Outcome& outcome);
+
+}  // namespace lockstep::sim
