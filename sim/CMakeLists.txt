@@ -137,7 +137,7 @@ set_source_files_properties(program/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADE
   "LOCKSTEP_VERSION=\"${PROJECT_VERSION}\";LOCKSTEP_COMMIT=\"${LOCKSTEP_COMMIT}\";LOCKSTEP_BUILD_TYPE=\"${CMAKE_BUILD_TYPE}\"")
 
 # The program as a library, for programs with further protocols in them, and ours.
-sim_part(program_run COLD TAKES "program/(scenario_flags|start|run/(execute|load_simgrid|run))[.]" USES results_run arguments)
+sim_part(program_run COLD TAKES "program/(scenario_flags|start|run/(execute|load_simgrid|run|twice))[.]" USES results_run arguments)
 sim_part(program_fuzz COLD TAKES "program/fuzz/" USES program_run results_tables sim_fuzz)
 sim_part(program_rest COLD TAKES "program/")
 add_library(lockstep_program STATIC)

@@ -64,6 +64,8 @@ struct Outcome {
 };
 
 using Listener = std::function<void(TraceLine&&)>;
+// Gets the digest after each step, and a function that describes the step's event and effects.
+using DigestListener = std::function<void(std::uint64_t, const std::function<TracedStep()>&)>;
 
 struct RunOptions {
   Listener listener;                        // none: no text is made
@@ -76,6 +78,7 @@ struct RunOptions {
   std::unique_ptr<ReplayedCluster>* replay = nullptr;
 
   Director* director = nullptr;  // chooses the steps (directed.hpp)
+  DigestListener digest_listener = {};
 };
 
 using RunFunction = Outcome (*)(const Scenario&, Fabric&, const RunOptions&);

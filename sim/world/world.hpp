@@ -210,6 +210,9 @@ class World final : public Stepper,
                                             std::uint64_t message);
   template <class AnyEvent>
   [[gnu::cold]] void step_failed(std::uint32_t endpoint, const AnyEvent& event, const char* why);
+  template <class AnyEvent, class AnyEffects>
+  [[gnu::cold]] void report_digest(std::uint32_t endpoint, const AnyEvent& event,
+                                   const AnyEffects& effects);
   void perform_node_effects(std::uint32_t n);
   void perform_client_effects(std::uint32_t c);
   void send(std::uint32_t n, NodeId as, std::uint32_t to, typename Alphabet::Message&& message);

@@ -29,6 +29,7 @@ void World<P>::step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t 
   }
   if (real_ && !confirm_real_effects()) return;
   if (options_.digest) digest_ = with_step(digest_, now_, n, event, effects_);
+  if (options_.digest_listener) report_digest(nodes_.endpoint_of(n), event, effects_);
   if constexpr (requires { watch_.delivered(message, n); }) watch_.delivered(message, n);
   if constexpr (requires { watch_.clock_tells(told); }) watch_.clock_tells(told);
   if (!nodes_.is_copy(n)) watch_.stepped(now_, id(n), *node.machine, event, effects_);
@@ -116,6 +117,7 @@ void World<P>::step_client(std::uint32_t c, const ClientEvent& event, std::uint6
   if constexpr (requires { watch_.client_stepped(now_, id(endpoint), client_effects_); })
     watch_.client_stepped(now_, id(endpoint), client_effects_);
   if (options_.digest) digest_ = with_step(digest_, now_, endpoint, event, client_effects_);
+  if (options_.digest_listener) report_digest(endpoint, event, client_effects_);
   if (options_.listener) begin_client_trace(endpoint, event, message);
   perform_client_effects(c);
 }
@@ -137,6 +139,21 @@ template <class AnyEvent>
 void World<P>::step_failed(std::uint32_t endpoint, const AnyEvent& event, const char* why) {
   broke({"internal check", why + std::string(" on ") + to_text(event), id(endpoint), now_});
   stop_ = true;
+}
+
+template <class P>
+template <class AnyEvent, class AnyEffects>
+void World<P>::report_digest(std::uint32_t endpoint, const AnyEvent& event,
+                             const AnyEffects& effects) {
+  options_.digest_listener(digest_.value(), [&] {
+    TracedStep step;
+    step.number = steps_;
+    step.at = now_;
+    step.node = id(endpoint);
+    trace_event(step, event);
+    for (const auto& effect : effects) step.effects.push_back(to_text(effect));
+    return step;
+  });
 }
 
 template <class P>

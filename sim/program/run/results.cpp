@@ -151,6 +151,7 @@ nlohmann::ordered_json summary_json(const RunRecord& record) {
           {"steps", outcome.steps},
           {"judged", evidence_of(outcome).json()},
           {"messages", messages_json(outcome.messages)},
+          {"twice", record.twice},
           {"ended_ns", outcome.ended.ns()},
           {"title", record.scenario->title},
           {"why", record.scenario->why},

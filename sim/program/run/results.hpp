@@ -52,6 +52,7 @@ struct RunRecord {
   double wall_seconds = 0;
   nlohmann::ordered_json more;  // further members of the manifest, if an object
   ShivizLimits shiviz = {};
+  nlohmann::ordered_json twice = {};  // the comparison with a second run; null without one
 };
 
 [[nodiscard]] nlohmann::ordered_json summary_json(const RunRecord& record);

@@ -14,6 +14,7 @@
 #include "sim/program/exit_codes.hpp"
 #include "sim/program/interrupts.hpp"
 #include "sim/program/run/results.hpp"
+#include "sim/program/run/twice.hpp"
 #include "sim/program/scenario_flags.hpp"
 #include "sim/program/terminal.hpp"
 #include "sim/protocols/in_lockstepd.hpp"
@@ -29,7 +30,7 @@ struct RunFlags {
   ScenarioFlags scenario;
   std::string out = "results/runs";
   std::string on = "simulator";
-  std::optional<std::string> hosts, ssh;
+  std::optional<std::string> hosts, ssh, step_digests;
   RealRunner on_generic_nodes = nullptr;
   bool trace = false, json = false, quiet = false, twice = false, no_write = false;
   std::uint64_t trace_steps = 100'000;
@@ -108,19 +109,6 @@ Outcome run_on_generic_nodes(const RunFlags& flags, const RunFolder& folder,
   return std::move(result.outcome);
 }
 
-// The digest of the same run in another process.
-std::string digest_elsewhere(const RunFlags& flags) {
-  std::vector<std::string> arguments{
-      "run", flags.scenario.file, "--fabric", flags.scenario.fabric, "--json", "--no-write"};
-  if (flags.scenario.seed)
-    arguments.insert(arguments.end(), {"--seed", std::to_string(*flags.scenario.seed)});
-  for (const auto& setting : flags.scenario.settings)
-    arguments.insert(arguments.end(), {"--set", setting});
-  const std::string output = output_of_self(arguments);
-  const auto answer = nlohmann::json::parse(output, nullptr, false);
-  return answer.is_object() ? answer.value("digest", "none") : "none";
-}
-
 void print_story(const Scenario& scenario, const Recording& recording, const Outcome& outcome) {
   fmt::print("{}\n", emphasised(scenario.title));
   if (!scenario.why.empty()) fmt::print("{}\n", scenario.why);
@@ -155,6 +143,10 @@ int run(const RunFlags& flags) {
       recording(std::move(line));
     };
   }
+  FirstRun first;
+  std::optional<SecondRun> second;
+  if (flags.twice) options.digest_listener = first.listener();
+  if (flags.step_digests) options.digest_listener = second.emplace(*flags.step_digests).listener();
   const auto start = std::chrono::steady_clock::now();
   Outcome outcome;
   RunRecord record{&scenario, &outcome, &recording, std::string(name_of(kind)), {}, 0, {}};
@@ -169,19 +161,14 @@ int run(const RunFlags& flags) {
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;
   record.wall_seconds = wall.count();
   if (flags.shiviz_events) record.shiviz = {*flags.shiviz_events, most_shiviz_bytes};
+  if (second) record.twice = second->difference();
+  const bool differs = flags.twice && !first.repeat(flags.scenario, record, outcome);
   std::string path;
   if (folder) {
     write_run(*folder, record);
     path = folder->complete().string();
   }
-  int code = exit_code(outcome.verdict);
-  if (flags.twice) {
-    const std::string again = digest_elsewhere(flags);
-    if (again != digest_text(outcome.digest)) {
-      outcome.reasons.push_back("not deterministic: another process computed the digest " + again);
-      code = exit_not_deterministic;
-    }
-  }
+  const int code = differs ? exit_not_deterministic : exit_code(outcome.verdict);
   if (flags.json) {
     auto summary = summary_json(record);
     summary["path"] = path;
@@ -203,11 +190,10 @@ int run(const RunFlags& flags) {
   if (!scenario.expect.violates.empty() && outcome.verdict == RunVerdict::pass) {
     fmt::print("violated as expected: {}\n", scenario.expect.violates);
   }
-  fmt::print(
-      "verdict: {}  digest: {}  seed: {}  fabric: {}  steps: {}{}\n",
-      coloured_verdict(outcome.verdict), simulated ? digest_text(outcome.digest) : "none",
-      scenario.seed, record.fabric, outcome.steps,
-      flags.twice ? (code == exit_not_deterministic ? "  twice: DIFFERENT" : "  twice: same") : "");
+  fmt::print("verdict: {}  digest: {}  seed: {}  fabric: {}  steps: {}{}\n",
+             coloured_verdict(outcome.verdict), simulated ? digest_text(outcome.digest) : "none",
+             scenario.seed, record.fabric, outcome.steps,
+             flags.twice ? (differs ? "  twice: DIFFERENT" : "  twice: same") : "");
   return code;
 }
 
@@ -238,6 +224,8 @@ Word run_word(RealRunner on_generic_nodes) {
   word.flag("--twice", flags.twice,
             "check determinism by running again in another process; exit 3 if the digests differ");
   word.flag("--no-write", flags.no_write, "do not write a results folder");
+  // For the second process of --twice.
+  word.flag("--step-digests FILE", flags.step_digests, "").hidden = true;
   word.runs([&] {
     check_placement(flags);
     return run(flags);

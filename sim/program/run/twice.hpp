@@ -1,0 +1,41 @@
+// run --twice: compares a run with its repetition in another process. The first run keeps its
+// digest after each step, so the second finds the first step that differs although neither needs a
+// trace.
+#pragma once
+
+#include <cstdint>
+#include <fstream>
+#include <string>
+
+#include "sim/program/run/results.hpp"
+#include "sim/program/scenario_flags.hpp"
+#include "sim/scenario/document.hpp"
+
+namespace lockstep::sim {
+
+class FirstRun {
+ public:
+  [[nodiscard]] DigestListener listener();
+  // Repeats the run and fills in `record.twice`. If the runs differ, returns false, adds the
+  // reasons to the outcome and makes a pass undecided.
+  [[nodiscard]] bool repeat(const ScenarioFlags& flags, RunRecord& record, Outcome& outcome) const;
+
+ private:
+  std::string digests_;  // eight bytes for each step
+};
+
+class SecondRun {
+ public:
+  // The file has the digests of the first run.
+  explicit SecondRun(const std::string& path);
+  [[nodiscard]] DigestListener listener();
+  // After the run: the number and text of the first step that differs, or null.
+  [[nodiscard]] Json difference();
+
+ private:
+  std::ifstream digests_;
+  std::uint64_t equal_steps_ = 0;
+  std::string differing_step_;
+};
+
+}  // namespace lockstep::sim
