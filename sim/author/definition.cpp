@@ -280,6 +280,7 @@ quorum::Committee committee_for(const sim::Scenario* scenario, std::uint32_t nod
 }
 
 void fail(const std::string& what, const std::exception& error) {
+  if (dynamic_cast<const std::bad_alloc*>(&error) != nullptr) throw std::bad_alloc();
   throw hosted::MachineFailed(hosted::machine_failure, what + ": " + error.what());
 }
 

@@ -123,6 +123,7 @@ byzantine::Declaration read_declaration(const JsonTree& object,
   for (const std::string& path : round) require_field(path, declared.messages);
   if (!phase.empty()) require_field(phase, declared.messages);
   declared.position = byzantine::position_in_fields(round, phase);
+  declared.has_rounds = !round.empty();
   declared.phases = texts_at(object, "phases");
   if (object.find("nodes_per_fault") != nullptr) {
     const auto each = static_cast<std::uint32_t>(need_integer(object, "nodes_per_fault", 1, 1000));

@@ -157,7 +157,8 @@ class Machine:
     def notify(self, notice: object) -> None:
         """Reports something to the trace and the checks. Unlike the node's state, notices survive a crash."""
         runtime = self._lockstep
-        runtime.emit(f'{{"effect":"notify",{_payload(notice)}}}')
+        payload = _notice_payload(notice, self.byzantine) if isinstance(self, ByzantineMachine) else _payload(notice)
+        runtime.emit(f'{{"effect":"notify",{payload}}}')
         if runtime.noticed is not None:
             runtime.noticed.append(Notice(self.id, self.now, copy.deepcopy(notice)))
         elif runtime.session.running.get(self.id) is self:
@@ -412,7 +413,7 @@ def _collection_converter(origin: Any, arguments: tuple[Any, ...], encode: bool)
     if origin is dict and arguments[:1] == (str,):
         return lambda value: {key: last(item) for key, item in value.items()}
     if origin is dict and encode:  # as pairs, because the keys of a JSON object are strings
-        return lambda value: [[first(key), last(item)] for key, item in value.items()]
+        return lambda value: _Pairs([first(key), last(item)] for key, item in value.items())
     if origin is dict:
         return lambda pairs: {first(key): last(item) for key, item in (pairs.items() if type(pairs) is dict else pairs)}
     if len(parts) > 1:
@@ -517,6 +518,29 @@ def _codec(kind: Any) -> _Codec:
 
 def _payload(value: Any) -> str:
     return _codec(value.__class__).payload(value)
+
+
+class _Pairs(list[Any]):
+    """An encoded dict whose keys need not be strings."""
+
+
+def _sort_pairs(data: Any) -> Any:
+    if isinstance(data, dict):
+        return {key: _sort_pairs(item) for key, item in data.items()}
+    if not isinstance(data, (list, tuple)):
+        return data
+    items = list(map(_sort_pairs, data))
+    if isinstance(data, _Pairs):
+        items.sort(key=lambda pair: (pair[0] if type(pair[0]) is int else 0, _dumps(pair[0])))
+    return items
+
+
+def _notice_payload(notice: Any, byzantine: Byzantine) -> str:
+    """Lockstep compares decisions and proposals as JSON, so equal dicts must become equal lists."""
+    codec = _codec(notice.__class__)
+    if codec.is_plain or codec.name not in (byzantine.decision, byzantine.proposal):
+        return codec.payload(notice)
+    return f'"type":"{codec.name}","body":{_dumps(_sort_pairs(codec.encode(notice)))}'
 
 
 # The program's side of the step protocol (docs/reference/step_protocol.md).
