@@ -95,7 +95,7 @@ class EncodedMachineOf final : public EncodedMachine {
 
   [[gnu::cold]] std::optional<std::string> request(RequestId id,
                                                    std::string_view verb) const override {
-    std::optional<typename A::Request> asked = P::tell(verb);
+    std::optional<typename A::Request> asked = P::tell(std::string(verb));
     if (!asked) return std::nullopt;
     std::string bytes;
     wire::encode(Event<A>(Requested<typename A::Request>{id, *std::move(asked)}), bytes);
