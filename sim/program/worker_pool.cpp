@@ -127,6 +127,12 @@ void WorkerPool::serve(int file) const {
     std::string answer;
     try {
       answer = packed(header.number, work_(task), false);
+    } catch (const std::bad_alloc&) {
+      const std::string limit = limits_.memory ? " (a run may use up to " +
+                                                     std::to_string(*limits_.memory >> 20) + " MiB)"
+                                               : "";
+      answer = packed(header.number,
+                      "out of memory" + limit + "; use fewer nodes or a shorter duration", true);
     } catch (const std::exception& error) {
       answer = packed(header.number, error.what(), true);
     }

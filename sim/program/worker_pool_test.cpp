@@ -72,7 +72,7 @@ TEST_CASE("a worker may add so much memory to what it begins with, and no more")
   const auto refused = pool.take(60s);
   REQUIRE(refused);
   CHECK(refused->kind == WorkerAnswer::Kind::failed);
-  CHECK(refused->text == "std::bad_alloc");
+  CHECK(refused->text.starts_with("out of memory (a run may use up to "));
   const auto answered = pool.take(60s);
   REQUIRE(answered);
   CHECK(answered->text == "a!");
