@@ -17,6 +17,7 @@
 #include "sim/scenario/parse.hpp"
 #include "sim/trace/json_text.hpp"
 #include "sim/trace/story.hpp"
+#include "sim/world/evidence.hpp"
 
 namespace lockstep::processes {
 namespace {
@@ -94,6 +95,7 @@ int run(const RunFlags& flags) {
   }
   if (!flags.quiet) {
     print_story(scenario, recording, outcome);
+    fmt::print("judged: {}\n", sim::evidence_of(outcome).text());
     fmt::print("report: {}/report.html\n", path);
   }
   for (const auto& reason : outcome.reasons) fmt::print("{}\n", reason);

@@ -6,6 +6,7 @@
 #include "processes/capabilities.hpp"
 #include "sim/claims/run_check.hpp"
 #include "sim/scenario/figures.hpp"
+#include "sim/world/evidence.hpp"
 #include "sim/world/verdict.hpp"
 
 namespace lockstep::processes {
@@ -134,6 +135,9 @@ sim::Outcome ProcessWorld::judge() {
   outcome.witnesses.assign(witnesses.begin(), witnesses.end());
   outcome.history = history;
   outcome.ended = ended_;
+  // Only steps with a notice are seen, so a node that runs may show none.
+  if (outcome.steps > 0 || scenario_.down.size() == scenario_.nodes)
+    sim::judge_evidence(scenario_, outcome);
   write_trace(std::move(seen.steps), violations);
   return outcome;
 }
