@@ -277,6 +277,8 @@ class Findings {
 // Why a campaign that ended without findings is not a pass; otherwise empty.
 std::string why_undecided(const CampaignResult& result) {
   if (result.findings > 0 || result.interrupted) return {};
+  if (result.timed_out > 0)
+    return fmt::format("timed out: {} runs; raise --patience", result.timed_out);
   if (result.runs == 0) return "no run was started; raise --minutes or --stop-at";
   if (std::string gap = result.judged.gap(); !gap.empty()) return gap;
   return result.undecided == result.runs ? "every run was undecided" : "";
@@ -324,7 +326,6 @@ void print_end(const CampaignPlan& plan, const CampaignResult& result, const Fin
     fmt::print("undecided: {} runs, the first with seed {}: {}\n", result.undecided,
                *result.first_undecided, result.undecided_text);
   }
-  if (result.timed_out > 0) fmt::print("timed out: {} runs; raise --patience\n", result.timed_out);
   const double wall = result.wall_seconds;
   fmt::print(
       "{}: {} runs in {:.1f} s, {:.0f} runs/s, {:.0f} simulated seconds/s, {:.0f} messages/s; "
