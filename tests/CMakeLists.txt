@@ -225,7 +225,7 @@ foreach(script backup election fencing file_network files groups guests members 
 endforeach()
 cluster_test(node.reshape default node/reshape_test.py)
 cluster_test(node.group_outages full node/group_outages_test.py)
-cluster_test(node.redundancy full node/redundancy_test.py)
+cluster_test(node.redundancy default node/redundancy_test.py)
 cluster_test(node.rolling_upgrade full node/rolling_upgrade_test.py)
 cluster_test(node.released_kit default node/released_kit_test.py BUILDS lockstep)
 lockstep_test(released.generic_node default WAITS BUILDS lockstep-serve RUN released/generic_node_test.py ${CMAKE_BINARY_DIR})
