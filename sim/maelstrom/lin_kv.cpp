@@ -18,6 +18,8 @@ HistoryOperation register_operation(const Rpc& rpc, std::uint64_t id) {
   } else if (rpc.type() == "write") {
     operation.verb = "put";
     operation.value = rpc.request["value"].dump();
+  } else if (rpc.ok() && !operation.swapped && rpc.replied("code") == error_code::no_such_key) {
+    operation.verb = "get";  // this cas claims that the key is absent, as an empty read does
   } else {
     operation.expected = rpc.request["from"].dump();
     operation.value = rpc.request["to"].dump();

@@ -152,6 +152,8 @@ class LinKv(Node):
         if BUG == "not-found" and body["type"] == "read":
             return {"type": "error", "code": 20}
         reply = yield BUG if BUG.endswith("-kv") else "lin-kv", {k: v for k, v in body.items() if k != "msg_id"}
+        if BUG == "mismatch-as-absent" and reply.get("code") == 22:
+            reply["code"] = 20
         return {k: v for k, v in reply.items() if k != "in_reply_to"}
 
     write = cas = read

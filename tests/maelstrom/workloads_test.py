@@ -62,6 +62,7 @@ class Workloads(unittest.TestCase):
             ("lin-kv", "seq-kv", BUSY, "linearizability"),
             ("lin-kv", "lww-kv", BUSY, "linearizability"),
             ("lin-kv", "not-found", one, "linearizability"),
+            ("lin-kv", "mismatch-as-absent", BUSY, "linearizability"),
             ("kafka", "no-cas", BUSY, "offset conflict"),
             ("kafka", "skip", one, "skipped offset"),
             ("kafka", "from-start", one, "offset order"),
