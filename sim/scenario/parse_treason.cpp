@@ -110,8 +110,8 @@ class TreasonReader {
     if (const auto phase = take_declared("phase"))
       treason_.phase = one_of(*phase, phase_names(format_));
     treason_.ratio = reader_.ratio("ratio", treason_.ratio);
-    treason_.times =
-        static_cast<std::uint32_t>(reader_.integer("times", treason_.times, 1, UINT32_MAX));
+    std::uint32_t& times = treason_.times;
+    times = static_cast<std::uint32_t>(reader_.integer("times", times, 1, UINT32_MAX));
   }
 
   // Of one type of message, or with an empty name of all types.
