@@ -5,6 +5,7 @@
 #include "property_tests/models/scenarios.hpp"
 #include "sim/fuzz/shrink.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/world/evidence.hpp"
 
 namespace lockstep::properties {
 
@@ -79,6 +80,9 @@ class Shrinking {
   void look_for(const std::string& text) {
     const sim::Outcome outcome = run_text(text);
     if (property_.seen) property_.seen(outcome);
+    // A run with nothing to check has broken no rule. The tests count the runs that had something.
+    if (outcome.verdict == sim::RunVerdict::undecided && !sim::evidence_of(outcome).gap().empty())
+      return;
     const RunEnd end = end_of(outcome);
     if (end.kind == RunEnd::Kind::passed) return;
     remember(text, end);

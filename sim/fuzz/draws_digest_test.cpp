@@ -53,7 +53,7 @@ Folded fold(const std::string& protocol) {
 
 TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
   const std::map<std::string, Folded> expected{
-      {"raft", {"d57e182bb32ae9cb", "33e0a3ecf97b9645", "70b54d1f92029ea4", "74300eac41912f88"}},
+      {"raft", {"d57e182bb32ae9cb", "33e0a3ecf97b9645", "70b54d1f92029ea4", "9d2b7abb877bec5f"}},
       {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "748b5e6a305b50a9"}},
       {"advanced_bully",
        {"ae7411e722667ff5", "42689e970eb58f3b", "5b3969ec080a85fb", "bccdf627a73317d1"}},

@@ -49,6 +49,7 @@ LOCKSTEP = [
         "--trace-steps": One("10", "-1", "x"), "--allow-torn": SWITCH, "--no-write": SWITCH}),
     ("lin", "x y", {
         "--model": One("mutex", "fashion"), "--format": One("jepsen", "paper"), "--start": One("nil"),
+        "--consistency-models": One("serializable", "x"),
         "--steps": One("10", "-1"), "--json": SWITCH, "--html": One("x")}),
     ("stats", "x y", {
         "--column": Many("x"), "--by": Many("a,b"), "--window": One("1 s", "5", "0 s"), **BOOTSTRAP,

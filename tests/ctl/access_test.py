@@ -118,7 +118,7 @@ def upkeep(admin: Caller, shop: Caller, cluster: Cluster, folder: pathlib.Path) 
     for node in list(cluster.processes):
         cluster.kill(node)
     dump = admin("wal", "dump", cluster.data(1))
-    check(dump.code == 0 and "begin_bound_leases" in dump.out and "add_token" in dump.out
+    check(dump.code == 0 and "begin_lease_refunds" in dump.out and "add_token" in dump.out
           and "not a valid command" not in dump.out and str(shop.token) not in dump.out, "the log can be read", dump)
     recovered = admin("recover", "--from", cluster.data(1), "--yes")
     cluster.joins[1] = ["--members", f"1={cluster.peer[1]}/{cluster.api[1]}"]
