@@ -75,7 +75,7 @@ def refuse_bad_spelling(name: str, keywords: set[str], language: str) -> None:
 
 def is_replaceable(name: str) -> bool:
     """Whether a built-in protocol of this name leaves its namespace to outside protocols."""
-    return any("::inline built_in" in code_of(path) for path in (HEADERS / "core" / name).glob("*.hpp"))
+    return any("inline namespace built_in" in code_of(path) for path in (HEADERS / "core" / name).glob("*.hpp"))
 
 
 def refuse_bad_name(name: str, is_outside: bool = False) -> None:
@@ -152,19 +152,22 @@ def with_libraries(cmake: str, name: str) -> str:
 
 def for_inside(text: str) -> str:
     """A built-in protocol does not register itself. It defines the function that the registry calls."""
-    text = text.replace("namespace lockstep::ring_election", "namespace lockstep::ring_election::inline built_in")
+    begin, end = "namespace lockstep::ring_election {\n", "}  // namespace lockstep::ring_election\n"
+    text = text.replace(begin, begin + "inline namespace built_in {\n").replace(end, "}  // namespace built_in\n" + end)
     registration = "LOCKSTEP_REGISTER(define_protocol);\n"
     if registration not in text:
         return text
     header = '#include "sim/author/lockstep.hpp"\n'
     return text.replace(registration, "").replace(header, header + '#include "sim/protocols/protocol.hpp"\n') + """
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 
 Protocol ring_election_protocol() {
   return author::protocol_of(lockstep::ring_election::define_protocol().definition());
 }
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim
 """
 
 

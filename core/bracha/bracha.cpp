@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-namespace lockstep::bracha::inline built_in {
+namespace lockstep::bracha {
+inline namespace built_in {
 namespace {
 
 // Counts the statement unless its signer has been counted, and returns the votes for its value.
@@ -63,4 +64,5 @@ void Bracha::become_ready(const Statement& statement, Effects<Alphabet>& out) {
     send_to_all(Ready{statement}, out);
 }
 
-}  // namespace lockstep::bracha::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::bracha

@@ -14,7 +14,8 @@
 #include "core/base/machine.hpp"
 #include "core/quorum/committee.hpp"
 
-namespace lockstep::bracha::inline built_in {
+namespace lockstep::bracha {
+inline namespace built_in {
 
 // Identifies a broadcast.
 struct Slot {
@@ -94,4 +95,5 @@ class Bracha {
   void send_to_all(const T& message, Effects<Alphabet>& out);
 };
 
-}  // namespace lockstep::bracha::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::bracha

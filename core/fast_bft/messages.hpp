@@ -9,7 +9,8 @@
 #include "core/base/machine.hpp"
 #include "core/quorum/signature.hpp"
 
-namespace lockstep::fast_bft::inline built_in {
+namespace lockstep::fast_bft {
+inline namespace built_in {
 
 using View = std::uint64_t;  // starts at 1
 using Value = std::uint32_t;
@@ -91,4 +92,5 @@ struct Alphabet {
   using Notice = fast_bft::Notice;
 };
 
-}  // namespace lockstep::fast_bft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::fast_bft

@@ -2,7 +2,8 @@
 
 #include <utility>
 
-namespace lockstep::fast_bft::inline built_in {
+namespace lockstep::fast_bft {
+inline namespace built_in {
 namespace {
 
 template <class T>
@@ -132,4 +133,5 @@ void Replica::broadcast(const Message& message, Out& out) {
   for (NodeId to(1); to <= NodeId(committee_.nodes); ++to) send(to, message, out);
 }
 
-}  // namespace lockstep::fast_bft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::fast_bft

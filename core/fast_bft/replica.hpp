@@ -14,7 +14,8 @@
 #include "core/fast_bft/selection.hpp"
 #include "core/quorum/committee.hpp"
 
-namespace lockstep::fast_bft::inline built_in {
+namespace lockstep::fast_bft {
+inline namespace built_in {
 
 struct Config {
   Selection selection = Selection::repaired;
@@ -67,4 +68,5 @@ class Replica {
   std::map<NodeId, Vote> votes_, confirmations_;
 };
 
-}  // namespace lockstep::fast_bft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::fast_bft

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-namespace lockstep::fast_bft::inline built_in {
+namespace lockstep::fast_bft {
+inline namespace built_in {
 namespace {
 
 // The highest ballot that may have been decided on the slow path.
@@ -40,4 +41,5 @@ std::optional<Value> select_value(Selection rule, const std::vector<Status>& sta
   return slow.view >= fast.view ? slow.value : fast.value;
 }
 
-}  // namespace lockstep::fast_bft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::fast_bft

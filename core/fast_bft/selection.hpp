@@ -7,7 +7,8 @@
 
 #include "core/fast_bft/messages.hpp"
 
-namespace lockstep::fast_bft::inline built_in {
+namespace lockstep::fast_bft {
+inline namespace built_in {
 
 LOCKSTEP_ENUM(Selection, repaired, zyzzyva, fab);
 
@@ -16,4 +17,5 @@ LOCKSTEP_ENUM(Selection, repaired, zyzzyva, fab);
 [[nodiscard]] std::optional<Value> select_value(Selection rule, const std::vector<Status>& statuses,
                                                 std::uint32_t f, Value preferred);
 
-}  // namespace lockstep::fast_bft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::fast_bft

@@ -2,7 +2,8 @@
 
 #include <doctest/doctest.h>
 
-namespace lockstep::fast_bft::inline built_in {
+namespace lockstep::fast_bft {
+inline namespace built_in {
 namespace {
 
 constexpr Value a = 1, b = 2, own = 3, none = 0;
@@ -37,4 +38,5 @@ TEST_CASE("one replica cannot outrank a certificate by reporting a late view") {
 }
 
 }  // namespace
-}  // namespace lockstep::fast_bft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::fast_bft

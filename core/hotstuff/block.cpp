@@ -5,7 +5,8 @@
 #include "core/base/sha256.hpp"
 #include "core/wire/codec.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 BlockInfo info_of(const Block& block) {
   std::string bytes;
@@ -43,4 +44,5 @@ Round highest_qc_round(const TimeoutCertificate& tc) {
   return highest;
 }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

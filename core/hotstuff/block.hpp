@@ -9,7 +9,8 @@
 #include "core/base/hash.hpp"
 #include "core/quorum/committee.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 using Round = std::uint64_t;   // The first proposal belongs to round 1.
 using Height = std::uint64_t;  // A block's position in its chain.
@@ -77,4 +78,5 @@ using TimeoutCertificate = std::vector<TimeoutVote>;
 [[nodiscard]] Round round_of(const TimeoutCertificate& tc);
 [[nodiscard]] Round highest_qc_round(const TimeoutCertificate& tc);
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 void BlockStore::add(const BlockInfo& info, const Block& block) {
   blocks_.try_emplace({info.height, info.id}, block);
@@ -56,4 +57,5 @@ void BlockStore::prune(Height committed, std::uint32_t retained) {
     blocks_.erase(blocks_.begin(), blocks_.lower_bound({committed - retained + 1, Hash{}}));
 }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

@@ -8,7 +8,8 @@
 
 #include "core/hotstuff/safety_rules.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 class BlockStore {
  public:
@@ -36,4 +37,5 @@ class BlockStore {
   std::map<std::pair<Height, Hash>, Block> blocks_;
 };
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

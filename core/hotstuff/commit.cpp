@@ -1,7 +1,8 @@
 // Commits blocks, and fetches those that the replica has missed.
 #include "core/hotstuff/replica.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 void Replica::commit_blocks(Out& out) {
   const BlockStore::Path path = blocks_.path_to(safety_.high_qc.block, commit_, config_);
@@ -44,4 +45,5 @@ void Replica::receive(NodeId, const BlockResponse& response, Out& out) {
   commit_blocks(out);
 }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

@@ -7,7 +7,8 @@
 #include "core/base/fields.hpp"
 #include "core/base/time.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 // Each commit rule comes with its voting rule (safety_rules.hpp). Only the first two are correct.
 LOCKSTEP_ENUM(CommitRule, three_chain, two_chain, three_chain_with_gaps, two_chain_with_gaps,
@@ -40,4 +41,5 @@ struct Config {
   return {};
 }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

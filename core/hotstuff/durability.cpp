@@ -4,7 +4,8 @@
 
 #include "core/hotstuff/replica.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 void Replica::recover(const std::vector<Record>& records, Out& out) {
   for (const Record& record : records) {
@@ -55,4 +56,5 @@ void Replica::send(const Message& message, Out& out) {
   if (const auto* timeout = std::get_if<Timeout>(&message)) receive(self, *timeout, out);
 }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

@@ -1,6 +1,7 @@
 #include "core/hotstuff/mempool.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 void Mempool::submit(RequestId id, const std::string& command, Effects<Alphabet>& out) {
   const auto reject = [&](const std::string& reason) {
@@ -38,4 +39,5 @@ void Mempool::committed(const BlockInfo& block, Effects<Alphabet>& out) {
   });
 }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

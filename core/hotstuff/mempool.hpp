@@ -8,7 +8,8 @@
 
 #include "core/hotstuff/messages.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 class Mempool {
  public:
@@ -31,4 +32,5 @@ class Mempool {
   std::vector<Pending> pending_;  // oldest first
 };
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

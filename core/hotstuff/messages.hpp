@@ -9,7 +9,8 @@
 #include "core/base/machine.hpp"
 #include "core/hotstuff/safety_rules.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 struct Proposal {
   Round round = 0;
@@ -112,4 +113,5 @@ struct Alphabet {
   using Notice = hotstuff::Notice;
 };
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

@@ -3,7 +3,8 @@
 
 #include "core/hotstuff/replica.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 // Adopts the certificates of a message, if they prove that the message's round has begun.
 bool Replica::accept_certificates(Round round, const QuorumCertificate& qc,
@@ -82,4 +83,5 @@ void Replica::receive(NodeId from, const Timeout& timeout, Out& out) {
   }
 }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

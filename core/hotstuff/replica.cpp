@@ -5,7 +5,8 @@
 
 #include "core/base/overloaded.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 namespace {
 
 bool within_limits(const std::vector<std::string>& commands) {
@@ -102,4 +103,5 @@ void Replica::set(Timer timer, Duration delay, Out& out) {
 
 bool Replica::leads(Round round) const { return committee_.leader(round) == committee_.self(); }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

@@ -16,7 +16,8 @@
 #include "core/hotstuff/block_store.hpp"
 #include "core/hotstuff/mempool.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 LOCKSTEP_ENUM(Role, leader, follower);
 
@@ -106,4 +107,5 @@ class Replica {
   std::size_t records_since_snapshot_ = 0;
 };
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

@@ -4,7 +4,8 @@
 
 #include "core/quorum/ideal_scheme.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 namespace {
 
 quorum::Committee member(std::uint32_t node) {
@@ -218,4 +219,5 @@ TEST_CASE("a command is proposed again only when its block can no longer be comm
 }
 
 }  // namespace
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

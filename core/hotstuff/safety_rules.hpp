@@ -6,7 +6,8 @@
 #include "core/hotstuff/block.hpp"
 #include "core/hotstuff/config.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 // Must be durable before a proposal, vote or timeout leaves the replica.
 struct SafetyState {
@@ -43,4 +44,5 @@ struct SafetyState {
          rule == CommitRule::two_chain_with_gaps;
 }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

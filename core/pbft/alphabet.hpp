@@ -9,7 +9,8 @@
 #include "core/base/machine.hpp"
 #include "core/pbft/messages.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 struct Config {
   // How long a request may wait. It doubles with every view that executes no request.
@@ -81,7 +82,8 @@ struct Alphabet {
   using Notice = pbft::Notice;
 };
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Record);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Notice);

@@ -2,7 +2,8 @@
 #include "core/pbft/replica.hpp"
 #include "core/pbft/validation.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 void Replica::take_checkpoint(Slot& slot) {
   Snapshot snapshot = service_.snapshot();
@@ -45,4 +46,5 @@ void Replica::adopt(State state) {
   executed_ = stable();
 }
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

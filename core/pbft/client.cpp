@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 void Client::step(Instant now, const Event<Alphabet>& event, Effects<Alphabet>& out) {
   if (const auto* asked = std::get_if<Requested<Operation>>(&event)) {
@@ -46,4 +47,5 @@ void Client::finish(kv::ClientReply reply, Effects<Alphabet>& out) {
   results_.clear();
 }
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

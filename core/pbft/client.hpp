@@ -10,7 +10,8 @@
 #include "core/pbft/messages.hpp"
 #include "core/quorum/committee.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 class Client {
  public:
@@ -51,4 +52,5 @@ class Client {
   TimerEpoch epoch_;
 };
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

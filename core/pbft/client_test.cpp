@@ -4,7 +4,9 @@
 
 #include "core/pbft/cluster_for_tests.hpp"
 
-namespace lockstep::pbft::inline built_in::testing {
+namespace lockstep::pbft {
+inline namespace built_in {
+namespace testing {
 namespace {
 
 struct WaitingClient {
@@ -45,4 +47,6 @@ TEST_CASE_FIXTURE(WaitingClient, "pbft: a client repeats its request until the t
 }
 
 }  // namespace
-}  // namespace lockstep::pbft::inline built_in::testing
+}  // namespace testing
+}  // namespace built_in
+}  // namespace lockstep::pbft

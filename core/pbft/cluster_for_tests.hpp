@@ -9,7 +9,9 @@
 #include "core/pbft/validation.hpp"
 #include "core/quorum/ideal_scheme.hpp"
 
-namespace lockstep::pbft::inline built_in::testing {
+namespace lockstep::pbft {
+inline namespace built_in {
+namespace testing {
 
 inline constexpr std::uint32_t client = client_base;
 
@@ -103,4 +105,6 @@ struct Cluster {
   std::vector<Reply> replies;
 };
 
-}  // namespace lockstep::pbft::inline built_in::testing
+}  // namespace testing
+}  // namespace built_in
+}  // namespace lockstep::pbft

@@ -17,7 +17,8 @@
 #include "core/quorum/signature.hpp"
 #include "core/wire/instantiate.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 using View = Strong<struct ViewTag>;            // from 0
 using Sequence = Strong<struct SequenceTag>;    // from 1
@@ -191,7 +192,8 @@ struct State {
 using Message = std::variant<Request, PrePrepare, Prepare, Commit, Checkpoint, ViewChange, NewView,
                              Status, CommitCertificate, State>;
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Operation);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Result);

@@ -4,7 +4,8 @@
 #include "core/pbft/replica.hpp"
 #include "core/pbft/validation.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 namespace {
 
 template <class Vote>
@@ -132,4 +133,5 @@ void Replica::execute(Out& out) {
   if (!changing_view() && exhausts_view(executed_)) start_view_change(view_.next(), out);
 }
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

@@ -6,7 +6,8 @@
 #include "core/base/overloaded.hpp"
 #include "core/pbft/replica.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 void Replica::persist(Record record, Out& out) {
   ++written_;
@@ -70,4 +71,5 @@ void Replica::recover(const std::vector<Record>& records, Out& out) {
   send_status(nobody, false);
 }
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

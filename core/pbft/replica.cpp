@@ -4,7 +4,8 @@
 #include "core/base/overloaded.hpp"
 #include "core/pbft/validation.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 Replica::Replica(quorum::Committee committee, const Config& config)
     : committee_(std::move(committee)), config_(config), view_timeout_(config.view_timeout) {
@@ -101,4 +102,5 @@ void Replica::flush(Out& out) {
   }
 }
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

@@ -16,7 +16,8 @@
 #include "core/pbft/service.hpp"
 #include "core/quorum/committee.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 class Replica {
  public:
@@ -168,4 +169,5 @@ class Replica {
   std::deque<Held> outbox_;
 };
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

@@ -2,7 +2,9 @@
 
 #include "core/pbft/cluster_for_tests.hpp"
 
-namespace lockstep::pbft::inline built_in::testing {
+namespace lockstep::pbft {
+inline namespace built_in {
+namespace testing {
 namespace {
 
 static_assert(Machine<Replica>);
@@ -192,4 +194,6 @@ TEST_CASE("pbft: a replica submits its operator's requests in order, if that is 
 }
 
 }  // namespace
-}  // namespace lockstep::pbft::inline built_in::testing
+}  // namespace testing
+}  // namespace built_in
+}  // namespace lockstep::pbft

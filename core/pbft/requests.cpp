@@ -4,7 +4,8 @@
 #include "core/pbft/replica.hpp"
 #include "core/pbft/validation.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 void Replica::ask(const Requested<Alphabet::Request>& asked, Out& out) {
   const auto* const request = std::get_if<Request>(&asked.request);
@@ -79,4 +80,5 @@ Replica::Pending* Replica::pending_of(NodeId client) {
   return found == pending_.end() ? nullptr : &*found;
 }
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

@@ -4,7 +4,8 @@
 
 #include "core/pbft/replica.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 void Replica::check_progress() {
   helped_.clear();
@@ -77,4 +78,5 @@ void Replica::resend_slot(const Status& status, Sequence sequence, const Slot& s
   resend_own(slot.commits);
 }
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

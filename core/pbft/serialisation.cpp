@@ -1,7 +1,8 @@
 // The encoders, decoders and trace text of this folder's variants (core/wire/instantiate.hpp).
 #include "core/pbft/alphabet.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 void say(text::Line& line, const ViewChange& change) {
   using Word = text::Line::Word;
@@ -18,7 +19,8 @@ void say(text::Line& line, const ViewChange& change) {
   line.put(Word{"}"});
 }
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft
 
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::pbft::Operation);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::pbft::Result);

@@ -1,6 +1,7 @@
 #include "core/pbft/service.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 Service::Service(const Snapshot& snapshot) {
   for (const kv::Put& put : snapshot.values) store_.restore({kv::SavedValue{put.key, put.value}});
@@ -28,4 +29,5 @@ Snapshot Service::snapshot() const {
   return snapshot;
 }
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

@@ -5,7 +5,8 @@
 #include "core/kv/store.hpp"
 #include "core/pbft/messages.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 class Service {
  public:
@@ -27,4 +28,5 @@ class Service {
   FlatMap<NodeId, LastReply> replies_;
 };
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

@@ -10,7 +10,8 @@
 #include <utility>
 #include <vector>
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 template <class T>
 class SharedVector {
@@ -71,4 +72,5 @@ class SharedVector {
   std::shared_ptr<Vector> items_;  // may be null if there are no elements
 };
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

@@ -4,7 +4,8 @@
 
 #include "core/base/sha256.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 namespace {
 
 Hash hash_of_encoding(const auto& value) {
@@ -129,4 +130,5 @@ bool Validator::valid(const NewView& new_view) const {
                     });
 }
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

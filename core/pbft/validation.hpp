@@ -8,7 +8,8 @@
 #include "core/pbft/alphabet.hpp"
 #include "core/quorum/committee.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 // SHA-256 of the encoding.
 [[nodiscard]] Hash digest_of(const std::optional<Request>& request);
@@ -54,4 +55,5 @@ class Validator {
   const Config& config_;
 };
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

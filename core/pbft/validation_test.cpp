@@ -2,7 +2,9 @@
 
 #include "core/pbft/cluster_for_tests.hpp"
 
-namespace lockstep::pbft::inline built_in::testing {
+namespace lockstep::pbft {
+inline namespace built_in {
+namespace testing {
 namespace {
 
 bool valid(const auto& message) { return Validator(member(4), Config()).valid(message); }
@@ -69,4 +71,6 @@ TEST_CASE("pbft: a transferred state needs a quorum for its digest") {
 }
 
 }  // namespace
-}  // namespace lockstep::pbft::inline built_in::testing
+}  // namespace testing
+}  // namespace built_in
+}  // namespace lockstep::pbft

@@ -5,7 +5,8 @@
 #include "core/pbft/replica.hpp"
 #include "core/pbft/validation.hpp"
 
-namespace lockstep::pbft::inline built_in {
+namespace lockstep::pbft {
+inline namespace built_in {
 
 void Replica::move_to(View view) {
   if (view <= view_) return;
@@ -87,4 +88,5 @@ bool Replica::exhausts_view(Sequence sequence) const {
          sequence.value() >= last_reproposed().value() + config_.requests_per_view;
 }
 
-}  // namespace lockstep::pbft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::pbft

@@ -1,6 +1,7 @@
 #include "core/two_phase_commit/two_phase_commit.hpp"
 
-namespace lockstep::two_phase_commit::inline built_in {
+namespace lockstep::two_phase_commit {
+inline namespace built_in {
 
 using Message = Member::Alphabet::Message;
 
@@ -44,4 +45,5 @@ void Member::become(Role next, Effects<Alphabet>& out) {
     out.push_back(Send<Message>{peer, decision});
 }
 
-}  // namespace lockstep::two_phase_commit::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::two_phase_commit

@@ -12,7 +12,8 @@
 #include "core/base/fields.hpp"
 #include "core/base/machine.hpp"
 
-namespace lockstep::two_phase_commit::inline built_in {
+namespace lockstep::two_phase_commit {
+inline namespace built_in {
 
 struct Prepared {
   LOCKSTEP_FIELDS(Prepared);
@@ -58,4 +59,5 @@ struct Member {
   void become(Role next, Effects<Alphabet>& out);
 };
 
-}  // namespace lockstep::two_phase_commit::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::two_phase_commit

@@ -334,15 +334,15 @@ def unbounded_json(source):
 # Users' protocols are in lockstep::NAME, so this list must never grow (docs/reference/compatibility.md).
 _RESERVED_NAMESPACES = """advanced_bully agenda audit author bully byzantine child detail fencing flood groups hosted
 journal kv lamport leadership mutation predict quorum raft real sim text wire""".split()
-_UNRESERVED_NAMESPACE = re.compile(
-    rf"^namespace lockstep::(?!(?:{'|'.join(_RESERVED_NAMESPACES)})\b)\w+\b(?!::inline built_in)")
+_UNRESERVED_NAMESPACE = re.compile(rf"^namespace lockstep::(?!(?:{'|'.join(_RESERVED_NAMESPACES)})\b)\w+")
 
 
 @rule
 def colliding_namespace(source):
     if source.is_cpp and source.path.startswith(("core/", "sim/")) and not source.is_test:
-        yield from _search(source.code, _UNRESERVED_NAMESPACE,
-                           "`{}` may be a user's protocol: append `::inline built_in`")
+        for number, text in _search(source.code, _UNRESERVED_NAMESPACE, "`{}` may be a user's protocol"):
+            if source.code[number:number + 1] != ["inline namespace built_in {"]:
+                yield number, text + ": open `inline namespace built_in` on the next line"
 
 
 @rule

@@ -4,7 +4,8 @@
 #include "core/bracha/bracha.hpp"
 #include "sim/author/lockstep.hpp"
 
-namespace lockstep::bracha::inline built_in {
+namespace lockstep::bracha {
+inline namespace built_in {
 namespace {
 
 // Initial, echo and ready are rounds 1 to 3 of a sender's first broadcast, 4 to 6 of its second.
@@ -30,10 +31,13 @@ Protocol<Bracha> declare() {
 }
 
 }  // namespace
-}  // namespace lockstep::bracha::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::bracha
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 
 Protocol bracha_protocol() { return author::protocol_of(bracha::declare().definition()); }
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

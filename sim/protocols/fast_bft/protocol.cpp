@@ -4,7 +4,8 @@
 #include "core/fast_bft/replica.hpp"
 #include "sim/author/lockstep.hpp"
 
-namespace lockstep::fast_bft::inline built_in {
+namespace lockstep::fast_bft {
+inline namespace built_in {
 namespace {
 
 byzantine::Position position_of(const Message& message) {
@@ -53,12 +54,15 @@ Protocol<Replica> define_protocol() {
 }
 
 }  // namespace
-}  // namespace lockstep::fast_bft::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::fast_bft
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 
 Protocol fast_bft_protocol() {
   return author::protocol_of(fast_bft::define_protocol().definition());
 }
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 namespace {
 
 // The rounds and heights that the invariants remember. Agreement is checked at all heights.
@@ -139,4 +140,5 @@ std::string responsiveness(const Replicas& cluster) {
   return "";
 }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

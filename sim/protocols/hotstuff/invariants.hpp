@@ -12,7 +12,8 @@
 #include "core/hotstuff/replica.hpp"
 #include "sim/author/lockstep.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 using Replicas = Cluster<Replica>;
 
@@ -80,4 +81,5 @@ template <class T>
   return notify == nullptr ? nullptr : std::get_if<T>(&notify->notice);
 }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

@@ -5,7 +5,8 @@
 
 #include "sim/protocols/hotstuff/invariants.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 namespace {
 
 constexpr double unmeasured = std::numeric_limits<double>::quiet_NaN();
@@ -122,4 +123,5 @@ void add_metrics(Protocol<Replica>& protocol) {
                           CommandsCommitted());
 }
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

@@ -4,8 +4,10 @@
 #include "core/hotstuff/replica.hpp"
 #include "sim/author/lockstep.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 
 void add_metrics(Protocol<Replica>& protocol);
 
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff

@@ -6,7 +6,8 @@
 #include "sim/protocols/hotstuff/invariants.hpp"
 #include "sim/protocols/hotstuff/metrics.hpp"
 
-namespace lockstep::hotstuff::inline built_in {
+namespace lockstep::hotstuff {
+inline namespace built_in {
 namespace {
 
 // The simulator re-signs whole structs by itself, but not the abbreviated votes within a QC.
@@ -78,9 +79,11 @@ void expect_no_timeout(sim::Sketch& sketch) {
 }
 
 }  // namespace
-}  // namespace lockstep::hotstuff::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::hotstuff
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 
 Protocol hotstuff_protocol() {
   Protocol protocol = author::protocol_of(hotstuff::define_protocol().definition());
@@ -90,4 +93,5 @@ Protocol hotstuff_protocol() {
   return protocol;
 }
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

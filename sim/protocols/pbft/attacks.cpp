@@ -2,7 +2,8 @@
 
 #include "sim/protocols/pbft/format.hpp"
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 namespace {
 
 // Short intervals give even a short run several checkpoints and views.
@@ -90,4 +91,5 @@ Attacks pbft_attacks() {
       .timely_links = TimelyLinks{.longest_delay = milliseconds(60), .observed_for = seconds(2)}};
 }
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

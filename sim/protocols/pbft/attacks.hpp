@@ -3,8 +3,10 @@
 
 #include "sim/fuzz/attacks.hpp"
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 
 [[nodiscard]] Attacks pbft_attacks();
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

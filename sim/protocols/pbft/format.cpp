@@ -5,7 +5,8 @@
 #include "sim/faults/described.hpp"
 #include "sim/protocols/raft/clients.hpp"
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 namespace {
 
 // In a view change, the cluster checks about n^3 signatures for each prepared request.
@@ -104,4 +105,5 @@ ProtocolFormat pbft_format() {
           .read_arguments = read_submit};
 }
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

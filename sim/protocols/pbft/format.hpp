@@ -7,7 +7,8 @@
 #include "sim/check/history.hpp"
 #include "sim/scenario/formats.hpp"
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 
 [[nodiscard]] ProtocolFormat pbft_format();
 [[nodiscard]] pbft::Config pbft_settings(const Scenario& scenario);
@@ -15,4 +16,5 @@ namespace lockstep::sim::inline built_in {
 // REQUIRES: the text is "submit", a space, and the result of the format's read_arguments.
 [[nodiscard]] pbft::Submit pbft_submit(std::string_view verb);
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

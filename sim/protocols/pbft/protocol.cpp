@@ -10,7 +10,8 @@
 #include "sim/protocols/raft/clients.hpp"
 #include "sim/world/world.hpp"
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 namespace {
 
 // A round is a view. Requests, checkpoints, status messages and transferred states have none.
@@ -105,4 +106,5 @@ Protocol pbft_protocol() {
   return {std::move(format), run_in_world<PbftProtocol>, pbft_attacks()};
 }
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

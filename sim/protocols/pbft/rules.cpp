@@ -5,7 +5,8 @@
 #include "core/base/overloaded.hpp"
 #include "core/pbft/validation.hpp"
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 
 void PbftRules::report(const char* rule, pbft::Sequence sequence, const std::string& deed) {
   if (!reported_.insert(rule).second) return;
@@ -130,4 +131,5 @@ void PbftRules::has_state(pbft::Sequence sequence, const Hash& digest) {
   if (known != digest) report("equal state", sequence, "differs from an earlier checkpoint");
 }
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

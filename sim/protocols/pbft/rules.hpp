@@ -12,7 +12,8 @@
 #include "core/quorum/committee.hpp"
 #include "sim/check/history.hpp"
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 
 class PbftRules {
  public:
@@ -61,4 +62,5 @@ class PbftRules {
   NodeId node_;
 };
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

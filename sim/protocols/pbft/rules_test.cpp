@@ -4,7 +4,8 @@
 
 #include "core/pbft/cluster_for_tests.hpp"
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 namespace {
 
 TEST_CASE("pbft: each invariant fails on the step that violates it") {
@@ -50,4 +51,5 @@ TEST_CASE("pbft: each invariant fails on the step that violates it") {
 }
 
 }  // namespace
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

@@ -7,7 +7,8 @@
 #include "sim/byzantine/keys.hpp"
 #include "sim/world/nodes.hpp"
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 
 PbftWatch::PbftWatch(const Scenario& scenario)
     : rules_(byzantine::committee_of(scenario, nobody)) {}
@@ -76,4 +77,5 @@ void PbftWatch::add_figures(std::vector<std::pair<std::string, double>>& figures
                        executed > 0 ? static_cast<double>(ordering_messages_) / executed : NAN);
 }
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

@@ -5,7 +5,8 @@
 #include "sim/protocols/pbft/rules.hpp"
 #include "sim/world/simulated.hpp"
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 
 class PbftWatch : public PlainWatch {
  public:
@@ -32,4 +33,5 @@ class PbftWatch : public PlainWatch {
   std::uint64_t ordering_messages_ = 0;
 };
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim

@@ -4,7 +4,8 @@
 #include "core/two_phase_commit/two_phase_commit.hpp"
 #include "sim/author/lockstep.hpp"
 
-namespace lockstep::two_phase_commit::inline built_in {
+namespace lockstep::two_phase_commit {
+inline namespace built_in {
 namespace {
 
 struct Atomicity {
@@ -29,12 +30,15 @@ Protocol<Member> declare() {
 }
 
 }  // namespace
-}  // namespace lockstep::two_phase_commit::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::two_phase_commit
 
-namespace lockstep::sim::inline built_in {
+namespace lockstep::sim {
+inline namespace built_in {
 
 Protocol two_phase_commit_protocol() {
   return author::protocol_of(two_phase_commit::declare().definition());
 }
 
-}  // namespace lockstep::sim::inline built_in
+}  // namespace built_in
+}  // namespace lockstep::sim
