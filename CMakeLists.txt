@@ -36,22 +36,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # The compiler's garbage collection costs a twentieth of its time. With these values it collects only above 1020 MB,
   # and then often enough to stay below 1.5 GB.
   list(APPEND ours "SHELL:--param ggc-min-heapsize=870400" "SHELL:--param ggc-min-expand=20")
-  if(PROJECT_IS_TOP_LEVEL)
-    # These optimisations cost a tenth of the compiler's time and hardly speed up our code. The packaged simulator
-    # turns them on again (packaging/optimize.py).
-    set(LOCKSTEP_SKIPPED_PASSES -fno-crossjumping -fno-devirtualize -fno-gcse -fno-ipa-icf -fno-rerun-cse-after-loop
-        -fno-schedule-insns2 -fno-tree-pta -fno-tree-tail-merge CACHE INTERNAL "")
-    list(APPEND ours ${LOCKSTEP_SKIPPED_PASSES})
-  endif()
 endif()
 if(PROJECT_IS_TOP_LEVEL)
   set(warnings -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror=switch)
-endif()
-# See core/base/compiled_once.hpp. Each part must be one unit, or all of its files would compile the same functions.
-option(LOCKSTEP_COMPILE_ONCE "Compile expensive inline functions in one unit only" ${PROJECT_IS_TOP_LEVEL})
-if(LOCKSTEP_COMPILE_ONCE AND LOCKSTEP_UNITY AND NOT LOCKSTEP_CORE_BY_FILE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
-   AND CMAKE_CXX_COMPILER_VERSION MATCHES "^1[234][.]")
-  list(APPEND ours -DLOCKSTEP_COMPILE_ONCE)
 endif()
 target_compile_options(lockstep_flags INTERFACE "$<BUILD_INTERFACE:${warnings}>" -ffp-contract=off "$<BUILD_INTERFACE:${ours}>")
 target_include_directories(lockstep_flags INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>

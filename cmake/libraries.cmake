@@ -82,7 +82,6 @@ function(add_part name)
   set(${part_FROM} ${${part_FROM}} PARENT_SCOPE)
   add_library(lockstep_${name} OBJECT ${taken})
   target_link_libraries(lockstep_${name} PRIVATE lockstep_flags)
-  target_compile_definitions(lockstep_${name} PRIVATE LOCKSTEP_PART_${name}=,)  # for core/base/compiled_once.hpp
   set_property(TARGET lockstep_${name} PROPERTY LOCKSTEP_USES ${part_USES})
   set_property(DIRECTORY APPEND PROPERTY LOCKSTEP_PARTS ${name})
 endfunction()

@@ -5,8 +5,6 @@ add_part(core_base FROM sources TAKES "(base|fencing|text|wire)/")
 add_part(core_bully FROM sources TAKES "(bully|quorum)/" USES core_base)
 add_part(core_advanced_bully FROM sources TAKES "(advanced_bully|audit|predict)/" USES core_bully)
 add_part(core_store_state FROM sources TAKES "journal/store_state" USES core_kv)
-set_source_files_properties(journal/store_state.cpp PROPERTIES COMPILE_OPTIONS -fno-access-control
-                            SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
 compile_lightly(lockstep_core_store_state)
 
 # Any other folder is a part of its own name, which uses core_base and the parts named here.

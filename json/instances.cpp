@@ -1,4 +1,3 @@
-// In this part of the build, the headers instantiate the functions that they list.
+// Compiles the functions that the header lists.
+#define LOCKSTEP_INSTANCE template
 #include "json/instances.hpp"
-
-#include "json/fmt_instances.hpp"

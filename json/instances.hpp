@@ -1,29 +1,26 @@
-// nlohmann's JSON library, with its largest functions declared as compiled elsewhere: in
-// instances.cpp. The precompiled headers include this file; sources include <nlohmann/json.hpp>.
+// Explicit instantiations of the largest templates of nlohmann's JSON library and of fmt, which
+// instances.cpp compiles. Only precompiled headers include this file.
 #pragma once
 
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
 #include <cstdint>
+#include <ctime>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
 
+#ifndef LOCKSTEP_INSTANCE
+#define LOCKSTEP_INSTANCE extern template
+#endif
+
 // The signatures are those of version 3.11.
 #if NLOHMANN_JSON_VERSION_MAJOR == 3 && NLOHMANN_JSON_VERSION_MINOR == 11
 
 // NOLINTBEGIN(bugprone-macro-parentheses): the arguments are types
-#if defined(LOCKSTEP_PART_json_instances)
-#define LOCKSTEP_JSON(...) template __VA_ARGS__
-#define LOCKSTEP_JSON_MEMBER_TEMPLATE
-#elif defined(LOCKSTEP_COMPILE_ONCE) && !defined(__clang__)  // as in core/base/compiled_once.hpp
-#define LOCKSTEP_JSON(...) \
-  template <>              \
-  __VA_ARGS__
-#define LOCKSTEP_JSON_MEMBER_TEMPLATE template <>
-#else
-#define LOCKSTEP_JSON(...) extern template __VA_ARGS__
-#define LOCKSTEP_JSON_MEMBER_TEMPLATE
-#endif
+#define LOCKSTEP_JSON(...) LOCKSTEP_INSTANCE __VA_ARGS__
 
 #define LOCKSTEP_JSON_PARSER(Json, Iterator)                                                    \
   LOCKSTEP_JSON(void nlohmann::detail::parser<                                                  \
@@ -32,8 +29,7 @@
                 Json, nlohmann::detail::iterator_input_adapter<Iterator>>::scan())
 
 #define LOCKSTEP_JSON_PARSE(Json, Input) \
-  LOCKSTEP_JSON(                         \
-      LOCKSTEP_JSON_MEMBER_TEMPLATE Json Json::parse(Input, Json::parser_callback_t, bool, bool))
+  LOCKSTEP_JSON(Json Json::parse(Input, Json::parser_callback_t, bool, bool))
 
 #define LOCKSTEP_JSON_ERROR(Json, Error)                                          \
   LOCKSTEP_JSON(Json::Error Json::Error::create(int, const std::string&, Json*)); \
@@ -76,5 +72,22 @@
 LOCKSTEP_JSON_INSTANCES(nlohmann::json);
 LOCKSTEP_JSON_INSTANCES(nlohmann::ordered_json);
 LOCKSTEP_JSON_PARSE(nlohmann::ordered_json, std::ifstream&);
+
+#endif
+
+// The signatures are those of version 9.1.
+#if FMT_VERSION / 100 == 901
+
+// NOLINTBEGIN(bugprone-macro-parentheses): the argument is a type
+#define LOCKSTEP_FMT_FORMATTER(Type)                                                              \
+  LOCKSTEP_INSTANCE fmt::appender fmt::formatter<Type>::format(const Type&, fmt::format_context&) \
+      const
+// NOLINTEND(bugprone-macro-parentheses)
+
+LOCKSTEP_FMT_FORMATTER(std::string);
+LOCKSTEP_FMT_FORMATTER(std::string_view);
+LOCKSTEP_FMT_FORMATTER(std::tm);
+LOCKSTEP_INSTANCE void fmt::detail::vformat_to<char>(fmt::detail::buffer<char>&, fmt::string_view,
+                                                     fmt::format_args, fmt::detail::locale_ref);
 
 #endif

@@ -45,12 +45,6 @@ def redirected(command: list[str]) -> list[str]:
     return [*command[:at], str(OUT / command[at]), *command[at + 1:]]
 
 
-def skipped_passes() -> list[str]:
-    """Returns the flags that turn optimisations off to shorten the ordinary build."""
-    found = re.search(r"^LOCKSTEP_SKIPPED_PASSES:INTERNAL=(.*)", Path("CMakeCache.txt").read_text(), re.MULTILINE)
-    return found[1].split(";") if found else []
-
-
 def hot_commands() -> list[list[str]]:
     # A precompiled header is valid only for the flags that it was compiled with, so its text is included instead.
     def without_precompiled(word: str) -> str:
@@ -59,14 +53,12 @@ def hot_commands() -> list[list[str]]:
         return str(shutil.copy(word, OUT / f"{Path(word).parent.stem}.hxx"))
 
     commands = [entry["command"] for entry in json.loads(Path("compile_commands.json").read_text())]
-    skipped = skipped_passes()
     hot = []
     for part in HOT_PARTS:
         found = [command for command in commands if re.search(rf" -o \S*/lockstep_{part}\.dir/", command)]
         if not found:
             sys.exit(f"optimize: the build has no part {part}; update HOT_PARTS in {__file__}")
-        hot += [[without_precompiled(word) for word in shlex.split(command) if word not in skipped]
-                for command in found]
+        hot += [[without_precompiled(word) for word in shlex.split(command)] for command in found]
     return hot
 
 

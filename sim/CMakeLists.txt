@@ -6,7 +6,7 @@ tune_for_state_machines()
 
 set(libraries lockstep_json fmt::fmt)
 # Every file includes what it uses all the same; the test `headers` checks that.
-set(headers ${PROJECT_SOURCE_DIR}/json/instances.hpp ${PROJECT_SOURCE_DIR}/json/fmt_instances.hpp <deque> <functional>
+set(headers ${PROJECT_SOURCE_DIR}/json/instances.hpp <deque> <functional>
             <map> <set> <variant> <vector> <fstream> <sstream> ${CMAKE_CURRENT_SOURCE_DIR}/protocols/protocol.hpp)
 add_precompiled_header(sim_headers HEADERS ${headers} LINKS ${libraries})
 add_precompiled_header(sim_raft_headers HEADERS ${headers} ${CMAKE_CURRENT_SOURCE_DIR}/protocols/raft/adaptor.hpp LINKS ${libraries})
@@ -34,8 +34,7 @@ endfunction()
 # What one run needs, whatever its protocol. Each unit repeats about three seconds of work on the standard library's
 # templates, so folders that the same programs need share a part.
 sim_part(sim_rest TAKES "check/(edn|histories_of_others|jepsen_events|judge)[.]" USES sim_world core_advanced_bully)
-add_part(sim_instances FROM sources TAKES "scenario/instances[.]")  # without the precompiled header, which declares them
-sim_part(sim_files COLD USES sim_instances
+sim_part(sim_files COLD
          TAKES "(scenario|trace)/|claims/parse|report/(clients|columns|data|data_[a-z]+|groups|html_text|report|select)[.]")
 sim_part(sim_faults TAKES "faults/|fuzz/(dice|draw|draw_faults|draw_members|draw_treason|estimates|harms|kinds|owed|stage)[.]")
 sim_part(sim_world USES core_base sim_files sim_faults
@@ -78,7 +77,7 @@ endforeach()
 compile_apart(lockstep_protocol_groups world "/protocol[.]cpp$")
 # Where each unit compiles its own templates, the largest protocol needs two units and more frequent garbage collection
 # to limit the compiler's memory.
-if(NOT "-DLOCKSTEP_COMPILE_ONCE" IN_LIST ours)
+if(LOCKSTEP_UNITY)
   set_source_files_properties(protocols/one_leader/protocol.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
                               COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-expand=8>)
 endif()

@@ -8,7 +8,6 @@
 
 #include "core/advanced_bully/messages.hpp"
 #include "core/audit/trail.hpp"
-#include "core/base/compiled_once.hpp"
 #include "core/bully/messages.hpp"
 #include "core/wire/instantiate.hpp"
 
@@ -173,8 +172,6 @@ struct Alphabet {
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Request);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Reply);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Record);
-LOCKSTEP_VARIANT_COMPILED_IN(core_advanced_bully, lockstep::advanced_bully::Request);
-LOCKSTEP_VARIANT_COMPILED_IN(core_advanced_bully, lockstep::advanced_bully::Record);
-LOCKSTEP_DIGEST_COMPILED_IN(core_advanced_bully, lockstep::advanced_bully::Request);
-LOCKSTEP_DIGEST_COMPILED_IN(core_advanced_bully, lockstep::advanced_bully::Reply);
-LOCKSTEP_DIGEST_COMPILED_IN(core_advanced_bully, lockstep::advanced_bully::Record);
+LOCKSTEP_DECLARE_DIGEST(lockstep::advanced_bully::Request);
+LOCKSTEP_DECLARE_DIGEST(lockstep::advanced_bully::Reply);
+LOCKSTEP_DECLARE_DIGEST(lockstep::advanced_bully::Record);

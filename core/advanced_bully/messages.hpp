@@ -9,7 +9,6 @@
 
 #include "core/advanced_bully/election_messages.hpp"
 #include "core/advanced_bully/leader_messages.hpp"
-#include "core/base/compiled_once.hpp"
 #include "core/base/machine.hpp"
 #include "core/base/roster.hpp"
 #include "core/wire/instantiate.hpp"
@@ -91,5 +90,4 @@ inline constexpr WhoLeads are_you_back{};
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Words<>);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::advanced_bully::Message);
-LOCKSTEP_VARIANT_COMPILED_IN(core_advanced_bully, lockstep::advanced_bully::Message);
-LOCKSTEP_DIGEST_COMPILED_IN(core_advanced_bully, lockstep::advanced_bully::Message);
+LOCKSTEP_DECLARE_DIGEST(lockstep::advanced_bully::Message);

@@ -7,3 +7,7 @@ LOCKSTEP_DEFINE_SERIALISATION(lockstep::advanced_bully::Message);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::advanced_bully::Request);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::advanced_bully::Reply);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::advanced_bully::Record);
+LOCKSTEP_DEFINE_DIGEST(lockstep::advanced_bully::Request);
+LOCKSTEP_DEFINE_DIGEST(lockstep::advanced_bully::Reply);
+LOCKSTEP_DEFINE_DIGEST(lockstep::advanced_bully::Record);
+LOCKSTEP_DEFINE_DIGEST(lockstep::advanced_bully::Message);

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "core/agenda/records.hpp"
-#include "core/base/compiled_once.hpp"
 #include "core/wire/instantiate.hpp"
 
 namespace lockstep::agenda {
@@ -334,4 +333,3 @@ using Outcome = std::variant<Done, Refusal, Needs>;
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::agenda::Wish);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::agenda::Outcome);
-LOCKSTEP_VARIANT_COMPILED_IN(core_agenda, lockstep::agenda::Wish);

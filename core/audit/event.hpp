@@ -14,7 +14,6 @@
 #include "core/audit/election_events.hpp"
 #include "core/audit/node_events.hpp"
 #include "core/audit/token_events.hpp"
-#include "core/base/compiled_once.hpp"
 #include "core/base/hash.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
@@ -71,5 +70,4 @@ struct Event {
 }  // namespace lockstep::audit
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::audit::What);
-LOCKSTEP_VARIANT_COMPILED_IN(core_advanced_bully, lockstep::audit::What);
-LOCKSTEP_DIGEST_COMPILED_IN(core_advanced_bully, lockstep::audit::What);
+LOCKSTEP_DECLARE_DIGEST(lockstep::audit::What);

@@ -2,3 +2,4 @@
 #include "core/audit/event.hpp"
 
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::audit::What);
+LOCKSTEP_DEFINE_DIGEST(lockstep::audit::What);

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/ratio.hpp"
 #include "core/base/time.hpp"
 
@@ -59,6 +60,8 @@ class Random {
   friend bool operator==(const Random&, const Random&) = default;
 
  private:
+  friend CheckpointAccess;
+
   std::array<std::uint64_t, 4> state_;
 };
 

@@ -3,7 +3,6 @@
 
 #include <variant>
 
-#include "core/base/compiled_once.hpp"
 #include "core/flood/directory_messages.hpp"
 #include "core/flood/search_messages.hpp"
 #include "core/flood/transfer_messages.hpp"
@@ -24,5 +23,4 @@ using Message = std::variant<Login, Welcome, Full, Leave, Ping, Pong, Stranger, 
 }  // namespace lockstep::flood
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::flood::Message);
-LOCKSTEP_VARIANT_COMPILED_IN(core_flood, lockstep::flood::Message);
-LOCKSTEP_DIGEST_COMPILED_IN(core_flood, lockstep::flood::Message);
+LOCKSTEP_DECLARE_DIGEST(lockstep::flood::Message);

@@ -7,7 +7,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/machine.hpp"
 #include "core/flood/content.hpp"
 #include "core/flood/manifest.hpp"
@@ -66,5 +65,4 @@ using Record = std::variant<Begun, Kept, Offered, Withdrawn, Checkpoint>;
 }  // namespace lockstep::flood
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::flood::Record);
-LOCKSTEP_VARIANT_COMPILED_IN(core_flood, lockstep::flood::Record);
-LOCKSTEP_DIGEST_COMPILED_IN(core_flood, lockstep::flood::Record);
+LOCKSTEP_DECLARE_DIGEST(lockstep::flood::Record);

@@ -7,7 +7,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/machine.hpp"
 #include "core/base/strong.hpp"
 #include "core/flood/index.hpp"
@@ -127,7 +126,5 @@ using Reply = std::variant<Done, Refused, Found, Fetched>;
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::flood::Request);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::flood::Reply);
-LOCKSTEP_VARIANT_COMPILED_IN(core_flood, lockstep::flood::Request);
-LOCKSTEP_VARIANT_COMPILED_IN(core_flood, lockstep::flood::Reply);
-LOCKSTEP_DIGEST_COMPILED_IN(core_flood, lockstep::flood::Request);
-LOCKSTEP_DIGEST_COMPILED_IN(core_flood, lockstep::flood::Reply);
+LOCKSTEP_DECLARE_DIGEST(lockstep::flood::Request);
+LOCKSTEP_DECLARE_DIGEST(lockstep::flood::Reply);

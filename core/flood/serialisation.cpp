@@ -9,3 +9,7 @@ LOCKSTEP_DEFINE_SERIALISATION(lockstep::flood::Request);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::flood::Reply);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::flood::Record);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::flood::Notice);
+LOCKSTEP_DEFINE_DIGEST(lockstep::flood::Message);
+LOCKSTEP_DEFINE_DIGEST(lockstep::flood::Record);
+LOCKSTEP_DEFINE_DIGEST(lockstep::flood::Request);
+LOCKSTEP_DEFINE_DIGEST(lockstep::flood::Reply);

@@ -7,7 +7,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/roster.hpp"
 #include "core/groups/calls.hpp"
 #include "core/raft/alphabet.hpp"
@@ -158,6 +157,3 @@ struct Alphabet {
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::groups::Message);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::groups::Request);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::groups::Reply);
-LOCKSTEP_VARIANT_COMPILED_IN(core_groups, lockstep::groups::Message);
-LOCKSTEP_VARIANT_COMPILED_IN(core_groups, lockstep::groups::Request);
-LOCKSTEP_VARIANT_COMPILED_IN(core_groups, lockstep::groups::Reply);

@@ -10,7 +10,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/groups/cut.hpp"
 #include "core/groups/moves.hpp"
 #include "core/groups/placement.hpp"
@@ -150,5 +149,3 @@ using Outcome = std::variant<NotLeader, Elsewhere, Later, kv::Reply, Done, Pendi
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::groups::Call);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::groups::Outcome);
-LOCKSTEP_VARIANT_COMPILED_IN(core_groups, lockstep::groups::Call);
-LOCKSTEP_VARIANT_COMPILED_IN(core_groups, lockstep::groups::Outcome);

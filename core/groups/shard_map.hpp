@@ -14,7 +14,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/groups/keys.hpp"
 
 namespace lockstep::groups {
@@ -312,5 +311,3 @@ void end_move(ShardMap& map, MapNumber move);
 void end_change(ShardMap& map, GroupId group, MapNumber changed);
 
 }  // namespace lockstep::groups
-
-LOCKSTEP_VARIANT_COMPILED_IN(core_groups, lockstep::groups::Wish);

@@ -1,5 +1,5 @@
-// This file reads private members, as a debugger does, and is compiled with -fno-access-control.
-// The classes of Raft and the store therefore need no second serialisation in their headers.
+// This file reads private members through CheckpointAccess. The classes of Raft and the store
+// therefore need no second serialisation in their headers.
 #include "core/journal/store_state.hpp"
 
 #include <tuple>
@@ -9,7 +9,7 @@
 #include "core/journal/groups_event.hpp"
 #include "core/wire/codec.hpp"
 
-namespace lockstep::journal {
+namespace lockstep {
 namespace {
 
 template <class T, class Wanted>
@@ -25,102 +25,120 @@ constexpr bool fills(std::tuple<Members&...>*) {
 // These list all data members of a type, in order. If you have added a member and the compiler
 // points here, add the member to its list below.
 // NOLINTBEGIN(bugprone-macro-parentheses): the arguments are a type and names
-#define LOCKSTEP_STRUCT(Type, ...)    \
-  auto members_of(Is<Type> auto& x) { \
-    auto& [__VA_ARGS__] = x;          \
-    return std::tie(__VA_ARGS__);     \
+#define LOCKSTEP_STRUCT(Type, ...)           \
+  static auto members_of(Is<Type> auto& x) { \
+    auto& [__VA_ARGS__] = x;                 \
+    return std::tie(__VA_ARGS__);            \
   }
-#define LOCKSTEP_CLASS(Type, ...)                                                                \
-  auto members_of(Is<Type> auto& x) { return std::tie(__VA_ARGS__); }                            \
-  static_assert(fills<Type>(static_cast<decltype(members_of(std::declval<Type&>()))*>(nullptr)), \
-                "a member of " #Type " is missing from its list");
+#define LOCKSTEP_CLASS(Type, ...)                                        \
+  static auto members_of(Is<Type> auto& x) {                             \
+    auto members = std::tie(__VA_ARGS__);                                \
+    static_assert(fills<Type>(static_cast<decltype(members)*>(nullptr)), \
+                  "a member of " #Type " is missing from its list");     \
+    return members;                                                      \
+  }
 // NOLINTEND(bugprone-macro-parentheses)
 
 using ReplicaBase = raft::ReplicatedStateMachine<kv::Store, kv::PendingWrite, kv::PendingRead>;
 ReplicaBase& base_of(kv::Replica& replica) { return replica; }
 const ReplicaBase& base_of(const kv::Replica& replica) { return replica; }
 
-LOCKSTEP_STRUCT(StoreSetup, folder, config)
-LOCKSTEP_STRUCT(GroupsSetup, config, seed)
-LOCKSTEP_STRUCT(groups::Config, consensus, map_members, nodes, limits, watch_bytes, holds_groups,
-                piece_bytes, move_bytes_per_s, spreads_leaders, level, backup_timeout)
-LOCKSTEP_STRUCT(groups::SessionLimits, sessions, answer_bytes)
-LOCKSTEP_CLASS(Random, x.state_)
-LOCKSTEP_STRUCT(raft::Config, timeout_low, timeout_high, heartbeat, pre_vote, sticky, check_quorum,
-                check_disk, dynamic_quorum, message_entries, message_bytes, flight_entries,
-                flight_bytes, uncommitted_bytes, snapshot_bytes, leases, lease_margin, asks_consent)
-LOCKSTEP_CLASS(raft::Raft, x.self_, x.folder_, x.configurations_, x.electorate_, x.config_,
-               x.random_, x.term_, x.vote_, x.commit_, x.log_, x.role_, x.election_, x.was_named_,
-               x.started_, x.followed_, x.gone_until_, x.heartbeat_, x.durability_, x.disk_full_,
-               x.snapshot_, x.snapshot_bytes_, x.snapshot_asked_, x.writing_, x.coming_, x.arrived_,
-               x.released_, x.release_)
-LOCKSTEP_STRUCT(raft::Raft::Configured, at, is)
-LOCKSTEP_STRUCT(raft::Raft::Writing, index, term, began, latest, pieces, window, window_bytes,
-                print, bytes, whole)
-LOCKSTEP_STRUCT(raft::Raft::Coming, cut, begin, began, pieces, print, bytes)
-LOCKSTEP_STRUCT(raft::Raft::Arrived, begins, parts, ends, index)
-LOCKSTEP_CLASS(raft::Electorate, x.nodes_, x.folders_, x.own_place_, x.by_nodes_, x.voters_,
-               x.outgoing_)
-LOCKSTEP_STRUCT(raft::Electorate::Seat, place, folder)
-LOCKSTEP_CLASS(raft::Log, x.base_, x.base_term_, x.gone_, x.last_term_, x.end_, x.entries_, x.ends_,
-               x.dropped_)
-LOCKSTEP_STRUCT(raft::Follower, leader, heard, committed, nearer)
-LOCKSTEP_STRUCT(raft::PreCandidate, votes)
-LOCKSTEP_STRUCT(raft::Candidate, votes, forced, succeeds)
-LOCKSTEP_STRUCT(raft::Leader, members, reads, term_start, trial, transfer, mark, changes, begun,
-                renounced)
-LOCKSTEP_STRUCT(raft::Transfer, to, until)
-LOCKSTEP_CLASS(raft::Votes, x.answers_, x.folders_, x.count_)
-LOCKSTEP_CLASS(raft::Reads, x.newest_, x.asked_in_, x.index_, x.asked_, x.waiting_)
-LOCKSTEP_CLASS(raft::ElectionTimer, x.armed_, x.epoch_, x.alarm_, x.deadline_)
-LOCKSTEP_CLASS(raft::Durability, x.written_, x.durable_, x.vote_, x.log_, x.writes_, x.bytes_,
-               x.owed_)
-LOCKSTEP_STRUCT(raft::Durability::Write, record, last, since, bytes)
-LOCKSTEP_STRUCT(raft::Owed, record, to, answer)
-LOCKSTEP_CLASS(ReplicaBase, x.raft_, x.state_, x.applied_, x.writes_term_, x.writes_, x.reads_,
-               x.last_read_, x.incoming_, x.scans_)
-LOCKSTEP_STRUCT(ReplicaBase::Write, index, term, writer)
-LOCKSTEP_STRUCT(kv::Config, consensus, reads, sessions, max_sessions, value_bytes, part_bytes,
-                session_idle, answer_bytes, watch_bytes, acknowledges_first)
-LOCKSTEP_STRUCT(kv::PendingRead, id, serial, read)
-LOCKSTEP_STRUCT(kv::Replica::Backup, name, parts, index, term, asked)
-LOCKSTEP_CLASS(kv::Underway, x.places_)
-LOCKSTEP_STRUCT(kv::ChangeSummary, since, entries)
-LOCKSTEP_STRUCT(kv::ChangeSummary::Entry, key, revision, is_deletion)
-LOCKSTEP_CLASS(kv::Store, x.limits_, x.data_, x.versions_, x.fences_, x.guarded_, x.sessions_,
-               x.owners_, x.answers_, x.stamps_, x.leases_, x.tokens_, x.handover_, x.time_,
-               x.scans_)
-LOCKSTEP_STRUCT(kv::Handover, bootstrap, frozen_at, tail)
-LOCKSTEP_CLASS(kv::Tail, x.latest_, x.changes_)
-LOCKSTEP_STRUCT(kv::Limits, sessions, answers, deduplicate)
-LOCKSTEP_CLASS(kv::Versions, x.versions_, x.present_, x.last_, x.kept_)
-LOCKSTEP_STRUCT(kv::Versions::Version, key, content, longest, sights)
-LOCKSTEP_CLASS(kv::GuardedValues, x.encoded_, x.taken_over_, x.scans_)
-LOCKSTEP_CLASS(kv::Stamps, x.since_, x.encoded_, x.weight_, x.weights_, x.scans_)
-LOCKSTEP_CLASS(kv::Leases, x.leases_, x.renewed_, x.counting_, x.keys_, x.rules_, x.bound_)
-LOCKSTEP_CLASS(kv::Tokens, x.tokens_, x.by_hash_, x.closed_)
-LOCKSTEP_CLASS(kv::Scan, x.others_, x.from_, x.left_)
-LOCKSTEP_CLASS(kv::Replica, base_of(x), x.config_, x.feed_, x.began_revisions_, x.began_at_level_,
-               x.put_off_, x.underway_, x.clock_, x.grown_to_, x.grown_at_, x.backup_, x.confirmed_,
-               x.said_)
+}  // namespace
+
+struct CheckpointAccess {
+  LOCKSTEP_STRUCT(journal::StoreSetup, folder, config)
+  LOCKSTEP_STRUCT(journal::GroupsSetup, config, seed)
+  LOCKSTEP_STRUCT(groups::Config, consensus, map_members, nodes, limits, watch_bytes, holds_groups,
+                  piece_bytes, move_bytes_per_s, spreads_leaders, level, backup_timeout)
+  LOCKSTEP_STRUCT(groups::SessionLimits, sessions, answer_bytes)
+  LOCKSTEP_CLASS(Random, x.state_)
+  LOCKSTEP_STRUCT(raft::Config, timeout_low, timeout_high, heartbeat, pre_vote, sticky,
+                  check_quorum, check_disk, dynamic_quorum, message_entries, message_bytes,
+                  flight_entries, flight_bytes, uncommitted_bytes, snapshot_bytes, leases,
+                  lease_margin, asks_consent)
+  LOCKSTEP_CLASS(raft::Raft, x.self_, x.folder_, x.configurations_, x.electorate_, x.config_,
+                 x.random_, x.term_, x.vote_, x.commit_, x.log_, x.role_, x.election_, x.was_named_,
+                 x.started_, x.followed_, x.gone_until_, x.heartbeat_, x.durability_, x.disk_full_,
+                 x.snapshot_, x.snapshot_bytes_, x.snapshot_asked_, x.writing_, x.coming_,
+                 x.arrived_, x.released_, x.release_)
+  LOCKSTEP_STRUCT(raft::Raft::Configured, at, is)
+  LOCKSTEP_STRUCT(raft::Raft::Writing, index, term, began, latest, pieces, window, window_bytes,
+                  print, bytes, whole)
+  LOCKSTEP_STRUCT(raft::Raft::Coming, cut, begin, began, pieces, print, bytes)
+  LOCKSTEP_STRUCT(raft::Raft::Arrived, begins, parts, ends, index)
+  LOCKSTEP_CLASS(raft::Electorate, x.nodes_, x.folders_, x.own_place_, x.by_nodes_, x.voters_,
+                 x.outgoing_)
+  LOCKSTEP_STRUCT(raft::Electorate::Seat, place, folder)
+  LOCKSTEP_CLASS(raft::Log, x.base_, x.base_term_, x.gone_, x.last_term_, x.end_, x.entries_,
+                 x.ends_, x.dropped_)
+  LOCKSTEP_STRUCT(raft::Follower, leader, heard, committed, nearer)
+  LOCKSTEP_STRUCT(raft::PreCandidate, votes)
+  LOCKSTEP_STRUCT(raft::Candidate, votes, forced, succeeds)
+  LOCKSTEP_STRUCT(raft::Leader, members, reads, term_start, trial, transfer, mark, changes, begun,
+                  renounced)
+  LOCKSTEP_STRUCT(raft::Transfer, to, until)
+  LOCKSTEP_CLASS(raft::Votes, x.answers_, x.folders_, x.count_)
+  LOCKSTEP_CLASS(raft::Reads, x.newest_, x.asked_in_, x.index_, x.asked_, x.waiting_)
+  LOCKSTEP_CLASS(raft::ElectionTimer, x.armed_, x.epoch_, x.alarm_, x.deadline_)
+  LOCKSTEP_CLASS(raft::Durability, x.written_, x.durable_, x.vote_, x.log_, x.writes_, x.bytes_,
+                 x.owed_)
+  LOCKSTEP_STRUCT(raft::Durability::Write, record, last, since, bytes)
+  LOCKSTEP_STRUCT(raft::Owed, record, to, answer)
+  LOCKSTEP_CLASS(ReplicaBase, x.raft_, x.state_, x.applied_, x.writes_term_, x.writes_, x.reads_,
+                 x.last_read_, x.incoming_, x.scans_)
+  LOCKSTEP_STRUCT(ReplicaBase::Write, index, term, writer)
+  LOCKSTEP_STRUCT(kv::Config, consensus, reads, sessions, max_sessions, value_bytes, part_bytes,
+                  session_idle, answer_bytes, watch_bytes, acknowledges_first)
+  LOCKSTEP_STRUCT(kv::PendingRead, id, serial, read)
+  LOCKSTEP_STRUCT(kv::Replica::Backup, name, parts, index, term, asked)
+  LOCKSTEP_CLASS(kv::Underway, x.places_)
+  LOCKSTEP_STRUCT(kv::ChangeSummary, since, entries)
+  LOCKSTEP_STRUCT(kv::ChangeSummary::Entry, key, revision, is_deletion)
+  LOCKSTEP_CLASS(kv::Store, x.limits_, x.data_, x.versions_, x.fences_, x.guarded_, x.sessions_,
+                 x.owners_, x.answers_, x.stamps_, x.leases_, x.tokens_, x.handover_, x.time_,
+                 x.scans_)
+  LOCKSTEP_STRUCT(kv::Handover, bootstrap, frozen_at, tail)
+  LOCKSTEP_CLASS(kv::Tail, x.latest_, x.changes_)
+  LOCKSTEP_STRUCT(kv::Limits, sessions, answers, deduplicate)
+  LOCKSTEP_CLASS(kv::Versions, x.versions_, x.present_, x.last_, x.kept_)
+  LOCKSTEP_STRUCT(kv::Versions::Version, key, content, longest, sights)
+  LOCKSTEP_CLASS(kv::GuardedValues, x.encoded_, x.taken_over_, x.scans_)
+  LOCKSTEP_CLASS(kv::Stamps, x.since_, x.encoded_, x.weight_, x.weights_, x.scans_)
+  LOCKSTEP_CLASS(kv::Leases, x.leases_, x.renewed_, x.counting_, x.keys_, x.rules_, x.bound_)
+  LOCKSTEP_CLASS(kv::Tokens, x.tokens_, x.by_hash_, x.closed_)
+  LOCKSTEP_CLASS(kv::Scan, x.others_, x.from_, x.left_)
+  LOCKSTEP_CLASS(kv::Replica, base_of(x), x.config_, x.feed_, x.began_revisions_, x.began_at_level_,
+                 x.put_off_, x.underway_, x.clock_, x.grown_to_, x.grown_at_, x.backup_,
+                 x.confirmed_, x.said_)
 #undef LOCKSTEP_STRUCT
 #undef LOCKSTEP_CLASS
 
-// Members that were added later follow the replica, so that older checkpoints can still be read.
-auto members_of(Is<kv::TickClock> auto& x) { return std::tie(x.term_, x.since_, x.index_); }
-auto members_of(Is<kv::Feed> auto& x) {
-  return std::tie(x.changes_, x.inherited_, x.horizon_, x.bytes_, x.limit_);
-}
-auto later_members_of(Is<kv::Replica> auto& x) {
-  return std::tie(x.clock_.counted_until_, x.feed_.summary_);
-}
+  // Members that were added later follow the replica, so that older checkpoints can still be read.
+  static auto members_of(Is<kv::TickClock> auto& x) {
+    return std::tie(x.term_, x.since_, x.index_);
+  }
+  static auto members_of(Is<kv::Feed> auto& x) {
+    return std::tie(x.changes_, x.inherited_, x.horizon_, x.bytes_, x.limit_);
+  }
+  static auto later_members_of(Is<kv::Replica> auto& x) {
+    return std::tie(x.clock_.counted_until_, x.feed_.summary_);
+  }
+  static void default_later_members(kv::Replica& x) { x.clock_.counted_until_ = x.clock_.since_; }
 
-// Raft's effects are empty between steps.
-auto members_of(Is<raft::Raft::Out> auto&) { return std::tuple(); }
+  // Raft's effects are empty between steps.
+  static auto members_of(Is<raft::Raft::Out> auto&) { return std::tuple(); }
+
+  static auto& source_of(wire::Reader& reader) { return reader.source_; }
+};
+
+}  // namespace lockstep
+
+namespace lockstep::journal {
+namespace {
 
 template <class T>
 concept Listed = requires(T& value) {
-  members_of(value);
+  CheckpointAccess::members_of(value);
 };
 template <class T>
 concept Optional = std::same_as<T, std::optional<typename T::value_type>>;
@@ -140,7 +158,7 @@ class StateWriter {
   template <class T>
   void put(const T& value) {
     if constexpr (Listed<T>) {
-      put(members_of(value));
+      put(CheckpointAccess::members_of(value));
     } else if constexpr (TupleLike<T>) {
       std::apply([this](const auto&... parts) { (this->put(parts), ...); }, value);
     } else if constexpr (Optional<T>) {
@@ -179,7 +197,7 @@ class StateReader {
   template <class T>
   void get(T& value) {
     if constexpr (Listed<T>) {
-      auto members = members_of(value);
+      auto members = CheckpointAccess::members_of(value);
       get(members);
     } else if constexpr (TupleLike<T>) {
       std::apply([this](auto&... parts) { (this->get(parts), ...); }, value);
@@ -188,7 +206,8 @@ class StateReader {
       if (next<bool>()) value.emplace(next<typename T::value_type>());
     } else if constexpr (Container<T>) {
       value.clear();
-      for (auto left = reader_.source_.count(); left > 0 && reader_.source_.good(); --left)
+      for (auto left = CheckpointAccess::source_of(reader_).count();
+           left > 0 && CheckpointAccess::source_of(reader_).good(); --left)
         add_element(value);
     } else if constexpr (Is<T, raft::Role>) {
       get_alternative(value);
@@ -227,7 +246,8 @@ class StateReader {
 
   template <class... Alternatives>
   void get_alternative(std::variant<Alternatives...>& value) {
-    const std::uint64_t wanted = reader_.source_.varint(sizeof...(Alternatives) - 1);
+    const std::uint64_t wanted =
+        CheckpointAccess::source_of(reader_).varint(sizeof...(Alternatives) - 1);
     std::uint64_t index = 0;
     ((index++ == wanted ? get(value.template emplace<Alternatives>()) : void()), ...);
   }
@@ -281,14 +301,15 @@ std::optional<GroupsSetup> take_groups_setup(std::string_view& bytes) {
 
 void save_replica(const kv::Replica& replica, const std::function<void(std::string_view)>& write) {
   write_state(replica, write);
-  write_state(later_members_of(replica), write);
+  write_state(CheckpointAccess::later_members_of(replica), write);
 }
 
 bool restore_replica(std::string_view bytes, kv::Replica& replica) {
   StateReader reader(bytes);
   reader.get(replica);
-  replica.clock_.counted_until_ = replica.clock_.since_;
-  if (auto later = later_members_of(replica); !reader.complete()) reader.get(later);
+  CheckpointAccess::default_later_members(replica);
+  if (auto later = CheckpointAccess::later_members_of(replica); !reader.complete())
+    reader.get(later);
   return reader.complete();
 }
 

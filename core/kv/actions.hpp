@@ -10,7 +10,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/describe.hpp"
 #include "core/base/time.hpp"
 #include "core/kv/budget.hpp"
@@ -267,5 +266,3 @@ struct Authorized {
 [[nodiscard]] bool allows(const Roles& roles, const Action& action);
 
 }  // namespace lockstep::kv
-
-LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Action);

@@ -148,5 +148,4 @@ class Client {
 
 }  // namespace lockstep::kv
 
-LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Client::Alphabet::Message);
-LOCKSTEP_DIGEST_COMPILED_IN(core_kv, lockstep::kv::Client::Alphabet::Message);
+LOCKSTEP_DECLARE_DIGEST(lockstep::kv::Client::Alphabet::Message);

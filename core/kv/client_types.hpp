@@ -6,7 +6,6 @@
 #include <string_view>
 #include <variant>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/time.hpp"
 #include "core/kv/protocol.hpp"
 #include "core/wire/instantiate.hpp"
@@ -80,5 +79,4 @@ struct Rejected {
 }  // namespace lockstep::kv
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::ClientReply);
-LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::ClientReply);
-LOCKSTEP_DIGEST_COMPILED_IN(core_kv, lockstep::kv::ClientReply);
+LOCKSTEP_DECLARE_DIGEST(lockstep::kv::ClientReply);

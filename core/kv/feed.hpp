@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/kv/change_summary.hpp"
 #include "core/kv/key_range.hpp"
 #include "core/kv/operation.hpp"
@@ -88,6 +89,8 @@ class Feed {
   friend bool operator==(const Feed&, const Feed&) = default;
 
  private:
+  friend CheckpointAccess;
+
   // `own` is the horizon of the keys that have not arrived from another group.
   [[nodiscard]] Revision highest_horizon(const KeyRange& range, Revision own) const;
 

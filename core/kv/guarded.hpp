@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/kv/saved.hpp"
 #include "core/kv/scan.hpp"
 
@@ -41,6 +42,8 @@ class GuardedValues {
   friend bool operator==(const GuardedValues&, const GuardedValues&) = default;
 
  private:
+  friend CheckpointAccess;
+
   Data encoded_;  // each a GuardedValue, in the form that a Scan works on
   TakenOver taken_over_;
   std::array<std::optional<Scan>, 2> scans_;

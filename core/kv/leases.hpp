@@ -20,6 +20,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/kv/saved.hpp"
 
 namespace lockstep::kv {
@@ -65,6 +66,8 @@ class Leases {
   friend bool operator==(const Leases&, const Leases&) = default;
 
  private:
+  friend CheckpointAccess;
+
   using Queue = std::set<std::pair<Duration, LeaseId>>;
   enum class Rules : std::uint8_t { ordinary, binding, refunding };  // each includes those before
 

@@ -8,7 +8,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/describe.hpp"
 #include "core/base/machine.hpp"
 #include "core/fencing/action.hpp"
@@ -202,10 +201,5 @@ using Result = std::variant<Done, Found, Missing, Swapped, NotSwapped, Issued, F
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Operation);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Result);
-LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Write);
-LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Operation);
-LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Result);
-LOCKSTEP_DIGEST_COMPILED_IN(core_kv, lockstep::kv::Operation);
-LOCKSTEP_DIGEST_COMPILED_IN(core_kv, lockstep::kv::Result);
-LOCKSTEP_EQUALITY_COMPILED_IN(core_kv, lockstep::kv::Operation);
-LOCKSTEP_EQUALITY_COMPILED_IN(core_kv, lockstep::kv::Result);
+LOCKSTEP_DECLARE_DIGEST(lockstep::kv::Operation);
+LOCKSTEP_DECLARE_DIGEST(lockstep::kv::Result);

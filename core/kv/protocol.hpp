@@ -9,7 +9,6 @@
 #include <string_view>
 #include <variant>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/strong.hpp"
 #include "core/kv/ids.hpp"
 #include "core/kv/operation.hpp"
@@ -270,9 +269,5 @@ using Reply = std::variant<Completed, SessionOpened, NotLeader, Busy, Stale, Ses
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Request);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Command);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Reply);
-LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Request);
-LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Reply);
-LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Command);
-LOCKSTEP_DIGEST_COMPILED_IN(core_kv, lockstep::kv::Request);
-LOCKSTEP_DIGEST_COMPILED_IN(core_kv, lockstep::kv::Reply);
-LOCKSTEP_EQUALITY_COMPILED_IN(core_kv, lockstep::kv::Reply);
+LOCKSTEP_DECLARE_DIGEST(lockstep::kv::Request);
+LOCKSTEP_DECLARE_DIGEST(lockstep::kv::Reply);

@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/compiled_once.hpp"
 #include "core/base/machine.hpp"
 #include "core/kv/config.hpp"
@@ -68,6 +69,8 @@ class Replica : public raft::ReplicatedStateMachine<Store, PendingWrite, Pending
   friend bool operator==(const Replica&, const Replica&);
 
  private:
+  friend CheckpointAccess;
+
   void ask(Instant now, RequestId id, const Request& request, Out& out);
   // True when a write needs no proposal: it is repeated or refused.
   [[nodiscard]] bool settle(RequestId id, const ClientRequest& request, Out& out);

@@ -9,7 +9,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/describe.hpp"
 #include "core/base/time.hpp"
 #include "core/kv/fences.hpp"
@@ -293,5 +292,3 @@ using Saved =
 }  // namespace lockstep::kv
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::kv::Saved);
-LOCKSTEP_VARIANT_COMPILED_IN(core_kv, lockstep::kv::Saved);
-LOCKSTEP_COMPILED_IN(core_kv, void lockstep::wire::Reader::get(std::vector<lockstep::kv::Saved>&));

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/kv/saved.hpp"
 #include "core/kv/versions.hpp"
 
@@ -30,6 +31,8 @@ class Scan {
   friend bool operator==(const Scan&, const Scan&) = default;
 
  private:
+  friend CheckpointAccess;
+
   std::vector<Saved> others_;  // from the back
   std::string from_;           // keys before this one were told
   std::map<std::string, std::optional<std::string>, std::less<>> left_;  // none: was not there

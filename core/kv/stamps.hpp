@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/flat_map.hpp"
 #include "core/kv/saved.hpp"
 #include "core/kv/scan.hpp"
@@ -56,6 +57,8 @@ class Stamps {
   friend bool operator==(const Stamps&, const Stamps&) = default;
 
  private:
+  friend CheckpointAccess;
+
   Stamp leave(const std::string& key, const std::string* encoded);
 
   Revision since_;

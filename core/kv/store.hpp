@@ -18,6 +18,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/compiled_once.hpp"
 #include "core/base/flat_map.hpp"
 #include "core/kv/feed.hpp"
@@ -110,6 +111,8 @@ class Store {
   friend bool operator==(const Store&, const Store&);
 
  private:
+  friend CheckpointAccess;
+
   static constexpr std::uint64_t answer_share = 32;
 
   // The entry that is being applied.

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/kv/ids.hpp"
 
 namespace lockstep::kv {
@@ -27,6 +28,8 @@ class Tail {
   friend bool operator==(const Tail&, const Tail&) = default;
 
  private:
+  friend CheckpointAccess;
+
   std::map<std::string, Revision> latest_;
   std::set<Change> changes_;
 };

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/time.hpp"
 #include "core/raft/types.hpp"
 
@@ -44,6 +45,8 @@ class TickClock {
   friend bool operator==(const TickClock&, const TickClock&) = default;
 
  private:
+  friend CheckpointAccess;
+
   raft::Term term_;
   Instant since_;
   raft::LogIndex index_;

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/flat_map.hpp"
 #include "core/kv/saved.hpp"
 
@@ -35,6 +36,8 @@ class Tokens {
   friend bool operator==(const Tokens&, const Tokens&) = default;
 
  private:
+  friend CheckpointAccess;
+
   [[nodiscard]] std::optional<TokenId> with_label(std::string_view label) const;
 
   FlatMap<TokenId, Token> tokens_;

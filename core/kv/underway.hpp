@@ -11,6 +11,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/kv/protocol.hpp"
 #include "core/raft/log.hpp"
 
@@ -32,6 +33,8 @@ class Underway {
   friend bool operator==(const Underway&, const Underway&) = default;
 
  private:
+  friend CheckpointAccess;
+
   std::map<std::pair<SessionId, Serial>, raft::LogIndex> places_;
 };
 

@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/kv/saved.hpp"
 
 namespace lockstep::kv {
@@ -43,6 +44,8 @@ class Versions {
   friend bool operator==(const Versions&, const Versions&) = default;
 
  private:
+  friend CheckpointAccess;
+
   struct Version {
     std::string key;
     std::optional<std::string> text;  // none: it begins the value in the store

@@ -6,7 +6,6 @@
 #include <string_view>
 #include <variant>
 
-#include "core/base/compiled_once.hpp"
 #include "core/lamport/messages.hpp"
 #include "core/lamport/requests.hpp"
 #include "core/wire/instantiate.hpp"
@@ -123,5 +122,4 @@ struct Alphabet {
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::lamport::Record);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::lamport::Notice);
-LOCKSTEP_VARIANT_COMPILED_IN(core_lamport, lockstep::lamport::Record);
-LOCKSTEP_DIGEST_COMPILED_IN(core_lamport, lockstep::lamport::Record);
+LOCKSTEP_DECLARE_DIGEST(lockstep::lamport::Record);

@@ -6,7 +6,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/describe.hpp"
 #include "core/base/roster.hpp"
 #include "core/bully/messages.hpp"
@@ -139,5 +138,4 @@ using Message =
 }  // namespace lockstep::lamport
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::lamport::Message);
-LOCKSTEP_VARIANT_COMPILED_IN(core_lamport, lockstep::lamport::Message);
-LOCKSTEP_DIGEST_COMPILED_IN(core_lamport, lockstep::lamport::Message);
+LOCKSTEP_DECLARE_DIGEST(lockstep::lamport::Message);

@@ -10,7 +10,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/describe.hpp"
 #include "core/base/roster.hpp"
 #include "core/bully/messages.hpp"
@@ -130,7 +129,5 @@ using Reply = std::variant<Posted, Busy, TooLong, Overdue, Messages, ElectionWan
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::lamport::Request);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::lamport::Reply);
-LOCKSTEP_VARIANT_COMPILED_IN(core_lamport, lockstep::lamport::Request);
-LOCKSTEP_VARIANT_COMPILED_IN(core_lamport, lockstep::lamport::Reply);
-LOCKSTEP_DIGEST_COMPILED_IN(core_lamport, lockstep::lamport::Request);
-LOCKSTEP_DIGEST_COMPILED_IN(core_lamport, lockstep::lamport::Reply);
+LOCKSTEP_DECLARE_DIGEST(lockstep::lamport::Request);
+LOCKSTEP_DECLARE_DIGEST(lockstep::lamport::Reply);

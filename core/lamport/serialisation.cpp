@@ -8,3 +8,7 @@ LOCKSTEP_DEFINE_SERIALISATION(lockstep::lamport::Request);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::lamport::Reply);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::lamport::Record);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::lamport::Notice);
+LOCKSTEP_DEFINE_DIGEST(lockstep::lamport::Record);
+LOCKSTEP_DEFINE_DIGEST(lockstep::lamport::Message);
+LOCKSTEP_DEFINE_DIGEST(lockstep::lamport::Request);
+LOCKSTEP_DEFINE_DIGEST(lockstep::lamport::Reply);

@@ -5,7 +5,6 @@
 #include <optional>
 #include <variant>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/machine.hpp"
 #include "core/pbft/messages.hpp"
 
@@ -87,4 +86,3 @@ struct Alphabet {
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Record);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Notice);
-LOCKSTEP_VARIANT_COMPILED_IN(core_pbft, lockstep::pbft::Record);

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "core/base/check.hpp"
-#include "core/base/compiled_once.hpp"
 #include "core/base/fields.hpp"
 #include "core/base/hash.hpp"
 #include "core/kv/operation.hpp"
@@ -198,4 +197,3 @@ using Message = std::variant<Request, PrePrepare, Prepare, Commit, Checkpoint, V
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Operation);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Result);
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::pbft::Message);
-LOCKSTEP_VARIANT_COMPILED_IN(core_pbft, lockstep::pbft::Message);

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
 #include "core/raft/messages.hpp"
@@ -57,6 +58,8 @@ class Durability {
   friend bool operator==(const Durability&, const Durability&) = default;
 
  private:
+  friend CheckpointAccess;
+
   struct Write {
     RecordSeq record;
     LogIndex last;  // the log in memory equals the disk's up to here once this record is down

@@ -6,6 +6,7 @@
 
 #include <optional>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
 
@@ -41,6 +42,8 @@ class ElectionTimer {
   friend bool operator==(const ElectionTimer&, const ElectionTimer&) = default;
 
  private:
+  friend CheckpointAccess;
+
   bool arm() {
     armed_ = true;
     alarm_ = deadline_;

@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/raft/configuration.hpp"
 #include "core/raft/quorum.hpp"
 
@@ -57,6 +58,8 @@ class Electorate {
   friend bool operator==(const Electorate&, const Electorate&) = default;
 
  private:
+  friend CheckpointAccess;
+
   struct Seat {
     std::size_t place = 0;
     FolderId folder;

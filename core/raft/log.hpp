@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/base/check.hpp"
+#include "core/base/checkpoint_access.hpp"
 #include "core/raft/types.hpp"
 
 namespace lockstep::raft {
@@ -84,6 +85,8 @@ class Log {
   }
 
  private:
+  friend CheckpointAccess;
+
   [[nodiscard]] std::size_t slot(LogIndex index) const {  // of an entry
     return static_cast<std::size_t>(index.value() - base_.value() - 1);
   }

@@ -10,7 +10,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/describe.hpp"
 #include "core/base/time.hpp"
 #include "core/raft/configuration.hpp"
@@ -234,6 +233,4 @@ template <class Answer>
 }  // namespace lockstep::raft
 
 LOCKSTEP_DECLARE_SERIALISATION(lockstep::raft::Message);
-LOCKSTEP_VARIANT_COMPILED_IN(core_raft, lockstep::raft::Message);
-LOCKSTEP_DIGEST_COMPILED_IN(core_raft, lockstep::raft::Message);
-LOCKSTEP_EQUALITY_COMPILED_IN(core_raft, lockstep::raft::Message);
+LOCKSTEP_DECLARE_DIGEST(lockstep::raft::Message);

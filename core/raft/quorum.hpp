@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/base/check.hpp"
+#include "core/base/checkpoint_access.hpp"
 #include "core/raft/configuration.hpp"
 
 namespace lockstep::raft {
@@ -71,6 +72,8 @@ class Votes {
   friend bool operator==(const Votes&, const Votes&) = default;
 
  private:
+  friend CheckpointAccess;
+
   enum class Answer : std::uint8_t { none, refused, granted };
   std::vector<Answer> answers_;
   std::vector<FolderId> folders_;

@@ -27,6 +27,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/compiled_once.hpp"
 #include "core/base/emit.hpp"
 #include "core/base/machine.hpp"
@@ -140,6 +141,8 @@ class Raft {
   friend bool operator==(const Raft&, const Raft&);
 
  private:
+  friend CheckpointAccess;
+
   // One step: what it was given, and what it changed that must become durable.
   struct Turn {
     Instant now;

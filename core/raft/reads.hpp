@@ -6,6 +6,7 @@
 
 #include <vector>
 
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/strong.hpp"
 #include "core/raft/types.hpp"
 
@@ -33,6 +34,8 @@ class Reads {
   friend bool operator==(const Reads&, const Reads&) = default;
 
  private:
+  friend CheckpointAccess;
+
   ReadRound newest_;                // unique within the leader's term
   ReadRound asked_in_;              // <= newest_
   LogIndex index_;                  // commit index when the outstanding round began

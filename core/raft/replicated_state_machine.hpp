@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/base/check.hpp"
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/in_place.hpp"
 #include "core/raft/raft.hpp"
 #include "core/wire/codec.hpp"
@@ -108,6 +109,8 @@ class ReplicatedStateMachine {
   Term writes_term_;  // set by the derived class when it accepts a write as leader; 0: none
 
  private:
+  friend CheckpointAccess;
+
   struct Write {
     LogIndex index;
     Term term;

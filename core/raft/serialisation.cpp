@@ -4,3 +4,4 @@
 
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::raft::Message);
 LOCKSTEP_DEFINE_SERIALISATION(lockstep::raft::Notice);
+LOCKSTEP_DEFINE_DIGEST(lockstep::raft::Message);

@@ -18,11 +18,13 @@
   keywords void lockstep::wire::Reader::get_variant(Type&);       \
   keywords void lockstep::text::Line::put_variant(const Type&)
 
-// The digest of a variant that several simulated protocols use (core/base/compiled_once.hpp).
-#define LOCKSTEP_DIGEST_COMPILED_IN(part, Type) \
-  LOCKSTEP_COMPILED_IN(                         \
-      part, lockstep::Digest lockstep::detail::with_variant(lockstep::Digest, const Type&))
+#define LOCKSTEP_DIGEST(keywords, Type) \
+  keywords lockstep::Digest lockstep::detail::with_variant(lockstep::Digest, const Type&)
 // NOLINTEND(bugprone-macro-parentheses)
 
 #define LOCKSTEP_DECLARE_SERIALISATION(Type) LOCKSTEP_SERIALISATION(extern template, Type)
 #define LOCKSTEP_DEFINE_SERIALISATION(Type) LOCKSTEP_SERIALISATION(template, Type)
+
+// The same for the digest of a variant that several simulated protocols use.
+#define LOCKSTEP_DECLARE_DIGEST(Type) LOCKSTEP_DIGEST(extern template, Type)
+#define LOCKSTEP_DEFINE_DIGEST(Type) LOCKSTEP_DIGEST(template, Type)

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "core/base/bytes.hpp"
+#include "core/base/checkpoint_access.hpp"
 #include "core/base/describe.hpp"
 #include "core/base/flat_map.hpp"
 #include "core/base/ratio.hpp"
@@ -129,6 +130,8 @@ class Reader {
   }
 
  private:
+  friend CheckpointAccess;
+
   // Not inline, so that a variant can be instantiated once (core/wire/instantiate.hpp).
   template <class T>
   [[gnu::noinline]] void get_variant(T& value);

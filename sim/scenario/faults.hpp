@@ -8,7 +8,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/compiled_once.hpp"
 #include "core/base/ratio.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
@@ -178,6 +177,3 @@ struct Fault {
 };
 
 }  // namespace lockstep::sim
-
-LOCKSTEP_VARIANT_COMPILED_IN(sim_instances, lockstep::sim::FaultAction);
-LOCKSTEP_VECTOR_COMPILED_IN(sim_instances, lockstep::sim::Fault);

@@ -97,9 +97,8 @@ def tidy_together(paths, scratch):
     with open(unit, "w", encoding="utf-8") as file:
         file.writelines(f'#include "{os.path.join(ROOT, path)}"\n' for path in paths)
     only = ",".join(f'{{"name":"/{path.replace("../", "")}"}}' for path in paths)
-    flags = ["-fno-access-control"] if "core/journal/store_state.cpp" in paths else []  # as in core/CMakeLists.txt
     return ["clang-tidy", "--quiet", "--config-file=.clang-tidy", f"--line-filter=[{only}]", unit,
-            "--", "-std=c++20", f"-I{ROOT}", f"-I{ROOT}/tools/new", *flags]
+            "--", "-std=c++20", f"-I{ROOT}", f"-I{ROOT}/tools/new"]
 
 
 def units(paths):
