@@ -21,8 +21,9 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-include(cmake/libraries.cmake)
-include(tools/LockstepProtocol.cmake)
+include(tools/cmake/libraries.cmake)
+include(tools/cmake/public_headers.cmake)
+include(tools/cmake/LockstepProtocol.cmake)
 
 # Every target builds with the same warnings, and with nothing that could let two builds compute different numbers or
 # say of a failed check where this machine keeps its sources.
@@ -35,13 +36,17 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   list(APPEND ours -Wno-restrict -Wno-maybe-uninitialized)
   # The compiler's garbage collection costs a twentieth of its time. With these values it collects only above 1020 MB,
   # and then often enough to stay below 1.5 GB.
-  list(APPEND ours "SHELL:--param ggc-min-heapsize=870400" "SHELL:--param ggc-min-expand=20")
+  if(LOCKSTEP_UNITY)
+    list(APPEND ours --param=ggc-min-heapsize=870400 --param=ggc-min-expand=20)
+  endif()
 endif()
 if(PROJECT_IS_TOP_LEVEL)
   set(warnings -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror=switch)
 endif()
 target_compile_options(lockstep_flags INTERFACE "$<BUILD_INTERFACE:${warnings}>" -ffp-contract=off "$<BUILD_INTERFACE:${ours}>")
+write_forwarding_headers(${PROJECT_BINARY_DIR}/include)
 target_include_directories(lockstep_flags INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
+                                                    $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/include>
                                                     $<INSTALL_INTERFACE:include/lockstep>)
 
 execute_process(COMMAND git describe --always --dirty --abbrev=12 --exclude=* WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
@@ -59,14 +64,16 @@ if(LOCKSTEP_CORE_ONLY)
   add_library(Lockstep::core ALIAS lockstep_core)
   return()
 endif()
-add_subdirectory(allocator)
-add_subdirectory(command_line)
-add_subdirectory(json)
+add_subdirectory(support)
 add_subdirectory(sim)
 if(LOCKSTEP_NODE)
   add_subdirectory(net)
   add_subdirectory(node)
-  add_subdirectory(processes)
+  add_subdirectory(node/harness)
+  add_subdirectory(node/cmd/serve)
+  add_subdirectory(tools/bench/node)
+  add_custom_target(programs DEPENDS lockstep lockstepd lockstepctl lockstep-processes lockstep-bench-node lockstep-serve
+                                     lockstep_author_main)
 endif()
 
 # The same names for who takes this by FetchContent and by find_package.
@@ -79,7 +86,7 @@ endforeach()
 
 if(LOCKSTEP_TESTS)
   enable_testing()
-  include(cmake/tests.cmake)
+  include(tools/cmake/tests.cmake)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_subdirectory(tests)
   add_subdirectory(property_tests)
@@ -87,5 +94,5 @@ if(LOCKSTEP_TESTS)
 endif()
 
 if(PROJECT_IS_TOP_LEVEL)
-  include(packaging/install.cmake)
+  include(tools/packaging/install.cmake)
 endif()

@@ -11,7 +11,7 @@ endif()
 
 # For net, node and processes.
 find_package(fmt REQUIRED)
-set(headers ${PROJECT_SOURCE_DIR}/net/asio.hpp ${PROJECT_SOURCE_DIR}/json/instances.hpp
+set(headers ${PROJECT_SOURCE_DIR}/net/asio.hpp ${PROJECT_SOURCE_DIR}/support/json/instances.hpp
             ${PROJECT_SOURCE_DIR}/node/config/config.hpp ${PROJECT_SOURCE_DIR}/core/kv/protocol.hpp)
 add_precompiled_header(node_headers HEADERS ${headers} LINKS Boost::headers Threads::Threads lockstep_json fmt::fmt)
 

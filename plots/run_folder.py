@@ -138,7 +138,7 @@ class RunFolder:
 
 
 def troubles(faults, end):
-    """[(what, from, until)] of what lasts, and [(text, at)] of what does not; as sim/trace/trouble.cpp.
+    """[(what, from, until)] of what lasts, and [(text, at)] of what does not; as sim/world/trace/trouble.cpp.
 
     Of a fault of weather the trace does not say which heal ends it, so it lasts until the next one.
     """

@@ -1,5 +1,5 @@
 """Tables of text as people and spreadsheets save them: separated by commas, semicolons or tabs, in UTF-8 or UTF-16,
-with line ends in quotes, blank lines, remarks, titles, units and totals. sim/stats/table.cpp reads the same.
+with line ends in quotes, blank lines, remarks, titles, units and totals. sim/base/stats/table.cpp reads the same.
 
 What is not certain is refused with its line. Tables as programs write them go to pandas as they are.
 """

@@ -1,13 +1,13 @@
 """The numbers that figures are made of: distribution functions, quantiles, windows.
 
-A quantile is type 7 of Hyndman and Fan, as in points.csv (sim/stats/quantiles.hpp).
+A quantile is type 7 of Hyndman and Fan, as in points.csv (sim/base/stats/quantiles.hpp).
 """
 
 import numpy as np
 
 # A curve of so many points is exact to less than the width of its line.
 MOST_STEPS = 1000
-# A paper reads these quantiles off a curve (sim/report/figure_table.cpp), so the ranks beside them stay.
+# A paper reads these quantiles off a curve (sim/report/comparison/figure_table.cpp), so the ranks beside them stay.
 TOLD = (0.5, 0.9, 0.99)
 
 

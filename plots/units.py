@@ -26,7 +26,7 @@ def of_column(name):
 
 def number(text, decimal_comma=False):
     """A number, a duration in ms, a ratio or a rate; NaN where the text says that there is none, None where it is
-    something else. sim/stats/quantity.cpp reads the same."""
+    something else. sim/base/stats/quantity.cpp reads the same."""
     if not isinstance(text, str):
         return float(text) if isinstance(text, (int, float)) and not isinstance(text, bool) else None
     text = text.strip()

@@ -6,19 +6,20 @@ tune_for_state_machines()
 
 set(libraries lockstep_json fmt::fmt)
 # Every file includes what it uses all the same; the test `headers` checks that.
-set(headers ${PROJECT_SOURCE_DIR}/json/instances.hpp <deque> <functional>
-            <map> <set> <variant> <vector> <fstream> <sstream> ${CMAKE_CURRENT_SOURCE_DIR}/protocols/protocol.hpp)
+set(headers ${PROJECT_SOURCE_DIR}/support/json/instances.hpp <deque> <functional>
+            <map> <set> <variant> <vector> <fstream> <sstream> ${CMAKE_CURRENT_SOURCE_DIR}/world/protocol.hpp)
 add_precompiled_header(sim_headers HEADERS ${headers} LINKS ${libraries})
 add_precompiled_header(sim_raft_headers HEADERS ${headers} ${CMAKE_CURRENT_SOURCE_DIR}/protocols/raft/adaptor.hpp LINKS ${libraries})
 
-room_sources(sources ${CMAKE_CURRENT_SOURCE_DIR})
-list(FILTER sources EXCLUDE REGEX "/sim/fabric/simgrid[^/]*\\.cpp$|/sim/program/(main|main_[a-z]+)\\.cpp$")
+# These sources belong to a module or a program below, and to no part.
+file(GLOB simgrid CONFIGURE_DEPENDS world/fabric/simgrid*.cpp)
+file(GLOB mains CONFIGURE_DEPENDS program/main*.cpp)
+set_property(DIRECTORY PROPERTY LOCKSTEP_TAKEN_SOURCES ${simgrid} ${mains})
 
-# sim_part(NAME [COLD] TAKES REGEX [USES PART...]): as add_part. A part is one unit of compilation.
+# sim_part(NAME [COLD] FOLDERS FOLDER... [USES PART...]): as add_part. A part is one unit of compilation.
 function(sim_part name)
   cmake_parse_arguments(sim COLD "" "" ${ARGN})
-  add_part(${name} FROM sources ${sim_UNPARSED_ARGUMENTS})
-  set(sources ${sources} PARENT_SCOPE)
+  add_part(${name} ${sim_UNPARSED_ARGUMENTS})
   target_link_libraries(lockstep_${name} PRIVATE ${libraries})
   if(sim_COLD)
     compile_lightly(lockstep_${name})
@@ -31,70 +32,74 @@ function(sim_part name)
   compile_together(ACROSS_FOLDERS lockstep_${name})
 endfunction()
 
-# What one run needs, whatever its protocol. Each unit repeats about three seconds of work on the standard library's
-# templates, so folders that the same programs need share a part.
-sim_part(sim_rest TAKES "check/(edn|histories_of_others|jepsen_events|judge)[.]" USES sim_world core_advanced_bully)
-sim_part(sim_files COLD
-         TAKES "(scenario|trace)/|claims/parse|report/(clients|columns|data|data_[a-z]+|groups|html_text|report|select)[.]")
-sim_part(sim_faults TAKES "faults/|fuzz/(dice|draw|draw_faults|draw_members|draw_treason|estimates|harms|kinds|owed|stage)[.]")
-sim_part(sim_world USES core_base sim_files sim_faults
-         TAKES "(check|claims|fabric|process|workload|world)/|protocols/sides[.]|stats/quantiles[.]")
-target_link_libraries(lockstep_sim_files PRIVATE ZLIB::ZLIB)
+# The layers, from the lowest. A subfolder is a part of its own if the demo does not need it. Each unit repeats about
+# three seconds of work on the standard library's templates, so there are no more parts than that.
+sim_part(sim_quantiles FOLDERS base/stats/quantiles.cpp)  # the only statistics of a single run, which need no xtensor
+sim_part(sim_stats FOLDERS base/stats)
+sim_part(sim_base FOLDERS base USES core_base sim_quantiles)
+target_link_libraries(lockstep_sim_stats PRIVATE xtensor)
 
-# The simulator for type-erased machines, their adversaries, and such machines in child processes.
-sim_part(sim_author TAKES "(author|byzantine|child|hosted)/" USES sim_world core_bully)
-set(python_library ${CMAKE_CURRENT_SOURCE_DIR}/child/lockstep_machine.py)
+sim_part(sim_topology FOLDERS scenario/topology)
+sim_part(sim_scenario COLD FOLDERS scenario USES sim_base)
+target_link_libraries(lockstep_sim_scenario PRIVATE ZLIB::ZLIB)
+
+sim_part(sim_check_external FOLDERS check/external check/isolation check/maelstrom USES sim_check)
+sim_part(sim_check FOLDERS check USES sim_scenario)
+
+sim_part(sim_byzantine FOLDERS world/byzantine USES sim_world core_bully)
+sim_part(sim_faults FOLDERS world/faults world/random_faults)
+sim_part(sim_trace COLD FOLDERS world/trace)
+sim_part(sim_world FOLDERS world USES sim_check sim_faults sim_trace)
+
+sim_part(sim_maelstrom COLD FOLDERS hosted/maelstrom hosted/supervisor USES sim_hosted sim_check_external)
+sim_part(sim_hosted FOLDERS hosted USES sim_byzantine)
+set(python_library ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/lockstep_machine.py)
 set(python_example ${PROJECT_SOURCE_DIR}/tools/new/python/ring_election.py)
 set(python_sources ${CMAKE_CURRENT_BINARY_DIR}/python_sources.cpp)
 add_custom_command(
   OUTPUT ${python_sources}
   COMMAND ${CMAKE_COMMAND} -DLIBRARY=${python_library} -DEXAMPLE=${python_example} -DOUTPUT=${python_sources}
-          -P ${CMAKE_CURRENT_SOURCE_DIR}/child/embed.cmake
-  DEPENDS ${python_library} child/lockstep_inspector.py ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/child/embed.cmake
+          -P ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
+  DEPENDS ${python_library} hosted/child/lockstep_inspector.py ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
   VERBATIM)
-target_sources(lockstep_sim_author PRIVATE ${python_sources})
+target_sources(lockstep_sim_hosted PRIVATE ${python_sources})
 set_source_files_properties(${python_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+
+sim_part(sim_explore FOLDERS search/explore USES sim_hosted sim_search)
+sim_part(sim_search FOLDERS search USES sim_world)
 
 # One part for each protocol. It uses the folder of its name in core, and the parts named here.
 set(raft_uses core_kv)
-set(pbft_uses protocol_raft sim_author)
-set(store_uses protocol_raft)
+set(pbft_uses protocol_raft sim_hosted)
+set(store_uses sim_protocols protocol_raft)
 set(groups_uses protocol_store)
-set(bracha_uses sim_author)
-set(two_phase_commit_uses sim_author)
-set(hotstuff_uses sim_author)
-set(fast_bft_uses sim_author)
+set(bracha_uses sim_hosted)
+set(two_phase_commit_uses sim_hosted)
+set(hotstuff_uses sim_hosted)
+set(fast_bft_uses sim_hosted)
 set(flood_uses sim_topology)
-set(raft_and_flood_uses protocol_raft protocol_flood)
-set(one_leader_uses protocol_raft protocol_advanced_bully protocol_lamport core_leadership)
+set(raft_and_flood_uses sim_protocols protocol_raft protocol_flood)
+set(one_leader_uses sim_protocols protocol_raft protocol_advanced_bully protocol_lamport core_leadership)
 subfolders(protocols ${CMAKE_CURRENT_SOURCE_DIR}/protocols)
 foreach(protocol ${protocols})
-  sim_part(protocol_${protocol} TAKES "protocols/${protocol}/" USES sim_world ${${protocol}_uses})
+  sim_part(protocol_${protocol} FOLDERS protocols/${protocol} USES sim_world ${${protocol}_uses})
   if(TARGET lockstep_core_${protocol})
     set_property(TARGET lockstep_protocol_${protocol} APPEND PROPERTY LOCKSTEP_USES core_${protocol})
   endif()
 endforeach()
 compile_apart(lockstep_protocol_groups world "/protocol[.]cpp$")
-# Where each unit compiles its own templates, the largest protocol needs two units and more frequent garbage collection
-# to limit the compiler's memory.
+# The largest protocol needs two units and more frequent garbage collection to limit the compiler's memory.
 if(LOCKSTEP_UNITY)
   set_source_files_properties(protocols/one_leader/protocol.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
                               COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-expand=8>)
 endif()
-sim_part(sim_registry COLD TAKES "protocols/")
+sim_part(sim_built_in COLD FOLDERS protocols/built_in.cpp)  # a small program compiles this file for its one protocol
+sim_part(sim_protocols COLD FOLDERS protocols)
 
-sim_part(sim_fuzz TAKES "(fuzz|search)/" USES sim_world)
-sim_part(sim_explore TAKES "explore/" USES sim_author sim_fuzz)
-sim_part(sim_tools COLD TAKES "(journal|maelstrom|real|report|supervisor)/"
-         USES sim_author protocol_raft core_groups core_journal core_store_state)
-sim_part(sim_topology TAKES "topology/")
-# Any other folder but the program's joins sim_rest.
-set(rest ${sources})
-list(FILTER rest EXCLUDE REGEX "/sim/program/")
-list(REMOVE_ITEM sources ${rest})
-target_sources(lockstep_sim_rest PRIVATE ${rest})
-compile_together(ACROSS_FOLDERS lockstep_sim_rest)
-target_link_libraries(lockstep_sim_rest PRIVATE xtensor)
+sim_part(sim_real COLD FOLDERS real USES sim_hosted protocol_raft core_groups core_journal core_store_state)
+
+sim_part(sim_report_comparison COLD FOLDERS report/comparison report/history USES sim_report sim_check_external)
+sim_part(sim_report COLD FOLDERS report USES sim_world)
 
 # The fixed parts of report.html, embedded.
 file(GLOB page_parts CONFIGURE_DEPENDS report/template.html report/report.css report/js/*.js)
@@ -106,16 +111,16 @@ add_custom_command(
   DEPENDS ${page_parts} ${CMAKE_CURRENT_SOURCE_DIR}/report/embed.cmake
   VERBATIM)
 # What papers say of the protocols, with code of the core.
-file(GLOB paper_parts CONFIGURE_DEPENDS report/paper.tex protocols/*/paper.tex ../core/*/*.?pp)
+file(GLOB paper_parts CONFIGURE_DEPENDS report/comparison/paper.tex protocols/*/paper.tex ../core/*/*.?pp)
 set(papers ${CMAKE_CURRENT_BINARY_DIR}/report_papers.cpp)
 add_custom_command(
   OUTPUT ${papers}
   COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_CURRENT_SOURCE_DIR}/.. -DOUTPUT=${papers}
-          -P ${CMAKE_CURRENT_SOURCE_DIR}/report/embed_papers.cmake
-  DEPENDS ${paper_parts} ${CMAKE_CURRENT_SOURCE_DIR}/report/embed_papers.cmake
+          -P ${CMAKE_CURRENT_SOURCE_DIR}/report/comparison/embed_papers.cmake
+  DEPENDS ${paper_parts} ${CMAKE_CURRENT_SOURCE_DIR}/report/comparison/embed_papers.cmake
   VERBATIM)
-target_sources(lockstep_sim_files PRIVATE ${page})
-target_sources(lockstep_sim_tools PRIVATE ${papers})
+target_sources(lockstep_sim_report PRIVATE ${page})
+target_sources(lockstep_sim_report_comparison PRIVATE ${papers})
 set_source_files_properties(${page} ${papers} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 
 # Everything but SimGrid and the program, so that tests and fuzzers build without SimGrid.
@@ -125,20 +130,18 @@ add_objects(lockstep_sim ${parts})
 target_link_libraries(lockstep_sim PUBLIC lockstep_core ${libraries} PRIVATE ZLIB::ZLIB)
 
 # The results folder, and the tables of sweeps, for every program that runs scenarios, and for their tests.
-sim_part(results_run COLD USES sim_world
-         TAKES "program/(files_below|interrupts|own_command|progress_log|terminal|version|whole_files|worker_pool|run/(crate|keep_inputs|metrics|recording|results|stamps))[.]")
-sim_part(results_tables COLD USES results_run sim_rest sim_fuzz
-         TAKES "program/(run/kept_scenario|stats/(compared_run|csv_text|grouped|rows)|sweep/(home|judged|plan|rows|shards))[.]")
+sim_part(results_tables COLD FOLDERS program/results/sweep program/results/tables USES results_run sim_stats sim_search)
+sim_part(results_run COLD FOLDERS program/common program/results USES sim_report)
 add_library(lockstep_results STATIC)
 add_objects(lockstep_results results_run results_tables)
 target_link_libraries(lockstep_results PUBLIC lockstep_sim)
-set_source_files_properties(program/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_DEFINITIONS
+set_source_files_properties(program/common/version.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON COMPILE_DEFINITIONS
   "LOCKSTEP_VERSION=\"${PROJECT_VERSION}\";LOCKSTEP_COMMIT=\"${LOCKSTEP_COMMIT}\";LOCKSTEP_BUILD_TYPE=\"${CMAKE_BUILD_TYPE}\"")
 
 # The program as a library, for programs with further protocols in them, and ours.
-sim_part(program_run COLD TAKES "program/(scenario_flags|start|run/(execute|load_simgrid|run|twice))[.]" USES results_run arguments)
-sim_part(program_fuzz COLD TAKES "program/fuzz/" USES program_run results_tables sim_fuzz)
-sim_part(program_rest COLD TAKES "program/")
+sim_part(program_run COLD FOLDERS program/run USES results_run arguments)
+sim_part(program_fuzz COLD FOLDERS program/fuzz USES program_run results_tables)
+sim_part(program_rest COLD FOLDERS program)
 add_library(lockstep_program STATIC)
 add_objects(lockstep_program program_run program_fuzz program_rest)
 target_link_libraries(lockstep_program PUBLIC lockstep_results lockstep_command_line)
@@ -146,11 +149,11 @@ target_link_libraries(lockstep_program PUBLIC lockstep_results lockstep_command_
 set_source_files_properties(program/bench/bare_loop.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>
                             SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 
-# For an author's project (tools/LockstepProtocol.cmake): <lockstep.hpp>, and the simulator's main().
+# For an author's project (tools/cmake/LockstepProtocol.cmake): <lockstep.hpp>, and the simulator's main().
 add_library(lockstep_author INTERFACE)
 target_link_libraries(lockstep_author INTERFACE lockstep_sim)
-target_include_directories(lockstep_author INTERFACE $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/author>
-                                                     $<INSTALL_INTERFACE:include/lockstep/sim/author>)
+target_include_directories(lockstep_author INTERFACE $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/hosted/author>
+                                                     $<INSTALL_INTERFACE:include/lockstep/sim/hosted/author>)
 add_library(lockstep_author_main STATIC program/main_author.cpp)
 target_link_libraries(lockstep_author_main PUBLIC lockstep_program)
 compile_lightly(lockstep_author_main)
@@ -169,7 +172,7 @@ sim_program(lockstep)
 
 # A program with one protocol and a few subcommands. Only its main() and its registry are its own.
 function(small_program name main protocol)
-  add_executable(${name} EXCLUDE_FROM_ALL program/${main}.cpp protocols/registry.cpp)
+  add_executable(${name} EXCLUDE_FROM_ALL program/${main}.cpp protocols/built_in.cpp)
   target_compile_definitions(${name} PRIVATE LOCKSTEP_ONLY_PROTOCOL=${protocol}_protocol)
   link_parts(${name} protocol_${protocol} ${ARGN})
   target_link_libraries(${name} PRIVATE ${libraries} ZLIB::ZLIB Boost::program_options)
@@ -178,7 +181,7 @@ function(small_program name main protocol)
 endfunction()
 find_package(Boost 1.74 REQUIRED COMPONENTS program_options)
 small_program(lockstep-demo main_demo raft program_run)
-small_program(lockstep-train main_train raft program_run)
+small_program(lockstep-train main_train raft program_run sim_search)
 # For ./lockstep mutants: a planted bug rebuilds only the protocol that is attacked.
 foreach(protocol ${protocols})
   small_program(lockstep-fuzz-${protocol} main_fuzz ${protocol} program_fuzz)
@@ -189,7 +192,6 @@ endforeach()
 if(LOCKSTEP_SIMGRID)
   find_path(SIMGRID_INCLUDE simgrid/s4u.hpp REQUIRED)
   find_library(SIMGRID_LIBRARY simgrid REQUIRED)
-  file(GLOB simgrid CONFIGURE_DEPENDS fabric/simgrid*.cpp)
   add_library(lockstep-simgrid MODULE ${simgrid})
   target_include_directories(lockstep-simgrid SYSTEM PRIVATE ${SIMGRID_INCLUDE})
   target_link_libraries(lockstep-simgrid PRIVATE lockstep_flags nlohmann_json::nlohmann_json fmt::fmt ${SIMGRID_LIBRARY})

@@ -1,4 +1,4 @@
-# Every test, with its tier and what it needs: cmake/tests.cmake explains the functions.
+# Every test, with its tier and what it needs: tools/cmake/tests.cmake explains the functions.
 find_package(doctest REQUIRED)
 find_package(Threads REQUIRED)
 find_package(fmt REQUIRED)
@@ -24,7 +24,7 @@ set(json lockstep_json fmt::fmt)
 add_precompiled_header(core_test_headers LINKS lockstep_test_flags
                        HEADERS <doctest/doctest.h> <algorithm> <deque> <functional> <map> <set> <string> <variant> <vector>)
 add_precompiled_header(sim_test_headers LINKS lockstep_test_flags ${json}
-                       HEADERS <doctest/doctest.h> ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h>
+                       HEADERS <doctest/doctest.h> ${PROJECT_SOURCE_DIR}/support/json/instances.hpp <fmt/format.h>
                                ${PROJECT_SOURCE_DIR}/sim/scenario/scenario.hpp)
 set_target_properties(core_test_headers sim_test_headers PROPERTIES LOCKSTEP_COMPUTES ON)
 
@@ -67,19 +67,20 @@ unit_tests(sim HEADERS sim_test_headers LINKS lockstep_results SOURCES ${sources
 target_sources(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/program/bundle/archive.cpp ${PROJECT_SOURCE_DIR}/sim/program/bundle/contents.cpp)
 compile_together(sim_tests)
 # A unit costs about two seconds before its first test, so small folders share units.
-compile_apart(sim_tests sim_program "/sim/(predict|program|stats|topology)/")
-compile_apart(sim_tests sim_hosted "/sim/(author|byzantine|explore|fabric|hosted|maelstrom)/")
+compile_apart(sim_tests sim_program "/sim/(base|program|scenario/topology)/")
+compile_apart(sim_tests sim_hosted "/sim/(check/(isolation|maelstrom)|hosted|search/explore|world/(byzantine|fabric))/")
+compile_apart(sim_tests sim_report "/sim/report/")
 add_dependencies(sanitized sim_tests)
-room_tests(sources ${PROJECT_SOURCE_DIR}/allocator)
+room_tests(sources ${PROJECT_SOURCE_DIR}/support/allocator)
 unit_tests(allocator HEADERS core_test_headers LINKS lockstep_allocator SOURCES ${sources})
-room_tests(sources ${PROJECT_SOURCE_DIR}/command_line)
+room_tests(sources ${PROJECT_SOURCE_DIR}/support/command_line)
 unit_tests(command_line HEADERS sim_test_headers LINKS lockstep_command_line ${json} SOURCES ${sources})
 set_target_properties(sim_tests allocator_tests command_line_tests PROPERTIES LOCKSTEP_COMPUTES ON)
 
 if(LOCKSTEP_NODE)
   find_package(Boost 1.74 REQUIRED)
   add_precompiled_header(node_test_headers LINKS lockstep_test_flags Boost::headers ${json}
-                         HEADERS <doctest/doctest.h> ${PROJECT_SOURCE_DIR}/net/asio.hpp ${PROJECT_SOURCE_DIR}/json/instances.hpp <fmt/format.h>)
+                         HEADERS <doctest/doctest.h> ${PROJECT_SOURCE_DIR}/net/asio.hpp ${PROJECT_SOURCE_DIR}/support/json/instances.hpp <fmt/format.h>)
   function(node_tests name folder)
     room_tests(sources ${PROJECT_SOURCE_DIR}/${folder})
     if(sources)
@@ -105,11 +106,12 @@ if(LOCKSTEP_NODE)
   node_tests(node_ctl node/cmd/lockstepctl lockstep_net_storage lockstep_node_client)
   target_sources(node_ctl_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/cmd/lockstepctl/backup_file.cpp)
   compile_together(node_ctl_tests)
-  node_tests(processes processes lockstep_processes_parts)
+  node_tests(processes node/harness lockstep_processes_parts)
   # What of the bench needs no cluster.
-  room_sources(zookeeper ${PROJECT_SOURCE_DIR}/processes/bench/zookeeper)
-  target_sources(processes_tests PRIVATE ${PROJECT_SOURCE_DIR}/processes/bench/table.cpp
-                                         ${PROJECT_SOURCE_DIR}/processes/bench/wrk.cpp ${zookeeper})
+  room_sources(zookeeper ${PROJECT_SOURCE_DIR}/tools/bench/node/zookeeper)
+  room_tests(bench_tests ${PROJECT_SOURCE_DIR}/tools/bench/node)
+  target_sources(processes_tests PRIVATE ${bench_tests} ${PROJECT_SOURCE_DIR}/tools/bench/node/table.cpp
+                                         ${PROJECT_SOURCE_DIR}/tools/bench/node/wrk.cpp ${zookeeper})
   compile_together(ACROSS_FOLDERS processes_tests)
   add_dependencies(sanitized lockstepd lockstepctl lockstep lockstep-serve)
   add_dependencies(sanitized_threads net_driver_tests net_http_tests net_storage_tests net_transport_tests

@@ -30,7 +30,7 @@ from bench_lasting import Nodes
 
 COMMANDS = {"fuzz": ("lockstep", "bench", "fuzz", "--batches", "1", "--runs", "10"),
             "node": ("lockstep-bench-node", "--runs", "1", "--seconds", "1", "--kills", "0")}
-LOADS = ("put_64", "put_256", "put_1", "get_64", "get_1")  # as in processes/bench/loads.hpp
+LOADS = ("put_64", "put_256", "put_1", "get_64", "get_1")  # as in tools/bench/node/loads.hpp
 TURNS = 10
 SCRIPT = """local requests, n = {}, 0
 init = function(words)

@@ -25,8 +25,7 @@ PATCHES = ROOT / "property_tests" / "mutants"
 FORMATS = ROOT / "sim" / "protocols"
 SCRATCH = ROOT / "build" / "mutants"
 # What the program is built from.
-SOURCES = ("CMakeLists.txt", "cmake", "packaging/install.cmake", "tools/LockstepProtocol.cmake",
-           "tools/new", "core", "allocator", "command_line", "json", "sim")
+SOURCES = ("CMakeLists.txt", "tools/cmake", "tools/packaging/install.cmake", "tools/new", "core", "support", "sim")
 FIELDS = ("Title", "Kind", "Rule", "Source")
 OPTIONAL = {"Protocol": "raft"}  # which `lockstep fuzz` attacks it, and whose rules are checked
 KINDS = ("safety", "liveness")
@@ -47,10 +46,10 @@ def files_with_rules(protocol: str) -> list[pathlib.Path]:
     own = [file.read_text(encoding="utf-8") for file in files]
     files += [file for file in FORMATS.glob("*/format.cpp") if f"/{file.parent.name}/format.hpp" in own[0]]
     if any("byzantine::" in text for text in own):
-        files += (ROOT / "sim/byzantine").glob("*.?pp")
-    if any("sim/author/" in text or "author::" in text for text in own):
+        files += (ROOT / "sim/world/byzantine").glob("*.?pp")
+    if any("sim/hosted/author/" in text or "author::" in text for text in own):
         files += (ROOT / "sim/hosted").glob("*.?pp")
-    return [*files, ROOT / "sim/claims/state_check.cpp"]
+    return [*files, ROOT / "sim/check/state_check.cpp"]
 
 
 class Patch:

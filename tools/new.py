@@ -26,9 +26,9 @@ PREFIX = ROOT.parent.parent
 COMMAND = "lockstep" if INSTALLED else "./lockstep"
 HEADERS = PREFIX / "include" / "lockstep" if INSTALLED else ROOT
 MANUAL = PREFIX / "share" / "doc" / "lockstep" / "docs" if INSTALLED else ROOT / "docs"
-PYTHON_LIBRARY = ROOT / ("python" if INSTALLED else "sim/child") / "lockstep_machine.py"
+PYTHON_LIBRARY = ROOT / ("python" if INSTALLED else "sim/hosted/child") / "lockstep_machine.py"
 TEMPLATES = ROOT / "tools" / "new"
-REGISTRY = ROOT / "sim" / "protocols" / "registry.cpp"
+REGISTRY = ROOT / "sim" / "protocols" / "built_in.cpp"
 SCHEMA = ROOT / "scenarios" / "scenario.schema.json"
 SCHEMA_RULE = TEMPLATES / "schema_rule.json"
 COLUMNS = 100
@@ -59,7 +59,7 @@ def meaning_of(name: str) -> str:
     """Where a word or its class name means something already that the new protocol would collide with."""
     word = re.compile(rf"\b(?:{name}|{class_name(name)})\b")
     shared = [path for part in ("base", "text", "wire") for path in (HEADERS / "core" / part).glob("*.hpp")]
-    shared.append(HEADERS / "sim" / "author" / "lockstep.hpp")
+    shared.append(HEADERS / "sim" / "hosted" / "author" / "lockstep.hpp")
     own = [path for path in TEMPLATES.rglob("*") if path.suffix in (".hpp", ".cpp")]
     for path in sorted(shared) + sorted(own):
         if word.search(code_of(path).replace("ring_election", "").replace("RingElection", "")):
@@ -147,7 +147,7 @@ def with_story(page: str, name: str) -> str:
 
 def with_libraries(cmake: str, name: str) -> str:
     """sim/CMakeLists.txt, with what the protocol's own fuzzer links."""
-    return cmake.replace("subfolders(protocols ", f"set({name}_uses sim_author)\nsubfolders(protocols ", 1)
+    return cmake.replace("subfolders(protocols ", f"set({name}_uses sim_hosted)\nsubfolders(protocols ", 1)
 
 
 def for_inside(text: str) -> str:
@@ -157,8 +157,8 @@ def for_inside(text: str) -> str:
     registration = "LOCKSTEP_REGISTER(define_protocol);\n"
     if registration not in text:
         return text
-    header = '#include "sim/author/lockstep.hpp"\n'
-    return text.replace(registration, "").replace(header, header + '#include "sim/protocols/protocol.hpp"\n') + """
+    header = '#include "sim/hosted/author/lockstep.hpp"\n'
+    return text.replace(registration, "").replace(header, header + '#include "sim/world/protocol.hpp"\n') + """
 namespace lockstep::sim {
 inline namespace built_in {
 

@@ -268,7 +268,7 @@ is_up_to_date() {
 }
 
 # set_up TARGET…: packages, and a Release build of the targets in build/. `programs` stands for all programs and
-# installed libraries, like the target of that name in processes/CMakeLists.txt.
+# installed libraries, like the target of that name in node/harness/CMakeLists.txt.
 set_up() {
   local target targets=()
   for target in "$@"; do

@@ -118,7 +118,7 @@ rm -f -- "$results"
 commit=$(git rev-parse HEAD 2>/dev/null) && [[ -z $(git status --porcelain 2>/dev/null) ]] || commit=''
 selection=(-R "^($(IFS='|' && printf '%s' "${names[*]}"))\$")
 [[ " ${options[*]}" != *' -R'* ]] || selection=()
-# Two slots for each core (cmake/tests.cmake), and three more, because no test keeps its cores busy all the time.
+# Two slots for each core (tools/cmake/tests.cmake), and three more, because no test keeps its cores busy all the time.
 "${build_env[@]}" ctest --test-dir build --output-on-failure --output-junit "$results" --test-output-size-passed 65536 \
   -j "$((2 * $(nproc) + 3))" "${selection[@]}" "${options[@]}" | with_reasons
 status=${PIPESTATUS[0]}

@@ -5,7 +5,7 @@
 
 #include "property_tests/models/orders.hpp"
 #include "property_tests/support/property.hpp"
-#include "sim/check/judge.hpp"
+#include "sim/check/external/judge.hpp"
 #include "sim/check/linearizable.hpp"
 #include "sim/check/operations.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <string>
 
-#include "sim/fabric/fabric.hpp"
-#include "sim/protocols/registry.hpp"
+#include "sim/world/fabric/fabric.hpp"
+#include "sim/world/registry.hpp"
 
 namespace lockstep::properties {
 

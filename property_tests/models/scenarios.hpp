@@ -8,9 +8,9 @@
 
 #include "property_tests/support/choices.hpp"
 #include "property_tests/support/property.hpp"
-#include "sim/fuzz/fingerprint.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/search/fuzz/fingerprint.hpp"
 #include "sim/world/outcome.hpp"
 
 namespace lockstep::properties {
@@ -20,9 +20,10 @@ namespace lockstep::properties {
 // On the loop fabric. Throws ScenarioError where the scenario is none.
 [[nodiscard]] sim::Outcome run(const sim::Scenario& scenario, const sim::RunOptions& options = {});
 
-// rc::Gen<Scenario>: what `draw` makes of choices, shrunk by the steps of sim/fuzz/shrink.hpp, as
-// text. Where the first finding breaks a rule, only what breaks it in the same way counts as
-// smaller. `seen`: each run of a drawn one; not asked while one is shrunk.
+// rc::Gen<Scenario>: what `draw` makes of choices, shrunk by the steps of
+// sim/search/fuzz/shrink.hpp, as text. Where the first finding breaks a rule, only what breaks it
+// in the same way counts as smaller. `seen`: each run of a drawn one; not asked while one is
+// shrunk.
 struct ScenarioProperty {
   std::function<sim::Json(Choices&)> draw;
   std::function<void(const sim::Outcome&)> seen;

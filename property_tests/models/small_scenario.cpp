@@ -3,8 +3,8 @@
 #include <map>
 
 #include "property_tests/models/scenarios.hpp"
-#include "sim/fuzz/shrink.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/search/fuzz/shrink.hpp"
 #include "sim/world/evidence.hpp"
 
 namespace lockstep::properties {

@@ -6,8 +6,8 @@
 
 #include "property_tests/models/scenarios.hpp"
 #include "property_tests/support/property.hpp"
-#include "sim/fuzz/pretty.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/search/fuzz/pretty.hpp"
 
 using namespace lockstep;
 using namespace lockstep::properties;

@@ -1,4 +1,4 @@
-// What a protocol's checker tells the exhaustive search (sim/explore) about itself.
+// What a protocol's checker tells the exhaustive search (sim/search/explore) about itself.
 #pragma once
 
 #include <cstdint>

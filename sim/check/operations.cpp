@@ -5,7 +5,7 @@
 #include <unordered_map>
 
 #include "core/base/check.hpp"
-#include "sim/faults/targets.hpp"
+#include "sim/base/member_name.hpp"
 
 namespace lockstep::sim {
 

@@ -4,15 +4,15 @@
 #include <set>
 #include <stdexcept>
 
-#include "sim/byzantine/declaration.hpp"
-#include "sim/faults/spec.hpp"
+#include "sim/base/json_tree.hpp"
 #include "sim/hosted/fuzzing.hpp"
-#include "sim/hosted/json_tree.hpp"
-#include "sim/hosted/payload.hpp"
 #include "sim/hosted/simulation.hpp"
 #include "sim/hosted/storm.hpp"
-#include "sim/protocols/protocol.hpp"
+#include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/world/byzantine/declaration.hpp"
+#include "sim/world/byzantine/payload_fields.hpp"
+#include "sim/world/protocol.hpp"
 
 namespace lockstep::hosted {
 namespace {
@@ -144,12 +144,6 @@ std::string config_of(const sim::Scenario& scenario, NodeId node) {
       sim::Document::from_text(scenario.file, differs ? own->second.config : scenario.config);
   sim::Reader reader(document);
   return definition_of(scenario)->read_config(reader, scenario.nodes);
-}
-
-Payload request_of(std::string_view verb) {
-  const std::size_t space = verb.find(' ');
-  if (space == std::string_view::npos) return {std::string(verb)};
-  return {std::string(verb.substr(0, space)), std::string(verb.substr(space + 1))};
 }
 
 }  // namespace lockstep::hosted

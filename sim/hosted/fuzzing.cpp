@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "sim/byzantine/declaration.hpp"
-#include "sim/faults/spec.hpp"
+#include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/suggest.hpp"
+#include "sim/world/byzantine/declaration.hpp"
 
 namespace lockstep::hosted {
 namespace {

@@ -1,8 +1,8 @@
 // The fuzzer's settings for a hosted protocol, derived from its description.
 #pragma once
 
-#include "sim/fuzz/attacks.hpp"
 #include "sim/hosted/definition.hpp"
+#include "sim/world/random_faults/attacks.hpp"
 
 namespace lockstep::hosted {
 

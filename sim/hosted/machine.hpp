@@ -13,20 +13,9 @@
 
 #include "core/base/machine.hpp"
 #include "core/text/line.hpp"
+#include "sim/base/payload.hpp"
 
 namespace lockstep::hosted {
-
-// A message, request, reply, record or notice.
-struct Payload {
-  std::string type;         // "candidate"
-  std::string body = "{}";  // the fields, as a JSON object without spaces: {"id":5}
-  static constexpr std::string_view name = "payload";
-  static constexpr void fields(auto& self, auto&& visit) {
-    visit("type", self.type);
-    visit("body", self.body);
-  }
-  friend bool operator==(const Payload&, const Payload&) = default;
-};
 
 // A machine may have any number of timers.
 struct Timer {
@@ -36,10 +25,8 @@ struct Timer {
   friend bool operator==(const Timer&, const Timer&) = default;
 };
 
-// Found by argument-dependent lookup. Traces show a payload as `candidate{id=5}`.
-void say(text::Line& line, const Payload& payload);
+// Found by argument-dependent lookup.
 inline void say(text::Line& line, const Timer& timer) { line.put(text::Line::Word{timer.label}); }
-inline std::string_view traced_name(const Payload& payload) { return payload.type; }
 inline std::string_view name_of(const Timer& timer) { return timer.label; }
 
 struct Alphabet {

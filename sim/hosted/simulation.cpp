@@ -8,12 +8,12 @@
 
 #include "core/text/one_line.hpp"
 #include "core/text/to_text.hpp"
-#include "sim/byzantine/declaration.hpp"
 #include "sim/check/state_key.hpp"
 #include "sim/hosted/alarms.hpp"
 #include "sim/hosted/definition.hpp"
-#include "sim/hosted/payload.hpp"
 #include "sim/hosted/storm.hpp"
+#include "sim/world/byzantine/declaration.hpp"
+#include "sim/world/byzantine/payload_fields.hpp"
 #include "sim/world/world.hpp"
 
 namespace lockstep::hosted {

@@ -1,6 +1,6 @@
 // lockstep: runs scenario files in the simulator.
-#include "allocator/small_blocks.hpp"
 #include "sim/program/program.hpp"
+#include "support/allocator/small_blocks.hpp"
 
 int main(int argc, char** argv) {
   lockstep::allocator::keep_small_blocks();

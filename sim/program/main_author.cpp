@@ -1,5 +1,5 @@
 // The simulator of an author's project: lockstep, with the protocols that the project registers.
-#include "sim/author/main.hpp"
+#include "sim/hosted/author/main.hpp"
 #include "sim/program/program.hpp"
 
 int main(int argc, char** argv) {

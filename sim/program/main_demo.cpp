@@ -1,6 +1,6 @@
 // lockstep-demo: the subcommand `run` for Raft alone. It builds in a fraction of the time.
-#include "allocator/small_blocks.hpp"
-#include "sim/program/start.hpp"
+#include "sim/program/run/start.hpp"
+#include "support/allocator/small_blocks.hpp"
 
 int main(int argc, char** argv) {
   using namespace lockstep::sim;

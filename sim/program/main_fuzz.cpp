@@ -1,6 +1,6 @@
 // lockstep-fuzz-PROTOCOL: the subcommands `fuzz` and `shrink` for one protocol, for planted bugs.
-#include "allocator/small_blocks.hpp"
-#include "sim/program/start.hpp"
+#include "sim/program/run/start.hpp"
+#include "support/allocator/small_blocks.hpp"
 
 int main(int argc, char** argv) {
   using namespace lockstep::sim;

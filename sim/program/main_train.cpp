@@ -1,13 +1,13 @@
 // lockstep-train: the workload whose profile guides the optimisation of the packaged simulator
-// (packaging/optimize.py). The fuzzer itself cannot serve, because its workers end without writing
-// a profile.
+// (tools/packaging/optimize.py). The fuzzer itself cannot serve, because its workers end without
+// writing a profile.
 #include <cstdint>
 #include <string>
 
-#include "allocator/small_blocks.hpp"
-#include "sim/fuzz/draw.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/search/fuzz/draw.hpp"
+#include "support/allocator/small_blocks.hpp"
 
 namespace {
 

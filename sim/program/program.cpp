@@ -2,10 +2,10 @@
 
 #include <utility>
 
-#include "sim/maelstrom/protocol.hpp"
+#include "sim/hosted/maelstrom/protocol.hpp"
 #include "sim/program/run/run.hpp"
-#include "sim/program/start.hpp"
-#include "sim/protocols/registry.hpp"
+#include "sim/program/run/start.hpp"
+#include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
 namespace {

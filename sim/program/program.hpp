@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "sim/protocols/protocol.hpp"
+#include "sim/world/protocol.hpp"
 
 namespace lockstep::sim {
 

@@ -3,7 +3,7 @@
 // command_line::BadUsage; what else goes wrong has its exit code in program.cpp.
 #pragma once
 
-#include "command_line/word.hpp"
+#include "support/command_line/word.hpp"
 
 namespace lockstep::sim {
 

@@ -1,4 +1,4 @@
-// The protocols for which `run --on processes` starts lockstepd (processes/protocols/registry.cpp).
+// The protocols for which `run --on processes` starts lockstepd (node/harness/protocols/registry.cpp).
 // All others run on the generic node.
 #pragma once
 

@@ -1,6 +1,6 @@
 // The list of protocols, and that the schema and the page of scenario files say of each what its
 // record says.
-#include "sim/protocols/registry.hpp"
+#include "sim/world/registry.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-// The messages between the runner of a scenario and a generic node (processes/serve). They travel
+// The messages between the runner of a scenario and a generic node (node/cmd/serve). They travel
 // as frames on the node's standard input and output, so they work over ssh as they do locally.
 //
 // Instants are the time of the run, unless stated otherwise.

@@ -9,8 +9,8 @@
 #include <sstream>
 
 #include "core/text/one_line.hpp"
-#include "sim/process/programs.hpp"
-#include "sim/program/run/keep_inputs.hpp"
+#include "sim/base/process/programs.hpp"
+#include "sim/scenario/read_files.hpp"
 
 namespace lockstep::real {
 namespace {

@@ -6,10 +6,10 @@
 
 #include "core/base/check.hpp"
 #include "core/base/hash.hpp"
-#include "sim/byzantine/declaration.hpp"
-#include "sim/journal/setup.hpp"
 #include "sim/real/ed25519.hpp"
+#include "sim/real/journal/setup.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/world/byzantine/declaration.hpp"
 
 namespace lockstep::real {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/byzantine/signing_keys.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/byzantine/signing_keys.hpp"
 
 namespace lockstep::real {
 

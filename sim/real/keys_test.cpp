@@ -3,8 +3,8 @@
 #include <doctest/doctest.h>
 
 #include "core/base/hash.hpp"
-#include "sim/byzantine/keys.hpp"
 #include "sim/real/ed25519.hpp"
+#include "sim/world/byzantine/keys.hpp"
 
 namespace lockstep::real {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/time.hpp"
-#include "sim/process/child.hpp"
+#include "sim/base/process/child.hpp"
 
 namespace lockstep::real {
 

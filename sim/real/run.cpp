@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "sim/protocols/registry.hpp"
 #include "sim/real/keys.hpp"
 #include "sim/real/limits.hpp"
 #include "sim/real/runner.hpp"
+#include "sim/world/registry.hpp"
 
 namespace lockstep::real {
 

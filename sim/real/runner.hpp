@@ -12,8 +12,8 @@
 #include <memory>
 #include <vector>
 
-#include "sim/fabric/fabric.hpp"
 #include "sim/real/node_processes.hpp"
+#include "sim/world/fabric/fabric.hpp"
 #include "sim/world/real_nodes.hpp"
 
 namespace lockstep::real {

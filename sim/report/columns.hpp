@@ -9,7 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "sim/trace/json_text.hpp"
+#include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 

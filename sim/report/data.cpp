@@ -9,7 +9,7 @@
 #include "sim/report/data_parts.hpp"
 #include "sim/report/rows.hpp"
 #include "sim/report/select.hpp"
-#include "sim/trace/leadership.hpp"
+#include "sim/world/trace/leadership.hpp"
 
 namespace lockstep::sim {
 

@@ -1,6 +1,6 @@
 #include "sim/report/clients.hpp"
 #include "sim/report/data_parts.hpp"
-#include "sim/trace/story.hpp"
+#include "sim/world/trace/story.hpp"
 
 namespace lockstep::sim {
 

@@ -2,7 +2,7 @@
 
 #include "sim/report/data_parts.hpp"
 #include "sim/report/groups.hpp"
-#include "sim/trace/trouble.hpp"
+#include "sim/world/trace/trouble.hpp"
 
 namespace lockstep::sim {
 

@@ -4,7 +4,7 @@
 #include "sim/report/columns.hpp"
 #include "sim/report/report.hpp"
 #include "sim/report/rows.hpp"
-#include "sim/trace/leadership.hpp"
+#include "sim/world/trace/leadership.hpp"
 
 namespace lockstep::sim {
 

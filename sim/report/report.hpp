@@ -16,7 +16,7 @@
 
 #include "core/base/time.hpp"
 #include "sim/check/history.hpp"
-#include "sim/trace/step.hpp"
+#include "sim/world/trace/step.hpp"
 
 namespace lockstep::sim {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/check/history.hpp"
-#include "sim/trace/step.hpp"
+#include "sim/world/trace/step.hpp"
 
 namespace lockstep::sim {
 

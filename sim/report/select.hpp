@@ -4,8 +4,8 @@
 #include <cstddef>
 #include <vector>
 
-#include "sim/trace/leadership.hpp"
-#include "sim/trace/step.hpp"
+#include "sim/world/trace/leadership.hpp"
+#include "sim/world/trace/step.hpp"
 
 namespace lockstep::sim {
 

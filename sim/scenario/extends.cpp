@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "sim/protocols/registry.hpp"
+#include "sim/scenario/format_lookup.hpp"
 #include "sim/scenario/read_files.hpp"
 
 namespace lockstep::sim {

@@ -2,7 +2,7 @@
 
 #include <type_traits>
 
-#include "sim/faults/spec.hpp"
+#include "sim/scenario/fault_spec.hpp"
 
 namespace lockstep::sim {
 
@@ -65,6 +65,22 @@ std::vector<std::vector<Target>> target_lists(const FaultAction& action) {
         }
       },
       action);
+}
+
+std::vector<NodeId> copies_named(const FaultAction& action) {
+  std::vector<NodeId> nodes;
+  for (const auto& list : target_lists(action)) {
+    for (const Target& target : list) {
+      if (target.second) nodes.push_back(target.id);
+    }
+  }
+  return nodes;
+}
+
+bool can_hit_copies(const FaultAction& action) {
+  if (const auto* crashes = std::get_if<Crash>(&action)) return crashes->again == 0;
+  if (const auto* request = std::get_if<Tell>(&action)) return request->second.empty();
+  return std::holds_alternative<Wipe>(action) || std::holds_alternative<Restart>(action);
 }
 
 }  // namespace lockstep::sim

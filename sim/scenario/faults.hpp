@@ -18,8 +18,8 @@
 namespace lockstep::sim {
 
 // Each struct below is one kind of fault and what a scenario says of it; its `spec` is all that the
-// simulator knows of the kind (sim/faults/spec.hpp). Where `kind` tells several apart, each has a
-// spec of its own, in the order of the enum.
+// simulator knows of the kind (sim/scenario/fault_spec.hpp). Where `kind` tells several apart, each
+// has a spec of its own, in the order of the enum.
 struct FaultSpec;
 enum class Lasts : std::uint8_t { no, may, must };  // whether "for" undoes it
 
@@ -175,5 +175,9 @@ struct Fault {
   FaultAction action;
   Trigger trigger = {};
 };
+
+// The nodes whose second copies the action names.
+[[nodiscard]] std::vector<NodeId> copies_named(const FaultAction& action);
+[[nodiscard]] bool can_hit_copies(const FaultAction& action);
 
 }  // namespace lockstep::sim

@@ -67,7 +67,7 @@ struct ProtocolFormat {
   // imports, relative to its folder.
   std::string program = {};
   std::vector<std::string> imports = {};
-  // Set by byzantine::attach (sim/byzantine/declaration.hpp).
+  // Set by byzantine::attach (sim/world/byzantine/declaration.hpp).
   std::shared_ptr<const byzantine::Declaration> byzantine = {};
 };
 

@@ -5,10 +5,10 @@
 #include <optional>
 #include <set>
 
-#include "sim/claims/parse.hpp"
-#include "sim/protocols/registry.hpp"
+#include "sim/scenario/claims/parse.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/extends.hpp"
+#include "sim/scenario/format_lookup.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_twins_sweep.hpp"
 #include "sim/scenario/read_files.hpp"
@@ -27,7 +27,7 @@ constexpr std::size_t most_sweep_values = 20'000'000;  // points times values of
 const ProtocolFormat& read_program(const Value& value) {
   const std::string path = find_file(value);
   try {
-    return protocol_in(path).format;
+    return format_of_program(path);
   } catch (const std::runtime_error& error) {
     value.fail(error.what());
   }
@@ -36,11 +36,8 @@ const ProtocolFormat& read_program(const Value& value) {
 const ProtocolFormat& read_protocol(Reader& top) {
   const Value value = top.need("protocol");
   if (value.json().is_string() && names_program(value.string())) return read_program(value);
-  std::vector<std::string> names;
-  for (const Protocol& protocol : protocols()) {
-    if (protocol.format.program.empty()) names.push_back(protocol.format.name);
-  }
-  const ProtocolFormat& format = protocol_named(names[value.choice(names)]).format;
+  const std::vector<std::string> names = protocol_names();
+  const ProtocolFormat& format = format_named(names[value.choice(names)]);
   if (!format.program.empty())
     value.fail("a program that this command has loaded has the same name; use two commands");
   return format;

@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "sim/claims/parse.hpp"
+#include "sim/scenario/claims/parse.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/rounds.hpp"
 

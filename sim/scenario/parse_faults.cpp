@@ -1,8 +1,8 @@
 #include <string>
 
-#include "sim/faults/copies.hpp"
-#include "sim/faults/spec.hpp"
-#include "sim/fuzz/estimates.hpp"
+#include "sim/base/member_name.hpp"
+#include "sim/scenario/fault_estimates.hpp"
+#include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/suggest.hpp"
 

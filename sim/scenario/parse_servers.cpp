@@ -1,8 +1,8 @@
 #include <algorithm>
 
-#include "sim/hosted/definition.hpp"
 #include "sim/scenario/extends.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::sim {

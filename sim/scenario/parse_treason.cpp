@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sim/byzantine/declaration.hpp"
+#include "sim/scenario/byzantine_declaration.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::sim {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "sim/byzantine/declaration.hpp"
-#include "sim/search/twins.hpp"
+#include "sim/scenario/byzantine_declaration.hpp"
+#include "sim/scenario/twins_sweep.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "core/base/digest.hpp"
-#include "sim/protocols/registry.hpp"
+#include "sim/scenario/format_lookup.hpp"
 #include "sim/scenario/markup.hpp"
 #include "sim/scenario/packed_text.hpp"
 #include "sim/scenario/parse.hpp"
@@ -104,7 +104,7 @@ void keep_platform(std::vector<ReadFile>& files, std::string name, const std::st
 void keep_program(std::vector<ReadFile>& files, const std::string& name, std::string content,
                   const fs::path& path) {
   keep(files, {name, std::move(content), !name.ends_with(".py")});
-  for (const std::string& import : protocol_in(path).format.imports) {
+  for (const std::string& import : format_of_program(path).imports) {
     auto imported = content_of(path.parent_path() / import);
     if (!imported)
       throw ScenarioError(path, {}, "imports", import + " cannot be read; check its permissions");

@@ -46,4 +46,7 @@ struct ReadFile {
 // one cannot be read.
 [[nodiscard]] std::vector<ReadFile> files_read_by(const Scenario& scenario);
 
+// The subfolder of a result that holds copies of these files.
+inline constexpr const char* inputs_name = "inputs";
+
 }  // namespace lockstep::sim

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/byzantine/declaration.hpp"
+#include "sim/scenario/byzantine_declaration.hpp"
 #include "sim/scenario/parse_treason.hpp"
 
 namespace lockstep::byzantine {

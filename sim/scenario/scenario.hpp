@@ -15,7 +15,7 @@
 #include "core/base/ratio.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
-#include "sim/claims/claims.hpp"
+#include "sim/scenario/claims/claims.hpp"
 #include "sim/scenario/faults.hpp"
 #include "sim/scenario/latency.hpp"
 
@@ -122,7 +122,7 @@ struct SweepAxis {
   std::optional<std::size_t> follows = {};  // an earlier axis, with which this one advances
 };
 
-struct TwinsSweep;  // sim/search/twins.hpp
+struct TwinsSweep;  // sim/scenario/twins_sweep.hpp
 
 struct Sweep {
   std::vector<SweepAxis>

@@ -1,10 +1,8 @@
-// A scenario from the keys that a test cares about, what is wrong with it, and its run.
+// A scenario from the keys that a test cares about, and what is wrong with it.
 #pragma once
 
 #include <string>
 
-#include "sim/fabric/fabric.hpp"
-#include "sim/protocols/registry.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/says_for_tests.hpp"
 
@@ -23,12 +21,6 @@ inline std::string flaw_of_story(const std::string& keys, const Overrides& overr
     return error.what();
   }
   return "";
-}
-
-inline auto outcome_of_story(const std::string& keys, const Overrides& overrides = {},
-                             const RunOptions& options = {}) {
-  const Scenario scenario = story_with(keys, overrides);
-  return runner_of(scenario.protocol)(scenario, *make_loop_fabric(scenario), options);
 }
 
 }  // namespace lockstep::sim

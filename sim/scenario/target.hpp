@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "core/base/strong.hpp"
 
@@ -44,5 +45,7 @@ struct Instance {
   bool second = false;
   friend auto operator<=>(const Instance&, const Instance&) = default;
 };
+
+using EndpointSet = std::vector<std::uint32_t>;  // endpoint indices
 
 }  // namespace lockstep::sim

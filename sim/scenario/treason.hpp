@@ -54,7 +54,7 @@ struct Treason {
   std::string as;  // lie: the name of the other message
   NodeId sender;   // forge
 
-  // The remaining members are for protocols with a Byzantine declaration (sim/byzantine).
+  // The remaining members are for protocols with a Byzantine declaration (sim/world/byzantine).
   bool needs_declaration = false;  // the scenario sets one of them, or names a client
   bool sign = true;
   std::string phase = {};

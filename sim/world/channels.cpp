@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/faults/spec.hpp"
+#include "sim/scenario/fault_spec.hpp"
 #include "sim/world/purpose.hpp"
 
 namespace lockstep::sim {

@@ -15,11 +15,11 @@
 #include <vector>
 
 #include "core/base/random.hpp"
-#include "sim/fabric/fabric.hpp"
-#include "sim/faults/bursts.hpp"
-#include "sim/faults/draw.hpp"
-#include "sim/faults/links.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/fabric/fabric.hpp"
+#include "sim/world/faults/bursts.hpp"
+#include "sim/world/faults/draw.hpp"
+#include "sim/world/faults/links.hpp"
 #include "sim/world/message_account.hpp"
 
 namespace lockstep::sim {

@@ -1,6 +1,6 @@
 // A run in which a Director, instead of the clock, chooses the steps. The exhaustive search
-// (sim/explore) sees every protocol through these interfaces. Nodes are counted from 0, and events
-// are in their wire encoding.
+// (sim/search/explore) sees every protocol through these interfaces. Nodes are counted from 0, and
+// events are in their wire encoding.
 #pragma once
 
 #include <cstdint>
@@ -11,12 +11,12 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/byzantine/engine.hpp"
 #include "sim/check/checked_rules.hpp"
 #include "sim/check/history.hpp"
-#include "sim/faults/links.hpp"
-#include "sim/trace/step.hpp"
+#include "sim/world/byzantine/engine.hpp"
 #include "sim/world/encoded_machine.hpp"
+#include "sim/world/faults/links.hpp"
+#include "sim/world/trace/step.hpp"
 
 namespace lockstep::sim {
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "sim/check/history.hpp"
-#include "sim/fabric/fabric.hpp"
-#include "sim/workload/generator.hpp"
+#include "sim/world/fabric/fabric.hpp"
+#include "sim/world/workload/generator.hpp"
 
 namespace lockstep::sim {
 

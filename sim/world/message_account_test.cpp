@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "sim/fabric/fabric.hpp"
+#include "sim/world/fabric/fabric.hpp"
 #include "sim/world/notebook_for_tests.hpp"
 
 namespace lockstep::sim::notebook {

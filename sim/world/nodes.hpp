@@ -9,11 +9,11 @@
 
 #include "core/base/machine.hpp"
 #include "core/base/random.hpp"
-#include "sim/faults/adversary.hpp"
-#include "sim/faults/clock.hpp"
-#include "sim/faults/links.hpp"
 #include "sim/world/alarms.hpp"
 #include "sim/world/disk.hpp"
+#include "sim/world/faults/adversary.hpp"
+#include "sim/world/faults/clock.hpp"
+#include "sim/world/faults/links.hpp"
 #include "sim/world/pause_queue.hpp"
 
 namespace lockstep::sim {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "sim/faults/targets.hpp"
+#include "sim/world/faults/targets.hpp"
 #include "sim/world/notebook_for_tests.hpp"
 #include "sim/world/notebook_machine_for_tests.hpp"
 #include "sim/world/notebook_reader_for_tests.hpp"

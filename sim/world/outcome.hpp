@@ -11,8 +11,8 @@
 
 #include "sim/check/history.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/trace/step.hpp"
 #include "sim/world/message_account.hpp"
+#include "sim/world/trace/step.hpp"
 
 namespace lockstep::sim {
 

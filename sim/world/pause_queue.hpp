@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/fabric/agenda.hpp"
+#include "sim/world/fabric/agenda.hpp"
 
 namespace lockstep::sim {
 

@@ -14,7 +14,7 @@
 #include <string_view>
 
 #include "sim/check/history.hpp"
-#include "sim/trace/step.hpp"
+#include "sim/world/trace/step.hpp"
 
 namespace lockstep::sim {
 
@@ -58,7 +58,7 @@ class RealNodes {
   virtual std::span<const TracedSend> sent(std::uint32_t to, std::string_view name,
                                            std::uint64_t& last_message) = 0;
 
-  // As in sim/faults/faultable.hpp.
+  // As in sim/world/faults/faultable.hpp.
   virtual void wipe(std::uint32_t node) = 0;
   virtual void set_paused(std::uint32_t node, bool paused) = 0;
   virtual void slow_disk(std::uint32_t node, std::optional<Duration> latency) = 0;

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "core/base/random.hpp"
-#include "sim/check/member_name.hpp"
+#include "sim/base/member_name.hpp"
 #include "sim/world/console.hpp"
 #include "sim/world/purpose.hpp"
 #include "sim/world/rosters.hpp"

@@ -4,8 +4,8 @@
 #include <functional>
 
 #include "core/base/random.hpp"
-#include "sim/fabric/agenda.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/fabric/agenda.hpp"
 
 namespace lockstep::sim {
 

@@ -6,7 +6,7 @@
 #include "core/base/machine.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/text/to_text.hpp"
-#include "sim/trace/step.hpp"
+#include "sim/world/trace/step.hpp"
 
 namespace lockstep::sim {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "sim/base/stats/quantiles.hpp"
 #include "sim/check/linearizable.hpp"
 #include "sim/scenario/formats.hpp"
-#include "sim/stats/quantiles.hpp"
 #include "sim/world/served.hpp"
 
 namespace lockstep::sim {

@@ -5,7 +5,7 @@
 //
 // It has parts with a state of their own: nodes (nodes.hpp) with their disks (disk.hpp), alarms and
 // pauses; the network (channels.hpp); the load that clients make (load.hpp); faults
-// (sim/faults/injector.hpp). The world lets what is due reach them, in order.
+// (sim/world/faults/injector.hpp). The world lets what is due reach them, in order.
 //
 // One seed gives one run: every stream of chance is seeded from (seed, purpose, node, incarnation),
 // things that are due at the same instant happen in the order they were planned (or that of
@@ -22,20 +22,17 @@
 #include "core/base/machine.hpp"
 #include "core/base/overloaded.hpp"
 #include "core/base/visit.hpp"
-#include "sim/byzantine/engine.hpp"
 #include "sim/check/history.hpp"
-#include "sim/claims/run_check.hpp"
-#include "sim/fabric/fabric.hpp"
-#include "sim/faults/conditions.hpp"
-#include "sim/faults/injector.hpp"
-#include "sim/faults/targets.hpp"
-#include "sim/journal/replayed.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/trace/step.hpp"
 #include "sim/world/alarms.hpp"
+#include "sim/world/byzantine/engine.hpp"
 #include "sim/world/channels.hpp"
 #include "sim/world/console.hpp"
+#include "sim/world/fabric/fabric.hpp"
+#include "sim/world/faults/conditions.hpp"
+#include "sim/world/faults/injector.hpp"
+#include "sim/world/faults/targets.hpp"
 #include "sim/world/load.hpp"
 #include "sim/world/nodes.hpp"
 #include "sim/world/outcome.hpp"
@@ -43,8 +40,11 @@
 #include "sim/world/purpose.hpp"
 #include "sim/world/real_nodes.hpp"
 #include "sim/world/recovery.hpp"
+#include "sim/world/replayed.hpp"
+#include "sim/world/run_check.hpp"
 #include "sim/world/simulated.hpp"
 #include "sim/world/ties.hpp"
+#include "sim/world/trace/step.hpp"
 #include "sim/world/vacancies.hpp"
 
 namespace lockstep::sim {
@@ -255,7 +255,7 @@ class World final : public Stepper,
   }
   void lose(std::uint32_t endpoint, std::uint64_t message, Channels::LossReason reason);
 
-  // world_faults.ipp: what faults do (sim/faults/faultable.hpp says what each means)
+  // world_faults.ipp: what faults do (sim/world/faults/faultable.hpp says what each means)
   Instant now() const override { return now_; }
   void at(Instant when, std::function<void()> what) override { plan(when, Fault{std::move(what)}); }
   [[gnu::cold]] void disturbed() override;

@@ -1,5 +1,5 @@
-// Connects the simulator to the Byzantine engine (sim/byzantine/engine.hpp). A protocol without
-// P::Byzantine has no engine and pays nothing for it. Included by world.hpp.
+// Connects the simulator to the Byzantine engine (sim/world/byzantine/engine.hpp). A protocol
+// without P::Byzantine has no engine and pays nothing for it. Included by world.hpp.
 #pragma once
 
 #include "sim/world/traced_event.hpp"

@@ -1,7 +1,7 @@
 // World: what an operator does (console.hpp). Included by world.hpp.
 #pragma once
 
-#include "sim/faults/processes.hpp"
+#include "sim/world/faults/processes.hpp"
 #include "sim/world/world.hpp"
 
 namespace lockstep::sim {

@@ -1,5 +1,5 @@
 // World, part four: what faults can do to nodes and links; when and to whom is decided in
-// sim/faults. Included by world.hpp.
+// sim/world/faults. Included by world.hpp.
 #pragma once
 
 #include "sim/world/world.hpp"

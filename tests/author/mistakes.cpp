@@ -5,7 +5,7 @@
 #include <ctime>
 #include <random>
 
-#include "sim/author/lockstep.hpp"
+#include "sim/hosted/author/lockstep.hpp"
 
 namespace {
 

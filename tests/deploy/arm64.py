@@ -111,7 +111,7 @@ def check_arm64(folder):
         raise LeftOut("it is for amd64; on arm64 the other trials show it")
     need("aarch64-linux-gnu-g++", "qemu-aarch64-static")
     with emulator():
-        must(ROOT / "packaging/debian_root.sh", folder / "builder", "--variant=apt", "--architectures=arm64",
+        must(ROOT / "tools/packaging/debian_root.sh", folder / "builder", "--variant=apt", "--architectures=arm64",
              "--skip=check/qemu", timeout=3600)
         must("cp", "-a", folder / "builder", folder / "user")
         builder, user = Root(folder / "builder"), Root(folder / "user")

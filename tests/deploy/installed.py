@@ -16,7 +16,7 @@ def check_lintian(_):
 
 def check_bare_root(folder):
     root = folder / "root"
-    must(ROOT / "packaging/debian_root.sh", root, "--variant=apt", timeout=1800)
+    must(ROOT / "tools/packaging/debian_root.sh", root, "--variant=apt", timeout=1800)
     for name in ("proc", "dev"):
         must("mount", "--rbind", f"/{name}", root / name)
     shutil.copy("/etc/hosts", root / "etc")

@@ -26,7 +26,7 @@ def make_base():
         return
     shutil.rmtree(BASE, ignore_errors=True)
     CACHE.mkdir(exist_ok=True)
-    must(ROOT / "packaging/debian_root.sh", BASE, "--variant=apt", f"--include={INSTALLED}", timeout=1800)
+    must(ROOT / "tools/packaging/debian_root.sh", BASE, "--variant=apt", f"--include={INSTALLED}", timeout=1800)
     (BASE / "var/mirror").mkdir()
     must("sh", "-ec", f"apt-get download {MIRRORED}; dpkg-scanpackages . >Packages", cwd=BASE / "var/mirror")
     stamp.write_text(INSTALLED + MIRRORED)

@@ -36,7 +36,7 @@ built_alone() {
   return 1
 }
 
-headers=$(find "$@" -name '*.hpp' ! -path 'sim/fabric/simgrid*' | LC_ALL=C sort)
+headers=$(find "$@" -name '*.hpp' ! -path 'sim/world/fabric/simgrid*' | LC_ALL=C sort)
 test -n "$headers" || { echo "no headers in $*" >&2; exit 1; }
 if test -n "$only_changed" && changed=$(python3 -B tools/test_records.py changed); then
   headers=$(for header in $headers; do printf '%s\n' "$changed" | grep -xF "$header" || true; done)

@@ -115,7 +115,7 @@ def check_closed_forms(checks, scratch, program):
 
 def check_units(checks, scratch, program):
     """The cells that `lockstep stats` is tested with, to the same numbers."""
-    cells = re.findall(r'\{"(.*)", Kind::(\w+), (.*)\}', (plotting.ROOT / "sim/stats/quantity_test.cpp").read_text())
+    cells = re.findall(r'\{"(.*)", Kind::(\w+), (.*)\}', (plotting.ROOT / "sim/base/stats/quantity_test.cpp").read_text())
     checks.that(len(cells) > 20, "cells are found", cells)
     for text, kind, expected in cells:
         got = units.number(text)

@@ -4,12 +4,12 @@
 
 #include <set>
 
-#include "sim/fabric/fabric.hpp"
-#include "sim/fuzz/draw.hpp"
 #include "sim/hosted/definition.hpp"
-#include "sim/program/terminal.hpp"
-#include "sim/protocols/registry.hpp"
+#include "sim/program/common/terminal.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/search/fuzz/draw.hpp"
+#include "sim/world/fabric/fabric.hpp"
+#include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
 

@@ -19,6 +19,8 @@ import tempfile
 
 sys.dont_write_bytecode = True
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+import headers
+
 sys.path[:0] = [str(ROOT / folder) for folder in ("tests/cli", "tests/ctl", "tests/node", "clients/python", ".")]
 
 from cluster import Cluster, Ctl, environment, free_ports, until  # noqa: E402
@@ -154,12 +156,14 @@ class Interface:
         return name in self.keys
 
     def header(self, name):
+        """The test released.projects compiles the headers from an installation."""
+        return name in headers.SOURCES and all((ROOT / path).is_file() for path in headers.SOURCES[name])
+
+    def scenario_file(self, name):
         return (ROOT / name).is_file()
 
-    scenario_file = header
-
     def cmake_target(self, name):
-        exported = re.search(r"install\(TARGETS ([^)]*)EXPORT Lockstep", source("packaging/install.cmake"))[1]
+        exported = re.search(r"install\(TARGETS ([^)]*)EXPORT Lockstep", source("tools/packaging/install.cmake"))[1]
         return name.replace("Lockstep::", "lockstep_") in exported.split()
 
 

@@ -11,6 +11,8 @@ import subprocess
 import sys
 import tarfile
 
+import headers
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 RELEASES = ("18bf908", "c045483")  # f885ff7 installed no headers
 FOLDERS = ("core", "sim", "command_line")
@@ -72,7 +74,7 @@ def released_structs(release):
 
 def current_members(path, name, cache={}):
     """Looks in the header, and then in the headers that it includes, because a struct may have moved."""
-    paths = [path]
+    paths = list(headers.SOURCES[path])
     for path in paths:
         if path not in cache:
             text = (ROOT / path).read_text(encoding="utf-8")

@@ -42,12 +42,12 @@ BAD = [
     ("foreign chance", "core/raft/a.cpp", "int x = std::rand ();\n"),
     ("foreign chance", "sim/world/a.cpp", "std::mt19937_64 engine;\n"),
     ("foreign library", "sim/world/a.cpp", "#include <boost/asio.hpp>\n"),
-    ("foreign library", "property_tests/raft/a.cpp", '#include "sim/fabric/simgrid.hpp"\n'),
-    ("foreign library", "sim/world/a.cpp", '#include "sim/fabric/simgrid.hpp"\n'),
+    ("foreign library", "property_tests/raft/a.cpp", '#include "sim/world/fabric/simgrid.hpp"\n'),
+    ("foreign library", "sim/world/a.cpp", '#include "sim/world/fabric/simgrid.hpp"\n'),
     ("foreign library", "sim/world/a.cpp", "#include <simgrid/s4u.hpp>\n"),
     ("shared resolver", "net/http/a.cpp", "auto found = resolver.async_resolve(host, port, token);\n"),
-    ("join without header", "sim/stats/a.cpp", "auto text = fmt::join(names, comma);\n"),
-    ("foreign library", "sim/stats/a.hpp", "// A.\n#pragma once\n#include <xtensor/xtensor.hpp>\n"),
+    ("join without header", "sim/base/stats/a.cpp", "auto text = fmt::join(names, comma);\n"),
+    ("foreign library", "sim/base/stats/a.hpp", "// A.\n#pragma once\n#include <xtensor/xtensor.hpp>\n"),
     ("foreign library", "sim/program/a.cpp", "#include <xtensor/xtensor.hpp>\n"),
     ("leading comment", "sim/a.hpp", "#pragma once\n// What it is.\n"),
     ("leading comment", "sim/a.hpp", "\n// What it is.\n#pragma once\n"),
@@ -82,14 +82,20 @@ BAD = [
 
 # The table that says who may include whom.
 ROOMS = {"docs/architecture.md": """# Architecture
+| layer | what it is |
+|---|---|
+| `sim/base` | low |
+| `sim/world` | high |
+
 | folder | what it is | may include |
 |---|---|---|
 | `core` | the pure machines | |
+| `node/harness` | runs nodes | `node`, `sim` |
 | `sim` | the simulator | `core` |
 | `net` | sockets | `core`; Asio |
 | `node` | one member | `core`, `net` |
 | `property_tests` | properties | `core`, `sim`, `net/storage` |
-""", "core/c.cpp": "", "sim/s.cpp": "", "net/n.cpp": "", "node/n.cpp": "", "property_tests/p.cpp": ""}
+""", "core/c.cpp": "", "sim/base/s.cpp": "", "net/n.cpp": "", "node/harness/h.cpp": "", "node/n.cpp": "", "property_tests/p.cpp": ""}
 
 # (rule, {path: text}): what only the whole tree shows.
 BAD_TREES = [
@@ -101,15 +107,23 @@ BAD_TREES = [
     ("foreign room", {**ROOMS, "node/api/a.cpp": '#include "sim/world/world.hpp"\n'}),
     ("foreign room", {**ROOMS, "property_tests/raft/a.cpp": '#include "net/transport/tcp.hpp"\n'}),
     ("foreign room", {**ROOMS, "core/raft/a.cpp": '#include "log.hpp"\n'}),
+    ("foreign room", {**ROOMS, "node/api/a.cpp": '#include "node/harness/world.hpp"\n'}),
+    ("simulator layers", {**ROOMS, "sim/base/stats/a.cpp": '#include "sim/world/world.hpp"\n'}),
+    ("simulator layers", {**ROOMS, "sim/base/a_test.cpp": '#include "sim/world/world.hpp"\n'}),
+    ("simulator layers", {**ROOMS, "sim/world/a.cpp": '#include "sim/other/a.hpp"\n'}),
+    ("simulator layers", {**ROOMS, "sim/other/a.cpp": ""}),
+    ("moved header", {"tools/cmake/public_headers.txt": "sim/a.hpp sim/b.hpp\n", "sim/c.cpp": '#include "sim/a.hpp"\n'}),
     ("table of rooms", {**ROOMS, "plots/a.cpp": ""}),
     ("table of rooms", {path: text for path, text in ROOMS.items() if path != "net/n.cpp"}),
     ("dead header", {"sim/a.hpp": HEAD, "sim/b.cpp": '#include "sim/c.hpp"\n', "sim/c.hpp": HEAD}),
     ("dead header", {"sim/a.hpp": HEAD, "sim/b.cpp": '// #include "sim/a.hpp"\n'}),
     ("protocol in generic code", {"sim/protocols/raft/a.cpp": "", "sim/world/a.cpp": 'bool b = name == "raft";\n'}),
-    ("protocol in generic code", {"sim/protocols/raft/a.cpp": "", "sim/fuzz/a.cpp": '#include "core/raft/raft.hpp"\n'}),
+    ("protocol in generic code", {"sim/protocols/raft/a.cpp": "", "sim/check/a.cpp": '#include "core/raft/raft.hpp"\n'}),
 ]
 
 GOOD_TREES = [
+    {**ROOMS, "sim/world/a.cpp": '#include "sim/base/a.hpp"\n#include "sim/world/faults/b.hpp"\n'},
+    {**ROOMS, "node/harness/a.cpp": '#include "sim/world/a.hpp"\n#include "node/config/b.hpp"\n'},
     {**ROOMS, "property_tests/storage/a.cpp": '#include "net/storage/log_store.hpp"\n'},
     {**ROOMS, "node/a.cpp": '#include "net/address.hpp"\n#include "core/a.hpp"\n#include "node/b/c.hpp"\n'},
 ]
@@ -131,9 +145,9 @@ GOOD = [
     ("core/raft/a_test.cpp", "using namespace lockstep;\n"),
     ("core/predict/a.cpp", "#include <xtensor/xarray.hpp>\ndouble score = 0;\n"),
     ("sim/world/a.cpp", '#include <iostream>\n#include <nlohmann/json.hpp>\ndouble x;\n'),
-    ("sim/fabric/simgrid.cpp", '#include "sim/fabric/simgrid.hpp"\n#include <simgrid/s4u.hpp>\n'),
-    ("sim/program/run.cpp", '#include "sim/fabric/simgrid.hpp"\n'),
-    ("sim/stats/a.cpp", "#include <xtensor/xtensor.hpp>\n"),
+    ("sim/world/fabric/simgrid.cpp", '#include "sim/world/fabric/simgrid.hpp"\n#include <simgrid/s4u.hpp>\n'),
+    ("sim/program/run.cpp", '#include "sim/world/fabric/simgrid.hpp"\n'),
+    ("sim/base/stats/a.cpp", "#include <xtensor/xtensor.hpp>\n"),
     ("sim/world/a_test.cpp", 'std::mt19937_64 engine(1); auto text = "\U0001F600";\n'),
     ("net/driver/a.cpp", "#include <boost/asio.hpp>\n#include <thread>\n#include <chrono>\n"),
     ("sim/a.hpp", HEAD + "struct A {};\n"),

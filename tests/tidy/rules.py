@@ -1,6 +1,7 @@
 """The rules. Each is a function from one Source (or, where it says so, from all of them) to
 (line number, what to do instead); its name is the function's, with spaces."""
 
+import itertools
 import re
 
 FILE_RULES = []
@@ -129,34 +130,43 @@ _named("foreign_chance", _in_code(
 # Rooms, and who may include whom: the table of docs/architecture.md says it, and is held to here.
 
 TABLE = "docs/architecture.md"
-_ROW = re.compile(r"\| `(\w+)` \|.*\|([^|]*)\|$")
+FOLDERS_HEADING = "| folder | what it is | may include |"
+LAYERS_HEADING = "| layer | what it is |"
+_ROW = re.compile(r"\| `([\w/]+)` (?:\|.*)?\|([^|]*)\|$")
+
+
+def table_rows(sources, heading):
+    """The folder and the last cell of each row."""
+    for source in sources:
+        if source.path == TABLE and heading in source.lines:
+            rows = map(_ROW.match, source.lines[source.lines.index(heading) + 2:])
+            return [row.groups() for row in itertools.takewhile(bool, rows)]
+    return []
 
 
 def may_include(sources):
-    """By top folder, the folders that it may include, itself among them."""
-    allowed = {}
-    for source in sources:
-        if source.path != TABLE or "| folder | what it is | may include |" not in source.lines:
-            continue
-        for line in source.lines[source.lines.index("| folder | what it is | may include |") + 2:]:
-            row = _ROW.match(line)
-            if not row:
-                break
-            allowed[row[1]] = (row[1], *re.findall(r"`([^`]+)`", row[2]))
-    return allowed
+    """For each folder with a row, the folders that it may include, itself among them."""
+    return {folder: (folder, *re.findall(r"`([^`]+)`", cell)) for folder, cell in table_rows(sources, FOLDERS_HEADING)}
+
+
+def innermost(folders, path):
+    return max((folder for folder in folders if path.startswith(f"{folder}/")), key=len, default=None)
 
 
 @tree_rule
 def foreign_room(sources):
+    """A subfolder with a row of its own does not count as part of its parent."""
     allowed = may_include(sources)
     for source in sources:
-        if source.room not in allowed:
+        room = innermost(allowed, source.place)
+        if room is None:
             continue
         for number, path, own in source.includes:
-            if not own or path.startswith(tuple(f"{folder}/" for folder in allowed[source.room])):
+            target = innermost([*allowed, *allowed[room]], path)
+            if not own or target in allowed[room]:
                 continue
-            if path.split("/")[0] in allowed:
-                yield source, number, (f"{source.room}/ may include {', '.join(allowed[source.room])}, not \"{path}\" "
+            if target:
+                yield source, number, (f"{room}/ may include {', '.join(allowed[room])}, not \"{path}\" "
                                        f"({TABLE}): move what is shared down into core/")
             else:
                 yield source, number, (f"\"{path}\" is not a path from the root: write it as "
@@ -170,17 +180,48 @@ def table_of_rooms(sources):
     page = next((source for source in sources if source.path == TABLE), None)
     if page is None:
         return
-    rooms = {source.room for source in sources if source.is_cpp and source.path == source.place}
+    rooms = {innermost(allowed, source.path) or source.room
+             for source in sources if source.is_cpp and source.path == source.place}
     for room in sorted(rooms ^ set(allowed)):
         yield page, 1, (f"the table \"may include\" has no row for {room}/: add it" if room in rooms else
                         f"the table \"may include\" has a row for {room}/, which has no C++ files: remove it")
 
 
-SIMGRID_HEADER = "sim/fabric/simgrid.hpp"
+@tree_rule
+def simulator_layers(sources):
+    """A layer of sim includes only itself and the layers before it in the table. Tests are no exception."""
+    if all(source.path != TABLE for source in sources):
+        return
+    layers = [layer for layer, _ in table_rows(sources, LAYERS_HEADING)]
+    for source in sources:
+        if source.room != "sim" or not source.is_cpp:
+            continue
+        layer = innermost(layers, source.place)
+        if layer is None:
+            yield source, 1, f"this file is in no layer: move it into one of the layers in {TABLE}"
+            continue
+        for number, path, _ in source.includes:
+            if path.startswith("sim/") and innermost(layers[:layers.index(layer) + 1], path) is None:
+                yield source, number, (f"\"{path}\" is not in {layer} or a layer before it ({TABLE}): "
+                                       "move what is shared into the lower layer")
+
+
+@tree_rule
+def moved_header(sources):
+    """Forwarding headers are for users. Our own code would bypass the layers with them."""
+    moved = {words[0]: words[1] for source in sources if source.path == "tools/cmake/public_headers.txt"
+             for words in map(str.split, source.lines) if len(words) > 1}
+    for source in sources:
+        for number, path, _ in source.includes:
+            if path in moved and not source.path.startswith("tests/released/"):
+                yield source, number, f"\"{path}\" has moved: include \"{moved[path]}\""
+
+
+SIMGRID_HEADER = "sim/world/fabric/simgrid.hpp"
 
 
 def _may_include_simgrid(path):
-    return path.startswith(("sim/fabric/simgrid.", "sim/fabric/simgrid_", "sim/program/"))
+    return path.startswith(("sim/world/fabric/simgrid.", "sim/world/fabric/simgrid_", "sim/program/"))
 
 
 @rule
@@ -189,13 +230,13 @@ def foreign_library(source):
         if not own and path.startswith("boost/") and source.room in ("core", "sim", "property_tests"):
             yield number, f"<{path}> belongs to net/ and node/: {source.room}/ builds without Boost"
         if path == SIMGRID_HEADER and not _may_include_simgrid(source.path):
-            yield number, "only sim/program/ knows SimGrid: take a Fabric& (sim/fabric/fabric.hpp)"
+            yield number, "only sim/program/ knows SimGrid: take a Fabric& (sim/world/fabric/fabric.hpp)"
         if not own and path.startswith("simgrid/") and not source.path.startswith(
-                "sim/fabric/simgrid"):
-            yield number, "only sim/fabric/simgrid.cpp includes SimGrid: take a Fabric&"
+                "sim/world/fabric/simgrid"):
+            yield number, "only sim/world/fabric/simgrid.cpp includes SimGrid: take a Fabric&"
         if not own and path.startswith("xtensor/") and source.room == "sim" and (
-                source.is_header or not source.path.startswith("sim/stats/")):
-            yield number, f"<{path}> costs seconds to compile: only bodies in sim/stats/ see it"
+                source.is_header or not source.path.startswith("sim/base/stats/")):
+            yield number, f"<{path}> costs seconds to compile: only bodies in sim/base/stats/ see it"
 
 
 @rule
@@ -212,8 +253,7 @@ def shared_resolver(source):
 
 
 # What knows every protocol alike. A protocol has a folder of its own in sim/protocols.
-GENERIC = tuple(f"sim/{folder}/" for folder in (
-    "check", "fabric", "faults", "fuzz", "report", "scenario", "stats", "topology", "trace", "workload", "world"))
+GENERIC = tuple(f"sim/{folder}/" for folder in ("base", "scenario", "check", "world", "search/fuzz", "report"))
 
 
 @tree_rule
@@ -232,7 +272,7 @@ def protocol_in_generic_code(sources):
             found += [(number, match.group()) for number, line in enumerate(source.lines, 1)
                       if (match := word.search(line)) and match.group() not in source.comments[number - 1]]
         for number, what in found:
-            yield source, number, f"{what} is one protocol's: let its record say this (sim/protocols/protocol.hpp)"
+            yield source, number, f"{what} is one protocol's: let its record say this (sim/world/protocol.hpp)"
 
 
 # Headers.
@@ -264,7 +304,7 @@ def using_namespace_in_header(source):
 def file_length(source):
     if source.path.endswith("clients/python/lockstep_client.py"):  # its users copy it as one file
         return
-    if source.path == "sim/child/lockstep_machine.py":
+    if source.path == "sim/hosted/child/lockstep_machine.py":
         return  # shipped as a single file, which authors copy into their projects
     if source.path.endswith((".hpp", ".ipp", ".cpp", ".py")) and len(source.lines) > 500:
         yield 501, f"{len(source.lines)} lines, 500 at most: a part of this has a name, move it out"
@@ -282,7 +322,7 @@ def function_length(source):
 def dead_header(sources):
     included = {path for source in sources for _, path, own in source.includes if own}
     for source in sources:
-        if source.is_header and source.place not in included and not source.lines[0].startswith("// Forwards "):
+        if source.is_header and source.place not in included:
             yield source, 1, "nobody includes this: delete it, or include it where it is needed"
 
 
@@ -326,7 +366,8 @@ _PARSES_A_BODY = re.compile(r"\b\w*[Jj]son::parse\((\w+(\.|->))*(?<!answer\.)bod
 
 @rule
 def unbounded_json(source):
-    is_server = source.path.startswith("node/") and not source.path.startswith("node/cmd/lockstepctl/")
+    is_server = source.path.startswith("node/") and not source.path.startswith(
+        ("node/cmd/lockstepctl/", "node/harness/"))
     if source.is_cpp and is_server and not source.is_test:
         yield from _search(source.code, _PARSES_A_BODY, "`{}`: use json_of_client (node/config/json_body.hpp)")
 

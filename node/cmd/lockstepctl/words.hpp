@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "command_line/word.hpp"
 #include "node/cmd/lockstepctl/commands.hpp"
+#include "support/command_line/word.hpp"
 
 namespace lockstep::ctl {
 

@@ -14,8 +14,6 @@
 #include <utility>
 #include <vector>
 
-#include "allocator/small_blocks.hpp"
-#include "command_line/word.hpp"
 #include "node/config/config.hpp"
 #include "node/config/exposure.hpp"
 #include "node/config/keys.hpp"
@@ -27,6 +25,8 @@
 #include "node/services/election/keyring.hpp"
 #include "node/system/version.hpp"
 #include "node/telemetry/async_log.hpp"
+#include "support/allocator/small_blocks.hpp"
+#include "support/command_line/word.hpp"
 
 namespace {
 

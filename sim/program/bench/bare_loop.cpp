@@ -6,7 +6,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/base/random.hpp"
-#include "sim/fabric/agenda.hpp"
+#include "sim/world/fabric/agenda.hpp"
 #include "sim/world/pool.hpp"
 
 namespace lockstep::sim {

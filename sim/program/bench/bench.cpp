@@ -1,5 +1,5 @@
 // bench: how fast things are. `bench node` is a program of its own, since it needs real nodes.
-#include "sim/process/programs.hpp"
+#include "sim/base/process/programs.hpp"
 #include "sim/program/bench/words.hpp"
 
 namespace lockstep::sim {

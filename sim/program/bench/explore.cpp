@@ -1,18 +1,18 @@
 // bench explore: distinct states per second of processor time, on one thread, beside SPIN.
-#include "sim/explore/explore.hpp"
+#include "sim/search/explore/explore.hpp"
 
 #include <fmt/core.h>
 #include <sys/resource.h>
 
 #include <algorithm>
 
-#include "sim/process/programs.hpp"
+#include "sim/base/process/programs.hpp"
 #include "sim/program/bench/spin.hpp"
 #include "sim/program/bench/words.hpp"
-#include "sim/program/exit_codes.hpp"
+#include "sim/program/common/exit_codes.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/parse.hpp"
-#include "sim/trace/json_text.hpp"
+#include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -18,11 +18,11 @@
 
 #include "core/flood/flood.hpp"
 #include "sim/program/bench/words.hpp"
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/interrupts.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/interrupts.hpp"
+#include "sim/program/common/terminal.hpp"
+#include "sim/program/common/worker_pool.hpp"
 #include "sim/program/run/execute.hpp"
-#include "sim/program/terminal.hpp"
-#include "sim/program/worker_pool.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::sim {

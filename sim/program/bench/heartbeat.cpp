@@ -10,7 +10,7 @@
 #include "core/advanced_bully/advanced_bully.hpp"
 #include "core/base/check.hpp"
 #include "core/quorum/ideal_scheme.hpp"
-#include "sim/predict/beat_source.hpp"
+#include "sim/protocols/advanced_bully/predict/beat_source.hpp"
 
 namespace lockstep::sim {
 namespace {

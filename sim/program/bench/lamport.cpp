@@ -9,12 +9,12 @@
 #include <vector>
 
 #include "core/base/check.hpp"
+#include "sim/base/stats/quantiles.hpp"
 #include "sim/program/bench/words.hpp"
-#include "sim/program/exit_codes.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/worker_pool.hpp"
 #include "sim/program/run/execute.hpp"
-#include "sim/program/worker_pool.hpp"
 #include "sim/scenario/parse.hpp"
-#include "sim/stats/quantiles.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "core/predict/predictor.hpp"
-#include "sim/predict/rehearsal.hpp"
+#include "sim/base/stats/quantiles.hpp"
 #include "sim/program/bench/heartbeat.hpp"
 #include "sim/program/bench/words.hpp"
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/terminal.hpp"
-#include "sim/stats/quantiles.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/terminal.hpp"
+#include "sim/protocols/advanced_bully/predict/rehearsal.hpp"
 
 namespace lockstep::sim {
 namespace {

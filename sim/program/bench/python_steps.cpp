@@ -4,11 +4,11 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "sim/child/embedded.hpp"
-#include "sim/process/programs.hpp"
+#include "sim/base/process/programs.hpp"
+#include "sim/hosted/child/embedded.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/results.hpp"
 #include "sim/program/run/execute.hpp"
-#include "sim/program/run/results.hpp"
-#include "sim/program/whole_files.hpp"
 #include "sim/scenario/parse.hpp"
 
 namespace lockstep::sim {

@@ -6,7 +6,7 @@
 #include <stdexcept>
 
 #include "core/text/one_line.hpp"
-#include "sim/process/programs.hpp"
+#include "sim/base/process/programs.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "sim/maelstrom/scratch_directory.hpp"
+#include "sim/hosted/maelstrom/scratch_directory.hpp"
 
 namespace lockstep::sim {
 

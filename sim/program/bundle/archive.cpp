@@ -9,10 +9,10 @@
 #include <set>
 #include <sstream>
 
-#include "sim/process/programs.hpp"
-#include "sim/program/interrupts.hpp"
-#include "sim/program/run/results.hpp"
-#include "sim/program/stats/compared_run.hpp"
+#include "sim/base/process/programs.hpp"
+#include "sim/program/common/interrupts.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/results/tables/compared_run.hpp"
 #include "sim/program/sweep/engines.hpp"
 
 namespace lockstep::sim {

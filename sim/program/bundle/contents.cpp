@@ -9,13 +9,13 @@
 #include "core/text/json_reader.hpp"
 #include "core/text/saved_text.hpp"
 #include "sim/program/bundle/archive.hpp"
-#include "sim/program/files_below.hpp"
-#include "sim/program/progress_log.hpp"
-#include "sim/program/run/keep_inputs.hpp"
-#include "sim/program/stats/compared_run.hpp"
-#include "sim/program/whole_files.hpp"
+#include "sim/program/common/files_below.hpp"
+#include "sim/program/common/progress_log.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/keep_inputs.hpp"
+#include "sim/program/results/tables/compared_run.hpp"
 #include "sim/scenario/read_files.hpp"
-#include "sim/trace/json_text.hpp"
+#include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 namespace {

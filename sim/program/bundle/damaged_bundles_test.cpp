@@ -6,12 +6,12 @@
 #include <fstream>
 
 #include "core/base/mutated_for_tests.hpp"
-#include "sim/process/programs.hpp"
+#include "sim/base/process/programs.hpp"
 #include "sim/program/bundle/archive.hpp"
 #include "sim/program/bundle/contents.hpp"
-#include "sim/program/run/kept_scenario.hpp"
-#include "sim/program/stats/compared_run.hpp"
-#include "sim/program/whole_files.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/tables/compared_run.hpp"
+#include "sim/program/results/tables/kept_scenario.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "sim/program/run/crate.hpp"
+#include "sim/program/results/crate.hpp"
 
 namespace lockstep::sim {
 

@@ -5,20 +5,20 @@
 
 #include <cstdio>
 
-#include "sim/process/programs.hpp"
+#include "sim/base/process/programs.hpp"
 #include "sim/program/bundle/archive.hpp"
 #include "sim/program/bundle/contents.hpp"
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/run/crate.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/version.hpp"
+#include "sim/program/replay/replay_journals.hpp"
+#include "sim/program/results/crate.hpp"
+#include "sim/program/results/tables/compared_run.hpp"
+#include "sim/program/results/tables/kept_scenario.hpp"
 #include "sim/program/run/execute.hpp"
-#include "sim/program/run/kept_scenario.hpp"
-#include "sim/program/run/replay_journals.hpp"
-#include "sim/program/stats/compared_run.hpp"
-#include "sim/program/version.hpp"
-#include "sim/protocols/registry.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/read_files.hpp"
-#include "sim/trace/json_text.hpp"
+#include "sim/world/registry.hpp"
+#include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 namespace {

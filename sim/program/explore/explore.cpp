@@ -1,14 +1,14 @@
 // explore: tries every order of steps within the bounds of a scenario.
 #include <fmt/core.h>
 
-#include "sim/program/exit_codes.hpp"
+#include "sim/program/common/exit_codes.hpp"
 #include "sim/program/explore/limits.hpp"
 #include "sim/program/explore/summary.hpp"
-#include "sim/program/run/results.hpp"
-#include "sim/program/scenario_flags.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/run/scenario_flags.hpp"
 #include "sim/program/words.hpp"
 #include "sim/scenario/formats.hpp"
-#include "sim/trace/json_text.hpp"
+#include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 namespace {

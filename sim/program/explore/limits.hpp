@@ -3,8 +3,8 @@
 
 #include <chrono>
 
-#include "sim/explore/explore.hpp"
-#include "sim/program/interrupts.hpp"
+#include "sim/program/common/interrupts.hpp"
+#include "sim/search/explore/explore.hpp"
 
 namespace lockstep::sim {
 

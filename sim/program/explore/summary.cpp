@@ -4,11 +4,11 @@
 
 #include "core/text/one_line.hpp"
 #include "core/text/to_text.hpp"
-#include "sim/fuzz/anchor.hpp"
-#include "sim/fuzz/pretty.hpp"
-#include "sim/program/own_command.hpp"
-#include "sim/program/run/results.hpp"
+#include "sim/program/common/own_command.hpp"
+#include "sim/program/results/results.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/search/fuzz/anchor.hpp"
+#include "sim/search/fuzz/pretty.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -1,8 +1,8 @@
 // The result of a search, as JSON and as text.
 #pragma once
 
-#include "sim/explore/explore.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/search/explore/explore.hpp"
 
 namespace lockstep::sim {
 

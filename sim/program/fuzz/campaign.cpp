@@ -6,12 +6,12 @@
 #include <map>
 
 #include "core/base/random.hpp"
-#include "sim/fuzz/uneven_links.hpp"
-#include "sim/program/interrupts.hpp"
+#include "sim/program/common/interrupts.hpp"
+#include "sim/program/common/worker_pool.hpp"
 #include "sim/program/run/execute.hpp"
-#include "sim/program/worker_pool.hpp"
-#include "sim/protocols/registry.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/search/fuzz/uneven_links.hpp"
+#include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
 namespace {

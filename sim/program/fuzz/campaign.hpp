@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/fuzz/coverage.hpp"
-#include "sim/fuzz/draw.hpp"
-#include "sim/fuzz/fingerprint.hpp"
-#include "sim/search/draw_rounds.hpp"
+#include "sim/search/fuzz/coverage.hpp"
+#include "sim/search/fuzz/draw.hpp"
+#include "sim/search/fuzz/fingerprint.hpp"
+#include "sim/search/twins/draw_rounds.hpp"
 #include "sim/world/evidence.hpp"
 
 namespace lockstep::sim {

@@ -12,18 +12,18 @@
 #include <sstream>
 
 #include "core/base/random.hpp"
-#include "sim/byzantine/declaration.hpp"
-#include "sim/fuzz/anchor.hpp"
-#include "sim/fuzz/pretty.hpp"
 #include "sim/hosted/fuzzing.hpp"
-#include "sim/program/exit_codes.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/own_command.hpp"
+#include "sim/program/common/progress_log.hpp"
 #include "sim/program/fuzz/campaign.hpp"
-#include "sim/program/own_command.hpp"
-#include "sim/program/progress_log.hpp"
-#include "sim/program/run/results.hpp"
+#include "sim/program/results/results.hpp"
 #include "sim/program/words.hpp"
-#include "sim/protocols/registry.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/search/fuzz/anchor.hpp"
+#include "sim/search/fuzz/pretty.hpp"
+#include "sim/world/byzantine/declaration.hpp"
+#include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
 namespace fs = std::filesystem;

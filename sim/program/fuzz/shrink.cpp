@@ -5,22 +5,22 @@
 #include <filesystem>
 #include <fstream>
 
-#include "sim/fuzz/anchor.hpp"
-#include "sim/fuzz/pretty.hpp"
-#include "sim/fuzz/shrink.hpp"
-#include "sim/fuzz/shrink_edits.hpp"
-#include "sim/fuzz/shrink_rounds.hpp"
-#include "sim/program/exit_codes.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/interrupts.hpp"
+#include "sim/program/common/progress_log.hpp"
+#include "sim/program/common/worker_pool.hpp"
 #include "sim/program/fuzz/campaign.hpp"
-#include "sim/program/interrupts.hpp"
-#include "sim/program/progress_log.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/results/tables/kept_scenario.hpp"
 #include "sim/program/run/execute.hpp"
-#include "sim/program/run/kept_scenario.hpp"
-#include "sim/program/run/results.hpp"
 #include "sim/program/words.hpp"
-#include "sim/program/worker_pool.hpp"
 #include "sim/scenario/parse.hpp"
-#include "sim/trace/json_text.hpp"
+#include "sim/search/fuzz/anchor.hpp"
+#include "sim/search/fuzz/pretty.hpp"
+#include "sim/search/fuzz/shrink.hpp"
+#include "sim/search/fuzz/shrink_edits.hpp"
+#include "sim/search/fuzz/shrink_rounds.hpp"
+#include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 namespace fs = std::filesystem;

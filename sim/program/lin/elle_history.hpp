@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/check/jepsen_events.hpp"
-#include "sim/maelstrom/workload.hpp"
+#include "sim/check/external/jepsen_events.hpp"
+#include "sim/hosted/maelstrom/workload.hpp"
 
 namespace lockstep::sim {
 

@@ -12,17 +12,17 @@
 
 #include "core/text/saved_text.hpp"
 #include "core/text/to_text.hpp"
-#include "sim/check/histories_of_others.hpp"
-#include "sim/check/judge.hpp"
+#include "sim/check/external/histories_of_others.hpp"
+#include "sim/check/external/judge.hpp"
 #include "sim/check/operations.hpp"
-#include "sim/program/exit_codes.hpp"
+#include "sim/program/common/exit_codes.hpp"
 #include "sim/program/lin/elle_history.hpp"
 #include "sim/program/lin/transactions.hpp"
 #include "sim/program/maelstrom/consistency_models.hpp"
-#include "sim/program/run/results.hpp"
+#include "sim/program/results/results.hpp"
 #include "sim/program/words.hpp"
-#include "sim/report/order_page.hpp"
-#include "sim/trace/history_reader.hpp"
+#include "sim/report/history/order_page.hpp"
+#include "sim/world/trace/history_reader.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "sim/maelstrom/isolation.hpp"
-#include "sim/maelstrom/isolation_models.hpp"
-#include "sim/program/exit_codes.hpp"
+#include "sim/check/isolation/isolation.hpp"
+#include "sim/check/isolation/isolation_models.hpp"
+#include "sim/program/common/exit_codes.hpp"
 
 namespace lockstep::sim {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "command_line/value.hpp"
-#include "sim/maelstrom/isolation.hpp"
+#include "sim/check/isolation/isolation.hpp"
+#include "support/command_line/value.hpp"
 
 namespace lockstep::sim::maelstrom {
 

@@ -6,19 +6,19 @@
 #include <chrono>
 #include <cmath>
 
-#include "sim/fuzz/pretty.hpp"
-#include "sim/maelstrom/settings.hpp"
-#include "sim/maelstrom/workload.hpp"
-#include "sim/program/exit_codes.hpp"
+#include "sim/hosted/maelstrom/settings.hpp"
+#include "sim/hosted/maelstrom/workload.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/own_command.hpp"
+#include "sim/program/common/terminal.hpp"
 #include "sim/program/maelstrom/node_logs.hpp"
-#include "sim/program/own_command.hpp"
 #include "sim/program/run/execute.hpp"
-#include "sim/program/terminal.hpp"
 #include "sim/program/words.hpp"
 #include "sim/scenario/reader.hpp"
-#include "sim/trace/client_story.hpp"
-#include "sim/trace/json_text.hpp"
-#include "sim/trace/story.hpp"
+#include "sim/search/fuzz/pretty.hpp"
+#include "sim/world/trace/client_story.hpp"
+#include "sim/world/trace/json_text.hpp"
+#include "sim/world/trace/story.hpp"
 
 namespace lockstep::sim {
 namespace {

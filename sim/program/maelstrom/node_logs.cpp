@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "core/text/one_line.hpp"
-#include "sim/maelstrom/message.hpp"
+#include "sim/check/maelstrom/message.hpp"
 
 namespace lockstep::sim::maelstrom {
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/maelstrom/settings.hpp"
+#include "sim/hosted/maelstrom/settings.hpp"
 #include "sim/program/maelstrom/options.hpp"
-#include "sim/program/run/results.hpp"
-#include "sim/trace/step.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/world/trace/step.hpp"
 
 namespace lockstep::sim::maelstrom {
 

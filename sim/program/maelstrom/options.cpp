@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "sim/maelstrom/topology.hpp"
+#include "sim/hosted/maelstrom/topology.hpp"
 #include "sim/program/maelstrom/consistency_models.hpp"
 #include "sim/program/maelstrom/nemesis.hpp"
 #include "sim/scenario/parse.hpp"

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "command_line/word.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "support/command_line/word.hpp"
 
 namespace lockstep::sim::maelstrom {
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/program/stats/grouped.hpp"
+#include "sim/program/results/tables/grouped.hpp"
 
 namespace lockstep::sim {
 

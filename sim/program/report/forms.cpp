@@ -5,9 +5,9 @@
 #include <filesystem>
 #include <fstream>
 
-#include "sim/process/programs.hpp"
-#include "sim/program/exit_codes.hpp"
-#include "sim/report/latex.hpp"
+#include "sim/base/process/programs.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/report/comparison/latex.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "sim/report/overview.hpp"
+#include "sim/report/comparison/overview.hpp"
 
 namespace lockstep::sim {
 

@@ -11,14 +11,14 @@
 #include <set>
 #include <sstream>
 
+#include "sim/base/stats/table.hpp"
 #include "sim/program/report/chosen_columns.hpp"
-#include "sim/program/run/stamps.hpp"
-#include "sim/program/stats/rows.hpp"
-#include "sim/program/sweep/home.hpp"
+#include "sim/program/results/stamps.hpp"
+#include "sim/program/results/sweep/home.hpp"
+#include "sim/program/results/tables/rows.hpp"
 #include "sim/report/report.hpp"
-#include "sim/stats/table.hpp"
-#include "sim/trace/history_reader.hpp"
-#include "sim/trace/trace_reader.hpp"
+#include "sim/world/trace/history_reader.hpp"
+#include "sim/world/trace/trace_reader.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -1,13 +1,13 @@
-// What several results say together, for a page (sim/report/overview.hpp). A result is a run's
-// folder, a sweep's folder, or a figure: a file that ends in .svg. Figures that lie in a folder, or
-// in `figures` in it, come with it.
+// What several results say together, for a page (sim/report/comparison/overview.hpp). A result is a
+// run's folder, a sweep's folder, or a figure: a file that ends in .svg. Figures that lie in a
+// folder, or in `figures` in it, come with it.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "sim/report/overview.hpp"
-#include "sim/stats/bootstrap.hpp"
+#include "sim/base/stats/bootstrap.hpp"
+#include "sim/report/comparison/overview.hpp"
 
 namespace lockstep::sim {
 
@@ -18,7 +18,7 @@ struct OverviewWanted {
   Bootstrap how;
 };
 
-// Throws NoRun and BrokenRun (sim/program/stats/compared_run.hpp).
+// Throws NoRun and BrokenRun (sim/program/results/tables/compared_run.hpp).
 [[nodiscard]] Overview overview_of(const std::vector<std::string>& results,
                                    const OverviewWanted& wanted);
 

@@ -4,10 +4,10 @@
 #include <optional>
 #include <string_view>
 
-#include "sim/program/exit_codes.hpp"
+#include "sim/program/common/exit_codes.hpp"
 #include "sim/program/report/forms.hpp"
 #include "sim/program/report/overview_of.hpp"
-#include "sim/program/stats/compared_run.hpp"
+#include "sim/program/results/tables/compared_run.hpp"
 #include "sim/program/words.hpp"
 
 namespace lockstep::sim {

@@ -1,9 +1,9 @@
 #include "sim/program/run/execute.hpp"
 
-#include "sim/fabric/fabric.hpp"
-#include "sim/protocols/registry.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/exploration.hpp"
+#include "sim/world/fabric/fabric.hpp"
+#include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
 

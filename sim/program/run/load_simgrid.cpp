@@ -1,7 +1,7 @@
 #include <dlfcn.h>
 
-#include "sim/fabric/simgrid.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/world/fabric/simgrid.hpp"
 
 namespace lockstep::sim {
 namespace {

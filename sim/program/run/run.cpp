@@ -10,18 +10,18 @@
 #include <chrono>
 #include <cstring>
 
-#include "sim/process/programs.hpp"
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/interrupts.hpp"
-#include "sim/program/run/results.hpp"
+#include "sim/base/process/programs.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/interrupts.hpp"
+#include "sim/program/common/terminal.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/run/scenario_flags.hpp"
 #include "sim/program/run/twice.hpp"
-#include "sim/program/scenario_flags.hpp"
-#include "sim/program/terminal.hpp"
 #include "sim/protocols/in_lockstepd.hpp"
-#include "sim/protocols/registry.hpp"
-#include "sim/trace/json_text.hpp"
-#include "sim/trace/story.hpp"
 #include "sim/world/evidence.hpp"
+#include "sim/world/registry.hpp"
+#include "sim/world/trace/json_text.hpp"
+#include "sim/world/trace/story.hpp"
 
 namespace lockstep::sim {
 namespace {

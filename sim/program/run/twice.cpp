@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "core/text/to_text.hpp"
-#include "sim/process/programs.hpp"
-#include "sim/trace/json_text.hpp"
+#include "sim/base/process/programs.hpp"
+#include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -7,8 +7,8 @@
 #include <fstream>
 #include <string>
 
-#include "sim/program/run/results.hpp"
-#include "sim/program/scenario_flags.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/run/scenario_flags.hpp"
 #include "sim/scenario/document.hpp"
 
 namespace lockstep::sim {

@@ -6,11 +6,11 @@
 #include <cmath>
 #include <set>
 
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/stats/compared_run.hpp"
-#include "sim/program/terminal.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/terminal.hpp"
+#include "sim/program/results/tables/compared_run.hpp"
 #include "sim/program/words.hpp"
-#include "sim/trace/story.hpp"
+#include "sim/world/trace/story.hpp"
 
 namespace lockstep::sim {
 namespace {

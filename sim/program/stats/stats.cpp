@@ -3,8 +3,8 @@
 
 #include <sstream>
 
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/stats/rows.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/results/tables/rows.hpp"
 #include "sim/program/words.hpp"
 
 namespace lockstep::sim {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/program/sweep/shards.hpp"
+#include "sim/program/results/sweep/shards.hpp"
 
 namespace lockstep::sim {
 

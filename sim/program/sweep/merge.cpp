@@ -3,11 +3,11 @@
 
 #include <filesystem>
 
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/run/results.hpp"
-#include "sim/program/sweep/home.hpp"
-#include "sim/program/sweep/rows.hpp"
-#include "sim/program/whole_files.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/results/sweep/home.hpp"
+#include "sim/program/results/sweep/rows.hpp"
 #include "sim/program/words.hpp"
 
 namespace lockstep::sim {

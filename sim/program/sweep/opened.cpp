@@ -5,12 +5,12 @@
 #include <fstream>
 
 #include "core/base/digest.hpp"
-#include "sim/program/run/kept_scenario.hpp"
-#include "sim/program/run/results.hpp"
-#include "sim/program/sweep/home.hpp"
-#include "sim/program/sweep/rows.hpp"
-#include "sim/program/version.hpp"
-#include "sim/program/whole_files.hpp"
+#include "sim/program/common/version.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/results/sweep/home.hpp"
+#include "sim/program/results/sweep/rows.hpp"
+#include "sim/program/results/tables/kept_scenario.hpp"
 #include "sim/scenario/read_files.hpp"
 
 namespace lockstep::sim {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/program/scenario_flags.hpp"
-#include "sim/program/sweep/shards.hpp"
+#include "sim/program/results/sweep/shards.hpp"
+#include "sim/program/run/scenario_flags.hpp"
 #include "sim/program/sweep/work.hpp"
 
 namespace lockstep::sim {

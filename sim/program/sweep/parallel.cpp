@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <thread>
 
-#include "sim/process/programs.hpp"
-#include "sim/program/interrupts.hpp"
+#include "sim/base/process/programs.hpp"
+#include "sim/program/common/interrupts.hpp"
 #include "sim/program/sweep/engines.hpp"
 
 namespace lockstep::sim {

@@ -7,14 +7,14 @@
 #include <charconv>
 #include <vector>
 
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/run/kept_scenario.hpp"
-#include "sim/program/stats/csv_text.hpp"
-#include "sim/program/sweep/home.hpp"
-#include "sim/program/sweep/rows.hpp"
-#include "sim/program/terminal.hpp"
-#include "sim/program/whole_files.hpp"
-#include "sim/trace/json_text.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/terminal.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/sweep/home.hpp"
+#include "sim/program/results/sweep/rows.hpp"
+#include "sim/program/results/tables/csv_text.hpp"
+#include "sim/program/results/tables/kept_scenario.hpp"
+#include "sim/world/trace/json_text.hpp"
 
 namespace lockstep::sim {
 namespace {

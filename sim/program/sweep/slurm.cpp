@@ -7,11 +7,11 @@
 #include <sstream>
 #include <thread>
 
-#include "sim/process/programs.hpp"
-#include "sim/program/interrupts.hpp"
-#include "sim/program/run/results.hpp"
+#include "sim/base/process/programs.hpp"
+#include "sim/program/common/interrupts.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/results.hpp"
 #include "sim/program/sweep/engines.hpp"
-#include "sim/program/whole_files.hpp"
 
 namespace lockstep::sim {
 namespace fs = std::filesystem;

@@ -3,14 +3,14 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/own_command.hpp"
-#include "sim/program/run/results.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/own_command.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/results/sweep/judged.hpp"
 #include "sim/program/sweep/engines.hpp"
-#include "sim/program/sweep/judged.hpp"
 #include "sim/program/sweep/verdict.hpp"
 #include "sim/program/sweep/whole.hpp"
-#include "sim/program/whole_files.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -4,16 +4,16 @@
 #include <algorithm>
 #include <chrono>
 
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/run/results.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/terminal.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/results/sweep/home.hpp"
+#include "sim/program/results/sweep/rows.hpp"
 #include "sim/program/sweep/engines.hpp"
-#include "sim/program/sweep/home.hpp"
-#include "sim/program/sweep/rows.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
 #include "sim/program/sweep/verdict.hpp"
 #include "sim/program/sweep/whole.hpp"
-#include "sim/program/terminal.hpp"
-#include "sim/program/whole_files.hpp"
 #include "sim/program/words.hpp"
 
 namespace lockstep::sim {

@@ -1,12 +1,12 @@
 // twins: counts the scenarios of a Twins search, or prints one of them.
 #include <fmt/core.h>
 
-#include "sim/fuzz/anchor.hpp"
-#include "sim/fuzz/pretty.hpp"
-#include "sim/program/exit_codes.hpp"
+#include "sim/program/common/exit_codes.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
 #include "sim/program/words.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/search/fuzz/anchor.hpp"
+#include "sim/search/fuzz/pretty.hpp"
 
 namespace lockstep::sim {
 namespace {

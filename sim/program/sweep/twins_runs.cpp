@@ -6,13 +6,13 @@
 #include <map>
 #include <sstream>
 
-#include "sim/fuzz/anchor.hpp"
-#include "sim/fuzz/fingerprint.hpp"
-#include "sim/fuzz/pretty.hpp"
-#include "sim/program/run/results.hpp"
-#include "sim/program/stats/csv_text.hpp"
-#include "sim/program/sweep/rows.hpp"
-#include "sim/program/whole_files.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/results/sweep/rows.hpp"
+#include "sim/program/results/tables/csv_text.hpp"
+#include "sim/search/fuzz/anchor.hpp"
+#include "sim/search/fuzz/fingerprint.hpp"
+#include "sim/search/fuzz/pretty.hpp"
 
 namespace lockstep::sim {
 

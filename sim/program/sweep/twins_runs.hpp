@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/scenario/scenario.hpp"
-#include "sim/search/twins_space.hpp"
+#include "sim/search/twins/twins_space.hpp"
 
 namespace lockstep::sim {
 

@@ -7,8 +7,8 @@
 #include <cmath>
 #include <map>
 
-#include "sim/program/run/results.hpp"
-#include "sim/program/stats/csv_text.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/results/tables/csv_text.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/sweep/judged.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/results/sweep/judged.hpp"
 #include "sim/program/sweep/work.hpp"
 #include "sim/world/evidence.hpp"
 

@@ -6,20 +6,20 @@
 #include <chrono>
 #include <sstream>
 
-#include "sim/program/exit_codes.hpp"
-#include "sim/program/own_command.hpp"
-#include "sim/program/run/crate.hpp"
-#include "sim/program/run/keep_inputs.hpp"
-#include "sim/program/run/results.hpp"
-#include "sim/program/stats/csv_text.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/own_command.hpp"
+#include "sim/program/common/terminal.hpp"
+#include "sim/program/common/whole_files.hpp"
+#include "sim/program/results/crate.hpp"
+#include "sim/program/results/keep_inputs.hpp"
+#include "sim/program/results/results.hpp"
+#include "sim/program/results/sweep/home.hpp"
+#include "sim/program/results/sweep/judged.hpp"
+#include "sim/program/results/sweep/rows.hpp"
+#include "sim/program/results/tables/csv_text.hpp"
 #include "sim/program/sweep/engines.hpp"
-#include "sim/program/sweep/home.hpp"
-#include "sim/program/sweep/judged.hpp"
-#include "sim/program/sweep/rows.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
 #include "sim/program/sweep/verdict.hpp"
-#include "sim/program/terminal.hpp"
-#include "sim/program/whole_files.hpp"
 
 namespace lockstep::sim {
 namespace fs = std::filesystem;

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <cmath>
 
-#include "sim/byzantine/declaration.hpp"
-#include "sim/program/sweep/rows.hpp"
+#include "sim/program/results/sweep/rows.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
 #include "sim/program/sweep/verdict.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/world/byzantine/declaration.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "sim/program/common/worker_pool.hpp"
+#include "sim/program/results/sweep/shards.hpp"
 #include "sim/program/run/execute.hpp"
-#include "sim/program/sweep/shards.hpp"
-#include "sim/program/worker_pool.hpp"
 #include "sim/scenario/figures.hpp"
 #include "sim/scenario/parse.hpp"
 

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <vector>
 
-#include "sim/fuzz/draw_members.hpp"
-#include "sim/fuzz/draw_treason.hpp"
-#include "sim/fuzz/estimates.hpp"
-#include "sim/fuzz/sketch.hpp"
 #include "sim/protocols/advanced_bully/format.hpp"
+#include "sim/scenario/fault_estimates.hpp"
+#include "sim/world/random_faults/draw_members.hpp"
+#include "sim/world/random_faults/draw_treason.hpp"
+#include "sim/world/random_faults/sketch.hpp"
 
 namespace lockstep::sim {
 namespace {

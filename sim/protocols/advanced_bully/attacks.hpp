@@ -1,7 +1,7 @@
 // How the fuzzer attacks this protocol, and what it owes then.
 #pragma once
 
-#include "sim/fuzz/attacks.hpp"
+#include "sim/world/random_faults/attacks.hpp"
 
 namespace lockstep::sim {
 

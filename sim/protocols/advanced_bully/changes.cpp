@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/text/to_text.hpp"
-#include "sim/check/member_name.hpp"
+#include "sim/base/member_name.hpp"
 #include "sim/protocols/advanced_bully/format.hpp"
 #include "sim/world/rosters.hpp"
 

@@ -3,9 +3,9 @@
 #include <string>
 
 #include "core/advanced_bully/messages.hpp"
-#include "sim/check/member_name.hpp"
-#include "sim/faults/described.hpp"
+#include "sim/base/member_name.hpp"
 #include "sim/protocols/advanced_bully/hospital.hpp"
+#include "sim/world/faults/described.hpp"
 #include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {

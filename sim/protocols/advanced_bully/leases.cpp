@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "core/text/to_text.hpp"
-#include "sim/check/member_name.hpp"
-#include "sim/faults/spec.hpp"
+#include "sim/base/member_name.hpp"
 #include "sim/protocols/advanced_bully/format.hpp"
+#include "sim/scenario/fault_spec.hpp"
 
 namespace lockstep::sim {
 

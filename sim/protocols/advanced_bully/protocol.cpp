@@ -12,8 +12,8 @@
 #include "sim/protocols/advanced_bully/hospital.hpp"
 #include "sim/protocols/advanced_bully/leases.hpp"
 #include "sim/protocols/advanced_bully/rules.hpp"
-#include "sim/protocols/protocol.hpp"
 #include "sim/world/no_client.hpp"
+#include "sim/world/protocol.hpp"
 #include "sim/world/roster_operator.hpp"
 #include "sim/world/world.hpp"
 

@@ -20,7 +20,7 @@
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
 #include "sim/check/history.hpp"
-#include "sim/faults/rewrite.hpp"
+#include "sim/world/faults/rewrite.hpp"
 
 namespace lockstep::sim {
 

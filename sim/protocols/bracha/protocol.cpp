@@ -1,8 +1,8 @@
 // Declares Bracha's broadcast to the simulator, as the author of an outside protocol would.
-#include "sim/protocols/protocol.hpp"
+#include "sim/world/protocol.hpp"
 
 #include "core/bracha/bracha.hpp"
-#include "sim/author/lockstep.hpp"
+#include "sim/hosted/author/lockstep.hpp"
 
 namespace lockstep::bracha {
 inline namespace built_in {

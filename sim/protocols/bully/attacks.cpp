@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "sim/fuzz/estimates.hpp"
-#include "sim/fuzz/sketch.hpp"
 #include "sim/protocols/bully/format.hpp"
+#include "sim/scenario/fault_estimates.hpp"
+#include "sim/world/random_faults/sketch.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -1,7 +1,7 @@
 #include "sim/protocols/bully/format.hpp"
 
 #include "core/bully/messages.hpp"
-#include "sim/faults/described.hpp"
+#include "sim/world/faults/described.hpp"
 
 namespace lockstep::sim {
 

@@ -6,8 +6,8 @@
 #include "sim/protocols/bully/attacks.hpp"
 #include "sim/protocols/bully/format.hpp"
 #include "sim/protocols/bully/rules.hpp"
-#include "sim/protocols/protocol.hpp"
 #include "sim/world/no_client.hpp"
+#include "sim/world/protocol.hpp"
 #include "sim/world/world.hpp"
 
 namespace lockstep::sim {

@@ -1,5 +1,5 @@
 #include "sim/protocols/bully/rules.hpp"
-#include "sim/check/member_name.hpp"
+#include "sim/base/member_name.hpp"
 
 #include <algorithm>
 #include <string>

@@ -1,8 +1,8 @@
 // Single-slot Zyzzyva and FaB in the simulator.
-#include "sim/protocols/protocol.hpp"
+#include "sim/world/protocol.hpp"
 
 #include "core/fast_bft/replica.hpp"
-#include "sim/author/lockstep.hpp"
+#include "sim/hosted/author/lockstep.hpp"
 
 namespace lockstep::fast_bft {
 inline namespace built_in {

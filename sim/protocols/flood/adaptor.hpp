@@ -9,11 +9,11 @@
 
 #include "core/flood/flood.hpp"
 #include "core/text/to_text.hpp"
-#include "sim/faults/rewrite.hpp"
 #include "sim/protocols/flood/format.hpp"
 #include "sim/protocols/flood/rogue.hpp"
 #include "sim/protocols/flood/stores.hpp"
 #include "sim/protocols/flood/watch.hpp"
+#include "sim/world/faults/rewrite.hpp"
 #include "sim/world/no_client.hpp"
 #include "sim/world/world.hpp"
 

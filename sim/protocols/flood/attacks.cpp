@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <string>
 
-#include "sim/fuzz/estimates.hpp"
-#include "sim/fuzz/sketch.hpp"
 #include "sim/protocols/flood/format.hpp"
+#include "sim/scenario/fault_estimates.hpp"
+#include "sim/world/random_faults/sketch.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -7,11 +7,11 @@
 #include "core/base/random.hpp"
 #include "core/flood/messages.hpp"
 #include "core/flood/names.hpp"
-#include "sim/faults/described.hpp"
 #include "sim/protocols/flood/keys.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/read_files.hpp"
-#include "sim/topology/graph_file.hpp"
+#include "sim/scenario/topology/graph_file.hpp"
+#include "sim/world/faults/described.hpp"
 #include "sim/world/purpose.hpp"
 
 namespace lockstep::sim {

@@ -10,7 +10,7 @@
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/reader.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/topology/topology.hpp"
+#include "sim/scenario/topology/topology.hpp"
 
 namespace lockstep::sim {
 

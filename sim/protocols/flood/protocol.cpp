@@ -1,6 +1,6 @@
-#include "sim/protocols/flood/attacks.hpp"
 #include "sim/protocols/flood/adaptor.hpp"
-#include "sim/protocols/protocol.hpp"
+#include "sim/protocols/flood/attacks.hpp"
+#include "sim/world/protocol.hpp"
 
 namespace lockstep::sim {
 

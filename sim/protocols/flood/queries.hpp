@@ -11,7 +11,7 @@
 
 #include "core/flood/flood.hpp"
 #include "sim/check/history.hpp"
-#include "sim/topology/graph.hpp"
+#include "sim/scenario/topology/graph.hpp"
 
 namespace lockstep::sim {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/trace/story.hpp"
+#include "sim/world/trace/story.hpp"
 
 namespace lockstep::sim {
 

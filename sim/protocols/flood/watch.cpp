@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/text/to_text.hpp"
-#include "sim/fuzz/estimates.hpp"
+#include "sim/scenario/fault_estimates.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "sim/protocols/registry.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
 namespace {

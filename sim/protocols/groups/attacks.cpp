@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "sim/fuzz/draw_members.hpp"
-#include "sim/fuzz/estimates.hpp"
 #include "sim/protocols/groups/plan.hpp"
 #include "sim/protocols/raft/attacks.hpp"
 #include "sim/protocols/sides.hpp"
+#include "sim/scenario/fault_estimates.hpp"
+#include "sim/world/random_faults/draw_members.hpp"
 
 namespace lockstep::sim::sharded {
 namespace {

@@ -1,7 +1,7 @@
 // How many groups are attacked, and what they owe.
 #pragma once
 
-#include "sim/fuzz/attacks.hpp"
+#include "sim/world/random_faults/attacks.hpp"
 
 namespace lockstep::sim::sharded {
 

@@ -1,5 +1,5 @@
 // What many groups behind coordinators need to be simulated.
-#include "sim/protocols/protocol.hpp"
+#include "sim/world/protocol.hpp"
 
 #include <algorithm>
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/hotstuff/replica.hpp"
-#include "sim/author/lockstep.hpp"
+#include "sim/hosted/author/lockstep.hpp"
 
 namespace lockstep::hotstuff {
 inline namespace built_in {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "core/hotstuff/replica.hpp"
-#include "sim/author/lockstep.hpp"
+#include "sim/hosted/author/lockstep.hpp"
 
 namespace lockstep::hotstuff {
 inline namespace built_in {

@@ -1,5 +1,5 @@
 // Chained HotStuff in the simulator.
-#include "sim/protocols/protocol.hpp"
+#include "sim/world/protocol.hpp"
 
 #include <algorithm>
 

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "sim/fuzz/draw_members.hpp"
-#include "sim/fuzz/estimates.hpp"
-#include "sim/fuzz/sketch.hpp"
 #include "sim/protocols/lamport/format.hpp"
+#include "sim/scenario/fault_estimates.hpp"
+#include "sim/world/random_faults/draw_members.hpp"
+#include "sim/world/random_faults/sketch.hpp"
 #include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {

@@ -3,7 +3,7 @@
 #include <limits>
 
 #include "core/lamport/messages.hpp"
-#include "sim/faults/described.hpp"
+#include "sim/world/faults/described.hpp"
 #include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {

@@ -7,7 +7,7 @@
 #include "sim/protocols/lamport/attacks.hpp"
 #include "sim/protocols/lamport/format.hpp"
 #include "sim/protocols/lamport/watch.hpp"
-#include "sim/protocols/protocol.hpp"
+#include "sim/world/protocol.hpp"
 #include "sim/world/roster_operator.hpp"
 #include "sim/world/world.hpp"
 

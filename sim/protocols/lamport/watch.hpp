@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "core/lamport/lamport.hpp"
-#include "sim/faults/rewrite.hpp"
 #include "sim/protocols/lamport/rules.hpp"
+#include "sim/world/faults/rewrite.hpp"
 #include "sim/world/world.hpp"
 
 namespace lockstep::sim {

@@ -1,7 +1,7 @@
 // How the three machines of a node are attacked together.
 #pragma once
 
-#include "sim/fuzz/attacks.hpp"
+#include "sim/world/random_faults/attacks.hpp"
 
 namespace lockstep::sim::one_leader {
 

@@ -1,5 +1,5 @@
 // What the store, the election and the message log need to be simulated on the same nodes.
-#include "sim/protocols/protocol.hpp"
+#include "sim/world/protocol.hpp"
 #include "core/advanced_bully/records.hpp"
 #include "core/lamport/records.hpp"
 #include "sim/protocols/advanced_bully/hospital.hpp"

@@ -1,7 +1,7 @@
 // How the fuzzer generates scenarios of PBFT, and how soon PBFT must recover from them.
 #pragma once
 
-#include "sim/fuzz/attacks.hpp"
+#include "sim/world/random_faults/attacks.hpp"
 
 namespace lockstep::sim {
 inline namespace built_in {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "sim/faults/described.hpp"
 #include "sim/protocols/raft/clients.hpp"
+#include "sim/world/faults/described.hpp"
 
 namespace lockstep::sim {
 inline namespace built_in {

@@ -1,9 +1,9 @@
 // Connects PBFT to the simulator.
-#include "sim/protocols/protocol.hpp"
+#include "sim/world/protocol.hpp"
 
 #include "core/pbft/client.hpp"
 #include "core/pbft/validation.hpp"
-#include "sim/byzantine/typed.hpp"
+#include "sim/hosted/author/typed.hpp"
 #include "sim/protocols/pbft/attacks.hpp"
 #include "sim/protocols/pbft/format.hpp"
 #include "sim/protocols/pbft/watch.hpp"

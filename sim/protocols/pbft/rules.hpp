@@ -1,5 +1,5 @@
-// The invariants of PBFT beyond those that sim/byzantine checks for every protocol. They fail as
-// soon as an honest replica sends a wrong vote, long before two replicas disagree.
+// The invariants of PBFT beyond those that sim/world/byzantine checks for every protocol. They fail
+// as soon as an honest replica sends a wrong vote, long before two replicas disagree.
 #pragma once
 
 #include <map>

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "core/pbft/validation.hpp"
-#include "sim/byzantine/keys.hpp"
+#include "sim/world/byzantine/keys.hpp"
 #include "sim/world/nodes.hpp"
 
 namespace lockstep::sim {

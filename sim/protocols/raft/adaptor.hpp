@@ -10,12 +10,12 @@
 #include "core/kv/client.hpp"
 #include "core/kv/replica.hpp"
 #include "core/text/to_text.hpp"
-#include "sim/faults/rewrite.hpp"
 #include "sim/protocols/raft/clients.hpp"
 #include "sim/protocols/raft/fields.hpp"
 #include "sim/protocols/raft/format.hpp"
 #include "sim/protocols/raft/operator.hpp"
 #include "sim/protocols/raft/watch.hpp"
+#include "sim/world/faults/rewrite.hpp"
 #include "sim/world/world.hpp"
 
 namespace lockstep::sim {

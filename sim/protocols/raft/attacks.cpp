@@ -3,11 +3,11 @@
 
 #include <algorithm>
 
-#include "sim/fuzz/draw_members.hpp"
-#include "sim/fuzz/estimates.hpp"
-#include "sim/fuzz/sketch.hpp"
 #include "sim/protocols/raft/draw_past.hpp"
 #include "sim/protocols/raft/format.hpp"
+#include "sim/scenario/fault_estimates.hpp"
+#include "sim/world/random_faults/draw_members.hpp"
+#include "sim/world/random_faults/sketch.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <cstdint>
 
-#include "sim/fuzz/dice.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/world/random_faults/dice.hpp"
 
 namespace lockstep::sim {
 

@@ -1,6 +1,6 @@
 #include "sim/protocols/raft/fields.hpp"
 
-#include "sim/claims/state_check.hpp"
+#include "sim/check/state_check.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "core/raft/messages.hpp"
-#include "sim/faults/described.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/world/faults/described.hpp"
 #include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {

@@ -3,9 +3,9 @@
 #include <doctest/doctest.h>
 
 #include "sim/protocols/bully/format.hpp"
-#include "sim/protocols/registry.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/scenario/says_for_tests.hpp"
+#include "sim/world/registry.hpp"
 
 using namespace lockstep;
 using namespace lockstep::sim;

@@ -6,7 +6,7 @@
 #include "core/kv/refounding.hpp"
 #include "core/text/to_text.hpp"
 #include "core/wire/codec.hpp"
-#include "sim/check/member_name.hpp"
+#include "sim/base/member_name.hpp"
 #include "sim/protocols/raft/format.hpp"
 
 namespace lockstep::sim {

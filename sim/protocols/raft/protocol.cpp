@@ -1,6 +1,6 @@
-#include "sim/protocols/protocol.hpp"
 #include "sim/protocols/raft/adaptor.hpp"
 #include "sim/protocols/raft/attacks.hpp"
+#include "sim/world/protocol.hpp"
 
 namespace lockstep::sim {
 

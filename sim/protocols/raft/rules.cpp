@@ -1,5 +1,5 @@
 #include "sim/protocols/raft/rules.hpp"
-#include "sim/check/member_name.hpp"
+#include "sim/base/member_name.hpp"
 
 #include <algorithm>
 

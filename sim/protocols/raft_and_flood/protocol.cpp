@@ -8,10 +8,10 @@
 
 #include "core/base/random.hpp"
 #include "sim/protocols/flood/adaptor.hpp"
-#include "sim/protocols/protocol.hpp"
 #include "sim/protocols/raft/adaptor.hpp"
 #include "sim/protocols/raft_and_flood/format.hpp"
 #include "sim/protocols/raft_and_flood/watch.hpp"
+#include "sim/world/protocol.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "sim/protocols/raft_and_flood/format.hpp"
 #include "sim/protocols/raft_and_flood/watch.hpp"
-#include "sim/protocols/registry.hpp"
 #include "sim/scenario/parse.hpp"
+#include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
 namespace {

@@ -1,7 +1,7 @@
 // How the store is attacked while its clients run transactions, watches and locks.
 #pragma once
 
-#include "sim/fuzz/attacks.hpp"
+#include "sim/world/random_faults/attacks.hpp"
 
 namespace lockstep::sim::store {
 

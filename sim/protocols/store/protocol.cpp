@@ -1,5 +1,5 @@
 // What the store with transactions and leases needs to be simulated: Raft's servers, other clients.
-#include "sim/protocols/protocol.hpp"
+#include "sim/world/protocol.hpp"
 
 #include "sim/protocols/raft/adaptor.hpp"
 #include "sim/protocols/store/attacks.hpp"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string>
 
-#include "sim/scenario/stories_for_tests.hpp"
+#include "sim/world/runs_for_tests.hpp"
 
 namespace lockstep::sim {
 namespace {

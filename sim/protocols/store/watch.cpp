@@ -1,6 +1,6 @@
 #include "sim/protocols/store/watch.hpp"
 
-#include "sim/check/member_name.hpp"
+#include "sim/base/member_name.hpp"
 
 namespace lockstep::sim::store {
 

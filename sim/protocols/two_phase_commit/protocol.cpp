@@ -1,8 +1,8 @@
 // Declares two-phase commit to the simulator, as the author of an outside protocol would.
-#include "sim/protocols/protocol.hpp"
+#include "sim/world/protocol.hpp"
 
 #include "core/two_phase_commit/two_phase_commit.hpp"
-#include "sim/author/lockstep.hpp"
+#include "sim/hosted/author/lockstep.hpp"
 
 namespace lockstep::two_phase_commit {
 inline namespace built_in {

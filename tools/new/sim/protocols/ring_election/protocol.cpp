@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "core/ring_election/ring_election.hpp"
-#include "sim/author/lockstep.hpp"
+#include "sim/hosted/author/lockstep.hpp"
 
 namespace lockstep::ring_election {
 namespace {

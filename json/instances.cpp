@@ -1,3 +1,0 @@
-// Compiles the functions that the header lists.
-#define LOCKSTEP_INSTANCE template
-#include "json/instances.hpp"

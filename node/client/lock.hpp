@@ -1,4 +1,0 @@
-// Forwards the released path of this header to clients/cpp.
-#pragma once
-
-#include "clients/cpp/lock.hpp"

@@ -1,0 +1,68 @@
+#include "node/cmd/serve/emulation.hpp"
+
+#include "sim/world/purpose.hpp"
+
+namespace lockstep::serve {
+namespace {
+
+// A large message takes its size over the bandwidth, like a small one.
+sim::Scenario without_flows(sim::Scenario scenario) {
+  scenario.network.bulk_from = UINT64_MAX;
+  return scenario;
+}
+
+}  // namespace
+
+Emulation::Emulation(const sim::Scenario& scenario, NodeId self, std::uint64_t seed)
+    : scenario_(without_flows(scenario)),
+      self_(self),
+      routes_(sim::make_loop_fabric(scenario_)),
+      channels_(scenario_, *routes_, unused_agenda_,
+                mix_seed(seed, static_cast<std::uint64_t>(sim::Purpose::post))),
+      disk_random_(mix_seed(seed, static_cast<std::uint64_t>(sim::Purpose::disk))) {}
+
+void Emulation::set_network(const real::NetworkState& network) {
+  const sim::EndpointSet self{self_.value() - 1};
+  if (network.calm) channels_.calm();
+  sim::Links& links = channels_.links();
+  links.clear();
+  for (std::uint32_t peer = 0; peer < network.links.size(); ++peer) {
+    const real::LinkState& link = network.links[peer];
+    if (link.cut_out) links.cut(self, {peer});
+    if (link.clogged_out) links.clog(self, {peer});
+    if (link.extra > Duration()) links.slow(self, {peer}, link.extra);
+    routes_->throttle(peer, link.throttle);
+  }
+  channels_.bursts().clear();
+  for (const real::BurstState& state : network.bursts) {
+    sim::Burst burst;
+    burst.kind = static_cast<sim::Burst::Kind>(state.kind);
+    burst.ratio = state.ratio;
+    burst.by = {static_cast<sim::Latency::Shape>(state.shape), state.low, state.high,
+                state.sigma_permille};
+    burst.messages = state.messages;
+    channels_.bursts().add(burst, self, state.to);
+  }
+}
+
+real::Fate Emulation::fate_of(Instant now, const sim::EncodedEffect& send) {
+  channels_.bursts().next_is({send.name, send.wrapped});
+  const auto drawn = channels_.dispatch(now, self_.value() - 1, send.to.value() - 1,
+                                        channels_.measures_bytes() ? send.bytes.size() : 0);
+  real::Fate fate;
+  fate.lost = drawn.lost;
+  fate.clogged = drawn.clogged;
+  if (drawn.lost.empty()) fate.due.push_back(drawn.copy.arrives);
+  if (drawn.duplicate) fate.due.push_back(drawn.duplicate->arrives);
+  return fate;
+}
+
+Duration Emulation::sync_time(std::uint64_t bytes, std::optional<Duration> slow) {
+  const auto own = scenario_.servers.find(self_);
+  const bool differs = own != scenario_.servers.end() && own->second.disk;
+  const sim::Latency& usual = differs ? *own->second.disk : scenario_.disk.latency;
+  return (slow ? *slow : sim::draw_latency(usual, disk_random_)) +
+         sim::transmission_time(bytes, scenario_.disk.bandwidth);
+}
+
+}  // namespace lockstep::serve

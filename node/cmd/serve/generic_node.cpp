@@ -1,0 +1,362 @@
+#include "node/cmd/serve/generic_node.hpp"
+
+#include <algorithm>
+
+#include "sim/program/common/version.hpp"
+#include "sim/world/encoded_events.hpp"
+#include "sim/world/registry.hpp"
+
+namespace lockstep::serve {
+namespace {
+
+using EffectKind = sim::EncodedEffect::Kind;
+
+constexpr unsigned steps_between_polls = 256;
+// Above this many steps in a period, the journal is no longer written after every batch of steps,
+// which would cost up to a fifth of the node's time.
+constexpr unsigned most_quiet_steps = 20;
+constexpr Duration journal_period = milliseconds(100);
+
+// The receiver holds a message until it is due. Thus the real latency counts towards the
+// scenario's, and a message in flight survives a crash of its sender.
+struct Envelope {
+  std::uint64_t tag = 0;
+  Instant due;
+  std::string message;
+  LOCKSTEP_FIELDS(Envelope, tag, due, message);
+};
+
+sim::Scenario with_own_config(const sim::Scenario& scenario, NodeId node) {
+  const auto own = scenario.servers.find(node);
+  if (own == scenario.servers.end() || own->second.config.empty()) return scenario;
+  return *sim::with_config(scenario, own->second.config);
+}
+
+std::unique_ptr<sim::EncodedMachine> machine_for(const sim::Scenario& scenario) {
+  std::unique_ptr<sim::EncodedMachine> machine;
+  sim::RunOptions options;
+  options.encoded = &machine;
+  (void)sim::runner_of(scenario.protocol)(scenario, *sim::make_loop_fabric(scenario), options);
+  if (!machine)
+    throw std::runtime_error("the protocol " + scenario.protocol +
+                             " runs only in the simulator; its requests need default constructors");
+  return machine;
+}
+
+}  // namespace
+
+GenericNode::GenericNode(net::asio::io_context& io, const sim::Scenario& scenario,
+                         NodeOptions options, StepObserver& observer, net::Log& log)
+    : io_(io),
+      options_(std::move(options)),
+      self_(options_.settings.node),
+      scenario_(with_own_config(scenario, self_)),
+      observer_(observer),
+      log_(log),
+      machine_(machine_for(scenario_)),
+      records_(options_.settings.data, options_.settings.cluster, self_,
+               options_.settings.wiped == 0 ? machine_->initial_records(self_)
+                                            : std::vector<std::string>(),
+               log),
+      transport_(
+          io, transport_options(),
+          [this](NodeId from, std::string_view envelope) { return receive(from, envelope); }, log),
+      alarm_(io, [this](TimerEpoch) { work(); }),
+      journal_alarm_(io, [this](TimerEpoch) { end_journal_period(); }) {
+  network_.links.resize(scenario.nodes);
+}
+
+net::TransportOptions GenericNode::transport_options() const {
+  net::TransportOptions transport;
+  transport.cluster = options_.settings.cluster;
+  transport.self = {self_, options_.settings.listen.host, options_.settings.listen.port};
+  transport.incarnation =
+      static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch().count());
+  transport.tls = options_.tls;
+  if (options_.emulates) {
+    transport.retry_low = milliseconds(10);
+    transport.retry_high = milliseconds(100);
+  }
+  return transport;
+}
+
+bool GenericNode::is_connected() const {
+  const auto peers = transport_.status();
+  return std::all_of(peers.begin(), peers.end(), [](const auto& peer) { return peer.connected; });
+}
+
+// Always after the start and never decreasing, even if the estimate of this host's clock is off.
+Instant GenericNode::now() const {
+  if (time_stopped_) return earliest_;
+  const Instant running = Instant() + (real::host_clock() - start_->zero);
+  return std::max(earliest_, std::min(running, start_->end.value_or(running)));
+}
+
+void GenericNode::apply(const real::Connect& connect) {
+  std::vector<net::Peer> peers;
+  NodeId id;
+  for (const real::Address& member : connect.members) {
+    if (++id != self_) peers.push_back({id, member.host, member.port});
+  }
+  transport_.set_peers(peers);
+}
+
+void GenericNode::apply(const real::Start& start) {
+  const real::Configure& settings = options_.settings;
+  start_ = start;
+  earliest_ = start.at + nanoseconds(1);
+  last_tag_ = start.seed / 4 * 2;  // even, and far from the tags of other processes
+  if (options_.emulates) emulation_.emplace(scenario_, self_, start.seed).set_network(network_);
+  if (!settings.journal.empty()) {
+    journal_.emplace(net::JournalOptions{settings.journal, options_.journal_bytes},
+                     journal::Header{.protocol = scenario_.protocol,
+                                     .node = self_,
+                                     .seed = start.seed,
+                                     .wiped = settings.wiped,
+                                     .setup = settings.journal_setup,
+                                     .cluster = settings.cluster,
+                                     .build = sim::commit_text()},
+                     [this](const std::string& warning) { log_.warning(warning); });
+  }
+  clock_.restart();
+  machine_->make(self_, start.seed, settings.wiped);
+  step({sim::started_event(records_.take_recovered())});
+  work();
+}
+
+void GenericNode::apply(const real::Deliver& deliver) {
+  inbox_.emplace(now(), Input{.event = deliver.event, .message = deliver.message});
+  // Requests that arrive together share a sync, but they must not pile up.
+  if (++requests_ % (steps_between_polls / 2) == 0) return work();
+  schedule();
+}
+
+void GenericNode::apply(const real::NetworkState& network) {
+  network_ = network;
+  if (emulation_) emulation_->set_network(network);
+  clogged_.merge(inbox_);  // of two messages that are due at one instant, the older stays first
+  inbox_.swap(clogged_);
+  schedule();
+}
+
+void GenericNode::apply(const real::NodeState& state) {
+  state_ = state;
+  schedule();
+}
+
+void GenericNode::apply(const real::ChangeClock& change) {
+  const Instant at = start_ ? now() : change.at;
+  if (change.jump != Duration()) clock_.jump(at, change.jump);
+  if (change.ppm) clock_.drift(at, *change.ppm);
+  schedule();
+}
+
+void GenericNode::apply(const real::StopTime&) {
+  if (start_) earliest_ = now();
+  time_stopped_ = true;
+}
+
+void GenericNode::apply(const real::ResumeTime& resume) {
+  start_.value().zero = resume.zero;
+  time_stopped_ = false;
+  schedule();
+}
+
+bool GenericNode::receive(NodeId from, std::string_view bytes) {
+  Envelope envelope;
+  if (!wire::decode_into(bytes, envelope)) return false;
+  const Instant due = options_.emulates ? envelope.due : now();
+  inbox_.emplace(due, Input{sim::received_event(from, envelope.message), from, envelope.tag});
+  // A node that stays down must not collect messages for ever.
+  if (!start_) inbox_.erase(inbox_.begin(), inbox_.lower_bound(due - seconds(60)));
+  schedule();
+  return true;
+}
+
+std::optional<GenericNode::Work> GenericNode::next_work() const {
+  std::optional<Work> next;
+  if (!start_ || state_.paused) return next;
+  const auto consider = [&](Instant at, Work::second_type what) {
+    if (!next || at < next->first) next = {at, what};
+  };
+  if (!inbox_.empty()) consider(inbox_.begin()->first, &GenericNode::deliver_next);
+  if (sync_due_ && !state_.disk_stalled) consider(*sync_due_, &GenericNode::write_records);
+  if (!timers_.empty()) {
+    // A timer in the distant future, such as the largest Instant, must not overflow the arithmetic.
+    const Instant soon = sim::NodeClock(clock_).tell(now()) + seconds(3600);
+    const Instant at = std::min(timers_.begin()->first, soon);
+    consider(clock_.plain() ? at : clock_.when(at, now()), &GenericNode::fire_next);
+  }
+  return next;
+}
+
+void GenericNode::schedule() {
+  const auto next = next_work();
+  if (!next || time_stopped_) return;
+  const Instant current = now();
+  if (!start_->end || current < *start_->end) alarm_.set({}, net::now() + (next->first - current));
+}
+
+void GenericNode::work() {
+  for (unsigned i = 0; i < steps_between_polls; ++i) {
+    const auto next = next_work();
+    if (!next || next->first > now()) break;
+    (this->*next->second)();
+  }
+  flush();
+  // One sync covers all records of these steps.
+  if (const auto bytes = records_.begin_sync())
+    sync_due_ =
+        now() + (emulation_ ? emulation_->sync_time(*bytes, state_.disk_latency) : Duration());
+  schedule();
+}
+
+void GenericNode::deliver_next() {
+  auto next = inbox_.extract(inbox_.begin());
+  Input& input = next.mapped();
+  if (input.from == nobody) return step(std::move(input));
+  if (next.key() <= start_->at) return;  // it arrived while the node was down
+  const real::LinkState& link = network_.links[input.from.value() - 1];
+  if (link.clogged_in) {
+    clogged_.insert(std::move(next));
+  } else if (link.cut_in) {
+    real::Step dropped;
+    dropped.at = now();
+    dropped.cause = input.cause;
+    dropped.unsynced = records_.has_unsynced();
+    observer_.stepped(std::move(dropped), {});
+  } else {
+    step(std::move(input));
+  }
+}
+
+void GenericNode::fire_next() {
+  const Timer timer = std::move(timers_.extract(timers_.begin()).mapped());
+  timers_by_name_.erase(timer.name);
+  step({sim::timer_event(timer.name, timer.epoch)});
+}
+
+void GenericNode::write_records() {
+  flush_journal();
+  flush();
+  sync_due_.reset();
+  net::asio::post(disk_thread_, [this] {
+    std::exception_ptr failure;
+    try {
+      records_.write();
+    } catch (...) {
+      failure = std::current_exception();
+    }
+    net::asio::post(io_, [this, failure] {
+      if (failure) std::rethrow_exception(failure);
+      inbox_.emplace(now(), Input{sim::persisted_event(records_.finish_sync())});
+      work();
+    });
+  });
+}
+
+void GenericNode::step(Input input) {
+  real::Step taken;
+  taken.at = now();
+  taken.clock = clock_.plain() ? taken.at : clock_.tell(taken.at);
+  taken.event = std::move(input.event);
+  taken.cause = input.cause;
+  taken.message = input.message;
+  effects_.clear();
+  try {
+    taken.digest = machine_->step(taken.clock, taken.event, effects_);
+  } catch (const std::exception&) {
+    effects_.clear();
+    record(std::move(taken), input.from);
+    flush();
+    throw;
+  }
+  if (!taken.digest) {
+    if (input.from != nobody)
+      return log_.warning("dropped a message that cannot be decoded", {{"peer", input.from}});
+    throw std::runtime_error("cannot decode a request, or the records in " +
+                             options_.settings.data +
+                             "; use the version of the protocol that wrote them");
+  }
+  for (const sim::EncodedEffect& effect : effects_) perform(effect, taken);
+  records_.release(machine_->obsolete_records());
+  record(std::move(taken), input.from);
+}
+
+void GenericNode::perform(const sim::EncodedEffect& effect, real::Step& taken) {
+  switch (effect.kind) {
+    case EffectKind::send: return taken.sent.push_back(send(taken.at, effect));
+    case EffectKind::persist: return records_.append(effect.bytes);
+    case EffectKind::output: return;
+    case EffectKind::set_timer:
+    case EffectKind::cancel_timer:
+      if (const auto old = timers_by_name_.extract(effect.bytes)) timers_.erase(old.mapped());
+      if (effect.kind == EffectKind::cancel_timer) return;
+      timers_by_name_[effect.bytes] =
+          timers_.emplace(std::max(effect.at, taken.clock), Timer{effect.bytes, effect.epoch});
+  }
+}
+
+real::Fate GenericNode::send(Instant at, const sim::EncodedEffect& effect) {
+  check(effect.to != nobody && effect.to.value() <= scenario_.nodes,
+        "a message goes to a node of the scenario");
+  real::Fate fate;
+  if (emulation_) {
+    fate = emulation_->fate_of(at, effect);
+  } else {
+    fate.due = {at};
+  }
+  fate.tag = last_tag_ += 2;
+  fate.bytes = effect.bytes.size();
+  for (std::size_t copy = 0; copy < fate.due.size(); ++copy) {
+    std::string bytes;
+    wire::encode(Envelope{fate.tag + copy, fate.due[copy], effect.bytes}, bytes);
+    if (effect.to == self_) {
+      receive(self_, bytes);
+    } else {
+      transport_.send(effect.to, net::Channel::reliable, bytes);
+    }
+  }
+  return fate;
+}
+
+void GenericNode::record(real::Step taken, NodeId from) {
+  if (journal_) {
+    journal::Step& entry = journal_entry_;
+    entry.sent.clear();
+    entry.kind = taken.digest ? journal::Kind::step : journal::Kind::failed;
+    entry.now = taken.clock;
+    entry.event = taken.event;
+    entry.from = from;
+    entry.cause = taken.cause / 2 * 2;  // a journal does not tell duplicates apart
+    entry.digest = taken.digest.value_or(0);
+    for (const sim::EncodedEffect& effect : effects_) {
+      if (effect.kind == EffectKind::send)
+        entry.sent.push_back({effect.to, taken.sent[entry.sent.size()].tag});
+    }
+    if (start_->origin_ns) journal_->set_time(*start_->origin_ns + taken.at.since_start().ns());
+    journal_->append(entry);
+    if (period_steps_ == 0 && !busy_) journal_alarm_.set({}, net::now() + journal_period);
+    if (++period_steps_ > most_quiet_steps) busy_ = true;
+  }
+  taken.unsynced = records_.has_unsynced();
+  observer_.stepped(std::move(taken), effects_);
+}
+
+void GenericNode::flush_journal() {
+  if (journal_) journal_->flush();
+}
+
+void GenericNode::end_journal_period() {
+  flush_journal();
+  busy_ = std::exchange(period_steps_, 0) > most_quiet_steps;
+  if (busy_) journal_alarm_.set({}, net::now() + journal_period);
+}
+
+void GenericNode::flush() {
+  if (options_.emulates || !busy_) flush_journal();
+  observer_.flush();
+  transport_.flush();
+}
+
+}  // namespace lockstep::serve

@@ -1,0 +1,194 @@
+#include "node/cmd/serve/program.hpp"
+
+#include <fmt/format.h>
+
+#include <sstream>
+
+#include "core/text/one_line.hpp"
+#include "node/cmd/serve/controlled.hpp"
+#include "node/cmd/serve/standalone.hpp"
+#include "node/crypto/key_files.hpp"
+#include "sim/program/common/exit_codes.hpp"
+#include "sim/program/common/utc_text.hpp"
+#include "sim/real/keys.hpp"
+#include "sim/scenario/parse.hpp"
+#include "sim/world/registry.hpp"
+#include "support/command_line/word.hpp"
+
+namespace lockstep::serve {
+namespace {
+
+using command_line::BadUsage;
+using command_line::BadValue;
+
+class StderrLog final : public net::Log {
+ public:
+  explicit StderrLog(net::Level least) : least_(least) {}
+
+  void write(net::Level level, std::string_view message, std::vector<net::Field> fields) override {
+    if (level < least_) return;
+    std::string line = fmt::format("{} {}: {}", sim::utc_text(std::chrono::system_clock::now()),
+                                   name_of(level), message);
+    for (const net::Field& field : fields)
+      std::visit([&](const auto& value) { line += fmt::format(" {}={}", field.key, value); },
+                 field.value);
+    std::fputs((text::one_line(line) + "\n").c_str(), stderr);
+  }
+
+ private:
+  net::Level least_;
+};
+
+real::Address read_address(const std::string& text) {
+  const std::size_t colon = text.rfind(':');
+  if (colon == std::string::npos || colon == 0 || text.find_first_of("= ") != std::string::npos)
+    throw BadValue("expected HOST:PORT, as in 10.0.0.1:7000 or [::1]:7000");
+  std::string host = text.substr(0, colon);
+  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+  return {host,
+          static_cast<std::uint16_t>(command_line::read_whole(text.substr(colon + 1), 1, 65535))};
+}
+
+real::Connect read_members(const std::string& text) {
+  real::Connect all;
+  std::istringstream list(text);
+  for (std::string member; std::getline(list, member, ',');) {
+    const real::Address address = read_address(member);
+    if (std::count(all.members.begin(), all.members.end(), address) > 0)
+      throw BadValue("expected a different address for each node");
+    all.members.push_back(address);
+  }
+  return all;
+}
+
+struct Flags {
+  std::string file;
+  std::vector<std::string> overrides;
+  std::uint32_t id = 0;
+  real::Connect members;
+  net::TlsFiles tls;
+  std::string secret_key, public_keys;
+  NodeOptions node;
+};
+
+std::shared_ptr<const sim::SigningKeys> read_keys(const Flags& flags,
+                                                  const sim::Scenario& scenario) {
+  if (!real::needs_keys(scenario)) {
+    if (flags.secret_key.empty() && flags.public_keys.empty()) return nullptr;
+    throw BadUsage(scenario.protocol + " takes no keys; omit --secret-key and --public-keys");
+  }
+  if (flags.secret_key.empty() || flags.public_keys.empty())
+    throw BadUsage(scenario.protocol +
+                   " is a Byzantine protocol; create keys with lockstepctl keygen, and add "
+                   "--secret-key FILE --public-keys DIR");
+  node::Errors errors;
+  const auto keyring = node::read_keyring(flags.public_keys, flags.secret_key, errors);
+  if (!keyring) throw BadUsage(errors.text());
+  if (keyring->self != NodeId(flags.id))
+    throw BadUsage(fmt::format("{} is the key of node {}; use the key of node {}", flags.secret_key,
+                               keyring->self.value(), flags.id));
+  sim::SigningKeys keys{keyring->scheme};
+  keys.secret_keys[keyring->self] = keyring->secret;
+  // Other keys in the directory are left out, so that their owners cannot vote.
+  for (NodeId member(1); member <= NodeId(scenario.nodes); ++member) {
+    const quorum::PublicKey* const key = keyring->keys.find(member);
+    if (key == nullptr)
+      throw BadUsage(fmt::format("{0} has no public key of node {1}; copy node-{1}.pub there",
+                                 flags.public_keys, member.value()));
+    keys.public_keys[member] = *key;
+  }
+  return std::make_shared<const sim::SigningKeys>(std::move(keys));
+}
+
+int serve(const Flags& flags) {
+  sim::Scenario scenario =
+      sim::load_scenario(flags.file, sim::overrides_from(flags.file, flags.overrides, {}));
+  const auto& members = flags.members.members;
+  if (members.size() != scenario.nodes)
+    throw BadUsage(
+        fmt::format("the scenario has {} nodes, but --members lists {}; list them all, "
+                    "or add --set nodes=N",
+                    scenario.nodes, members.size()));
+  if (flags.id > scenario.nodes)
+    throw BadUsage(fmt::format("there is no node {}; use --id 1 to {}", flags.id, scenario.nodes));
+  scenario.keys = read_keys(flags, scenario);
+  NodeOptions options = flags.node;
+  const int missing =
+      flags.tls.certificate.empty() + flags.tls.key.empty() + flags.tls.authority.empty();
+  if (missing == 1 || missing == 2)
+    throw BadUsage("TLS needs --tls-certificate, --tls-key and --tls-authority; give all three");
+  if (missing == 0) options.tls = flags.tls;
+
+  real::Configure& settings = options.settings;
+  settings.node = NodeId(flags.id);
+  if (settings.cluster.empty()) settings.cluster = scenario.protocol;
+  if (settings.cluster.size() > 255) throw BadUsage("--cluster is too long; use at most 255 bytes");
+  if (settings.listen.host.empty()) settings.listen = members[flags.id - 1];
+  settings.journal_setup = real::setup_for(scenario, settings.node);
+  StderrLog log(net::Level::info);
+  run_standalone(scenario, options, flags.members, log);
+  return 0;
+}
+
+int read_command_line(int argc, char** argv) {
+  using command_line::read_by;
+  using command_line::within;
+  Flags flags;
+  real::Configure& settings = flags.node.settings;
+  command_line::Word word(real::node_program,
+                          "Run one node of any protocol on real sockets and a real disk. Read "
+                          "requests from stdin, and print answers and notices.");
+  word.argument("FILE", flags.file, "scenario file with the protocol, its config and its setup");
+  word.flag("--id N", within(flags.id, 1, 65535), "number of this node").required = true;
+  word.flag("--members LIST",
+            read_by([&](const std::string& text) { flags.members = read_members(text); }),
+            "HOST:PORT of every node in order, separated by commas")
+      .required = true;
+  word.flag("--data DIR", settings.data, "directory of the write-ahead log").required = true;
+  word.flag("--listen HOST:PORT",
+            read_by([&](const std::string& text) { settings.listen = read_address(text); }),
+            "address to listen on (default: this node's entry in --members)");
+  word.flag("--cluster NAME", settings.cluster,
+            "refuse nodes and data of other clusters (default: the protocol's name)");
+  word.flag("--set PATH=VALUE", flags.overrides, "override a scenario value; may be repeated");
+  word.flag("--journal DIR", settings.journal,
+            "record the node's inputs for lockstep replay; a journal is as secret as the data");
+  word.flag("--journal-bytes N",
+            within(flags.node.journal_bytes, net::JournalOptions::least_bytes, INT64_MAX),
+            "maximum size of the journal");
+  word.flag("--secret-key FILE", flags.secret_key,
+            "this node's Ed25519 key, for a Byzantine protocol; a journal includes it");
+  word.flag("--public-keys DIR", flags.public_keys, "directory with the public keys of all nodes");
+  word.flag("--tls-certificate FILE", flags.tls.certificate, "certificate with the name node-<id>");
+  word.flag("--tls-key FILE", flags.tls.key, "private key of that certificate");
+  word.flag("--tls-authority FILE", flags.tls.authority, "authority that signed all certificates");
+  word.runs([&] { return serve(flags); });
+  return command_line::start(word, argc, argv);
+}
+
+}  // namespace
+
+int program(int argc, char** argv, std::vector<sim::Protocol> more) {
+  const auto report = [](const std::exception& error, int code) {
+    fmt::print(stderr, "{}: {}\n", real::node_program, error.what());
+    return code;
+  };
+  try {
+    for (sim::Protocol& protocol : more) sim::add_protocol(std::move(protocol));
+    if (argc != 2 || argv[1] != std::string_view("--controlled"))
+      return read_command_line(argc, argv);
+    StderrLog log(net::Level::warning);
+    run_controlled(log);
+    return 0;
+  } catch (const sim::ScenarioError& error) {
+    return report(error, sim::exit_bad_scenario);
+  } catch (const net::StorageFailed& error) {
+    return report(error, sim::exit_cannot_create);
+  } catch (const net::JournalUnusable& error) {
+    return report(error, sim::exit_cannot_create);
+  } catch (const std::exception& error) {
+    return report(error, sim::exit_internal);
+  }
+}
+
+}  // namespace lockstep::serve

@@ -1,0 +1,158 @@
+#include "node/harness/world.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "node/harness/capabilities.hpp"
+#include "sim/scenario/figures.hpp"
+#include "sim/world/evidence.hpp"
+#include "sim/world/run_check.hpp"
+#include "sim/world/verdict.hpp"
+
+namespace lockstep::processes {
+namespace {
+
+constexpr Duration ticks_every = milliseconds(50);
+
+}  // namespace
+
+ProcessWorld::ProcessWorld(const sim::Scenario& scenario, const RunSetting& setting)
+    : scenario_(scenario),
+      endpoints_{scenario.nodes, scenario.workload.clients},
+      clock_(loop_.io()),
+      protocol_(protocol_of(scenario)),
+      cluster_(loop_, clock_, *protocol_, scenario, setting,
+               [this](const sim::Violation& end) {
+                 faults_.tell({end.at, "crash", end.text, {end.node}, {}});
+               }),
+      links_(endpoints_),
+      network_(scenario, links_, clock_),
+      faults_(scenario, clock_, *protocol_, cluster_, links_, network_, recovery_),
+      clients_(scenario, clock_, recovery_) {}
+
+sim::Outcome ProcessWorld::run() {
+  cluster_.start();
+  clock_.start();
+  faults_.begin();
+  for (const ScheduledRequest& request : protocol_->requests()) {
+    clock_.at(request.at, [this, request] {
+      if (!over_) protocol_->send(request, cluster_[request.node]);
+    });
+  }
+  clients_.start(*protocol_, loop_.io(), cluster_.servers(), network_);
+  tick();
+  const Instant end = Instant() + scenario_.duration;
+  loop_.run_until([&] { return stopped_early_ || clock_.now() >= end; },
+                  scenario_.duration + seconds(5));
+  over_ = true;
+  faults_.end();
+  ended_ = stopped_early_ ? clock_.now() : end;
+  clients_.end();
+  claims_.ends(ended_, recovery_);
+  protocol_->ends(links_.groups_of(answering()), recovery_.calm_since);
+  cluster_.finish(ended_);
+  return judge();
+}
+
+void ProcessWorld::tick() {
+  if (over_) return;
+  cluster_.look_for_dead();
+  look_for_agreement();
+  look_at_states();
+  cluster_.ask();
+  if (stable_for_long_enough()) stopped_early_ = true;
+  clock_.at(clock_.now() + ticks_every, [this] { tick(); });
+}
+
+sim::EndpointSet ProcessWorld::answering() {
+  sim::EndpointSet live;
+  for (std::uint32_t n = 0; n < cluster_.size(); ++n) {
+    if (cluster_[n].answers()) live.push_back(n);
+  }
+  return live;
+}
+
+void ProcessWorld::look_at_states() {
+  for (const std::uint32_t n : answering()) {
+    if (cluster_[n].status().at == NodeStatus().at) return;  // it has said nothing yet
+  }
+  claims_.advances(clock_.now());
+  sim::NodeChange change{};
+  for (change.node = 0; change.node < cluster_.size(); ++change.node)
+    claims_.changed(clock_.now(), change);
+}
+
+// Where no client waits, agreement is what recovery means, of everybody as it was after the last
+// fault.
+void ProcessWorld::look_for_agreement() {
+  if (recovery_.waiting_since || recovery_.recovered || recovery_.agreed) return;
+  const sim::EndpointSet live = answering();
+  for (const std::uint32_t n : live) {
+    if (cluster_[n].status().at < recovery_.calm_since) return;
+  }
+  if (protocol_->agreed(links_.groups_of(live))) recovery_.agreed = clock_.now();
+  if (endpoints_.clients == 0) recovery_.recovered = recovery_.agreed;
+}
+
+bool ProcessWorld::stable_for_long_enough() const {
+  if (!scenario_.until.leader_stable_for) return false;
+  const auto since = protocol_->leader_since(faults_.told());
+  return since && clock_.now() - *since >= *scenario_.until.leader_stable_for;
+}
+
+sim::Outcome ProcessWorld::judge() {
+  sim::Outcome outcome;
+  Conclusion seen = protocol_->conclude(faults_.told(), ended_);
+  const auto& history = clients_.history();
+  protocol_->judge_clients(history, ended_, seen, outcome);
+  std::set<std::string> witnesses(seen.witnesses.begin(), seen.witnesses.end());
+  witnesses.insert(faults_.witnesses().begin(), faults_.witnesses().end());
+  if (network_.lost() > 0) witnesses.insert("message_lost");
+  if (network_.doubled() > 0) witnesses.insert("message_duplicated");
+  std::vector<sim::Violation>& violations = outcome.violations;
+  violations = std::move(seen.violations);
+  violations.insert(violations.end(), cluster_.violations().begin(), cluster_.violations().end());
+
+  recovery_.finished();
+  if (!stopped_early_)
+    sim::judge_recovery(scenario_.expect, recovery_, ended_, violations, outcome);
+  for (auto& violation : claims_.take()) violations.push_back(std::move(violation));
+  claims_.doubt(ended_, outcome);
+  outcome.figures.emplace_back("recovery_ms", sim::recovery_ms(recovery_));
+  outcome.figures.insert(outcome.figures.end(), seen.figures.begin(), seen.figures.end());
+  if (endpoints_.clients > 0) sim::add_client_figures(history, ended_, outcome.figures);
+  sim::name_instants(scenario_, outcome);
+  sim::judge_claims(real_claims(scenario_.expect.claims, *protocol_, history), history, witnesses,
+                    ended_, violations, outcome);
+  sim::settle_verdict(scenario_.expect, violations, witnesses, outcome, protocol_->unknowable());
+  // What the nodes sent one another is not counted; the names are the simulator's.
+  auto place = outcome.figures.begin();
+  for (const sim::FigureSpec& figure : sim::world_figures()) {
+    if (!outcome.find_figure(figure.name))
+      place = outcome.figures.emplace(place, figure.name, std::nan("")) + 1;
+  }
+  outcome.steps = seen.steps.size();
+  outcome.witnesses.assign(witnesses.begin(), witnesses.end());
+  outcome.history = history;
+  outcome.ended = ended_;
+  // Only steps with a notice are seen, so a node that runs may show none.
+  if (outcome.steps > 0 || scenario_.down.size() == scenario_.nodes)
+    sim::judge_evidence(scenario_, outcome);
+  write_trace(std::move(seen.steps), violations);
+  return outcome;
+}
+
+void ProcessWorld::write_trace(std::vector<sim::TracedStep> steps,
+                               const std::vector<sim::Violation>& violations) {
+  for (auto& step : steps) trace_.emplace_back(std::move(step));
+  for (const auto& fault : faults_.told()) trace_.emplace_back(fault);
+  for (const auto& v : violations)
+    trace_.emplace_back(sim::TracedViolation{v.at, 0, v.node, v.rule, v.text});
+  const auto instant = [](const sim::TraceLine& line) {
+    return std::visit([](const auto& item) { return item.at; }, line);
+  };
+  std::stable_sort(trace_.begin(), trace_.end(),
+                   [&](const auto& a, const auto& b) { return instant(a) < instant(b); });
+}
+
+}  // namespace lockstep::processes

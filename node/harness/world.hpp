@@ -1,0 +1,57 @@
+// ProcessWorld: one run of a scenario against lockstepd processes on loopback addresses.
+//
+// One thread: clients, faults and questions to the nodes. Time 0 is when every node answers and its
+// links are as the scenario wants them; the nodes' own timers have run since their start, so there
+// may be a leader by then.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "node/harness/client_network.hpp"
+#include "node/harness/clients.hpp"
+#include "node/harness/cluster.hpp"
+#include "node/harness/faults.hpp"
+#include "node/harness/loop.hpp"
+#include "node/harness/protocols/protocol.hpp"
+#include "sim/world/outcome.hpp"
+#include "sim/world/run_check.hpp"
+
+namespace lockstep::processes {
+
+class ProcessWorld {
+ public:
+  ProcessWorld(const sim::Scenario& scenario, const RunSetting& setting);
+
+  // Throws Interrupted, and std::runtime_error with a sentence when the cluster cannot be started.
+  sim::Outcome run();
+  [[nodiscard]] const std::vector<sim::TraceLine>& trace() const { return trace_; }
+
+ private:
+  void tick();
+  void look_at_states();
+  [[nodiscard]] sim::EndpointSet answering();
+  void look_for_agreement();
+  [[nodiscard]] bool stable_for_long_enough() const;
+  [[nodiscard]] sim::Outcome judge();
+  void write_trace(std::vector<sim::TracedStep> steps,
+                   const std::vector<sim::Violation>& violations);
+
+  const sim::Scenario& scenario_;
+  const sim::Endpoints endpoints_;
+  Loop loop_;
+  Clock clock_;
+  const std::unique_ptr<Protocol> protocol_;
+  Cluster cluster_;
+  sim::Links links_;
+  ClientNetwork network_;
+  sim::Recovery recovery_;
+  Faults faults_;
+  Clients clients_;
+  sim::RunCheck claims_{scenario_, protocol_->fields()};
+  std::vector<sim::TraceLine> trace_;
+  Instant ended_;
+  bool over_ = false, stopped_early_ = false;
+};
+
+}  // namespace lockstep::processes

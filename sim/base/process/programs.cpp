@@ -1,0 +1,103 @@
+#include "sim/base/process/programs.hpp"
+
+#include <sys/mman.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <sstream>
+#include <stdexcept>
+
+namespace lockstep {
+
+ScratchFile::ScratchFile(const std::string& content)
+    : file_(memfd_create("lockstep", MFD_CLOEXEC)) {
+  std::size_t done = 0;
+  while (file_ >= 0 && done < content.size()) {
+    const ssize_t wrote = write(file_, content.data() + done, content.size() - done);
+    if (wrote < 0 && errno == EINTR) continue;
+    if (wrote <= 0) break;
+    done += static_cast<std::size_t>(wrote);
+  }
+  if (file_ >= 0 && done == content.size()) {
+    lseek(file_, 0, SEEK_SET);
+    return;
+  }
+  const std::string why = std::strerror(errno);
+  if (file_ >= 0) close(file_);
+  throw std::runtime_error("cannot make a file in memory: " + why);
+}
+
+ScratchFile::~ScratchFile() { close(file_); }
+
+std::string ScratchFile::content() const {
+  std::string text;
+  char buffer[65536];
+  for (;;) {
+    const ssize_t got = pread(file_, buffer, sizeof buffer, static_cast<off_t>(text.size()));
+    if (got < 0 && errno == EINTR) continue;
+    if (got <= 0) return text;
+    text.append(buffer, static_cast<std::size_t>(got));
+  }
+}
+
+Finished run_tool(std::vector<std::string> words, const std::string& input) {
+  const ScratchFile in(input), out, err;
+  Child tool(std::move(words), {in.descriptor(), out.descriptor(), err.descriptor()});
+  const End end = tool.wait();
+  return {end, out.content(), err.content()};
+}
+
+std::string output_of_self(const std::vector<std::string>& arguments) {
+  std::vector<std::string> words{"/proc/self/exe"};
+  words.insert(words.end(), arguments.begin(), arguments.end());
+  const ScratchFile out;
+  Child(std::move(words), {.out = out.descriptor()}).wait();
+  return out.content();
+}
+
+bool is_in_path(const std::string& tool) {
+  const char* path = std::getenv("PATH");
+  std::istringstream folders(path != nullptr ? path : "/usr/bin:/bin");
+  std::string folder;
+  while (std::getline(folders, folder, ':')) {
+    if (access((folder + "/" + tool).c_str(), X_OK) == 0) return true;
+  }
+  return false;
+}
+
+void require_runnable(const std::string& path) {
+  if (access(path.c_str(), X_OK) != 0)
+    throw std::runtime_error(path + ": cannot be run: " + std::strerror(errno) +
+                             "; build it first");
+}
+
+std::string own_path() { return std::filesystem::read_symlink("/proc/self/exe").string(); }
+
+std::string sibling(const std::string& name) {
+  return (std::filesystem::path(own_path()).parent_path() / name).string();
+}
+
+int become_sibling(std::vector<std::string> words) {
+  const std::string path = sibling(words.at(0));
+  std::vector<char*> pointers;
+  for (auto& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  std::fflush(nullptr);
+  execv(path.c_str(), pointers.data());
+  std::fprintf(stderr, "%s: cannot be run: %s; build it (LOCKSTEP_NODE=ON)\n", path.c_str(),
+               std::strerror(errno));
+  return EX_SOFTWARE;
+}
+
+std::string shell_word(const std::string& text) {
+  std::string quoted = "'";
+  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
+}
+
+}  // namespace lockstep

@@ -1,0 +1,265 @@
+// An author's state machine behind the type-erased interface of sim/hosted, for which the simulator
+// and the generic node are already compiled.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "core/base/random.hpp"
+#include "core/quorum/committee.hpp"
+#include "core/text/to_text.hpp"
+#include "sim/hosted/author/choice_source.hpp"
+#include "sim/hosted/author/definition.hpp"
+#include "sim/hosted/author/json_cursor.hpp"
+
+namespace lockstep::author {
+
+template <class T>
+[[nodiscard]] hosted::Payload payload_of(const T& value) {
+  hosted::Payload payload;
+  author::with_struct(value, [&](const auto& held) {
+    payload.type = held.name;
+    payload.body = author::json_of(held);
+  });
+  return payload;
+}
+
+template <class T>
+[[nodiscard]] T value_of(const hosted::Payload& payload) {
+  T value{};
+  JsonCursor cursor(payload.body);
+  bool done = false;
+  for_each_type<T>([&](auto one) {
+    if (one.name != payload.type) return;
+    cursor.read(one);
+    done = cursor.complete();
+    if (done) value = std::move(one);
+  });
+  if (!done) author::read_named(payload.type, parse_json(payload.body), value);
+  return value;
+}
+
+template <class T>
+[[nodiscard]] std::string display(const T& value) {
+  if constexpr (std::convertible_to<const T&, std::string_view>) {
+    return std::string(value);
+  } else if constexpr (std::same_as<T, char>) {
+    return std::string(1, value);
+  } else if constexpr (std::same_as<T, NodeId>) {
+    return value == nobody ? "none" : display_name(value);
+  } else if constexpr (Time<T> || DescribedEnum<T>) {
+    return lockstep::to_text(value);
+  } else if constexpr (is_a<T, std::optional>) {
+    return value ? author::display(*value) : "none";
+  } else if constexpr (Described<T> || Variant<T>) {
+    return lockstep::to_text(author::payload_of(value));
+  } else {
+    return author::json_of(value);
+  }
+}
+
+template <class M>
+struct ConfigOf {
+  using type = Nothing;
+};
+template <class M>
+requires requires { typename M::Config; }
+struct ConfigOf<M> {
+  using type = typename M::Config;
+};
+
+template <class M, class... Arguments>
+concept BuiltFrom = requires {
+  M{std::declval<Arguments>()...};
+};
+
+template <class M, class... Arguments>
+concept BuiltFromSeeded =
+    BuiltFrom<M, Arguments..., Random, ChoiceSource> || BuiltFrom<M, Arguments..., Random> ||
+    BuiltFrom<M, Arguments..., ChoiceSource> || BuiltFrom<M, Arguments...>;
+
+// Passes the arguments, and then a Random and a ChoiceSource if M takes them.
+template <class M, class... Arguments>
+[[nodiscard]] M construct_seeded([[maybe_unused]] std::uint64_t seed, Arguments&&... arguments) {
+  if constexpr (BuiltFrom<M, Arguments..., Random, ChoiceSource>) {
+    hosted::ChoiceScope::note(hosted::RandomUse::possible);
+    return M{std::forward<Arguments>(arguments)..., Random(seed), ChoiceSource(mix_seed(seed, 1))};
+  } else if constexpr (BuiltFrom<M, Arguments..., Random>) {
+    hosted::ChoiceScope::note(hosted::RandomUse::possible);
+    return M{std::forward<Arguments>(arguments)..., Random(seed)};
+  } else if constexpr (BuiltFrom<M, Arguments..., ChoiceSource>) {
+    return M{std::forward<Arguments>(arguments)..., ChoiceSource(mix_seed(seed, 1))};
+  } else {
+    static_assert(
+        BuiltFrom<M, Arguments...>,
+        "a state machine is constructed from (NodeId self, std::uint32_t nodes), followed "
+        "by its Config if it has that member type, and optionally by a Random and a ChoiceSource");
+    return M{std::forward<Arguments>(arguments)...};
+  }
+}
+
+// Passes the node's ID, the number of nodes, and the config if there is one.
+template <class M, class... Config>
+[[nodiscard]] M construct(const hosted::MachineOptions& options, std::uint32_t nodes,
+                          const Config&... config) {
+  return author::construct_seeded<M>(options.seed, options.node, nodes, config...);
+}
+
+// A Byzantine protocol's machine takes a Committee in place of the first two arguments.
+template <class M, class... Config>
+[[nodiscard]] M construct_in(const hosted::MachineOptions& options, std::uint32_t nodes,
+                             const sim::Scenario* scenario, const Config&... config) {
+  if constexpr (BuiltFromSeeded<M, quorum::Committee, const Config&...>) {
+    return author::construct_seeded<M>(options.seed, committee_for(scenario, nodes, options.node),
+                                       config...);
+  } else {
+    return author::construct<M>(options, nodes, config...);
+  }
+}
+
+template <class M>
+class Adapter final : public hosted::Machine {
+ public:
+  using A = typename M::Alphabet;
+
+  explicit Adapter(M initial) : machine(std::move(initial)) {}
+
+  void step(Instant now, const hosted::Event& erased, hosted::Effects& out) override {
+    effects.clear();
+    try {
+      stepped = decode(erased);
+      if (stepped) machine.step(now, event, effects);
+    } catch (const std::exception& error) {
+      fail("threw an exception", error);
+    }
+    for (const auto& effect : effects)
+      std::visit([&](const auto& one) { out.push_back(erase(one)); }, effect);
+  }
+
+  [[nodiscard]] hosted::Status status() const override {
+    hosted::Status status;
+    const auto note = [&]<class T>(std::string_view key, const T& value) {
+      if constexpr (DescribedEnum<T>) {
+        if (key == "role") status.role = name_of(value);
+      } else if constexpr (std::same_as<T, std::string_view> || std::same_as<T, const char*>) {
+        if (key == "role") status.role = value;
+      } else if constexpr (std::integral<T> || is_a<T, Strong>) {
+        if (key == "term") status.term = number_of(value);
+        if (key == "commit") status.commit = number_of(value);
+      }
+    };
+    M::fields(machine, note);
+    if constexpr (requires { machine.role(); }) {
+      static_assert(!std::same_as<std::decay_t<decltype(machine.role())>, std::string>,
+                    "role() returns a LOCKSTEP_ENUM, or a string literal as std::string_view");
+      note("role", machine.role());
+    }
+    return status;
+  }
+
+  [[nodiscard]] std::string state_text() const override { return author::display(machine); }
+
+  [[nodiscard]] std::string field(const std::string& wanted) const override {
+    std::string shown;
+    M::fields(machine, [&]<class T>(std::string_view key, const T& value) {
+      if (key == wanted) shown = Time<T> ? author::json_of(value) : author::display(value);
+    });
+    return shown;
+  }
+
+  [[nodiscard]] RecordSeq released() const override {
+    if constexpr (requires { machine.released(); }) return machine.released();
+    return {};
+  }
+
+  [[nodiscard]] std::unique_ptr<hosted::Machine> clone() const override {
+    return std::make_unique<Adapter>(machine);
+  }
+  [[nodiscard]] bool equals(const hosted::Machine& other) const override {
+    return machine == static_cast<const Adapter&>(other).machine;
+  }
+
+  M machine;
+  // The latest step, for the invariants.
+  bool stepped = false;
+  Event<A> event;
+  Effects<A> effects;
+
+ private:
+  using Payload = hosted::Payload;
+  using Timer = typename A::Timer;
+
+  template <class T>
+  static std::uint64_t number_of(T value) {
+    if constexpr (std::integral<T>) {
+      return static_cast<std::uint64_t>(value);
+    } else {
+      return value.value();
+    }
+  }
+
+  // Returns false for a message that a fault has made unreadable, which is then ignored.
+  bool decode(const hosted::Event& erased) {
+    try {
+      std::visit([this](const auto& one) { event = typed(one); }, erased);
+      return true;
+    } catch (const Mismatch&) {
+      if (std::holds_alternative<Received<Payload>>(erased)) return false;
+      throw;
+    }
+  }
+
+  static Started<typename A::Record> typed(const Started<Payload>& started) {
+    Started<typename A::Record> result;
+    for (const Payload& record : started.records)
+      result.records.push_back(value_of<typename A::Record>(record));
+    return result;
+  }
+  static Received<typename A::Message> typed(const Received<Payload>& received) {
+    return {received.from, value_of<typename A::Message>(received.message)};
+  }
+  static Requested<typename A::Request> typed(const Requested<Payload>& requested) {
+    return {requested.id, value_of<typename A::Request>(requested.request)};
+  }
+  static TimerFired<Timer> typed(const TimerFired<hosted::Timer>& fired) {
+    if constexpr (DescribedEnum<Timer>) {
+      const JsonTree label{JsonTree::Kind::text, {}, fired.timer.label, {}};
+      return {static_cast<Timer>(read_choice(label, enumerators<Timer>())), fired.epoch};
+    } else {
+      return {value_of<Timer>(payload_of_timer(fired.timer)), fired.epoch};
+    }
+  }
+  static Persisted typed(const Persisted& persisted) { return persisted; }
+  static Sampled typed(const Sampled& sampled) { return sampled; }
+
+  static hosted::Timer label_of(const Timer& timer) {
+    if constexpr (DescribedEnum<Timer>) {
+      return {std::string(name_of(timer))};
+    } else {
+      return timer_of_payload(author::payload_of(timer));
+    }
+  }
+  static Send<Payload> erase(const Send<typename A::Message>& send) {
+    return {send.to, author::payload_of(send.message)};
+  }
+  static SetTimer<hosted::Timer> erase(const SetTimer<Timer>& set) {
+    return {label_of(set.timer), set.epoch, set.at};
+  }
+  static CancelTimer<hosted::Timer> erase(const CancelTimer<Timer>& cancel) {
+    return {label_of(cancel.timer)};
+  }
+  static Persist<Payload> erase(const Persist<typename A::Record>& persist) {
+    check(!persist.records.empty(), "a Persist effect has at least one record");
+    Persist<Payload> result;
+    for (const auto& record : persist.records) result.records.push_back(author::payload_of(record));
+    return result;
+  }
+  static Answer<Payload> erase(const Answer<typename A::Reply>& answer) {
+    return {answer.id, author::payload_of(answer.reply)};
+  }
+  static Notify<Payload> erase(const Notify<typename A::Notice>& notify) {
+    return {author::payload_of(notify.notice)};
+  }
+};
+
+}  // namespace lockstep::author

@@ -1,0 +1,32 @@
+#include "sim/hosted/author/main.hpp"
+
+#include <fmt/core.h>
+
+#include "sim/base/exit_codes.hpp"
+#include "sim/hosted/author/definition.hpp"
+
+namespace lockstep::author {
+namespace {
+
+std::vector<Registration::Define>& registrations() {
+  static std::vector<Registration::Define> all;
+  return all;
+}
+
+}  // namespace
+
+Registration::Registration(Define function) { registrations().push_back(function); }
+
+int run_main(int argc, char** argv, int (*program)(int, char**, std::vector<sim::Protocol>)) {
+  std::vector<sim::Protocol> protocols;
+  try {
+    for (const auto function : registrations())
+      protocols.push_back(author::protocol_of(function()));
+  } catch (const std::exception& error) {
+    fmt::print(stderr, "lockstep: cannot register a protocol: {}\n", error.what());
+    return sim::exit_internal;
+  }
+  return program(argc, argv, std::move(protocols));
+}
+
+}  // namespace lockstep::author

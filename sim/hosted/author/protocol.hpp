@@ -1,0 +1,175 @@
+// An author's protocol: the type of its state machine, its invariants and its fuzzer settings.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/hosted/author/cluster.hpp"
+#include "sim/hosted/author/description.hpp"
+#include "sim/hosted/author/resign.hpp"
+
+namespace lockstep {
+
+// Each check is a function of a `const Cluster<M>&`. Every run gets its own copy of the function,
+// so a mutable lambda can keep state in the variables that it captures by value.
+template <class M>
+class Protocol {
+  static_assert(Described<M>, "add LOCKSTEP_FIELDS to the state machine");
+  static_assert(std::copyable<M> && std::equality_comparable<M>,
+                "all members of a state machine must support copying, assignment and ==");
+  static_assert(!std::copyable<M> || !std::equality_comparable<M> || Machine<M>,
+                "a state machine needs a member type Alphabet, and "
+                "void step(Instant, const Event<Alphabet>&, Effects<Alphabet>&)");
+  using Config = typename author::ConfigOf<M>::type;
+
+ public:
+  // Scenarios name the protocol in their key `protocol`.
+  explicit Protocol(const std::string& name) : declared_(name) {
+    author::describe<M>(declared_);
+    declared_.open = [](const author::Checks& checks, std::uint32_t nodes) {
+      return std::unique_ptr<hosted::Session>(new author::TypedSession<M>(checks, nodes));
+    };
+    declared_.check_request = [](const hosted::Payload& request) {
+      (void)author::value_of<typename M::Alphabet::Request>(request);
+    };
+    validate([](const Config&, std::uint32_t) { return ""; });
+  }
+
+  // An invariant returns whether it holds, or a description of its violation ("" if it holds).
+  // Safety: checked after every step and every crash.
+  void always(std::string name, auto invariant) {
+    // A std::function or a shared pointer can hide a memory behind a const call.
+    if (!std::is_invocable_v<const decltype(invariant)&, const Cluster<M>&> ||
+        !std::is_trivially_destructible_v<decltype(invariant)>)
+      declared_.checks.stateful.push_back(name);
+    declared_.checks.always.emplace_back(std::move(name), erase<std::string>(invariant));
+  }
+  // An invariant with a memory that `lockstep explore` can compare. `state` lists all its members
+  // in LOCKSTEP_FIELDS. Its observe(node, machine, event, effects) is called after every step, and
+  // returns a description of the violation or "".
+  void monitor(std::string name, Described auto state) {
+    const auto known = std::make_shared<std::map<std::string, std::vector<decltype(state)>>>();
+    declared_.checks.monitors.emplace_back(
+        std::move(name), [state, known](const void* erased) mutable -> std::string {
+          if (erased == nullptr) return identify(state, *known);
+          const auto& last = *static_cast<const Cluster<M>*>(erased);
+          return state.observe(last.node, *last.running.at(last.node), last.event, last.effects);
+        });
+  }
+  // Liveness: must hold from `expect.recovers_within` after the last fault or request.
+  void eventually(std::string name, auto invariant) {
+    declared_.checks.eventually.emplace_back(std::move(name), erase<std::string>(invariant));
+  }
+  // Checked once, when the run ends.
+  void at_end(std::string name, auto invariant) {
+    declared_.checks.at_end.emplace_back(std::move(name), erase<std::string>(invariant));
+  }
+
+  // A coverage condition for `expect.sometimes`. It is met if it is true after some step.
+  void sometimes(std::string name, auto condition) {
+    declared_.checks.sometimes.emplace_back(std::move(name), erase<bool>(condition));
+  }
+  // A number for results and sweeps, computed when the run ends.
+  void metric(std::string name, std::string meaning, auto value) {
+    declared_.description.metrics.emplace_back(name, std::move(meaning));
+    declared_.checks.metrics.emplace_back(std::move(name), erase<double>(value));
+  }
+  // A metric that needs no history. Each run calls observe(cluster) on its own copy of `state`
+  // after every step, and value(cluster) at the end.
+  void running_metric(std::string name, std::string meaning, auto state) {
+    declared_.description.metrics.emplace_back(name, std::move(meaning));
+    declared_.checks.running_metrics.emplace_back(
+        std::move(name), [state](const void* erased, bool ended) mutable {
+          const auto& cluster = *static_cast<const Cluster<M>*>(erased);
+          if (ended) return static_cast<double>(state.value(cluster));
+          state.observe(cluster);
+          return 0.0;
+        });
+  }
+  // Limits a Cluster's requests, replies and notices to those of the latest step.
+  void discard_history() { declared_.checks.keeps_history = false; }
+
+  // `error_of(config, nodes)` returns why a scenario is rejected, or "".
+  void validate(auto error_of) {
+    declared_.config_error = [error_of](const std::string& json, std::uint32_t nodes) {
+      return std::string(
+          error_of(author::value_of<Config>({std::string(Config::name), json}), nodes));
+    };
+  }
+  // The values of role(), if that returns text.
+  void roles(std::vector<std::string> names) { declared_.description.roles = std::move(names); }
+
+  // Declares the protocol Byzantine (docs/reference/byzantine.md), and returns the declaration for
+  // further settings. `position(message)` returns a byzantine::Position. `repair(message, keys)`
+  // runs after a traitor has changed a message, and before the message is signed again.
+  byzantine::Declaration& byzantine(auto position, auto repair) {
+    using Message = typename M::Alphabet::Message;
+    const auto declaration = std::make_shared<byzantine::Declaration>();
+    declaration->position = [position](const hosted::Payload& payload) -> byzantine::Position {
+      try {
+        return position(author::value_of<Message>(payload));
+      } catch (const std::exception& error) {
+        author::fail("the position of a message threw an exception", error);
+      }
+    };
+    declaration->resign = byzantine::resigner<Message>(repair);
+    author::for_each_type<typename M::Alphabet::Notice>(
+        [&](const auto& notice) { declared_.notice_names.emplace_back(notice.name); });
+    declared_.description.byzantine = declaration;
+    return *declaration;
+  }
+  byzantine::Declaration& byzantine(auto position) {
+    return this->byzantine(position, [](auto&, const auto&) {});
+  }
+
+  [[nodiscard]] hosted::Fuzzing& fuzzing() { return declared_.description.fuzzing; }
+  // Values from which the fuzzer picks a setting ("heartbeat") or an argument ("put.key"), as a
+  // scenario writes them.
+  void examples(std::string_view path, std::vector<std::string> values) {
+    declared_.set_examples(path, std::move(values));
+  }
+
+  [[nodiscard]] std::shared_ptr<const author::Definition> definition() const {
+    return author::define(declared_);
+  }
+
+ private:
+  // Members that are missing from LOCKSTEP_FIELDS must also keep a monitor's states apart.
+  template <class State>
+  static std::string identify(const State& state,
+                              [[maybe_unused]] std::map<std::string, std::vector<State>>& known) {
+    std::string key = author::json_of(state);
+    if constexpr (std::equality_comparable<State>) {
+      std::vector<State>& similar = known[key];
+      const auto found = std::find(similar.begin(), similar.end(), state);
+      key += std::to_string(found - similar.begin());
+      if (found == similar.end()) similar.push_back(state);
+    }
+    return key;
+  }
+
+  template <class Result>
+  static std::function<Result(const void*)> erase(auto function) {
+    using Returned = std::decay_t<std::invoke_result_t<decltype(function)&, const Cluster<M>&>>;
+    constexpr bool is_text = std::is_constructible_v<std::string, Returned>;
+    static_assert(!std::same_as<Result, std::string> || std::same_as<Returned, bool> || is_text,
+                  "an invariant returns a bool, or a description of its violation");
+    static_assert(
+        !std::same_as<Result, bool> || !(is_text || std::same_as<Returned, std::optional<bool>>),
+        "a coverage condition returns a bool; a text or an optional bool would count as true");
+    return [function](const void* cluster) mutable -> Result {
+      auto result = function(*static_cast<const Cluster<M>*>(cluster));
+      if constexpr (std::same_as<Result, std::string> && std::same_as<decltype(result), bool>) {
+        return result ? "" : "the invariant does not hold";
+      } else {
+        return static_cast<Result>(std::move(result));
+      }
+    };
+  }
+
+  author::Declaration declared_;
+};
+
+}  // namespace lockstep

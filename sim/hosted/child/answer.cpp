@@ -1,0 +1,242 @@
+#include "sim/hosted/child/answer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/hosted/child/signatures.hpp"
+#include "sim/scenario/document.hpp"
+#include "sim/scenario/suggest.hpp"
+
+namespace lockstep::child {
+namespace {
+
+using text::JsonPart;
+
+void require_kind(const JsonTree& value, JsonPart kind) {
+  if (value.kind == kind) return;
+  const char* expected = kind == JsonPart::object   ? "an object"
+                         : kind == JsonPart::list   ? "a list"
+                         : kind == JsonPart::text   ? "a string"
+                         : kind == JsonPart::number ? "a number"
+                                                    : "true or false";
+  bad_answer(fmt::format("expected {}{}, not {}", expected,
+                         value.key.empty() ? "" : " for " + sim::in_quotes(value.key),
+                         sim::in_quotes(value.dump())));
+}
+
+const JsonTree& need(const JsonTree& object, std::string_view key, JsonPart kind) {
+  const JsonTree* value = member(object, key, kind);
+  if (value == nullptr)
+    bad_answer(fmt::format("'{}' is missing in {}", key, sim::in_quotes(object.dump())));
+  return *value;
+}
+
+std::vector<hosted::Field> fields_at(const JsonTree& object, std::string_view key) {
+  const std::vector<std::string> kinds{"integer", "boolean", "text", "duration", "node", "any"};
+  std::vector<hosted::Field> fields;
+  for (const JsonTree& item : list_at(object, key)) {
+    allow_keys(item, {"name", "kind", "default", "examples"});
+    const std::string& kind = need_text(item, "kind");
+    const auto found = std::find(kinds.begin(), kinds.end(), kind);
+    if (found == kinds.end())
+      bad_answer("unknown kind " + sim::in_quotes(kind) + "; " + sim::suggestion(kind, kinds));
+    hosted::Field field{need_text(item, "name"),
+                        static_cast<hosted::Field::Kind>(found - kinds.begin())};
+    if (const JsonTree* otherwise = item.find("default")) field.otherwise = otherwise->dump();
+    for (const JsonTree& example : list_at(item, "examples"))
+      field.examples.push_back(example.dump());
+    fields.push_back(std::move(field));
+  }
+  return fields;
+}
+
+std::vector<hosted::PayloadType> types_at(const JsonTree& object, std::string_view key) {
+  std::vector<hosted::PayloadType> types;
+  for (const JsonTree& item : list_at(object, key)) {
+    allow_keys(item, {"name", "fields"});
+    types.push_back({need_text(item, "name"), fields_at(item, "fields")});
+  }
+  return types;
+}
+
+hosted::Fuzzing read_fuzzing(const JsonTree& object) {
+  allow_keys(object, {"faults", "timescale", "latency", "recovers_within", "needs_majority",
+                      "min_nodes", "max_nodes"});
+  hosted::Fuzzing fuzzing;
+  if (member(object, "faults", JsonPart::list) != nullptr)
+    fuzzing.faults = texts_at(object, "faults");
+  fuzzing.timescale = Duration(integer_at(object, "timescale", fuzzing.timescale.ns()));
+  fuzzing.latency = Duration(integer_at(object, "latency", fuzzing.latency.ns()));
+  if (member(object, "recovers_within", JsonPart::number) != nullptr)
+    fuzzing.recovers_within = Duration(need_integer(object, "recovers_within"));
+  fuzzing.needs_majority = boolean_at(object, "needs_majority", fuzzing.needs_majority);
+  fuzzing.min_nodes =
+      static_cast<std::uint32_t>(integer_at(object, "min_nodes", fuzzing.min_nodes, UINT32_MAX));
+  fuzzing.max_nodes =
+      static_cast<std::uint32_t>(integer_at(object, "max_nodes", fuzzing.max_nodes, UINT32_MAX));
+  return fuzzing;
+}
+
+byzantine::Progress read_progress(const JsonTree& object) {
+  const std::vector<std::string> names{"continuous", "once", "broadcast"};
+  const std::string name = text_at(object, "progress");
+  if (name == "none") return byzantine::Progress::none;
+  const auto found = name.empty() ? names.begin() : std::find(names.begin(), names.end(), name);
+  if (found == names.end())
+    bad_answer("'progress' must be continuous, once, broadcast or none, not " +
+               sim::in_quotes(name));
+  return static_cast<byzantine::Progress>(found - names.begin());
+}
+
+// The fields about which a traitor can lie: all but the signatures.
+std::vector<sim::MessageFormat> changeable_fields(const std::vector<hosted::PayloadType>& types) {
+  std::vector<sim::MessageFormat> messages;
+  for (const hosted::PayloadType& type : types) {
+    std::vector<std::string> paths;
+    for (const hosted::Field& field : type.fields) {
+      if (!("." + field.name).ends_with(".signature")) paths.push_back(field.name);
+    }
+    std::sort(paths.begin(), paths.end());
+    messages.push_back({type.name, std::move(paths)});
+  }
+  return messages;
+}
+
+void require_field(const std::string& path, const std::vector<sim::MessageFormat>& messages) {
+  std::vector<std::string> known;
+  for (const auto& message : messages)
+    known.insert(known.end(), message.fields.begin(), message.fields.end());
+  if (std::find(known.begin(), known.end(), path) != known.end()) return;
+  bad_answer("the Byzantine declaration names the field " + sim::in_quotes(path) +
+             ", which no message has; " + sim::suggestion(path, known));
+}
+
+byzantine::Declaration read_declaration(const JsonTree& object,
+                                        const std::vector<hosted::PayloadType>& messages) {
+  allow_keys(object, {"round", "phase", "phases", "nodes_per_fault", "first_round", "has_leaders",
+                      "reliable_links", "decision", "proposal", "traitors_propose", "progress"});
+  byzantine::Declaration declared;
+  declared.messages = changeable_fields(messages);
+  const std::vector<std::string> round = texts_at(object, "round");
+  const std::string phase = text_at(object, "phase");
+  for (const std::string& path : round) require_field(path, declared.messages);
+  if (!phase.empty()) require_field(phase, declared.messages);
+  declared.position = byzantine::position_in_fields(round, phase);
+  declared.has_rounds = !round.empty();
+  declared.phases = texts_at(object, "phases");
+  if (object.find("nodes_per_fault") != nullptr) {
+    const auto each = static_cast<std::uint32_t>(need_integer(object, "nodes_per_fault", 1, 1000));
+    declared.fault_bound = [each](std::uint32_t nodes) { return (nodes - 1) / each; };
+  }
+  declared.first_round =
+      static_cast<std::uint64_t>(integer_at(object, "first_round", 1, INT32_MAX));
+  declared.has_leaders = boolean_at(object, "has_leaders", declared.has_leaders);
+  declared.reliable_links = boolean_at(object, "reliable_links", declared.reliable_links);
+  if (object.find("decision") != nullptr) declared.decision = text_at(object, "decision");
+  if (object.find("proposal") != nullptr) declared.proposal = text_at(object, "proposal");
+  declared.traitors_propose = boolean_at(object, "traitors_propose", declared.traitors_propose);
+  declared.progress = read_progress(object);
+  declared.resign = declared.resign_reply = sign_again;
+  return declared;
+}
+
+}  // namespace
+
+void bad_answer(const std::string& problem) {
+  throw hosted::MachineFailed(hosted::machine_failure, "gave an invalid answer: " + problem);
+}
+
+void allow_keys(const JsonTree& object, std::initializer_list<std::string_view> keys) {
+  require_kind(object, JsonPart::object);
+  for (const JsonTree& item : object.items) {
+    if (std::find(keys.begin(), keys.end(), item.key) != keys.end()) continue;
+    bad_answer("unknown key " + sim::in_quotes(item.key) + "; " +
+               sim::suggestion(item.key, std::vector<std::string>(keys.begin(), keys.end())));
+  }
+}
+
+const JsonTree* member(const JsonTree& object, std::string_view key, JsonPart kind) {
+  require_kind(object, JsonPart::object);
+  const JsonTree* value = object.find(key);
+  if (value == nullptr || value->kind == JsonPart::null) return nullptr;
+  require_kind(*value, kind);
+  return value;
+}
+
+const std::string& need_text(const JsonTree& object, std::string_view key) {
+  return need(object, key, JsonPart::text).scalar;
+}
+
+std::int64_t need_integer(const JsonTree& object, std::string_view key, std::int64_t least,
+                          std::int64_t most) {
+  const JsonTree& value = need(object, key, JsonPart::number);
+  const auto number = value.integer();
+  if (!number || *number < least || *number > most) {
+    bad_answer(fmt::format("'{}' must be an integer from {} to {}, not {}", key, least, most,
+                           sim::in_quotes(value.scalar)));
+  }
+  return *number;
+}
+
+std::string text_at(const JsonTree& object, std::string_view key) {
+  const JsonTree* value = member(object, key, JsonPart::text);
+  return value == nullptr ? "" : value->scalar;
+}
+
+std::int64_t integer_at(const JsonTree& object, std::string_view key, std::int64_t otherwise,
+                        std::int64_t most) {
+  if (member(object, key, JsonPart::number) == nullptr) return otherwise;
+  return need_integer(object, key, 0, most);
+}
+
+bool boolean_at(const JsonTree& object, std::string_view key, bool otherwise) {
+  const JsonTree* value = member(object, key, JsonPart::truth);
+  return value == nullptr ? otherwise : value->scalar == "true";
+}
+
+const std::vector<JsonTree>& list_at(const JsonTree& object, std::string_view key) {
+  static const std::vector<JsonTree> empty;
+  const JsonTree* value = member(object, key, JsonPart::list);
+  return value == nullptr ? empty : value->items;
+}
+
+std::vector<std::string> texts_at(const JsonTree& object, std::string_view key) {
+  std::vector<std::string> texts;
+  for (const JsonTree& item : list_at(object, key)) {
+    require_kind(item, JsonPart::text);
+    texts.push_back(item.scalar);
+  }
+  return texts;
+}
+
+hosted::Description read_description(std::string name, const JsonTree& answer) {
+  allow_keys(answer,
+             {"version", "settings", "messages", "requests", "state", "roles", "invariants",
+              "liveness", "coverage", "metrics", "durable", "fuzzing", "imports", "byzantine"});
+  if (const auto version = need_integer(answer, "version"); version != 1)
+    bad_answer(fmt::format("version {} of the step protocol is not supported; use 1", version));
+  hosted::Description description{.name = std::move(name)};
+  description.settings = fields_at(answer, "settings");
+  description.messages = types_at(answer, "messages");
+  description.requests = types_at(answer, "requests");
+  description.state = fields_at(answer, "state");
+  description.roles = texts_at(answer, "roles");
+  description.invariants = texts_at(answer, "invariants");
+  description.liveness = texts_at(answer, "liveness");
+  description.coverage = texts_at(answer, "coverage");
+  description.durable = boolean_at(answer, "durable", false);
+  for (const JsonTree& metric : list_at(answer, "metrics")) {
+    allow_keys(metric, {"name", "meaning"});
+    description.metrics.emplace_back(need_text(metric, "name"), text_at(metric, "meaning"));
+  }
+  if (const JsonTree* fuzzing = member(answer, "fuzzing", JsonPart::object))
+    description.fuzzing = read_fuzzing(*fuzzing);
+  if (const JsonTree* declared = member(answer, "byzantine", JsonPart::object)) {
+    description.byzantine =
+        std::make_shared<byzantine::Declaration>(read_declaration(*declared, description.messages));
+  }
+  return description;
+}
+
+}  // namespace lockstep::child

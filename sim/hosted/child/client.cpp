@@ -1,0 +1,115 @@
+#include "sim/hosted/child/client.hpp"
+
+#include <signal.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <utility>
+
+#include "sim/base/process/programs.hpp"
+#include "sim/hosted/child/answer.hpp"
+#include "sim/hosted/child/embedded.hpp"
+#include "sim/scenario/document.hpp"
+
+namespace lockstep::child {
+namespace {
+
+constexpr Duration startup_allowance = seconds(25);
+constexpr int max_calls = 100'000;  // before one answer
+
+struct IdleProcess {
+  std::string program;
+  std::unique_ptr<Connection> connection;
+};
+thread_local IdleProcess idle;
+
+Duration step_timeout() {
+  const char* const setting = std::getenv("LOCKSTEP_STEP_TIMEOUT");
+  if (setting == nullptr) return seconds(5);
+  const auto timeout = parse_duration(setting);
+  if (timeout && *timeout > Duration(0)) return *timeout;
+  throw std::runtime_error("LOCKSTEP_STEP_TIMEOUT must be a duration such as '30 s', not " +
+                           sim::in_quotes(setting));
+}
+
+// The library travels in the environment, so that a protocol runs wherever this program does.
+// A fixed hash seed makes the order of Python's sets repeatable.
+std::vector<std::string> command_for(const std::string& program) {
+  if (!program.ends_with(".py")) {
+    if (access(program.c_str(), X_OK) != 0)
+      throw std::runtime_error("is neither a .py file nor executable; try chmod +x");
+    return {program};
+  }
+  if (!is_in_path("python3")) throw std::runtime_error("python3 is not in PATH; install it");
+  constexpr const char* bootstrap =
+      "import os, sys; sys.path[:] = filter(None, sys.path); name = 'lockstep_machine'; "
+      "module = sys.modules[name] = type(sys)(name); "
+      "exec(compile(os.environ.pop('LOCKSTEP_LIBRARY'), name, 'exec'), vars(module)); "
+      "module.serve(sys.argv[1])";
+  return {"env",
+          "PYTHONHASHSEED=0",
+          std::string("LOCKSTEP_LIBRARY=") + python_library,
+          std::string("LOCKSTEP_INSPECTOR=") + python_inspector,
+          "python3",
+          "-B",
+          "-c",
+          bootstrap,
+          program};
+}
+
+}  // namespace
+
+Client::Client(std::string program, bool busy)
+    : program_(std::move(program)), timeout_(step_timeout()) {
+  ready_ = idle.connection && idle.program == program_ && idle.connection->is_ours();
+  connection_ =
+      ready_ ? std::move(idle.connection) : std::make_unique<Connection>(command_for(program_));
+  if (busy) core_.emplace(connection_->process());
+}
+
+Client::~Client() {
+  if (ready_) idle = {std::move(program_), std::move(connection_)};
+}
+
+JsonTree Client::ask(std::string command, const CallHandler& handle) {
+  const Duration timeout = std::exchange(ready_, false) ? timeout_ : timeout_ + startup_allowance;
+  JsonTree answer = exchange_lines(std::move(command), timeout);
+  for (int calls = 0; handle && answer.find("call") != nullptr; ++calls) {
+    if (calls == max_calls)
+      bad_answer("more than " + std::to_string(max_calls) + " calls; look for an endless loop");
+    answer = exchange_lines(handle(answer), timeout);
+  }
+  ready_ = true;
+  if (const std::string error = text_at(answer, "error"); !error.empty())
+    throw hosted::MachineFailed(hosted::machine_failure, error, text_at(answer, "details"));
+  return answer;
+}
+
+JsonTree Client::exchange_lines(std::string command, Duration timeout) {
+  if (core_) core_->next_turn();
+  if (!connection_->write_line(std::move(command), timeout)) report_timeout(timeout);
+  const auto line = connection_->read_line(timeout);
+  if (!line) report_timeout(timeout);
+  auto answer = JsonTree::parse(*line);
+  if (!answer || answer->kind != JsonTree::Kind::object)
+    bad_answer(sim::in_quotes(*line) + " is not a JSON object; write other output to stderr");
+  return *std::move(answer);
+}
+
+// A program may answer SIGINT with an error whose details show where it was.
+void Client::report_timeout(Duration timeout) {
+  kill(connection_->process(), SIGINT);
+  std::string details;
+  try {
+    if (const auto answer = JsonTree::parse(connection_->read_line(seconds(2)).value_or("")))
+      details = text_at(*answer, "details");
+  } catch (const hosted::MachineFailed&) {  // the signal ended it, so there are no details
+  }
+  throw hosted::MachineFailed(
+      hosted::machine_failure,
+      "did not answer within " + to_text(timeout) +
+          "; look for an endless loop or unflushed output, or raise LOCKSTEP_STEP_TIMEOUT",
+      details);
+}
+
+}  // namespace lockstep::child

@@ -1,0 +1,57 @@
+// A child process that answers each line on its stdin with one line on its stdout.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.hpp"
+#include "sim/base/process/child.hpp"
+
+namespace lockstep::child {
+
+class Connection {
+ public:
+  static constexpr std::size_t max_line_bytes = 16 << 20;
+
+  // Throws std::runtime_error if no process can be started.
+  explicit Connection(std::vector<std::string> command);
+  ~Connection();  // kills the process and its process group
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+
+  // Both throw hosted::MachineFailed if the process has ended or breaks the line discipline.
+  // Returns false after the timeout.
+  [[nodiscard]] bool write_line(std::string line, Duration timeout);
+  // Returns nothing after the timeout. The line is valid until the next call.
+  [[nodiscard]] std::optional<std::string_view> read_line(Duration timeout);
+
+  [[nodiscard]] pid_t process() const { return process_->id(); }
+  // False in a forked copy of the process that started the child.
+  [[nodiscard]] bool is_ours() const;
+
+ private:
+  struct Pipe {
+    Pipe();
+    ~Pipe();
+    Pipe(const Pipe&) = delete;
+    Pipe& operator=(const Pipe&) = delete;
+    int reader, writer;
+  };
+
+  [[nodiscard]] bool has_ended() const;
+  [[nodiscard]] bool wait_for(int file, short event, Duration& left);
+  End kill_group();
+  [[noreturn]] void report_end();
+
+  // Both ends of the input stay open here, so that a write never raises SIGPIPE.
+  Pipe input_, output_;
+  pid_t owner_;
+  std::unique_ptr<Child> process_;
+  bool killed_ = false;
+  std::string line_;
+};
+
+}  // namespace lockstep::child

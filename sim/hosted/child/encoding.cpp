@@ -1,0 +1,98 @@
+#include "sim/hosted/child/encoding.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "core/base/overloaded.hpp"
+#include "sim/hosted/choices.hpp"
+#include "sim/scenario/document.hpp"
+#include "sim/scenario/suggest.hpp"
+
+namespace lockstep::child {
+
+using hosted::json_string;
+using hosted::Payload;
+using hosted::Timer;
+
+namespace {
+
+std::string payload_members(const Payload& payload) {
+  return R"("type":)" + json_string(payload.type) + R"(,"body":)" + payload.body;
+}
+
+}  // namespace
+
+std::string event_members(const hosted::Event& event) {
+  return std::visit(
+      Overloaded{[](const Started<Payload>& e) {
+                   std::string records;
+                   for (const Payload& record : e.records)
+                     records += (records.empty() ? "{" : ",{") + payload_members(record) + "}";
+                   return R"("event":"started","records":[)" + records + "]";
+                 },
+                 [](const Received<Payload>& e) {
+                   return fmt::format(R"("event":"received","from":{},{})", e.from.value(),
+                                      payload_members(e.message));
+                 },
+                 [](const TimerFired<Timer>& e) {
+                   return R"("event":"timer_fired","timer":)" + json_string(e.timer.label);
+                 },
+                 [](const Requested<Payload>& e) {
+                   // A string, because JavaScript's numbers have only 53 bits.
+                   return fmt::format(R"("event":"requested","id":"{}",{})", e.id.value(),
+                                      payload_members(e.request));
+                 },
+                 [](const Persisted& e) {
+                   return fmt::format(R"("event":"persisted","upto":{})", e.upto.value());
+                 },
+                 [](const Sampled&) { return std::string(); }},
+      event);
+}
+
+std::string groups_member(Groups groups) {
+  for (auto& group : groups) {
+    for (std::uint32_t& node : group) ++node;
+  }
+  return fmt::format(R"("groups":{})", groups);
+}
+
+std::string leaders_command(const quorum::LeaderSchedule& leaders) {
+  const auto numbers = [](const std::vector<NodeId>& nodes) {
+    std::vector<std::uint32_t> list;
+    for (const NodeId node : nodes) list.push_back(node.value());
+    return list;
+  };
+  return fmt::format(R"({{"op":"leaders","listed":{},"later":{}}})", numbers(leaders.listed),
+                     numbers(leaders.later));
+}
+
+Payload read_payload(const JsonTree& effect) {
+  const JsonTree* body = member(effect, "body", JsonTree::Kind::object);
+  return {need_text(effect, "type"), body == nullptr ? "{}" : body->dump()};
+}
+
+RequestId read_request_id(const JsonTree& effect) {
+  const std::string& digits = need_text(effect, "id");
+  const std::uint64_t id = std::strtoull(digits.c_str(), nullptr, 10);
+  if (std::to_string(id) != digits) bad_answer(sim::in_quotes(digits) + " is not a request's id");
+  return RequestId(id);
+}
+
+const std::string& declared(const std::string& name, const std::vector<std::string>& names,
+                            const char* list) {
+  const auto found = std::find(names.begin(), names.end(), name);
+  if (found != names.end()) return *found;
+  bad_answer(fmt::format("{} is not among the protocol's '{}'; {}", sim::in_quotes(name), list,
+                         names.empty() ? "declare it" : sim::suggestion(name, names)));
+}
+
+std::string result_of_choice(const JsonTree& call, Random* seeded) {
+  allow_keys(call, {"call", "count"});
+  if (seeded == nullptr) bad_answer("a machine can choose only during its own step");
+  const auto count = static_cast<std::uint32_t>(need_integer(call, "count", 1, UINT32_MAX));
+  return fmt::format(R"({{"result":{}}})", hosted::ChoiceScope::choose(count, *seeded));
+}
+
+}  // namespace lockstep::child

@@ -1,0 +1,26 @@
+// Converts between the simulator's values and the JSON of the step protocol.
+#pragma once
+
+#include "core/base/random.hpp"
+#include "core/quorum/committee.hpp"
+#include "sim/hosted/child/answer.hpp"
+
+namespace lockstep::child {
+
+using Groups = std::vector<std::vector<std::uint32_t>>;
+
+// Empty for an event that programs do not receive.
+[[nodiscard]] std::string event_members(const hosted::Event& event);
+[[nodiscard]] std::string groups_member(Groups groups);
+[[nodiscard]] std::string leaders_command(const quorum::LeaderSchedule& leaders);
+
+// These throw hosted::MachineFailed, as the functions of answer.hpp do.
+[[nodiscard]] hosted::Payload read_payload(const JsonTree& effect);
+[[nodiscard]] RequestId read_request_id(const JsonTree& effect);
+// Returns the element of `names` that equals `name`. `list` is their key in the description.
+[[nodiscard]] const std::string& declared(const std::string& name,
+                                          const std::vector<std::string>& names, const char* list);
+// Answers the call `choose`. `seeded` is null outside of a step.
+[[nodiscard]] std::string result_of_choice(const JsonTree& call, Random* seeded);
+
+}  // namespace lockstep::child

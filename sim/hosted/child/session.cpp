@@ -1,0 +1,446 @@
+#include "sim/hosted/child/session.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "core/text/one_line.hpp"
+#include "sim/hosted/child/answer.hpp"
+#include "sim/hosted/child/client.hpp"
+#include "sim/hosted/child/encoding.hpp"
+#include "sim/hosted/child/signatures.hpp"
+#include "sim/hosted/choices.hpp"
+#include "sim/scenario/document.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/scenario/suggest.hpp"
+#include "sim/world/byzantine/keys.hpp"
+#include "sim/world/outcome.hpp"
+
+namespace lockstep::child {
+
+using hosted::json_string;
+using hosted::Payload;
+using hosted::Timer;
+
+class ChildSession final : public hosted::Session {
+ public:
+  ChildSession(const std::string& program, const hosted::Description& description,
+               const hosted::SessionOptions& options)
+      : description_(description),
+        scenario_(options.scenario),
+        nodes_(options.nodes),
+        client_(program, options.checks && !options.real_time) {
+    defer(fmt::format(R"({{"op":"open","nodes":{},"checks":{},"traced":{}{}}})", options.nodes,
+                      options.checks, options.traced, directed_ ? R"(,"search":true)" : ""));
+  }
+
+  std::unique_ptr<hosted::Machine> make(const hosted::MachineOptions& options) override;
+  std::unique_ptr<Session> fork() override;
+
+  void started(Instant, NodeId node, const std::vector<Payload>&) override {
+    observed_[node.value() - 1] = "0";
+    defer(fmt::format(R"({{"op":"observe","machine":{}}})", machines_));
+  }
+  void crashed(Instant now, NodeId node, const hosted::Machine& machine) override;
+  void stopped(Instant, NodeId, const hosted::Machine&) override {}
+  void corrupted(NodeId node) override {
+    defer(fmt::format(R"({{"op":"corrupted","node":{}}})", node.value()));
+  }
+  void stepped(Instant now, NodeId, const hosted::Machine&, const hosted::Event&,
+               const hosted::Effects&) override {
+    for (sim::Violation& violation : violations) violation.at = now;
+  }
+
+  std::optional<sim::Violation> unsettled(Instant now,
+                                          const hosted::ClusterView& cluster) override {
+    if (liveness_.member.empty() || cluster.groups != liveness_.groups)
+      liveness_ = {.groups = cluster.groups, .member = groups_member(cluster.groups)};
+    if (!liveness_.known) {
+      const JsonTree answer = ask(R"({"op":"check",)" + liveness_.member + "}");
+      if (answer.find("unsettled") == nullptr) allow_keys(answer, {"unsettled", "violations"});
+      note_violations(answer, nobody, now);
+      note_liveness(answer);
+    }
+    liveness_.wanted = true;
+    if (liveness_.result) liveness_.result->at = now;
+    return liveness_.result;
+  }
+
+  void finished(Instant now, const hosted::ClusterView& cluster) override {
+    const JsonTree answer = ask(R"({"op":"finish",)" + groups_member(cluster.groups) + "}");
+    allow_keys(answer, {"violations", "covered", "metrics"});
+    note_violations(answer, nobody, now);
+    for (const std::string& name : texts_at(answer, "covered"))
+      covered.push_back(declared(name, description_.coverage, "coverage"));
+    const JsonTree* values = member(answer, "metrics", JsonTree::Kind::object);
+    for (const auto& [name, meaning] : description_.metrics) {
+      const JsonTree* value = values ? member(*values, name, JsonTree::Kind::number) : nullptr;
+      metrics.emplace_back(name, value ? std::strtod(value->scalar.c_str(), nullptr) : NAN);
+    }
+  }
+
+  void amend(sim::Outcome& outcome) override {
+    if (answers_check_.value_or(true) || !scenario_->expect.recovers_within ||
+        outcome.verdict != sim::RunVerdict::pass)
+      return;
+    outcome.verdict = sim::RunVerdict::undecided;
+    outcome.reasons.emplace_back(
+        "the program declares liveness conditions, but no answer to 'check' had the key "
+        "'unsettled'; set it to null if the conditions hold");
+  }
+
+ private:
+  friend class ChildMachine;
+  friend class ForkedSession;
+
+  // While the simulator asks about liveness after every step, the question is sent along with the
+  // step. That saves half of the round trips.
+  struct Liveness {
+    Groups groups;
+    std::string member;  // the groups as JSON
+    bool wanted = false, known = false;
+    std::optional<sim::Violation> result = {};
+  };
+
+  // Sends the command before the next one, whose caller is able to report a failure.
+  void defer(std::string command) {
+    deferred_.push_back(std::move(command));
+    liveness_.known = liveness_.wanted = false;  // a node has started or crashed
+  }
+  // The program can sign and choose only for the machine that is `stepping`.
+  JsonTree ask(std::string command, NodeId stepping = nobody, Random* choices = nullptr) {
+    for (std::string& earlier : std::exchange(deferred_, {})) client_.ask(std::move(earlier));
+    const auto handle = [&](const JsonTree& call) {
+      return text_at(call, "call") == "choose" ? result_of_choice(call, choices)
+                                               : result_of(call, stepping);
+    };
+    return client_.ask(std::move(command), std::cref(handle));
+  }
+
+  // For the commands of a search, which a program refuses if its state cannot be saved.
+  JsonTree ask_for_search(std::string command) {
+    JsonTree answer = ask(std::move(command));
+    const std::string reason = text::one_line(text_at(answer, "refused"));
+    if (reason.empty()) return answer;
+    throw sim::ScenarioError(scenario_ ? scenario_->file : description_.name, {}, "protocol",
+                             reason);
+  }
+
+  void add_keyring(NodeId node) {
+    if (!description_.byzantine || keyrings_.contains(node)) return;
+    check(scenario_ != nullptr, "a Byzantine protocol gets its keys from a scenario");
+    quorum::Committee committee = byzantine::committee_of(*scenario_, node);
+    if (keyrings_.empty()) defer(leaders_command(committee.leaders));
+    keyrings_.emplace(node, std::move(committee.keys));
+  }
+  [[nodiscard]] std::string result_of(const JsonTree& call, NodeId stepping) const {
+    const std::string& name = need_text(call, "call");
+    if (name != "sign" && name != "verify")
+      bad_answer("unknown call " + sim::in_quotes(name) + "; use choose, sign or verify");
+    allow_keys(call, {"call", "type", "body"});
+    if (keyrings_.empty()) bad_answer("a call needs the key 'byzantine' in the description");
+    const std::string& type = need_text(call, "type");
+    const JsonTree* body = member(call, "body", JsonTree::Kind::object);
+    if (body == nullptr) bad_answer("a call needs a 'body'");
+    if (name == "verify") {
+      return fmt::format(R"({{"result":{}}})",
+                         has_valid_signature(keyrings_.begin()->second, type, *body));
+    }
+    if (need_integer(*body, "signer", 1) != stepping.value())
+      bad_answer("a machine can sign only during its own step, with its node as 'signer'");
+    return R"({"result":)" + json_string(signature_of(keyrings_.at(stepping), type, *body)) + "}";
+  }
+
+  JsonTree step(std::uint64_t machine, NodeId node, Instant now, const std::string& event,
+                Random& choices) {
+    const bool with_liveness = std::exchange(liveness_.wanted, false);
+    liveness_.known = false;
+    JsonTree answer = ask(fmt::format(R"({{"op":"step","machine":{},"now":{},{}{}}})", machine,
+                                      now.ns(), event, with_liveness ? "," + liveness_.member : ""),
+                          node, &choices);
+    allow_keys(answer, {"effects", "role", "term", "commit", "state", "released", "violations",
+                        "unsettled"});
+    note_violations(answer, node, now);
+    if (with_liveness && answer.find("unsettled") != nullptr) note_liveness(answer);
+    return answer;
+  }
+
+  void note_violations(const JsonTree& answer, NodeId node, Instant now) {
+    for (const JsonTree& item : list_at(answer, "violations")) {
+      violations.push_back(
+          {declared(need_text(item, "rule"), description_.invariants, "invariants"),
+           need_text(item, "text"), node, now});
+    }
+  }
+  void note_liveness(const JsonTree& answer) {
+    answers_check_ = answers_check_.value_or(false) || answer.find("unsettled") != nullptr;
+    liveness_.known = true;
+    liveness_.result.reset();
+    if (const JsonTree* item = member(answer, "unsettled", JsonTree::Kind::object)) {
+      liveness_.result = {declared(need_text(*item, "rule"), description_.liveness, "liveness"),
+                          need_text(*item, "text"), nobody, Instant()};
+    }
+  }
+
+  const hosted::Description& description_;
+  const sim::Scenario* scenario_;
+  std::map<NodeId, quorum::Keyring> keyrings_;  // of the nodes whose machines were made here
+  std::uint32_t nodes_;
+  Client client_;
+  std::vector<std::string> deferred_;
+  std::uint64_t machines_ = 0;  // the number of the latest one
+  std::uint64_t crashed_ = 0;   // the machine that crashed() has already destroyed
+  std::vector<std::string> observed_{nodes_, "null"};  // by node, as in the command `judge`
+  bool directed_ = hosted::ChoiceScope::is_active();   // by a search or a schedule
+  Liveness liveness_;
+  std::optional<bool> answers_check_;  // nothing until the program has been asked
+  // In a search or a schedule no timer fires late, so epochs would only keep equal states apart.
+  bool counts_epochs_ = true;
+};
+
+class ChildMachine final : public hosted::Machine {
+ public:
+  ChildMachine(ChildSession& session, NodeId node, const Random& choices)
+      : session_(session), number_(++session.machines_), node_(node), choices_(choices) {}
+  ~ChildMachine() override {
+    if (session_.crashed_ == number_) return;
+    session_.defer(fmt::format(R"({{"op":"destroy","machine":{}}})", number_));
+  }
+  ChildMachine(const ChildMachine&) = delete;
+  ChildMachine& operator=(const ChildMachine&) = delete;
+
+  void step(Instant now, const hosted::Event& event, hosted::Effects& effects) override {
+    const std::string members = event_members(event);
+    if (members.empty() || is_outdated(event)) return;
+    saved_.reset();
+    const JsonTree answer = session_.step(number_, node_, now, members, choices_);
+    for (const JsonTree& effect : list_at(answer, "effects"))
+      effects.push_back(read_effect(effect));
+    state_.status = {.term = static_cast<std::uint64_t>(integer_at(answer, "term", 0)),
+                     .commit = static_cast<std::uint64_t>(integer_at(answer, "commit", 0))};
+    if (const std::string role = text_at(answer, "role"); !role.empty())
+      state_.status.role = declared(role, session_.description_.roles, "roles");
+    state_.line = text::one_line(text_at(answer, "state"));
+    state_.released = integer_at(answer, "released", state_.released, state_.records);
+  }
+
+  [[nodiscard]] hosted::Status status() const override { return state_.status; }
+  [[nodiscard]] std::string state_text() const override { return is_copy_ ? saved() : state_.line; }
+  [[nodiscard]] std::uint64_t number() const { return number_; }
+  [[nodiscard]] RecordSeq released() const override {
+    return RecordSeq(static_cast<std::uint64_t>(state_.released));
+  }
+
+  [[nodiscard]] std::string field(const std::string& name) const override {
+    using Kind = hosted::Field::Kind;
+    const JsonTree answer = session_.ask(
+        fmt::format(R"({{"op":"inspect","machine":{},"field":{}}})", number_, json_string(name)));
+    const JsonTree* value = answer.find("value");
+    if (value == nullptr) bad_answer("the answer to 'inspect' needs 'value', which may be null");
+    for (const hosted::Field& field : session_.description_.state) {
+      if (field.name != name) continue;
+      if (field.kind == Kind::integer || field.kind == Kind::duration)
+        return std::to_string(need_integer(answer, "value", INT64_MIN));
+      if (field.kind != Kind::node) break;
+      const std::int64_t node = integer_at(answer, "value", 0);
+      return node == 0 ? "none" : fmt::format("n{}", node);
+    }
+    if (value->kind == JsonTree::Kind::null) return "none";
+    return value->kind == JsonTree::Kind::text ? value->scalar : value->dump();
+  }
+
+  [[nodiscard]] std::unique_ptr<Machine> clone() const override {
+    const JsonTree answer = session_.ask_for_search(
+        fmt::format(R"({{"op":"copy","machine":{},"to":{}}})", number_, session_.machines_ + 1));
+    if (!boolean_at(answer, "copied", false)) return nullptr;
+    auto copy = std::make_unique<ChildMachine>(session_, node_, choices_);
+    copy->state_ = state_;
+    copy->is_copy_ = true;
+    if (session_.scenario_ != nullptr) session_.counts_epochs_ = false;
+    return copy;
+  }
+  [[nodiscard]] bool equals(const Machine& other) const override {
+    const auto& second = static_cast<const ChildMachine&>(other);
+    if (session_.counts_epochs_ && state_.timers != second.state_.timers) return false;
+    if (!saved().empty()) return saved() == second.saved();
+    const JsonTree answer = session_.ask(
+        fmt::format(R"({{"op":"compare","machine":{},"with":{}}})", number_, second.number_));
+    return boolean_at(answer, "equal", this == &other);
+  }
+
+ private:
+  // Epochs are counted here, so a program never sees a timer that it has replaced or cancelled.
+  struct TimerState {
+    TimerEpoch epoch;
+    bool pending = false;
+    friend bool operator==(const TimerState&, const TimerState&) = default;
+  };
+  struct State {
+    std::map<std::string, TimerState> timers;
+    hosted::Status status;
+    std::string line;
+    std::int64_t records = 0, released = 0;
+  };
+
+  // Identifies the machine's state. Empty if the program can only compare machines.
+  const std::string& saved() const {
+    if (saved_) return *saved_;
+    const std::string command = fmt::format(R"({{"op":"save","machine":{}}})", number_);
+    const JsonTree answer = session_.ask_for_search(command);
+    if (boolean_at(answer, "drew", false)) hosted::ChoiceScope::note(hosted::RandomUse::drawn);
+    return saved_.emplace(text_at(answer, "saved"));
+  }
+
+  bool is_outdated(const hosted::Event& event) {
+    const auto* fired = std::get_if<TimerFired<Timer>>(&event);
+    if (fired == nullptr) return false;
+    TimerState& timer = state_.timers[fired->timer.label];
+    return timer.epoch != fired->epoch || !std::exchange(timer.pending, false);
+  }
+
+  hosted::Effect read_effect(const JsonTree& effect) {
+    allow_keys(effect, {"effect", "to", "type", "body", "timer", "at", "id"});
+    const std::string& kind = need_text(effect, "effect");
+    if (kind == "send") {
+      const auto to = static_cast<std::uint32_t>(need_integer(effect, "to", 1, session_.nodes_));
+      return Send<Payload>{NodeId(to), read_payload(effect)};
+    }
+    if (kind == "set_timer" || kind == "cancel_timer") {
+      const std::string& label = need_text(effect, "timer");
+      TimerState& timer = state_.timers[label];
+      timer.pending = kind == "set_timer";
+      if (!timer.pending) return CancelTimer<Timer>{{label}};
+      constexpr std::int64_t latest = INT64_MAX / 2;  // leaves room for clock faults
+      const Instant at(need_integer(effect, "at", -latest, latest));
+      timer.epoch = session_.counts_epochs_ ? timer.epoch.next() : TimerEpoch(1);
+      return SetTimer<Timer>{{label}, timer.epoch, at};
+    }
+    if (kind == "persist") {
+      ++state_.records;
+      return Persist<Payload>{{read_payload(effect)}};
+    }
+    if (kind == "answer") return Answer<Payload>{read_request_id(effect), read_payload(effect)};
+    if (kind == "notify") return Notify<Payload>{read_payload(effect)};
+    bad_answer("unknown effect " + sim::in_quotes(kind) + "; " +
+               sim::suggestion(
+                   kind, {"send", "set_timer", "cancel_timer", "persist", "answer", "notify"}));
+  }
+
+  ChildSession& session_;
+  std::uint64_t number_;
+  NodeId node_;
+  Random choices_;
+  State state_;
+  bool is_copy_ = false;
+  mutable std::optional<std::string> saved_;
+};
+
+// Checks a cluster of copies. The program keeps nothing for a fork: each command names the machines
+// that have replaced the run's own, and the copies whose steps emitted notices.
+class ForkedSession final : public hosted::Session {
+ public:
+  ForkedSession(ChildSession& session, const JsonTree& answer)
+      : session_(session), at_end_(texts_at(answer, "at_end")) {
+    covered = texts_at(answer, "covered");
+  }
+
+  std::unique_ptr<hosted::Machine> make(const hosted::MachineOptions& options) override {
+    return session_.make(options);
+  }
+  std::unique_ptr<Session> fork() override { return std::make_unique<ForkedSession>(*this); }
+  sim::CheckedRules checked_rules() const override {
+    sim::CheckedRules rules{.inputs = sim::CheckedRules::Inputs::cluster,
+                            .always = session_.description_.invariants,
+                            .at_end = session_.description_.liveness,
+                            .ignores_idle_steps = true};
+    for (const std::string& rule : at_end_)
+      std::erase(rules.always, rules.at_end.emplace_back(rule));
+    return rules;
+  }
+
+  void stepped(Instant now, NodeId node, const hosted::Machine& machine, const hosted::Event&,
+               const hosted::Effects& effects) override {
+    const std::uint64_t number = static_cast<const ChildMachine&>(machine).number();
+    machines_[node.value() - 1] = std::to_string(number);
+    const auto is_notice = [](const auto& one) {
+      return std::holds_alternative<Notify<Payload>>(one);
+    };
+    if (std::any_of(effects.begin(), effects.end(), is_notice)) noticed_.push_back(number);
+    judge(now, node, "");
+  }
+  void crashed(Instant now, NodeId node, const hosted::Machine&) override {
+    machines_[node.value() - 1] = "null";
+    try {
+      judge(now, node, "");
+    } catch (const hosted::MachineFailed&) {
+      // A check may assume that some node runs. If the program has ended, the next command fails.
+      if (std::count(machines_.begin(), machines_.end(), "null") < std::ssize(machines_)) throw;
+    }
+  }
+  void finished(Instant now, const hosted::ClusterView& cluster) override {
+    judge(now, nobody, "," + groups_member(cluster.groups));
+  }
+
+ private:
+  void judge(Instant now, NodeId node, const std::string& more) {
+    const JsonTree answer =
+        session_.ask_for_search(fmt::format(R"({{"op":"judge","machines":[{}],"noticed":{}{}}})",
+                                            fmt::join(machines_, ","), noticed_, more));
+    if (answer.find("violations") == nullptr)
+      bad_answer("the answer to 'judge' needs 'violations'");
+    for (const JsonTree& item : list_at(answer, "violations"))
+      violations.push_back({need_text(item, "rule"), need_text(item, "text"), node, now});
+    if (const JsonTree* item = member(answer, "unsettled", JsonTree::Kind::object))
+      violations.push_back({need_text(*item, "rule"), need_text(*item, "text"), node, now});
+    covered = texts_at(answer, "covered");
+  }
+
+  ChildSession& session_;
+  std::vector<std::string> at_end_;
+  std::vector<std::string> machines_ = session_.observed_;  // as JSON; 0 is the run's own
+  std::vector<std::uint64_t> noticed_;
+};
+
+void ChildSession::crashed(Instant now, NodeId node, const hosted::Machine& machine) {
+  crashed_ = static_cast<const ChildMachine&>(machine).number();
+  observed_[node.value() - 1] = "null";
+  liveness_.known = liveness_.wanted = false;
+  const JsonTree answer =
+      ask(fmt::format(R"({{"op":"destroy","machine":{},"crashed":true}})", crashed_));
+  if (answer.find("violations") != nullptr) return note_violations(answer, node, now);
+  const auto is_report = [](const JsonTree& item) { return !item.items.empty(); };
+  if (std::any_of(answer.items.begin(), answer.items.end(), is_report))
+    allow_keys(answer, {"violations"});
+  // The search judges every crash, so a schedule must do so even if `destroy` runs no checks.
+  if (const auto judge = directed_ ? fork() : nullptr) {
+    judge->crashed(now, node, machine);
+    violations.insert(violations.end(), judge->violations.begin(), judge->violations.end());
+  }
+}
+
+std::unique_ptr<hosted::Session> ChildSession::fork() {
+  const JsonTree answer = ask_for_search(R"({"op":"fork"})");
+  if (!boolean_at(answer, "forked", false)) return nullptr;
+  return std::make_unique<ForkedSession>(*this, answer);
+}
+
+std::unique_ptr<hosted::Machine> ChildSession::make(const hosted::MachineOptions& options) {
+  add_keyring(options.node);
+  auto machine =
+      std::make_unique<ChildMachine>(*this, options.node, Random(mix_seed(options.seed, 1)));
+  const std::uint64_t seed = options.seed >> 11;  // 53 bits are exact in every language
+  defer(fmt::format(R"({{"op":"create","machine":{},"node":{},"seed":{},"config":{}}})", machines_,
+                    options.node.value(), seed, options.config));
+  return machine;
+}
+
+std::unique_ptr<hosted::Session> open_session(const std::string& program,
+                                              const hosted::Description& description,
+                                              const hosted::SessionOptions& options) {
+  return std::make_unique<ChildSession>(program, description, options);
+}
+
+}  // namespace lockstep::child

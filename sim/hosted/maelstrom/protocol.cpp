@@ -1,0 +1,244 @@
+#include "sim/hosted/maelstrom/protocol.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <filesystem>
+
+#include "sim/hosted/definition.hpp"
+#include "sim/hosted/maelstrom/node.hpp"
+#include "sim/hosted/maelstrom/watched_fabric.hpp"
+#include "sim/hosted/simulation.hpp"
+#include "sim/scenario/read_files.hpp"
+#include "sim/world/verdict.hpp"
+
+namespace lockstep::sim::maelstrom {
+
+namespace {
+
+// A run ends as soon as the final reads are done, but reading every log of `kafka` can take long.
+constexpr Duration longest_final_phase = seconds(3600);
+
+hosted::Description maelstrom_description() {
+  hosted::Description description{.name = "maelstrom"};
+  description.invariants = {"startup",
+                            "node exited",
+                            "node stuck",
+                            "malformed message",
+                            "malformed reply",
+                            "availability",
+                            "wrong echo",
+                            "duplicate id",
+                            "lost value",
+                            "unwritten value",
+                            "duplicate value",
+                            "wrong sum",
+                            "linearizability",
+                            "offset conflict",
+                            "offset order",
+                            "skipped offset",
+                            "uncommitted offset",
+                            "internal consistency",
+                            "aborted read",
+                            "intermediate read",
+                            "incompatible order",
+                            "fractured read",
+                            "lost update",
+                            "write cycle",
+                            "read cycle",
+                            "anti-dependency cycle",
+                            "session cycle",
+                            "real-time cycle",
+                            "lost commit"};
+  description.metrics = {
+      {"server_messages", "Messages among nodes and services"},
+      {"messages_per_op", "`server_messages` divided by the number of client requests"},
+      {"stable_latency_p50_ms",
+       "Median time from an element's acknowledgement to the start of the last read that lacked "
+       "it"},
+      {"stable_latency_p95_ms", "95th percentile of the stable latency"},
+      {"stable_latency_p99_ms", "99th percentile of the stable latency"},
+      {"stable_latency_max_ms", "Longest stable latency"}};
+  for (const FigureSpec& figure : client_figures())
+    description.metrics.emplace_back(figure.name, figure.meaning);
+  return description;
+}
+
+class TestSession final : public hosted::Session {
+ public:
+  explicit TestSession(Testbed& testbed) : testbed_(testbed) {}
+
+  std::unique_ptr<hosted::Machine> make(const hosted::MachineOptions& options) override {
+    return std::make_unique<ProgramNode>(testbed_, options.node, options.seed);
+  }
+
+  void finished(Instant, const hosted::ClusterView&) override {
+    testbed_.judge();
+    violations = testbed_.findings.violations;
+    for (const Rpc& rpc : testbed_.clients.history())
+      history_.push_back(history_operation(rpc, history_.size()));
+    for (const auto& [name, meaning] : maelstrom_description().metrics)
+      metrics.emplace_back(name, std::nan(""));  // unless a later entry has a value
+    metrics.insert(metrics.end(), testbed_.findings.metrics.begin(),
+                   testbed_.findings.metrics.end());
+    add_client_figures(history_, testbed_.now, metrics);
+  }
+
+  void amend(Outcome& outcome) override {
+    outcome.history = std::move(history_);
+    outcome.ended = testbed_.now;
+    for (const std::string& note : testbed_.findings.notes)
+      outcome.reasons.push_back("note: " + note);
+    const std::vector<std::string>& doubts = testbed_.findings.doubts;
+    if (outcome.verdict != RunVerdict::pass || !outcome.violations.empty() || doubts.empty())
+      return;
+    outcome.verdict = RunVerdict::undecided;
+    outcome.reasons.insert(outcome.reasons.begin(), doubts.begin(), doubts.end());
+  }
+
+ private:
+  Testbed& testbed_;
+  std::vector<HistoryOperation> history_;
+};
+
+// The registered definition only reads scenarios. Each run has its own, with a testbed.
+class TestDefinition final : public hosted::Definition {
+ public:
+  explicit TestDefinition(Testbed* testbed)
+      : Definition(maelstrom_description()), testbed_(testbed) {}
+
+  std::unique_ptr<hosted::Session> open(const hosted::SessionOptions&) const override {
+    check(testbed_ != nullptr, "a Maelstrom program runs only in a test");
+    return std::make_unique<TestSession>(*testbed_);
+  }
+  std::string read_config(Reader& config, std::uint32_t nodes) const override {
+    (void)read_settings(config, nodes);
+    return "{}";
+  }
+
+ private:
+  Testbed* testbed_;
+};
+
+// Also refuses what depends on more than `config`.
+Settings settings_of(const Scenario& scenario) {
+  const auto refuse = [&](const char* path, const std::string& message) {
+    throw ScenarioError(scenario.file, {}, path, message);
+  };
+  if (has_fault<Twins>(scenario) || has_fault<Traitor>(scenario))
+    refuse("faults", "twins and traitor do not apply to Maelstrom programs; leave them out");
+  if (!scenario.network.checksum)
+    refuse("network.checksum", "Maelstrom programs expect intact messages; leave this key out");
+  const Document document = Document::from_text(scenario.file, scenario.config);
+  Reader config(document);
+  Settings settings = read_settings(config, scenario.nodes);
+  const Ratio rate = settings.rate.value_or(Ratio());
+  if (std::max(scenario.duration.seconds(), 1.0) * rate.numerator / rate.denominator >
+      most_requests) {
+    refuse("config.rate", fmt::format("a test makes at most {} requests; lower the rate or the "
+                                      "time limit",
+                                      most_requests));
+  }
+  std::string& program = settings.command.arguments.front();
+  program = found_from(program, scenario.file).value_or(program);
+  if (const auto problem = program_problem(program)) refuse("config.bin", *problem);
+  program = std::filesystem::absolute(program).lexically_normal().string();
+  return settings;
+}
+
+// `duration` is Maelstrom's time limit. Then all faults end, and the nodes get time to recover.
+// A scenario cannot change that, so the shrinker cannot make a correct program fail.
+Scenario with_final_phase(Scenario scenario, Duration timeout) {
+  const Instant limit = Instant() + scenario.duration;
+  for (Fault& fault : scenario.faults) fault.until = std::min(fault.until, limit);
+  const auto at_limit = [&](FaultAction action) {
+    Fault& fault = scenario.faults.emplace_back();
+    fault.from = limit;
+    fault.action = std::move(action);
+  };
+  const std::vector<Target> all{{Target::Kind::all, nobody}};
+  if (!scenario.faults.empty() || !scenario.network.loss.never()) at_limit(Heal{});
+  if (has_fault<Pause>(scenario)) at_limit(Resume{all});
+  if (has_fault<Crash>(scenario) || has_fault<Wipe>(scenario) || !scenario.down.empty())
+    at_limit(Restart{all});
+  scenario.duration = scenario.duration + timeout * 2 + recovery_period + longest_final_phase;
+  return scenario;
+}
+
+// Most steps in which a program wakes up do nothing but set the next timer.
+bool is_idle_step(const TraceLine& line) {
+  const auto* step = std::get_if<TracedStep>(&line);
+  return step != nullptr && step->event == "timer_fired" && step->state.empty() &&
+         std::all_of(step->effects.begin(), step->effects.end(),
+                     [](const std::string& effect) { return effect.starts_with("set_timer"); });
+}
+
+// Why another run with the same seed may differ; empty if it will not.
+std::string caveat(const Testbed& testbed, const std::optional<std::string>& obstacle) {
+  if (testbed.settings.real_time) {
+    return "the programs ran in real time, so this run cannot be repeated" +
+           (obstacle ? " (" + *obstacle + ")" : "");
+  }
+  if (!testbed.repeatable && testbed.findings.violations.empty())
+    return "a thread computed for over a second and was preempted, so this run may not repeat";
+  if (!supervisor::can_fix_addresses())
+    return "this host enforces random memory addresses, so this run may not repeat";
+  return {};
+}
+
+std::string untried_races(std::uint64_t preemptions) {
+  if (preemptions == 0)
+    return "the program has threads, but none was preempted, so races inside a node were not "
+           "tried; see --preempt";
+  return fmt::format(
+      "threads were preempted at {} of their system calls; races inside a node were not tried "
+      "between system calls",
+      preemptions);
+}
+
+Outcome run_test(const Scenario& scenario, Fabric& fabric, const RunOptions& options) {
+  if (options.real != nullptr || options.encoded != nullptr || options.replay != nullptr) {
+    throw ScenarioError(scenario.file, {}, "protocol",
+                        "Maelstrom programs run only on the simulated network; leave out --on");
+  }
+  Settings settings = settings_of(scenario);
+  const auto obstacle = settings.real_time ? std::nullopt : supervisor::virtual_time_obstacle();
+  if (obstacle) settings.real_time = true;
+  Testbed testbed(scenario, std::move(settings));
+
+  ProtocolFormat format = *scenario.format;
+  format.definition = std::make_shared<TestDefinition>(&testbed);
+  Scenario extended = with_final_phase(scenario, *testbed.settings.timeout);
+  extended.format = &format;
+  RunOptions filtered = options;
+  if (options.listener) {
+    filtered.listener = [&](TraceLine&& line) {
+      if (!is_idle_step(line)) options.listener(std::move(line));
+    };
+  }
+  WatchedFabric watched(fabric, testbed);
+  Outcome outcome = hosted::simulate(extended, watched, filtered);
+  if (testbed.settings.real_time) outcome.digest = 0;
+  if (const std::string text = caveat(testbed, obstacle); !text.empty())
+    outcome.reasons.push_back("note: " + text);
+  if (const auto& message = testbed.unanswered) {
+    outcome.reasons.push_back(
+        fmt::format("note: {} did not answer {} from {}, because it has no request of that type",
+                    message->dest, excerpt(message->body), message->src));
+  }
+  if (testbed.has_threads && outcome.verdict != RunVerdict::violated)
+    outcome.reasons.push_back("note: " + untried_races(testbed.preemptions));
+  return outcome;
+}
+
+}  // namespace
+
+Protocol maelstrom_protocol() {
+  Protocol protocol = hosted::protocol_of(std::make_shared<TestDefinition>(nullptr));
+  protocol.run = run_test;
+  protocol.attacks.reset();  // the fuzzer cannot generate a program
+  return protocol;
+}
+
+}  // namespace lockstep::sim::maelstrom

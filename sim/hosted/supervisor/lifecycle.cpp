@@ -1,0 +1,220 @@
+// Follows threads and processes as they start, stop and end, and gives them repeatable ids.
+#include "sim/hosted/supervisor/supervisor.hpp"
+#ifdef __x86_64__
+
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cerrno>
+
+namespace lockstep::sim::supervisor {
+namespace {
+
+constexpr std::size_t most_threads = 4096;
+// A thread that computes this long may be spinning on a variable that another thread has to set.
+constexpr Duration first_preemption = seconds(1);
+
+}  // namespace
+
+Supervisor::~Supervisor() {
+  const AdoptOrphans adopt;
+  for (const Thread& thread : threads_) {
+    if (thread.wait == Wait::gone) continue;
+    kill(thread.process_id, SIGKILL);
+    reap_process(thread.process_id);
+  }
+}
+
+Thread& Supervisor::add_thread(pid_t id, pid_t process, pid_t parent) {
+  virtual_ids_[id] = first_virtual_id_ + static_cast<pid_t>(real_ids_.size());
+  real_ids_.push_back(id);
+  Thread& thread = threads_.emplace_back();
+  thread.id = id;
+  thread.process_id = process;
+  thread.parent_id = parent;
+  return thread;
+}
+
+// Returns the status of the running thread's next stop. Throws ThreadDied or Stuck.
+int Supervisor::await_stop(Thread& thread) {
+  Duration cpu_before, blocked;
+  for (int ticks = 0;; ++ticks) {
+    int status = 0;
+    if (waitpid(thread.id, &status, __WALL) == thread.id) {
+      if (WIFSTOPPED(status)) return status;
+      note_death(thread, status);
+      throw ThreadDied();
+    }
+    if (errno == ECHILD && thread.id != thread.process_id) {
+      thread.id = thread.process_id;  // exec gives a thread the id of its process
+    } else if (errno != EINTR) {
+      throw_errno("cannot wait for a supervised thread");
+    } else if (ticks == 0) {
+      cpu_before = cpu_time(thread.process_id);
+      watch_pace(thread.process_id, cpu_before);
+    } else if (const char state = thread.state(); state == 'R') {
+      watch_computation(thread, cpu_time(thread.process_id) - cpu_before);
+    } else {
+      // An exec or a fatal signal completes only after the other threads have been reaped.
+      for (Thread& other : threads_) {
+        if (other.process_id == thread.process_id && other.id != other.process_id &&
+            &other != &thread)
+          reap(other, WNOHANG);
+      }
+      if (state == 'S') blocked = blocked + Host::tick;
+      if (blocked <= cpu_limit_) continue;
+      const std::string call = thread.proc_file("syscall");
+      throw Stuck{"is blocked in system call " + call.substr(0, call.find(' ')) +
+                  ", which is not supported in virtual time; use --real-time"};
+    }
+  }
+}
+
+// Detects an endless loop that makes a system call now and then, such as for a garbage collection.
+// Virtual time then advances, but too slowly for the run to end.
+void Supervisor::watch_pace(pid_t process, Duration cpu_total) {
+  if (clock_ - pace_since_ >= seconds(1)) {
+    pace_since_ = clock_;
+    pace_cpu_.clear();
+  }
+  const Duration limit = cpu_limit_ * 4;
+  if (cpu_total - pace_cpu_.try_emplace(process, cpu_total).first->second <= limit) return;
+  throw Stuck{"computed for " + to_text(limit) +
+              " within one virtual second; unless that is an endless loop, raise --cpu-limit or "
+              "use --real-time"};
+}
+
+// `used` is the processor time since the thread's latest intercepted call.
+void Supervisor::watch_computation(Thread& thread, Duration used) {
+  if (spun_ + used > cpu_limit_)
+    throw Stuck{
+        "computed for " + to_text(cpu_limit_) +
+        " without waiting; unless that is an endless loop, raise --cpu-limit or use --real-time"};
+  if (!has_siblings(thread) || thread.polling >= pause_at) return;
+  if (used < (thread.preempted ? Host::tick / 2 : first_preemption)) return;
+  spun_ = spun_ + used;
+  step_.repeatable = false;
+  preemption_ = {};  // the thread may be spinning on a lock whose holder was preempted
+  thread.preempted = true;
+  thread.polling = pause_at;
+  thread.pause = Host::tick / 4;
+  thread.interrupt();
+}
+
+// Lets the kernel execute the thread's call without blocking, and returns the result.
+long Supervisor::attempt(Thread& thread) {
+  thread.interrupt();
+  thread.resume();
+  await_stop(thread);
+  return thread.registers().result();
+}
+
+void Supervisor::on_clone(Thread& thread, bool is_vfork) {
+  const pid_t id = thread.new_child();
+  const bool is_process = Tracee{id}.process() != thread.process_id;
+  await_stop(is_process ? add_thread(id, id, thread.process_id)
+                        : add_thread(id, thread.process_id, thread.parent_id));
+  if (threads_.size() > most_threads)
+    throw Stuck{"has more than " + std::to_string(most_threads) + " threads and processes"};
+  if (!is_process) step_.started_thread = true;
+  if (is_process) thread.forked = id;
+  if (is_vfork) suspend(thread, Wait::vfork, std::nullopt);
+}
+
+void Supervisor::on_exec(Thread& thread) {
+  for (Thread& other : threads_) {
+    if (other.process_id == thread.process_id && &other != &thread) other.wait = Wait::gone;
+  }
+  release_vfork_parent(thread.id);
+  try {
+    rewrite_auxiliary_vector(thread);
+  } catch (const BadAddress&) {
+    throw Stuck{"is not a readable 64-bit program, which virtual time requires"};
+  }
+}
+
+void Supervisor::release_vfork_parent(pid_t child) {
+  for (Thread& thread : threads_) {
+    if (thread.wait == Wait::vfork && thread.forked == child) thread.wait = Wait::none;
+  }
+}
+
+void Supervisor::exit_thread(Thread& thread) {
+  thread.resume();
+  const auto is_sibling = [&](const Thread& other) {
+    return other.process_id == thread.process_id && &other != &thread && other.is_alive();
+  };
+  if (std::none_of(threads_.begin(), threads_.end(), is_sibling)) throw ThreadDied();
+  if (thread.id == thread.process_id) {
+    while (thread.state() != 'Z') sched_yield();  // waitpid() would wait for the whole process
+    suspend(thread, Wait::zombie, std::nullopt);
+  } else {
+    reap(thread);
+  }
+  // Whoever joins the thread waits on a futex that held the thread's id.
+  for (Thread& other : threads_) {
+    if (is_sibling(other) && other.wait == Wait::futex &&
+        other.read<int>(other.argument(0)) != other.int_argument(2))
+      other.answer(0);
+  }
+}
+
+void Supervisor::reap(Thread& thread, int options) {
+  while (thread.wait != Wait::gone) {
+    int status = 0;
+    const pid_t found = waitpid(thread.id, &status, __WALL | options);
+    if (found == 0) return;
+    if (found < 0 && errno == EINTR) continue;
+    if (found < 0 || !WIFSTOPPED(status)) note_death(thread, status);
+  }
+}
+
+// REQUIRES: the process is exiting. The kernel reports its first thread last.
+void Supervisor::reap_process(pid_t process) {
+  for (const bool first : {false, true}) {
+    for (Thread& thread : threads_) {
+      if (thread.process_id == process && (thread.id == process) == first) reap(thread);
+    }
+  }
+}
+
+void Supervisor::note_death(Thread& thread, int status) {
+  thread.wait = Wait::gone;
+  ++changes_;
+  if (thread.id != thread.process_id) return;
+  signals_pending_ = true;  // SIGCHLD
+  release_vfork_parent(thread.id);
+  const pid_t id = virtual_id(thread.id);
+  std::erase_if(timers_, [&](const auto& timer) { return std::get<0>(timer.first) == id; });
+  // A wrapper may leave the real program running in the background.
+  const bool others_live = std::any_of(threads_.begin(), threads_.end(),
+                                       [](const Thread& other) { return other.is_alive(); });
+  if (others_live && (id != first_virtual_id_ || status == 0)) return;
+  step_.state = Step::State::exited;
+  step_.reason = exit_text(status);
+}
+
+// Every process outside the program appears as the parent of the first process.
+pid_t Supervisor::virtual_id(pid_t real) const {
+  const auto found = virtual_ids_.find(real);
+  return found == virtual_ids_.end() ? first_virtual_id_ - 1 : found->second;
+}
+
+// A negative id names a process group. The C library also knows the real ids of its threads.
+pid_t Supervisor::real_id(pid_t seen) const {
+  const auto index = static_cast<std::size_t>(std::abs(long{seen}) - first_virtual_id_);
+  if (index >= real_ids_.size()) return seen;
+  return seen < 0 ? -real_ids_[index] : real_ids_[index];
+}
+
+long Supervisor::attempt_with_real_ids(Thread& thread, std::initializer_list<int> arguments) {
+  Registers call = thread.call;
+  for (const int index : arguments)
+    call.argument(index) = static_cast<Address>(real_id(thread.int_argument(index)));
+  thread.set(call);
+  return attempt(thread);
+}
+
+}  // namespace lockstep::sim::supervisor
+
+#endif

@@ -1,0 +1,66 @@
+// Holds threads back at seeded system calls, so that other threads and later input overtake them.
+//
+// A preemption lasts for some virtual time. Merely switching threads would find little: computing
+// takes no time, so one request would still be finished before the next one arrives.
+#include "sim/hosted/supervisor/supervisor.hpp"
+#ifdef __x86_64__
+
+#include <sys/syscall.h>
+
+#include <algorithm>
+
+namespace lockstep::sim::supervisor {
+namespace {
+
+constexpr Duration shortest_preemption = microseconds(125);
+constexpr std::uint64_t preemption_lengths = 6;  // each twice as long as the one before
+// A preempted thread may hold a lock, so preemptions take at most one part in this many of the
+// time.
+constexpr std::int64_t preemption_spacing = 10;
+
+bool is_preemption_point(long call, Random& random) {
+  switch (call) {
+    case SYS_read:
+    case SYS_write:
+    case SYS_writev:
+    case SYS_sendto:
+    case SYS_sendmsg:
+    case SYS_getrandom:
+    case SYS_sched_yield: return true;
+    // Most of these calls come from the language's runtime, not from the program's own code.
+    case SYS_futex: return random.chance({1, 4});
+    case SYS_clock_gettime:
+    case SYS_gettimeofday:
+    case SYS_time: return random.chance({1, 16});
+    default: return false;
+  }
+}
+
+}  // namespace
+
+bool Supervisor::has_siblings(const Thread& thread) const {
+  return std::any_of(threads_.begin(), threads_.end(), [&](const Thread& other) {
+    return other.process_id == thread.process_id && &other != &thread;
+  });
+}
+
+Supervisor::Preemption Supervisor::choose_preemption(const Thread& thread) {
+  const long call = thread.call.call();
+  if (thread.retrying || clock_ < next_preemption_ || !has_siblings(thread) ||
+      !is_preemption_point(call, preemption_random_) || !preemption_random_.chance(preemption_))
+    return Preemption::none;
+  // The kernel may execute a read only when the thread resumes, and by then the read could block.
+  return call == SYS_read || preemption_random_.chance({1, 2}) ? Preemption::before_call
+                                                               : Preemption::after_call;
+}
+
+void Supervisor::preempt(Thread& thread) {
+  const Duration length = shortest_preemption * (1 << preemption_random_.below(preemption_lengths));
+  next_preemption_ = clock_ + length * preemption_spacing;
+  ++step_.preemptions;
+  suspend(thread, Wait::preempted, clock_ + length);
+}
+
+}  // namespace lockstep::sim::supervisor
+
+#endif

@@ -1,0 +1,192 @@
+// Decides which thread runs next, and when a step ends.
+#include "sim/hosted/supervisor/supervisor.hpp"
+#ifdef __x86_64__
+
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cerrno>
+
+namespace lockstep::sim::supervisor {
+namespace {
+
+// Shorter waits end within the step. Language runtimes make many of them.
+constexpr Duration lookahead = microseconds(100);
+constexpr Duration shortest_pause = microseconds(10), longest_pause = milliseconds(10);
+// A longer step is split, so that the caller can examine the output so far.
+constexpr std::size_t most_calls_in_step = 20'000, most_bytes_in_step = 1 << 20;
+
+}  // namespace
+
+Step Supervisor::step(Instant now, std::string_view input) {
+  const Host::Ticking ticking(*host_);
+  clock_ = std::max(clock_, now);
+  calls_in_step_ = 0;
+  streams_.queue(input);
+  if (streams_.feed()) ++changes_;
+  for (Thread& thread : threads_) {
+    if (thread.wait == Wait::pause) {
+      if (!input.empty()) thread.wait = Wait::none;
+    } else if (thread.wait != Wait::none && thread.wait != Wait::preempted) {
+      thread.polling = 0;
+      thread.pause = Duration();
+    }
+  }
+  try {
+    run_until_idle(now);
+    check_responsive(now);
+  } catch (const Stuck& stuck) {
+    step_.state = Step::State::stuck;
+    step_.reason = stuck.reason;
+  }
+  streams_.drain(step_);
+  return std::exchange(step_, {});
+}
+
+void Supervisor::run_until_idle(Instant now) {
+  while (step_.state == Step::State::running && !step_.wake) {
+    if (Thread* const thread = next_thread()) {
+      try {
+        run(*thread);
+      } catch (const ThreadDied&) {
+        reap_process(thread->process_id);
+      }
+      threads_.remove_if([](const Thread& one) { return one.wait == Wait::gone; });
+    } else if (streams_.feed()) {
+      ++changes_;
+    } else if (const auto deadline = next_deadline(); deadline && *deadline <= now + lookahead) {
+      clock_ = std::max(clock_, *deadline);
+    } else {
+      step_.wake = deadline;
+      return;
+    }
+  }
+}
+
+// Whether a call that would have blocked is worth another attempt.
+bool Supervisor::may_proceed(const Thread& thread) const {
+  if (thread.wait == Wait::input) return streams_.has_unread_input();
+  return thread.wait == Wait::kernel && thread.waiting_since != changes_;
+}
+
+Thread* Supervisor::next_thread() {
+  fire_timers();
+  std::vector<Thread*> ready;
+  Thread* to_retry = nullptr;
+  for (Thread& thread : threads_) {
+    const bool expired = thread.wait != Wait::none && thread.deadline && *thread.deadline <= clock_;
+    if (thread.wait == Wait::input) polled_ = true;
+    if (may_proceed(thread)) {
+      if (to_retry == nullptr || thread.waiting_since < to_retry->waiting_since) to_retry = &thread;
+    } else if (expired) {
+      time_out(thread);
+    }
+    if (thread.wait == Wait::none) ready.push_back(&thread);
+  }
+  if (!ready.empty()) return schedule_.pick(ready);
+  if (signals_pending_ && wake_for_signal()) return next_thread();
+  if (to_retry != nullptr) {
+    to_retry->set(to_retry->call.repeating());
+    to_retry->retrying = true;
+    to_retry->wait = Wait::none;
+  }
+  return to_retry;
+}
+
+std::optional<Instant> Supervisor::next_deadline() const {
+  std::optional<Instant> next;
+  const auto consider = [&](const std::optional<Instant>& deadline) {
+    if (deadline && (!next || *deadline < *next)) next = deadline;
+  };
+  for (const Thread& thread : threads_) consider(thread.deadline);
+  for (const auto& [key, timer] : timers_) consider(timer.deadline);
+  return next;
+}
+
+// Runs the thread until it waits.
+void Supervisor::run(Thread& thread) {
+  int signal = 0;
+  while (thread.wait == Wait::none && !step_.wake) {
+    if (thread.forked != 0) {
+      attempt(thread);
+      thread.set(thread.registers().returning(virtual_id(std::exchange(thread.forked, 0))));
+    }
+    if (!thread.retrying) ++changes_;
+    thread.resume(std::exchange(signal, 0));
+    const int status = await_stop(thread);
+    switch (status >> 16) {
+      case PTRACE_EVENT_SECCOMP: handle_call(thread); break;
+      case PTRACE_EVENT_CLONE:
+      case PTRACE_EVENT_FORK: on_clone(thread, false); break;
+      case PTRACE_EVENT_VFORK: on_clone(thread, true); break;
+      case PTRACE_EVENT_EXEC: on_exec(thread); break;
+      case PTRACE_EVENT_STOP: break;
+      default:
+        if (WSTOPSIG(status) != SIGSEGV || !emulate_instruction(thread)) signal = WSTOPSIG(status);
+    }
+    if (signal != 0) continue;
+    if (thread.wait == Wait::none && thread.polling >= pause_at) pause(thread);
+    if (++calls_in_step_ > most_calls_in_step ||
+        step_.output.size() + step_.errors.size() > most_bytes_in_step)
+      step_.wake = clock_ + longest_pause;
+  }
+}
+
+void Supervisor::handle_call(Thread& thread) {
+  const Registers call = thread.registers();
+  // A signal handler may have come between two attempts of a call.
+  if (call.rip != thread.call.rip || call.rsp != thread.call.rsp) thread.retrying = false;
+  if (!thread.retrying) {
+    thread.written = 0;
+    thread.polling += cost_of_call;
+  }
+  thread.call = call;
+  const Preemption preemption = choose_preemption(thread);
+  if (preemption == Preemption::before_call) {
+    thread.set(call.repeating());
+    return preempt(thread);
+  }
+  try {
+    handlers().at(call.call())(*this, thread);
+  } catch (const BadAddress&) {
+    thread.answer(-EFAULT);
+  }
+  thread.retrying = false;
+  if (preemption == Preemption::after_call && thread.wait == Wait::none) preempt(thread);
+}
+
+void Supervisor::suspend(Thread& thread, Wait wait, std::optional<Instant> deadline) {
+  thread.wait = wait;
+  thread.deadline = deadline;
+  thread.waiting_since = changes_;
+  if (deadline && *deadline <= clock_) {
+    thread.polling += cost_of_poll;
+    time_out(thread);
+  }
+}
+
+// A thread that polls in a loop would otherwise stop virtual time and starve the other threads.
+void Supervisor::pause(Thread& thread) {
+  thread.polling = 0;
+  thread.pause = std::clamp(thread.pause * 2, shortest_pause, longest_pause);
+  suspend(thread, Wait::pause, clock_ + thread.pause);
+}
+
+// Detects an endless loop that makes system calls.
+void Supervisor::check_responsive(Instant now) {
+  const bool busy = std::any_of(threads_.begin(), threads_.end(), [](const Thread& thread) {
+    return thread.pause == longest_pause || thread.wait == Wait::none;
+  });
+  const bool polled = std::exchange(polled_, false);
+  if (!busy || !step_.output.empty() || (polled && !streams_.has_unread_input()))
+    return unresponsive_since_.reset();
+  step_.may_be_stuck = true;
+  if (!unresponsive_since_) unresponsive_since_ = now;
+  if (now - *unresponsive_since_ > cpu_limit_)
+    throw Stuck{"computed for " + to_text(cpu_limit_) + " without reading its input"};
+}
+
+}  // namespace lockstep::sim::supervisor
+
+#endif

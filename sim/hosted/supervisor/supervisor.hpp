@@ -1,0 +1,205 @@
+// Runs a program and its child processes in virtual time, one thread at a time.
+//
+// A seccomp filter stops a thread at every system call that reads a clock, returns random bytes or
+// may block. The supervisor answers the first two kinds itself, and models sleeps, futexes and
+// timers. It lets the kernel attempt any other blocking call with an interrupt pending, so that the
+// call either completes or returns at once. In the second case the thread stays stopped, and the
+// call is attempted again after something else has happened. A step ends when all threads wait.
+#pragma once
+#ifdef __x86_64__
+
+#include <signal.h>
+
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <tuple>
+#include <vector>
+
+#include "core/base/random.hpp"
+#include "sim/hosted/supervisor/host.hpp"
+#include "sim/hosted/supervisor/launch.hpp"
+#include "sim/hosted/supervisor/process.hpp"
+#include "sim/hosted/supervisor/tracee.hpp"
+
+namespace lockstep::sim::supervisor {
+
+struct Thread : Tracee {
+  enum class Wait : std::uint8_t {
+    none,
+    sleep,
+    futex,
+    input,   // its read from the program's stdin would block
+    kernel,  // any other call would block
+    pause,   // it polls, so it is held back to let time pass
+    vfork,   // until its child calls exec or exits
+    zombie,  // the first thread of a process has exited before the others
+    gone,
+    preempted  // at a seeded point
+  };
+  pid_t process_id = 0, parent_id = 0;
+  Wait wait = Wait::none;
+  Registers call{};  // at the start of its latest intercepted call
+  std::optional<Instant> deadline;
+  std::uint64_t waiting_since = 0;  // a value of the supervisor's counter of changes
+
+  bool retrying = false;    // it is about to repeat `call`
+  long interrupted = 0;     // what `call` returns if a signal ends the wait
+  std::size_t written = 0;  // by earlier attempts of a write
+  pid_t forked = 0;         // the child whose id its call is about to return
+
+  int polling = 0;  // grows with each call, until the thread waits for time or input
+  Duration pause;   // the length of its latest pause
+  bool preempted = false;
+
+  [[nodiscard]] Address argument(int index) { return call.argument(index); }
+  [[nodiscard]] int int_argument(int index) { return static_cast<int>(argument(index)); }
+  [[nodiscard]] bool is_alive() const { return wait != Wait::zombie && wait != Wait::gone; }
+  [[nodiscard]] bool is_held_back() const { return wait == Wait::pause || wait == Wait::preempted; }
+  // Ends its call, and its wait, with this result.
+  void answer(long result) {
+    set(call.returning(result));
+    wait = Wait::none;
+  }
+};
+
+class Supervisor final : public Process {
+ public:
+  Supervisor(const Command& command, const VirtualHost& host);
+  ~Supervisor() override;
+  Step step(Instant now, std::string_view input) override;
+
+  using Handler = void (*)(Supervisor&, Thread&);
+  // The intercepted system calls, by number.
+  [[nodiscard]] static const std::map<long, Handler>& handlers();
+
+ private:
+  using Wait = Thread::Wait;
+  struct ThreadDied {};
+  struct Stuck {
+    std::string reason;
+  };
+  struct Timer {
+    enum class Kind : std::uint8_t { alarm, posix, file };
+    clockid_t clock = CLOCK_MONOTONIC;
+    sigevent event{};
+    Descriptor file;  // the eventfd that stands in for a timerfd
+    std::optional<Instant> deadline;
+    Duration interval;
+  };
+  // How much a call counts towards a pause.
+  static constexpr int cost_of_call = 1, cost_of_write = 10, cost_of_poll = 250, pause_at = 1000;
+
+  // calls.cpp: which function handles which call.
+  struct CallTable {
+    std::map<long, Handler> handlers;
+    void add(std::initializer_list<long> numbers, Handler handler) {
+      for (const long number : numbers) handlers.emplace(number, handler);
+    }
+  };
+  static void add_clock_calls(CallTable& table);
+  static void add_timer_calls(CallTable& table);
+  static void add_blocking_calls(CallTable& table);
+  static void add_process_calls(CallTable& table);
+  static void add_host_calls(CallTable& table);
+
+  // scheduler.cpp: which thread runs, and when a step ends.
+  void run_until_idle(Instant now);
+  [[nodiscard]] bool may_proceed(const Thread& thread) const;
+  Thread* next_thread();
+  [[nodiscard]] std::optional<Instant> next_deadline() const;
+  void run(Thread& thread);
+  void handle_call(Thread& thread);
+  void suspend(Thread& thread, Wait wait, std::optional<Instant> deadline);
+  void pause(Thread& thread);
+  void check_responsive(Instant now);
+
+  // preemption.cpp: threads overtake one another.
+  enum class Preemption : std::uint8_t { none, before_call, after_call };
+  [[nodiscard]] bool has_siblings(const Thread& thread) const;
+  Preemption choose_preemption(const Thread& thread);
+  void preempt(Thread& thread);
+
+  // lifecycle.cpp: threads and processes start, stop and end.
+  Thread& add_thread(pid_t id, pid_t process, pid_t parent);
+  int await_stop(Thread& thread);
+  void watch_computation(Thread& thread, Duration used);
+  void watch_pace(pid_t process, Duration cpu_total);
+  long attempt(Thread& thread);
+  void on_clone(Thread& thread, bool is_vfork);
+  void on_exec(Thread& thread);
+  void exit_thread(Thread& thread);
+  void reap(Thread& thread, int options = 0);
+  void reap_process(pid_t process);
+  void note_death(Thread& thread, int status);
+  void release_vfork_parent(pid_t child);
+  [[nodiscard]] pid_t virtual_id(pid_t real) const;
+  [[nodiscard]] pid_t real_id(pid_t seen) const;
+  long attempt_with_real_ids(Thread& thread, std::initializer_list<int> arguments);
+
+  // waits.cpp: calls that block, and signals that end them.
+  void futex(Thread& thread);
+  void read(Thread& thread);
+  void write(Thread& thread);
+  bool write_directly(Thread& thread);
+  void write_in_kernel(Thread& thread);
+  void poll(Thread& thread, int timeout_argument);
+  void wait_for_child(Thread& thread);
+  void finish_or_wait(Thread& thread, long result, std::optional<Instant> deadline = {});
+  void time_out(Thread& thread);
+  void send_signal(Thread& thread);
+  bool wake_for_signal();
+  long interrupt_sleep(Thread& thread) const;
+
+  // clocks.cpp: time and timers.
+  [[nodiscard]] Duration origin_of(clockid_t clock) const;
+  Duration read_clock(clockid_t clock);
+  [[nodiscard]] Instant deadline_of(timespec time, clockid_t clock, bool absolute) const;
+  itimerspec set_timer(Timer& timer, const std::optional<itimerspec>& setting, bool absolute);
+  void alarm(Thread& thread);
+  void create_posix_timer(Thread& thread);
+  void create_timer_file(Thread& thread);
+  void access_timer(Thread& thread, Timer::Kind kind, bool sets);
+  void fire_timers();
+
+  // entropy.cpp: random bytes, and instructions whose results differ between runs.
+  long fill_randomly(const Thread& thread, Address buffer, std::size_t size);
+  void rewrite_auxiliary_vector(const Thread& thread);
+  bool emulate_instruction(Thread& thread);
+
+  std::shared_ptr<Host> host_ = Host::shared();
+  StandardStreams streams_;
+  Random entropy_, schedule_, preemption_random_;
+  Ratio preemption_;
+  Instant next_preemption_;  // at the earliest
+  Duration epoch_, cpu_limit_;
+  pid_t first_virtual_id_;
+
+  std::list<Thread> threads_;           // in the order of their creation
+  std::vector<pid_t> real_ids_;         // by virtual id, counted from the first
+  std::map<pid_t, pid_t> virtual_ids_;  // by real id
+  std::map<std::tuple<pid_t, Timer::Kind, int>, Timer> timers_;  // by virtual process id
+  int posix_timers_ = 0;
+
+  Instant clock_;              // may be a little ahead of the step's instant
+  std::uint64_t changes_ = 0;  // counts everything that may unblock a call in the kernel
+  bool signals_pending_ = false;
+  std::optional<Instant> unresponsive_since_;
+  bool polled_ = false;  // in this step, a thread looked for input and found none
+  Duration spun_;        // processor time of preempted threads
+  Instant pace_since_;
+  std::map<pid_t, Duration> pace_cpu_;  // the first sample of each process since then
+  Step step_;
+  std::size_t calls_in_step_ = 0;
+};
+
+// Times are capped at a century, so that sums of them do not overflow.
+[[nodiscard]] Duration duration_of(timespec time);
+[[nodiscard]] timespec timespec_of(Duration duration);
+[[nodiscard]] timespec timespec_of(timeval time);
+[[nodiscard]] timeval timeval_of(timespec time);
+
+}  // namespace lockstep::sim::supervisor
+
+#endif

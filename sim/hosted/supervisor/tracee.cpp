@@ -1,0 +1,116 @@
+#include "sim/hosted/supervisor/tracee.hpp"
+#ifdef __x86_64__
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/ptrace.h>
+#include <sys/stat.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
+
+#include "sim/hosted/supervisor/launch.hpp"
+
+namespace lockstep::sim::supervisor {
+namespace {
+
+constexpr unsigned long long no_call = ~0ULL;
+constexpr int syscall_instruction_bytes = 2;
+
+template <class Data>
+void request(__ptrace_request what, pid_t thread, Data data) {
+  if (ptrace(what, thread, nullptr, data) != 0 && errno != ESRCH) throw_errno("ptrace");
+}
+
+// The text after a label of /proc/ID/status, or an empty text.
+const char* status_field(const std::string& status, const std::string& label) {
+  const std::size_t found = status.find('\n' + label + ":\t");
+  return found == std::string::npos ? "" : status.c_str() + found + label.size() + 3;
+}
+
+constexpr std::uint64_t signal_bit(int number) { return std::uint64_t{1} << (number - 1); }
+
+}  // namespace
+
+unsigned long long& Registers::argument(int index) {
+  unsigned long long* const all[] = {&rdi, &rsi, &rdx, &r10, &r8, &r9};
+  return *all[index];
+}
+
+Registers Registers::returning(long result) const {
+  Registers changed = *this;
+  changed.rax = static_cast<unsigned long long>(result);
+  changed.orig_rax = no_call;
+  return changed;
+}
+
+Registers Registers::repeating() const {
+  Registers changed = returning(call());
+  changed.rip -= syscall_instruction_bytes;
+  return changed;
+}
+
+Registers Tracee::registers() const {
+  Registers registers{};
+  request(PTRACE_GETREGS, id, &registers);
+  return registers;
+}
+
+void Tracee::set(const Registers& registers) const { request(PTRACE_SETREGS, id, &registers); }
+void Tracee::resume(int signal) const { request(PTRACE_CONT, id, long{signal}); }
+void Tracee::interrupt() const { request(PTRACE_INTERRUPT, id, 0L); }
+
+pid_t Tracee::new_child() const {
+  unsigned long child = 0;
+  if (ptrace(PTRACE_GETEVENTMSG, id, nullptr, &child) != 0) throw_errno("ptrace");
+  return static_cast<pid_t>(child);
+}
+
+void Tracee::read_bytes(Address from, void* to, std::size_t size) const {
+  const iovec ours{to, size}, theirs{reinterpret_cast<void*>(from), size};
+  if (process_vm_readv(id, &ours, 1, &theirs, 1, 0) != static_cast<ssize_t>(size))
+    throw BadAddress();
+}
+
+void Tracee::write_bytes(Address to, const void* from, std::size_t size) const {
+  const iovec ours{const_cast<void*>(from), size}, theirs{reinterpret_cast<void*>(to), size};
+  if (process_vm_writev(id, &ours, 1, &theirs, 1, 0) != static_cast<ssize_t>(size))
+    throw BadAddress();
+}
+
+std::string Tracee::proc_file(const char* name) const {
+  const std::string path = "/proc/" + std::to_string(id) + "/" + name;
+  const Descriptor file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  std::string text;
+  char buffer[4096];
+  for (ssize_t count = 0; (count = ::read(file.get(), buffer, sizeof buffer)) > 0;)
+    text.append(buffer, static_cast<std::size_t>(count));
+  return text;
+}
+
+char Tracee::state() const { return *status_field(proc_file("status"), "State"); }
+pid_t Tracee::process() const { return std::atoi(status_field(proc_file("status"), "Tgid")); }
+
+PendingSignals Tracee::pending_signals() const {
+  const std::string status = proc_file("status");
+  const auto signals = [&](const char* label) -> std::uint64_t {
+    return std::strtoull(status_field(status, label), nullptr, 16);
+  };
+  constexpr std::uint64_t ignored_by_default =
+      signal_bit(SIGCHLD) | signal_bit(SIGCONT) | signal_bit(SIGURG) | signal_bit(SIGWINCH);
+  const std::uint64_t ignored = signals("SigIgn") | (ignored_by_default & ~signals("SigCgt"));
+  return {(signals("SigPnd") | signals("ShdPnd")) & ~ignored, signals("SigBlk")};
+}
+
+struct stat Tracee::file(int descriptor) const {
+  const std::string path = "/proc/" + std::to_string(id) + "/fd/" + std::to_string(descriptor);
+  struct stat status {};
+  if (stat(path.c_str(), &status) != 0) return {};
+  return status;
+}
+
+}  // namespace lockstep::sim::supervisor
+
+#endif

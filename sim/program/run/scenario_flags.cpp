@@ -1,0 +1,39 @@
+#include "sim/program/run/scenario_flags.hpp"
+
+#include "sim/base/process/programs.hpp"
+#include "sim/program/common/own_command.hpp"
+#include "sim/scenario/document.hpp"
+
+namespace lockstep::sim {
+
+void ScenarioFlags::add_to(command_line::Word& word, const std::string& default_fabric,
+                           const std::string& file_is) {
+  fabric = simgrid_is_built() ? default_fabric : "loop";
+  word.argument("FILE", file, file_is);
+  word.flag("--seed N", seed, "override the scenario's seed");
+  word.flag("--fabric", command_line::one_of(fabric, {"simgrid", "loop"}),
+            "network backend of the simulator");
+  word.flag("--set PATH=VALUE", settings,
+            "override a scenario value, as in --set config.heartbeat=\"20 ms\"; may be repeated");
+}
+
+Scenario ScenarioFlags::load() const {
+  return load_scenario(file, overrides_from(file, settings, seed));
+}
+
+FabricKind ScenarioFlags::kind() const {
+  if (fabric == "simgrid" && !simgrid_is_built()) {
+    throw ScenarioError(file, {}, "--fabric", "this build has no SimGrid; use --fabric loop");
+  }
+  return fabric == "simgrid" ? FabricKind::simgrid : FabricKind::loop;
+}
+
+std::string ScenarioFlags::repeating(const std::string& word) const {
+  std::string line =
+      recorded_command() + " " + word + " " + command_argument(file) + " --fabric " + fabric;
+  if (seed) line += " --seed " + std::to_string(*seed);
+  for (const auto& setting : settings) line += " --set " + shell_word(setting);
+  return line;
+}
+
+}  // namespace lockstep::sim

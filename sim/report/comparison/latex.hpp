@@ -1,0 +1,17 @@
+// A paper to begin with over several results: architecture, algorithms and code of their protocols,
+// questions, figures and a table for each, and comments that say what is left to write. It compiles
+// with pdflatex, without the class IEEEtran as an article of two columns.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/report/comparison/overview.hpp"
+#include "sim/report/comparison/paper.hpp"
+
+namespace lockstep::sim {
+
+// `figures`: the file of each of the overview's, as \includegraphics takes it; of plain letters.
+[[nodiscard]] Paper paper_of(const Overview& overview, const std::vector<std::string>& figures);
+
+}  // namespace lockstep::sim

@@ -1,0 +1,25 @@
+// How the scenario reader finds the format of a protocol. The registry of protocols
+// (sim/world/registry.cpp) defines these functions.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/scenario/formats.hpp"
+
+namespace lockstep::sim {
+
+// Whether a scenario's `protocol` is the path of a program, such as "ring.py", rather than a name.
+[[nodiscard]] inline bool names_program(std::string_view protocol) {
+  return protocol.find_first_of("./") != std::string_view::npos;
+}
+
+// The protocols that a scenario can select by name.
+[[nodiscard]] std::vector<std::string> protocol_names();
+// REQUIRES: one of protocol_names().
+[[nodiscard]] const ProtocolFormat& format_named(std::string_view name);
+// Runs the program when it is first named. Throws std::runtime_error.
+[[nodiscard]] const ProtocolFormat& format_of_program(const std::string& path);
+
+}  // namespace lockstep::sim

@@ -1,0 +1,93 @@
+// How a hosted protocol describes its settings, messages and checks as data. The scenario reader
+// and the traitors use the description; sim/hosted/definition.hpp runs the protocol.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/time.hpp"
+
+namespace lockstep::byzantine {
+struct Declaration;
+}
+
+namespace lockstep::sim {
+class Reader;
+}
+
+namespace lockstep::hosted {
+
+class Session;
+struct SessionOptions;
+
+// A setting, or a field of a message, request or state. In JSON a duration is a number of
+// nanoseconds and a node is its number; scenarios write "100 ms" and "n3".
+struct Field {
+  enum class Kind : std::uint8_t { integer, boolean, text, duration, node, any };
+  std::string name;  // in a message, a nested field is named by its path: "entries.term"
+  Kind kind = Kind::any;
+  std::string otherwise = {};  // the default value as JSON; empty if a value is required
+  std::vector<std::string> examples = {};  // for the fuzzer, each as JSON in a scenario's notation
+};
+
+struct PayloadType {
+  std::string name;
+  std::vector<Field> fields = {};
+};
+
+// What the fuzzer may do to the protocol. It also sends each type of request, with generated
+// arguments.
+struct Fuzzing {
+  // Fault actions by their scenario key. "lose", "duplicate" and "reorder" also allow the network
+  // settings that do the same. Without "reorder" links are FIFO, and without "restart" a crash is
+  // permanent. No list: all network faults, crashes, restarts, pauses and clock faults.
+  std::optional<std::vector<std::string>> faults = {};
+  Duration timescale = milliseconds(500);  // the typical duration of a fault
+  Duration latency = milliseconds(5);      // the longest latency under which liveness is required
+  std::optional<Duration> recovers_within = {};  // after the last fault; none: safety only
+  bool needs_majority = true;                    // for liveness; otherwise one node is enough
+  std::uint32_t min_nodes = 1, max_nodes = 7;
+};
+
+struct Description {
+  std::string name;
+  std::vector<Field> settings = {};  // the keys of `config`
+  std::vector<PayloadType> messages = {};
+  std::vector<PayloadType> requests = {};  // each is an action in a scenario's `faults`
+  std::vector<Field> state = {};           // for assertions; see Machine::field
+  std::vector<std::string> roles = {};     // the leading role first
+  std::vector<std::string> invariants = {};
+  std::vector<std::string> liveness = {};  // the rules that Session::unsettled reports
+  std::vector<std::string> coverage = {};  // for `expect.sometimes`
+  std::vector<std::pair<std::string, std::string>> metrics = {};  // name and meaning
+  bool durable = false;                                           // machines persist records
+  Fuzzing fuzzing = {};
+  std::shared_ptr<const byzantine::Declaration> byzantine = {};  // null if it has none
+};
+
+class Definition {
+ public:
+  explicit Definition(Description description) : description_(std::move(description)) {}
+  virtual ~Definition() = default;
+
+  [[nodiscard]] const Description& description() const { return description_; }
+  [[nodiscard]] virtual std::unique_ptr<Session> open(const SessionOptions& options) const = 0;
+
+  // Validates a scenario's `config` and returns it as a JSON object. By default the object has a
+  // value for each of Description::settings, in that order.
+  [[nodiscard]] virtual std::string read_config(sim::Reader& config, std::uint32_t nodes) const;
+  // The default read_config reports this message, unless it is empty.
+  [[nodiscard]] virtual std::string config_error(const std::string& /*config*/,
+                                                 std::uint32_t /*nodes*/) const {
+    return {};
+  }
+
+ private:
+  Description description_;
+};
+
+}  // namespace lockstep::hosted

@@ -1,0 +1,289 @@
+#include "sim/search/explore/search.hpp"
+
+#include <algorithm>
+#include <future>
+#include <span>
+
+#include "sim/search/explore/ignored_messages.hpp"
+#include "sim/search/explore/schedule.hpp"
+#include "sim/search/explore/state_set.hpp"
+
+namespace lockstep::sim::explore {
+namespace {
+
+constexpr std::size_t states_per_thread = 256;
+
+using Result = Transitions::Result;
+
+bool is_reached(const Exploration::Goal& goal, const NodeGraph& nodes, const State& state) {
+  std::uint64_t count = 0;
+  for (const Id id : state.nodes) {
+    const NodeState& node = nodes.state(id);
+    count += node.machine && node.term >= goal.term && node.commit >= goal.commit &&
+             (goal.role.empty() || plays(node.role, goal.role));
+  }
+  return count >= goal.nodes;
+}
+
+Move move_between(Transitions& transitions, const State& parent, const State& child) {
+  State next;
+  for (Move move : transitions.moves(parent)) {
+    do {
+      if (transitions.apply(parent, move, next) == Result::moved && next == child) return move;
+      move.outcome = transitions.next_outcome();
+    } while (move.outcome != nullptr);
+  }
+  check_failed(__FILE__, __LINE__, "a move leads from each stored parent to its child");
+}
+
+// One attempt. With `drop_ignored` an attempt may be refuted, and another one follows.
+class Search {
+ public:
+  Search(Model& model, const State& start, const Options& options)
+      : model_(model), start_(start), options_(options), goals_(model.plan.goals.size()) {}
+
+  // Returns false if the attempt is refuted.
+  bool run() {
+    try {
+      Worker& first = worker(0);
+      first.transitions.drop_dead_messages(first.next = start_);
+      add_successor(first, no_state);
+      flush(first);
+      const bool holds = options_.depth_first ? depth_first() : breadth_first();
+      return (holds && drops_hold()) || stop_;
+    } catch (const std::bad_alloc&) {
+      stopped_ = "out of memory";
+      return true;
+    }
+  }
+
+  void write(const std::vector<Move>& prefix, Report& report) {
+    report.stopped = stopped_;
+    report.counts = counts_;
+    for (const Worker& one : workers_) {
+      for (std::size_t i = 0; i < report.cuts.counts.size(); ++i)
+        report.cuts.counts[i] += one.transitions.cuts.counts[i];
+    }
+    std::multimap<std::size_t, Finding> by_length;
+    for (const auto& [rule, hit] : hits_) {
+      auto schedule = schedule_of(model_, path_to(hit.state, hit.move, prefix));
+      const std::size_t length = schedule.size();
+      if (!hit.move) schedule.emplace_back(end_of_schedule);
+      by_length.emplace(length, Finding{rule, hit.text, std::move(schedule)});
+    }
+    for (auto& [length, finding] : by_length) report.violations.push_back(std::move(finding));
+    for (std::size_t i = 0; i < goals_.size(); ++i) {
+      if (goals_[i] == no_state) continue;
+      report.goals.push_back(
+          {model_.plan.goals[i].name, {}, schedule_of(model_, path_to(goals_[i], {}, prefix))});
+    }
+  }
+
+ private:
+  // Successors wait in a batch, so that their slots in the set are loaded in parallel.
+  struct Successor {
+    std::size_t offset, size;
+    std::uint64_t hash;
+    StateRef parent;
+  };
+  struct alignas(64) Worker {
+    Worker(Model& model, Transitions::Mode mode) : transitions(model, mode), state(model.initial) {}
+    Transitions transitions;
+    State state, next;
+    std::string packed;
+    std::vector<Successor> successors;
+    StateSet::Arena arena;
+    std::vector<StateRef> found;
+    Occurrences occurrences;
+    Counts counts;  // since the latest flush()
+  };
+  struct Hit {
+    StateRef state;
+    std::optional<Move> move;  // none for the check of an end state
+    std::string text;
+  };
+
+  Worker& worker(std::size_t index) {
+    using Mode = Transitions::Mode;
+    if (index == workers_.size())
+      workers_.emplace_back(model_, options_.recompute ? Mode::recompute : Mode::search);
+    return workers_[index];
+  }
+  [[nodiscard]] bool is_done() const { return stop_ || (!hits_.empty() && !options_.keep_going); }
+
+  // A level is finished even after a violation, so that the result does not depend on the threads.
+  bool breadth_first() {
+    std::uint64_t next_proof = 1000;
+    for (std::uint32_t depth = 0; !is_done(); ++depth) {
+      std::vector<StateRef> level;
+      for (Worker& one : workers_) {
+        level.insert(level.end(), one.found.begin(), one.found.end());
+        one.found.clear();
+      }
+      if (level.empty()) break;
+      expand_level(level, depth);
+      if (counts_.states < next_proof) continue;
+      if (!drops_hold()) return false;  // an early refutation wastes less work
+      next_proof = 2 * counts_.states;
+    }
+    return true;
+  }
+
+  void expand_level(std::span<const StateRef> level, std::uint32_t depth) {
+    // The limits are polled between batches, and a replaying checker is slow.
+    const std::size_t states_per_batch =
+        model_.checkers->rules().inputs == CheckedRules::Inputs::unknown ? 1 : 32;
+    std::atomic<std::size_t> taken = 0;
+    const auto work = [&](Worker* self) {
+      try {
+        for (std::size_t i; !stop_ && (i = taken.fetch_add(states_per_batch)) < level.size();) {
+          for (const StateRef ref : level.subspan(i, std::min(states_per_batch, level.size() - i)))
+            expand(*self, ref, depth);
+          flush(*self);
+        }
+      } catch (...) {
+        stop_ = true;
+        throw;
+      }
+    };
+    std::vector<std::future<void>> others;
+    for (std::size_t i = 1; i < options_.threads && i * states_per_thread < level.size(); ++i)
+      others.push_back(std::async(std::launch::async, work, &worker(i)));
+    work(&worker(0));
+    for (auto& other : others) other.get();
+  }
+
+  bool depth_first() {
+    Worker& self = worker(0);
+    std::vector<std::uint32_t> depths{0};  // of self.found, which is the stack
+    while (!depths.empty() && !is_done()) {
+      const std::uint32_t depth = depths.back();
+      expand(self, self.found.back(), depth);
+      self.found.pop_back();
+      depths.pop_back();
+      flush(self);
+      depths.resize(self.found.size(), depth + 1);
+    }
+    return true;
+  }
+
+  void expand(Worker& self, StateRef ref, std::uint32_t depth) {
+    self.state.unpack(states_.bytes(ref));
+    ++self.counts.expanded;
+    self.counts.depth = depth;
+    inspect(self, ref);
+    const std::vector<Move>& moves = self.transitions.moves(self.state);
+    if (depth == model_.plan.max_depth) {
+      self.transitions.cuts.counts[Cuts::max_depth] += moves.size();
+      return;
+    }
+    for (Move move : moves) {
+      do {
+        const Result result = self.transitions.apply(self.state, move, self.next);
+        if (result != Result::cut) ++self.counts.transitions;
+        if (result == Result::moved) add_successor(self, ref);
+        if (result == Result::violated) add_hits(self.transitions.violations(), ref, move);
+        move.outcome = self.transitions.next_outcome();
+      } while (move.outcome != nullptr);
+    }
+  }
+
+  void inspect(Worker& self, StateRef ref) {
+    const State& state = self.state;
+    for (std::size_t i = 0; i < goals_.size(); ++i) {
+      if (goals_[i] == no_state && is_reached(model_.plan.goals[i], model_.nodes, state))
+        goals_[i] = ref;
+    }
+    if (model_.plan.drop_ignored && !model_.checkers->rules().ignores_idle_steps) {
+      for (const Id node : state.nodes) self.occurrences.insert(pair_key(node, state.checker));
+    }
+    if (!model_.plan.check_end || !self.transitions.is_end(state)) return;
+    ++self.counts.ends;
+    const std::lock_guard lock(model_.lock);
+    add_hits(model_.checkers->check_end(state.checker, state.nodes), ref, std::nullopt);
+  }
+
+  void add_hits(const std::vector<Violation>& violations, StateRef ref, std::optional<Move> move) {
+    const std::lock_guard lock(results_lock_);
+    for (const Violation& one : violations) hits_.try_emplace(one.rule, Hit{ref, move, one.text});
+  }
+
+  void add_successor(Worker& self, StateRef parent) const {
+    const std::size_t offset = self.packed.size();
+    self.next.pack(self.packed);
+    const std::string_view bytes = std::string_view(self.packed).substr(offset);
+    self.successors.push_back({offset, bytes.size(), states_.hash(bytes), parent});
+  }
+
+  void flush(Worker& self) {
+    const std::size_t known = self.found.size();
+    for (const auto& [offset, size, hash, parent] : self.successors) {
+      const StateRef ref = states_.insert({&self.packed[offset], size}, hash, parent, self.arena);
+      if (ref != no_state) self.found.push_back(ref);
+    }
+    self.successors.clear();
+    self.packed.clear();
+    const Counts added = std::exchange(self.counts, {});
+    const std::lock_guard lock(results_lock_);
+    counts_.states += self.found.size() - known;
+    counts_.transitions += added.transitions;
+    counts_.expanded += added.expanded;
+    counts_.ends += added.ends;
+    counts_.depth = std::max(counts_.depth, added.depth);
+    poll();
+  }
+
+  bool poll() {
+    if (stopped_.empty() && options_.poll) stopped_ = options_.poll(counts_);
+    if (!stopped_.empty()) stop_ = true;
+    return stop_;
+  }
+
+  bool drops_hold() {
+    if (!model_.plan.drop_ignored || stop_) return true;
+    for (Worker& one : workers_) occurrences_.merge(one.occurrences);
+    return confirm_drops(model_, occurrences_, [this] { return poll(); });
+  }
+
+  // Only parents are stored, so the moves between them are found by trying all again.
+  std::vector<Move> path_to(StateRef last, const std::optional<Move>& then,
+                            std::vector<Move> path) {
+    std::vector<StateRef> chain;
+    for (StateRef ref = last; ref != no_state; ref = states_.parent(ref)) chain.push_back(ref);
+    Transitions& transitions = worker(0).transitions;
+    State state = start_, wanted = start_, next;
+    state.unpack(states_.bytes(chain.back()));
+    for (auto ref = chain.rbegin() + 1; ref != chain.rend(); ++ref, state = wanted) {
+      wanted.unpack(states_.bytes(*ref));
+      transitions.apply(state, move_between(transitions, state, wanted), next, &path);
+    }
+    if (then) transitions.apply(state, *then, next, &path);
+    return path;
+  }
+
+  StateSet states_;
+  Model& model_;
+  const State& start_;
+  const Options& options_;
+  std::deque<Worker> workers_;
+  std::vector<std::atomic<StateRef>> goals_;
+  Occurrences occurrences_;
+  std::atomic<bool> stop_ = false;
+
+  alignas(64) std::mutex results_lock_;  // for the members below
+  Counts counts_;
+  std::map<std::string, Hit> hits_;  // by rule
+  std::string stopped_;
+};
+
+}  // namespace
+
+void search(Model& model, const State& start, const std::vector<Move>& prefix,
+            const Options& options, Report& report) {
+  for (;;) {
+    Search attempt(model, start, options);
+    if (attempt.run()) return attempt.write(prefix, report);
+  }
+}
+
+}  // namespace lockstep::sim::explore

@@ -1,0 +1,251 @@
+#include "sim/search/explore/transitions.hpp"
+
+#include <algorithm>
+
+namespace lockstep::sim::explore {
+namespace {
+
+// A machine may answer every sync with another write. Further syncs are then moves of their own.
+constexpr int max_immediate_syncs = 16;
+
+// Reads first, so that threads do not keep taking the cache line from one another.
+void raise_flag(std::atomic<bool>& flag) {
+  if (!flag) flag = true;
+}
+
+}  // namespace
+
+const Step& Transitions::step_of(const State& state, Id input) {
+  const Id node = state.nodes[model_.nodes.input(input).node];
+  const auto compute = [&] {
+    const std::lock_guard lock(model_.lock);
+    return &model_.nodes.step(node, input, mode_ == Mode::recompute);
+  };
+  return mode_ == Mode::recompute ? *compute() : steps_.get(pair_key(node, input), compute);
+}
+
+bool Transitions::allows(Cuts::Bound bound, bool within) {
+  if (within || mode_ == Mode::schedule) return true;
+  ++cuts.counts[bound];
+  return false;
+}
+
+// Without ordering, this skips only the further copies of a message.
+bool Transitions::is_next_on_link(const State& state, std::size_t index) const {
+  if (index == 0) return true;
+  const Id previous = state.messages[index - 1], message = state.messages[index];
+  if (!model_.scenario.network.fifo) return previous != message;
+  return model_.nodes.input(previous).link() != model_.nodes.input(message).link();
+}
+
+bool Transitions::has_role_for(const State& state, Id message) const {
+  const std::string* const role = model_.nodes.input(message).only_to;
+  return role == nullptr || plays(receiver(state, message).role, *role);
+}
+
+bool Transitions::can_receive(const State& state, Id message) {
+  return receiver(state, message).machine && allows(Cuts::only_to, has_role_for(state, message));
+}
+
+// A message to a node that is down is lost without any fault of the network. That needs a move only
+// where it differs from leaving the message in flight forever.
+bool Transitions::can_lose(const State& state, Id message) {
+  if (receiver(state, message).machine)
+    return allows(Cuts::losses, state.used[State::losses] < plan_.losses);
+  return model_.scenario.network.fifo || plan_.timers_wait || plan_.check_end ||
+         plan_.max_in_flight != Exploration::unlimited || mode_ == Mode::schedule;
+}
+
+// No write is pending, and no message can be delivered that would make a difference.
+bool Transitions::is_quiet(const State& state) {
+  for (const Id node : state.nodes) {
+    if (!model_.nodes.state(node).writes.empty()) return false;
+  }
+  for (std::size_t i = 0; i < state.messages.size(); ++i) {
+    const Id message = state.messages[i];
+    if (is_next_on_link(state, i) && receiver(state, message).machine &&
+        has_role_for(state, message) &&
+        (model_.scenario.network.fifo || !step_of(state, message).idle))
+      return false;
+  }
+  return true;
+}
+
+bool Transitions::is_end(const State& state) {
+  for (const Id node : state.nodes) {
+    for (const auto& timer : model_.nodes.state(node).timer_choices) {
+      if (timer.explored) return false;
+    }
+  }
+  if (!is_quiet(state)) return false;
+  std::vector<Move> requests;
+  add_request_moves(state, requests);
+  return requests.empty();
+}
+
+const std::vector<Move>& Transitions::moves(const State& state) {
+  moves_.clear();
+  add_message_moves(state);
+  add_request_moves(state, moves_);
+  const bool quiet = !plan_.timers_wait || is_quiet(state);
+  for (const Id node : state.nodes) add_node_moves(state, model_.nodes.state(node), quiet);
+  return moves_;
+}
+
+void Transitions::add_message_moves(const State& state) {
+  for (std::uint32_t i = 0; i < state.messages.size(); ++i) {
+    const Id message = state.messages[i];
+    if (!is_next_on_link(state, i)) continue;
+    if (can_receive(state, message)) {
+      moves_.push_back({Move::Kind::deliver, message, i});
+      if (plan_.duplicates != Exploration::unlimited &&
+          allows(Cuts::duplicates, state.used[State::duplicates] < plan_.duplicates))
+        moves_.push_back({Move::Kind::duplicate, message, i});
+    }
+    if (can_lose(state, message)) moves_.push_back({Move::Kind::lose, message, i});
+  }
+  for (const Id message : model_.forged) {
+    if (can_receive(state, message)) moves_.push_back({Move::Kind::forge, message});
+  }
+}
+
+void Transitions::add_request_moves(const State& state, std::vector<Move>& moves) {
+  for (std::uint32_t i = 0; i < model_.requests.size(); ++i) {
+    if ((state.used[State::requests] >> i & 1) == 0 && receiver(state, model_.requests[i]).machine)
+      moves.push_back({Move::Kind::request, model_.requests[i], i});
+  }
+  if (state.used[State::proposals] == plan_.proposals) return;
+  for (const Id proposal : model_.proposals[state.used[State::proposals]]) {
+    if (!receiver(state, proposal).machine) continue;
+    const Step& step = step_of(state, proposal);
+    const bool rejected =
+        step.after == step.before && step.sent.empty() && !step.failure && step.choices.empty();
+    if (!rejected || judge(state, step) == Result::violated)
+      moves.push_back({Move::Kind::propose, proposal});
+  }
+}
+
+void Transitions::add_node_moves(const State& state, const NodeState& node, bool quiet) {
+  const auto add = [&](Id input) { moves_.push_back({Move::Kind::local, input}); };
+  if (!node.machine) {
+    if (node.can_start && allows(Cuts::restarts, state.used[State::restarts] < plan_.restarts))
+      add(node.restart);
+    return;
+  }
+  for (const Id sync : node.syncs) add(sync);
+  for (const auto& timer : node.timer_choices) {
+    if (allows(Cuts::timers, timer.allowed) && allows(Cuts::timers_wait, quiet)) add(timer.input);
+  }
+  if (allows(Cuts::crashes, state.used[State::crashes] < plan_.crashes)) {
+    for (const Id crash : node.crashes) add(crash);
+  }
+  if (allows(Cuts::wipes, state.used[State::wipes] < plan_.wipes)) add(node.wipe);
+}
+
+auto Transitions::apply(const State& from, const Move& move, State& to, std::vector<Move>* path)
+    -> Result {
+  if (path != nullptr) path->push_back(move);
+  if (move.kind == Move::Kind::lose) {
+    next_outcome_ = nullptr;
+    charge(to = from, move);
+    return Result::moved;
+  }
+  const Step& step = move.outcome != nullptr ? *move.outcome : step_of(from, move.input);
+  next_outcome_ = step.alternative;
+  if (path != nullptr) path->back().outcome = &step;
+  if (const Result result = judge(from, step); result != Result::moved) return result;
+  const bool stays =
+      move.kind == Move::Kind::forge || move.kind == Move::Kind::duplicate ||
+      (move.kind == Move::Kind::deliver && plan_.duplicates == Exploration::unlimited);
+  if (stays && step.idle && checked_->after == from.checker) return Result::unchanged;
+  charge(to = from, move);
+  take(to, step);
+  if (mode_ == Mode::schedule) return Result::moved;
+  if (plan_.immediate_syncs) {
+    if (const Result result = sync_at_once(to, move.input, path); result != Result::moved)
+      return result;
+  }
+  drop_dead_messages(to);
+  return allows(Cuts::max_in_flight, !overfills_link(to, from)) ? Result::moved : Result::cut;
+}
+
+auto Transitions::judge(const State& state, const Step& step) -> Result {
+  if (!allows(Cuts::max_term, plan_.max_term == Exploration::unlimited ||
+                                  model_.nodes.state(step.after).term <= plan_.max_term))
+    return Result::cut;
+  checked_ = &checks_.get(pair_key(state.checker, step.id), [&] {
+    static const Checked unchecked;
+    const std::lock_guard lock(model_.lock);
+    return model_.checkers ? &model_.checkers->check_step(state.checker, step) : &unchecked;
+  });
+  return checked_->violations.empty() ? Result::moved : Result::violated;
+}
+
+void Transitions::take(State& state, const Step& step) {
+  raise_flag(step.taken);
+  state.checker = checked_->after;
+  state.nodes[model_.nodes.input(step.input).node] = step.after;
+  for (const Id message : step.sent) model_.send(state, message);
+}
+
+void Transitions::charge(State& state, const Move& move) const {
+  const auto remove = [&] { state.messages.erase(state.messages.begin() + move.index); };
+  switch (move.kind) {
+    case Move::Kind::deliver:
+      if (plan_.duplicates != Exploration::unlimited) remove();
+      break;
+    case Move::Kind::lose:
+      if (receiver(state, move.input).machine) ++state.used[State::losses];
+      remove();
+      break;
+    case Move::Kind::duplicate: ++state.used[State::duplicates]; break;
+    case Move::Kind::request: state.used[State::requests] |= 1u << move.index; break;
+    case Move::Kind::propose: ++state.used[State::proposals]; break;
+    case Move::Kind::forge: break;
+    case Move::Kind::local:
+      const Input::Kind kind = model_.nodes.input(move.input).kind;
+      if (kind == Input::Kind::crash) ++state.used[State::crashes];
+      if (kind == Input::Kind::wipe) ++state.used[State::wipes];
+      if (kind == Input::Kind::restart) ++state.used[State::restarts];
+  }
+}
+
+auto Transitions::sync_at_once(State& state, Id input, std::vector<Move>* path) -> Result {
+  for (int i = 0; i < max_immediate_syncs && !receiver(state, input).syncs.empty(); ++i) {
+    const Step& step = step_of(state, receiver(state, input).syncs.back());
+    if (!step.choices.empty()) break;  // each of its outcomes is a move of its own
+    if (path != nullptr) path->push_back({Move::Kind::local, step.input});
+    if (const Result result = judge(state, step); result != Result::moved) return result;
+    take(state, step);
+  }
+  return Result::moved;
+}
+
+void Transitions::drop_dead_messages(State& state) {
+  const auto is_down = [&](Id node) { return !model_.nodes.state(node).machine; };
+  if (!plan_.drop_ignored && std::none_of(state.nodes.begin(), state.nodes.end(), is_down)) return;
+  std::erase_if(state.messages, [&](Id message) {
+    const NodeState& node = receiver(state, message);
+    if (!node.machine) return !node.can_start || state.used[State::restarts] >= plan_.restarts;
+    if (!plan_.drop_ignored) return false;
+    const Step& step = step_of(state, message);
+    if (!step.idle || step.must_keep) return false;
+    raise_flag(step.dropped);
+    return true;
+  });
+}
+
+// A link that is too full at the start of the search may still drain.
+bool Transitions::overfills_link(const State& state, const State& before) const {
+  if (state.messages.size() <= plan_.max_in_flight) return false;
+  return std::any_of(state.messages.begin(), state.messages.end(), [&](Id message) {
+    const auto load = [&, link = model_.nodes.input(message).link()](const State& of) {
+      return std::count_if(of.messages.begin(), of.messages.end(),
+                           [&](Id other) { return model_.nodes.input(other).link() == link; });
+    };
+    const auto now = load(state);
+    return now > plan_.max_in_flight && now > load(before);
+  });
+}
+
+}  // namespace lockstep::sim::explore

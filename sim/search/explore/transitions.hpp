@@ -1,0 +1,102 @@
+// The transition relation: which moves a state allows, and where each leads. Every thread has its
+// own object, which takes the model's lock only for a step that is not in its caches.
+#pragma once
+
+#include "sim/search/explore/model.hpp"
+
+namespace lockstep::sim::explore {
+
+struct Move {
+  enum class Kind : std::uint8_t {
+    local,      // a timer, sync, crash, wipe or restart
+    deliver,    // the message leaves the network, unless duplicates are unlimited
+    duplicate,  // the message is delivered and stays in flight
+    lose,
+    request,
+    propose,
+    forge
+  };
+  Kind kind = Kind::local;
+  Id input = 0;
+  std::uint32_t index = 0;        // in State::messages or Model::requests
+  const Step* outcome = nullptr;  // one of the step's alternatives; null for the first
+};
+
+// How often each bound prevented a move.
+struct Cuts {
+  enum Bound : std::uint8_t {
+    timers,
+    timers_wait,
+    losses,
+    duplicates,
+    crashes,
+    wipes,
+    restarts,
+    only_to,
+    max_term,
+    max_in_flight,
+    max_depth
+  };
+  std::array<std::uint64_t, max_depth + 1> counts{};
+};
+
+class Transitions {
+ public:
+  enum class Mode : std::uint8_t {
+    search,
+    recompute,  // as `search`, but the machines take every step again
+    schedule    // no bounds, no reduction, and no syncs other than the listed ones
+  };
+  enum class Result : std::uint8_t { moved, unchanged, cut, violated };
+
+  Transitions(Model& model, Mode mode) : model_(model), plan_(model.plan), mode_(mode) {}
+
+  // Valid until the next call.
+  const std::vector<Move>& moves(const State& state);
+  // Sets `to` only if the result is `moved`. Adds the move and its immediate syncs to `path`.
+  Result apply(const State& from, const Move& move, State& to, std::vector<Move>* path = nullptr);
+  // After apply(): the outcome with which to apply the same move next, or null after the last.
+  [[nodiscard]] const Step* next_outcome() const { return next_outcome_; }
+  // After the result `violated`.
+  [[nodiscard]] const std::vector<Violation>& violations() const { return checked_->violations; }
+
+  // Whether the cluster has nothing left to do, apart from faults and timers that never fire.
+  [[nodiscard]] bool is_end(const State& state);
+  // Removes the messages that can no longer make a difference.
+  void drop_dead_messages(State& state);
+
+  Cuts cuts;
+
+ private:
+  [[nodiscard]] const NodeState& receiver(const State& state, Id input) const {
+    return model_.nodes.state(state.nodes[model_.nodes.input(input).node]);
+  }
+  const Step& step_of(const State& state, Id input);
+  bool allows(Cuts::Bound bound, bool within);
+  [[nodiscard]] bool is_next_on_link(const State& state, std::size_t index) const;
+  [[nodiscard]] bool has_role_for(const State& state, Id message) const;
+  bool can_lose(const State& state, Id message);
+  bool can_receive(const State& state, Id message);
+  [[nodiscard]] bool is_quiet(const State& state);
+  [[nodiscard]] bool overfills_link(const State& state, const State& before) const;
+
+  void add_message_moves(const State& state);
+  void add_node_moves(const State& state, const NodeState& node, bool quiet);
+  void add_request_moves(const State& state, std::vector<Move>& moves);
+
+  Result judge(const State& state, const Step& step);
+  void take(State& state, const Step& step);
+  void charge(State& state, const Move& move) const;
+  Result sync_at_once(State& state, Id input, std::vector<Move>* path);
+
+  Model& model_;
+  const Exploration& plan_;
+  Mode mode_;
+  Cache<Step> steps_;
+  Cache<Checked> checks_;
+  std::vector<Move> moves_;
+  const Checked* checked_ = nullptr;  // by the latest judge()
+  const Step* next_outcome_ = nullptr;
+};
+
+}  // namespace lockstep::sim::explore

@@ -1,0 +1,118 @@
+#include "sim/search/fuzz/draw.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "sim/scenario/parse.hpp"
+#include "sim/world/random_faults/draw_treason.hpp"
+#include "sim/world/random_faults/owed.hpp"
+#include "sim/world/random_faults/sketch.hpp"
+#include "sim/world/registry.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+constexpr const char* drawn = "drawn";  // the name of a scenario that is no file yet
+
+void draw_down(Sketch& sketch) {
+  if (!sketch.dice.one_in(10)) return;
+  Json down = Json::array();
+  for (std::uint32_t n = 1; n <= sketch.stage.nodes; ++n) {
+    if (sketch.dice.one_in(2)) down.push_back("n" + std::to_string(n));
+  }
+  if (!down.empty()) sketch.scenario["down"] = down;
+}
+
+void draw_parts(Sketch& sketch, const Attacks& attacks) {
+  if (sketch.still) return;
+  const bool treason = !attacks.chooses_culprits && survives_treason(attacks);
+  if (treason && !has_culprits(sketch.stage) && !sketch.dice.one_in(4))
+    draw_culprits(sketch.dice, sketch.stage);
+  draw_down(sketch);
+  draw_faults(sketch, attacks);
+  if (attacks.draw_workload != nullptr) attacks.draw_workload(sketch);
+}
+
+// Says what must hold, and makes the run long enough for it.
+void claim(Sketch& sketch, const Attacks& attacks) {
+  Json& scenario = sketch.scenario;
+  const Duration beat = sketch.stage.beat;
+  // Long enough for every end of a fault, so that what is owed does not depend on it.
+  scenario["duration"] = to_text(sketch.calm + beat * 100);
+  const Scenario parsed = parse_scenario(drawn, scenario.dump());
+  const auto owed = sketch.owes ? owed_within(parsed) : std::nullopt;
+  Json expect = Json::object();
+  if (attacks.linearizable) expect["linearizable"] = !sketch.loses_writes;
+  Duration rest = beat * 8;
+  if (owed) {
+    const Duration whole(owed->ns() / 1'000'000 * 1'000'000 + 1'000'000);
+    expect["recovers_within"] = to_text(whole);
+    rest = whole + beat;
+    if (attacks.judged_after != nullptr) rest = rest + attacks.judged_after(parsed);
+    // Where everybody sees everybody again, a leader stays without any protection.
+    const bool steady =
+        attacks.keeps_leader && (sketch.restless ? sketch.guarded : !sketch.dice.one_in(4));
+    if (steady) {
+      expect["steady"] = true;
+      rest = whole + beat * 30;
+    } else if (attacks.keeps_leader) {
+      scenario["until"]["recovered_for"] = to_text(beat * 8);
+    }
+  }
+  if (const auto progress = sketch.owes ? progress_owed_within(parsed) : std::nullopt) {
+    scenario["calm"]["progress_within"] = to_text(*progress);
+    if (owed) scenario["calm"]["stop"] = false;
+    rest = std::max(rest, *progress + beat);
+  }
+  const bool waits = owed || scenario.contains("calm");
+  const Duration faults_end = std::max(sketch.calm, last_disturbance(parsed).since_start());
+  scenario["duration"] = to_text((waits ? faults_end : sketch.calm) + rest);
+  if (!expect.empty()) scenario["expect"] = expect;
+}
+
+// In the order people read them.
+Json in_order(const Json& scenario) {
+  Json ordered = Json::object();
+  for (const char* key :
+       {"format", "title", "why", "source", "protocol", "nodes", "down", "seed", "duration",
+        "until", "budget", "network", "disk", "config", "setup", "workload", "faults", "twins",
+        "rounds", "calm", "expect"}) {
+    if (scenario.contains(key)) ordered[key] = scenario[key];
+  }
+  return ordered;
+}
+
+}  // namespace
+
+void draw_cluster(Sketch& sketch, const Protocol& protocol, std::uint64_t seed) {
+  check(protocol.attacks.has_value(), "the fuzzer knows how to attack it");
+  const ProtocolFormat& format = protocol.format;
+  Stage& stage = sketch.stage;
+  sketch.scenario["format"] = 1;
+  sketch.scenario["title"] = "Drawn from seed " + std::to_string(seed);
+  sketch.scenario["protocol"] = format.program.empty() ? format.name : format.program;
+  sketch.scenario["seed"] = seed;
+  stage.nodes = static_cast<std::uint32_t>(sketch.dice.weighted({0, 1, 1, 8, 2, 8, 1, 2}));
+  sketch.scenario["nodes"] = stage.nodes;
+  if (format.has_clients) stage.clients = sketch.dice.between(1, 5);
+  stage.format = &format;
+  stage.beat = milliseconds(300);
+  stage.roles = targeted_roles(*protocol.attacks);
+  if (protocol.attacks->draw_settings != nullptr) protocol.attacks->draw_settings(sketch);
+}
+
+std::vector<std::string_view> targeted_roles(const Attacks& attacks) {
+  return attacks.roles.empty() ? std::vector<std::string_view>{"random"} : attacks.roles;
+}
+
+Json draw_scenario(std::string_view protocol, std::uint64_t seed, Budget budget) {
+  Sketch sketch(mix_seed(seed, 0x66757A7A));  // unrelated to the run's own streams
+  sketch.owes = budget == Budget::majority && !sketch.dice.one_in(5);
+  const Protocol& drawn_of = protocol_named(protocol);
+  draw_cluster(sketch, drawn_of, seed);
+  draw_parts(sketch, *drawn_of.attacks);
+  claim(sketch, *drawn_of.attacks);
+  return in_order(sketch.scenario);
+}
+
+}  // namespace lockstep::sim

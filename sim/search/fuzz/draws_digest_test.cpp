@@ -1,0 +1,74 @@
+// What a seed draws, what that owes and how it runs, protocol by protocol, as digests: where code
+// moves, they stay. A change that means to draw something else writes them anew, and says why.
+#include <doctest/doctest.h>
+
+#include <map>
+#include <string>
+
+#include "core/base/digest.hpp"
+#include "sim/scenario/parse.hpp"
+#include "sim/search/fuzz/draw.hpp"
+#include "sim/world/fabric/fabric.hpp"
+#include "sim/world/random_faults/owed.hpp"
+#include "sim/world/registry.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+constexpr std::uint64_t seeds = 200;
+
+struct Folded {
+  std::string drawn, around, owed, runs;
+  friend bool operator==(const Folded&, const Folded&) = default;
+};
+
+std::string owed_text(const Scenario& scenario) {
+  const auto owed = owed_within(scenario);
+  return (owed ? to_text(*owed) : "nothing") + (leaves_enough(scenario) ? " " : " less ") +
+         to_text(last_disturbance(scenario));
+}
+
+Folded fold(const std::string& protocol) {
+  Digest drawn, around, owed, runs;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const Json first = draw_scenario(protocol, seed);
+    const Json unbound = draw_scenario(protocol, seed, Budget::none);
+    const Json second = draw_around(first, seed);
+    drawn.bytes(first.dump());
+    drawn.bytes(unbound.dump());
+    around.bytes(second.dump());
+    around.bytes(draw_around(first, seed, Budget::none).dump());
+    for (const Json& one : {first, unbound, second})
+      owed.bytes(owed_text(parse_scenario("drawn", one.dump())));
+    if (seed % 4 != 0) continue;
+    const Scenario scenario = parse_scenario("drawn", first.dump());
+    const auto fabric = make_loop_fabric(scenario);
+    const Outcome outcome = runner_of(protocol)(scenario, *fabric, {});
+    runs.word(outcome.digest);
+    runs.word(static_cast<std::uint64_t>(outcome.verdict));
+  }
+  return {digest_text(drawn.value()), digest_text(around.value()), digest_text(owed.value()),
+          digest_text(runs.value())};
+}
+
+TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
+  const std::map<std::string, Folded> expected{
+      {"raft", {"d57e182bb32ae9cb", "33e0a3ecf97b9645", "70b54d1f92029ea4", "9d2b7abb877bec5f"}},
+      {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "748b5e6a305b50a9"}},
+      {"advanced_bully",
+       {"ae7411e722667ff5", "42689e970eb58f3b", "5b3969ec080a85fb", "bccdf627a73317d1"}},
+      {"lamport", {"d6114acad0303fb8", "e34596ee1259a5f5", "6c80b621466b22cb", "7f18ab20e30cba1e"}},
+      {"flood", {"ff811b950e165032", "a705e37edcd386c3", "1ea624bc872b5248", "20793f41c1f61727"}},
+  };
+  for (const auto& [protocol, digests] : expected) {
+    CAPTURE(protocol);
+    const Folded found = fold(protocol);
+    CHECK(found.drawn == digests.drawn);
+    CHECK(found.around == digests.around);
+    CHECK(found.owed == digests.owed);
+    CHECK(found.runs == digests.runs);
+  }
+}
+
+}  // namespace
+}  // namespace lockstep::sim

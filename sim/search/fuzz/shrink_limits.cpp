@@ -1,0 +1,79 @@
+#include "sim/search/fuzz/shrink_limits.hpp"
+
+#include <algorithm>
+#include <set>
+#include <string>
+
+#include "sim/hosted/definition.hpp"
+#include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/parse.hpp"
+#include "sim/world/registry.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+// Each entry names one way in which a scenario exceeds the declaration.
+using Excesses = std::set<std::string>;
+
+bool tolerates(const Attacks& attacks, std::string_view fault) {
+  return std::any_of(attacks.survives.begin(), attacks.survives.end(),
+                     [&](const FaultKind& kind) { return kind.name == fault; });
+}
+
+void add_undeclared_faults(const Json& scenario, const Attacks& attacks, Excesses& excesses) {
+  if (!tolerates(attacks, "reorder") &&
+      scenario.value(Json::json_pointer("/network/ordering"), "") != "fifo")
+    excesses.insert("unordered links");
+  for (const Json& fault : scenario.value("faults", Json::array())) {
+    for (const auto& [key, value] : fault.items()) {
+      if (find_fault_spec(key) != nullptr && !tolerates(attacks, key)) excesses.insert(key);
+    }
+  }
+}
+
+void add_undeclared_values(const Json& values, const std::vector<hosted::Field>& fields,
+                           Excesses& excesses) {
+  for (const hosted::Field& field : fields) {
+    if (field.examples.empty() || !values.contains(field.name)) continue;
+    const Json& value = values[field.name];
+    if (std::none_of(field.examples.begin(), field.examples.end(),
+                     [&](const std::string& example) { return Json::parse(example) == value; }))
+      excesses.insert(field.name + "=" + value.dump());
+  }
+}
+
+Excesses excesses_of(const Json& scenario, const Protocol& protocol) {
+  Excesses excesses;
+  add_undeclared_faults(scenario, *protocol.attacks, excesses);
+  if (protocol.format.definition == nullptr) return excesses;
+  const hosted::Description& description = protocol.format.definition->description();
+  if (const std::uint32_t nodes = scenario.value("nodes", 3U);
+      nodes < description.fuzzing.min_nodes)
+    excesses.insert(std::to_string(nodes) + " nodes");
+  add_undeclared_values(scenario.value("config", Json()), description.settings, excesses);
+  for (const Json& fault : scenario.value("faults", Json::array())) {
+    for (const hosted::PayloadType& request : description.requests)
+      add_undeclared_values(fault.value(request.name, Json()), request.fields, excesses);
+  }
+  return excesses;
+}
+
+}  // namespace
+
+void keep_declared(Candidates& candidates, const Json& original) {
+  if (candidates.empty()) return;
+  const Protocol* protocol = nullptr;
+  try {
+    protocol = &protocol_named(parse_scenario("shrunk", original.dump()).protocol);
+  } catch (const ScenarioError&) {
+    return;  // simpler() is also asked about invalid scenarios, which name no protocol to respect
+  }
+  if (!protocol->attacks) return;
+  const Excesses before = excesses_of(original, *protocol);
+  std::erase_if(candidates, [&](const Json& candidate) {
+    const Excesses after = excesses_of(candidate, *protocol);
+    return !std::includes(before.begin(), before.end(), after.begin(), after.end());
+  });
+}
+
+}  // namespace lockstep::sim

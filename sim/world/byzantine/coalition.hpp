@@ -1,0 +1,65 @@
+// The faulty nodes of a run. They share their keys and everything that they have heard.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/base/random.hpp"
+#include "sim/world/byzantine/engine.hpp"
+#include "sim/world/byzantine/mutation.hpp"
+
+namespace lockstep::byzantine {
+
+// Whether the behaviour applies to the message, apart from its `ratio`.
+[[nodiscard]] bool selects(const sim::Treason& treason, const Envelope& envelope);
+
+class Coalition {
+ public:
+  Coalition(const Declaration& declaration, std::uint64_t seed, Choices choices = {})
+      : declaration_(declaration), random_(seed), choices_(std::move(choices)) {}
+
+  void join(const quorum::Keyring& keyring);
+  [[nodiscard]] const std::set<NodeId>& members() const { return members_; }
+
+  // The coalition remembers only what the behaviours that were passed to prepare() will need.
+  void prepare(const sim::Treason& treason);
+  [[nodiscard]] bool remembers() const { return replays_ || !values_.empty(); }
+  void hear_request(const Payload& request);
+  void hear_message(const Payload& message, bool is_reply = false);
+
+  // Applies the behaviours in order. The first result replaces the message; others are added.
+  [[nodiscard]] std::vector<Outgoing> alter(const Envelope& envelope, const Payload& message,
+                                            const std::vector<const sim::Treason*>& behaviours);
+
+  // The kinds of behaviour that have had an effect.
+  [[nodiscard]] const std::set<sim::Treason::Kind>& done() const { return done_; }
+  // The fields that kept their value because the scenario's value does not fit their type.
+  [[nodiscard]] const std::set<std::string>& misfits() const { return misfits_; }
+  // Counts the uses of this behaviour from zero again.
+  void renew(NodeId node, const sim::Treason& treason) { uses_[node].erase(&treason); }
+
+ private:
+  void remember(const std::string& key, const JsonTree& value);
+  bool apply(const sim::Treason& treason, NodeId to, std::vector<Outgoing>& out);
+  bool rewrite(const sim::Treason& treason, NodeId to, Outgoing& outgoing);
+  void lie(const sim::Treason& treason, JsonTree& field) const;
+  void impersonate(const sim::Treason& treason, NodeId to, NodeId sender, Outgoing& outgoing) const;
+  bool sign(const sim::Treason& treason, NodeId to, Payload& message) const;
+
+  const Declaration& declaration_;
+  Random random_;
+  Choices choices_;
+  std::set<NodeId> members_;
+  CorruptedKeys keys_;
+  bool replays_ = false;
+  std::deque<Payload> messages_, replies_;                 // the latest first
+  std::map<std::string, std::deque<std::string>> values_;  // JSON by field name, the latest first
+  std::set<sim::Treason::Kind> done_;
+  std::set<std::string> misfits_;
+  std::map<NodeId, std::map<const sim::Treason*, std::uint32_t>> uses_;  // never iterated
+};
+
+}  // namespace lockstep::byzantine

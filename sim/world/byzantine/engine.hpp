@@ -1,0 +1,91 @@
+// The Byzantine part of a run: rounds, traitors and the invariants over the honest nodes. The
+// engine is compiled once, and sees messages as JSON. sim/world/world_byzantine.ipp calls it.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/base/payload.hpp"
+#include "sim/scenario/byzantine_position.hpp"
+#include "sim/world/faults/injector.hpp"
+#include "sim/world/outcome.hpp"
+#include "sim/world/recovery.hpp"
+
+namespace lockstep::byzantine {
+
+// A message, a client's request or a reply, as its sender's correct code addressed it.
+struct Envelope {
+  sim::Instance from;
+  NodeId to;
+  std::string name;
+  Position position = {};
+
+  [[nodiscard]] bool in_phase(const std::string& phase) const {
+    return phase.empty() || phase == name || phase == position.phase;
+  }
+};
+
+// What a traitor makes of a message.
+struct Outgoing {
+  enum class Kind : std::uint8_t { untouched, altered, omitted };
+  Kind kind = Kind::untouched;
+  NodeId sender;
+  hosted::Payload message = {};  // if altered; it is well-formed
+};
+
+struct Passage {
+  bool cut = false;
+  Duration delay = {};
+};
+
+class Decisions;
+
+class Engine {
+ public:
+  virtual ~Engine() = default;
+
+  virtual void begin() = 0;
+  virtual void corrupt(NodeId node) = 0;
+  // Starts a `traitor` fault, or with null ends it. Returns false to leave it to sim::Adversary.
+  virtual bool betray(NodeId node, const std::vector<sim::Treason>* does) = 0;
+  virtual void requested(NodeId node, const std::string& verb) = 0;
+
+  // While this is false, the next six functions need not be called.
+  [[nodiscard]] virtual bool intercepts() const = 0;
+  virtual void sends(const Envelope& envelope) = 0;
+  [[nodiscard]] virtual bool may_alter(const Envelope& envelope) const = 0;
+  [[nodiscard]] virtual std::vector<Outgoing> alter(const Envelope& envelope,
+                                                    const hosted::Payload& message) = 0;
+  [[nodiscard]] virtual Passage route(const Envelope& envelope, bool to_second_copy) = 0;
+  [[nodiscard]] virtual bool eavesdrops(NodeId node) const = 0;
+  virtual void overhear(const hosted::Payload& payload, bool is_request) = 0;
+
+  [[nodiscard]] virtual Decisions& decisions() = 0;
+  virtual void started(sim::Instance instance) = 0;
+  [[nodiscard]] virtual bool checks_notice(std::string_view name) const = 0;
+  // May set `news`, the step's line in the timeline.
+  virtual void noticed(sim::Instance instance, const hosted::Payload& notice,
+                       std::string& news) = 0;
+  // Reports the step's violations, which follow the step in the trace.
+  virtual void step_ends() = 0;
+  // `aborted`: a machine has failed, so that progress cannot be judged.
+  virtual void finish(bool aborted, sim::Outcome& outcome) = 0;
+};
+
+// All of it outlives the engine.
+struct Host {
+  const sim::Scenario& scenario;
+  const sim::RunOptions& options;
+  sim::FaultInjector& faults;
+  const sim::Recovery& recovery;
+  std::function<void(sim::Violation)> report;
+  std::function<void()> end_run;
+};
+
+// Null if the scenario's protocol has no declaration.
+[[nodiscard]] std::unique_ptr<Engine> make_engine(Host host);
+
+}  // namespace lockstep::byzantine

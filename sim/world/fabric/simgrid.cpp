@@ -1,0 +1,197 @@
+// The SimGrid fabric: the platform gives routes, the engine gives the clock, and bulk messages are
+// flows that share the bandwidth of links. Small messages go through the world's agenda with the
+// latency of their route.
+//
+// While flows are under way a dispatcher actor sleeps until the first of the agenda is due or a
+// flow ends, whichever comes first. The network model is CM02 without cross-traffic and TCP window:
+// a latency of 30 ms takes 30 ms (LV08 would multiply it by 13.01).
+#include <algorithm>
+#include <cmath>
+#include <exception>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "sim/world/fabric/simgrid.hpp"
+#include "sim/world/fabric/fabric.hpp"
+#include "sim/world/fabric/layout.hpp"
+#include "sim/world/fabric/simgrid_platform.hpp"
+#include "sim/world/fabric/simgrid_versions.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+namespace sg = simgrid::s4u;
+
+// The one place where SimGrid's seconds become nanoseconds.
+std::int64_t nanoseconds_of(double seconds) { return std::llround(seconds * 1e9); }
+
+// The engine runs a little past the end, so that rounding hides no flow that arrives at the end.
+constexpr Duration end_margin = milliseconds(1);
+
+class SimGridFabric final : public Fabric {
+ public:
+  explicit SimGridFabric(const Scenario& scenario)
+      : layout_(scenario),
+        from_file_(!scenario.network.platform.empty()),
+        platform_(from_file_ ? load_platform(scenario, layout_.endpoints())
+                             : build_platform(layout_, scenario.file)),
+        hosts_(platform_.hosts) {}
+
+  Route route(std::uint32_t from, std::uint32_t to) override {
+    if (from_file_) return route_of_file(from, to);
+    // On a platform of ours every pair of hosts of the same two regions has the same route.
+    const std::uint64_t a = layout_.region(from), b = layout_.region(to);
+    if (a != last_key_.first || b != last_key_.second) {
+      auto known = routes_.find({a, b});
+      if (known == routes_.end()) {
+        const Way way = way_between(*hosts_[from], *hosts_[to]);
+        const Route route{Duration(nanoseconds_of(way.latency)), layout_.bandwidth()};
+        known = routes_.emplace(std::pair(a, b), route).first;
+      }
+      last_key_ = {a, b};
+      last_route_ = known->second;
+    }
+    return {last_route_.latency, layout_.throttled(last_route_.bandwidth, from, to)};
+  }
+
+  void throttle(std::uint32_t endpoint, std::uint64_t bandwidth) override {
+    check(!from_file_, "a platform file keeps its bandwidths");
+    start_engine();
+    layout_.throttle(endpoint, bandwidth);
+    const std::uint64_t left = layout_.throttled(layout_.bandwidth(), endpoint, endpoint);
+    const double bytes = left == 0 ? simgrid_unlimited : static_cast<double>(left) / 8;
+    platform_.links[endpoint]->get_link_up()->set_bandwidth(bytes);
+    platform_.links[endpoint]->get_link_down()->set_bandwidth(bytes);
+  }
+
+  void start_flow(Instant, std::uint32_t from, std::uint32_t to, std::uint64_t bytes, Duration late,
+                  Slot slot) override {
+    start_engine();
+    flows_.insert(slot);
+    auto worker =
+        simgrid_calls::add_actor("flow", hosts_[from], [this, from, to, bytes, late, slot] {
+          sg::Comm::sendto(hosts_[from], hosts_[to], bytes);
+          const Instant arrived(nanoseconds_of(sg::Engine::get_clock()));
+          stepper_->agenda().add(std::max(arrived, reached_) + late, slot);
+          flows_.erase(slot);
+          wake_->release();
+        });
+    worker->daemonize();
+  }
+
+  // Without flows nothing happens in the engine but the passing of time, which is cheapest from
+  // outside of any actor.
+  void run(Stepper& stepper) override {
+    stepper_ = &stepper;
+    wake_ = sg::Semaphore::create(0);
+    Agenda& agenda = stepper.agenda();
+    while (flows_.empty() && !stepper.finished() && !agenda.empty()) {
+      reach(agenda.next().at);
+      stepper.perform();
+      if (!flows_.empty()) run_with_flows();
+    }
+    for (const Slot slot : flows_)
+      agenda.add(Instant(nanoseconds_of(sg::Engine::get_clock())), slot);
+  }
+
+ private:
+  // Profiles change latencies and bandwidths in the middle of a run.
+  Route route_of_file(std::uint32_t from, std::uint32_t to) {
+    const auto [found, is_new] = ways_.try_emplace({from, to});
+    auto& [way, route] = found->second;
+    if (is_new || has_changed(way)) {
+      way = way_between(*hosts_[from], *hosts_[to]);
+      const double bits = std::max(way.bandwidth * 8, 1.0);
+      route = {
+          Duration(nanoseconds_of(way.latency)),
+          way.bandwidth >= simgrid_unlimited ? 0 : static_cast<std::uint64_t>(std::llround(bits))};
+    }
+    return route;
+  }
+
+  void reach(Instant due) {
+    if (due == reached_) return;
+    reached_ = due;
+    if (engine_runs_) advance_engine();
+  }
+
+  // A generated platform has no profiles, so nothing in the engine depends on its clock before the
+  // first flow or throttle.
+  void start_engine() {
+    if (!std::exchange(engine_runs_, true)) advance_engine();
+  }
+
+  void advance_engine() const {
+    // The end of a flow is rounded to a nanosecond, so the engine may be ahead by less than that.
+    const double date = reached_.since_start().seconds();
+    if (date >= sg::Engine::get_clock()) simgrid_engine().run_until(date);
+  }
+
+  // A dispatcher that performs what is due until no flow is under way or the run is over.
+  void run_with_flows() {
+    simgrid_calls::add_actor("dispatcher", hosts_.front(), [this] {
+      try {
+        dispatch();
+      } catch (...) {
+        failure_ = std::current_exception();
+      }
+    });
+    simgrid_engine().run();
+    if (failure_) std::rethrow_exception(failure_);
+  }
+
+  void dispatch() {
+    Agenda& agenda = stepper_->agenda();
+    while (!flows_.empty()) {
+      if (stepper_->finished()) {
+        const auto end = stepper_->awaits_flows_until();
+        if (!end || came(*end + end_margin)) return;
+      } else if (agenda.empty()) {
+        wake_->acquire();
+      } else if (came(agenda.next().at)) {
+        reached_ = agenda.next().at;
+        stepper_->perform();
+      }
+    }
+  }
+
+  // Sleeps until `due`; false when a flow ended before, so that the agenda may have an earlier
+  // first.
+  bool came(Instant due) {
+    if (due == reached_) return true;
+    const double rest = due.since_start().seconds() - sg::Engine::get_clock();
+    return rest <= 0 || wake_->acquire_timeout(rest);
+  }
+
+  Layout layout_;
+  bool from_file_;
+  bool engine_runs_ = from_file_;
+  SimGridPlatform platform_;
+  std::vector<sg::Host*>& hosts_;
+  std::map<std::pair<std::uint64_t, std::uint64_t>, Route> routes_;                // by region
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::pair<Way, Route>> ways_;  // by endpoint
+  std::pair<std::uint64_t, std::uint64_t> last_key_{~0ull, ~0ull};
+  Route last_route_;
+  Stepper* stepper_ = nullptr;
+  sg::SemaphorePtr wake_;
+  std::set<Slot> flows_;  // under way
+  Instant reached_{-1};
+  std::exception_ptr failure_;
+};
+
+}  // namespace
+
+}  // namespace lockstep::sim
+
+// What the program asks the module for (sim/program/run/load_simgrid.cpp).
+extern "C" const lockstep::sim::SimGridModule* lockstep_simgrid() {
+  using namespace lockstep::sim;
+  static constexpr SimGridModule module{
+      [](const Scenario& scenario) -> std::unique_ptr<Fabric> {
+        return std::make_unique<SimGridFabric>(scenario);
+      },
+      judge_simgrid_platform};
+  return &module;
+}

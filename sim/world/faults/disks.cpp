@@ -1,0 +1,214 @@
+// Disks are slow, full, stuck or wrong. What is on them is found out at a start.
+#include "sim/scenario/parse_targets.hpp"
+#include "sim/world/faults/conditions.hpp"
+#include "sim/world/faults/processes.hpp"
+#include "sim/world/random_faults/stage.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+constexpr Condition slow_disk{
+    .name = "slow disk",
+    .undo = [](FaultInjector& faults, std::uint32_t n) { faults.world().slow_disk(n, {}); },
+    .heals = true,
+    .loses = false,
+    .slows = true};
+constexpr Condition stalled_disk{
+    .name = "stalled disk",
+    .undo = [](FaultInjector& faults,
+               std::uint32_t n) { faults.simulation().stall_disk(n, false); },
+    .heals = true,
+    .loses = false,
+    .slows = true};
+constexpr Condition full_disk{
+    .name = "full disk",
+    .undo = [](FaultInjector& faults, std::uint32_t n) { faults.simulation().fill_disk(n, false); },
+    .heals = true,
+    .loses = false,
+    .slows = false};
+constexpr Condition failing_disk{
+    .name = "failing disk",
+    .undo = [](FaultInjector& faults, std::uint32_t n) { faults.simulation().fail_sync(n, false); },
+    .heals = true,
+    .loses = true,
+    .slows = false};
+constexpr Condition misdirecting_disk{
+    .name = "misdirecting disk",
+    .undo = [](FaultInjector& faults, std::uint32_t n) { faults.simulation().misdirect(n, false); },
+    .heals = true,
+    .loses = false,
+    .slows = false};
+
+template <DiskFault::Kind kind>
+FaultAction read_disk_fault(const Value& value, const ParseContext& context) {
+  return DiskFault{read_nodes(value, context), kind};
+}
+
+Hold next_write(FaultInjector& faults, std::string_view kind, const char* what,
+                const Condition& condition, const EndpointSet& who) {
+  faults.tell(kind, "the next write of " + faults.names({who}) + " " + what, who);
+  return {.condition = &condition, .who = who};
+}
+
+// An error of a sync is final: nobody knows what of it is down, so the node ends.
+Hold fail_sync(const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+  for (const auto node : who[0]) {
+    faults.simulation().fail_sync(node, true);
+    faults.put(node, failing_disk);
+    faults.at_sync(node, [&faults, node, lasts = fault.lasts] {
+      faults.relieve(node, failing_disk);
+      faults.strike_again();
+      faults.saw("sync_failed");
+      crash(faults, {node}, true);
+      if (lasts)
+        faults.end_after(*lasts, restart_held, {.condition = &condition::down, .who = {node}});
+    });
+  }
+  return next_write(faults, "fail_sync", "fails", condition::down, who[0]);
+}
+
+Hold flip(const Fault&, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+  EndpointSet hit;
+  for (const auto node : who[0]) {
+    if (!faults.simulation().flip(node)) continue;
+    faults.put(node, condition::altered_disk);
+    hit.push_back(node);
+  }
+  const std::string names = faults.names({hit.empty() ? who[0] : hit});
+  if (hit.empty()) {
+    faults.tell("skipped", "nothing on the disk of " + names + " to damage yet", {});
+    return {};
+  }
+  faults.saw("bit_flipped");
+  faults.tell("flip", "a bit flips on the disk of " + names, hit);
+  return {};
+}
+
+Json draw_slow_disk(Dice& dice, const Stage& stage) {
+  Json slow = Json::object();
+  slow["who"] = draw_nodes(dice, stage);
+  slow["latency"] = dice.span(milliseconds(1), stage.beat * 4);
+  return slow;
+}
+
+}  // namespace
+
+constinit const FaultSpec SlowDisk::spec{
+    .key = "slow_disk",
+    .read = [](const Value& value, const ParseContext& context) -> FaultAction {
+      Reader reader = value.object();
+      SlowDisk slow{read_nodes(reader.need("who"), context),
+                    reader.need("latency").positive_duration()};
+      reader.finish();
+      return slow;
+    },
+    .lasts = Lasts::may,
+    .needs_disk = false,
+    .strike =
+        [](const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+          const Duration latency = std::get<SlowDisk>(fault.action).latency;
+          for (const auto node : who[0]) {
+            faults.world().slow_disk(node, latency);
+            faults.put(node, slow_disk);
+          }
+          faults.tell("slow_disk",
+                      "disk of " + faults.names({who[0]}) + " takes " + to_text(latency), who[0]);
+          return Hold{.condition = &slow_disk, .who = who[0]};
+        },
+    .end = [](FaultInjector& faults,
+              const Hold& hold) { faults.relieve(hold, "disk of ", " is as before"); },
+    .takes_nodes = false,
+    .corrupts = Corrupts::nothing,
+    .story = {.noun = "the slowdown", .looks = Looks::slow},
+    .aftermath = unclear_until_healed,
+    .draw = draw_slow_disk};
+
+constinit const FaultSpec DiskFault::specs[] = {
+    {.key = "stall_disk",
+     .read = read_disk_fault<Kind::stall>,
+     .lasts = Lasts::may,
+     .needs_disk = true,
+     .strike =
+         [](const Fault&, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+           for (const auto node : who[0]) {
+             faults.simulation().stall_disk(node, true);
+             faults.put(node, stalled_disk);
+           }
+           return next_write(faults, "stall_disk", "does not end", stalled_disk, who[0]);
+         },
+     .end = [](FaultInjector& faults,
+               const Hold& hold) { faults.relieve(hold, "disk of ", " goes on"); },
+     .takes_nodes = false,
+     .corrupts = Corrupts::nothing,
+     .story = {.noun = "the stall", .looks = Looks::slow},
+     .aftermath = unclear_until_healed,
+     .draw = draw_nodes},
+    {.key = "full_disk",
+     .read = read_disk_fault<Kind::full>,
+     .lasts = Lasts::may,
+     .needs_disk = true,
+     .strike =
+         [](const Fault&, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+           for (const auto node : who[0]) {
+             faults.simulation().fill_disk(node, true);
+             faults.put(node, full_disk);
+           }
+           return next_write(faults, "full_disk", "finds no room", full_disk, who[0]);
+         },
+     .end = [](FaultInjector& faults,
+               const Hold& hold) { faults.relieve(hold, "disk of ", " has room"); },
+     .takes_nodes = false,
+     .corrupts = Corrupts::nothing,
+     .story = {.noun = "the full disk", .looks = Looks::rough},
+     .aftermath = unclear_until_healed,
+     .draw = draw_nodes},
+    {.key = "fail_sync",
+     .read = read_disk_fault<Kind::fail_sync>,
+     .lasts = Lasts::may,
+     .needs_disk = true,
+     .strike = fail_sync,
+     .end = restart_held,
+     .takes_nodes = true,
+     .corrupts = Corrupts::nothing,
+     .story = {.noun = "the disk fault", .looks = Looks::instant},
+     .aftermath = {.undone_by = Remedy::heal_and_restart,
+                   .leaves = nullptr,
+                   .late = never_late,
+                   .survivable = always},
+     .draw = draw_nodes},
+    {.key = "flip",
+     .read = read_disk_fault<Kind::flip>,
+     .lasts = Lasts::no,
+     .needs_disk = true,
+     .strike = flip,
+     .end = nothing_to_end,
+     .takes_nodes = true,
+     .corrupts = Corrupts::disk,
+     .story = {.noun = "the disk fault", .looks = Looks::instant},
+     .aftermath =
+         {.undone_by = Remedy::none, .leaves = nullptr, .late = never_late, .survivable = always},
+     .draw = draw_node,
+     .least_nodes = 3},
+    {.key = "misdirect",
+     .read = read_disk_fault<Kind::misdirect>,
+     .lasts = Lasts::no,
+     .needs_disk = true,
+     .strike =
+         [](const Fault&, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+           for (const auto node : who[0]) {
+             faults.simulation().misdirect(node, true);
+             faults.put(node, misdirecting_disk);
+             faults.put(node, condition::altered_disk);
+           }
+           return next_write(faults, "misdirect", "lands elsewhere", misdirecting_disk, who[0]);
+         },
+     .end = nothing_to_end,
+     .takes_nodes = true,
+     .corrupts = Corrupts::disk,
+     .story = {.noun = "the disk fault", .looks = Looks::instant},
+     .aftermath =
+         {.undone_by = Remedy::none, .leaves = nullptr, .late = never_late, .survivable = always},
+     .draw = draw_node,
+     .least_nodes = 3}};
+
+}  // namespace lockstep::sim

@@ -1,0 +1,129 @@
+// What nodes are told to do, and what they find when they measure themselves.
+#include "sim/scenario/hospital.hpp"
+#include "sim/scenario/parse_targets.hpp"
+#include "sim/world/faults/injector.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+FaultAction read_vitals(const Value& value, const ParseContext& context) {
+  if (!context.format.measures)
+    value.fail_at_key("nodes of the protocol " + context.format.name +
+                      " do not report health metrics; leave this out");
+  Reader reader = value.object();
+  if (const auto hospital = reader.take("hospital")) {
+    if (reader.has("cpu") || reader.has("memory"))
+      hospital->fail_at_key(
+          "'hospital' cannot be combined with 'cpu' or 'memory'; split this into two faults");
+    Tell tell{read_nodes(reader.need("who"), context),
+              std::string(hospital_verb) + read_hospital_figures(*hospital).dump()};
+    reader.finish();
+    return tell;
+  }
+  Measure measure{read_nodes(reader.need("who"), context), reader.need("cpu").ratio(), {}};
+  measure.memory = reader.ratio("memory", {1, 4});
+  reader.finish();
+  return measure;
+}
+
+FaultAction read_members(const Value& value, const ParseContext& context) {
+  if (!context.format.changes_members)
+    value.fail_at_key("the members of the protocol " + context.format.name +
+                      " cannot be changed; leave this out");
+  Reader reader = value.object();
+  ChangeMembers change;
+  if (const auto add = reader.take("add")) change.who = read_nodes(*add, context);
+  if (const auto remove = reader.take("remove")) change.second = read_nodes(*remove, context);
+  change.learners = reader.boolean("learners", false);
+  change.cancel = reader.boolean("cancel", false);
+  reader.finish();
+  if (change.who.empty() && change.second.empty() && !change.cancel)
+    reader.fail("the membership change is empty; name nodes to 'add' or to 'remove'");
+  return change;
+}
+
+}  // namespace
+
+std::uint32_t permille(Ratio ratio) {
+  return static_cast<std::uint32_t>(std::uint64_t{ratio.numerator} * 1000 / ratio.denominator);
+}
+
+constinit const FaultSpec Measure::spec{
+    .key = "vitals",
+    .read = read_vitals,
+    .lasts = Lasts::no,
+    .needs_disk = false,
+    .strike =
+        [](const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+          const Measure& found = std::get<Measure>(fault.action);
+          faults.tell("vitals",
+                      faults.names({who[0]}) + ": CPU at " + std::to_string(permille(found.cpu)) +
+                          ", memory at " + std::to_string(permille(found.memory)) + " per mille",
+                      who[0]);
+          for (const auto node : who[0]) faults.world().measure(node, found);
+          return Hold{};
+        },
+    .end = nothing_to_end,
+    .takes_nodes = false,
+    .corrupts = Corrupts::nothing,
+    .story = {.noun = "the order", .looks = Looks::like_its_deeds},
+    .aftermath = no_aftermath,
+    .draw = nullptr};
+
+constinit const FaultSpec ChangeMembers::spec{
+    .key = "change_members",
+    .read = read_members,
+    .lasts = Lasts::no,
+    .needs_disk = false,
+    .strike =
+        [](const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+          const auto& change = std::get<ChangeMembers>(fault.action);
+          std::string verb = "change_members", text = "change the members:";
+          for (const auto node : who[0]) verb += " +" + std::to_string(node + 1);
+          for (const auto node : who[1]) verb += " -" + std::to_string(node + 1);
+          if (change.learners) verb += " learners";
+          if (change.cancel) {
+            verb += " cancel";
+            text += " take back what waits";
+          }
+          if (!who[0].empty())
+            text += (change.learners ? " add as learners " : " add ") + faults.names({who[0]});
+          if (!who[1].empty()) text += " remove " + faults.names({who[1]});
+          faults.tell("change_members", text, {});
+          // Who does not rule says so, and nobody listens.
+          const auto views = faults.world().views();
+          for (std::uint32_t node = 0; node < views.size(); ++node)
+            if (views[node].up) faults.world().order(node, verb);
+          return Hold{};
+        },
+    .end = nothing_to_end,
+    .takes_nodes = false,
+    .corrupts = Corrupts::nothing,
+    .story = {.noun = "the order", .looks = Looks::instant},
+    .aftermath = no_aftermath,
+    .draw = nullptr};
+
+constinit const FaultSpec Tell::spec{
+    .key = "tell",
+    .read = [](const Value& value, const ParseContext&) -> FaultAction {
+      value.fail_at_key("write the protocol's action under its own name");
+    },
+    .lasts = Lasts::no,
+    .needs_disk = false,
+    .strike =
+        [](const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
+          std::string verb = std::get<Tell>(fault.action).verb;
+          const std::string to = who[1].empty() ? "" : " to " + faults.names({who[1]});
+          faults.tell("tell", verb + " " + faults.names({who[0]}) + to, who[0]);
+          for (const auto node : who[1]) verb += " " + std::to_string(node + 1);
+          for (const auto node : who[0]) faults.world().order(node, verb);
+          return Hold{};
+        },
+    .end = nothing_to_end,
+    .takes_nodes = false,
+    .corrupts = Corrupts::nothing,
+    .story = {.noun = "the order", .looks = Looks::instant},
+    .aftermath = no_aftermath,
+    .draw = nullptr};
+
+}  // namespace lockstep::sim

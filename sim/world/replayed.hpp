@@ -1,0 +1,146 @@
+// ReplayedCluster for a simulated protocol P (sim/world/simulated.hpp). This is the only part of a
+// replay that is compiled for each protocol.
+#pragma once
+
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "core/journal/describe.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/world/replayed_cluster.hpp"
+#include "sim/world/traced_event.hpp"
+
+namespace lockstep::sim {
+
+template <class Alphabet>
+void trace_replayed_effects(const Effects<Alphabet>& effects, TracedStep& step) {
+  auto sent = step.sent.begin();
+  for (const auto& effect : effects) {
+    step.effects.push_back(to_text(effect));
+    const auto* send = std::get_if<Send<typename Alphabet::Message>>(&effect);
+    if (send != nullptr && sent != step.sent.end()) (sent++)->name = traced_name(send->message);
+  }
+}
+
+// Steps and traces the state machines. A derived class constructs and checks them.
+template <class P>
+class ReplayedMachines : public ReplayedCluster {
+ public:
+  using Machine = typename P::Machine;
+  using Alphabet = typename Machine::Alphabet;
+
+  explicit ReplayedMachines(std::uint32_t nodes) : machines_(nodes) {}
+
+  bool decode(std::string_view event) override { return wire::decode_into(event, event_); }
+  std::uint64_t step(NodeId node, Instant now) override {
+    effects_.clear();
+    machine(node)->step(now, event_, effects_);
+    return journal::digest_of(effects_);
+  }
+  void trace_role(TracedStep& step) const final {
+    const auto view = P::role(*machines_[step.node.value() - 1]);
+    step.role = view.role;
+    step.term = view.term;
+    step.commit = view.commit;
+  }
+  void trace_input(TracedStep& step) const override { trace_event(step, event_); }
+  void trace_output(TracedStep& step) const override {
+    step.state = P::state_text(*machines_[step.node.value() - 1]);
+    trace_replayed_effects<Alphabet>(effects_, step);
+  }
+
+ protected:
+  std::unique_ptr<Machine>& machine(NodeId node) { return machines_[node.value() - 1]; }
+  [[nodiscard]] const auto* started() const {
+    return std::get_if<Started<typename Alphabet::Record>>(&event_);
+  }
+
+  std::vector<std::unique_ptr<Machine>> machines_;  // null while a node is down
+  Event<Alphabet> event_;
+  Effects<Alphabet> effects_;
+};
+
+template <class P>
+class Replayed final : public ReplayedMachines<P> {
+ public:
+  using Machine = typename P::Machine;
+  using Config = typename P::Config;
+
+  // The scenario must outlive this object.
+  explicit Replayed(const Scenario& scenario)
+      : ReplayedMachines<P>(scenario.nodes), scenario_(scenario), own_configs_(scenario.nodes) {}
+  ~Replayed() override { this->machines_.clear(); }  // they may refer to the configuration
+
+  bool start(Instant at, const journal::Header& header) override {
+    if (this->started() == nullptr) return false;
+    const auto start_with = [&](auto... wiped) {
+      this->machine(header.node)
+          .reset(new Machine(
+              P::make(header.node, scenario_, config_of(header.node), header.seed, wiped...)));
+      if (this->checks()) watch_.started(at, header.node, this->started()->records, wiped...);
+    };
+    if constexpr (requires { P::make(nobody, scenario_, config_, header.seed, header.wiped); }) {
+      start_with(header.wiped);
+    } else {
+      start_with();
+    }
+    return true;
+  }
+
+  void stop(Instant at, NodeId node) override {
+    if constexpr (requires { watch_.stopped(at, node, *this->machine(node)); }) {
+      if (this->checks()) watch_.stopped(at, node, *this->machine(node));
+    } else {
+      if (this->checks()) watch_.crashed(at, node, *this->machine(node));
+    }
+    this->machine(node).reset();
+  }
+  std::vector<Violation> crash(Instant at, NodeId node) override {
+    if (this->checks()) watch_.crashed(at, node, *this->machine(node));
+    this->machine(node).reset();
+    return std::exchange(watch_.violations(), {});
+  }
+
+  std::vector<Violation> check_step(const TracedStep& step, [[maybe_unused]] Instant now) override {
+    const std::uint32_t n = step.node.value() - 1;
+    if constexpr (requires { watch_.delivered(step.message, n); })
+      watch_.delivered(step.message, n);
+    if constexpr (requires { watch_.clock_tells(now); }) watch_.clock_tells(now);
+    watch_.stepped(step.at, step.node, *this->machines_[n], this->event_, this->effects_);
+    if constexpr (requires { watch_.sent(step.message, n); }) {
+      for (const TracedSend& sent : step.sent) watch_.sent(sent.id, n);
+    }
+    return std::exchange(watch_.violations(), {});
+  }
+
+  bool starts_with_data(NodeId node) const override {
+    const auto initial = P::initial_records(scenario_);
+    const std::size_t expected = initial.empty() ? 0 : initial[node.value() - 1].size();
+    return this->started() != nullptr && this->started()->records.size() > expected;
+  }
+
+ private:
+  typename P::Watch make_watch() const {
+    if constexpr (std::constructible_from<typename P::Watch, const Scenario&, const Config&>) {
+      return typename P::Watch(scenario_, config_);
+    } else {
+      return typename P::Watch(scenario_);
+    }
+  }
+
+  const Config& config_of(NodeId node) {
+    const auto own = scenario_.servers.find(node);
+    if (own == scenario_.servers.end() || own->second.config.empty()) return config_;
+    auto& config = own_configs_[node.value() - 1];
+    if (!config) config.reset(new Config(P::config(*with_config(scenario_, own->second.config))));
+    return *config;
+  }
+
+  const Scenario& scenario_;
+  const Config config_ = P::config(scenario_);
+  std::vector<std::unique_ptr<Config>> own_configs_;
+  typename P::Watch watch_ = make_watch();
+};
+
+}  // namespace lockstep::sim

@@ -1,0 +1,153 @@
+#include "sim/world/run_check.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace lockstep::sim {
+namespace {
+
+// What the operation came to, where that is not what is claimed.
+std::string unlike_answer(const AnswerClaim& claim, const HistoryOperation& operation) {
+  using enum HistoryOperation::Outcome;
+  const std::string end = operation.outcome == ok       ? "ok"
+                          : operation.outcome == failed ? "failed"
+                                                        : "unknown";
+  if (std::find(claim.ends.begin(), claim.ends.end(), end) == claim.ends.end())
+    return "ends " + end;
+  if (operation.outcome != ok) return "";
+  if (claim.reads && operation.verb == "get" && *claim.reads != operation.found)
+    return "reads " + (operation.found ? in_quotes(*operation.found) : "nothing");
+  if (claim.swaps && operation.verb == "cas" && *claim.swaps != operation.swapped)
+    return operation.swapped ? "swaps" : "does not swap";
+  const Duration took = operation.returned - operation.invoked;
+  return claim.takes && !claim.takes->admits(took.milliseconds()) ? "takes " + to_text(took) : "";
+}
+
+std::string unlike_answers(const AnswerClaim& claim, const std::vector<HistoryOperation>& history) {
+  std::string unlike = "is not requested before the run ends";
+  for (const HistoryOperation& operation : history) {
+    if (operation.client != claim.client || operation.invoked != claim.at) continue;
+    unlike = unlike_answer(claim, operation);
+    if (!unlike.empty()) break;
+  }
+  return unlike;
+}
+
+void judge_number(const std::string& what, double number, const Limit& limit, Instant now,
+                  std::vector<Violation>& violations) {
+  if (limit.admits(number)) return;
+  violations.push_back(
+      {"expected figure",
+       what + " is " + figure_text(number) + ", but is expected to be " + limit.text, nobody, now});
+}
+
+}  // namespace
+
+RunCheck::RunCheck(const Scenario& scenario, const FieldOf& field)
+    : claims_(scenario.expect.claims), nodes_(scenario.nodes), sent_(claims_.messages.size()) {
+  for (const StateClaim& claim : claims_.states) states_.emplace_back(claim, nodes_, field);
+}
+
+void RunCheck::add(std::optional<Violation> violation) {
+  if (violation) found_.push_back(*std::move(violation));
+}
+
+void RunCheck::changed(Instant now, const NodeChange& change) {
+  for (StateCheck& state : states_) add(state.changed(now, change.node));
+  for (std::size_t i = 0; i < sent_.size(); ++i) {
+    for (const MessageKind& kind : change.sent)
+      sent_[i] += kind.is(claims_.messages[i].first) ? 1 : 0;
+  }
+}
+
+void RunCheck::advances(Instant next) {
+  for (StateCheck& state : states_) add(state.advances(next));
+}
+
+void RunCheck::disturbed(Instant now, const Recovery& recovery) {
+  judge_wait(now, recovery);
+  if (unrecovered_) return;
+  unrecovered_ = now;
+  waited_ = {};
+}
+
+void RunCheck::connected(const std::vector<EndpointSet>& groups) {
+  majority_ = std::any_of(groups.begin(), groups.end(),
+                          [&](const EndpointSet& group) { return 2 * group.size() > nodes_; });
+}
+
+// A further fault does not begin the wait anew, or frequent ones would excuse everything.
+void RunCheck::judge_wait(Instant now, Recovery recovery) {
+  const auto& bound = claims_.recovers_each_within;
+  if (!bound || !majority_ || !unrecovered_) return unrecovered_.reset();
+  recovery.finished();
+  waited_ = waited_ + recovery.waited(now);
+  if (waited_ > *bound)
+    found_.push_back({"expected recovery",
+                      "no progress within " + to_text(*bound) + " of " + to_text(*unrecovered_) +
+                          ", when a fault started or ended",
+                      nobody, now});
+  if (waited_ > *bound || recovery.recovered) unrecovered_.reset();
+}
+
+void RunCheck::ends(Instant now, const Recovery& recovery) {
+  for (StateCheck& state : states_) add(state.ends(now));
+  for (std::size_t i = 0; i < sent_.size(); ++i) {
+    const auto& [kind, limit] = claims_.messages[i];
+    judge_number("the number of " + kind, sent_[i], limit, now, found_);
+  }
+  judge_wait(now, recovery);
+}
+
+void RunCheck::doubt(Instant ended, Outcome& outcome) const {
+  const auto too_short = [&](const std::string& what) {
+    if (outcome.verdict == RunVerdict::pass) outcome.verdict = RunVerdict::undecided;
+    outcome.reasons.push_back("the run ends at " + to_text(ended) + ", too early for " + what +
+                              "; make it longer");
+  };
+  for (const StateCheck& state : states_) {
+    if (!state.is_reached(ended)) too_short(state.text());
+  }
+  if (unrecovered_) too_short("recovery from the fault at " + to_text(*unrecovered_));
+}
+
+Json claim_told_of(const Json& expect, const std::string& rule, const std::string& text) {
+  Json alone = Json::object();
+  // The text names the witness itself, whereas the scenario may use an alias.
+  if (rule == "expected state" && text.ends_with(" was seen, but is listed in expect.never"))
+    alone["never"].push_back(text.substr(0, text.find(' ')));
+  for (const std::string key : keys_of_run_claims) {
+    if (!expect.contains(key)) continue;
+    if (expect[key].is_string() && rule == "expected recovery") alone[key] = expect[key];
+    if (expect[key].is_string()) continue;
+    for (const auto& [name, claim] : expect[key].items()) {
+      if (text.starts_with((key == "messages" ? "the number of " : "") + name + " is "))
+        alone[key][name] = claim;
+      if (text.starts_with(fmt::format("expect.{}[{}] ", key, name))) alone[key].push_back(claim);
+    }
+  }
+  return alone;
+}
+
+void judge_claims(const RunClaims& claims, const std::vector<HistoryOperation>& history,
+                  const std::set<std::string>& witnesses, Instant now,
+                  std::vector<Violation>& violations, Outcome& outcome) {
+  for (const auto& [name, limit] : claims.figures) {
+    if (const auto figure = outcome.find_figure(name))
+      judge_number(name, *figure, limit, now, violations);
+    else
+      outcome.reasons.push_back("not observable in this kind of run: " + name);
+  }
+  for (const AnswerClaim& claim : claims.answers) {
+    if (const std::string unlike = unlike_answers(claim, history); !unlike.empty())
+      violations.push_back({"expected answer", claim.text + " " + unlike, claim.client, now});
+  }
+  for (const std::string& witness : claims.unseen) {
+    if (witnesses.contains(witness))
+      violations.push_back(
+          {"expected state", witness + " was seen, but is listed in expect.never", nobody, now});
+  }
+}
+
+}  // namespace lockstep::sim

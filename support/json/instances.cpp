@@ -1,0 +1,3 @@
+// Compiles the functions that the header lists.
+#define LOCKSTEP_INSTANCE template
+#include "support/json/instances.hpp"

@@ -1,0 +1,8 @@
+"""The table of public headers."""
+
+import pathlib
+
+TABLE = pathlib.Path(__file__).resolve().parents[2] / "tools/cmake/public_headers.txt"
+# For each public path, the headers of the source tree that provide its declarations.
+SOURCES = {path: moved or [path] for path, *moved in map(str.split, TABLE.read_text(encoding="utf-8").splitlines())
+           if path != "#"}

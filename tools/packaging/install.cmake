@@ -1,0 +1,56 @@
+# What `cmake --install` puts where. Each component is a Debian package (tools/packaging/debian/rules).
+
+# A link at PLACE below the prefix.
+function(install_link place target component)
+  get_filename_component(folder ${place} DIRECTORY)
+  install(CODE "file(MAKE_DIRECTORY \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${folder}\")
+                file(CREATE_LINK ${target} \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${place}\" SYMBOLIC)
+                list(APPEND CMAKE_INSTALL_MANIFEST_FILES \"\${CMAKE_INSTALL_PREFIX}/${place}\")" COMPONENT ${component})
+endfunction()
+
+install(TARGETS lockstep RUNTIME DESTINATION lib/lockstep COMPONENT lockstep)
+install(PROGRAMS tools/packaging/lockstep.sh DESTINATION share/lockstep RENAME lockstep COMPONENT lockstep)
+install_link(bin/lockstep ../share/lockstep/lockstep lockstep)
+install(PROGRAMS tools/study.sh DESTINATION share/lockstep/tools COMPONENT lockstep)
+install(PROGRAMS tools/new.py DESTINATION share/lockstep/tools COMPONENT lockstep)
+install(DIRECTORY tools/new DESTINATION share/lockstep/tools COMPONENT lockstep PATTERN __pycache__ EXCLUDE)
+install(FILES sim/hosted/child/lockstep_machine.py DESTINATION share/lockstep/python COMPONENT lockstep)
+install(DIRECTORY scenarios plots DESTINATION share/lockstep COMPONENT lockstep PATTERN __pycache__ EXCLUDE PATTERN .gitignore EXCLUDE)
+install(FILES README.md CITATION.cff DESTINATION share/doc/lockstep COMPONENT lockstep)
+install(DIRECTORY docs DESTINATION share/doc/lockstep COMPONENT lockstep)
+install_link(share/doc/lockstep/scenarios ../../lockstep/scenarios lockstep)
+if(LOCKSTEP_SIMGRID)
+  install(TARGETS lockstep-simgrid LIBRARY DESTINATION lib/lockstep COMPONENT lockstep)
+endif()
+
+if(LOCKSTEP_NODE)
+  install(TARGETS lockstep-processes lockstep-serve RUNTIME DESTINATION lib/lockstep COMPONENT lockstep)
+  install(TARGETS lockstepd lockstepctl RUNTIME DESTINATION bin COMPONENT lockstep-node)
+  # lockstep-processes starts what lies beside it.
+  install_link(lib/lockstep/lockstepd ../../bin/lockstepd lockstep-node)
+  install(FILES clients/python/lockstep_client.py DESTINATION share/lockstep/python COMPONENT lockstep-node)
+  install(PROGRAMS deploy/make-certificates.sh DESTINATION share/lockstep COMPONENT lockstep-node)
+  install(FILES deploy/lockstepd.example.json DESTINATION share/lockstep COMPONENT lockstep-node)
+  install(DIRECTORY deploy/monitoring DESTINATION share/lockstep COMPONENT lockstep-node)
+  install(DIRECTORY deploy/member DESTINATION share/lockstep COMPONENT lockstep-node USE_SOURCE_PERMISSIONS
+          FILES_MATCHING PATTERN "*.py" PATTERN __pycache__ EXCLUDE)
+endif()
+
+# For programs with protocols of their own in them (docs/tutorials/add_a_protocol.md): find_package(Lockstep).
+include(CMakePackageConfigHelpers)
+set(package lib/cmake/Lockstep)
+install(TARGETS lockstep_flags lockstep_core lockstep_command_line lockstep_json lockstep_sim lockstep_results lockstep_program
+                lockstep_author lockstep_author_main
+        EXPORT Lockstep ARCHIVE DESTINATION lib/lockstep COMPONENT lockstep-dev)
+if(LOCKSTEP_NODE)
+  install(TARGETS lockstep_serve lockstep_serve_main lockstep_asio lockstep_net_driver lockstep_net_journal lockstep_net_storage
+                  lockstep_net_transport lockstep_node_config
+          EXPORT Lockstep ARCHIVE DESTINATION lib/lockstep COMPONENT lockstep-dev)
+endif()
+install(EXPORT Lockstep NAMESPACE Lockstep:: FILE LockstepTargets.cmake DESTINATION ${package} COMPONENT lockstep-dev)
+install(CODE "include(\"${PROJECT_SOURCE_DIR}/tools/cmake/public_headers.cmake\")
+              install_public_headers(\"${PROJECT_SOURCE_DIR}\" \"${PROJECT_BINARY_DIR}/include\"
+                                     \"\${CMAKE_INSTALL_PREFIX}/include/lockstep\")" COMPONENT lockstep-dev)
+write_basic_package_version_file(LockstepConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+install(FILES tools/cmake/LockstepConfig.cmake tools/cmake/LockstepProtocol.cmake ${CMAKE_CURRENT_BINARY_DIR}/LockstepConfigVersion.cmake
+        DESTINATION ${package} COMPONENT lockstep-dev)
