@@ -21,7 +21,7 @@ endfunction()
 
 set(http lockstep_node_config lockstep_net_http lockstep_net_driver)
 node_library(config COLD FOLDERS config crypto system LINKS OpenSSL::Crypto)
-node_library(client FOLDERS ${PROJECT_SOURCE_DIR}/clients/cpp LINKS ${http})
+node_library(client FOLDERS ${PROJECT_SOURCE_DIR}/clients/cpp LINKS lockstep_net_http)
 node_library(membership COLD FOLDERS membership LINKS ${http} lockstep_net_storage lockstep_net_transport)
 node_library(audit COLD FOLDERS services/election/audit LINKS SQLite::SQLite3)
 node_library(telemetry FOLDERS telemetry LINKS ${http})

@@ -103,7 +103,7 @@ if(LOCKSTEP_NODE)
   node_tests(node_client clients/cpp lockstep_node_client)
   # A disk that fails and loses its power.
   target_sources(node_membership_tests PRIVATE ${PROJECT_SOURCE_DIR}/net/storage/faulty_files_for_tests_test.cpp)
-  node_tests(node_ctl node/cmd/lockstepctl lockstep_net_storage lockstep_node_client)
+  node_tests(node_ctl node/cmd/lockstepctl lockstep_net_storage lockstep_node_client lockstep_node_config)
   target_sources(node_ctl_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/cmd/lockstepctl/backup_file.cpp)
   compile_together(node_ctl_tests)
   node_tests(processes node/harness lockstep_processes_parts)

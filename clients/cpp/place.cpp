@@ -6,7 +6,6 @@
 #include <stdexcept>
 
 #include "net/address.hpp"
-#include "node/config/parse.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -20,13 +19,12 @@ std::optional<Place> place_in(std::string_view text, const Login& login, bool ht
     text.remove_prefix((https ? secure_scheme : plain_scheme).size());
     if (text.ends_with('/')) text.remove_suffix(1);
   }
-  Value value;
-  value.text = text;
+  std::string authority(text);
   const bool has_port = text.find(':') != std::string_view::npos && !text.ends_with(']');
-  if (has_scheme && !has_port) value.text += https ? ":443" : ":80";
-  const auto address = parse_address(value);
-  if (!address.value) return std::nullopt;
-  return Place{address.value->host, address.value->port, https, login};
+  if (has_scheme && !has_port) authority += https ? ":443" : ":80";
+  const auto address = net::host_and_port(authority);
+  if (!address) return std::nullopt;
+  return Place{address->first, address->second, https, login};
 }
 
 }  // namespace

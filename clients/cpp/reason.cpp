@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/config/value.hpp"
+#include "core/text/one_line.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -26,7 +26,7 @@ std::string reason_in(const std::string& body) {
   const auto json = nlohmann::json::parse(body, nullptr, false);
   const bool has_reason = json.is_object() && json.contains("reason") && json["reason"].is_string();
   const std::string reason = has_reason ? json["reason"].get<std::string>() : flattened(body);
-  return one_line(reason.substr(0, longest));
+  return text::one_line(reason.substr(0, longest));
 }
 
 }  // namespace lockstep::node

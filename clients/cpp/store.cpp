@@ -10,7 +10,7 @@
 
 #include "clients/cpp/find_members.hpp"
 #include "net/driver/alarm.hpp"
-#include "node/system/true_random.hpp"
+#include "net/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -67,7 +67,7 @@ RemoteStore::RemoteStore(std::string_view servers, const Login& login, Duration 
 RemoteStore::RemoteStore(std::vector<Server> servers, Duration timeout)
     : servers_(std::move(servers)),
       timeout_(timeout),
-      client_(io_, servers_, config_within(timeout), 1, true_random()) {}
+      client_(io_, servers_, config_within(timeout), 1, net::true_random()) {}
 
 kv::Result RemoteStore::perform(kv::Action action) {
   if (!kv::is_well_formed(action)) return kv::Refused{kv::Why::malformed};

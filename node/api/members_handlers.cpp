@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "net/address.hpp"
+#include "net/true_random.hpp"
 #include "node/api/api.hpp"
 #include "node/config/json.hpp"
 #include "node/membership/change.hpp"
 #include "node/services/answers.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -118,7 +118,7 @@ void Api::change_members(Exchange& exchange) {
   const Address& here = config_.self().api;
   for (const Member& member : wish.add) {
     const std::string& key =
-        keys.emplace_back(fmt::format("{:016x}{:016x}", true_random(), true_random()));
+        keys.emplace_back(fmt::format("{:016x}{:016x}", net::true_random(), net::true_random()));
     join.push_back(
         {{"id", member.id.value()},
          {"key", key},

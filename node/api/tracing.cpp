@@ -6,7 +6,7 @@
 #include <chrono>
 #include <utility>
 
-#include "node/system/true_random.hpp"
+#include "net/true_random.hpp"
 #include "node/system/version.hpp"
 
 namespace lockstep::node {
@@ -45,7 +45,7 @@ class Tracing::Answer final : public net::HttpAnswer::Sink {
 
 Tracing::Tracing(net::asio::io_context& io, const Config& config, StoreDriver& host, net::Log& log)
     : driver_(host),
-      ids_(true_random()),
+      ids_(net::true_random()),
       exporter_(io, *config.trace_collector, resource_of(config), log),
       ticker_(io) {
   driver_.on_traced([this](const Traced& write) { follow(write); });

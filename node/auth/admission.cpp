@@ -8,7 +8,7 @@
 
 #include "core/base/sha256.hpp"
 #include "net/http/response_text.hpp"
-#include "node/system/true_random.hpp"
+#include "net/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -134,8 +134,8 @@ net::HttpResponse no_admin(const net::HttpRequest& request, const Config& config
 }
 
 std::string make_secret() {
-  return fmt::format("{:016x}{:016x}{:016x}{:016x}", true_random(), true_random(), true_random(),
-                     true_random());
+  return fmt::format("{:016x}{:016x}{:016x}{:016x}", net::true_random(), net::true_random(),
+                     net::true_random(), net::true_random());
 }
 
 }  // namespace lockstep::node

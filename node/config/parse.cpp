@@ -14,7 +14,6 @@ namespace {
 using Kind = Value::Kind;
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
-bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
 std::string found(const Value& value) {
   switch (value.kind) {
@@ -67,24 +66,9 @@ std::optional<std::uint64_t> whole_in(std::string_view text) {
   return whole(text);
 }
 
-bool is_host(std::string_view host, bool in_brackets) {
-  const auto good = [&](char c) {
-    if (in_brackets) return is_digit(c) || is_letter(c) || c == ':' || c == '.' || c == '%';
-    return is_digit(c) || is_letter(c) || c == '.' || c == '-' || c == '_';
-  };
-  return !host.empty() && host.size() <= 253 && std::all_of(host.begin(), host.end(), good);
-}
-
 std::optional<Address> address_in(std::string_view text) {
-  text = trimmed(text);
-  const std::size_t colon = text.rfind(':');
-  if (colon == std::string_view::npos) return std::nullopt;
-  std::string_view host = text.substr(0, colon);
-  const bool in_brackets = host.size() > 2 && host.front() == '[' && host.back() == ']';
-  if (in_brackets) host = host.substr(1, host.size() - 2);
-  const auto port = whole(text.substr(colon + 1));
-  if (!is_host(host, in_brackets) || !port || *port < 1 || *port > 65535) return std::nullopt;
-  return Address{std::string(host), static_cast<std::uint16_t>(*port)};
+  const auto address = net::host_and_port(text);
+  return address ? std::optional(Address{address->first, address->second}) : std::nullopt;
 }
 
 // "HTTPS://kv.example:443/" is "https://kv.example", as browsers write the origin of a page.
@@ -201,7 +185,7 @@ Result<std::vector<std::string>> parse_names(const Value& value) {
   if (is_text(value)) take_names(value.text);
   for (const Value& child : value.children) take_names(child.text);
   const bool good = std::all_of(names.begin(), names.end(), [](const std::string& name) {
-    return name == "*" || is_host(name, false);
+    return name == "*" || net::is_host(name, false);
   });
   if (good && (is_text(value) || value.kind == Kind::list)) return {std::move(names), ""};
   return refused<std::vector<std::string>>(

@@ -9,8 +9,8 @@
 
 #include "net/storage/folder.hpp"
 #include "net/storage/log_store.hpp"
+#include "net/true_random.hpp"
 #include "node/config/json.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -60,7 +60,7 @@ Identity::Identity(net::Files& files, const std::string& folder, std::uint32_t l
     counted.silence = silence;
     ++counted.start.number;
     auto& marks = counted.start.marks;
-    marks.insert(marks.begin(), static_cast<std::uint32_t>(true_random()));
+    marks.insert(marks.begin(), static_cast<std::uint32_t>(net::true_random()));
     if (marks.size() > kept_marks) marks.resize(kept_marks);
     write(counted);
     state_ = std::move(counted);

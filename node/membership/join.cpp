@@ -10,10 +10,10 @@
 
 #include "net/http/client.hpp"
 #include "net/storage/folder.hpp"
+#include "net/true_random.hpp"
 #include "node/config/json.hpp"
 #include "node/config/parse.hpp"
 #include "node/store/groups_bootstrap.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -210,7 +210,7 @@ NodeId id_to_join_with(const Config& config) {
   if (own != std::string::npos)
     return NodeId(
         static_cast<std::uint32_t>(std::stoul(members.substr(members.rfind(',', own) + 1))));
-  const std::uint64_t first = true_random();
+  const std::uint64_t first = net::true_random();
   for (std::uint64_t n = 0; n < 500; ++n) {
     const auto id = static_cast<std::uint32_t>(501 + (first % 500 + n) % 500);
     if (members.find(fmt::format(",{}=", id)) == std::string::npos) return NodeId(id);

@@ -8,10 +8,10 @@
 #include "core/base/digest.hpp"
 #include "core/base/sha256.hpp"
 #include "core/wire/codec.hpp"
+#include "net/true_random.hpp"
 #include "node/config/exposure.hpp"
 #include "node/config/keys.hpp"
 #include "node/config/parse.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -322,7 +322,7 @@ raft::ClusterId Membership::new_id(const raft::Raft& raft) const {
   bool has_groups = config_.groups.is_on() && !identity_.is_older();
   for (raft::LogIndex at(1); has_groups && at <= raft.log().last_index(); ++at)
     has_groups = raft.log().entry(at).kind != raft::EntryKind::command;
-  const std::uint64_t odd = true_random() | 3;
+  const std::uint64_t odd = net::true_random() | 3;
   return raft::ClusterId(has_groups ? odd - 1 : odd);
 }
 

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "core/kv/plain.hpp"
+#include "net/true_random.hpp"
 #include "node/auth/authenticator.hpp"
 #include "node/store/group_changes.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 
@@ -65,7 +65,7 @@ Gateway& Coordinator::lane_of(groups::GroupId group) {
            if (reply) lane->heard(at, number, *std::move(reply));
          });
   };
-  lane = std::make_unique<Gateway>(io_, config_, true_random(), ask);
+  lane = std::make_unique<Gateway>(io_, config_, net::true_random(), ask);
   return *lane;
 }
 

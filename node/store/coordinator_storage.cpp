@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "core/groups/key_holders.hpp"
+#include "net/true_random.hpp"
 #include "node/store/coordinator.hpp"
 #include "node/store/sharded_backup.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -113,7 +113,7 @@ void Coordinator::read_bytes_in_groups(const std::vector<groups::KeyRange>& scop
 void Coordinator::read_backup(const kv::ReadBackup& asked, Gateway::DoneOnce done) {
   if (asked.part == 0) {
     if (backup_ && backup_->is_active(net::now())) return done(kv::Busy{});
-    const std::uint64_t cut = true_random();
+    const std::uint64_t cut = net::true_random();
     const auto ask = [this](groups::Request&& request, GroupsService::Then then) {
       ask_groups(std::move(request), std::move(then));
     };

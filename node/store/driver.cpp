@@ -9,11 +9,11 @@
 #include "core/base/overloaded.hpp"
 #include "core/raft/recovery.hpp"
 #include "core/wire/codec.hpp"
+#include "net/true_random.hpp"
 #include "node/services/records.hpp"
 #include "node/store/disk_room.hpp"
 #include "node/store/driver_memory.hpp"
 #include "node/store/store_journal.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -130,9 +130,9 @@ StoreDriver::StoreDriver(net::asio::io_context& io, const Config& config, net::S
       look_again_(io),
       dial_again_(io),
       idle_guard_(config.keep_awake),
-      pings_(true_random() / 2, [this](NodeId to, Ping ping) { send(to, ping); }) {
+      pings_(net::true_random() / 2, [this](NodeId to, Ping ping) { send(to, ping); }) {
   const kv::Config settings = replica_config(config.kv, identity_);
-  const std::uint64_t seed = true_random();
+  const std::uint64_t seed = net::true_random();
   load({raft::Member{config.id, identity_.start().folder}, settings, seed});
   journal_ = open_store_journal(config, machine(), settings, seed, log);
   driver_.value().observe(journal_.get());

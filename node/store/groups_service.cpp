@@ -8,9 +8,9 @@
 #include "core/groups/founding.hpp"
 #include "core/groups/system_group.hpp"
 #include "net/storage/folder.hpp"
+#include "net/true_random.hpp"
 #include "node/services/records.hpp"
 #include "node/services/store_options.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -85,7 +85,7 @@ void GroupsService::found(const std::string& bytes) {
 
 void GroupsService::run() {
   const groups::Config settings = machine_config(node_.config, founding_.value(), level_);
-  const std::uint64_t seed = true_random();
+  const std::uint64_t seed = net::true_random();
   load({node_.config.id, settings, seed});
   if (journal_ != nullptr) driver_.value().observe(journal_->groups_observer(settings, seed));
   begin(std::exchange(recovered_, {}));

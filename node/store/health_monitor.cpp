@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "core/groups/replica_controller.hpp"
+#include "net/true_random.hpp"
 #include "node/store/groups_service.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -25,7 +25,7 @@ HealthMonitor::HealthMonitor(net::asio::io_context& io, const Config& config, St
       groups_(groups),
       next_round_(io),
       last_began_(net::now()),
-      last_round_(true_random() / 2) {
+      last_round_(net::true_random() / 2) {
   driver_.on_health([this](NodeId from, const HealthPoll& poll) { hear(from, poll); });
   schedule(health_interval_in_change);
 }

@@ -13,6 +13,7 @@
 
 #include "core/kv/protocol.hpp"
 #include "core/wire/codec.hpp"
+#include "net/true_random.hpp"
 #include "node/cmd/lockstepctl/all_keys.hpp"
 #include "node/cmd/lockstepctl/cluster.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
@@ -21,7 +22,6 @@
 #include "node/cmd/lockstepctl/servers.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
 #include "node/services/backup_page.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::ctl {
 namespace {
@@ -137,7 +137,7 @@ bool has_bound_leases(std::string_view state) {
 // False: the cluster is sharded and cannot take a consistent cut yet, so `keys` must be given.
 bool copy_store(const Common& common, const BackupWords& words, const Place& place,
                 const std::string& cluster, BackupWriter& writer, std::optional<AllKeys> keys) {
-  const std::string target = fmt::format("/v1/admin/backup?name={}&after={}{}", node::true_random(),
+  const std::string target = fmt::format("/v1/admin/backup?name={}&after={}{}", net::true_random(),
                                          words.local ? 0 : read_index(common, place),
                                          keys ? "&without_keys" : "&bound_leases");
   for (std::uint64_t number = 0;; ++number) {

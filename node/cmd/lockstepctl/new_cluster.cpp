@@ -8,9 +8,9 @@
 #include "core/groups/founding.hpp"
 #include "core/wire/codec.hpp"
 #include "net/storage/folder.hpp"
+#include "net/true_random.hpp"
 #include "node/services/records.hpp"
 #include "node/store/groups_bootstrap.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::ctl {
 namespace {
@@ -42,7 +42,7 @@ NewCluster::NewCluster(const std::string& folder, NodeId member, const Origin& o
                raft::Term(old.term.value() + elapsed_seconds_ * terms_a_second)) {
   if (store_.take_recovered().empty()) write(records_.bar());
   write(records_.begin({member, FolderId(disk_.segments().salt())},
-                       raft::ClusterId(node::true_random() | 1), raft::newest_level));
+                       raft::ClusterId(net::true_random() | 1), raft::newest_level));
 }
 
 net::MachineLog& NewCluster::open(node::ServiceId service) {

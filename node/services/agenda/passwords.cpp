@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "core/base/sha256.hpp"
+#include "net/true_random.hpp"
 #include "node/services/agenda/words.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::agenda {
 namespace {
@@ -73,8 +73,8 @@ void Passwords::check(std::string password, const std::string& stored, Fail fail
 }
 
 std::string new_secret() {
-  return fmt::format("{:016x}{:016x}{:016x}", node::true_random(), node::true_random(),
-                     node::true_random());
+  return fmt::format("{:016x}{:016x}{:016x}", net::true_random(), net::true_random(),
+                     net::true_random());
 }
 
 std::string digest_of(std::string_view text) { return sha256(text).hex(); }

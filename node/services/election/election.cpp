@@ -10,8 +10,8 @@
 #include "core/advanced_bully/records.hpp"
 #include "core/base/digest.hpp"
 #include "core/text/to_text.hpp"
+#include "net/true_random.hpp"
 #include "node/crypto/key_files.hpp"
-#include "node/system/true_random.hpp"
 #include "node/system/wall_clock.hpp"
 
 namespace lockstep::node {
@@ -34,7 +34,7 @@ Duration sampling_step(const advanced_bully::Config& config) {
 AdvancedBully machine_of(const Config& config, quorum::Keyring keyring, FolderId folder) {
   advanced_bully::Config chosen = machine_config(config.election, config.cluster);
   chosen.older_lease = older_lease(config.election);
-  return AdvancedBully(std::move(keyring), folder, std::move(chosen), true_random());
+  return AdvancedBully(std::move(keyring), folder, std::move(chosen), net::true_random());
 }
 
 }  // namespace

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "core/base/overloaded.hpp"
+#include "net/true_random.hpp"
 #include "node/services/files/chunk_message.hpp"
 #include "node/services/files/hashing.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -27,7 +27,7 @@ flood::Flood machine_of(const Config& config) {
     if (member.id != config.id) others.push_back(member.id);
   }
   // Any id may become a member; whose messages arrive, the transport decides.
-  return {config.id, client_base - 1, config.files.machine, others, true_random()};
+  return {config.id, client_base - 1, config.files.machine, others, net::true_random()};
 }
 
 std::string folder_of(const Config& config) {

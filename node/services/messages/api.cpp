@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include "core/base/overloaded.hpp"
+#include "net/true_random.hpp"
 #include "node/config/value.hpp"
 #include "node/services/answers.hpp"
 #include "node/services/parse_unsigned.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::node {
 namespace {
@@ -42,7 +42,7 @@ std::optional<Origin> origin_in(const net::HttpRequest& request) {
 }  // namespace
 
 MessagesApi::MessagesApi(const Config& config, MessagesDriver& host)
-    : config_(config), host_(host), origin_(true_random() | 1) {}
+    : config_(config), host_(host), origin_(net::true_random() | 1) {}
 
 bool MessagesApi::lacks_leader() const {
   const lamport::Lamport& machine = host_.machine();

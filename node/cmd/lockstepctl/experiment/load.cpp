@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <thread>
 
+#include "net/true_random.hpp"
 #include "node/cmd/lockstepctl/everybody.hpp"
 #include "node/cmd/lockstepctl/exit_codes.hpp"
-#include "node/system/true_random.hpp"
 
 namespace lockstep::ctl::experiment {
 namespace {
@@ -82,7 +82,7 @@ Load::Load(net::asio::io_context& io, std::vector<LogMember> members, std::size_
   // One seed and a list that turns: the clients begin at the members in turn.
   for (std::size_t i = 0; i < clients; ++i) {
     clients_.push_back(std::make_unique<node::PostingClient>(
-        io, servers, config, lamport::ClientId(node::true_random() | 1), 1));
+        io, servers, config, lamport::ClientId(net::true_random() | 1), 1));
     std::rotate(servers.begin(), servers.begin() + 1, servers.end());
   }
 }

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <stdexcept>
 
-namespace lockstep::node {
+namespace lockstep::net {
 
 [[nodiscard]] inline std::uint64_t true_random() {
   std::uint64_t number = 0;
@@ -15,4 +15,4 @@ namespace lockstep::node {
   return number;
 }
 
-}  // namespace lockstep::node
+}  // namespace lockstep::net
