@@ -17,6 +17,8 @@ endif()
 
 # -O2 in place of CMake's -O3: the targets of bench sim are met with it, and it builds faster.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG")
+# The assertions of libraries are off, because an ordinary timeout violates one in Beast 1.74. check() is always on.
+set(CMAKE_CXX_FLAGS_SANITIZED "-Og -g1 -fno-omit-frame-pointer -fno-sanitize-recover=all -DNDEBUG -D_GLIBCXX_ASSERTIONS")
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)

@@ -16,9 +16,6 @@ readonly root
 # shellcheck source=tools/setup.sh
 source "$root/tools/setup.sh"
 
-# As in a Release build assertions of libraries are off: Beast 1.74 has one that an ordinary time-out
-# breaks. check() is always on, and the containers of libstdc++ check themselves.
-readonly flags='-Og -g1 -fno-omit-frame-pointer -DNDEBUG -D_GLIBCXX_ASSERTIONS'
 readonly frames=${LOCKSTEP_FUZZ_FRAMES:-1000000}
 readonly texts=${LOCKSTEP_FUZZ_TEXTS:-20000}
 readonly from_outside='ctl|node|node[.](addresses|abuse|limits|http|groups|journal|leases.*|watches.*|backup|reshape)|agenda[.](api|caldav|failover|occurrences)'
@@ -31,7 +28,7 @@ readonly threaded='net_driver|net_http|net_storage|net_transport|node_config|nod
 sanitized() {
   build "$root/$1" "$2" -DCMAKE_BUILD_TYPE=Sanitized -DCMAKE_CXX_COMPILER=g++ \
     -DPython3_FIND_STRATEGY=LOCATION \
-    "-DCMAKE_CXX_FLAGS=$flags -fsanitize=$3 -fno-sanitize-recover=all"
+    "-DCMAKE_CXX_FLAGS=-fsanitize=$3"
 }
 
 # tests FOLDER PATTERN [CTEST-OPTION…]
