@@ -32,6 +32,8 @@
 namespace lockstep::kv {
 
 class Client {
+  friend CheckpointAccess;  // clang 14 crashes if this follows the friend operator==
+
  public:
   struct Alphabet {
     using Message =

@@ -37,6 +37,8 @@ struct PendingRead {
 using PendingWrite = std::pair<RequestId, Serial>;
 
 class Replica : public raft::ReplicatedStateMachine<Store, PendingWrite, PendingRead> {
+  friend CheckpointAccess;  // clang 14 crashes if this follows the friend operator==
+
  public:
   struct Alphabet {
     using Message = raft::Message;
@@ -69,8 +71,6 @@ class Replica : public raft::ReplicatedStateMachine<Store, PendingWrite, Pending
   friend bool operator==(const Replica&, const Replica&);
 
  private:
-  friend CheckpointAccess;
-
   void ask(Instant now, RequestId id, const Request& request, Out& out);
   // True when a write needs no proposal: it is repeated or refused.
   [[nodiscard]] bool settle(RequestId id, const ClientRequest& request, Out& out);

@@ -48,6 +48,8 @@ struct Limits {
 };
 
 class Store {
+  friend CheckpointAccess;  // clang 14 crashes if this follows the friend operator==
+
  public:
   explicit Store(Limits limits = {});
   LOCKSTEP_DECLARE_SPECIAL_MEMBERS(Store);
@@ -111,8 +113,6 @@ class Store {
   friend bool operator==(const Store&, const Store&);
 
  private:
-  friend CheckpointAccess;
-
   static constexpr std::uint64_t answer_share = 32;
 
   // The entry that is being applied.

@@ -50,6 +50,8 @@ namespace lockstep::raft {
 inline constexpr Term highest_term{std::uint64_t{1} << 62};
 
 class Raft {
+  friend CheckpointAccess;  // clang 14 crashes if this follows the friend operator==
+
  public:
   using Alphabet = raft::Alphabet;
   using Out = Effects<Alphabet>;
@@ -141,8 +143,6 @@ class Raft {
   friend bool operator==(const Raft&, const Raft&);
 
  private:
-  friend CheckpointAccess;
-
   // One step: what it was given, and what it changed that must become durable.
   struct Turn {
     Instant now;

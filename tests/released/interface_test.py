@@ -19,10 +19,9 @@ import tempfile
 
 sys.dont_write_bytecode = True
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-import headers
-
 sys.path[:0] = [str(ROOT / folder) for folder in ("tests/cli", "tests/ctl", "tests/node", "clients/python", ".")]
 
+import headers  # noqa: E402
 from cluster import Cluster, Ctl, environment, free_ports, until  # noqa: E402
 from node_test import ask  # noqa: E402
 from support import Checks  # noqa: E402
