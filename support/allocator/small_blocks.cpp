@@ -11,7 +11,11 @@
 #include <new>
 #include <utility>
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef __has_feature
+#define LOCKSTEP_CLANG_SANITIZES __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
+#endif
+
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__) || LOCKSTEP_CLANG_SANITIZES
 
 void lockstep::allocator::keep_small_blocks() {}
 void lockstep::allocator::keep_freed_pages() {}
