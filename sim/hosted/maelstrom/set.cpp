@@ -15,18 +15,25 @@ namespace {
 
 struct Element {
   const Rpc* add = nullptr;
-  std::optional<Instant> known = {};  // when it was first acknowledged or read
-  Instant last_missed = {};           // the start of the last read that lacked it
+  std::optional<Instant> known = {};      // when it was first acknowledged or read
+  Instant last_missed = {};               // the start of the last read that lacked it
+  std::optional<Instant> last_seen = {};  // the start of the last read that had it
   const Rpc* last_seen_by = nullptr;
   const Rpc* first_seen_by = nullptr;      // the read that returned first
   const Rpc* finally_missed_by = nullptr;  // the final read that started last
 };
 using Elements = std::map<std::int64_t, Element>;
 
+// As in Jepsen, an element that was lost or never read has no stable latency.
+bool is_stable(const Element& element) {
+  return element.last_seen && *element.last_seen >= element.last_missed &&
+         element.finally_missed_by == nullptr;
+}
+
 void add_stable_latencies(const Elements& elements, Findings& findings) {
   std::vector<std::int64_t> latencies;
   for (const auto& [value, element] : elements) {
-    if (element.known)
+    if (element.known && is_stable(element))
       latencies.push_back(std::max(element.last_missed - *element.known, Duration()).ns());
   }
   if (latencies.empty()) return;
@@ -101,6 +108,7 @@ class GrowingSet final : public Workload {
                                     read.origin(), found->first, element.add->origin()));
       }
       element.last_seen_by = &read;
+      element.last_seen = std::max(element.last_seen.value_or(read.invoked), read.invoked);
       if (element.first_seen_by == nullptr || read.returned < element.first_seen_by->returned)
         element.first_seen_by = &read;
       element.known = std::min(element.known.value_or(read.returned), read.returned);
