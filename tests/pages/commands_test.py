@@ -32,8 +32,9 @@ FOLLOWED_ELSEWHERE = ("docs/tutorials/add_a_protocol.md", "docs/how-to/operate.m
 # Words of ./lockstep that are none of the program.
 OTHER_WORDS = ("demo", "test", "plot", "reproduce", "study", "mutants", "new", "install", "package", "node", "ctl",
                "agenda", "serve")
-# The set-up's tools: all is built, and what is not installed stays so.
-TOOLS = {"cmake": "", "ninja": "", "dpkg": "", "sudo": 'exec "$@"',
+# The set-up's tools: all is built, and what is not installed stays so. `./lockstep test` selects its tests but
+# runs none, because this script is one of them.
+TOOLS = {"cmake": "", "ctest": "", "ninja": "", "dpkg": "", "sudo": 'exec "$@"',
          "apt-get": '[[ $* != *" install "* ]] || { printf "%s\\n" "${@: -1}" >>"$NOTES/missing"; exit 1; }'}
 SPACE = ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
          "--propagation", "private"]
@@ -55,6 +56,7 @@ def checkout(folder, programs, blocks):
     for name in ("lockstep", "LICENSE"):
         shutil.copy(ROOT / name, folder)
     (folder / "build/programs").mkdir(parents=True)
+    shutil.copy(programs / "tests.txt", folder / "build")
     for program in programs.glob("lockstep*"):
         (folder / "build" / program.name).symlink_to(f"programs/{program.name}")
     tools = folder / "notes/tools"
