@@ -1,10 +1,10 @@
 // EventLoop: one thread works through the events of an io_context; a second one stands in while the
 // first is away at the disk for long.
 //
-// Handing work to another thread and back costs more than a sync of the disk (docs/architecture.md,
-// "The node"), so the thread that wants a sync does it itself, and the other one takes over only
-// when that takes longer than `patience`. Promises that at any instant at most one of the two is at
-// work, each seeing what the other did: what runs here needs no locks.
+// Handing work to another thread and back costs more than a sync of the disk
+// (docs/explanation/node.md), so the thread that wants a sync does it itself, and the other one
+// takes over only when that takes longer than `patience`. Promises that at any instant at most one
+// of the two is at work, each seeing what the other did: what runs here needs no locks.
 #pragma once
 
 #include <atomic>

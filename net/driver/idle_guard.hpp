@@ -1,7 +1,7 @@
 // IdleGuard: keeps a processor out of its idle states while operations are under way.
 //
 // A processor that has nothing to do halts, and waking it costs more than the rest of a hop (in a
-// virtual machine 75 us, docs/architecture.md, "The node"); an operation has four hops and a sync
+// virtual machine 75 us, see docs/explanation/node.md); an operation has four hops and a sync
 // in a row. For `stretch` after each touch() a thread of the lowest scheduling class (SCHED_IDLE)
 // turns on the spot, on the processor of the thread that touched, where the kernel will want to
 // wake that one. It gives way to anything else that wants the processor, and sleeps while nobody

@@ -1,5 +1,5 @@
-// The protocols for which `run --on processes` starts lockstepd (node/harness/protocols/registry.cpp).
-// All others run on the generic node.
+// The protocols for which `run --on processes` starts lockstepd
+// (node/harness/protocols/registry.cpp). All others run on the generic node.
 #pragma once
 
 #include <array>

@@ -1,5 +1,5 @@
-# Writes OUTPUT, a C++ file that holds the texts of papers (sim/report/comparison/paper_texts.hpp) with the code that they
-# quote. ROOT is the checkout. Code that has moved fails a test, not the build.
+# Writes OUTPUT, a C++ file that holds the texts of papers (sim/report/comparison/paper_texts.hpp) with the code that
+# they quote. ROOT is the checkout. Code that has moved fails a test, not the build.
 function(quote out file words)
   set(${out} "" PARENT_SCOPE)
   if(NOT EXISTS ${ROOT}/${file})
