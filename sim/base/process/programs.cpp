@@ -76,9 +76,19 @@ void require_runnable(const std::string& path) {
                              "; build it first");
 }
 
+void set_up(Prerequisite kind, const std::string& name) {
+  // lockstepd would take a variable that starts with LOCKSTEP_ for a configuration key.
+  const char* script = std::getenv("_LOCKSTEP_SET_UP");
+  if (script == nullptr) return;
+  const char* flag = kind == Prerequisite::program ? "--set-up-program" : "--set-up-packages";
+  std::fflush(nullptr);
+  if (Child(std::vector<std::string>{script, flag, name}).wait() != End{}) _exit(EX_SOFTWARE);
+}
+
 std::string own_path() { return std::filesystem::read_symlink("/proc/self/exe").string(); }
 
 std::string sibling(const std::string& name) {
+  set_up(Prerequisite::program, name);
   return (std::filesystem::path(own_path()).parent_path() / name).string();
 }
 

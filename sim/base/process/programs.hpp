@@ -38,8 +38,14 @@ struct Finished {
 // Throws std::runtime_error with a sentence when there is no such program.
 void require_runnable(const std::string& path);
 
+enum class Prerequisite { program, packages };
+// If ./lockstep started this process, asks that script to build a program or to install a group of
+// tools/packages.txt, and otherwise does nothing. If the script fails, it has printed the reason,
+// and this process exits with code 70.
+void set_up(Prerequisite kind, const std::string& name);
+
 [[nodiscard]] std::string own_path();
-// The file of that name beside this program's own.
+// The path of the program of that name beside this one, after set_up().
 [[nodiscard]] std::string sibling(const std::string& name);
 // Becomes the program words[0] that stands beside this one. Returns only when that cannot be: the
 // exit code, after a line on stderr.

@@ -61,6 +61,7 @@ int write_html(const Overview& overview, const std::string& file) {
 }
 
 int write_pdf(Overview overview, const std::string& file) {
+  set_up(Prerequisite::packages, "report");
   for (auto& broken : overview.broken) broken.page.clear();
   const std::string partial = file + ".partial";
   if (!write_text(partial, "")) return cannot_write(file);
@@ -82,6 +83,7 @@ int write_pdf(Overview overview, const std::string& file) {
 }
 
 int write_ieee(const Overview& overview, const std::string& folder) {
+  set_up(Prerequisite::packages, "report");
   std::error_code error;
   fs::create_directories(fs::path(folder) / "figures", error);
   if (error) return cannot_write(folder);

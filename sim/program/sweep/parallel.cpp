@@ -12,6 +12,7 @@ namespace lockstep::sim {
 namespace {
 
 void require_gnu_parallel() {
+  set_up(Prerequisite::packages, "parallel");
   if (!is_in_path("parallel"))
     throw EngineError(
         "--engine parallel: GNU Parallel is not installed here; install Debian's package "
