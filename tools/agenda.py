@@ -14,9 +14,8 @@ import sys
 import tempfile
 
 from agenda_site import PASSWORD, Site
-from bench_files import Trouble, listens
+from bench.cluster import BUILD, ProgramError, listens
 
-BUILD = pathlib.Path(__file__).resolve().parent.parent / "build"
 PEOPLE = {"ana": "Ana", "bruno": "Bruno", "nora": "Nora", "zoe": "Zoe"}
 USUAL_PORT = 8700
 
@@ -69,7 +68,7 @@ def main() -> int:
             parser.error("a port is from 1 to 65535")
     except SystemExit as end:
         return 64 if end.code else 0
-    port = flags.port if flags.port is not None else 0 if listens(USUAL_PORT) else USUAL_PORT
+    port = flags.port if flags.port is not None else 0 if listens(f"127.0.0.1:{USUAL_PORT}") else USUAL_PORT
     for ending in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(ending, signal.default_int_handler)
     try:
@@ -78,7 +77,7 @@ def main() -> int:
             add_samples(site)
             show(site)
             signal.pause()
-    except (Trouble, OSError) as error:
+    except (ProgramError, OSError) as error:
         print(f"lockstep agenda: {error}", file=sys.stderr)
         return 70
     except KeyboardInterrupt:

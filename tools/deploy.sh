@@ -6,7 +6,7 @@ root=$(CDPATH='' cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P) || exit
 source "$root/tools/setup.sh"
 trials=$root/tests/deploy/trials.py tools=$root/build/deploy/tools
 
-[[ " $* " != *' --help '* && " $* " != *' -h '* ]] || exec python3 -B "$trials" --help
+for word; do [[ $word != --help && $word != -h ]] || exec python3 -B "$trials" --help; done
 if ((EUID != 0)); then
   complain 'this test starts containers, which requires root; run it with sudo'
   exit 64

@@ -17,6 +17,7 @@ readonly fabrics=(loop simgrid)
 # The reference comes first. It is the build that everybody uses.
 readonly names=('g++ Release' 'g++ Debug' 'clang++ Release' 'clang++ Debug')
 folders=("$root/build")
+if is_users_build; then folders=("$root/build-determinism-gxx-release"); fi
 
 build_all() {
   local name folder unity

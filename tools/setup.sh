@@ -74,6 +74,8 @@ follow() {
           if [[ $line =~ ^\[([0-9]+)/([0-9]+)\]\ (.*) && ${BASH_REMATCH[3]} != Re-* ]]; then
             done=${BASH_REMATCH[1]} total=${BASH_REMATCH[2]}
             add_work "$line"
+          elif [[ $line =~ ^\[\ *([0-9]+)%\]\ Building ]]; then  # from Make
+            done=${BASH_REMATCH[1]} total=100
           fi
           ;;
         apt)
@@ -204,17 +206,44 @@ build_jobs() {
   printf '%s\n' "$cores"
 }
 
+cached() { sed -n "s/^$1:[A-Z]*=//p" "$root/build/CMakeCache.txt" 2>/dev/null; }
+
+# Whether the user has configured build/ with CMake, successfully and for this checkout.
+is_users_build() {
+  [[ $(cached CMAKE_HOME_DIRECTORY) -ef $root ]] || return 1
+  case $(cached CMAKE_GENERATOR) in
+    *Makefiles) [[ -e $root/build/Makefile ]] ;;
+    *) [[ -e $root/build/build.ninja && ! -e $root/build/.configured ]] ;;
+  esac
+}
+
+# build_as_configured TARGET…: builds in build/ with the user's generator, compiler, options and environment.
+build_as_configured() {
+  local type
+  type=$(cached CMAKE_BUILD_TYPE)
+  [[ ${type:-Release} == Release ]] || complain "using your $type build; delete build/ to get a Release build"
+  [[ $(cached CMAKE_GENERATOR) != *Makefiles ]] || set -- "${@/#build.ninja/cmake_check_build_system}"
+  local make=("$(cached CMAKE_COMMAND)" --build "$root/build" -j "$(build_jobs)" --target "$@")
+  run_step ninja building build env 'NINJA_STATUS=[%f/%t] ' "${make[@]}" ||
+    failed 'building with your CMake options (delete build/ to use the default ones)' build "${make[*]@Q}"
+}
+
 # build FOLDER 'TARGET…' CMAKE-OPTION…: configures FOLDER if need be, then builds the targets there.
 build() {
   local folder=$1 targets stamp=$1/.configured where='' suffix='' planned_work
   read -ra targets <<<"$2"
   shift 2
-  if [[ $folder != "$root/build" ]]; then where=" ${folder##*/}" suffix=${folder##*/build}; fi
+  if [[ $folder != "$root/build" ]]; then
+    where=" ${folder##*/}" suffix=${folder##*/build}
+  elif is_users_build; then
+    build_as_configured "${targets[@]}"
+    return
+  fi
   local configure=(cmake --fresh -S "$root" -B "$folder" -G Ninja "$@")
   local make=(ninja -C "$folder" -j "$(build_jobs)" "${targets[@]}")
-  # A stamp of another checkout or of other options is as good as none.
+  # A stamp of another checkout or of other options is as good as none. An empty stamp only marks the folder as ours.
   if [[ ! -e $stamp || $(<"$stamp") != "${configure[*]}" ]]; then
-    rm -f -- "$stamp"
+    mkdir -p -- "$folder" && : >"$stamp"
     run_step plain "configuring$where" "configure$suffix" "${build_env[@]}" "${configure[@]}" || {
       rm -f -- "$root"/build/.packages-*
       failed "configuring$where" "configure$suffix" "${configure[*]@Q}"
@@ -225,7 +254,7 @@ build() {
   run_step ninja "building$where" "build$suffix" "${build_env[@]}" "${make[@]}" || {
     rm -f -- "$root"/build/.packages-*
     # Ninja configures again by itself when a CMakeLists.txt changes; after a failure start afresh.
-    if grep -q "rebuilding 'build.ninja'" "$logs/build$suffix.log"; then rm -f -- "$stamp"; fi
+    if grep -q "rebuilding 'build.ninja'" "$logs/build$suffix.log"; then : >"$stamp"; fi
     failed "building$where" "build$suffix" "${make[*]@Q}"
   }
 }
@@ -250,6 +279,12 @@ release_lock() {
   trap - INT
 }
 
+set_up_packages() {
+  take_lock
+  install_packages "$1"
+  release_lock
+}
+
 # Python is the first one found, as for every other tool; CMake alone would take the newest.
 readonly plain_build=(-DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_COMPILER=g++
   -DPython3_FIND_STRATEGY=LOCATION)
@@ -268,7 +303,7 @@ is_up_to_date() {
 }
 
 # set_up TARGET…: packages, and a Release build of the targets in build/. `programs` stands for all programs and
-# installed libraries, like the target of that name in node/harness/CMakeLists.txt.
+# installed libraries, like the target of that name in CMakeLists.txt.
 set_up() {
   local target targets=()
   for target in "$@"; do
@@ -281,7 +316,7 @@ set_up() {
   mapfile -t targets < <(printf '%s\n' "${targets[@]}" | awk '!seen[$0]++')
   if is_up_to_date "${targets[@]}"; then return; fi
   take_lock
-  install_packages build
+  is_users_build || install_packages build
   for target in "${targets[@]}"; do printf '%s' "$root" >"$root/build/.building-$target"; done
   build "$root/build" "${targets[*]}" "${plain_build[@]}"
   for target in "${targets[@]}"; do mv -- "$root/build/.building-$target" "$root/build/.built-$target"; done

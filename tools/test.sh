@@ -34,11 +34,13 @@ TEXT
 # Reads the command line into `tiers` or `suites` (alternatives of a regular expression), and `options`.
 read_arguments() {
   local word
-  tiers='' suites='' options=() lists=0
+  tiers='' suites='' options=() lists=0 selects=0 by_name=0
   for word in "$@"; do
     case $word in
       help | -h | --help) help && exit ;;
       -N | --show-only*) options+=("$word") lists=1 ;;
+      -R*) options+=("$word") selects=1 by_name=1 ;;
+      -L* | --rerun-failed) options+=("$word") selects=1 ;;
       -*) options+=("$word") ;;
       quick) tiers+='|quick' ;;
       default) tiers+='|quick|default' ;;
@@ -51,7 +53,7 @@ read_arguments() {
   # Where ctest's own options select tests, they select among all of them.
   if [[ -z $tiers$suites ]]; then
     tiers='|quick|default'
-    [[ ! " ${options[*]}" =~ \ (-N|-R|-L|--show-only|--rerun-failed) ]] || tiers+='|full'
+    if ((lists || selects)); then tiers+='|full'; fi
   fi
 }
 
@@ -99,6 +101,18 @@ with_reasons() {
   printf '%s' "$summary"
 }
 
+case ${1:-}:$# in
+  determinism:1 | sanitizers:1) exec "$root/tools/$1.sh" ;;
+  deploy:*) exec "$root/tools/deploy.sh" "${@:2}" ;;
+  both_worlds:1)
+    set_up lockstep lockstepd lockstep-processes lockstep-serve
+    exec python3 "$root/tests/processes/worlds.py" "$root/build/lockstep" --all
+    ;;
+  lasting:*)
+    set_up lockstepd lockstepctl
+    exec python3 "$root/tests/node/lasting.py" "$root/build" "${@:2}"
+    ;;
+esac
 read_arguments "$@"
 take_lock
 install_packages build
@@ -117,7 +131,7 @@ rm -f -- "$results"
 # The commit counts as tested only if the tests saw exactly that commit.
 commit=$(git rev-parse HEAD 2>/dev/null) && [[ -z $(git status --porcelain 2>/dev/null) ]] || commit=''
 selection=(-R "^($(IFS='|' && printf '%s' "${names[*]}"))\$")
-[[ " ${options[*]}" != *' -R'* ]] || selection=()
+if ((by_name)); then selection=(); fi
 # Two slots for each core (tools/cmake/tests.cmake), and three more, because no test keeps its cores busy all the time.
 "${build_env[@]}" ctest --test-dir build --output-on-failure --output-junit "$results" --test-output-size-passed 65536 \
   -j "$((2 * $(nproc) + 3))" "${selection[@]}" "${options[@]}" | with_reasons

@@ -27,7 +27,7 @@ fresh() {
   rm -rf -- "$repo" "$actions" "$stubs"
   mkdir -p "$repo/tools" "$actions" "$stubs"
   cp "$source_root/lockstep" "$repo/"
-  cp "$source_root"/tools/{setup.sh,test.sh,test_records.py,determinism.sh,browser.sh,sanitizers.sh,packages.txt} "$repo/tools/"
+  cp "$source_root"/tools/{subcommands.sh,subcommands.txt,setup.sh,test.sh,test_records.py,determinism.sh,browser.sh,sanitizers.sh,packages.txt} "$repo/tools/"
   cat >"$stubs/stub" <<'STUB'
 #!/usr/bin/env bash
 tool=${0##*/}
@@ -105,7 +105,7 @@ is 'the calls' "$(<"$calls")" ''
 action ninja 'echo "ninja: no work to do."'
 touch -d '1 hour ago' "$repo/tools/older.cpp"
 entry run
-is 'the calls' "$(sed 's/-j [0-9]*/-j N/' "$calls")" "ninja -C $repo/build -j N lockstep"
+is 'the calls' "$(sed 's/-j [0-9]*/-j N/' "$calls")" "ninja -C $repo/build -j N lockstep-demo"
 is 'stderr' "$(<"$folder/err")" ''
 
 fresh 'a changed list of packages is looked at again'
@@ -132,14 +132,9 @@ entry demo
 is 'stdout' "$(<"$folder/out")" "$demo"
 cd / || exit 1
 
-echo '{"protocol": "raft"}' >"$folder/raft.json"
-echo '{"protocol": "bully"}' >"$folder/bully.json"
 for case in demo:lockstep-demo node:lockstepd 'ctl status:lockstepctl' list:lockstep \
-  "run $folder/raft.json:lockstep-demo" "run $folder/bully.json:lockstep" \
-  "run $folder/raft.json --set protocol=store:lockstep" \
-  "run $folder/raft.json --on processes:lockstep lockstepd lockstep-processes" \
-  "run $folder/bully.json --on processes:lockstep lockstep-serve" \
-  "run $folder/raft.json --on hosts list:lockstep lockstep-serve" \
+  'run a.json:lockstep-demo' 'show --on processes:lockstep' 'serve:lockstep-serve' 'bench sim:lockstep' \
+  'bench node:lockstep-bench-node lockstepd' \
   'test core.raft:core_raft_tests' 'test tidy:' 'test -N:' 'test quick:core_raft_tests core_kv_tests' \
   'test:core_raft_tests core_kv_tests lockstepd lockstepctl'; do
   fresh "${case%:*} builds only what it needs"
@@ -193,7 +188,7 @@ action python3 'exit 1'
 entry mutants figure_8 --seeds 5
 is 'exit code' "$code" 1
 has calls 'dpkg-query'
-has calls "python3 $repo/tools/mutants.py figure_8 --seeds 5"
+has calls "python3 -B $repo/tools/mutants.py figure_8 --seeds 5"
 lacks calls 'ninja -C'
 
 fresh 'bench files builds the real nodes, and its own script measures'
@@ -202,9 +197,12 @@ action python3 'exit 69'
 entry bench files --size 64
 is 'exit code' "$code" 69
 has calls 'ninja -C'
-has calls "python3 $repo/tools/bench_files.py --size 64"
+has calls "python3 -B $repo/tools/bench/files.py --size 64"
+rm -r "$repo/build"
+entry bench files --help
+is 'the calls' "$(<"$calls")" "python3 -B $repo/tools/bench/files.py --help"
 
-for script in 'bench sharing:tools/bench_sharing.py' 'bench lasting:tools/bench_lasting.py' 'test lasting:tests/node/lasting.py'; do
+for script in 'bench sharing:tools/bench/sharing.py' 'bench lasting:tools/bench/lasting.py' 'test lasting:tests/node/lasting.py'; do
   fresh "${script%%:*} builds the real nodes, and its own script does the rest"
   ln -s stub "$stubs/python3"
   action python3 'exit 70'
@@ -212,7 +210,7 @@ for script in 'bench sharing:tools/bench_sharing.py' 'bench lasting:tools/bench_
   entry "${words[@]}" reboots
   is 'exit code' "$code" 70
   has calls 'ninja -C'
-  has calls "python3 $repo/${script#*:}"
+  has calls " $repo/${script#*:}"
 done
 
 fresh 'plot installs what drawing needs, builds nothing, and passes its words and exit code on'
@@ -232,34 +230,76 @@ entry reproduce raft_figure_16
 has calls 'ninja -C'
 has calls 'python3 -B -m plots reproduce raft_figure_16'
 
-fresh 'report installs what prints a page, where one is to be printed'
-action dpkg-query 'for package in "${@:4}"; do
-  [[ $package == weasyprint ]] || echo "$package installed"
-done'
+fresh 'the simulator gets the programs and packages that it asks for'
+action dpkg-query 'printf "%s installed\n" "${@:4}" | grep -v -e weasyprint -e parallel'
 action sudo 'if [[ $1 == env ]]; then shift; env "$@"; fi'
-entry report 'a b' -o page.html
-is 'stdout' "$(<"$folder/out")" '<report><a b><-o><page.html>'
+entry report 'a b.pdf' --engine parallel
+is 'stdout' "$(<"$folder/out")" '<report><a b.pdf><--engine><parallel>'
 lacks calls 'apt-get'
-for words in '-o page.pdf' '--out=page.pdf' '--template ieee -o paper'; do
-  rm -f "$repo/build/.packages-report"
-  # shellcheck disable=SC2086  # several words
-  entry report 'a b' $words
-  is 'exit code' "$code" 0
-  has calls 'install -y --fix-broken --no-install-recommends weasyprint'
-  has out "<report><a b><${words%% *}>"
-done
+printf '%s\n' '#!/bin/bash' '"$_LOCKSTEP_SET_UP" "${@:2}"' >"$repo/build/lockstep"
+entry report --set-up-packages report
+has calls '--no-install-recommends weasyprint'
+entry sweep --set-up-packages parallel
+has calls '--no-install-recommends parallel'
+entry run --set-up-program lockstep-serve
+is 'the targets' "$(built)" lockstep-serve
+entry run --set-up-program lockstep-serve
+is 'the calls' "$(<"$calls")" ''
+touch "$repo/changed.cpp"
+entry --set-up-program lockstep-serve
+is 'the targets after a change' "$(built)" lockstep-serve
 
-fresh 'a sweep by GNU Parallel installs it, one by Slurm nothing'
-action dpkg-query 'for package in "${@:4}"; do [[ $package == parallel ]] || echo "$package installed"; done'
-action sudo 'if [[ $1 == env ]]; then shift; env "$@"; fi'
-entry sweep a.json --engine slurm
-lacks calls 'apt-get'
-for words in '--engine parallel' '--engine=parallel'; do
-  rm -f -- "$repo"/build/.packages-parallel
-  # shellcheck disable=SC2086  # two words
-  entry sweep a.json $words
-  has calls 'install -y --fix-broken --no-install-recommends parallel'
-  has out "<sweep><a.json><--engine"
+fresh 'the installed command has the same table'
+prefix=$repo/usr
+mkdir -p "$prefix"/{bin,lib/lockstep,share/lockstep}
+cp -r "$repo/tools" "$prefix/share/lockstep/"
+cp "$source_root/tools/packaging/lockstep.sh" "$prefix/share/lockstep/lockstep"
+for file in lib/lockstep/lockstep{,-serve} bin/lockstepctl; do ln -s "$stubs/stub" "$prefix/$file"; done
+installed() { program=$prefix/share/lockstep/lockstep entry "$@"; }
+for case in 'run a:lockstep run a' 'bench sim:lockstep bench sim' 'serve a:lockstep-serve a' 'ctl a:lockstepctl a' \
+  'demo:lockstep run /' '--completion bash:lockstep --completion bash demo run'; do
+  # shellcheck disable=SC2086  # several words
+  installed ${case%:*}
+  has calls "${case#*:}"
+  lacks calls mutants
+done
+installed --help
+has out '  lockstep run FILE'
+lacks out 'checkout'
+installed bench files
+is 'exit code' "$code" 64
+installed node
+has err 'install the package lockstep-node'
+
+# These cases use the real CMake on a project that needs no compiler.
+for case in 'Unix Makefiles:make' 'Ninja:ninja'; do
+  command -v "${case#*:}" >/dev/null || continue
+  fresh "a build that the user configured for ${case%:*} is kept"
+  rm "$stubs"/{cmake,ninja}
+  cat >"$repo/CMakeLists.txt" <<'CMAKE'
+cmake_minimum_required(VERSION 3.25)
+project(stand_in NONE)
+add_subdirectory(tools)
+file(WRITE ${CMAKE_BINARY_DIR}/tests.txt "cli:quick:lockstep:\n")
+CMAKE
+  echo 'add_custom_target(lockstep cp /bin/echo ../lockstep)' >"$repo/tools/CMakeLists.txt"
+  cmake -S "$repo" -B "$repo/build" -G "${case%:*}" -DCMAKE_BUILD_TYPE=Debug >/dev/null
+  cp "$repo/build/CMakeCache.txt" "$folder/cache"
+  entry list
+  is 'stdout' "$(<"$folder/out")" list
+  is 'the calls' "$(<"$calls")" ''
+  has err 'using your Debug build'
+  entry node
+  is 'exit code without the target' "$code" 70
+  entry test
+  has calls '-R ^(cli)$'
+  cmp -s "$repo/build/CMakeCache.txt" "$folder/cache" || problem 'the configuration has changed'
+
+  name="a failed configuration for ${case%:*} is replaced"
+  rm -f "$repo"/build/{Makefile,build.ninja,lockstep}
+  for tool in cmake ninja; do ln -s stub "$stubs/$tool"; done
+  entry list
+  has calls 'cmake --fresh'
 done
 
 fresh 'test browser brings what the tests need, and lets none be skipped'

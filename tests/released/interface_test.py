@@ -6,6 +6,7 @@ each kind. Names are looked up in the running programs where these can list them
 """
 
 import functools
+import importlib.util
 import inspect
 import json
 import pathlib
@@ -28,6 +29,7 @@ from support import Checks  # noqa: E402
 
 # Only a node with certificates has these metrics, so they are looked up in the source.
 NEEDS_CERTIFICATES = ("lockstep_certificate_end_time_seconds", "lockstep_https_certificate_end_time_seconds")
+NEEDS_PLOT_PACKAGES = ("plots.", "lockstep plot ", "lockstep reproduce ")
 # Each check must be able to fail.
 NEVER_RELEASED = {
     "agenda_http": "PUT /rooms", "choice": "lockstep lin --model jepsen", "cmake_target": "Lockstep::none",
@@ -82,12 +84,9 @@ class Interface:
         program, *words = command.split()
         call = [self.build / program, *words]
         if program == "lockstep":
-            script = ROOT / "tools" / f"{'_'.join(words)}.py"
-            if script.exists():
-                call = [sys.executable, "-B", script]
-            elif words in (["plot"], ["reproduce"]):
+            if words in (["plot"], ["reproduce"]):
                 call = [sys.executable, "-B", "-m", "plots", *words]
-            elif words in ([], ["test"], ["package"]):
+            elif words in ([], ["test"], ["package"]) or (ROOT / "tools" / f"{'/'.join(words)}.py").exists():
                 call = [ROOT / "lockstep", *words]
         done = subprocess.run([*call, "--help"], cwd=ROOT, env=environment(), capture_output=True, text=True)
         return done.stdout if done.returncode == 0 else ""
@@ -187,6 +186,8 @@ def main():
     lists = sorted(ROOT.glob("tests/released/data/*/interface.txt"))
     checks.that(lists, "there are lists of released names")
     names = sorted({tuple(line.split("\t")) for file in lists for line in source(file).splitlines()})
+    can_plot = all(map(importlib.util.find_spec, ("matplotlib", "numpy", "pandas", "scipy")))
+    names = [(kind, name) for kind, name in names if can_plot or not name.startswith(NEEDS_PLOT_PACKAGES)]
     agenda = f"127.0.0.1:{free_ports(1)[0]}"
     with tempfile.TemporaryDirectory(prefix="lockstep-") as folder, socket.create_server(("127.0.0.1", 0)) as sink, \
             full_cluster(build, pathlib.Path(folder), agenda, sink) as cluster:
@@ -204,7 +205,9 @@ def main():
             checks.that(getattr(interface, kind)(name), f"{kind} {name} was released and must still exist")
         for kind, name in NEVER_RELEASED.items():
             checks.that(not getattr(interface, kind)(name), f"{kind} {name} is reported as missing")
-    return checks.finish()
+    if not can_plot:
+        print("skipped: the names for plots need Python packages; ./lockstep test released.interface installs them")
+    return checks.finish() or (0 if can_plot else 77)
 
 
 if __name__ == "__main__":

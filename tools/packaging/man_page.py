@@ -7,15 +7,16 @@ import subprocess
 import sys
 import typing
 
-# demo has the flags of run; plot and bench node take what need not be installed.
-WITHOUT_HELP = ("demo", "plot", "node")
+# demo has the flags of run; the others need packages that may not be installed.
+WITHOUT_HELP = ("demo", "plot", "node", "ctl")
 
 
 def helps(program: str, words: list[str]) -> typing.Iterator[tuple[list[str], str]]:
     text = subprocess.run([program, *words, "--help"], capture_output=True, encoding="utf-8", check=True).stdout
     yield words, text
     listed = re.search(r"^Subcommands \(each.*\n((?: .*\n)*)", text, re.M)
-    for word in re.findall(r"^  (\S+)", listed[1] if listed else "", re.M):
+    from_table = [] if words else re.findall(r"^  lockstep (\w+)", text, re.M)
+    for word in re.findall(r"^  (\S+)", listed[1], re.M) if listed else from_table:
         if word not in WITHOUT_HELP:
             yield from helps(program, [*words, word])
 

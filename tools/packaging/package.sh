@@ -51,10 +51,12 @@ write_copyright() {
   sed -n '/^Permission/,$p' "$root/LICENSE" | sed 's/^$/./; s/^/ /'
 }
 
-take_lock
-install_packages package
-[[ -z $image ]] || install_packages image
-release_lock
+if [[ -z $quick ]] && is_users_build && [[ $(cached CMAKE_GENERATOR) != Ninja ]]; then
+  complain 'optimising the simulator needs a Ninja build; add --quick, or delete build/'
+  exit 70
+fi
+set_up_packages package
+[[ -z $image ]] || set_up_packages image
 set_up programs
 [[ -n $quick ]] || set_up lockstep-train
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Compare the speed of this build with another build.
 
 The builds run in short alternating rounds, because on a shared machine the noise between two long measurements exceeds
@@ -16,17 +15,13 @@ import contextlib
 import json
 import math
 import pathlib
-import re
-import signal
 import statistics
-import subprocess
 import sys
 import tempfile
 import time
-import typing
 
-from bench_files import Trouble, until
-from bench_lasting import Nodes
+from bench.cluster import BUILD, SLOW_ELECTIONS, Cluster, ProgramError, output_of, until
+from bench.load import in_turns, run_wrk
 
 COMMANDS = {"fuzz": ("lockstep", "bench", "fuzz", "--batches", "1", "--runs", "10"),
             "node": ("lockstep-bench-node", "--runs", "1", "--seconds", "1", "--kills", "0")}
@@ -44,42 +39,32 @@ end
 """
 
 Rates = dict[str, float]
-Measured = typing.TypeVar("Measured")
 
 
 def rates_of_bench(build: pathlib.Path, bench: str) -> Rates:
     program, *words = COMMANDS[bench]
-    told = json.loads(subprocess.run([build / program, *words, "--json"], capture_output=True, check=True).stdout)
+    told = json.loads(output_of(build / program, *words, "--json"))
     if bench == "fuzz":
         return {"runs_per_s": told["runs_per_s"]}
     return {name: load["per_s"] for name, load in told.items() if isinstance(load, dict) and "per_s" in load}
 
 
-def rate_of_load(nodes: Nodes, load: str) -> float:
+def rate_of_load(nodes: Cluster, load: str) -> float:
     """0 where a request was refused, as when the leader changed."""
     method, connections = load.split("_")
-    command = ["wrk", "-t1", f"-c{connections}", "-d5s", "-s", str(nodes.folder.parent / "load.lua"),
-               f"http://{nodes.api[nodes.leader()]}", "--", method.upper()]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as wrk:
-        time.sleep(0.17)  # wrk ends at its next tenth of a second, and takes no duration below a second
-        wrk.send_signal(signal.SIGINT)
-        said = wrk.communicate()[0]
-    rate = re.search(r"Requests/sec:\s+(\S+)", said)
-    return float(rate[1]) if rate and "Non-2xx" not in said else 0
-
-
-def in_turns(measure: typing.Callable[[int], Measured], turn: int) -> tuple[Measured, Measured]:
-    """measure(0) is of this build, measure(1) of the other; each is first every other time."""
-    measured = {side: measure(side) for side in (turn % 2, 1 - turn % 2)}
-    return measured[0], measured[1]
+    leader = nodes.api[nodes.leader()]
+    try:
+        return run_wrk(leader, SCRIPT, f"-c{connections}", "-d5s", "--", method.upper(), stop_after=0.2)[0]
+    except ProgramError:
+        return 0
 
 
 def standing_round(builds: list[pathlib.Path], load: str, number: int) -> tuple[Rates, Rates]:
     """Two clusters of one program differ for as long as they stand, so no round has those of another."""
     with contextlib.ExitStack() as stack:
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="lockstep-bench-")))
-        (folder / "load.lua").write_text(SCRIPT, encoding="ascii")
-        clusters = in_turns(lambda side: stack.enter_context(Nodes(builds[side], folder / str(side))), number)
+        clusters = [Cluster(folder / str(side), 3, SLOW_ELECTIONS, build) for side, build in enumerate(builds)]
+        in_turns(lambda side: stack.enter_context(clusters[side]), number)
         for nodes in clusters:
             until("the keys are written", lambda: rate_of_load(nodes, "put_64") > 6000)
         time.sleep(1)  # for the segments that they make ahead
@@ -96,7 +81,7 @@ def compare(rounds: list[tuple[Rates, Rates]]) -> None:
         for name in sorted(ours.keys() & theirs.keys()):
             logarithms.setdefault(name, []).append(math.log(ours[name] / theirs[name]))
     if min(map(len, logarithms.values()), default=0) < len(rounds) / 2:
-        raise Trouble("one of the builds gave no result in most rounds")
+        raise ProgramError("one of the builds gave no result in most rounds")
     for name, values in logarithms.items():
         mean, margin = statistics.mean(values), 2 * statistics.stdev(values) / math.sqrt(len(values))
         print(f"{name:<12} {math.exp(mean):.3f}   {math.exp(mean - margin):.3f} to {math.exp(mean + margin):.3f}"
@@ -104,7 +89,7 @@ def compare(rounds: list[tuple[Rates, Rates]]) -> None:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(prog="lockstep bench beside", description=__doc__)
     parser.add_argument("bench", choices=[*COMMANDS, "standing"])
     parser.add_argument("other", type=pathlib.Path, help="the folder with the other build's programs")
     parser.add_argument("--rounds", type=int, default=20, metavar="10..1000")
@@ -112,15 +97,15 @@ def main() -> int:
     flags = parser.parse_args()
     if not 10 <= flags.rounds <= 1000:
         parser.error("--rounds: say 10 to 1000")
-    builds = [pathlib.Path(__file__).resolve().parent.parent / "build", flags.other.resolve()]
+    builds = [BUILD, flags.other.resolve()]
     try:
         if flags.bench == "standing":
             for load in flags.loads:
                 compare([standing_round(builds, load, n) for n in range(flags.rounds)])
         else:
             compare([in_turns(lambda side: rates_of_bench(builds[side], flags.bench), n) for n in range(flags.rounds)])
-    except (OSError, Trouble, subprocess.CalledProcessError) as error:
-        print(f"bench_beside: {error}; build both, and run the failing benchmark directly", file=sys.stderr)
+    except (OSError, ProgramError) as error:
+        print(f"{parser.prog}: {error}; build both, and run the failing benchmark directly", file=sys.stderr)
         return 70
     return 0
 

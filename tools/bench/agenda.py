@@ -1,25 +1,19 @@
-#!/usr/bin/env python3
-"""How fast the agenda is with one member of four groups and a coordinator, and beside Radicale where that is there.
-Called by `./lockstep bench agenda`; docs/reference/benchmarks.md says what was measured. It needs wrk.
-
-Exit codes: 0, 64 usage, 70 a program does not do what it should, 130 interrupted.
-"""
+"""Measure the agenda on one member with four groups and a coordinator, and compare with Radicale if installed."""
 
 import base64
-import contextlib
 import datetime
 import functools
 import pathlib
-import re
 import statistics
 import subprocess
 import sys
 import time
 import typing
 
-from agenda_site import PASSWORD, Caller, Site
-from bench_files import Trouble, free_ports, listens, until
-from bench_groups import BUILD, Figures, run_bench
+from agenda_site import PASSWORD, Site
+from bench.cluster import BUILD, Caller, ProgramError, free_addresses, other_server, until
+from bench.command import Command, Metrics
+from bench.load import run_wrk
 
 FIRST = datetime.datetime(2030, 1, 1, 9)
 MONTH = "/events?from=2030-05-27&to=2030-07-08"
@@ -75,22 +69,15 @@ def file_of(events: typing.Iterable[str]) -> str:
 def ms_of(caller: Caller, path: str) -> float:
     begun = time.monotonic()
     if caller.ask("GET", path).status != 200:
-        raise Trouble(f"GET {path} is refused")
+        raise ProgramError(f"GET {path} is refused")
     return 1000 * (time.monotonic() - begun)
 
 
-def rate_of(site: Site, place: str, script: str, connections: int, *words: str) -> float:
-    (site.folder / "load.lua").write_text(script, encoding="ascii")
-    said = subprocess.run(["wrk", "-t1", f"-c{connections}", "-d5s", "--timeout", "5s", "-s",
-                           str(site.folder / "load.lua"), f"http://{place}", "--", *words],
-                          capture_output=True, text=True, check=False).stdout
-    rate = re.search(r"Requests/sec:\s+(\S+)", said)
-    if not rate or "Non-2xx" in said or float(rate[1]) == 0:
-        raise Trouble(f"wrk: {said}")
-    return float(rate[1])
+def rate_of(place: str, script: str, connections: int, *arguments: str) -> float:
+    return run_wrk(place, script, f"-c{connections}", "-d5s", "--timeout", "5s", "--", *arguments)[0]
 
 
-def measure_views(site: Site) -> Figures:
+def measure_views(site: Site) -> Metrics:
     ana = site.enrol("ana")
     for first in range(0, 10_000, 2000):
         ana.must("POST", "/import", file_of(event_text(f"e{n}", n) for n in range(first, first + 2000)))
@@ -106,16 +93,16 @@ def measure_views(site: Site) -> Figures:
             "ics_ms": statistics.median(ms_of(ana, "/export") for _ in range(11))}
 
 
-def measure_bookings(site: Site) -> Figures:
+def measure_bookings(site: Site) -> Metrics:
     tokens = [site.enrol(f"{chr(97 + n * 7 % 26)}{n}").authorization for n in range(200)]
     for room in range(20):
         site.admin.must("POST", "/rooms", {"name": f"{chr(100 + room)}-room"})
-    return {"bookings_per_s": rate_of(site, site.place, BOOKINGS % ",".join(map(repr, tokens)), 64)}
+    return {"bookings_per_s": rate_of(site.place, BOOKINGS % ",".join(map(repr, tokens)), 64)}
 
 
-def measure_spread(site: Site) -> Figures:
+def measure_spread(site: Site) -> Metrics:
     """The groups of people and of teams take a quarter of the calendars each."""
-    admin = Caller(site.api[1], site.admin.authorization)
+    admin = site.caller(1)
     for key, group in (("events/i", "groups"), ("events/s", "users")):
         admin.must("POST", "/v1/admin/groups", {"split": key})
         admin.must("POST", "/v1/admin/groups", {"move": key, "to": group})
@@ -123,21 +110,7 @@ def measure_spread(site: Site) -> Figures:
     return {"spread_per_s": measure_bookings(site)["bookings_per_s"]}
 
 
-@contextlib.contextmanager
-def radicale(folder: pathlib.Path) -> typing.Iterator[str]:
-    """As it is by default, which checks no password."""
-    port = free_ports(1)[0]
-    command = ["/usr/bin/python3", "-m", "radicale", "--config", "", "--server-hosts", f"127.0.0.1:{port}",
-               "--storage-filesystem-folder", str(folder / "radicale")]
-    with subprocess.Popen(command, stderr=subprocess.DEVNULL) as server:
-        try:
-            until("Radicale listens", lambda: listens(port))
-            yield f"127.0.0.1:{port}"
-        finally:
-            server.kill()
-
-
-def dav_rates(site: Site, place: str, home: str) -> Figures:
+def dav_rates(site: Site, place: str, home: str) -> Metrics:
     caller = Caller(place, "Basic " + base64.b64encode(f"dav:{PASSWORD}".encode()).decode())
     events = [event_text(f"e{number}", number, "", "Z") for number in range(1000)]
     if place == site.place:
@@ -146,22 +119,25 @@ def dav_rates(site: Site, place: str, home: str) -> Figures:
     else:
         caller.must("PUT", home, file_of(events))  # one by one would take it minutes
     event = file_of([event_text("p#", 2000, "", "Z")])
-    return {kind: rate_of(site, place, DAV, 4, kind, home, event, caller.authorization)
+    return {kind: rate_of(place, DAV, 4, kind, home, event, caller.authorization)
             for kind in ("get", "report", "put")}
 
 
-def measure_dav(site: Site) -> Figures:
+def measure_dav(site: Site) -> Metrics:
     site.enrol("dav")
     ours = dav_rates(site, site.place, "/dav/dav/agenda/")
     result = {f"{kind}_per_s": rate for kind, rate in ours.items()}
     if subprocess.run(["/usr/bin/python3", "-c", "import radicale"], capture_output=True, check=False).returncode:
         print("Radicale is left out: install python3-radicale", file=sys.stderr)
         return result
-    with radicale(site.folder) as place:
+    place, = free_addresses(1)
+    # In its default configuration, Radicale checks no password.
+    with other_server("Radicale", place, "/usr/bin/python3", "-m", "radicale", "--config", "", "--server-hosts", place,
+                      "--storage-filesystem-folder", site.folder / "radicale"):
         return result | {f"{kind}_ratio": ours[kind] / rate for kind, rate in dav_rates(site, place, "/dav/a/").items()}
 
 
-def on_site(measure: typing.Callable[[Site], Figures], folder: pathlib.Path) -> Figures:
+def on_site(measure: typing.Callable[[Site], Metrics], folder: pathlib.Path) -> Metrics:
     with Site(BUILD, folder, 1, 1, ["--agenda.hash_cost", "10"]) as site:
         return measure(site)
 
@@ -171,4 +147,4 @@ PARTS = {name: functools.partial(on_site, measure) for name, measure in
           ("caldav", measure_dav))}
 
 if __name__ == "__main__":
-    sys.exit(run_bench("agenda", __doc__ or "", PARTS, ROWS))
+    Command("agenda", __doc__).run_parts(PARTS, ROWS)

@@ -1,0 +1,69 @@
+# shellcheck shell=bash disable=SC2034,SC2154  # the variables are shared with the script that sources this file
+# Help, completion and dispatch from tools/subcommands.txt, for ./lockstep and for the installed command.
+#
+# The caller sets `root`, `own_name` (for the help), `programs` (their folder) and `build_env`. The caller also
+# defines `is_available` and `prepare`, which look at the current row, `help_footer`, and the runners that are not here.
+
+mapfile -t rows < <(sed -E '/^(#|$)/d; s/ *\| */|/g' "$root/tools/subcommands.txt")
+
+read_row() { IFS='|' read -r name arguments where targets packages runner summary <<<"$1"; }
+
+help() {
+  local row heading='' usage ascii
+  printf 'Lockstep: run distributed protocols in a deterministic simulator and on real nodes.\n\n'
+  for row in "${rows[@]}"; do
+    read_row "$row"
+    [[ -n $runner ]] || heading=$'\n'$name$'\n'
+    if [[ -z $summary ]] || ! is_available; then continue; fi
+    usage="$name $arguments"
+    ascii=${usage//…/.} # has the same length in every locale
+    printf '%s  %s %s%*s%s\n' "$heading" "$own_name" "$usage" $((19 - ${#ascii})) '' "$summary"
+    heading=''
+  done
+  printf '\n%s SUBCOMMAND --help lists the options of a subcommand.' "$own_name"
+  help_footer
+}
+
+completion() {
+  local row names=()
+  for row in "${rows[@]}"; do
+    read_row "$row"
+    if [[ -n $summary ]] && is_available; then names+=("$name"); fi
+  done
+  exec "$programs/lockstep" --completion "$@" "${names[@]}"
+}
+
+program() { exec "$programs/${targets%% *}" "$@"; }
+
+simulator() { program "$name" "$@"; }
+
+# Debian's packages belong to Debian's Python, which comes first in the PATH of build_env.
+report() { exec "${build_env[@]}" "$programs/lockstep" report "$@"; }
+
+# PYTHONSAFEPATH hides a folder named "plots" in the current directory.
+plots() { exec "${build_env[@]}" PYTHONPATH="$root" PYTHONSAFEPATH=1 python3 -B -m plots "$name" "$@"; }
+
+tool() {
+  [[ $1 == *.py ]] || exec "$root/tools/$1" "${@:2}"
+  exec "${build_env[@]}" PYTHONPATH="$root/tools" python3 -B "$root/tools/$1" "${@:2}"
+}
+
+dispatch() {
+  local row found='' words=1
+  case ${1:-} in
+    '') help >&2; exit 64 ;;
+    help | -h | --help) help; exit ;;
+  esac
+  for row in "${rows[@]}"; do
+    case $row in
+      "$1|"*) found=$row ;;
+      "$1 ${2:-}|"*) found=$row words=2 ;;
+    esac
+  done
+  read_row "$found"
+  # The simulator rejects an unknown subcommand, and suggests a similar one.
+  [[ -n $found ]] || name=$1 where=anywhere targets=lockstep runner=simulator
+  shift "$words"
+  prepare "$@"
+  $runner "$@"
+}
