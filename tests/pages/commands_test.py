@@ -138,8 +138,8 @@ def help_of(program, *words):
         # The tests do not build it. Where it is built, the test `cli` holds this page to its --help.
         page = (ROOT / "docs/reference/commands.md").read_text(encoding="utf-8")
         return page.partition("### bench node")[2].split("\n#")[0]
-    script = ROOT / "tools" / f"{'_'.join(words)}.py"  # ./lockstep hands some benches to a script
-    command = [sys.executable, "-B", script] if script.exists() else [program, *words]
+    script = ROOT / "tools" / f"{'/'.join(words)}.py"  # ./lockstep hands some benches to a script
+    command = [ROOT / "lockstep" if script.exists() else program, *words]
     return subprocess.run([*command, "--help"], capture_output=True, text=True, timeout=20).stdout
 
 
@@ -165,8 +165,8 @@ def main():
         check_scenarios(checks, program, page)
         check_options(checks, program, page)
     space = own_space()
-    if space is None:
-        print("skipped: no namespaces of one's own can be had here")
+    if space is None or not shutil.which("ip"):
+        print("skipped: it needs namespaces and the package iproute2")
         return checks.finish() or SKIPPED
     programs = pathlib.Path(program.path).parent
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
