@@ -2,6 +2,7 @@
 """What a machine in a cloud asks of its cluster, and does to its disk (deploy/member), case by case."""
 
 import pathlib
+import shutil
 import sys
 import tempfile
 import unittest
@@ -11,6 +12,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "deploy/mem
 import disk  # noqa: E402
 from enrolment import entry, has_to_log_in, newest, next_change  # noqa: E402
 from system import NotYet, Wrong, run  # noqa: E402
+
+HAS_DISK_TOOLS = shutil.which("mkfs.ext4") and shutil.which("blkid")
 
 
 def wanted(*members):
@@ -53,6 +56,7 @@ class Enrolment(unittest.TestCase):
         self.assertEqual(next_change(1, {1: "10.9.9.9"}, view([1, 2, 3])), {"address": [entry(1, "10.9.9.9")]})
 
 
+@unittest.skipUnless(HAS_DISK_TOOLS, "no mkfs.ext4 or blkid")
 class Disk(unittest.TestCase):
     """On a file, with the real blkid and mkfs; nothing is mounted."""
 
@@ -93,4 +97,8 @@ class Disk(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    if not unittest.main(exit=False).result.wasSuccessful():
+        sys.exit(1)
+    if not HAS_DISK_TOOLS:
+        print("skipped: the disk cases need mkfs.ext4 and blkid in PATH; ./lockstep test node.enrolment provides them")
+        sys.exit(77)

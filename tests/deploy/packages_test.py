@@ -86,9 +86,13 @@ def check_fetch_content(folder):
 
 def main():
     trials = [one for one in (check_packages, check_fetch_content) if one.__name__ in sys.argv[1:] or not sys.argv[1:]]
-    built = shutil.which("dh") and (ROOT / "build/lockstepd").exists()
+    built = shutil.which("dh") and (ROOT / "build/lockstepd").exists() and not attempt(
+        "dpkg-query", "--status", "build-essential").returncode
     if check_packages in trials and not built or not (ROOT / ".git").exists():
-        print("skipped: it takes debhelper, and a clone in which ./lockstep has built; ./lockstep test packages does")
+        print("skipped: it needs debhelper, build-essential and a clone with a build/; run ./lockstep test packages")
+        return SKIPPED
+    if check_fetch_content in trials and not shutil.which("ninja"):
+        print("skipped: it needs the package ninja-build")
         return SKIPPED
     for trial in trials:
         with tempfile.TemporaryDirectory(prefix="lockstep-packages-") as name:

@@ -6,6 +6,7 @@
 
 import pathlib
 import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -61,6 +62,9 @@ def missing_sources(workshop):
 
 
 def main():
+    if not shutil.which("ninja"):
+        print("skipped: it needs the package ninja-build")
+        return 77
     failures = []
     for patch in read_patches(PATCHES):
         try:

@@ -56,6 +56,9 @@ def main():
         print("skipped: ./lockstep has not built its programs here; ./lockstep test does")
         return 77
     as_root = [] if os.geteuid() == 0 else ["--user", "--map-root-user"]
+    if subprocess.run(["unshare", *as_root, "--mount", "--net", "true"]).returncode != 0:
+        print("skipped: mount and network namespaces are not available here")
+        return 77
     steps = all_steps()
     script = "".join(f"{commands}\necho {END}\n" for commands, _ in steps)
     with tempfile.TemporaryDirectory() as scratch:
@@ -63,7 +66,7 @@ def main():
                                script], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
     print(done.stdout)
     if done.returncode == 77:
-        print("skipped: no overlay can be mounted here")
+        print("skipped: no overlay can be mounted here, or the package iproute2 is missing")
         return 77
     wrong = [shown for (_, shown), printed in zip(steps, done.stdout.split(END + "\n"))
              if shown and not matches(shown.text, printed)]

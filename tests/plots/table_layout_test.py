@@ -2,6 +2,7 @@
 """table_layout_test.py PROGRAM: `stats` and the plotter skip the same spreadsheet rows, and print the same notes."""
 
 import contextlib
+import importlib.util
 import io
 import pathlib
 import re
@@ -12,6 +13,10 @@ sys.dont_write_bytecode = True
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("tests/cli", ".")]
 
 from support import Checks, program_from_arguments  # noqa: E402
+
+if not all(map(importlib.util.find_spec, ("numpy", "pandas", "scipy"))):
+    print(f"skipped: it needs numpy, pandas and scipy for {sys.executable}; ./lockstep test tables installs them")
+    sys.exit(77)
 
 from plots import tables, units  # noqa: E402
 

@@ -1,6 +1,8 @@
 """The included searches at their full size, and the same numbers of states in SPIN."""
 
 import json
+import shutil
+import sys
 import unittest
 
 from project import ROOT, Project
@@ -23,4 +25,7 @@ class Searches(Project):
 
 
 if __name__ == "__main__":
+    if not shutil.which("spin"):
+        print("skipped: it needs spin; ./lockstep test explore.included installs it")
+        sys.exit(77)
     unittest.main()

@@ -2,6 +2,7 @@
 """projects_test.py BUILD_FOLDER COMPILER: the projects that each release generates work with this version."""
 
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -33,6 +34,9 @@ def main():
     if any(subprocess.run(["git", "-C", ROOT, "cat-file", "-e", one], capture_output=True).returncode
            for one in RELEASES):
         print(f"skipped: the git history does not have all of {', '.join(RELEASES)}")
+        return 77
+    if not shutil.which("ninja"):
+        print("skipped: it needs the package ninja-build")
         return 77
     with tempfile.TemporaryDirectory(prefix="lockstep-released-") as scratch:
         folder = pathlib.Path(scratch)
