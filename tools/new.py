@@ -130,7 +130,7 @@ def with_tables(page: str, name: str) -> str:
     config = (f"### `{name}`\n\nThe `config` keys are `heartbeat`, `answer_timeout` and `leader_timeout`; see\n"
               f"[{name}.md]({name}.md). The protocol takes no `setup`.\n\n")
     page = page.replace("\n## Per-node settings\n", f"\n{config}## Per-node settings\n", 1)
-    page = page.replace("| all except `bully`", f"| all except `bully`, `{name}`", 1)  # it has no durable state
+    page = re.sub(r"\| all except (?=.*\(no durable state\))", f"| all except `{name}`, ", page, count=1)
     rules = "`no lower leader`, `greatest leads`, `recovery`, `internal check`, `machine failure`, `message storm`"
     rows = [f"| `{name}` | `leader_changed` |\n", f"| `{name}` | {rules} |\n"]
     tables = re.compile(r"(^\| `bully` \| .*\n(?:\|.*\n)*)", re.MULTILINE)
