@@ -38,6 +38,7 @@ def check_set_up(checks, demo, folder):
     for name, scenario in files.items():
         (folder / f"{name}.json").write_text(json.dumps(scenario))
     full = demo.with_name("lockstep")
+    results = json.loads(Program(full).run("run", "raft.json", "--json", cwd=folder).out)["path"]
     for program, arguments, code, expected in (
             (demo, "run --seed 2 raft.json --on simulator --out protocol", 0, []),
             (demo, "run like_raft.json", 0, []),
@@ -49,9 +50,9 @@ def check_set_up(checks, demo, folder):
             (demo, "run raft.json --on processes", 70, ["lockstepd"]),
             (demo, "run bully.json --on=processes", 70, ["lockstep", "lockstep-serve"]),
             (full, "sweep sweep.json --engine=parallel", 70, ["parallel"]),
-            (full, "report protocol/raft/latest -o a.pdf.html", 0, []),
-            (full, "report protocol/raft/latest -o a.pdf", 70, ["report"]),
-            (full, "report protocol/raft/latest --template ieee", 70, ["report"])):
+            (full, f"report {results} -o a.pdf.html", 0, []),
+            (full, f"report {results} -o a.pdf", 70, ["report"]),
+            (full, f"report {results} --template ieee", 70, ["report"])):
         requests.write_text("")
         done = subprocess.run([program, *arguments.split()], input=json.dumps(files["bully"]), cwd=folder, text=True,
                               capture_output=True, env=os.environ | {"_LOCKSTEP_SET_UP": str(script)})
