@@ -64,14 +64,19 @@ def check_lists(place, follower):
     check(counted.get("count") == 100 and "keys" not in counted, "a count alone", counted)
     with concurrent.futures.ThreadPoolExecutor(40) as pool:
         targets = ["/v1/kv?prefix=l/" + way for way in ("&forward=1", "&follower", "&consistency=stale")] * 40
-        counts = set(pool.map(lambda one: ask(follower, "GET", one).json().get("count"), targets))
-    check(counts == {121}, "many lists at once are all answered", counts)
+        counts = list(pool.map(lambda one: ask(follower, "GET", one).json().get("count"), targets))
+    # A stale list may lack the latest writes.
+    check({*counts[0::3], *counts[1::3]} == {121} and all(count in range(122) for count in counts[2::3]),
+          "many lists at once are all answered", set(counts))
+    check(until(lambda: ask(follower, "GET", targets[2]).json().get("count") == 121), "a stale list catches up")
     for wrong in ("limit=0", "limit=10001", "limit=x", "prefix=" + "k" * 1025, "consistency=none"):
         check(ask(place, "GET", "/v1/kv?" + wrong).status == 400, f"a list refuses {wrong[:20]}")
 
 
 def check_transactions(place):
-    tag = etag_of(ask(place, "PUT", "/v1/kv/t/a", b"1"))
+    put = ask(place, "PUT", "/v1/kv/t/a", b"1")
+    tag = etag_of(put)
+    check(tag, "the key to compare is written", put)
     wish = {"if": [{"key": "t/a", "etag": tag}, {"key": "t/b", "absent": True}],
             "then": [{"get": "t/a"}, {"delete": "t/a"}, {"append": "t/b", "value": "x"}], "else": [{"get": "t/b"}]}
     once = {"Idempotency-Key": f"{ask(place, 'POST', '/v1/sessions').json().get('session')}.1"}
