@@ -62,7 +62,7 @@ def files_to_check():
     there = git("ls-files", "--cached", "--others", "--exclude-standard")
     exempt = exempt_files()
     return [path for path in sorted(set(there)) if path not in exempt and os.path.isfile(os.path.join(ROOT, path))
-            and (path.endswith((*CPP, ".py")) or is_shell(path))]
+            and not os.path.islink(os.path.join(ROOT, path)) and (path.endswith((*CPP, ".py")) or is_shell(path))]
 
 
 def changed_among(paths, changed):

@@ -1,0 +1,1 @@
+../hosted/child/lockstep_machine.py
