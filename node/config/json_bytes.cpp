@@ -1,10 +1,9 @@
 #include "node/config/json_bytes.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
-#include <cstring>
 
+#include "core/text/json_escaper.hpp"
 #include "node/config/value.hpp"
 
 namespace lockstep::node {
@@ -13,44 +12,13 @@ namespace {
 constexpr std::string_view letters =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-struct Escape {
-  std::array<char, 7> text;
-  std::uint8_t size;
-};
-
-// For each byte, what dumped() writes for it.
-constexpr std::array<Escape, 256> escapes = [] {
-  constexpr std::string_view special = "\"\\\b\f\n\r\t", names = "\"\\bfnrt";
-  constexpr std::string_view hex = "0123456789abcdef";
-  std::array<Escape, 256> all{};
-  for (std::size_t byte = 0; byte < all.size(); ++byte) {
-    all[byte] = byte < ' ' ? Escape{{'\\', 'u', '0', '0', hex[byte / 16], hex[byte % 16]}, 6}
-                           : Escape{{static_cast<char>(byte)}, 1};
-  }
-  for (std::size_t i = 0; i < special.size(); ++i)
-    all[static_cast<std::uint8_t>(special[i])] = {{'\\', names[i]}, 2};
-  return all;
-}();
+constexpr text::JsonEscaper answer_escaper("\b\f\n\r\t");  // the same spelling as dumped()
 
 }  // namespace
 
-std::size_t escaped_size(std::string_view text) {
-  std::size_t size = 0;
-  for (const char c : text) size += escapes[static_cast<std::uint8_t>(c)].size;
-  return size;
-}
+std::size_t escaped_size(std::string_view text) { return answer_escaper.escaped_size(text); }
 
-void append_escaped(std::string_view text, std::string& out) {
-  const std::size_t begin = out.size(), size = escaped_size(text);
-  out.resize(begin + size + sizeof(Escape));  // whole entries are copied, which needs no branch
-  char* at = out.data() + begin;
-  for (const char c : text) {
-    const Escape& escape = escapes[static_cast<std::uint8_t>(c)];
-    std::memcpy(at, &escape, sizeof escape);
-    at += escape.size;
-  }
-  out.resize(begin + size);
-}
+void append_escaped(std::string_view text, std::string& out) { answer_escaper.append(text, out); }
 
 std::string base64(std::string_view bytes) {
   std::string text;

@@ -1,8 +1,7 @@
 #include "sim/base/json_tree.hpp"
 
-#include <fmt/format.h>
-
-#include <charconv>
+#include "core/text/json_escaper.hpp"
+#include "core/text/parse_number.hpp"
 
 namespace lockstep::hosted {
 namespace {
@@ -62,11 +61,7 @@ const JsonTree* JsonTree::find(std::string_view name) const {
 }
 
 std::optional<std::int64_t> JsonTree::integer() const {
-  std::int64_t value = 0;
-  const char* const end = scalar.data() + scalar.size();
-  const auto [stop, error] = std::from_chars(scalar.data(), end, value);
-  if (kind != Kind::number || error != std::errc() || stop != end) return std::nullopt;
-  return value;
+  return kind == Kind::number ? text::parse_number<std::int64_t>(scalar) : std::nullopt;
 }
 
 std::string JsonTree::dump() const {
@@ -76,16 +71,11 @@ std::string JsonTree::dump() const {
 }
 
 std::string json_string(std::string_view value) {
+  static constexpr text::JsonEscaper escaper("");
   std::string out = "\"";
-  for (const char c : value) {
-    if (static_cast<unsigned char>(c) < 0x20) {
-      out += fmt::format("\\u{:04x}", static_cast<int>(c));
-      continue;
-    }
-    if (c == '"' || c == '\\') out += '\\';
-    out += c;
-  }
-  return out += '"';
+  escaper.append(value, out);
+  out += '"';
+  return out;
 }
 
 }  // namespace lockstep::hosted
