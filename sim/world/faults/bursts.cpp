@@ -143,8 +143,18 @@ FaultAction read_delay(const Value& value, const ParseContext& context) {
 }
 
 // `what`: happens to its messages.
-Hold begin_burst(const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who,
-                 const std::string& what) {
+std::string effect_text(const Burst& burst) {
+  switch (burst.kind) {
+    case Burst::Kind::lose: return " are lost";
+    case Burst::Kind::duplicate: return " arrive twice";
+    case Burst::Kind::corrupt: return " are damaged";
+    case Burst::Kind::reorder: return " are held back, by up to " + to_text(burst.by.high);
+    case Burst::Kind::delay: return " are late by " + text_of(burst.by);
+  }
+  return "";
+}
+
+Hold begin_burst(const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
   const Burst& burst = std::get<Burst>(fault.action);
   const Hold hold{.rule = faults.bursts().add(burst, who[0], who[1])};
   std::string some =
@@ -152,7 +162,7 @@ Hold begin_burst(const Fault& fault, FaultInjector& faults, const std::vector<En
   for (const std::string& kind : burst.messages) some += " " + kind;
   const std::string from = who[0].empty() ? "" : " from " + faults.names({who[0]});
   const std::string to = who[1].empty() ? "" : " to " + faults.names({who[1]});
-  faults.tell(spec_of(fault.action).key, some + from + to + what, {});
+  faults.tell(spec_of(fault.action).key, some + from + to + effect_text(burst), {});
   return hold;
 }
 
@@ -208,98 +218,39 @@ void end_burst(FaultInjector& faults, const Hold& hold) {
   faults.tell("heal", hold.ending, {});
 }
 
+bool survives_burst(const Scenario& scenario, const FaultAction& action) {
+  return std::get<Burst>(action).kind != Burst::Kind::corrupt || scenario.network.checksum;
+}
+
+constexpr FaultSpec burst_spec(std::string_view key, decltype(FaultSpec::read) read,
+                               decltype(FaultSpec::draw) draw, bool (*fits)(const Stage&) = nullptr,
+                               FaultStory story = {"the burst", Looks::rough}) {
+  return {.key = key,
+          .read = read,
+          .lasts = Lasts::may,
+          .needs_disk = false,
+          .strike = begin_burst,
+          .end = end_burst,
+          .takes_nodes = false,
+          .corrupts = Corrupts::nothing,
+          .story = story,
+          .aftermath = {.undone_by = Remedy::heal,
+                        .leaves = leaves_unclear,
+                        .late = late_by_latency,
+                        .survivable = survives_burst},
+          .draw = draw,
+          .fits = fits};
+}
+
 }  // namespace
 
 constinit const FaultSpec Burst::specs[] = {
-    {.key = "lose",
-     .read = read_ratio<Kind::lose>,
-     .lasts = Lasts::may,
-     .needs_disk = false,
-     .strike =
-         [](const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
-           return begin_burst(fault, faults, who, " are lost");
-         },
-     .end = end_burst,
-     .takes_nodes = false,
-     .corrupts = Corrupts::nothing,
-     .story = {.noun = "the burst", .looks = Looks::rough},
-     .aftermath = {.undone_by = Remedy::heal,
-                   .leaves = leaves_unclear,
-                   .late = late_by_latency,
-                   .survivable = always},
-     .draw = draw_lose},
-    {.key = "duplicate",
-     .read = read_ratio<Kind::duplicate>,
-     .lasts = Lasts::may,
-     .needs_disk = false,
-     .strike =
-         [](const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
-           return begin_burst(fault, faults, who, " arrive twice");
-         },
-     .end = end_burst,
-     .takes_nodes = false,
-     .corrupts = Corrupts::nothing,
-     .story = {.noun = "the burst", .looks = Looks::rough},
-     .aftermath = {.undone_by = Remedy::heal,
-                   .leaves = leaves_unclear,
-                   .late = late_by_latency,
-                   .survivable = always},
-     .draw = draw_duplicate},
-    {.key = "corrupt",
-     .read = read_ratio<Kind::corrupt>,
-     .lasts = Lasts::may,
-     .needs_disk = false,
-     .strike =
-         [](const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
-           return begin_burst(fault, faults, who, " are damaged");
-         },
-     .end = end_burst,
-     .takes_nodes = false,
-     .corrupts = Corrupts::nothing,
-     .story = {.noun = "the burst", .looks = Looks::rough},
-     .aftermath = {.undone_by = Remedy::heal,
-                   .leaves = leaves_unclear,
-                   .late = late_by_latency,
-                   .survivable = [](const Scenario& scenario,
-                                    const FaultAction&) { return scenario.network.checksum; }},
-     .draw = draw_corrupt,
-     .fits = [](const Stage& stage) { return stage.checksum; }},
-    {.key = "reorder",
-     .read = read_reorder,
-     .lasts = Lasts::may,
-     .needs_disk = false,
-     .strike =
-         [](const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
-           const Duration most = std::get<Burst>(fault.action).by.high;
-           return begin_burst(fault, faults, who, " are held back, by up to " + to_text(most));
-         },
-     .end = end_burst,
-     .takes_nodes = false,
-     .corrupts = Corrupts::nothing,
-     .story = {.noun = "the burst", .looks = Looks::rough},
-     .aftermath = {.undone_by = Remedy::heal,
-                   .leaves = leaves_unclear,
-                   .late = late_by_latency,
-                   .survivable = always},
-     .draw = draw_reorder,
-     .fits = [](const Stage& stage) { return !stage.fifo; }},
-    {.key = "delay",
-     .read = read_delay,
-     .lasts = Lasts::may,
-     .needs_disk = false,
-     .strike =
-         [](const Fault& fault, FaultInjector& faults, const std::vector<EndpointSet>& who) {
-           const Latency& by = std::get<Burst>(fault.action).by;
-           return begin_burst(fault, faults, who, " are late by " + text_of(by));
-         },
-     .end = end_burst,
-     .takes_nodes = false,
-     .corrupts = Corrupts::nothing,
-     .story = {.noun = "the slowdown", .looks = Looks::slow},
-     .aftermath = {.undone_by = Remedy::heal,
-                   .leaves = leaves_unclear,
-                   .late = late_by_latency,
-                   .survivable = always},
-     .draw = draw_delay}};
+    burst_spec("lose", read_ratio<Burst::Kind::lose>, draw_lose),
+    burst_spec("duplicate", read_ratio<Burst::Kind::duplicate>, draw_duplicate),
+    burst_spec("corrupt", read_ratio<Burst::Kind::corrupt>, draw_corrupt,
+               [](const Stage& stage) { return stage.checksum; }),
+    burst_spec("reorder", read_reorder, draw_reorder,
+               [](const Stage& stage) { return !stage.fifo; }),
+    burst_spec("delay", read_delay, draw_delay, nullptr, {"the slowdown", Looks::slow})};
 
 }  // namespace lockstep::sim

@@ -221,94 +221,59 @@ constexpr Condition throttled{
     .loses = false,
     .slows = true};
 
+Hold start_partition(const Fault&, FaultInjector& faults, const Sets& groups) {
+  const auto rule = faults.links().partition(groups);
+  return cuts(faults, rule, "partition", "cut " + faults.names(groups));
+}
+
+Hold start_cut(const Fault&, FaultInjector& faults, const Sets& who) {
+  const auto rule = faults.links().cut(who[0], who[1]);
+  return cuts(faults, rule, "cut", "cut " + from_to(faults, who));
+}
+
+Hold start_isolation(const Fault& fault, FaultInjector& faults, const Sets& who) {
+  using Way = Isolate::Way;
+  const Way way = std::get<Isolate>(fault.action).way;
+  const char* which = way == Way::both ? "" : way == Way::in ? " (incoming)" : " (outgoing)";
+  const auto rule = faults.links().isolate(who[0], way);
+  return cuts(faults, rule, "isolate", "isolated " + faults.names({who[0]}) + which, who[0]);
+}
+
+FaultAction read_swizzle(const Value& value, const ParseContext& context) {
+  return Swizzle{read_isolated(value, context)};
+}
+
+constexpr FaultSpec cut_spec(std::string_view key, decltype(FaultSpec::read) read,
+                             decltype(FaultSpec::strike) strike,
+                             decltype(FaultAftermath::leaves) leaves,
+                             decltype(FaultSpec::draw) draw, Lasts lasts = Lasts::may) {
+  return {.key = key,
+          .read = read,
+          .lasts = lasts,
+          .needs_disk = false,
+          .strike = strike,
+          .end = mend_links,
+          .takes_nodes = false,
+          .corrupts = Corrupts::nothing,
+          .story = {.noun = "the cut", .looks = Looks::like_its_deeds},
+          .aftermath = {.undone_by = Remedy::heal,
+                        .leaves = leaves,
+                        .late = never_late,
+                        .survivable = always},
+          .draw = draw,
+          .least_nodes = 2};
+}
+
 }  // namespace
 
-constinit const FaultSpec Partition::spec{
-    .key = "partition",
-    .read = read_partition,
-    .lasts = Lasts::may,
-    .needs_disk = false,
-    .strike =
-        [](const Fault&, FaultInjector& faults, const Sets& groups) {
-          const auto rule = faults.links().partition(groups);
-          return cuts(faults, rule, "partition", "cut " + faults.names(groups));
-        },
-    .end = mend_links,
-    .takes_nodes = false,
-    .corrupts = Corrupts::nothing,
-    .story = {.noun = "the cut", .looks = Looks::like_its_deeds},
-    .aftermath = {.undone_by = Remedy::heal,
-                  .leaves = leave_partition,
-                  .late = never_late,
-                  .survivable = always},
-    .draw = draw_partition,
-    .least_nodes = 2};
-
-constinit const FaultSpec Cut::spec{.key = "cut",
-                                    .read = read_one_way<Cut>,
-                                    .lasts = Lasts::may,
-                                    .needs_disk = false,
-                                    .strike =
-                                        [](const Fault&, FaultInjector& faults, const Sets& who) {
-                                          const auto rule = faults.links().cut(who[0], who[1]);
-                                          return cuts(faults, rule, "cut",
-                                                      "cut " + from_to(faults, who));
-                                        },
-                                    .end = mend_links,
-                                    .takes_nodes = false,
-                                    .corrupts = Corrupts::nothing,
-                                    .story = {.noun = "the cut", .looks = Looks::like_its_deeds},
-                                    .aftermath = {.undone_by = Remedy::heal,
-                                                  .leaves = leave_cut,
-                                                  .late = never_late,
-                                                  .survivable = always},
-                                    .draw = draw_ends,
-                                    .least_nodes = 2};
-
-constinit const FaultSpec Isolate::spec{
-    .key = "isolate",
-    .read = read_isolate,
-    .lasts = Lasts::may,
-    .needs_disk = false,
-    .strike =
-        [](const Fault& fault, FaultInjector& faults, const Sets& who) {
-          const Way way = std::get<Isolate>(fault.action).way;
-          const char* which = way == Way::both ? ""
-                              : way == Way::in ? " (incoming)"
-                                               : " (outgoing)";
-          const auto rule = faults.links().isolate(who[0], way);
-          return cuts(faults, rule, "isolate", "isolated " + faults.names({who[0]}) + which,
-                      who[0]);
-        },
-    .end = mend_links,
-    .takes_nodes = false,
-    .corrupts = Corrupts::nothing,
-    .story = {.noun = "the cut", .looks = Looks::like_its_deeds},
-    .aftermath = {.undone_by = Remedy::heal,
-                  .leaves = leave_isolated,
-                  .late = never_late,
-                  .survivable = always},
-    .draw = draw_isolate,
-    .least_nodes = 2};
-
-constinit const FaultSpec Swizzle::spec{
-    .key = "swizzle",
-    .read = [](const Value& value, const ParseContext& context) -> FaultAction {
-      return Swizzle{read_isolated(value, context)};
-    },
-    .lasts = Lasts::must,
-    .needs_disk = false,
-    .strike = swizzle,
-    .end = mend_links,
-    .takes_nodes = false,
-    .corrupts = Corrupts::nothing,
-    .story = {.noun = "the cut", .looks = Looks::like_its_deeds},
-    .aftermath = {.undone_by = Remedy::heal,
-                  .leaves = nullptr,
-                  .late = never_late,
-                  .survivable = always},
-    .draw = draw_nodes,
-    .least_nodes = 2};
+constinit const FaultSpec Partition::spec =
+    cut_spec("partition", read_partition, start_partition, leave_partition, draw_partition);
+constinit const FaultSpec Cut::spec =
+    cut_spec("cut", read_one_way<Cut>, start_cut, leave_cut, draw_ends);
+constinit const FaultSpec Isolate::spec =
+    cut_spec("isolate", read_isolate, start_isolation, leave_isolated, draw_isolate);
+constinit const FaultSpec Swizzle::spec =
+    cut_spec("swizzle", read_swizzle, swizzle, nullptr, draw_nodes, Lasts::must);
 
 constinit const FaultSpec Heal::spec{
     .key = "heal",
