@@ -1,6 +1,7 @@
 // How a violation calls a node: "n3", "nobody".
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,7 @@ namespace lockstep::sim {
 
 // "n3" or "c1".
 [[nodiscard]] std::string name_of_endpoint(NodeId id);
+[[nodiscard]] std::optional<NodeId> parse_endpoint_name(const std::string& name);
 // "n1 n3", or "none".
 [[nodiscard]] std::string nodes_field(std::vector<NodeId> nodes);
 

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <optional>
 
 #include "core/text/one_line.hpp"
+#include "core/text/parse_number.hpp"
 #include "core/text/saved_text.hpp"
 #include "sim/scenario/read_json.hpp"
 
@@ -163,10 +163,8 @@ void Document::set(const std::string& path, const std::string& value) {
   for (const std::string& segment : *segments) {
     if (json->is_null() && marks->overridden) *json = Json::object();
     if (json->is_array()) {
-      std::size_t index = 0;
-      const auto end = segment.data() + segment.size();
-      const auto result = std::from_chars(segment.data(), end, index);
-      if (result.ec != std::errc() || result.ptr != end || index >= json->size()) {
+      const std::size_t index = text::parse_number<std::size_t>(segment).value_or(json->size());
+      if (index >= json->size()) {
         fail(*marks, in_quotes(segment) + " is not an index of a list of " +
                          std::to_string(json->size()) + "; count from 0");
       }

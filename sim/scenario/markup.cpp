@@ -4,28 +4,12 @@
 #include <charconv>
 #include <cstdint>
 
+#include "core/text/saved_text.hpp"
 
 namespace lockstep::sim {
 namespace {
 
 constexpr std::string_view blank = " \t\r\n";
-
-void append_utf8(std::string& text, std::uint32_t code) {
-  const auto put = [&](std::uint32_t byte) { text += static_cast<char>(byte); };
-  const auto tail = [&](int shift) { put(0x80 | (code >> shift & 0x3F)); };
-  if (code < 0x80) return put(code);
-  if (code < 0x800) {
-    put(0xC0 | code >> 6);
-  } else if (code < 0x10000) {
-    put(0xE0 | code >> 12);
-    tail(6);
-  } else {
-    put(0xF0 | code >> 18);
-    tail(12);
-    tail(6);
-  }
-  tail(0);
-}
 
 // What stands between '&' and ';'; nothing where nobody knows it.
 std::optional<std::string> meaning_of(std::string_view entity) {
@@ -42,8 +26,9 @@ std::optional<std::string> meaning_of(std::string_view entity) {
   const char* const end = entity.data() + entity.size();
   const auto number = std::from_chars(entity.data(), end, code, hex ? 16 : 10);
   if (number.ec != std::errc() || number.ptr != end || code > 0x10FFFF) return std::nullopt;
+  if (code >= 0xD800 && code < 0xE000) return std::nullopt;  // a surrogate is not a character
   std::string text;
-  append_utf8(text, code);
+  text::append_character(code, text);
   return text;
 }
 

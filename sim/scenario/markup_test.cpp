@@ -45,6 +45,7 @@ TEST_CASE("entities mean what they mean, and what is none stays") {
   CHECK(without_entities("a &amp; b &lt;&gt;&quot;&apos;") == "a & b <>\"'");
   CHECK(without_entities("&#65;&#x42;&#xe9;&#x20AC;&#x1F600;") == "AB\u00e9\u20ac\U0001F600");
   CHECK(without_entities("&nope; & &#x110000; &") == "&nope; & &#x110000; &");
+  CHECK(without_entities("&#xD800;&#xDFFF;") == "&#xD800;&#xDFFF;");
 }
 
 }  // namespace

@@ -1,8 +1,8 @@
 #include "sim/scenario/parse_targets.hpp"
 
 #include <algorithm>
-#include <charconv>
 
+#include "core/text/parse_number.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::sim {
@@ -27,10 +27,7 @@ constexpr Word words[] = {
 // "n3" as 3 where the letter is 'n'; 0 when it is not of that form.
 std::uint32_t number_after(char letter, const std::string& name) {
   if (name.size() < 2 || name[0] != letter || name[1] < '1' || name[1] > '9') return 0;
-  std::uint32_t number = 0;
-  const char* end = name.data() + name.size();
-  const auto result = std::from_chars(name.data() + 1, end, number);
-  return result.ec == std::errc() && result.ptr == end ? number : 0;
+  return text::parse_number<std::uint32_t>(name.substr(1)).value_or(0);
 }
 
 std::vector<std::string> known_targets(const ProtocolFormat& format) {

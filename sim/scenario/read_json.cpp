@@ -1,10 +1,10 @@
 #include "sim/scenario/read_json.hpp"
 
-#include <charconv>
 #include <optional>
 #include <vector>
 
 #include "core/text/json_reader.hpp"
+#include "core/text/parse_number.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -49,14 +49,6 @@ std::string words_for(const Flaw& flaw) {
   return "";
 }
 
-template <class Number>
-std::optional<Number> number_in(std::string_view digits) {
-  Number number{};
-  const char* const end = digits.data() + digits.size();
-  const auto result = std::from_chars(digits.data(), end, number);
-  return result.ec == std::errc() && result.ptr == end ? std::optional(number) : std::nullopt;
-}
-
 class TreeBuilder {
  public:
   TreeBuilder(const std::string& file, std::string_view text, Json& json, Marks& marks)
@@ -97,9 +89,9 @@ class TreeBuilder {
 
   Json number() const {
     const std::string_view digits = reader_.text();
-    if (const auto whole = number_in<std::uint64_t>(digits)) return *whole;
-    if (const auto whole = number_in<std::int64_t>(digits)) return *whole;
-    if (const auto any = number_in<double>(digits)) return *any;
+    if (const auto whole = text::parse_number<std::uint64_t>(digits)) return *whole;
+    if (const auto whole = text::parse_number<std::int64_t>(digits)) return *whole;
+    if (const auto any = text::parse_number<double>(digits)) return *any;
     fail(reader_.place(), path(true), "the number is too large or too small");
   }
 

@@ -1,10 +1,10 @@
 #include "sim/scenario/reader.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <string_view>
 
+#include "core/text/parse_number.hpp"
 #include "sim/scenario/hints.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/scenario/units.hpp"
@@ -51,11 +51,7 @@ std::optional<std::uint64_t> whole_number(const Json& json) {
     return static_cast<std::uint64_t>(number);
   }
   if (!json.is_string()) return std::nullopt;
-  const std::string digits = plain(json.get_ref<const std::string&>());
-  std::uint64_t number = 0;
-  const char* const end = digits.data() + digits.size();
-  const auto parsed = std::from_chars(digits.data(), end, number);
-  return parsed.ec == std::errc() && parsed.ptr == end ? std::optional(number) : std::nullopt;
+  return text::parse_number<std::uint64_t>(plain(json.get_ref<const std::string&>()));
 }
 
 const Json& empty_object() {

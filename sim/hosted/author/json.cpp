@@ -4,9 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "core/text/one_line.hpp"
+#include "core/text/parse_number.hpp"
 #include "core/text/saved_text.hpp"
 #include "sim/scenario/units.hpp"
 
@@ -16,11 +16,8 @@ namespace {
 using Kind = JsonTree::Kind;
 
 std::optional<std::uint64_t> whole_number(std::string_view digits, std::uint64_t most) {
-  std::uint64_t number = 0;
-  const char* const end = digits.data() + digits.size();
-  const auto [stop, error] = std::from_chars(digits.data(), end, number);
-  if (error != std::errc() || stop != end || number > most) return std::nullopt;
-  return number;
+  const auto number = text::parse_number<std::uint64_t>(digits);
+  return number && *number <= most ? number : std::nullopt;
 }
 
 }  // namespace

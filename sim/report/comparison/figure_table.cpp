@@ -3,10 +3,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <optional>
 #include <span>
+
+#include "core/text/parse_number.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -15,22 +16,15 @@ using FigureRows = std::vector<std::vector<std::string>>;
 
 constexpr std::size_t most_figure_rows = 40;
 
-std::optional<double> number_of_cell(const std::string& cell) {
-  double value = 0;
-  const auto read = std::from_chars(cell.data(), cell.data() + cell.size(), value);
-  if (read.ec != std::errc() || read.ptr != cell.data() + cell.size()) return std::nullopt;
-  return value;
-}
-
 // Of the steps of one curve, whose x, share and n stand from `column` on; empty where it does not
 // get there. Between two ranks as in sim/base/stats/quantiles.hpp, so that statistics say the same.
 std::string quantile_of_curve(std::span<const std::vector<std::string>> steps, std::size_t column,
                               double q) {
-  const double n = number_of_cell(steps[0][column + 2]).value_or(1), rank = q * (n - 1);
+  const double n = text::parse_number<double>(steps[0][column + 2]).value_or(1), rank = q * (n - 1);
   const auto at = [&](double whole_rank) -> std::optional<double> {
     for (const auto& step : steps) {
-      if (number_of_cell(step[column + 1]) > (whole_rank + 0.5) / n)
-        return number_of_cell(step[column]);
+      if (text::parse_number<double>(step[column + 1]) > (whole_rank + 0.5) / n)
+        return text::parse_number<double>(step[column]);
     }
     return std::nullopt;
   };
@@ -76,7 +70,7 @@ void drop_columns(FigureRows& rows, bool intervals) {
 std::string rounded_cell(const std::string& cell) {
   if (const auto to = cell.find(" to "); to != cell.npos)
     return rounded_cell(cell.substr(0, to)) + " to " + rounded_cell(cell.substr(to + 4));
-  const auto value = number_of_cell(cell);
+  const auto value = text::parse_number<double>(cell);
   if (!value || cell.find('.') == cell.npos) return cell;
   if (*value > 0.999 && *value < 1) return fmt::format("{:.7g}", *value);
   return std::abs(*value) >= 1000 ? fmt::format("{:.0f}", *value) : fmt::format("{:.4g}", *value);

@@ -1,9 +1,9 @@
 #include "sim/scenario/topology/file_links.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
+#include "core/text/parse_number.hpp"
 #include "sim/scenario/document.hpp"
 
 namespace lockstep::sim {
@@ -27,18 +27,11 @@ std::vector<std::int64_t> ids_of(const std::vector<std::pair<std::int64_t, std::
 }  // namespace
 
 std::optional<std::int64_t> FileLinks::number_in(std::string_view text) {
-  std::int64_t whole = 0;
-  const char* const end = text.data() + text.size();
-  const auto plain = std::from_chars(text.data(), end, whole);
-  if (text.empty() || (plain.ec == std::errc() && plain.ptr == end)) {
-    return text.empty() ? std::nullopt : std::optional(whole);
-  }
+  if (const auto whole = text::parse_number<std::int64_t>(text)) return whole;
   if (text.find_first_not_of("0123456789.eE+-") != std::string_view::npos) return std::nullopt;
-  double value = 0;
-  const auto written = std::from_chars(text.data(), end, value);
-  const bool exact = written.ec == std::errc() && written.ptr == end &&
-                     std::abs(value) < most_exact && std::trunc(value) == value;
-  return exact ? std::optional(static_cast<std::int64_t>(value)) : std::nullopt;
+  const auto value = text::parse_number<double>(text);
+  const bool exact = value && std::abs(*value) < most_exact && std::trunc(*value) == *value;
+  return exact ? std::optional(static_cast<std::int64_t>(*value)) : std::nullopt;
 }
 
 std::int64_t FileLinks::id_of(std::string_view text, std::size_t line) {

@@ -1,9 +1,9 @@
 #include "sim/world/byzantine/slot_archive.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "core/base/digest.hpp"
+#include "core/text/parse_number.hpp"
 #include "sim/check/state_key.hpp"
 
 namespace lockstep::byzantine {
@@ -25,10 +25,7 @@ bool test_and_set(std::vector<bool>& bits, std::size_t position) {
 }  // namespace
 
 std::optional<std::uint64_t> slot_number(std::string_view slot) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(slot.data(), slot.data() + slot.size(), number);
-  if (error != std::errc() || end != slot.data() + slot.size()) return std::nullopt;
-  return number;
+  return text::parse_number<std::uint64_t>(slot);
 }
 
 bool SlotArchive::add(std::uint64_t slot, std::string_view value) {

@@ -1,7 +1,6 @@
 #include "sim/world/trace/history_reader.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -9,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/base/member_name.hpp"
 #include "sim/world/faults/targets.hpp"
 
 namespace lockstep::sim {
@@ -23,13 +23,8 @@ std::optional<std::string> text_or_null(const json& value) {
 }
 
 NodeId endpoint(const std::string& name) {
-  std::uint32_t number = 0;
-  const char* const end = name.data() + name.size();
-  const auto parsed = std::from_chars(name.data() + 1, end, number);
-  if (name.size() < 2 || (name[0] != 'c' && name[0] != 'n') || parsed.ec != std::errc() ||
-      parsed.ptr != end || number >= client_base)
-    throw HistoryRefused("'" + name + "' is not a client; write c1 for the first");
-  return NodeId(name[0] == 'c' ? client_base + number : number);
+  if (const auto id = parse_endpoint_name(name)) return *id;
+  throw HistoryRefused("'" + name + "' is not a client; write c1 for the first");
 }
 
 std::vector<HistoryOperation::Part> parts_of(const json& list) {

@@ -1,9 +1,10 @@
 #include "sim/world/trace/trace_reader.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <nlohmann/json.hpp>
 #include <string>
+
+#include "sim/base/member_name.hpp"
 
 namespace lockstep::sim {
 
@@ -14,13 +15,8 @@ using nlohmann::json;
 // "n1", "c1"; an empty text is nobody.
 NodeId process_of(const std::string& name) {
   if (name.empty()) return nobody;
-  std::uint32_t number = 0;
-  const char* const end = name.data() + name.size();
-  const auto parsed = std::from_chars(name.data() + 1, end, number);
-  if (name.size() < 2 || (name[0] != 'c' && name[0] != 'n') || parsed.ec != std::errc() ||
-      parsed.ptr != end || number >= client_base)
-    throw TraceRefused("'" + name + "' is not a node or a client");
-  return NodeId(name[0] == 'c' ? client_base + number : number);
+  if (const auto id = parse_endpoint_name(name)) return *id;
+  throw TraceRefused("'" + name + "' is not a node or a client");
 }
 
 NodeId process_in(const json& line, const char* name) { return process_of(line.value(name, "")); }

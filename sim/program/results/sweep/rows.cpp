@@ -4,12 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
+#include "core/text/parse_number.hpp"
 #include "sim/base/stats/quantiles.hpp"
 #include "sim/program/results/tables/csv_text.hpp"
 #include "sim/search/twins/twins_space.hpp"
@@ -36,12 +36,8 @@ std::vector<std::string> lines_of(const std::string& table) {
 
 template <class Number>
 Number number_in(const std::string& field, std::size_t line) {
-  Number value{};
-  const char* const end = field.data() + field.size();
-  const auto result = std::from_chars(field.data(), end, value);
-  if (result.ec != std::errc() || result.ptr != end)
-    throw std::runtime_error(fmt::format("line {}: '{}' is not a number", line, field));
-  return value;
+  if (const auto value = text::parse_number<Number>(field)) return *value;
+  throw std::runtime_error(fmt::format("line {}: '{}' is not a number", line, field));
 }
 
 // Every rule once, in the order in which they broke first.
