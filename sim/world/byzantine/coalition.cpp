@@ -1,47 +1,29 @@
 #include "sim/world/byzantine/coalition.hpp"
 
-#include <algorithm>
+#include <functional>
 
 namespace lockstep::byzantine {
 namespace {
 
 using sim::Treason;
 
-constexpr std::size_t remembered_items = 64;
-
 template <class T>
 void move_to_front(std::deque<T>& memory, const T& item) {
   std::erase(memory, item);
   memory.push_front(item);
-  if (memory.size() > remembered_items) memory.pop_back();
+  if (memory.size() > sim::TraitorPolicy::remembered_messages) memory.pop_back();
 }
 
 std::string last_key(const std::string& path) { return path.substr(path.rfind('.') + 1); }
 
-std::optional<std::size_t> camp_of(const Treason& treason, NodeId receiver) {
-  for (std::size_t i = 0; i < treason.camps.size(); ++i) {
-    if (std::count(treason.camps[i].begin(), treason.camps[i].end(), receiver) != 0) return i;
-  }
-  return std::nullopt;
-}
-
-void equivocate(const Treason& treason, NodeId to, JsonTree& field, const Choices& choices) {
-  const std::size_t camp = camp_of(treason, to).value_or(to.value() % client_base);
-  if (!treason.values.empty()) return set_json(field, treason.values[camp]);
-  add_amount(field, static_cast<std::int64_t>(static_cast<std::uint64_t>(treason.amount) * camp),
-             choices);
+sim::MessageHeader header_of(const Envelope& envelope) {
+  return {envelope.from.node, envelope.to, envelope.name, envelope.position.phase};
 }
 
 }  // namespace
 
 bool selects(const Treason& treason, const Envelope& envelope) {
-  const auto& to = treason.to;
-  if (!to.empty() && std::count(to.begin(), to.end(), envelope.to) == 0) return false;
-  if (!treason.camps.empty() && !camp_of(treason, envelope.to)) return false;
-  if (!treason.message.empty() && treason.message != envelope.name) return false;
-  const bool selects_all =
-      to.empty() && treason.camps.empty() && treason.message.empty() && treason.phase.empty();
-  return selects_all ? !is_client(envelope.to) : envelope.in_phase(treason.phase);
+  return sim::selects(treason, header_of(envelope));
 }
 
 void Coalition::join(const quorum::Keyring& keyring) {
@@ -73,23 +55,18 @@ std::vector<Outgoing> Coalition::alter(const Envelope& envelope, const Payload& 
                                        const std::vector<const Treason*>& behaviours) {
   hear_message(message, is_client(envelope.to));
   std::vector<Outgoing> out{{Outgoing::Kind::untouched, envelope.from.node, message}};
-  Envelope current = envelope;
-  for (const Treason* treason : behaviours) {
-    if (!selects(*treason, current) || !random_.chance(treason->ratio)) continue;
-    std::uint32_t& uses = uses_[envelope.from.node][treason];
-    if (uses == treason->times || !apply(*treason, envelope.to, out)) continue;
-    ++uses;
-    done_.insert(treason->kind);
-    if (out.front().kind == Outgoing::Kind::omitted) break;
-    current.name = out.front().message.type;
-  }
+  const auto edit = [&](const Treason& treason) -> std::optional<std::string_view> {
+    if (!execute(treason, envelope.to, out)) return std::nullopt;
+    return out.front().message.type;
+  };
+  if (!policy_.apply(behaviours, header_of(envelope), random_, std::ref(edit)))
+    out.front().kind = Outgoing::Kind::omitted;
   return out;
 }
 
-bool Coalition::apply(const Treason& treason, NodeId to, std::vector<Outgoing>& out) {
+bool Coalition::execute(const Treason& treason, NodeId to, std::vector<Outgoing>& out) {
   const NodeId sender = out.front().sender;
   switch (treason.kind) {
-    case Treason::Kind::silent: out.front().kind = Outgoing::Kind::omitted; return true;
     case Treason::Kind::lie:
     case Treason::Kind::equivocate: return rewrite(treason, to, out.front());
     case Treason::Kind::forge: {
@@ -104,11 +81,10 @@ bool Coalition::apply(const Treason& treason, NodeId to, std::vector<Outgoing>& 
       out.push_back({Outgoing::Kind::altered, sender, std::move(forged.message)});
       return true;
     }
-    case Treason::Kind::replay: {
-      const std::deque<Payload>& past = is_client(to) ? replies_ : messages_;
-      out.push_back({Outgoing::Kind::altered, sender, past[random_.below(past.size())]});
+    case Treason::Kind::replay:
+      out.push_back(
+          {Outgoing::Kind::altered, sender, random_.pick(is_client(to) ? replies_ : messages_)});
       return true;
-    }
     case Treason::Kind::collude:
       for (const NodeId member : members_) {
         if (member == sender || member == to) continue;
@@ -116,8 +92,8 @@ bool Coalition::apply(const Treason& treason, NodeId to, std::vector<Outgoing>& 
         impersonate(treason, to, member, out.back());
       }
       return out.back().sender != sender;
+    default: return false;
   }
-  return false;
 }
 
 bool Coalition::rewrite(const Treason& treason, NodeId to, Outgoing& outgoing) {
@@ -128,9 +104,7 @@ bool Coalition::rewrite(const Treason& treason, NodeId to, Outgoing& outgoing) {
     keep_fields_of(body, type);
     message.type = type.name;
   }
-  for (JsonTree* field : fields_at(body, treason.field))
-    treason.kind == Treason::Kind::lie ? lie(treason, *field)
-                                       : equivocate(treason, to, *field, choices_);
+  for (JsonTree* field : fields_at(body, treason.field)) change(treason, to, *field);
   message.body = body.dump();
   if (message == outgoing.message) return false;
   if (!sign(treason, to, message)) {
@@ -142,7 +116,7 @@ bool Coalition::rewrite(const Treason& treason, NodeId to, Outgoing& outgoing) {
   return true;
 }
 
-void Coalition::lie(const Treason& treason, JsonTree& field) const {
+void Coalition::change(const Treason& treason, NodeId to, JsonTree& field) const {
   if (treason.heard != 0) {
     std::deque<std::string> others = values_.at(last_key(treason.field));
     std::erase(others, field.dump());
@@ -151,9 +125,11 @@ void Coalition::lie(const Treason& treason, JsonTree& field) const {
     if (field.kind == JsonTree::Kind::list && field.items.size() > *treason.keep)
       field.items.resize(*treason.keep);
   } else if (!treason.values.empty()) {
-    set_json(field, treason.values.front());
+    const bool by_camp = treason.kind == Treason::Kind::equivocate;
+    set_json(field, treason.values[by_camp ? sim::camp_of(treason, to) : 0]);
   } else {
-    treason.set ? set_amount(field, treason.amount) : add_amount(field, treason.amount, choices_);
+    const std::int64_t amount = sim::amount_for(treason, to);
+    treason.set ? set_amount(field, amount) : add_amount(field, amount, choices_);
   }
 }
 

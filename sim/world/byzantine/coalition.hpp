@@ -8,8 +8,10 @@
 #include <vector>
 
 #include "core/base/random.hpp"
+#include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/byzantine/engine.hpp"
-#include "sim/world/byzantine/mutation.hpp"
+#include "sim/world/byzantine/payload_fields.hpp"
+#include "sim/world/faults/traitor_policy.hpp"
 
 namespace lockstep::byzantine {
 
@@ -35,17 +37,17 @@ class Coalition {
                                             const std::vector<const sim::Treason*>& behaviours);
 
   // The kinds of behaviour that have had an effect.
-  [[nodiscard]] const std::set<sim::Treason::Kind>& done() const { return done_; }
+  [[nodiscard]] const std::set<sim::Treason::Kind>& done() const { return policy_.done(); }
   // The fields that kept their value because the scenario's value does not fit their type.
   [[nodiscard]] const std::set<std::string>& misfits() const { return misfits_; }
   // Counts the uses of this behaviour from zero again.
-  void renew(NodeId node, const sim::Treason& treason) { uses_[node].erase(&treason); }
+  void renew(NodeId node, const sim::Treason& treason) { policy_.reset_uses(node, treason); }
 
  private:
   void remember(const std::string& key, const JsonTree& value);
-  bool apply(const sim::Treason& treason, NodeId to, std::vector<Outgoing>& out);
+  bool execute(const sim::Treason& treason, NodeId to, std::vector<Outgoing>& out);
   bool rewrite(const sim::Treason& treason, NodeId to, Outgoing& outgoing);
-  void lie(const sim::Treason& treason, JsonTree& field) const;
+  void change(const sim::Treason& treason, NodeId to, JsonTree& field) const;
   void impersonate(const sim::Treason& treason, NodeId to, NodeId sender, Outgoing& outgoing) const;
   bool sign(const sim::Treason& treason, NodeId to, Payload& message) const;
 
@@ -57,9 +59,8 @@ class Coalition {
   bool replays_ = false;
   std::deque<Payload> messages_, replies_;                 // the latest first
   std::map<std::string, std::deque<std::string>> values_;  // JSON by field name, the latest first
-  std::set<sim::Treason::Kind> done_;
   std::set<std::string> misfits_;
-  std::map<NodeId, std::map<const sim::Treason*, std::uint32_t>> uses_;  // never iterated
+  sim::TraitorPolicy policy_{sim::TraitorPolicy::Mode::coalition};
 };
 
 }  // namespace lockstep::byzantine

@@ -4,7 +4,7 @@
 
 #include "core/text/to_text.hpp"
 #include "sim/check/state_key.hpp"
-#include "sim/world/byzantine/mutation.hpp"
+#include "sim/world/byzantine/payload_fields.hpp"
 
 namespace lockstep::byzantine {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/formats.hpp"
-#include "sim/world/byzantine/mutation.hpp"
+#include "sim/world/byzantine/payload_fields.hpp"
 
 namespace lockstep::byzantine {
 

@@ -1,16 +1,16 @@
-// Adversary: sees every message of one node to others before it leaves, and sends what it likes in
-// its place. It works on any protocol whose messages are described.
+// A single traitor without keys. It carries out the decisions of TraitorPolicy on any type of
+// message that has a field editor: rewrite.hpp, or byzantine/payload_fields.hpp for JSON.
 #pragma once
 
-#include <algorithm>
 #include <array>
-#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "core/base/random.hpp"
-#include "sim/scenario/treason.hpp"
 #include "sim/world/faults/rewrite.hpp"
+#include "sim/world/faults/traitor_policy.hpp"
 
 namespace lockstep::sim {
 
@@ -18,20 +18,23 @@ template <class Message>
 class Adversary {
  public:
   struct Outgoing {
-    NodeId from;  // as whom
+    NodeId from;  // the claimed sender
     Message message;
   };
-  // Which kinds of treason changed anything yet, by their place.
+  // Whether each Treason::Kind has had an effect. A single traitor cannot collude.
   using Done = std::array<bool, 5>;
 
-  Adversary(NodeId self, const std::vector<Treason>& does)
-      : self_(self), does_(&does), uses_(does.size()) {
-    for (const Treason& treason : does) replays_ = replays_ || treason.kind == Kind::replay;
+  // The strategies must outlive the adversary.
+  Adversary(NodeId self, const std::vector<Treason>& strategies) : self_(self) {
+    for (const Treason& strategy : strategies) {
+      strategies_.push_back(&strategy);
+      replays_ = replays_ || strategy.kind == Kind::replay;
+    }
   }
 
-  // What leaves to `to` in place of the message, in order; `out` is cleared first.
+  // Sets `out` to the messages that are sent in place of this one.
   void turn(NodeId to, Message&& message, Random& random, std::vector<Outgoing>& out, Done& done) {
-    // Where a protocol puts its words into an envelope, lies are told of the words.
+    // Strategies apply to the content of a sealed message.
     if constexpr (requires { unseal(message); }) {
       if (const auto envelope = unseal(message)) {
         turn(to, std::move(message), random, out, done);
@@ -42,63 +45,42 @@ class Adversary {
     out.clear();
     if (replays_) remember(message);
     out.push_back({self_, std::move(message)});
-    for (std::size_t i = 0; i < does_->size(); ++i) {
-      const Treason& treason = (*does_)[i];
-      if (uses_[i] == treason.times) continue;
-      if (out.front().from != self_ && treason.kind == Kind::forge) continue;
-      if (!concerns(treason, to, out.front().message, random)) continue;
-      if (!commit(treason, to, random, out)) continue;
-      ++uses_[i];
-      done[static_cast<std::size_t>(treason.kind)] = true;
-      if (treason.kind == Kind::silent) {
-        out.erase(out.begin());
-        return;
-      }
-    }
+    const auto name = [&]() -> std::string_view { return alternative_name(out.front().message); };
+    const auto edit = [&](const Treason& strategy) {
+      return execute(strategy, to, random, out) ? std::optional(name()) : std::nullopt;
+    };
+    if (!policy_.apply(strategies_, {self_, to, name()}, random, std::ref(edit)))
+      out.erase(out.begin());
+    for (const Kind kind : policy_.done()) done[static_cast<std::size_t>(kind)] = true;
   }
 
  private:
   using Kind = Treason::Kind;
-  static constexpr std::size_t memory = 64;
 
   void remember(const Message& message) {
-    if (past_.size() < memory) {
-      past_.push_back(message);
-    } else {
-      past_[next_++ % memory] = message;
-    }
+    if (past_.size() < TraitorPolicy::remembered_messages) return past_.push_back(message);
+    past_[next_++ % past_.size()] = message;
   }
-  static bool concerns(const Treason& treason, NodeId to, const Message& message, Random& random) {
-    const auto& only = treason.to;
-    if (!only.empty() && std::find(only.begin(), only.end(), to) == only.end()) return false;
-    if (!treason.message.empty() && alternative_name(message) != treason.message) return false;
-    return random.chance(treason.ratio);
-  }
-  // False when nothing is changed by it.
-  bool commit(const Treason& treason, NodeId to, Random& random, std::vector<Outgoing>& out) {
+
+  bool execute(const Treason& strategy, NodeId to, Random& random, std::vector<Outgoing>& out) {
     Message& message = out.front().message;
-    switch (treason.kind) {
-      case Kind::silent: return true;
-      case Kind::lie: {
-        const bool turned = !treason.as.empty() && turn_into(message, treason.as);
-        const bool changed = !treason.field.empty() &&
-                             rewrite(message, treason.field, {treason.set, treason.amount});
-        return turned || changed;
+    switch (strategy.kind) {
+      case Kind::lie:
+      case Kind::equivocate: {
+        const bool converted = !strategy.as.empty() && turn_into(message, strategy.as);
+        const Change change{strategy.set, amount_for(strategy, to)};
+        return (!strategy.field.empty() && rewrite(message, strategy.field, change)) || converted;
       }
-      case Kind::equivocate:
-        return rewrite(message, treason.field,
-                       {false, treason.amount * static_cast<std::int64_t>(to.value())});
       case Kind::replay: out.push_back({self_, random.pick(past_)}); return true;
-      case Kind::forge: out.front().from = treason.sender; return true;
-      case Kind::collude: break;  // needs a Byzantine declaration
+      case Kind::forge: out.front().from = strategy.sender; return true;
+      default: return false;
     }
-    return false;
   }
 
   NodeId self_;
-  const std::vector<Treason>* does_;  // the scenario's
-  std::vector<std::uint32_t> uses_;   // of each of them
   bool replays_ = false;
+  std::vector<const Treason*> strategies_;
+  TraitorPolicy policy_{TraitorPolicy::Mode::single};
   std::vector<Message> past_;
   std::size_t next_ = 0;
 };
