@@ -9,7 +9,7 @@
 namespace lockstep::processes {
 namespace {
 
-constexpr const char* rule = "older token accepted";
+constexpr const char* token_rule = "older token accepted";
 
 bool take_number(std::string_view text, std::uint64_t& number) {
   const char* const end = text.data() + text.size();
@@ -22,7 +22,7 @@ bool take_number(std::string_view text, std::uint64_t& number) {
 void Tokens::kept(Instant now, std::uint32_t node, fencing::Token token) {
   fencing::Token& newest = kept_[node];
   if (token < newest)
-    violations_.push_back({rule,
+    violations_.push_back({token_rule,
                            fmt::format("the resource of n{} shows token {} after {}", node + 1,
                                        to_text(token), to_text(newest)),
                            NodeId(node + 1), now});
@@ -34,7 +34,7 @@ void Tokens::answered(Instant asked, Instant now, fencing::Token token) {
   for (const Answer& before : answers_) {
     if (!quorums_ || before.at >= asked || before.token < token) continue;
     violations_.push_back(
-        {rule,
+        {token_rule,
          fmt::format(
              "an action requested at {} was accepted with token {} after an action with token {}",
              to_text(asked), to_text(token), to_text(before.token)),
