@@ -6,6 +6,7 @@ target_link_libraries(lockstep_processes_parts PUBLIC lockstep_results lockstep_
                       lockstep_net_storage)
 target_precompile_headers(lockstep_processes_parts REUSE_FROM node_headers)
 add_executable(lockstep-processes main.cpp)
+add_objects(lockstep-processes program_run)
 target_link_libraries(lockstep-processes PRIVATE lockstep_processes_parts lockstep_command_line)
 set_target_properties(lockstep-processes PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 target_precompile_headers(lockstep-processes REUSE_FROM node_headers)

@@ -1,4 +1,4 @@
-// What real processes on loopback addresses can do of a scenario, and what they do differently.
+// Adds the limits of one protocol in lockstepd to the general ones in sim/real/features.hpp.
 #pragma once
 
 #include <string>
@@ -9,17 +9,17 @@
 
 namespace lockstep::processes {
 
-// Throws ScenarioError, one line that names the path of what cannot be done.
+// Throws a ScenarioError that names the unsupported key. REQUIRES: lockstepd has the protocol.
 void require_possible(const sim::Scenario& scenario);
 
-// What is not as the scenario says, and cannot matter to what it claims; a sentence each.
+// Returns a sentence for each difference from a simulation.
 [[nodiscard]] std::vector<std::string> differences(const sim::Scenario& scenario);
 
-// What every message between two nodes is late: the middle of the scenario's latency.
+// Returns the median, which is the delay of every message between two nodes.
 [[nodiscard]] Duration delay_between_nodes(const sim::Latency& latency);
 
-// Without those of figures that nobody measures; an answer is that to the operation which was asked
-// for next after its instant.
+// Removes the assertions about metrics that are not measured. Moves each assertion about an answer
+// to the client's next operation, because real operations start slightly late.
 [[nodiscard]] sim::RunClaims real_claims(sim::RunClaims claims, const Protocol& protocol,
                                          const std::vector<sim::HistoryOperation>& history);
 

@@ -70,7 +70,8 @@ TEST_CASE("what they cannot do is refused with its path") {
   }
   refused(R"(,"expect":{"violates":"log matching"})", "expect.violates");
   refused(R"(,"expect":{"recovers_within":"1 s","steady":true})", "expect.steady");
-  CHECK(refusal(with("", "bully")).find("s.json:1:1: protocol: ") == 0);
+  CHECK(refusal(with(R"(,"faults":[{"at":"1 s","snapshot":"n1"}])"))
+            .ends_with("generic nodes support this"));
 }
 
 TEST_CASE("of the advanced Bully, what nodes measure is let through, and liars are refused") {

@@ -1,40 +1,31 @@
-// ClientNetwork: what messages between clients and nodes meet. It is made here, not in the nodes:
-// latency is drawn for every message, and a message crosses a cut neither when it leaves nor when
-// it arrives.
+// Applies the simulator's network model (sim/world/channels.hpp) to the messages between clients
+// and lockstepd processes.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 
-#include "core/base/random.hpp"
 #include "node/harness/clock.hpp"
-#include "node/harness/distances.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/world/faults/links.hpp"
+#include "sim/world/channels.hpp"
 
 namespace lockstep::processes {
 
 class ClientNetwork {
  public:
-  ClientNetwork(const sim::Scenario& scenario, const sim::Links& links, Clock& clock);
+  ClientNetwork(const sim::Scenario& scenario, Clock& clock);
 
-  void calm();  // loss and duplication are over
-  // From one endpoint to another one, by place.
+  // Calls `arrive` for each copy of the message that arrives. Endpoints are counted from 0.
   void carry(std::uint32_t from, std::uint32_t to, std::function<void()> arrive);
-
-  [[nodiscard]] std::uint64_t lost() const { return lost_; }
-  [[nodiscard]] std::uint64_t doubled() const { return doubled_; }
+  // Includes the state of the links between nodes.
+  [[nodiscard]] sim::Channels& channels() { return channels_; }
 
  private:
-  void copy(std::uint32_t from, std::uint32_t to, const std::function<void()>& arrive);
-
-  const sim::Links& links_;
   Clock& clock_;
-  Random random_;
-  sim::Latency latency_;
-  Distances distances_;
-  Ratio loss_, duplicate_;
-  std::uint64_t lost_ = 0, doubled_ = 0;
+  const std::unique_ptr<sim::Fabric> routes_;
+  sim::Agenda unused_agenda_;
+  sim::Channels channels_;
 };
 
 }  // namespace lockstep::processes

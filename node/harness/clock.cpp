@@ -1,5 +1,6 @@
 #include "node/harness/clock.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <memory>
 #include <utility>
@@ -36,7 +37,6 @@ Clock::Clock(net::asio::io_context& io)
 void Clock::start() {
   zero_ = std::chrono::steady_clock::now();
   zero_utc_ = std::chrono::system_clock::now();
-  started_ = true;
 }
 
 Instant Clock::now() const {
@@ -50,6 +50,15 @@ void Clock::at(Instant when, std::function<void()> what) {
   timer->async_wait([timer, what = std::move(what)](const net::ErrorCode& error) {
     if (!error) what();
   });
+}
+
+void Clock::run_until(const std::function<bool()>& done, Duration timeout) {
+  using std::chrono::steady_clock;
+  const auto waits_while_idle = net::asio::make_work_guard(*io_);
+  io_->restart();
+  const auto end = steady_clock::now() + Nanoseconds(timeout.ns());
+  while (!done() && steady_clock::now() < end)
+    io_->run_one_until(std::min(end, steady_clock::now() + std::chrono::milliseconds(20)));
 }
 
 std::optional<Instant> Clock::instant_of(std::string_view utc) const {

@@ -17,10 +17,12 @@ class Clock {
   explicit Clock(net::asio::io_context& io);
 
   void start();  // it is time 0
-  [[nodiscard]] bool started() const { return started_; }
+  [[nodiscard]] net::asio::io_context& io() { return *io_; }
   [[nodiscard]] Instant now() const;
   // Calls `what` at that instant, or as soon as possible; never if the io_context ends before.
   void at(Instant when, std::function<void()> what);
+  // Handles timers and sockets until `done` returns true or the timeout expires.
+  void run_until(const std::function<bool()>& done, Duration timeout);
 
   // When a node's event happened, by the node's word: "2026-11-21T10:00:00.123Z"; nothing for
   // another text.
@@ -31,7 +33,6 @@ class Clock {
   net::asio::io_context* io_;
   std::chrono::steady_clock::time_point zero_;
   std::chrono::system_clock::time_point zero_utc_;
-  bool started_ = false;
 };
 
 }  // namespace lockstep::processes

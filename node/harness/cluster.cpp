@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <random>
 
 #include "node/config/keys.hpp"
@@ -25,10 +26,9 @@ std::string random_token() {
 
 }  // namespace
 
-Cluster::Cluster(Loop& loop, Clock& clock, Protocol& protocol, const sim::Scenario& scenario,
-                 const RunSetting& setting, Died died)
-    : loop_(loop),
-      clock_(clock),
+Cluster::Cluster(Clock& clock, Protocol& protocol, const sim::Scenario& scenario,
+                 const real::Placement& placement, Died died)
+    : clock_(clock),
       protocol_(protocol),
       scenario_(scenario),
       died_(std::move(died)),
@@ -41,7 +41,7 @@ Cluster::Cluster(Loop& loop, Clock& clock, Protocol& protocol, const sim::Scenar
   }
   const std::string token = random_token();
   const std::string cluster = "processes-" + std::to_string(ports_[0]);
-  const auto folder = std::filesystem::absolute(setting.folder / "nodes");
+  const auto folder = std::filesystem::absolute(placement.folder / "nodes");
   for (std::uint32_t n = 0; n < scenario.nodes; ++n) {
     const auto own = folder / fmt::format("n{}", n + 1);
     std::filesystem::create_directories(own);
@@ -54,13 +54,12 @@ Cluster::Cluster(Loop& loop, Clock& clock, Protocol& protocol, const sim::Scenar
                             {"admin.token", token},
                             {"enable_faults", "true"},
                             {"log.format", "json"}};
-    Program program{setting.program, {}, {}, (own / "log.ndjson").string()};
+    Program program{placement.program, {}, {}, (own / "log.ndjson").string()};
     for (const auto& part : {settings, protocol.settings(), protocol.prepare(homes_[n])}) {
       for (const auto& [key, text] : part) program.environment[node::variable_of(key)] = text;
     }
     nodes_.push_back(std::make_unique<NodeProcess>(
-        loop.io(), clock, NodeProcess::Setting{n, ports_[2 * n + 1], token, std::move(program)},
-        protocol));
+        clock, NodeProcess::Setting{n, ports_[2 * n + 1], token, std::move(program)}, protocol));
   }
 }
 
@@ -75,12 +74,12 @@ void Cluster::start() {
   const auto all = [&] {
     for (std::uint32_t n = 0; n < size(); ++n) {
       if (const auto end = nodes_[n]->take_end())
-        throw std::runtime_error(fmt::format("n{}: lockstepd ended with {} before it was ready: {}",
+        throw std::runtime_error(fmt::format("n{}: lockstepd ended with {} before it was ready{}",
                                              n + 1, *end, nodes_[n]->last_words()));
     }
     return ready == wanted;
   };
-  loop_.run_until(all, starts_within);
+  clock_.run_until(all, starts_within);
   if (ready != wanted)
     throw std::runtime_error(fmt::format("only {} of {} nodes were ready within {}; see {}", ready,
                                          wanted, to_text(starts_within), nodes_[0]->log()));
@@ -111,7 +110,7 @@ std::vector<node::Server> Cluster::servers() const {
 
 void Cluster::ask() {
   for (const auto& node : nodes_) {
-    if (node->answers()) node->ask(answers_within, [] {});
+    if (node->answers()) node->ask(answers_within);
   }
 }
 
@@ -162,9 +161,8 @@ void Cluster::look_for_dead() {
     const auto end = nodes_[n]->take_end();
     if (!end) continue;
     protocol_.stopped(n);
-    broken(
-        n, clock_.now(),
-        fmt::format("n{} exited unexpectedly with {}: {}", n + 1, *end, nodes_[n]->last_words()));
+    broken(n, clock_.now(),
+           fmt::format("n{} exited unexpectedly with {}{}", n + 1, *end, nodes_[n]->last_words()));
     died_(violations_.back());
   }
 }
@@ -172,12 +170,12 @@ void Cluster::look_for_dead() {
 void Cluster::finish(Instant ended) {
   over_ = true;
   ask();
-  loop_.run_until([] { return false; }, milliseconds(200));
+  clock_.run_until([] { return false; }, milliseconds(200));
   for (const auto& node : nodes_) {
     if (!node->answers()) continue;
     const auto done = std::make_shared<bool>(false);
     protocol_.read_node(*node, [done] { *done = true; });
-    loop_.run_until([&] { return *done; }, reads_within);
+    clock_.run_until([&] { return *done; }, reads_within);
   }
   stop(ended);
   for (const Home& home : homes_) protocol_.read_disk(home, clock_, ended);
@@ -190,14 +188,14 @@ void Cluster::stop(Instant ended) {
     for (std::uint32_t n = 0; n < size(); ++n) {
       const auto end = nodes_[n]->take_end();
       if (end && *end != "exit code 0")
-        broken(n, ended,
-               fmt::format("n{} ended after SIGTERM with {}: {}", n + 1, *end,
-                           nodes_[n]->last_words()));
+        broken(
+            n, ended,
+            fmt::format("n{} ended after SIGTERM with {}{}", n + 1, *end, nodes_[n]->last_words()));
     }
     return std::none_of(nodes_.begin(), nodes_.end(),
                         [](const auto& node) { return node->is_up(); });
   };
-  loop_.run_until(gone, leaves_within);
+  clock_.run_until(gone, leaves_within);
   for (std::uint32_t n = 0; n < size(); ++n) {
     if (!nodes_[n]->is_up()) continue;
     broken(n, ended,

@@ -2,7 +2,6 @@
 // they and the links between them suffer. Every process it starts is gone when it is.
 #pragma once
 
-#include <filesystem>
 #include <functional>
 #include <memory>
 #include <string>
@@ -10,25 +9,20 @@
 
 #include "clients/cpp/remote_client.hpp"
 #include "node/harness/fault_injection.hpp"
-#include "node/harness/loop.hpp"
 #include "node/harness/node_process.hpp"
 #include "node/harness/ports.hpp"
 #include "node/harness/protocols/protocol.hpp"
+#include "sim/real/run.hpp"
 
 namespace lockstep::processes {
-
-struct RunSetting {
-  std::string program;           // lockstepd
-  std::filesystem::path folder;  // nodes/n1/data and nodes/n1/log.ndjson, … are made in it
-};
 
 // Nodes by place, from 0.
 class Cluster {
  public:
   // `died`: is told of a node that ended by itself.
   using Died = std::function<void(const sim::Violation&)>;
-  Cluster(Loop& loop, Clock& clock, Protocol& protocol, const sim::Scenario& scenario,
-          const RunSetting& setting, Died died);
+  Cluster(Clock& clock, Protocol& protocol, const sim::Scenario& scenario,
+          const real::Placement& placement, Died died);
 
   // Starts all that are not `down` in the scenario. They answer, and have taken what they are
   // told, when it returns. Throws std::runtime_error with a sentence when they do not.
@@ -59,7 +53,6 @@ class Cluster {
   void stop(Instant ended);
   void broken(std::uint32_t node, Instant at, std::string text);
 
-  Loop& loop_;
   Clock& clock_;
   Protocol& protocol_;
   const sim::Scenario& scenario_;

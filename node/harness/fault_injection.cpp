@@ -27,6 +27,11 @@ void tell_changes(const std::map<Key, Value>& wanted, const std::map<Key, Value>
   }
 }
 
+sim::Layout layout_without_base_latency(sim::Scenario scenario) {
+  scenario.network.latency = {sim::Latency::Shape::constant, Duration(), Duration(), 0};
+  return sim::Layout(scenario);
+}
+
 }  // namespace
 
 FaultInjection::FaultInjection(const sim::Scenario& scenario)
@@ -34,7 +39,7 @@ FaultInjection::FaultInjection(const sim::Scenario& scenario)
              .delay = delay_between_nodes(scenario.network.latency),
              .drop = scenario.network.loss,
              .duplicate = scenario.network.duplicate},
-      distances_(scenario),
+      layout_(layout_without_base_latency(scenario)),
       wanted_(scenario.nodes),
       told_(scenario.nodes) {
   set_links(sim::Links({scenario.nodes, 0}), false);
@@ -65,7 +70,8 @@ void FaultInjection::set_links(const sim::Links& links, bool calm) {
       if (from == to) continue;
       Link out = usual_;
       out.cut = links.is_cut(from, to);
-      out.delay = usual_.delay + distances_.one_way(from, to) + links.extra(from, to);
+      out.delay = usual_.delay + layout_.one_way(layout_.region(from), layout_.region(to)) +
+                  links.extra(from, to);
       if (out != Link{}) wanted_[from].links[{to, true}] = out;
       if (out.cut) wanted_[to].links[{from, false}].cut = true;
     }

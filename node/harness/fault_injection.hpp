@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "node/harness/distances.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/fabric/layout.hpp"
 #include "sim/world/faults/links.hpp"
 
 namespace lockstep::processes {
@@ -45,7 +45,7 @@ class FaultInjection {
   [[nodiscard]] static std::string body_of(const Key& key, const Link& link);
 
   Link usual_;
-  Distances distances_;
+  sim::Layout layout_;
   std::vector<Node> wanted_, told_;
 };
 

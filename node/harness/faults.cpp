@@ -9,70 +9,20 @@ namespace {
 
 constexpr Duration ask_ahead = milliseconds(25);  // of a strike, so that roles are fresh
 
-RealFault real(const sim::Partition&) { return {}; }
-RealFault real(const sim::Cut&) { return {}; }
-RealFault real(const sim::Isolate&) { return {}; }
-RealFault real(const sim::Swizzle&) {
-  return {"only whole groups of links can be cut, all at once"};
-}
-RealFault real(const sim::Heal&) { return {}; }
-RealFault real(const sim::Clog&) {
-  return {"a real connection cannot hold messages for later delivery"};
-}
-RealFault real(const sim::Burst&) { return {"loss and latency are fixed for the whole run"}; }
-RealFault real(const sim::SlowLink&) { return {}; }
-RealFault real(const sim::Throttle&) {
-  return {"the bandwidth of the loopback interface cannot be limited"};
-}
-
-RealFault real(const sim::Crash& crash) {
-  if (crash.torn) return {"killing a process loses no written data"};
-  if (crash.again > 0) return {"a node cannot be killed during its recovery"};
-  return {};
-}
-RealFault real(const sim::Wipe&) { return {"a node's data directory cannot be wiped"}; }
-RealFault real(const sim::Restart&) { return {}; }
-RealFault real(const sim::Pause&) { return {}; }
-RealFault real(const sim::Resume&) { return {}; }
-
-RealFault real(const sim::SlowDisk&) {
-  return {.difference = "slow_disk: the delay is added to the latency of this machine's disk"};
-}
-RealFault real(const sim::DiskFault&) {
-  return {"faults cannot be injected into this machine's disk"};
-}
-RealFault real(const sim::ClockFault&) {
-  return {"faults cannot be injected into this machine's clock"};
-}
-
-RealFault real(const sim::Traitor&) { return {"a real node cannot be made Byzantine"}; }
-RealFault real(const sim::Twins&) { return {"two nodes cannot share a data directory"}; }
-RealFault real(const sim::Measure&) { return {}; }
-RealFault real(const sim::ChangeMembers&) {
-  return {"the membership of real nodes is fixed by their configuration"};
-}
-RealFault real(const sim::Tell&) { return {}; }
-
 }  // namespace
 
-RealFault real_fault(const sim::FaultAction& action) {
-  return std::visit([](const auto& kind) { return real(kind); }, action);
-}
-
 Faults::Faults(const sim::Scenario& scenario, Clock& clock, Protocol& protocol, Cluster& cluster,
-               sim::Links& links, ClientNetwork& network, sim::Recovery& recovery)
+               sim::Channels& channels, sim::Recovery& recovery)
     : scenario_(scenario),
       clock_(clock),
       protocol_(protocol),
       cluster_(cluster),
-      network_(network),
-      links_(links),
+      channels_(channels),
       recovery_(recovery),
-      bursts_({scenario.nodes, scenario.workload.clients}),
       listener_(
           [this](sim::TraceLine&& line) { tell(std::get<sim::TracedFault>(std::move(line))); }),
-      injector_(scenario, {scenario.nodes, scenario.workload.clients}, *this, links, bursts_,
-                listener_) {}
+      injector_(scenario, {scenario.nodes, scenario.workload.clients}, *this, channels.links(),
+                channels.bursts(), listener_) {}
 
 void Faults::begin() {
   Random layout(mix_seed(scenario_.seed, static_cast<std::uint64_t>(sim::Purpose::faults)));
@@ -125,8 +75,8 @@ void Faults::slow_disk(std::uint32_t node, std::optional<Duration> latency) {
 }
 
 void Faults::links_changed(bool calm) {
-  if (calm) network_.calm();
-  cluster_.set_links(links_, calm);
+  if (calm) channels_.calm();
+  cluster_.set_links(channels_.links(), calm);
 }
 
 }  // namespace lockstep::processes

@@ -1,34 +1,25 @@
-// Faults on real nodes: which of them these can suffer, and what it is that then happens to them.
-//
-// When they strike, whom they hit and what their end undoes are the rules of the simulator
-// (sim/world/faults/injector.hpp). A further kind has a line in faults.cpp, or this does not
-// compile.
+// Applies faults to lockstepd processes. The simulator's injector (sim/world/faults/injector.hpp)
+// decides their times and targets. sim/real/features.cpp lists the supported faults.
 #pragma once
 
 #include <set>
 #include <string>
 #include <vector>
 
-#include "node/harness/client_network.hpp"
 #include "node/harness/clock.hpp"
 #include "node/harness/cluster.hpp"
+#include "sim/world/channels.hpp"
 #include "sim/world/faults/injector.hpp"
 #include "sim/world/recovery.hpp"
 
 namespace lockstep::processes {
 
-struct RealFault {
-  std::string why_not = {};     // the fault is the simulator's alone; empty where it is not
-  std::string difference = {};  // what is not as in the simulator, if anything
-};
-[[nodiscard]] RealFault real_fault(const sim::FaultAction& action);
-
-// REQUIRES: nodes can suffer all faults of the scenario. All that is given outlives it.
+// REQUIRES: lockstepd supports all faults of the scenario. The arguments outlive this object.
 class Faults final : private sim::Faultable {
  public:
-  // `links`: changes them. `recovery`: learns of each disturbance.
+  // Changes the links of `channels`, and reports each disturbance to `recovery`.
   Faults(const sim::Scenario& scenario, Clock& clock, Protocol& protocol, Cluster& cluster,
-         sim::Links& links, ClientNetwork& network, sim::Recovery& recovery);
+         sim::Channels& channels, sim::Recovery& recovery);
 
   void begin();  // at time 0: plans them all
   void end() { over_ = true; }
@@ -58,10 +49,8 @@ class Faults final : private sim::Faultable {
   Clock& clock_;
   Protocol& protocol_;
   Cluster& cluster_;
-  ClientNetwork& network_;
-  sim::Links& links_;
+  sim::Channels& channels_;
   sim::Recovery& recovery_;
-  sim::Bursts bursts_;  // none strikes a real node
   std::vector<sim::TracedFault> told_;
   const sim::FaultInjector::Listener listener_;
   sim::FaultInjector injector_;

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -33,18 +32,8 @@ void let_it_die(pid_t process) {
 
 }  // namespace
 
-std::string last_line(const std::string& file) {
-  std::ifstream in(file);
-  std::string line, last;
-  while (std::getline(in, line)) {
-    if (!line.empty()) last = line;
-  }
-  return last;
-}
-
-NodeProcess::NodeProcess(net::asio::io_context& io, Clock& clock, Setting setting,
-                         Protocol& protocol)
-    : io_(io), clock_(clock), setting_(std::move(setting)), protocol_(protocol) {}
+NodeProcess::NodeProcess(Clock& clock, Setting setting, Protocol& protocol)
+    : clock_(clock), setting_(std::move(setting)), protocol_(protocol) {}
 
 void NodeProcess::launch(std::function<void()> ready) {
   check(!is_up(), "a node that is up is not started again");
@@ -52,8 +41,8 @@ void NodeProcess::launch(std::function<void()> ready) {
   last_event_ = 0;
   ready_ = paused_ = false;
   status_ = {};
-  questions_ = std::make_unique<net::HttpClient>(io_, "127.0.0.1", setting_.api);
-  orders_ = std::make_unique<net::HttpClient>(io_, "127.0.0.1", setting_.api);
+  questions_ = std::make_unique<net::HttpClient>(clock_.io(), "127.0.0.1", setting_.api);
+  orders_ = std::make_unique<net::HttpClient>(clock_.io(), "127.0.0.1", setting_.api);
   protocol_.started(setting_.place);
   child_ = std::make_unique<Child>(setting_.program);
   knock(std::move(ready));
@@ -142,21 +131,15 @@ void NodeProcess::get(const std::string& target, Duration timeout,
   });
 }
 
-void NodeProcess::ask(Duration timeout, std::function<void()> done) {
+void NodeProcess::ask(Duration timeout) {
   const std::uint64_t mine = incarnation_;
-  auto left = std::make_shared<int>(2);
-  const auto one = [left, done = std::move(done)] {
-    if (--*left == 0) done();
-  };
   get(protocol_.status_target(), timeout,
-      [this, mine, one, asked = clock_.now()](const nlohmann::json& status) {
+      [this, mine, asked = clock_.now()](const nlohmann::json& status) {
         if (mine == incarnation_ && status.is_object()) read_status(status, asked);
-        one();
       });
   get(protocol_.events_target() + std::to_string(last_event_), timeout,
-      [this, mine, one](const nlohmann::json& events) {
+      [this, mine](const nlohmann::json& events) {
         if (events.is_object()) read_events(events, mine);
-        one();
       });
   protocol_.ask_more(*this);
 }

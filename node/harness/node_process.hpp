@@ -14,11 +14,9 @@
 #include "node/harness/clock.hpp"
 #include "node/harness/protocols/protocol.hpp"
 #include "sim/base/process/child.hpp"
+#include "sim/real/piped_process.hpp"
 
 namespace lockstep::processes {
-
-// Of a text file; "" where there is none.
-[[nodiscard]] std::string last_line(const std::string& file);
 
 class NodeProcess {
  public:
@@ -29,7 +27,7 @@ class NodeProcess {
     Program program;
   };
   // Tells the protocol what it hears.
-  NodeProcess(net::asio::io_context& io, Clock& clock, Setting setting, Protocol& protocol);
+  NodeProcess(Clock& clock, Setting setting, Protocol& protocol);
 
   // Calls `ready` when it answers; never if it ends before.
   void launch(std::function<void()> ready);
@@ -37,7 +35,6 @@ class NodeProcess {
   void pause();  // SIGSTOP
   void resume();
   [[nodiscard]] bool is_up() const { return child_ != nullptr; }
-  [[nodiscard]] bool is_paused() const { return paused_; }
   [[nodiscard]] bool answers() const { return is_up() && ready_ && !paused_; }
   // How its process ended without being killed by crash(), once; it is down then.
   [[nodiscard]] std::optional<std::string> take_end();
@@ -51,7 +48,7 @@ class NodeProcess {
   // `done` gets true when the node said yes.
   void command(const std::string& target, std::string body, std::function<void(bool)> done);
   // Status and new events, for the protocol.
-  void ask(Duration timeout, std::function<void()> done);
+  void ask(Duration timeout);
   void fetch(const std::string& target, Duration timeout, net::HttpClient::Done done);
   // `done` gets null where there is no answer.
   void get(const std::string& target, Duration timeout,
@@ -61,14 +58,13 @@ class NodeProcess {
   [[nodiscard]] std::uint32_t place() const { return setting_.place; }
   [[nodiscard]] Instant now() const { return clock_.now(); }
   [[nodiscard]] std::string log() const { return setting_.program.output; }
-  [[nodiscard]] std::string last_words() const { return last_line(log()); }
+  [[nodiscard]] std::string last_words() const { return real::last_words_in(log()); }
 
  private:
   void knock(std::function<void()> ready);
   void read_status(const nlohmann::json& status, Instant asked);
   void read_events(const nlohmann::json& events, std::uint64_t incarnation);
 
-  net::asio::io_context& io_;
   Clock& clock_;
   Setting setting_;
   Protocol& protocol_;

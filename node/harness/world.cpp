@@ -1,9 +1,15 @@
 #include "node/harness/world.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
+#include <stdexcept>
 
 #include "node/harness/capabilities.hpp"
+#include "sim/base/process/programs.hpp"
+#include "sim/scenario/document.hpp"
 #include "sim/scenario/figures.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/run_check.hpp"
@@ -16,18 +22,38 @@ constexpr Duration ticks_every = milliseconds(50);
 
 }  // namespace
 
-ProcessWorld::ProcessWorld(const sim::Scenario& scenario, const RunSetting& setting)
+real::Result run_on_lockstepd(const sim::Scenario& scenario, const real::Placement& placement,
+                              const sim::Listener& listener) {
+  require_possible(scenario);
+  real::Result result;
+  result.differences = differences(scenario);
+  result.unobservable = protocol_of(scenario)->unknowable();
+  try {
+    require_runnable(placement.program);
+    result.outcome = ProcessWorld(scenario, placement, listener).run();
+  } catch (const sim::ScenarioError&) {
+    throw;
+  } catch (const std::runtime_error& error) {
+    throw real::RunFailed(error.what());
+  }
+  if (result.outcome.verdict != sim::RunVerdict::pass) return result;  // keeps the nodes' data
+  std::filesystem::remove_all(placement.folder / "nodes/keys");
+  for (std::uint32_t n = 1; n <= scenario.nodes; ++n)
+    std::filesystem::remove_all(placement.folder / fmt::format("nodes/n{}/data", n));
+  return result;
+}
+
+ProcessWorld::ProcessWorld(const sim::Scenario& scenario, const real::Placement& placement,
+                           const sim::Listener& listener)
     : scenario_(scenario),
-      endpoints_{scenario.nodes, scenario.workload.clients},
-      clock_(loop_.io()),
+      listener_(listener),
       protocol_(protocol_of(scenario)),
-      cluster_(loop_, clock_, *protocol_, scenario, setting,
+      cluster_(clock_, *protocol_, scenario, placement,
                [this](const sim::Violation& end) {
                  faults_.tell({end.at, "crash", end.text, {end.node}, {}});
                }),
-      links_(endpoints_),
-      network_(scenario, links_, clock_),
-      faults_(scenario, clock_, *protocol_, cluster_, links_, network_, recovery_),
+      network_(scenario, clock_),
+      faults_(scenario, clock_, *protocol_, cluster_, network_.channels(), recovery_),
       clients_(scenario, clock_, recovery_) {}
 
 sim::Outcome ProcessWorld::run() {
@@ -39,17 +65,17 @@ sim::Outcome ProcessWorld::run() {
       if (!over_) protocol_->send(request, cluster_[request.node]);
     });
   }
-  clients_.start(*protocol_, loop_.io(), cluster_.servers(), network_);
+  clients_.start(*protocol_, cluster_.servers(), network_);
   tick();
   const Instant end = Instant() + scenario_.duration;
-  loop_.run_until([&] { return stopped_early_ || clock_.now() >= end; },
-                  scenario_.duration + seconds(5));
+  clock_.run_until([&] { return stopped_early_ || clock_.now() >= end; },
+                   scenario_.duration + seconds(5));
   over_ = true;
   faults_.end();
   ended_ = stopped_early_ ? clock_.now() : end;
   clients_.end();
   claims_.ends(ended_, recovery_);
-  protocol_->ends(links_.groups_of(answering()), recovery_.calm_since);
+  protocol_->ends(network_.channels().links().groups_of(answering()), recovery_.calm_since);
   cluster_.finish(ended_);
   return judge();
 }
@@ -90,8 +116,9 @@ void ProcessWorld::look_for_agreement() {
   for (const std::uint32_t n : live) {
     if (cluster_[n].status().at < recovery_.calm_since) return;
   }
-  if (protocol_->agreed(links_.groups_of(live))) recovery_.agreed = clock_.now();
-  if (endpoints_.clients == 0) recovery_.recovered = recovery_.agreed;
+  if (protocol_->agreed(network_.channels().links().groups_of(live)))
+    recovery_.agreed = clock_.now();
+  if (scenario_.workload.clients == 0) recovery_.recovered = recovery_.agreed;
 }
 
 bool ProcessWorld::stable_for_long_enough() const {
@@ -107,8 +134,7 @@ sim::Outcome ProcessWorld::judge() {
   protocol_->judge_clients(history, ended_, seen, outcome);
   std::set<std::string> witnesses(seen.witnesses.begin(), seen.witnesses.end());
   witnesses.insert(faults_.witnesses().begin(), faults_.witnesses().end());
-  if (network_.lost() > 0) witnesses.insert("message_lost");
-  if (network_.doubled() > 0) witnesses.insert("message_duplicated");
+  network_.channels().add_witnesses(witnesses);
   std::vector<sim::Violation>& violations = outcome.violations;
   violations = std::move(seen.violations);
   violations.insert(violations.end(), cluster_.violations().begin(), cluster_.violations().end());
@@ -120,7 +146,7 @@ sim::Outcome ProcessWorld::judge() {
   claims_.doubt(ended_, outcome);
   outcome.figures.emplace_back("recovery_ms", sim::recovery_ms(recovery_));
   outcome.figures.insert(outcome.figures.end(), seen.figures.begin(), seen.figures.end());
-  if (endpoints_.clients > 0) sim::add_client_figures(history, ended_, outcome.figures);
+  if (scenario_.workload.clients > 0) sim::add_client_figures(history, ended_, outcome.figures);
   sim::name_instants(scenario_, outcome);
   sim::judge_claims(real_claims(scenario_.expect.claims, *protocol_, history), history, witnesses,
                     ended_, violations, outcome);
@@ -144,15 +170,17 @@ sim::Outcome ProcessWorld::judge() {
 
 void ProcessWorld::write_trace(std::vector<sim::TracedStep> steps,
                                const std::vector<sim::Violation>& violations) {
-  for (auto& step : steps) trace_.emplace_back(std::move(step));
-  for (const auto& fault : faults_.told()) trace_.emplace_back(fault);
+  std::vector<sim::TraceLine> trace;
+  for (auto& step : steps) trace.emplace_back(std::move(step));
+  for (const auto& fault : faults_.told()) trace.emplace_back(fault);
   for (const auto& v : violations)
-    trace_.emplace_back(sim::TracedViolation{v.at, 0, v.node, v.rule, v.text});
+    trace.emplace_back(sim::TracedViolation{v.at, 0, v.node, v.rule, v.text});
   const auto instant = [](const sim::TraceLine& line) {
     return std::visit([](const auto& item) { return item.at; }, line);
   };
-  std::stable_sort(trace_.begin(), trace_.end(),
+  std::stable_sort(trace.begin(), trace.end(),
                    [&](const auto& a, const auto& b) { return instant(a) < instant(b); });
+  for (sim::TraceLine& line : trace) listener_(std::move(line));
 }
 
 }  // namespace lockstep::processes

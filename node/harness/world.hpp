@@ -12,20 +12,25 @@
 #include "node/harness/clients.hpp"
 #include "node/harness/cluster.hpp"
 #include "node/harness/faults.hpp"
-#include "node/harness/loop.hpp"
 #include "node/harness/protocols/protocol.hpp"
+#include "sim/real/run.hpp"
 #include "sim/world/outcome.hpp"
 #include "sim/world/run_check.hpp"
 
 namespace lockstep::processes {
 
+// The counterpart of real::run for lockstepd. Throws ScenarioError and real::RunFailed.
+[[nodiscard]] real::Result run_on_lockstepd(const sim::Scenario& scenario,
+                                            const real::Placement& placement,
+                                            const sim::Listener& listener);
+
 class ProcessWorld {
  public:
-  ProcessWorld(const sim::Scenario& scenario, const RunSetting& setting);
+  ProcessWorld(const sim::Scenario& scenario, const real::Placement& placement,
+               const sim::Listener& listener);
 
-  // Throws Interrupted, and std::runtime_error with a sentence when the cluster cannot be started.
+  // Throws std::runtime_error with a sentence when the cluster cannot be started.
   sim::Outcome run();
-  [[nodiscard]] const std::vector<sim::TraceLine>& trace() const { return trace_; }
 
  private:
   void tick();
@@ -38,18 +43,16 @@ class ProcessWorld {
                    const std::vector<sim::Violation>& violations);
 
   const sim::Scenario& scenario_;
-  const sim::Endpoints endpoints_;
-  Loop loop_;
-  Clock clock_;
+  const sim::Listener& listener_;
+  net::asio::io_context io_;
+  Clock clock_{io_};
   const std::unique_ptr<Protocol> protocol_;
   Cluster cluster_;
-  sim::Links links_;
   ClientNetwork network_;
   sim::Recovery recovery_;
   Faults faults_;
   Clients clients_;
   sim::RunCheck claims_{scenario_, protocol_->fields()};
-  std::vector<sim::TraceLine> trace_;
   Instant ended_;
   bool over_ = false, stopped_early_ = false;
 };

@@ -24,8 +24,8 @@ constexpr const char* session_script =
     R"sh(rm files.tar; mkdir nodes; echo "ready $SSH_CONNECTION"; echo "$d"; )sh"
     R"sh(read -r unwanted; tar -cf - -C nodes --exclude "$unwanted" .)sh";
 
-std::string local_node_program() {
-  std::string path = sibling(node_program);
+std::string local_node_program(const Placement& placement) {
+  std::string path = placement.program.empty() ? sibling(node_program) : placement.program;
   if (access(path.c_str(), X_OK) != 0)
     throw RunFailed(
         fmt::format("the generic node {} is missing; build it as "
@@ -65,7 +65,7 @@ Hosts::Hosts(const sim::Scenario& scenario, Placement placement,
     Site& site = sites_.emplace_back();
     site.log = nodes_folder_ / name / "log.txt";
     if (entries.empty()) {
-      site.command = {local_node_program(), "--controlled"};
+      site.command = {local_node_program(placement_), "--controlled"};
       site.address = site.listen.host = "127.0.0.1";
       site.scenario_file = scenario.file;
       site.directory = nodes_folder_ / name;
@@ -102,7 +102,8 @@ std::string Hosts::archive_for(const HostEntry& host) const {
   if (fs::exists(folder / sim::inputs_name))
     tar.insert(tar.end(), {"-C", folder.string(), std::string(sim::inputs_name)});
   if (host.program.empty())
-    tar.insert(tar.end(), {"-C", fs::path(local_node_program()).parent_path(), node_program});
+    tar.insert(tar.end(),
+               {"-C", fs::path(local_node_program(placement_)).parent_path(), node_program});
   Finished packed = run_tool(tar);
   if (packed.end != End{})
     throw RunFailed(fmt::format("cannot pack the files for {}: tar ended with {}: {}",

@@ -2,81 +2,90 @@
 
 #include <fmt/format.h>
 
-#include "core/base/overloaded.hpp"
+#include <algorithm>
+#include <string_view>
+
+#include "core/base/check.hpp"
+#include "sim/real/features.hpp"
 #include "sim/scenario/document.hpp"
-#include "sim/scenario/exploration.hpp"
-#include "sim/scenario/rounds.hpp"
+#include "sim/scenario/fault_spec.hpp"
 
 namespace lockstep::real {
 namespace {
 
-constexpr std::size_t most_nodes_per_host = 32, most_nodes = 256;
+struct UsedFeature {
+  std::string path;  // "faults[2].crash"
+  std::string name;  // "crash"
+  Support support;
+};
 
-template <class T, class... Kinds>
-concept OneOf = (std::same_as<T, Kinds> || ...);
+std::vector<UsedFeature> used_features(const sim::Scenario& scenario, std::size_t hosts,
+                                       Backend backend) {
+  std::vector<UsedFeature> used;
+  const auto add = [&](const Feature& row, const sim::Fault* fault, std::string_view path,
+                       std::string_view name) {
+    if (row.applies != nullptr && !row.applies({scenario, hosts, fault})) return;
+    used.push_back({std::string(path), std::string(name),
+                    backend == Backend::generic ? row.generic : row.lockstepd});
+  };
+  for (const Feature& row : features()) {
+    if (!row.setting.empty()) add(row, nullptr, row.setting, row.setting);
+  }
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
+    const sim::Fault& fault = scenario.faults[i];
+    const std::string path = fmt::format("faults[{}]", i), key = sim::key_of(fault.action);
+    const std::string_view kind = sim::spec_of(fault.action).key;
+    bool listed = false;
+    for (const Feature& row : features()) {
+      if (row.setting.empty() && row.faults.empty()) add(row, &fault, path, "faults");
+      if (std::count(row.faults.begin(), row.faults.end(), kind) == 0) continue;
+      add(row, &fault, path + "." + key, key);
+      listed = listed || row.applies == nullptr;
+    }
+    check(listed, "every kind of fault has a row in sim/real/features.cpp");
+  }
+  return used;
+}
 
-// Empty if real nodes support the fault. A new kind of fault does not compile until it is listed.
-std::string_view obstacle(const sim::FaultAction& action, const sim::Network& network) {
-  using namespace sim;
-  return std::visit(
-      Overloaded{
-          [&](const Burst& burst) -> std::string_view {
-            if (burst.kind != Burst::Kind::corrupt || network.checksum) return {};
-            return "the transport always verifies checksums";
-          },
-          [](const DiskFault& fault) -> std::string_view {
-            if (fault.kind == DiskFault::Kind::stall) return {};
-            return "this fault cannot be injected into a real disk";
-          },
-          [](const Traitor&) -> std::string_view { return "a real node cannot be made Byzantine"; },
-          [](const Twins&) -> std::string_view { return "two nodes cannot share an address"; },
-          [](const OneOf<Partition, Cut, Isolate, Swizzle, Heal, Clog, SlowLink, Throttle, Crash,
-                         Wipe, Restart, Pause, Resume, SlowDisk, ClockFault, Measure, ChangeMembers,
-                         Tell> auto&) { return std::string_view(); }},
-      action);
+std::string generic_node_hint(const sim::Scenario& scenario, const std::string& path) {
+  std::string caveat;
+  for (const UsedFeature& used : used_features(scenario, 1, Backend::generic)) {
+    if (used.path != path) continue;
+    if (used.support.level == Support::Level::refused) return {};
+    if (used.support.level == Support::Level::differs) caveat = used.support.text;
+  }
+  return ", or use --node generic: unlike lockstepd, generic nodes " +
+         (caveat.empty() ? "support this" : "accept this, but " + caveat);
 }
 
 }  // namespace
 
-void refuse_key(const sim::Scenario& scenario, const std::string& path, const std::string& reason) {
-  throw sim::ScenarioError(scenario.file, {}, path, "real processes cannot do this: " + reason);
+void refuse_key(const sim::Scenario& scenario, const std::string& path, const std::string& reason,
+                Backend backend) {
+  const std::string hint = backend == Backend::lockstepd ? generic_node_hint(scenario, path) : "";
+  throw sim::ScenarioError(scenario.file, {}, path,
+                           "real processes cannot do this: " + reason + hint);
 }
 
-void require_possible(const sim::Scenario& scenario, std::size_t hosts) {
-  if (scenario.nodes > std::min(hosts * most_nodes_per_host, most_nodes))
-    refuse_key(scenario, "nodes",
-               fmt::format("{} nodes are too many; use at most {} per machine and {} in all",
-                           scenario.nodes, most_nodes_per_host, most_nodes));
-  if (!scenario.network.platform.empty())
-    refuse_key(scenario, "network.platform", "only SimGrid reads a platform file; leave it out");
-  if (scenario.byzantine && !scenario.byzantine->twins.empty())
-    refuse_key(scenario, "twins", "two nodes cannot share an address; leave it out");
-  if (scenario.byzantine && !scenario.byzantine->rounds.empty())
-    refuse_key(scenario, "rounds", "only the simulator filters messages by round; leave it out");
-  if (scenario.exploration && scenario.exploration->schedule)
-    refuse_key(scenario, "schedule", "only the simulator can dictate each step; leave it out");
-  if (scenario.disk.lies)
-    refuse_key(scenario, "disk.lies", "a node reports a write only after its sync; leave it out");
-  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
-    const sim::FaultAction& action = scenario.faults[i].action;
-    if (const auto reason = obstacle(action, scenario.network); !reason.empty())
-      refuse_key(scenario, fmt::format("faults[{}].{}", i, sim::key_of(action)),
-                 fmt::format("{}; leave it out", reason));
+void require_possible(const sim::Scenario& scenario, std::size_t hosts, Backend backend) {
+  for (const auto& [path, name, support] : used_features(scenario, hosts, backend)) {
+    if (support.level == Support::Level::refused)
+      refuse_key(scenario, path, fmt::format("{}; {}", support.text, support.remedy), backend);
+  }
+}
+
+void add_differences(const sim::Scenario& scenario, Backend backend,
+                     std::vector<std::string>& differences) {
+  for (const auto& [path, name, support] : used_features(scenario, 1, backend)) {
+    if (support.level != Support::Level::differs) continue;
+    const std::string line = fmt::format("{}: {}", name, support.text);
+    if (std::count(differences.begin(), differences.end(), line) == 0) differences.push_back(line);
   }
 }
 
 sim::Scenario adapt(sim::Scenario scenario, std::vector<std::string>& differences) {
-  bool triggered = false, torn = false;
-  for (const sim::Fault& fault : scenario.faults) {
-    const auto* crash = std::get_if<sim::Crash>(&fault.action);
-    torn = torn || (crash != nullptr && crash->torn);
-    triggered = triggered || fault.when == sim::Fault::When::event;
-  }
-  if (triggered)
-    differences.emplace_back("faults: a node may take more steps before a triggered fault strikes");
-  if (torn) differences.emplace_back("crash: torn writes are not injected");
-  if (std::exchange(scenario.ties, sim::Ties::planned) != sim::Ties::planned)
-    differences.emplace_back("ties: the operating system orders simultaneous steps");
+  add_differences(scenario, Backend::generic, differences);
+  scenario.ties = sim::Ties::planned;
   for (const char* condition : {"message_late", "torn_tail"}) {
     if (std::erase(scenario.expect.sometimes, condition) > 0)
       differences.push_back(fmt::format("expect.sometimes: {} is not checked", condition));

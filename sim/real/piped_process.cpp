@@ -82,8 +82,8 @@ End PipedProcess::wait() {
   return child_->wait();
 }
 
-std::string PipedProcess::last_words() const {
-  std::ifstream file(log_);
+std::string last_words_in(const std::filesystem::path& log) {
+  std::ifstream file(log);
   std::string last;
   for (std::string line; std::getline(file, line);) {
     if (line.ends_with('\r')) line.pop_back();

@@ -13,6 +13,9 @@
 
 namespace lockstep::real {
 
+// Returns the last line of a log as ": text", or an empty string.
+[[nodiscard]] std::string last_words_in(const std::filesystem::path& log);
+
 class PipedProcess {
  public:
   // Throws RunFailed.
@@ -32,8 +35,7 @@ class PipedProcess {
 
   // REQUIRES: !is_open().
   [[nodiscard]] End wait();
-  // The end of the log as ": text", or an empty string.
-  [[nodiscard]] std::string last_words() const;
+  [[nodiscard]] std::string last_words() const { return last_words_in(log_); }
 
   std::string received;
 

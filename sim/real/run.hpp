@@ -3,7 +3,9 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -21,12 +23,14 @@ struct Placement {
   std::filesystem::path folder;           // the run's results, with its inputs already in it
   std::optional<std::string> hosts_file;  // none: this machine
   std::string ssh;                        // a shell command
+  std::string program = {};  // path of lockstep-serve or lockstepd; empty: beside this program
 };
 
 struct Result {
   sim::Outcome outcome;
-  std::vector<std::string> differences;  // from a simulation, one sentence each
-  std::vector<std::string> hosts;        // by node; empty on this machine
+  std::vector<std::string> differences;                  // from a simulation, one sentence each
+  std::vector<std::string> hosts;                        // by node; empty on this machine
+  std::set<std::string, std::less<>> unobservable = {};  // coverage conditions, on lockstepd
 };
 
 // Throws ScenarioError for what real nodes cannot do, and RunFailed.

@@ -10,5 +10,7 @@ lockstep_test(author.nodes default BUILDS ${both} RUN nodes_test.py ${CMAKE_CURR
 lockstep_test(author.logins default BUILDS ${both} RUN logins_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.hosts default BUILDS ${both} PACKAGES hosts RUN hosts_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.built_in full ALONE BUILDS lockstep lockstep-serve PACKAGES hosts RUN built_in_test.py ${CMAKE_BINARY_DIR})
+lockstep_test(author.backends default BUILDS lockstep lockstep-serve lockstep-processes lockstepd
+              RUN backends_test.py ${CMAKE_BINARY_DIR})
 lockstep_test(author.signatures default BUILDS lockstep lockstep-serve lockstepctl RUN signatures_test.py ${CMAKE_BINARY_DIR})
 lockstep_test(author.attacks default BUILDS lockstep RUN attacks_test.py ${CMAKE_BINARY_DIR})

@@ -18,7 +18,8 @@ LOCKSTEP = [
     ("run", "STORY", {
         **SCENARIO, "--out": One("x"), "--on": One("simulator", "moon"), "--trace": SWITCH,
         "--trace-steps": One("10", "-1", "x"), "--shiviz-events": One("10", "-1"), "--json": SWITCH,
-        "--quiet": SWITCH, "--twice": SWITCH, "--no-write": SWITCH, "--ssh": One("ssh")}),
+        "--quiet": SWITCH, "--twice": SWITCH, "--no-write": SWITCH, "--ssh": One("ssh"),
+        "--node": One("generic", "moon", "")}),
     ("validate", "STORY STORY", {}),
     ("list", "scenarios", {}),
     ("show", "STORY", SCENARIO),
@@ -88,7 +89,7 @@ LOCKSTEP = [
 PROCESSES = [
     ("run", "x", {"--seed": One("5", "x"), "--set": Many("nodes=3"), "--out": One("x"),
                "--lockstepd": One("x"), "--shiviz-events": One("5", "x"), "--json": SWITCH,
-               "--quiet": SWITCH}),
+               "--quiet": SWITCH, "--trace-steps": One("10", "x")}),
 ]
 BENCH_NODE = [
     ("", "", {"--json": SWITCH, "--runs": One("5", "0", "100"), "--seconds": One("5", "0", "601"),
@@ -113,6 +114,8 @@ LINES = [
     ("bench --json sim", 64, "--json"),
     ("run", 64, "FILE"),
     ("run STORY another", 64, "another"),
+    ("run STORY --node generic", 64, "--on processes"),
+    ("run STORY --on hosts x --node lockstepd", 64, "only generic nodes"),
     ("run STORY --se 5", 64, "--se"),  # a flag is not guessed by its beginning
     ("run STORY --sede 5", 64, "did you mean --seed?); see lockstep run --help"),
     ("run STORY --out --quiet", 64, "--out"),

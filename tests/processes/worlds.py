@@ -133,6 +133,8 @@ def main():
         for story, path in REFUSED.items():
             ended = run(program, "run", f"scenarios/{story}.json", "--on", "processes", "--out", folder)
             check(ended.returncode == 65 and path in ended.stderr, f"{story}: what processes cannot do is refused", ended)
+            check(("--node generic" in ended.stderr) == (story == "flood/liars"),
+                  f"{story}: generic nodes are suggested only if they support the key", ended)
     return 1 if failed else 0
 
 

@@ -43,7 +43,7 @@ struct Obstacle {
     const auto* told = std::get_if<sim::Tell>(&scenario.faults[i].action);
     if (told != nullptr && !known.contains(sim::key_of(*told)))
       found.push_back({"faults[" + std::to_string(i) + "]." + told->verb,
-                       "only simulated nodes support this action"});
+                       "this action cannot be sent to lockstepd"});
   }
   return found;
 }

@@ -1,14 +1,14 @@
-// run: one scenario, once; what it leaves is in its folder.
 #include "sim/program/run/run.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <signal.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstring>
+#include <filesystem>
 
 #include "sim/base/process/programs.hpp"
 #include "sim/program/common/exit_codes.hpp"
@@ -18,6 +18,7 @@
 #include "sim/program/run/scenario_flags.hpp"
 #include "sim/program/run/twice.hpp"
 #include "sim/protocols/in_lockstepd.hpp"
+#include "sim/scenario/document.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/registry.hpp"
 #include "sim/world/trace/json_text.hpp"
@@ -30,8 +31,9 @@ struct RunFlags {
   ScenarioFlags scenario;
   std::string out = "results/runs";
   std::string on = "simulator";
-  std::optional<std::string> hosts, ssh, step_digests;
-  RealRunner on_generic_nodes = nullptr;
+  std::optional<std::string> hosts, ssh, lockstepd, step_digests;
+  std::string node;                                               // empty: chosen by the protocol
+  RealRunner on_generic_nodes = nullptr, on_lockstepd = nullptr;  // null: not in this program
   bool trace = false, json = false, quiet = false, twice = false, no_write = false;
   std::uint64_t trace_steps = 100'000;
   std::optional<std::uint64_t> shiviz_events;
@@ -39,7 +41,7 @@ struct RunFlags {
 
 constexpr std::size_t most_shiviz_bytes = 64u << 20;
 
-// On Ctrl-C: says what stays. A folder that is being written keeps its name .partial.
+// On Ctrl-C, the results folder keeps its suffix .partial. Child processes end with this one.
 char interrupted_note[4096];
 extern "C" void on_interrupt(int) {
   [[maybe_unused]] const auto written =
@@ -61,6 +63,10 @@ void check_placement(RunFlags& flags) {
     throw BadUsage("unexpected extra argument '" + *flags.hosts +
                    "'; only --on hosts takes a second file");
   if (flags.on != "hosts" && flags.ssh) throw BadUsage("--ssh applies only to --on hosts");
+  if (flags.on == "simulator" && !flags.node.empty())
+    throw BadUsage("--node applies only to real nodes; add --on processes");
+  if (flags.on == "hosts" && flags.node == "lockstepd")
+    throw BadUsage("--on hosts starts only generic nodes; omit --node, or use --on processes");
   // `run --on hosts HOSTS FILE` names the files in the other order.
   if (flags.hosts && flags.hosts->ends_with(".json") && !flags.scenario.file.ends_with(".json"))
     std::swap(*flags.hosts, flags.scenario.file);
@@ -74,14 +80,30 @@ void check_placement(RunFlags& flags) {
   }
 }
 
-// The same words for the program that runs scenarios against lockstepd processes. Returns only when
-// it cannot be started.
-int run_on_lockstepd(const RunFlags& flags) {
-  if (access(sibling("lockstepd").c_str(), X_OK) != 0)
-    throw real::RunFailed("this protocol needs " + sibling("lockstepd") +
-                          "; use the installed lockstep, with the package lockstep-node");
+bool uses_lockstepd(const RunFlags& flags, const Scenario& scenario) {
+  if (flags.on != "processes" || flags.node == "generic") return false;
+  const auto& names = protocols_in_lockstepd;
+  if (is_built_in(scenario.protocol) &&
+      std::count(names.begin(), names.end(), scenario.protocol) > 0)
+    return true;
+  if (flags.node.empty()) return false;
+  throw ScenarioError(scenario.file, {}, "protocol",
+                      fmt::format("lockstepd contains only the built-in protocols {}; use --node "
+                                  "generic, which supports every protocol",
+                                  fmt::join(names, ", ")));
+}
+
+// Replaces this program with lockstep-processes. Returns only if that fails.
+int hand_over_to_harness(const RunFlags& flags) {
+  const std::string server = sibling("lockstepd");
+  if (access(server.c_str(), X_OK) != 0)
+    throw real::RunFailed(
+        "this run needs " + server +
+        "; use --node generic, or the installed lockstep with the package lockstep-node");
   std::vector<std::string> words{"lockstep-processes", "run", flags.scenario.file, "--out",
                                  flags.out};
+  words.insert(words.end(),
+               {"--lockstepd", server, "--trace-steps", std::to_string(flags.trace_steps)});
   if (flags.scenario.seed)
     words.insert(words.end(), {"--seed", std::to_string(*flags.scenario.seed)});
   for (const auto& setting : flags.scenario.settings) words.insert(words.end(), {"--set", setting});
@@ -92,16 +114,29 @@ int run_on_lockstepd(const RunFlags& flags) {
   return become_sibling(words);
 }
 
-// Also notes in the record where and how the scenario ran.
-Outcome run_on_generic_nodes(const RunFlags& flags, const RunFolder& folder,
-                             const Listener& listener, RunRecord& record) {
+// Looking for a program may build it, so this comes before the results folder and the clock.
+std::string find_node_program(const RunFlags& flags) {
+  if (flags.on_lockstepd != nullptr)
+    return flags.lockstepd ? *flags.lockstepd : sibling("lockstepd");
   if (flags.on_generic_nodes == nullptr)
     throw BadUsage("the demo cannot start generic nodes; use ./lockstep run FILE");
-  real::Result result = flags.on_generic_nodes(
-      *record.scenario, {folder.partial(), flags.hosts, flags.ssh.value_or("ssh")}, listener);
+  return sibling("lockstep-serve");
+}
+
+// Also notes in the record where and how the scenario ran.
+Outcome run_on_real_nodes(const RunFlags& flags, const std::string& program,
+                          const RunFolder& folder, const Listener& listener, RunRecord& record) {
+  const bool on_lockstepd = flags.on_lockstepd != nullptr;
+  const RealRunner backend = on_lockstepd ? flags.on_lockstepd : flags.on_generic_nodes;
+  real::Result result =
+      backend(*record.scenario, {folder.partial(), flags.hosts, flags.ssh.value_or("ssh"), program},
+              listener);
   record.fabric = "processes";
   record.command += " --on " + flags.on + (flags.hosts ? " " + shell_word(*flags.hosts) : "");
+  if (flags.node == "generic") record.command += " --node generic";
+  record.more["node"] = on_lockstepd ? "lockstepd" : "generic";
   record.more["differences"] = result.differences;
+  if (on_lockstepd) record.more["unknowable_witnesses"] = result.unobservable;
   if (flags.hosts) record.more["hosts"] = result.hosts;
   for (const std::string& line : result.differences) {
     if (!flags.quiet && !flags.json) fmt::print("differs from the simulator: {}\n", line);
@@ -109,7 +144,7 @@ Outcome run_on_generic_nodes(const RunFlags& flags, const RunFolder& folder,
   return std::move(result.outcome);
 }
 
-void print_story(const Scenario& scenario, const Recording& recording, const Outcome& outcome) {
+void print_timeline(const Scenario& scenario, const Recording& recording, const Outcome& outcome) {
   fmt::print("{}\n", emphasised(scenario.title));
   if (!scenario.why.empty()) fmt::print("{}\n", scenario.why);
   fmt::print("\n");
@@ -121,10 +156,9 @@ void print_story(const Scenario& scenario, const Recording& recording, const Out
 int run(const RunFlags& flags) {
   const Scenario scenario = flags.scenario.load();
   const bool simulated = flags.on == "simulator";
-  const auto& served = protocols_in_lockstepd;
-  if (flags.on == "processes" && is_built_in(scenario.protocol) &&
-      std::count(served.begin(), served.end(), scenario.protocol) > 0)
-    return run_on_lockstepd(flags);
+  if (uses_lockstepd(flags, scenario) && flags.on_lockstepd == nullptr)
+    return hand_over_to_harness(flags);
+  const std::string program = simulated ? "" : find_node_program(flags);
   const FabricKind kind = flags.scenario.kind();
   std::optional<RunFolder> folder;
   if (!flags.no_write) {
@@ -138,7 +172,7 @@ int run(const RunFlags& flags) {
   RunOptions options;
   if (flags.trace || !flags.no_write || (!flags.quiet && !flags.json)) {
     options.listener = [&](TraceLine&& line) {
-      // With --json stdout is one object's.
+      // With --json, stdout holds only the summary.
       if (flags.trace) fmt::print(flags.json ? stderr : stdout, "{}\n", transcript_line(line));
       recording(std::move(line));
     };
@@ -153,9 +187,12 @@ int run(const RunFlags& flags) {
   record.command = flags.scenario.repeating("run");
   try {
     outcome = simulated ? execute(scenario, kind, options)
-                        : run_on_generic_nodes(flags, *folder, options.listener, record);
+                        : run_on_real_nodes(flags, program, *folder, options.listener, record);
   } catch (...) {
-    if (folder) folder->abandon();
+    // The errors of lockstepd processes refer to their logs.
+    const bool has_logs =
+        flags.on_lockstepd != nullptr && std::filesystem::exists(folder->partial() / "nodes");
+    if (folder && !has_logs) folder->abandon();
     throw;
   }
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;
@@ -176,7 +213,7 @@ int run(const RunFlags& flags) {
     return code;
   }
   if (!flags.quiet) {
-    print_story(scenario, recording, outcome);
+    print_timeline(scenario, recording, outcome);
     fmt::print("judged: {}\n", evidence_of(outcome).text());
     if (!path.empty()) fmt::print("report: {}/report.html\n", path);
     if (!recording.complete()) {
@@ -197,23 +234,14 @@ int run(const RunFlags& flags) {
   return code;
 }
 
-}  // namespace
+constexpr const char* run_description =
+    "Run a scenario once, print its timeline and verdict, and write a report. Exit 0 for "
+    "pass, 1 for violated, 2 for undecided.";
 
-Word run_word() { return run_word(nullptr); }
-
-Word run_word(RealRunner on_generic_nodes) {
-  Word word("run",
-            "Run a scenario once, print its timeline and verdict, and write a report. Exit 0 for "
-            "pass, 1 for violated, 2 for undecided.");
+RunFlags& add_common_flags(Word& word, const std::string& default_fabric) {
   auto& flags = word.keep<RunFlags>();
-  flags.scenario.add_to(word, "simgrid");
-  flags.on_generic_nodes = on_generic_nodes;
-  word.argument("[HOSTS]", flags.hosts, "with --on hosts: file with one ssh destination per line");
+  flags.scenario.add_to(word, default_fabric);
   word.flag("--out FOLDER", flags.out, "write results to FOLDER/<scenario>/<stamp>/");
-  word.flag("--on", one_of(flags.on, {"simulator", "processes", "hosts"}),
-            "where to run; processes starts real nodes on this machine, and hosts on HOSTS");
-  word.flag("--ssh COMMAND", flags.ssh, "with --on hosts: use this command instead of ssh");
-  word.flag("--trace", flags.trace, "print every step as it happens (to stderr with --json)");
   word.flag("--trace-steps N", flags.trace_steps,
             "number of steps to record in full for trace.ndjson and the report");
   word.flag("--shiviz-events N", flags.shiviz_events,
@@ -221,15 +249,44 @@ Word run_word(RealRunner on_generic_nodes) {
             "1000, which ShiViz opens quickly)");
   word.flag("--json", flags.json, "print only one JSON object on stdout");
   word.flag("--quiet", flags.quiet, "print only the verdict");
+  word.runs([&] {
+    check_placement(flags);
+    return run(flags);
+  });
+  return flags;
+}
+
+}  // namespace
+
+Word run_word() { return run_word(nullptr); }
+
+Word run_word(RealRunner on_generic_nodes) {
+  Word word("run", run_description);
+  RunFlags& flags = add_common_flags(word, "simgrid");
+  flags.on_generic_nodes = on_generic_nodes;
+  word.argument("[HOSTS]", flags.hosts, "with --on hosts: file with one ssh destination per line");
+  word.flag("--on", one_of(flags.on, {"simulator", "processes", "hosts"}),
+            "where to run; processes starts real nodes on this machine, and hosts on HOSTS");
+  word.flag("--node", one_of(flags.node, {"generic", "lockstepd"}),
+            "with --on processes: the kind of node to start (default: lockstepd if it contains the "
+            "protocol)");
+  word.flag("--ssh COMMAND", flags.ssh, "with --on hosts: use this command instead of ssh");
+  word.flag("--trace", flags.trace, "print every step as it happens (to stderr with --json)");
   word.flag("--twice", flags.twice,
             "check determinism by running again in another process; exit 3 if the digests differ");
   word.flag("--no-write", flags.no_write, "do not write a results folder");
   // For the second process of --twice.
   word.flag("--step-digests FILE", flags.step_digests, "").hidden = true;
-  word.runs([&] {
-    check_placement(flags);
-    return run(flags);
-  });
+  return word;
+}
+
+Word lockstepd_run_word(RealRunner on_lockstepd) {
+  Word word("run", run_description);
+  RunFlags& flags = add_common_flags(word, "");
+  flags.on = "processes";
+  flags.node = "lockstepd";
+  flags.on_lockstepd = on_lockstepd;
+  word.flag("--lockstepd FILE", flags.lockstepd, "path of the lockstepd program");
   return word;
 }
 

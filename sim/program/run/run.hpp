@@ -1,4 +1,6 @@
-// The subcommand `run` with support for generic nodes. The demo's program leaves that support out.
+// The subcommand `run`. It owns the flags, the results folder, the timeline and the verdict, in the
+// simulator and on real nodes. A program links at most one backend for real nodes, and hands a run
+// that needs another backend over to a sibling program.
 #pragma once
 
 #include "sim/program/words.hpp"
@@ -8,5 +10,7 @@ namespace lockstep::sim {
 
 using RealRunner = decltype(&real::run);
 Word run_word(RealRunner on_generic_nodes);
+// For lockstep-processes, which runs every scenario on lockstepd.
+Word lockstepd_run_word(RealRunner on_lockstepd);
 
 }  // namespace lockstep::sim

@@ -8,11 +8,13 @@ namespace lockstep::sim {
 
 void ScenarioFlags::add_to(command_line::Word& word, const std::string& default_fabric,
                            const std::string& file_is) {
-  fabric = simgrid_is_built() ? default_fabric : "loop";
   word.argument("FILE", file, file_is);
   word.flag("--seed N", seed, "override the scenario's seed");
-  word.flag("--fabric", command_line::one_of(fabric, {"simgrid", "loop"}),
-            "network backend of the simulator");
+  if (!default_fabric.empty()) {
+    fabric = simgrid_is_built() ? default_fabric : "loop";
+    word.flag("--fabric", command_line::one_of(fabric, {"simgrid", "loop"}),
+              "network backend of the simulator");
+  }
   word.flag("--set PATH=VALUE", settings,
             "override a scenario value, as in --set config.heartbeat=\"20 ms\"; may be repeated");
 }
@@ -29,8 +31,8 @@ FabricKind ScenarioFlags::kind() const {
 }
 
 std::string ScenarioFlags::repeating(const std::string& word) const {
-  std::string line =
-      recorded_command() + " " + word + " " + command_argument(file) + " --fabric " + fabric;
+  std::string line = recorded_command() + " " + word + " " + command_argument(file);
+  if (!fabric.empty()) line += " --fabric " + fabric;
   if (seed) line += " --seed " + std::to_string(*seed);
   for (const auto& setting : settings) line += " --set " + shell_word(setting);
   return line;

@@ -18,6 +18,7 @@ struct ScenarioFlags {
   std::optional<std::uint64_t> seed;
   std::string fabric;
 
+  // An empty `default_fabric` leaves --fabric out.
   void add_to(command_line::Word& word, const std::string& default_fabric,
               const std::string& file_is = "scenario file");
   [[nodiscard]] Scenario load() const;  // throws ScenarioError

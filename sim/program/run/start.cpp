@@ -34,6 +34,13 @@ constexpr const char* exit_codes = R"(Exit codes:
   73   the results cannot be written
   130  interrupted)";
 
+void end_without_tearing_down(int code, void*) {
+  std::fflush(nullptr);
+  _exit(code);
+}
+
+}  // namespace
+
 int exit_code_of_failure() {
   const auto report = [](const std::exception& error, int code) {
     fmt::print(stderr, "{}\n", error.what());
@@ -69,13 +76,6 @@ int exit_code_of_failure() {
     return exit_internal;
   }
 }
-
-void end_without_tearing_down(int code, void*) {
-  std::fflush(nullptr);
-  _exit(code);
-}
-
-}  // namespace
 
 int start_program(int argc, char** argv, std::vector<Word> (*subcommands)(),
                   std::vector<Protocol> more) {

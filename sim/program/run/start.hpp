@@ -14,4 +14,7 @@ namespace lockstep::sim {
 int start_program(int argc, char** argv, std::vector<Word> (*subcommands)(),
                   std::vector<Protocol> more = {});
 
+// Prints the exception that is being handled, and returns its exit code.
+int exit_code_of_failure();
+
 }  // namespace lockstep::sim

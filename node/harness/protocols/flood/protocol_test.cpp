@@ -182,7 +182,7 @@ TEST_CASE("a search that a living node does not answer is told") {
   Clock clock(io);
   clock.start();
   const Program sleeper{"/bin/sleep", {"60"}, {}, folder.path() + "/log"};
-  NodeProcess node(io, clock, {0, server.port(), "token", sleeper}, protocol);
+  NodeProcess node(clock, {0, server.port(), "token", sleeper}, protocol);
   const auto run_until = [&](const std::function<bool()>& done) {
     for (int i = 0; i < 1000 && !done(); ++i) io.run_one_for(std::chrono::milliseconds(10));
     return done();
