@@ -8,6 +8,7 @@
 
 #include "sim/hosted/author/cluster.hpp"
 #include "sim/hosted/author/description.hpp"
+#include "sim/hosted/author/optional_members.hpp"
 #include "sim/hosted/author/resign.hpp"
 
 namespace lockstep {
@@ -35,6 +36,13 @@ class Protocol {
       (void)author::value_of<typename M::Alphabet::Request>(request);
     };
     validate([](const Config&, std::uint32_t) { return ""; });
+  }
+
+  // Fails to compile unless the state machine has exactly these optional members, so that a
+  // misspelt member is not ignored.
+  template <author::Has... members>
+  void optional_members() const {
+    author::check_optional_members<M, members...>();
   }
 
   // An invariant returns whether it holds, or a description of its violation ("" if it holds).

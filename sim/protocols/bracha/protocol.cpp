@@ -16,6 +16,7 @@ byzantine::Position position(const Message& message) {
 
 Protocol<Bracha> declare() {
   Protocol<Bracha> protocol("bracha");
+  protocol.optional_members<>();
   byzantine::Declaration& declaration = protocol.byzantine(position);
   declaration.decision = "delivered";
   declaration.progress = byzantine::Progress::broadcast;

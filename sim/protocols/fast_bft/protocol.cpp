@@ -32,6 +32,7 @@ std::string leader_can_propose(const Cluster<Replica>& cluster) {
 
 Protocol<Replica> define_protocol() {
   Protocol<Replica> protocol("fast_bft");
+  protocol.optional_members<author::Has::config>();
   protocol.validate([](const Config& config, std::uint32_t) {
     const bool valid =
         config.view_duration >= milliseconds(1) && config.view_duration <= seconds(3600);

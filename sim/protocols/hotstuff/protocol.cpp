@@ -55,6 +55,8 @@ void add_coverage(Protocol<Replica>& protocol) {
 
 Protocol<Replica> define_protocol() {
   Protocol<Replica> protocol("hotstuff");
+  protocol.optional_members<author::Has::config, author::Has::role, author::Has::commit,
+                            author::Has::released>();
   protocol.validate(refusal);
   protocol.byzantine(
       [](const Message& message) { return byzantine::Position{message_round(message)}; },

@@ -23,6 +23,7 @@ struct Atomicity {
 
 Protocol<Member> declare() {
   Protocol<Member> protocol("two_phase_commit");
+  protocol.optional_members<author::Has::config, author::Has::role>();
   protocol.monitor("atomicity", Atomicity{});
   protocol.fuzzing().faults = {"lose", "delay", "reorder", "duplicate", "partition", "crash"};
   protocol.fuzzing().timescale = milliseconds(20);

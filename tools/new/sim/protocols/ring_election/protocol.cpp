@@ -23,6 +23,8 @@ std::string greatest_leads(const Nodes& cluster) {
 
 Protocol<RingElection> define_protocol() {
   Protocol<RingElection> protocol("ring_election");
+  // List each optional member that you add, so that the compiler checks its name and type.
+  protocol.optional_members<author::Has::config, author::Has::role>();
   protocol.roles({"leader", "follower", "candidate"});
   protocol.validate([](const Config& config, std::uint32_t) { return refusal(config); });
   protocol.always("no lower leader", [](const Nodes& cluster) {
