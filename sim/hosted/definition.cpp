@@ -129,6 +129,8 @@ sim::Protocol protocol_of(std::shared_ptr<const Definition> definition) {
   protocol.format = format_of(description);
   protocol.format.definition = std::move(definition);
   protocol.run = simulate;
+  protocol.make_machine = make_encoded_machine;
+  protocol.make_replay = make_replayed_cluster;
   protocol.attacks = attacks_of(description);
   return protocol;
 }

@@ -24,15 +24,15 @@ struct Run {
   static inline thread_local std::weak_ptr<Run> latest;
   static std::shared_ptr<Run> current() { return std::shared_ptr<Run>(latest); }
 
-  Run(const sim::Scenario& scenario, const sim::RunOptions& run_options)
+  Run(const sim::Scenario& scenario, const sim::RunOptions& run_options, bool is_run)
       : definition(*definition_of(scenario)),
         options{.nodes = scenario.nodes,
                 .config = config_of(scenario),
                 .checks = false,
-                .traced = run_options.listener != nullptr || run_options.replay != nullptr,
+                .traced = run_options.listener != nullptr,
                 .scenario = &scenario,
                 .real_time = run_options.real != nullptr},
-        in_world(run_options.encoded == nullptr && run_options.replay == nullptr) {}
+        in_world(is_run) {}
 
   Session& session() {
     if (!opened) opened = definition.open(options);
@@ -57,7 +57,7 @@ struct Run {
   std::pair<Payload, byzantine::Position> located;  // the latest message; a broadcast repeats it
 };
 
-// Keeps the run alive, also for a real node or a replay, whose objects outlive simulate().
+// Keeps the run alive, also for a real node or a replay, whose objects outlive their factory.
 struct RunConfig {
   std::shared_ptr<Run> run;
   std::string json;
@@ -287,7 +287,25 @@ struct Simulated : sim::WithoutClients {
   using Machine = MachineValue;
   using Config = RunConfig;
   using Watch = SessionWatch;
+  using Hook = sim::Hook;
   static constexpr std::size_t released_records_kept = 512;
+  static constexpr sim::HookSet hooks = {Hook::released_records_kept,
+                                         Hook::field,
+                                         Hook::well_formed,
+                                         Hook::byzantine,
+                                         Hook::checker,
+                                         Hook::spell_out,
+                                         Hook::released,
+                                         Hook::corrupted,
+                                         Hook::stopped,
+                                         Hook::ends_run,
+                                         Hook::started,
+                                         Hook::crashed,
+                                         Hook::judge_quiet,
+                                         Hook::finished,
+                                         Hook::leader_since,
+                                         Hook::add_witnesses,
+                                         Hook::add_figures};
 
   struct Byzantine {
     static const Payload& erase(const Payload& payload) { return payload; }
@@ -338,13 +356,29 @@ struct Simulated : sim::WithoutClients {
     return value;
   }
 };
+static_assert(sim::is_simulated<Simulated>() && sim::hooks_match<Simulated>());
+
+std::unique_ptr<sim::EncodedMachine> make_encoded_machine(const sim::Scenario& scenario) {
+  const auto run = std::make_shared<Run>(scenario, sim::RunOptions(), false);
+  Run::latest = run;
+  return sim::make_encoded_machine<Simulated>(scenario);
+}
+
+std::unique_ptr<sim::ReplayedCluster> make_replayed_cluster(const sim::Scenario& scenario) {
+  const auto run = std::make_shared<Run>(scenario, sim::RunOptions(), false);
+  run->options.traced = true;  // a child process reports its states only when traced
+  Run::latest = run;
+  return sim::make_replayed_cluster<Simulated>(scenario);
+}
 
 sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
                       const sim::RunOptions& options) {
-  const auto run = std::make_shared<Run>(scenario, options);
+  if (sim::serve_factory_options(scenario, options, make_encoded_machine, make_replayed_cluster))
+    return {};
+  const auto run = std::make_shared<Run>(scenario, options, true);
   Run::latest = run;
-  sim::Outcome outcome = sim::run_in_world<Simulated>(scenario, fabric, options);
-  if (run->in_world) run->session().amend(outcome);
+  sim::Outcome outcome = sim::World<Simulated>(scenario, fabric, options).run();
+  run->session().amend(outcome);
   if (run->failure) {
     // What the scenario expects of the rest of the run is beside the point.
     std::erase_if(outcome.reasons,

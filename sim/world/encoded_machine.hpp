@@ -1,5 +1,5 @@
 // A protocol's state machine behind an interface of bytes, so that one generic node can host every
-// protocol. run_in_world<P> creates it when RunOptions::encoded is set.
+// protocol. Protocol::make_machine creates it.
 #pragma once
 
 #include <cstdint>

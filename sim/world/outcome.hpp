@@ -73,7 +73,7 @@ struct RunOptions {
   bool keep_history = true;                 // the outcome carries the history
   std::uint64_t search_steps = 50'000'000;  // of the search for a linearization; beyond: undecided
   RealNodes* real = nullptr;                // the nodes are real processes (real_nodes.hpp)
-  // With one of these, nothing is simulated: the call only creates the object for the protocol.
+  // Only for a Protocol without factories: the call creates this object and simulates nothing.
   std::unique_ptr<EncodedMachine>* encoded = nullptr;
   std::unique_ptr<ReplayedCluster>* replay = nullptr;
 

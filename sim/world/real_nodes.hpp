@@ -38,7 +38,21 @@ class StepChecker {
   ~StepChecker() = default;
 };
 
-class RealNodes {
+// Hears of the faults (faults/faultable.hpp) that must also be applied outside the simulator.
+class FaultListener {
+ public:
+  virtual void wipe(std::uint32_t /*node*/) {}
+  virtual void set_paused(std::uint32_t /*node*/, bool /*paused*/) {}
+  virtual void slow_disk(std::uint32_t /*node*/, std::optional<Duration> /*latency*/) {}
+  virtual void stall_disk(std::uint32_t /*node*/, bool /*stalls*/) {}
+  virtual void change_clock(std::uint32_t /*node*/, Duration /*jump*/,
+                            std::optional<std::int32_t> /*ppm*/) {}
+  virtual void network_changed(bool /*calm*/) {}
+  // Precedes an operation that needs simulated nodes. Other nodes throw.
+  virtual void refuse(const char* /*what*/) const {}
+};
+
+class RealNodes : public FaultListener {
  public:
   virtual void attach(StepChecker& world) = 0;
 
@@ -57,16 +71,6 @@ class RealNodes {
   // Returns the copies of the step's next message, and numbers them from `last_message` + 1.
   virtual std::span<const TracedSend> sent(std::uint32_t to, std::string_view name,
                                            std::uint64_t& last_message) = 0;
-
-  // As in sim/world/faults/faultable.hpp.
-  virtual void wipe(std::uint32_t node) = 0;
-  virtual void set_paused(std::uint32_t node, bool paused) = 0;
-  virtual void slow_disk(std::uint32_t node, std::optional<Duration> latency) = 0;
-  virtual void stall_disk(std::uint32_t node, bool stalls) = 0;
-  virtual void change_clock(std::uint32_t node, Duration jump, std::optional<std::int32_t> ppm) = 0;
-  virtual void network_changed(bool calm) = 0;
-  // Throws: the scenario asks for something that only the simulator can do.
-  virtual void refuse(const char* what) const = 0;
 
  protected:
   ~RealNodes() = default;

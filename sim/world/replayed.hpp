@@ -9,6 +9,7 @@
 #include "core/journal/describe.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/replayed_cluster.hpp"
+#include "sim/world/step/protocol_calls.hpp"
 #include "sim/world/traced_event.hpp"
 
 namespace lockstep::sim {
@@ -39,10 +40,7 @@ class ReplayedMachines : public ReplayedCluster {
     return journal::digest_of(effects_);
   }
   void trace_role(TracedStep& step) const final {
-    const auto view = P::role(*machines_[step.node.value() - 1]);
-    step.role = view.role;
-    step.term = view.term;
-    step.commit = view.commit;
+    set_role(step, P::role(*machines_[step.node.value() - 1]));
   }
   void trace_input(TracedStep& step) const override { trace_event(step, event_); }
   void trace_output(TracedStep& step) const override {
@@ -69,27 +67,20 @@ class Replayed final : public ReplayedMachines<P> {
 
   // The scenario must outlive this object.
   explicit Replayed(const Scenario& scenario)
-      : ReplayedMachines<P>(scenario.nodes), scenario_(scenario), own_configs_(scenario.nodes) {}
+      : ReplayedMachines<P>(scenario.nodes), scenario_(scenario) {}
   ~Replayed() override { this->machines_.clear(); }  // they may refer to the configuration
 
   bool start(Instant at, const journal::Header& header) override {
     if (this->started() == nullptr) return false;
-    const auto start_with = [&](auto... wiped) {
-      this->machine(header.node)
-          .reset(new Machine(
-              P::make(header.node, scenario_, config_of(header.node), header.seed, wiped...)));
-      if (this->checks()) watch_.started(at, header.node, this->started()->records, wiped...);
-    };
-    if constexpr (requires { P::make(nobody, scenario_, config_, header.seed, header.wiped); }) {
-      start_with(header.wiped);
-    } else {
-      start_with();
-    }
+    this->machine(header.node)
+        .reset(new Machine(factory_.make(header.node, header.seed, header.wiped)));
+    if (this->checks())
+      show_start<P>(watch_, at, header.node, this->started()->records, header.wiped);
     return true;
   }
 
   void stop(Instant at, NodeId node) override {
-    if constexpr (requires { watch_.stopped(at, node, *this->machine(node)); }) {
+    if constexpr (provides::stopped<P>) {
       if (this->checks()) watch_.stopped(at, node, *this->machine(node));
     } else {
       if (this->checks()) watch_.crashed(at, node, *this->machine(node));
@@ -102,13 +93,11 @@ class Replayed final : public ReplayedMachines<P> {
     return std::exchange(watch_.violations(), {});
   }
 
-  std::vector<Violation> check_step(const TracedStep& step, [[maybe_unused]] Instant now) override {
+  std::vector<Violation> check_step(const TracedStep& step, Instant now) override {
     const std::uint32_t n = step.node.value() - 1;
-    if constexpr (requires { watch_.delivered(step.message, n); })
-      watch_.delivered(step.message, n);
-    if constexpr (requires { watch_.clock_tells(now); }) watch_.clock_tells(now);
+    show_cause<P>(watch_, n, step.message, now);
     watch_.stepped(step.at, step.node, *this->machines_[n], this->event_, this->effects_);
-    if constexpr (requires { watch_.sent(step.message, n); }) {
+    if constexpr (provides::sent<P>) {
       for (const TracedSend& sent : step.sent) watch_.sent(sent.id, n);
     }
     return std::exchange(watch_.violations(), {});
@@ -121,26 +110,9 @@ class Replayed final : public ReplayedMachines<P> {
   }
 
  private:
-  typename P::Watch make_watch() const {
-    if constexpr (std::constructible_from<typename P::Watch, const Scenario&, const Config&>) {
-      return typename P::Watch(scenario_, config_);
-    } else {
-      return typename P::Watch(scenario_);
-    }
-  }
-
-  const Config& config_of(NodeId node) {
-    const auto own = scenario_.servers.find(node);
-    if (own == scenario_.servers.end() || own->second.config.empty()) return config_;
-    auto& config = own_configs_[node.value() - 1];
-    if (!config) config.reset(new Config(P::config(*with_config(scenario_, own->second.config))));
-    return *config;
-  }
-
   const Scenario& scenario_;
-  const Config config_ = P::config(scenario_);
-  std::vector<std::unique_ptr<Config>> own_configs_;
-  typename P::Watch watch_ = make_watch();
+  MachineFactory<P> factory_{scenario_};
+  typename P::Watch watch_ = factory_.make_watch();
 };
 
 }  // namespace lockstep::sim

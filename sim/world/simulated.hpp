@@ -3,34 +3,7 @@
 //
 // The watch stands outside the machines, sees every step and judges what they do. It believes none.
 //
-// Besides, the world looks whether these are there:
-// - P::make(…, wiped), watch.started(…, wiped): how often the node has lost its disk;
-// - P::orders(config): requests that the scenario itself makes, each with its node and instant;
-// - P::Operator: who carries out verbs that are more than a request (console.hpp), and
-//   watch.refounded(node, records) where it founds a cluster anew;
-// - P::DiskContents: what of a node's disk its messages carry, put in as they leave;
-// - machine.released(): below which record, of those that it persisted since its start, none is
-//   needed again; then a later start may do without them; or machine.obsolete();
-// - P::released_records_kept: a disk frees its released records when it holds more than this;
-// - P::shares_memory(message): the original is delivered in place of its equal, decoded copy;
-// - P::field(machine, name): what a scenario may claim of it (StateField,
-// sim/scenario/formats.hpp);
-// - P::flaw_in(records): why a node must not start from these; empty: there is no reason;
-// - P::needs_room(message), busy(request), hears_full_disk: what a node with a full disk drops, how
-//   it answers, and that its machine is told;
-// - P::for_client(reply): where a reply is not what a client hears;
-// - P::well_formed(message): whether a damaged message that can be decoded is delivered;
-// - watch.ends_run(pending), after each step, with the number of scheduled events;
-// - P::has_registers: clients' operations are no reads and writes of registers;
-// - watch.elected(), note_quiet(now), judge_stragglers(now, cluster), for `expect.steady`: who was
-//   elected last and when; the quiet begins; the run ends, and who was left behind?
-// - watch.client_stepped(now, client, effects), and in the end judge_clients(now, calm_since,
-//   history, options, outcome), where clients see more than a history holds;
-// - watch.take_news(): what the latest step came to, as a line of the run's story;
-// - watch.sent(message, from), delivered(message, to), by the numbers of messages;
-// - for `lockstep explore`: P::proposal(number), a write that needs no client; and
-//   watch.checked_rules() with watch.history(), which allow copies of the watch (directed.hpp);
-// - watch.disturbed(): a fault struck or ended; watch.clock_tells(now): the time a node was told.
+// hooks.hpp has the optional members.
 #pragma once
 
 #include <cstdint>
@@ -48,7 +21,13 @@
 
 namespace lockstep::sim {
 
-struct RoleView;
+// How a node appears in traces, and to faults that target a role.
+struct RoleView {
+  std::string_view role;
+  std::uint64_t term = 0;    // term or epoch; 0 where there is none
+  std::uint64_t commit = 0;  // commit index; 0 where there is none
+};
+
 template <class Machine>
 struct Cluster;
 

@@ -237,6 +237,9 @@ Outcome run_test(const Scenario& scenario, Fabric& fabric, const RunOptions& opt
 Protocol maelstrom_protocol() {
   Protocol protocol = hosted::protocol_of(std::make_shared<TestDefinition>(nullptr));
   protocol.run = run_test;
+  // Without factories, requests for real nodes and replays reach run_test, which refuses them.
+  protocol.make_machine = nullptr;
+  protocol.make_replay = nullptr;
   protocol.attacks.reset();  // the fuzzer cannot generate a program
   return protocol;
 }

@@ -253,6 +253,9 @@ struct AdvancedBullyProtocol : WithoutClients {
   using Config = WithRosters<advanced_bully::Config>;
   using Operator = RosterOperator<Machine>;
   using Watch = ElectionWatch;
+  static constexpr HookSet hooks = {Hook::wiped,     Hook::cluster_operator, Hook::field,
+                                    Hook::released,  Hook::clock_tells,      Hook::elected,
+                                    Hook::note_quiet};
 
   static Config config(const Scenario& scenario) {
     return {advanced_bully_settings(scenario), roster_settings(scenario)};
@@ -294,7 +297,8 @@ struct AdvancedBullyProtocol : WithoutClients {
 
 inline namespace built_in {
 Protocol advanced_bully_protocol() {
-  return {advanced_bully_format(), run_in_world<AdvancedBullyProtocol>, advanced_bully_attacks()};
+  return simulated_protocol<AdvancedBullyProtocol>(advanced_bully_format(),
+                                                   advanced_bully_attacks());
 }
 }  // namespace built_in
 

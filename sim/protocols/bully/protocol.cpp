@@ -137,6 +137,7 @@ struct BullyProtocol : WithoutClients {
   using Machine = Bully;
   using Config = bully::Config;
   using Watch = BullyWatch;
+  static constexpr HookSet hooks = {Hook::field, Hook::checked_rules};
 
   static Config config(const Scenario& scenario) { return bully_settings(scenario); }
   static Machine make(NodeId node, const Scenario& scenario, const Config& config,
@@ -159,7 +160,7 @@ struct BullyProtocol : WithoutClients {
 
 inline namespace built_in {
 Protocol bully_protocol() {
-  return {bully_format(), run_in_world<BullyProtocol>, bully_attacks()};
+  return simulated_protocol<BullyProtocol>(bully_format(), bully_attacks());
 }
 }  // namespace built_in
 

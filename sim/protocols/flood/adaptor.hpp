@@ -38,6 +38,8 @@ struct FloodProtocol : WithoutClients {
   using Config = FloodPlan;
   using Watch = FloodWatch;
   using DiskContents = FloodStores;
+  static constexpr HookSet hooks = {Hook::orders, Hook::disk_contents, Hook::flaw_in,
+                                    Hook::released, Hook::take_news};
 
   static FloodPlan config(const Scenario& scenario) {
     FloodPlan plan{flood_settings(scenario), flood_setup(scenario), {}};

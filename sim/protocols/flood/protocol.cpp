@@ -1,6 +1,6 @@
+#include "sim/world/protocol.hpp"
 #include "sim/protocols/flood/adaptor.hpp"
 #include "sim/protocols/flood/attacks.hpp"
-#include "sim/world/protocol.hpp"
 
 namespace lockstep::sim {
 
@@ -11,7 +11,7 @@ struct SimulatedFlood : FloodProtocol {};
 
 inline namespace built_in {
 Protocol flood_protocol() {
-  return {flood_format(), run_in_world<SimulatedFlood>, flood_attacks()};
+  return simulated_protocol<SimulatedFlood>(flood_format(), flood_attacks());
 }
 }  // namespace built_in
 

@@ -31,6 +31,11 @@ struct SimulatedGroups {
   using Operator = sharded::Operator;
   static constexpr bool has_clients = true;
   static constexpr bool has_registers = false;  // not only: the watch judges them with the rest
+  static constexpr HookSet hooks = {
+      Hook::cluster_operator, Hook::field,         Hook::flaw_in,    Hook::needs_room,
+      Hook::hears_full_disk,  Hook::has_registers, Hook::released,   Hook::take_news,
+      Hook::client_stepped,   Hook::judge_clients, Hook::started,    Hook::crashed,
+      Hook::finished,         Hook::add_witnesses, Hook::add_figures};
 
   static Config config(const Scenario& scenario) { return sharded::plan_of(scenario); }
   static Machine make(NodeId node, const Scenario& /*scenario*/, const Config& plan,
@@ -122,7 +127,7 @@ struct SimulatedGroups {
 
 inline namespace built_in {
 Protocol groups_protocol() {
-  return {sharded::format(), run_in_world<SimulatedGroups>, sharded::attacks()};
+  return simulated_protocol<SimulatedGroups>(sharded::format(), sharded::attacks());
 }
 }  // namespace built_in
 

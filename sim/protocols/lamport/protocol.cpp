@@ -22,6 +22,10 @@ struct LamportProtocol {
   using Watch = LamportWatch;
   static constexpr bool has_clients = true;
   static constexpr bool has_registers = false;  // a log is no set of registers
+  static constexpr HookSet hooks = {Hook::wiped,     Hook::cluster_operator, Hook::field,
+                                    Hook::flaw_in,   Hook::needs_room,       Hook::has_registers,
+                                    Hook::proposal,  Hook::obsolete,         Hook::sent,
+                                    Hook::delivered, Hook::disturbed,        Hook::checked_rules};
 
   static Config config(const Scenario& scenario) {
     return {lamport_settings(scenario), roster_settings(scenario)};
@@ -98,7 +102,7 @@ struct LamportProtocol {
 
 inline namespace built_in {
 Protocol lamport_protocol() {
-  return {lamport_format(), run_in_world<LamportProtocol>, lamport_attacks()};
+  return simulated_protocol<LamportProtocol>(lamport_format(), lamport_attacks());
 }
 }  // namespace built_in
 

@@ -19,6 +19,7 @@ struct OneLeaderProtocol {
   using Watch = one_leader::Watch;
   using Alphabet = Machine::Alphabet;
   static constexpr bool has_clients = true;
+  static constexpr HookSet hooks = {Hook::field, Hook::flaw_in, Hook::disturbed, Hook::take_news};
 
   static Config config(const Scenario& scenario) { return one_leader::plan_of(scenario); }
   static Machine make(NodeId node, const Scenario& scenario, const Config& plan,
@@ -88,7 +89,7 @@ struct OneLeaderProtocol {
 
 inline namespace built_in {
 Protocol one_leader_protocol() {
-  return {one_leader::format(), run_in_world<OneLeaderProtocol>, one_leader::attacks()};
+  return simulated_protocol<OneLeaderProtocol>(one_leader::format(), one_leader::attacks());
 }
 }  // namespace built_in
 

@@ -39,6 +39,17 @@ struct PbftProtocol {
   using Watch = PbftWatch;
   static constexpr bool has_clients = true;
   static constexpr std::size_t released_records_kept = 256;
+  static constexpr HookSet hooks = {Hook::released_records_kept,
+                                    Hook::shares_memory,
+                                    Hook::field,
+                                    Hook::byzantine,
+                                    Hook::repair,
+                                    Hook::released,
+                                    Hook::corrupted,
+                                    Hook::leader_since,
+                                    Hook::violations,
+                                    Hook::add_witnesses,
+                                    Hook::add_figures};
 
   struct Byzantine : byzantine::Typed {
     static byzantine::Position position(const pbft::Message& message) {
@@ -103,7 +114,7 @@ Protocol pbft_protocol() {
   // Clients propose the values, so PbftRules checks validity by their signatures.
   byzantine::declare<PbftProtocol>(
       format, {.first_round = 0, .proposal = "", .progress = byzantine::Progress::clients});
-  return {std::move(format), run_in_world<PbftProtocol>, pbft_attacks()};
+  return simulated_protocol<PbftProtocol>(std::move(format), pbft_attacks());
 }
 
 }  // namespace built_in

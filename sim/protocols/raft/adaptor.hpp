@@ -27,6 +27,11 @@ struct RaftProtocol {
   using Watch = RaftWatch;
   using Operator = RaftOperator;
   static constexpr bool has_clients = true;
+  static constexpr HookSet hooks = {
+      Hook::wiped,        Hook::cluster_operator, Hook::field,    Hook::flaw_in,
+      Hook::needs_room,   Hook::hears_full_disk,  Hook::proposal, Hook::released,
+      Hook::refounded,    Hook::take_news,        Hook::elected,  Hook::note_quiet,
+      Hook::checked_rules};
 
   static Config config(const Scenario& scenario) { return server_config(scenario); }
   static Machine make(NodeId node, const Scenario& scenario, const Config& config,

@@ -1,6 +1,6 @@
+#include "sim/world/protocol.hpp"
 #include "sim/protocols/raft/adaptor.hpp"
 #include "sim/protocols/raft/attacks.hpp"
-#include "sim/world/protocol.hpp"
 
 namespace lockstep::sim {
 
@@ -10,7 +10,9 @@ struct SimulatedRaft : RaftProtocol {};
 }  // namespace
 
 inline namespace built_in {
-Protocol raft_protocol() { return {raft_format(), run_in_world<SimulatedRaft>, raft_attacks()}; }
+Protocol raft_protocol() {
+  return simulated_protocol<SimulatedRaft>(raft_format(), raft_attacks());
+}
 }  // namespace built_in
 
 }  // namespace lockstep::sim

@@ -48,6 +48,10 @@ struct RaftAndFloodProtocol {
   using Watch = RaftAndFloodWatch;
   using DiskContents = SharedLogStores;
   static constexpr bool has_clients = true;
+  static constexpr HookSet hooks = {Hook::wiped,           Hook::orders,    Hook::disk_contents,
+                                    Hook::field,           Hook::flaw_in,   Hook::needs_room,
+                                    Hook::hears_full_disk, Hook::take_news, Hook::elected,
+                                    Hook::note_quiet};
 
   static Config config(const Scenario& scenario) {
     Config plan{RaftProtocol::config(side_of(scenario, "raft")),
@@ -129,7 +133,7 @@ struct RaftAndFloodProtocol {
 
 inline namespace built_in {
 Protocol raft_and_flood_protocol() {
-  return {raft_and_flood_format(), run_in_world<RaftAndFloodProtocol>, {}};
+  return simulated_protocol<RaftAndFloodProtocol>(raft_and_flood_format());
 }
 }  // namespace built_in
 

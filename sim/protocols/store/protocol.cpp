@@ -13,6 +13,11 @@ struct SimulatedStore : RaftProtocol {
   using Client = store::Client;
   using Watch = store::Watch;
   static constexpr bool has_registers = false;  // not only: the watch judges them with the rest
+  static constexpr HookSet hooks = {
+      Hook::wiped,         Hook::cluster_operator, Hook::field,        Hook::flaw_in,
+      Hook::needs_room,    Hook::hears_full_disk,  Hook::proposal,     Hook::released,
+      Hook::refounded,     Hook::take_news,        Hook::elected,      Hook::note_quiet,
+      Hook::has_registers, Hook::client_stepped,   Hook::judge_clients};
 
   static Config config(const Scenario& scenario) { return store::servers_of(scenario); }
   static std::vector<std::vector<raft::Record>> initial_records(const Scenario& scenario) {
@@ -38,7 +43,7 @@ struct SimulatedStore : RaftProtocol {
 
 inline namespace built_in {
 Protocol store_protocol() {
-  return {store::format(), run_in_world<SimulatedStore>, store::attacks()};
+  return simulated_protocol<SimulatedStore>(store::format(), store::attacks());
 }
 }  // namespace built_in
 

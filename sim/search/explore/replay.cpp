@@ -124,12 +124,6 @@ class ScheduledNodes final : private RealNodes {
   bool confirm(std::uint64_t) override { return true; }
   void attach(StepChecker&) override {}
   void deliver(std::uint32_t, std::string, std::uint64_t) override {}
-  void wipe(std::uint32_t) override {}
-  void set_paused(std::uint32_t, bool) override {}
-  void slow_disk(std::uint32_t, std::optional<Duration>) override {}
-  void stall_disk(std::uint32_t, bool) override {}
-  void change_clock(std::uint32_t, Duration, std::optional<std::int32_t>) override {}
-  void network_changed(bool) override {}
   void refuse(const char* what) const override {
     explore::refuse(model_.scenario, "schedule",
                     std::string(what) + " must end before explore.from; make that instant later");

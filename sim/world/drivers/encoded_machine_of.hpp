@@ -1,10 +1,21 @@
-// The parts of a run on real nodes that depend on the protocol's types: the World's side of
-// real_nodes.hpp, and the node's side of encoded_machine.hpp. Included by world.hpp.
+// EncodedMachine for a protocol P: the state machine as the generic node runs it.
 #pragma once
 
+#include <concepts>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
 #include "core/journal/describe.hpp"
+#include "core/text/to_text.hpp"
+#include "core/wire/codec.hpp"
 #include "sim/world/encoded_machine.hpp"
-#include "sim/world/world.hpp"
+#include "sim/world/faults/message_kind.hpp"
+#include "sim/world/hooks.hpp"
 
 namespace lockstep::sim {
 
@@ -15,68 +26,6 @@ template <class... Ts>
 inline constexpr bool has_defaults<std::variant<Ts...>> = (has_defaults<Ts> && ...);
 template <class P>
 inline constexpr bool runs_on_real_nodes = has_defaults<typename P::Machine::Alphabet::Request>;
-
-template <class P>
-bool World<P>::decode_event(std::uint32_t n, std::string_view bytes, NodeEvent& event) {
-  if constexpr (runs_on_real_nodes<P>) {
-    if (wire::decode_into(bytes, event)) return true;
-  }
-  abort(n, "the node reported an event that this program cannot decode; build both again");
-  return false;
-}
-
-template <class P>
-bool World<P>::start_real(std::uint32_t n, std::uint64_t seed, Records& records) {
-  const auto bytes = real_->start(n, seed);
-  NodeEvent event;
-  if (!bytes || !decode_event(n, *bytes, event)) return false;
-  records = std::move(std::get<0>(event).records);
-  return true;
-}
-
-template <class P>
-void World<P>::deliver_real(const ForNode& item) {
-  std::string bytes;
-  if constexpr (runs_on_real_nodes<P>) wire::encode(item.event, bytes);
-  real_->deliver(item.node, std::move(bytes), item.message);
-}
-
-template <class P>
-void World<P>::repeat(std::uint32_t n, std::string_view bytes, std::uint64_t message) {
-  NodeEvent event;
-  if (!decode_event(n, bytes, event)) return;
-  if (message != 0) ++channels_.counts.delivered;
-  step_node(n, event, message);
-}
-
-template <class P>
-bool World<P>::confirm_real_effects() {
-  return real_->confirm(journal::digest_of(effects_));
-}
-
-// The node has carried out its effects, except for answers: the clients are here.
-template <class P>
-void World<P>::note_real_effects(std::uint32_t n) {
-  for (auto& effect : effects_) {
-    if (auto* reply = std::get_if<Answer<typename Alphabet::Reply>>(&effect))
-      answer(n, reply->id, std::move(reply->reply));
-    const auto* send = std::get_if<Send<typename Alphabet::Message>>(&effect);
-    if (send == nullptr) continue;
-    for (const TracedSend& copy :
-         real_->sent(send->to.value() - 1, traced_name(send->message), next_message_)) {
-      if (options_.listener) traced_.sent.push_back(copy);
-      if constexpr (requires { watch_.sent(copy.id, n); }) {
-        if (copy.lost.empty()) watch_.sent(copy.id, n);
-      }
-    }
-  }
-}
-
-template <class P>
-void World<P>::abort(std::uint32_t n, std::string reason) {
-  broke({"internal check", std::move(reason), id(n), now_});
-  stop_ = true;
-}
 
 // REQUIRES: the scenario has the node's own config, and outlives this object.
 template <class P>
@@ -103,7 +52,7 @@ class EncodedMachineOf final : public EncodedMachine {
   }
 
   [[gnu::cold]] void make(NodeId node, std::uint64_t seed, std::uint32_t wiped) override {
-    if constexpr (requires { P::make(node, scenario_, config_, seed, wiped); }) {
+    if constexpr (provides::wiped<P>) {
       machine_.emplace(P::make(node, scenario_, config_, seed, wiped));
     } else {
       machine_.emplace(P::make(node, scenario_, config_, seed));
@@ -128,7 +77,7 @@ class EncodedMachineOf final : public EncodedMachine {
   }
 
   std::uint64_t obsolete_records() const override {
-    if constexpr (requires { typename P::DiskContents; }) {
+    if constexpr (provides::disk_contents<P>) {
       return 0;  // the contents are rebuilt from the records at each start
     } else if constexpr (requires { machine_->released(); }) {
       const std::uint64_t below = machine_->released().value();

@@ -1,0 +1,221 @@
+// Decides which messages leave in place of the one that a state machine sent, and which copy of a
+// twinned node receives them. Only a protocol with P::Byzantine pays for the Byzantine engine.
+#pragma once
+
+#include <concepts>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "sim/world/byzantine/engine.hpp"
+#include "sim/world/drivers/event_queue.hpp"
+#include "sim/world/drivers/transmitter.hpp"
+#include "sim/world/faults/adversary.hpp"
+#include "sim/world/step/checked_step.hpp"
+#include "sim/world/step/run_state.hpp"
+
+namespace lockstep::sim {
+
+template <class P>
+class MessageRouter {
+  using Alphabet = typename EventQueue<P>::Alphabet;
+  using ClientAlphabet = typename EventQueue<P>::ClientAlphabet;
+  using ForNode = typename EventQueue<P>::ForNode;
+  using ForClient = typename EventQueue<P>::ForClient;
+
+ public:
+  MessageRouter(RunState& run, EventQueue<P>& events, CheckedStep<P>& step)
+      : run_(run), events_(events), step_(step), transmitter_(run, events, step.watch) {}
+
+  void send_message(std::uint32_t n, std::uint32_t to, typename Alphabet::Message&& message) {
+    const auto post = [&](NodeId as, typename Alphabet::Message&& what) {
+      if (step_.nodes[n].adversary) return send_as_traitor(n, to, std::move(what));
+      send_as(n, as, to, std::move(what));
+    };
+    if constexpr (provides::byzantine<P>) {
+      if (intercepts()) {
+        byzantine::Position position = P::Byzantine::position(message);
+        return intercept({step_.instance(n), run_.id(to), {}, std::move(position)},
+                         std::move(message), post);
+      }
+    }
+    post(run_.id(step_.nodes.endpoint_of(n)), std::move(message));
+  }
+
+  void send_request(std::uint32_t c, std::uint32_t to, typename Alphabet::Request&& request) {
+    using Request = typename Alphabet::Request;
+    const std::uint32_t from = run_.endpoints.nodes + c;
+    const RequestId number = run_.request_from(c);
+    const auto ask_of = [&](std::uint32_t copy, Request&& what) {
+      transmitter_.transmit(
+          from, to, std::move(what), [&](Slot slot, auto& content, auto message) -> auto& {
+            const MadeInPlace event([&] { return Requested<Request>{number, content()}; });
+            ForNode& item = events_.template fill<ForNode>(slot, copy, from, message, event);
+            return std::get_if<Requested<Request>>(&item.event)->request;
+          });
+    };
+    const std::uint32_t second = step_.nodes[to].copy;
+    const auto post = [&] {
+      if (second != 0 && step_.nodes.talk(second, from))
+        route(true, [&] { ask_of(second, Request(request)); });
+      if (second == 0 || step_.nodes.talk(to, from))
+        route(false, [&] { ask_of(to, std::move(request)); });
+    };
+    if (!provides::byzantine<P> || !intercepts()) return post();
+    const byzantine::Envelope envelope{
+        {run_.id(from)}, run_.id(to), std::string(traced_name(request))};
+    envelope_ = &envelope;
+    post();
+    envelope_ = nullptr;
+  }
+
+  void send_reply(std::uint32_t n, std::uint32_t client, typename Alphabet::Reply&& reply) {
+    if (!P::has_clients || !step_.nodes.talk(n, run_.endpoints.nodes + client)) return;
+    if constexpr (provides::byzantine<P> && P::has_clients) {
+      if (intercepts()) {
+        return intercept({step_.instance(n), run_.id(run_.endpoints.nodes + client), {}},
+                         std::move(reply), [&](NodeId as, typename Alphabet::Reply&& what) {
+                           route(false, [&] { reply_to(client, as.value() - 1, std::move(what)); });
+                         });
+      }
+    }
+    reply_to(client, step_.nodes.endpoint_of(n), std::move(reply));
+  }
+
+  // False while a driver replies in place of the state machine.
+  void set_from_machine(bool from_machine) { transmitter_.from_machine = from_machine; }
+
+ private:
+  [[gnu::always_inline]] void send_as(std::uint32_t n, NodeId as, std::uint32_t to,
+                                      typename Alphabet::Message&& message) {
+    if (run_.channels.bursts().wants_kinds()) [[unlikely]]
+      run_.channels.bursts().next_is(kind_of_message(message));
+    if (step_.nodes.have_copies()) return send_among_copies(n, as, to, std::move(message));
+    route(false, [&] { send_to(to, n, as, to, std::move(message)); });
+  }
+
+  [[gnu::noinline]] void send_among_copies(std::uint32_t n, NodeId as, std::uint32_t to,
+                                           typename Alphabet::Message&& message) {
+    const std::uint32_t from = step_.nodes.endpoint_of(n), second = step_.nodes[to].copy;
+    if (!step_.nodes.talk(n, to)) return;
+    if (second != 0 && step_.nodes.talk(second, from))
+      route(true, [&] { send_to(second, from, as, to, typename Alphabet::Message(message)); });
+    if (second == 0 || step_.nodes.talk(to, from))
+      route(false, [&] { send_to(to, from, as, to, std::move(message)); });
+  }
+
+  void send_to(std::uint32_t copy, std::uint32_t from, NodeId as, std::uint32_t to,
+               typename Alphabet::Message&& message) {
+    using Arrival = Received<typename Alphabet::Message>;
+    transmitter_.transmit(
+        from, to, std::move(message), [ =, this ](Slot slot, auto& content, auto number) -> auto& {
+          const MadeInPlace event([&] { return Arrival{as, content()}; });
+          ForNode& item = events_.template fill<ForNode>(slot, copy, from, number, event);
+          return std::get_if<Arrival>(&item.event)->message;
+        });
+  }
+
+  [[gnu::noinline]] void send_as_traitor(std::uint32_t n, std::uint32_t to,
+                                         typename Alphabet::Message&& message) {
+    const std::string original = run_.options.listener ? to_text(message) : "";
+    step_.nodes[n].adversary->turn(run_.id(to), std::move(message), treason_random_, outgoing_,
+                                   run_.treasons);
+    for (auto& [as, outgoing] : outgoing_) {
+      const std::size_t first = run_.traced.sent.size();
+      const std::string altered = run_.options.listener ? to_text(outgoing) : "";
+      send_as(n, as, to, std::move(outgoing));
+      if (altered != original || as != run_.id(n))
+        run_.trace_alteration(first, original, altered, as);
+    }
+  }
+
+  void reply_to(std::uint32_t client, std::uint32_t from, typename Alphabet::Reply&& reply) {
+    if constexpr (P::has_clients) {
+      using ClientMessage = typename ClientAlphabet::Message;
+      const auto for_client = [&] {
+        if constexpr (std::constructible_from<ClientMessage, typename Alphabet::Reply>) {
+          return ClientMessage(std::move(reply));
+        } else {
+          return P::for_client(std::move(reply));
+        }
+      };
+      const NodeId sender = run_.id(from);
+      const auto make = [&](Slot slot, auto& content, auto number) -> auto& {
+        const MadeInPlace event([&] { return Received<ClientMessage>{sender, content()}; });
+        ForClient& item = events_.template fill<ForClient>(slot, client, number, event);
+        return std::get_if<Received<ClientMessage>>(&item.event)->message;
+      };
+      transmitter_.transmit(from, run_.endpoints.nodes + client, for_client(), make);
+    }
+  }
+
+  bool intercepts() const { return run_.engine && run_.engine->intercepts(); }
+
+  // Calls post(sender, message) for each message that leaves in place of this one.
+  template <class Message, class Post>
+  void intercept(byzantine::Envelope envelope, Message message, const Post& post) {
+    using Kind = byzantine::Outgoing::Kind;
+    const MessageKind kind = kind_of_message(message);
+    envelope.name = kind.name;
+    if constexpr (requires { unseal(message); }) {
+      if (kind.name == "sealed") envelope.name = kind.wrapped;
+    }
+    envelope_ = &envelope;
+    run_.engine->sends(envelope);
+    if (!run_.engine->may_alter(envelope)) {
+      post(envelope.from.node, std::move(message));
+    } else {
+      for (const auto& out : run_.engine->alter(envelope, P::Byzantine::erase(message))) {
+        const std::size_t first = run_.traced.sent.size();
+        const Message sent =
+            out.kind == Kind::altered ? P::Byzantine::restore(out.message, message) : message;
+        out.kind == Kind::omitted ? withhold("omitted") : post(out.sender, Message(sent));
+        if (!run_.options.listener || out.kind == Kind::untouched) continue;
+        run_.trace_alteration(first, to_text(message),
+                              out.kind == Kind::omitted ? "" : to_text(sent), out.sender);
+      }
+    }
+    envelope_ = nullptr;
+  }
+
+  // Calls post() unless the round of the intercepted message cuts the message off.
+  template <class Post>
+  void route(bool to_second_copy, const Post& post) {
+    if constexpr (provides::byzantine<P>) {
+      const std::size_t first = run_.traced.sent.size();
+      const auto passage =
+          envelope_ ? run_.engine->route(*envelope_, to_second_copy) : byzantine::Passage();
+      if (passage.cut) {
+        ++run_.channels.counts.sent;
+        run_.channels.count_loss(&LostMessages::cut);
+        withhold("cut");
+      } else {
+        transmitter_.round_delay = passage.delay;
+        post();
+      }
+      for (std::size_t i = first; i < run_.traced.sent.size(); ++i)
+        run_.traced.sent[i].to_second_copy = to_second_copy;
+    } else {
+      post();
+    }
+  }
+
+  void withhold(const char* reason) {
+    ++run_.last_message;
+    if (run_.options.listener)
+      run_.traced.sent.push_back(
+          {run_.last_message, envelope_->to, envelope_->name, std::nullopt, reason});
+  }
+
+  RunState& run_;
+  EventQueue<P>& events_;
+  CheckedStep<P>& step_;
+  Transmitter<P> transmitter_;
+  Random treason_random_{run_.seed_for(Purpose::treason)};
+  std::vector<typename Adversary<typename Alphabet::Message>::Outgoing> outgoing_;
+  const byzantine::Envelope* envelope_ = nullptr;  // of the message that is being intercepted
+};
+
+}  // namespace lockstep::sim

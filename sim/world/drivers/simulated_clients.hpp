@@ -1,0 +1,168 @@
+// The clients of a run and their workload. Clients are simulated even if the nodes are real.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "core/base/overloaded.hpp"
+#include "sim/world/alarms.hpp"
+#include "sim/world/drivers/event_queue.hpp"
+#include "sim/world/drivers/message_router.hpp"
+#include "sim/world/step/checked_step.hpp"
+#include "sim/world/step/run_state.hpp"
+
+namespace lockstep::sim {
+
+template <class P>
+class SimulatedClients {
+  using ClientAlphabet = typename EventQueue<P>::ClientAlphabet;
+  using ClientEvent = typename EventQueue<P>::ClientEvent;
+  using ForClient = typename EventQueue<P>::ForClient;
+  using ClientAlarm = typename EventQueue<P>::ClientAlarm;
+  using Arrival = typename EventQueue<P>::Arrival;
+  using ThinkTimeEnds = typename EventQueue<P>::ThinkTimeEnds;
+  using Scripted = typename EventQueue<P>::Scripted;
+
+ public:
+  SimulatedClients(RunState& run, EventQueue<P>& events, CheckedStep<P>& step,
+                   MessageRouter<P>& router)
+      : run_(run), events_(events), step_(step), router_(router), clients_(run.endpoints.clients) {}
+
+  [[gnu::cold]] void start() {
+    std::vector<NodeId> servers;
+    for (std::uint32_t n = 0; n < run_.endpoints.nodes; ++n) servers.push_back(run_.id(n));
+    for (std::uint32_t c = 0; c < run_.endpoints.clients; ++c) {
+      const std::uint64_t seed = run_.seed_for(Purpose::client, c + 1);
+      clients_[c].machine.emplace(
+          P::make_client(run_.id(run_.endpoints.nodes + c), servers, run_.scenario, seed));
+      events_.add(run_.now,
+                  ForClient{c, 0, ClientEvent(Started<typename ClientAlphabet::Record>{})});
+    }
+    const auto& script = run_.scenario.workload.script;
+    for (std::size_t line = 0; line < script.size(); ++line)
+      events_.add(script[line].at, Scripted{line});
+    if (const auto first = run_.load.next_arrival(run_.now)) events_.add(*first, Arrival{});
+    for (std::uint32_t c = 0; c < run_.endpoints.clients; ++c) {
+      for (std::uint32_t k = 0; k < run_.load.thoughts(); ++k)
+        think(c, run_.scenario.workload.start);
+    }
+  }
+
+  void handle(const ForClient& item) {
+    const auto* message = std::get_if<Received<typename ClientAlphabet::Message>>(&item.event);
+    const std::uint32_t endpoint = run_.endpoints.nodes + item.client;
+    if (message != nullptr) {
+      const std::uint32_t from = run_.endpoints.index(message->from);
+      if (run_.channels.comes_early(run_.now, from, endpoint, item.message, events_.current.slot)) {
+        events_.deferred = true;
+        return;
+      }
+      if (run_.channels.is_cut(from, endpoint)) {
+        run_.lose(endpoint, item.message, &LostMessages::cut);
+        return;
+      }
+    }
+    step_client(item.client, item.event, item.message);
+  }
+
+  void handle(const ClientAlarm& alarm) {
+    const auto [c, timer, planned] = alarm;
+    const auto woken = clients_[c].alarms.wake(timer, planned, run_.now);
+    if (woken.again) events_.add(*woken.again, ClientAlarm{c, timer, *woken.again});
+    if (woken.fires)
+      step_client(c, TimerFired<typename ClientAlphabet::Timer>{timer, *woken.fires}, 0);
+  }
+
+  void handle(const Arrival&) {
+    begin(run_.load.arrives(run_.now));
+    if (const auto next = run_.load.next_arrival(run_.now)) events_.add(*next, Arrival{});
+  }
+  void handle(const ThinkTimeEnds& event) { begin(run_.load.thought(event.client, run_.now)); }
+  void handle(const Scripted& event) { begin(run_.load.scripted(event.line, run_.now)); }
+
+ private:
+  struct Client {
+    std::optional<typename P::Client> machine;
+    Alarms<typename ClientAlphabet::Timer> alarms;
+  };
+
+  void step_client(std::uint32_t c, const ClientEvent& event, std::uint64_t message) {
+    using Message = typename ClientAlphabet::Message;
+    Client& client = clients_[c];
+    if (message != 0) ++run_.channels.counts.delivered;
+    if (!step_.step_client(run_.endpoints.nodes + c, *client.machine, event, message, effects_))
+      return;
+    // An answer only schedules the next operation, so effects_ stays unchanged in this loop.
+    for (auto& effect : effects_) {
+      std::visit(Overloaded{[&](Send<Message>& send) {
+                              if constexpr (P::has_clients) {
+                                ++run_.requests;
+                                router_.send_request(c, send.to.value() - 1,
+                                                     P::as_request(std::move(send.message)));
+                              }
+                            },
+                            [&](SetTimer<typename ClientAlphabet::Timer>& set) {
+                              const Instant at = std::max(set.at, run_.now);
+                              if (const auto queue = client.alarms.set(set.timer, set.epoch, at)) {
+                                events_.add(*queue, ClientAlarm{c, set.timer, *queue});
+                              }
+                            },
+                            [&](CancelTimer<typename ClientAlphabet::Timer>& cancel) {
+                              client.alarms.cancel(cancel.timer);
+                            },
+                            [&](Answer<typename ClientAlphabet::Reply>& answer) {
+                              if constexpr (P::has_clients) answered(c, answer.id, answer.reply);
+                            },
+                            [](auto&) {}},
+                 effect);
+    }
+    if (run_.options.listener) run_.end_trace();
+  }
+
+  void think(std::uint32_t c, Instant until) {
+    run_.load.thinks(c);
+    events_.add(until, ThinkTimeEnds{c});
+  }
+
+  void begin(const Load::Asked& asked) {
+    if (asked.made) run_.recovery.asked(run_.now);
+    if (asked.begins) begin(asked.client, *asked.begins);
+  }
+
+  void begin(std::uint32_t c, std::size_t operation) {
+    if constexpr (P::has_clients) {
+      const MadeInPlace event([&] {
+        return Requested<typename ClientAlphabet::Request>{
+            RequestId(operation), P::operation(run_.load.operation(operation))};
+      });
+      const Slot slot = events_.items.take();
+      events_.items[slot].template emplace<ForClient>(c, 0,
+                                                      event);  // unlike fill(), this may throw
+      run_.agenda.add(run_.now, slot);
+    }
+  }
+
+  void answered(std::uint32_t c, RequestId request, const typename ClientAlphabet::Reply& reply) {
+    HistoryOperation& operation = run_.load.operation(request.value());
+    P::close(operation, reply);
+    const Load::Next next = run_.load.answered(c, request.value(), run_.now);
+    run_.recovery.answered(operation.invoked, operation.outcome == HistoryOperation::Outcome::ok,
+                           run_.now);
+    run_.changed = run_.changed || !run_.recovery.waiting_since;
+    if (next.begins) begin(c, *next.begins);
+    if (next.thinks_until) think(c, *next.thinks_until);
+  }
+
+  RunState& run_;
+  EventQueue<P>& events_;
+  CheckedStep<P>& step_;
+  MessageRouter<P>& router_;
+  std::vector<Client> clients_;
+  Effects<ClientAlphabet> effects_;
+};
+
+}  // namespace lockstep::sim

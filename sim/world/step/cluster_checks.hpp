@@ -1,0 +1,101 @@
+// The checks that concern the whole cluster: recovery, steady leadership and the final state.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+
+#include "sim/world/faults/conditions.hpp"
+#include "sim/world/step/checked_step.hpp"
+#include "sim/world/step/run_state.hpp"
+#include "sim/world/verdict.hpp"
+
+namespace lockstep::sim {
+
+template <class P>
+class ClusterChecks {
+ public:
+  ClusterChecks(RunState& run, CheckedStep<P>& step) : run_(run), step_(step) {}
+
+  // Call this when RunState::changed is set. If no client waits, recovery means agreement. Once the
+  // network has been quiet for `recovers_within`, the checker examines every further change.
+  void check_recovery() {
+    run_.changed = false;
+    if (run_.scenario.expect.claims.recovers_each_within)
+      run_.claims.connected(step_.cluster().groups);
+    if constexpr (provides::elected<P>) check_elections();
+    const bool by_agreement =
+        !run_.recovery.waiting_since && !run_.recovery.recovered && !run_.recovery.agreed;
+    const auto& bound = run_.scenario.expect.recovers_within;
+    const bool quiet =
+        P::Watch::judges_quiet && bound &&
+        run_.now - std::max(run_.recovery.calm_since, run_.channels.counts.last_loss) > *bound;
+    if (!by_agreement && !quiet) return;
+    const auto view = step_.cluster();
+    if (by_agreement && step_.watch.settled(view)) run_.recovery.agreed = run_.now;
+    if (run_.endpoints.clients == 0) run_.recovery.recovered = run_.recovery.agreed;
+    // Slow or one-way links, partial partitions, bursts and wrong clocks do not count as quiet.
+    if (quiet && run_.faults.is_even() && run_.channels.links().clear_cut(view.groups)) {
+      step_.watch.judge_quiet(run_.now, view);
+      if (!step_.watch.violations().empty()) step_.collect_violations();
+    }
+  }
+
+  [[gnu::cold]] Outcome finish(const std::optional<MessageAccount>& messages) {
+    Outcome outcome;
+    outcome.messages = messages;
+    if (run_.changed) check_recovery();
+    if (!run_.ends_early()) run_.now = run_.end;
+    check_recovery();
+    run_.load.end(run_.now);
+    if (!run_.options.director) step_.watch.finished(run_.now, step_.cluster());
+    if constexpr (provides::note_quiet<P>) check_stragglers();
+    if constexpr (provides::judge_clients<P>)
+      step_.watch.judge_clients(run_.now, run_.recovery.calm_since, run_.load.history(),
+                                run_.options, outcome);
+    run_.claims.ends(run_.now, run_.recovery);
+    step_.collect_violations();
+    run_.begin_outcome(outcome, P::has_clients && !provides::has_registers<P>);
+    step_.watch.add_witnesses(run_.witnesses);
+    step_.watch.add_figures(outcome.figures);
+    run_.finish_outcome(outcome);
+    return outcome;
+  }
+
+ private:
+  // With `expect.steady`, no leader may be elected while the network is quiet.
+  void check_elections() {
+    const Expect& expect = run_.scenario.expect;
+    if (!expect.steady || reported_election_ || !step_.watch.elected() || !run_.faults.is_even())
+      return;
+    const Instant calm = std::max(run_.recovery.calm_since, run_.channels.counts.last_loss);
+    const Instant quiet = calm + *expect.recovers_within;
+    if (quiet_at_ && *quiet_at_ < quiet) quiet_at_.reset();
+    if (!quiet_at_ && run_.now > quiet) {
+      quiet_at_ = run_.now;
+      step_.watch.note_quiet(run_.now);
+    }
+    const auto [leader, at] = *step_.watch.elected();
+    if (at <= quiet) return;
+    reported_election_ = true;
+    run_.report(unsteady(expect, leader, calm, at));
+  }
+
+  // Given enough time, each node that the leader reaches has all that was committed when the quiet
+  // period began.
+  [[gnu::cold]] void check_stragglers() {
+    const Expect& expect = run_.scenario.expect;
+    if (!quiet_at_ || run_.now - *quiet_at_ < *expect.recovers_within / 2 || !run_.faults.is_even())
+      return;
+    const auto view = step_.cluster();
+    if (!run_.faults.anybody_is(condition::disloyal) &&
+        run_.channels.links().clear_cut(view.groups))
+      step_.watch.judge_stragglers(run_.now, view);
+  }
+
+  RunState& run_;
+  CheckedStep<P>& step_;
+  bool reported_election_ = false;
+  std::optional<Instant> quiet_at_;  // the first change in the quiet period
+};
+
+}  // namespace lockstep::sim

@@ -1,0 +1,123 @@
+#include "sim/world/step/run_state.hpp"
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/text/to_text.hpp"
+#include "sim/scenario/formats.hpp"
+#include "sim/world/evidence.hpp"
+#include "sim/world/faults/targets.hpp"
+#include "sim/world/verdict.hpp"
+
+namespace lockstep::sim {
+
+RunState::RunState(const Scenario& run_scenario, Fabric& run_fabric, const RunOptions& run_options,
+                   bool has_clients, FaultableSimulation& fault_target, const FieldOf& field)
+    : scenario(run_scenario),
+      options(run_options),
+      fabric(run_fabric),
+      endpoints{scenario.nodes, has_clients ? scenario.workload.clients : 0},
+      end(Instant() + scenario.duration),
+      faults(scenario, endpoints, fault_target, channels.links(), channels.bursts(),
+             options.listener),
+      claims(scenario, field) {}
+
+RunState::~RunState() = default;
+
+void RunState::report(Violation violation) {
+  if (options.listener) {
+    options.listener(
+        TracedViolation{violation.at, steps, violation.node, violation.rule, violation.text});
+  }
+  violations.push_back(std::move(violation));
+}
+
+void RunState::collect(std::vector<Violation>& found) {
+  for (Violation& violation : found) report(std::move(violation));
+  found.clear();
+  for (Violation& violation : claims.take()) report(std::move(violation));
+}
+
+void RunState::abort(std::uint32_t endpoint, std::string reason) {
+  report({"internal check", std::move(reason), id(endpoint), now});
+  stopped = true;
+}
+
+void RunState::lose(std::uint32_t endpoint, std::uint64_t message, Channels::LossReason reason) {
+  channels.count_loss(reason);
+  if (options.listener) options.listener(TracedDrop{now, id(endpoint), message});
+}
+
+void RunState::refuse_start(std::uint32_t node, const std::string& flaw) {
+  witnesses.insert("start_refused");
+  const EndpointSet who{node};
+  faults.tell("refused", faults.names({who}) + " refuses to start: " + flaw, who);
+}
+
+void RunState::begin_trace(std::uint32_t endpoint, std::uint64_t message) {
+  traced = TracedStep{};
+  traced.number = steps;
+  traced.at = now;
+  traced.node = id(endpoint);
+  traced.message = message;
+}
+
+void RunState::trace_alteration(std::size_t first, const std::string& original, std::string altered,
+                                NodeId sender) {
+  if (sender != traced.node && !altered.empty()) altered += " as " + display_name(sender);
+  for (std::size_t i = first; i < traced.sent.size(); ++i) {
+    traced.sent[i].original = original;
+    traced.sent[i].altered = altered;
+  }
+}
+
+void RunState::end_trace() { options.listener(std::move(traced)); }
+
+void RunState::begin_outcome(Outcome& outcome, bool checks_linearizability) {
+  if (engine) engine->finish(stopped, outcome);
+  recovery.finished();
+  if (!stopped) judge_recovery(scenario.expect, recovery, now, violations, outcome);
+  if (checks_linearizability)
+    judge_history(scenario.expect, load.history(), now, violations, outcome, options.search_steps);
+  channels.add_figures(outcome.figures);
+  outcome.figures.emplace_back("recovery_ms", recovery_ms(recovery));
+}
+
+void RunState::finish_outcome(Outcome& outcome) {
+  const Expect& expect = scenario.expect;
+  witnesses.insert(faults.witnesses().begin(), faults.witnesses().end());
+  channels.add_witnesses(witnesses);
+  constexpr const char* treason_names[] = {"kept_silent", "lied", "equivocated", "replayed",
+                                           "forged"};
+  for (std::size_t i = 0; i < treasons.size(); ++i) {
+    if (treasons[i]) witnesses.insert(treason_names[i]);
+  }
+  if (requests > load.history().size()) witnesses.insert("client_retried");
+
+  if (endpoints.clients > 0) add_client_figures(load.history(), now, outcome.figures);
+  if (scenario.format != nullptr && has_role(*scenario.format, "leader"))
+    vacancies.add_figures(now, outcome.figures);
+  name_instants(scenario, outcome);
+  judge_claims(expect.claims, load.history(), witnesses, now, violations, outcome);
+  settle_verdict(expect, violations, witnesses, outcome);
+  claims.doubt(now, outcome);
+  for (std::string& line : faults.triggers().unfired()) outcome.reasons.push_back(std::move(line));
+  outcome.digest = digest.value();
+  outcome.steps = steps;
+  outcome.client_steps = client_steps;
+  outcome.delivered = channels.counts.delivered;
+  outcome.violations = std::move(violations);
+  outcome.witnesses.assign(witnesses.begin(), witnesses.end());
+  for (const auto& [met, times] : faults.met()) {
+    const auto& [kind, role, phase] = met;
+    outcome.struck.push_back({kind, std::string(role), std::string(phase), times});
+  }
+  if (options.keep_history) outcome.history = std::move(load.history());
+  outcome.ended = now;
+  judge_message_account(outcome);
+  if (!options.director) judge_evidence(scenario, outcome);
+}
+
+}  // namespace lockstep::sim
