@@ -33,10 +33,7 @@ sim::Scenario with_own_config(const sim::Scenario& scenario, NodeId node) {
 }
 
 std::unique_ptr<sim::EncodedMachine> machine_for(const sim::Scenario& scenario) {
-  std::unique_ptr<sim::EncodedMachine> machine;
-  sim::RunOptions options;
-  options.encoded = &machine;
-  (void)sim::runner_of(scenario.protocol)(scenario, *sim::make_loop_fabric(scenario), options);
+  auto machine = sim::encoded_machine_for(sim::protocol_named(scenario.protocol), scenario);
   if (!machine)
     throw std::runtime_error("the protocol " + scenario.protocol +
                              " runs only in the simulator; its requests need default constructors");

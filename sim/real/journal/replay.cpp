@@ -20,11 +20,7 @@ constexpr std::size_t most_findings = 100;
 
 std::unique_ptr<ReplayedCluster> cluster_for(const Scenario& scenario, const NodeJournal& first) {
   if (first.header().protocol == journal::store_protocol) return replayed_store(scenario.nodes);
-  std::unique_ptr<ReplayedCluster> cluster;
-  RunOptions options;
-  options.replay = &cluster;
-  options.listener = [](TraceLine&&) {};  // a child process reports its states only when traced
-  runner_of(scenario.protocol)(scenario, *make_loop_fabric(scenario), options);
+  auto cluster = replayed_cluster_for(protocol_named(scenario.protocol), scenario);
   if (!cluster) refuse_journal(first.directory, scenario.protocol + " cannot be replayed");
   return cluster;
 }
