@@ -1,5 +1,5 @@
 // The Byzantine part of a run: rounds, traitors and the invariants over the honest nodes. The
-// engine is compiled once, and sees messages as JSON. sim/world/world_byzantine.ipp calls it.
+// engine is compiled once, and sees messages as JSON. sim/world/drivers calls it.
 #pragma once
 
 #include <functional>
