@@ -41,7 +41,8 @@ CORRECT = [
     simulated("Hook::disturbed, Hook::finished", "void disturbed(); void finished(Instant, const auto&);"),
     authored("", ""),
     authored("Has::config, Has::role, Has::term, Has::released",
-             "using Config = Nothing; std::string_view role() const; int term_; RecordSeq released() const;", ", term_"),
+             "using Config = Nothing; std::string_view role() const; int term_; RecordSeq released() const;",
+             ", term_"),
 ]
 MISTAKES = {
     "lists Hook::disturbed,": simulated("Hook::disturbed", "void disturbd();"),
