@@ -109,6 +109,8 @@ def check_founding(operator):
 def check_watching(operator):
     check("leader" in operator.say("lockstepctl status") and "voter" in operator.say("lockstepctl members"),
           "it is seen")
+    operator.say("timeout 60 sh -c 'until lockstepctl ready --restart; do sleep 0.1; done'\n"
+                 "lockstepctl ready --restart")
     told = operator.say(f'set +e\n{blocks(OPERATING, "Upgrade")[0]}test $? = 3')
     check("nothing to finish" in told, "a new cluster has the newest level; the trial `upgrade` has an old one", told)
     secret = json.loads(operator.say("lockstepctl --json tokens add shop --write shop/"))["token"]
