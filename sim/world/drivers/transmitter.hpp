@@ -59,7 +59,7 @@ class Transmitter {
       if constexpr (Variant<Message> && !requires { P::shares_memory(message); }) {
         if (round_trip) return Message(first_alternative());
       }
-      return Message(std::move(message));
+      return Message(std::forward<Message>(message));
     };
     const Slot slot = events_.items.take();
     Message& arriving = make(slot, content, number);
