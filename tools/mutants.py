@@ -205,7 +205,7 @@ def campaign(workshop, name, protocol, number, flags):
                f"{first}..{first + flags.seeds - 1}", "--jobs", str(flags.jobs), "--stop-at", "1", "--json",
                "--out", str(SCRATCH / "found" / name)]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
-    if done.returncode not in (0, 1, 3):
+    if done.returncode not in (0, 1, 2, 3):
         raise SetUpError(f"{name}: fuzz ends with {done.returncode}: {done.stderr.strip()}")
     told = json.loads(done.stdout)
     found = told["lowest_seed_found"]
