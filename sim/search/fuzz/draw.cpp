@@ -12,7 +12,7 @@
 namespace lockstep::sim {
 namespace {
 
-constexpr const char* drawn = "drawn";  // the name of a scenario that is no file yet
+constexpr const char* drawn_name = "drawn";  // the name of a scenario that is no file yet
 
 void draw_down(Sketch& sketch) {
   if (!sketch.dice.one_in(10)) return;
@@ -39,7 +39,7 @@ void claim(Sketch& sketch, const Attacks& attacks) {
   const Duration beat = sketch.stage.beat;
   // Long enough for every end of a fault, so that what is owed does not depend on it.
   scenario["duration"] = to_text(sketch.calm + beat * 100);
-  const Scenario parsed = parse_scenario(drawn, scenario.dump());
+  const Scenario parsed = parse_scenario(drawn_name, scenario.dump());
   const auto owed = sketch.owes ? owed_within(parsed) : std::nullopt;
   Json expect = Json::object();
   if (attacks.linearizable) expect["linearizable"] = !sketch.loses_writes;
