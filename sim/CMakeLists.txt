@@ -111,7 +111,7 @@ add_custom_command(
   DEPENDS ${page_parts} ${CMAKE_CURRENT_SOURCE_DIR}/report/embed.cmake
   VERBATIM)
 # What papers say of the protocols, with code of the core.
-file(GLOB paper_parts CONFIGURE_DEPENDS report/comparison/paper.tex protocols/*/paper.tex ../core/*/*.?pp)
+file(GLOB paper_parts CONFIGURE_DEPENDS report/paper.tex protocols/*/paper.tex ../core/*/*.?pp)
 set(papers ${CMAKE_CURRENT_BINARY_DIR}/report_papers.cpp)
 add_custom_command(
   OUTPUT ${papers}

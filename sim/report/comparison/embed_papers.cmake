@@ -17,7 +17,7 @@ function(quote out file words)
   set(${out} "%% listing ${file}${code}\n}" PARENT_SCOPE)
 endfunction()
 
-file(GLOB papers ${ROOT}/sim/report/comparison/paper.tex ${ROOT}/sim/protocols/*/paper.tex)
+file(GLOB papers ${ROOT}/sim/report/paper.tex ${ROOT}/sim/protocols/*/paper.tex)
 set(rows "")
 foreach(paper IN LISTS papers)
   file(READ ${paper} text)

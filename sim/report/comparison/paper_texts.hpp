@@ -1,4 +1,4 @@
-// What a paper says of Lockstep (sim/report/comparison/paper.tex) and of a protocol
+// What a paper says of Lockstep (sim/report/paper.tex) and of a protocol
 // (sim/protocols/NAME/paper.tex). These are LaTeX, cut into pieces by lines that begin with "%% ":
 //
 //   %% architecture        a piece of that section; also algorithms, implementation, conclusions
