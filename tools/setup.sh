@@ -197,11 +197,11 @@ install_packages() {
   cp -- "$root/tools/packages.txt" "$stamp"
 }
 
-# Memory limits the compilers that run at once: at most 1.5 GB each.
+# Memory limits the compilers that run at once: about 1.6 GiB each.
 build_jobs() {
   local cores free
   cores=$(nproc)
-  free=$(awk '/^MemAvailable:/ { print int($2 / 1500000) }' /proc/meminfo)
+  free=$(awk '/^MemAvailable:/ { print int($2 / 1650000) }' /proc/meminfo)
   if [[ -n $free ]] && ((free < cores)); then cores=$((free > 0 ? free : 1)); fi
   printf '%s\n' "$cores"
 }
