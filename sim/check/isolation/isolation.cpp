@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "core/base/check.hpp"
 #include "sim/check/isolation/commit_order.hpp"
 
 namespace lockstep::sim::maelstrom {
