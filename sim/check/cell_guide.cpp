@@ -246,6 +246,8 @@ bool CellGuide::waited_for(std::uint32_t i, std::uint32_t state) const {
 }
 
 bool CellGuide::minds(std::uint32_t i, std::uint32_t state) const {
+  // An append could turn the state into a value that a failed swap must not meet.
+  if (time_.actions[i].kind == Kind::append) return refusals_ > 0 && grows_[state] != 0;
   return refuses_[i] != 0 && time_.actions[i].expected == state;
 }
 

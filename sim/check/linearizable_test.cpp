@@ -114,6 +114,31 @@ TEST_CASE("good histories have an order") {
                        .cas(5, 6, "x", "a", "d", true)) == Verdict::linearizable);
 }
 
+TEST_CASE("an unread write before an append can explain a failed swap") {
+  Written written;
+  written.append(1, 2, "x", "a").put(3, 4, "x", "a").cas(3, 4, "x", "a", "a", false);
+  CHECK(verdict_of(written) == Verdict::violated);
+  CHECK(verdict_of(written.put(1, 0, "x", "a")) == Verdict::linearizable);
+}
+
+TEST_CASE("histories of appends and failed swaps are judged as by definition") {
+  Random random(2026);
+  const char* verbs[] = {"put", "put", "append", "append", "cas", "cas", "cas", "delete", "get"};
+  const char* values[] = {"a", "a", "a", "aa", "b", "ab", ""};
+  for (int round = 0; round < 20'000; ++round) {
+    auto history = wild_history(random, true);
+    for (HistoryOperation& operation : history) {
+      operation.verb = verbs[random.below(std::size(verbs))];
+      operation.value = values[random.below(std::size(values))];
+      if (operation.expected) operation.expected = values[random.below(std::size(values))];
+      operation.swapped = random.below(6) == 0;
+    }
+    const auto right =
+        linearizable_by_definition(history) ? Verdict::linearizable : Verdict::violated;
+    REQUIRE_MESSAGE(check_linearizable(history).verdict == right, "round " << round);
+  }
+}
+
 TEST_CASE("bad histories have none, and the operation that fits nowhere is named") {
   SUBCASE("stale read") {
     const Written bad = Written().put(1, 2, "x", "a").put(3, 4, "x", "b").get(5, 6, "x", "a");

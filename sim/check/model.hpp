@@ -51,7 +51,7 @@ struct NoGuide {
   [[nodiscard]] bool unobserved(std::uint32_t /*i*/, const Placement&) const { return false; }
   // An unplaced operation may need the change that it makes, whatever the value.
   [[nodiscard]] bool waited_for(std::uint32_t /*i*/, std::uint32_t /*state*/) const { return true; }
-  // It does not fit `state`, and would fit any unobserved value.
+  // The operation, or one that meets its result, may need an unobserved value instead of `state`.
   [[nodiscard]] bool minds(std::uint32_t /*i*/, std::uint32_t /*state*/) const { return true; }
   // An unplaced operation may find the state that is there.
   [[nodiscard]] bool wanted(std::uint32_t /*state*/, const Placement&) const { return true; }
