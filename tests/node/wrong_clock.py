@@ -120,6 +120,9 @@ def check_power_cut(members):
 def check_clock_set(members):
     """Members 1 and 2 elect only if each counts the other's vote."""
     members.kill(3)
+    members.kill(2)  # either of the two may lead, and a leader would keep its office without a new vote
+    members.start(2)
+    check(until(lambda: members.ready(2)), "the restarted member is ready", members.log(2)[-400:])
     check(until(lambda: members.elected(2) is None or members.elected(1) is None, 60), "the office is vacant for a while")
     members.off_by.write_text("0")
     said = until(lambda: "the system clock was changed" in members.log(1))
