@@ -83,7 +83,8 @@ def tokens(admin: Caller) -> Caller:
     expect(shop("lock", "shop/job", "--", "echo", "ran"), 0, "and takes its locks", "ran\n")
     for words in (["put", "k", "w"], ["get", "other"], ["list"], ["watch", "other"], ["watch"], ["tokens"],
                   ["bench", "--clients", "4"],
-                  ["lock", "job", "echo"], ["messages", "post", "x"], ["messages", "bench"], ["transfer"]):
+                  ["lock", "job", "echo"], ["messages", "post", "x"], ["messages", "bench", "--clients", "2"],
+                  ["transfer"]):
         expect(shop(*words), 77, f"{words} without the role", "")
     expect(shop("put", "shop/large", "x" * 5000), 77, "beyond its bytes", "", "has used its bytes")
 

@@ -90,12 +90,17 @@ def check_recovery_of_frozen_range(program, ctl_program, folder):
 
 
 def check_move_to_dead_group(program, ctl_program, folder):
-    quick = ("--raft.heartbeat", "10 ms", "--raft.election_timeout", "40..80 ms")
+    quick = ("--raft.heartbeat", "10 ms", "--raft.election_timeout", "40..80 ms", "--raft.check_disk=false")
     with started(program.parent, folder, *APART, *quick) as (cluster, _):
         place = cluster.api[1]
         cluster.kill(3)
-        said = Ctl(ctl_program, [place])("move", "k", "b", "--token", TOKEN)
-        check(said.code == 3 and "was cancelled" in said.err, "the move ends with an error", said)
+        attempts = []
+
+        def is_cancelled():  # with such short timeouts, one slow sync makes the outcome of a request unknown
+            attempts.append(Ctl(ctl_program, [place])("move", "k", "b", "--token", TOKEN))
+            return attempts[-1].code == 3 and "was cancelled" in attempts[-1].err
+
+        check(until(is_cancelled, 120) and all(said.code for said in attempts), "the move ends with an error", attempts)
         cluster.start(3)
         check(until(lambda: shard_map(place).get("moves") == []) and shard_map(place)["shards"][0]["group"] == "a",
               "the shard stays where it was", shard_map(place))
