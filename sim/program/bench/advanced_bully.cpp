@@ -2,23 +2,20 @@
 // hand over before it crashes, how long before, does a healthy one keep its office, and how long do
 // a thousand nodes take?
 #include <fmt/core.h>
-#include <sys/resource.h>
 
 #include <algorithm>
 #include <chrono>
-#include <cstdio>
-#include <ctime>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <vector>
 
-#include "core/base/check.hpp"
 #include "sim/base/stats/quantiles.hpp"
+#include "sim/program/bench/heartbeat.hpp"
+#include "sim/program/bench/measure.hpp"
 #include "sim/program/bench/words.hpp"
 #include "sim/program/common/exit_codes.hpp"
-#include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/terminal.hpp"
-#include "sim/program/common/worker_pool.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/protocols/advanced_bully/predict/ailing_rooms.hpp"
 #include "sim/scenario/parse.hpp"
@@ -75,22 +72,8 @@ Outcome pass(const Scenario& scenario, FabricKind fabric) {
   return outcome;
 }
 
-// Answers by number; throws what went wrong first.
-std::map<std::uint64_t, std::string> answers(Jobs jobs) {
-  JobResults results = run_jobs(jobs, [](std::uint64_t) {});
-  if (results.interrupted) throw Interrupted();
-  if (!results.errors.empty()) throw std::runtime_error(results.errors.front());
-  return std::move(results.answers);
-}
-
-std::vector<std::uint64_t> numbers_up_to(std::uint64_t last) {
-  std::vector<std::uint64_t> numbers;
-  for (std::uint64_t number = 1; number <= last; ++number) numbers.push_back(number);
-  return numbers;
-}
-
-// Seconds by which somebody else led before the crash; "missed" where nobody did.
-std::string lead_of(Ailment ailment, const RoomsSettings& settings, std::uint64_t seed) {
+// Seconds by which somebody else led before the crash; nothing where nobody did.
+std::optional<double> lead_of(Ailment ailment, const RoomsSettings& settings, std::uint64_t seed) {
   const AilingRooms ailing = ailing_rooms(ailment, settings, seed);
   const Outcome outcome = pass(ailing.scenario, FabricKind::loop);
   const double crash = ailing.crash.since_start().seconds();
@@ -98,21 +81,18 @@ std::string lead_of(Ailment ailment, const RoomsSettings& settings, std::uint64_
   const double led_since = outcome.figure("last_coordinator_ms") / 1000;
   const bool asked = outcome.figure("asked_hand_overs") > 0;
   const bool healthy = outcome.figure("last_coordinator") != 4;
-  if (!asked || !healthy || led_since < onset) return "missed";
-  return fmt::format("{}", crash - led_since);
+  if (!asked || !healthy || led_since < onset) return std::nullopt;
+  return crash - led_since;
 }
 
 HandOvers fall_ill(Ailment ailment, const RoomsSettings& settings,
                    const AdvancedBullyFlags& flags) {
-  Jobs jobs;
-  jobs.numbers = numbers_up_to(flags.seeds);
-  jobs.workers = flags.jobs;
-  jobs.perform = [=](std::uint64_t seed) { return lead_of(ailment, settings, seed); };
+  const auto run = [=](std::uint64_t seed) { return lead_of(ailment, settings, seed); };
   HandOvers sum{.ailment = ailment, .in_time = 0, .leads = {}};
-  for (const auto& [seed, lead] : answers(std::move(jobs))) {
-    if (lead == "missed") continue;
+  for (const auto& lead : in_workers(1, flags.seeds, flags.jobs, run)) {
+    if (!lead) continue;
     ++sum.in_time;
-    sum.leads.push_back(std::min(std::stod(lead), longest_lead.seconds()));
+    sum.leads.push_back(std::min(*lead, longest_lead.seconds()));
   }
   std::sort(sum.leads.begin(), sum.leads.end());
   return sum;
@@ -120,52 +100,28 @@ HandOvers fall_ill(Ailment ailment, const RoomsSettings& settings,
 
 std::uint64_t false_hand_overs(const RoomsSettings& settings, std::uint64_t hours,
                                unsigned workers) {
-  Jobs jobs;
-  jobs.numbers = numbers_up_to((hours + shift - 1) / shift);
-  jobs.workers = workers;
-  jobs.perform = [=](std::uint64_t number) {
+  const auto run = [=](std::uint64_t number) {
     const std::uint64_t watched = std::min(shift, hours - (number - 1) * shift);
     const Scenario scenario =
         healthy_rooms(seconds(3600) * static_cast<std::int64_t>(watched), settings, number);
-    return fmt::format("{}", pass(scenario, FabricKind::loop).figure("asked_hand_overs"));
+    return pass(scenario, FabricKind::loop).figure("asked_hand_overs");
   };
   double sum = 0;
-  for (const auto& [number, count] : answers(std::move(jobs))) sum += std::stod(count);
+  for (const double count : in_workers(1, (hours + shift - 1) / shift, workers, run)) sum += count;
   return static_cast<std::uint64_t>(sum);
 }
 
 // SimGrid serves one run a process.
 Crowd gather(std::uint64_t nodes) {
-  Jobs jobs;
-  jobs.numbers = {0};
-  jobs.process_each = true;
-  jobs.perform = [=](std::uint64_t) {
+  return in_own_process([=] {
     const auto start = std::chrono::steady_clock::now();
     const Scenario scenario = parse_scenario("bench", thousand, {{"nodes", std::to_string(nodes)}});
     const Outcome outcome =
         pass(scenario, simgrid_is_built() ? FabricKind::simgrid : FabricKind::loop);
     const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - start;
-    rusage used{};
-    getrusage(RUSAGE_SELF, &used);
-    const double cpu = static_cast<double>(std::clock()) / CLOCKS_PER_SEC;
-    return fmt::format("{} {} {} {} {}", wall.count(), cpu,
-                       outcome.figure("last_coordinator_ms") / 1000, outcome.delivered,
-                       static_cast<double>(used.ru_maxrss) / 1024);
-  };
-  Crowd crowd;
-  check(std::sscanf(answers(std::move(jobs)).at(0).c_str(), "%lf %lf %lf %lf %lf", &crowd.wall,
-                    &crowd.cpu, &crowd.elected_s, &crowd.delivered, &crowd.mebibytes) == 5,
-        "a worker answers with five numbers");
-  return crowd;
-}
-
-// The run in the middle.
-Crowd gather(std::uint64_t nodes, int runs) {
-  std::vector<Crowd> crowds;
-  for (int run = 0; run < runs; ++run) crowds.push_back(gather(nodes));
-  std::sort(crowds.begin(), crowds.end(),
-            [](const Crowd& a, const Crowd& b) { return a.wall < b.wall; });
-  return crowds[crowds.size() / 2];
+    return Crowd{wall.count(), cpu_seconds(), outcome.figure("last_coordinator_ms") / 1000,
+                 static_cast<double>(outcome.delivered), peak_mebibytes()};
+  });
 }
 
 Office watch(RoomsProfile profile, const AdvancedBullyFlags& flags) {
@@ -229,7 +185,8 @@ void print(const Crowd& crowd, const AdvancedBullyFlags& flags) {
 
 int bench_advanced_bully(const AdvancedBullyFlags& flags) {
   Progress progress("bench", rooms_profiles + 1);
-  const Crowd crowd = gather(flags.nodes, flags.runs);
+  const Crowd crowd = median_of(
+      flags.runs, [&] { return gather(flags.nodes); }, &Crowd::wall);
   progress.done(1);
   std::vector<Office> offices;
   for (std::size_t profile = 0; profile < rooms_profiles; ++profile) {

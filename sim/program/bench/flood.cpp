@@ -2,9 +2,7 @@
 // definition, and over networks of up to a million peers: how long they take, and in how much
 // memory.
 #include <fmt/core.h>
-#include <sys/resource.h>
 
-#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <ctime>
@@ -17,11 +15,10 @@
 #include <vector>
 
 #include "core/flood/flood.hpp"
+#include "sim/program/bench/measure.hpp"
 #include "sim/program/bench/words.hpp"
 #include "sim/program/common/exit_codes.hpp"
-#include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/terminal.hpp"
-#include "sim/program/common/worker_pool.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/scenario/parse.hpp"
 
@@ -42,10 +39,7 @@ struct Flooded {
 
 // In a process of its own: SimGrid serves one run a process, and memory is told for that run alone.
 Flooded flood_apart(const Overrides& settings, FabricKind fabric) {
-  Jobs jobs;
-  jobs.numbers = {0};
-  jobs.process_each = true;
-  jobs.perform = [&](std::uint64_t) {
+  return in_own_process([&] {
     const Scenario scenario = parse_scenario("bench", one_flood, settings);
     const auto start = std::chrono::steady_clock::now();
     const std::clock_t cpu_start = std::clock();
@@ -54,21 +48,9 @@ Flooded flood_apart(const Overrides& settings, FabricKind fabric) {
     const std::chrono::duration<double> spent = std::chrono::steady_clock::now() - start;
     if (outcome.verdict != RunVerdict::pass)
       throw std::runtime_error(outcome.reasons.empty() ? "no pass" : outcome.reasons.front());
-    rusage used{};
-    getrusage(RUSAGE_SELF, &used);
-    return fmt::format(
-        "{} {} {} {} {}", spent.count(), cpu, static_cast<double>(used.ru_maxrss) / 1024,
-        outcome.figure("most_reached_by_a_query"), outcome.figure("most_messages_of_a_query"));
-  };
-  const JobResults results = run_jobs(jobs, [](std::uint64_t) {});
-  if (results.interrupted) throw Interrupted();
-  if (!results.errors.empty()) throw std::runtime_error(results.errors.front());
-  Flooded flooded;
-  if (std::sscanf(results.answers.at(0).c_str(), "%lf %lf %lf %lf %lf", &flooded.seconds,
-                  &flooded.cpu_seconds, &flooded.mebibytes, &flooded.reached,
-                  &flooded.messages) != 5)
-    throw std::runtime_error("bench flood: a worker answers with five numbers");
-  return flooded;
+    return Flooded{spent.count(), cpu, peak_mebibytes(), outcome.figure("most_reached_by_a_query"),
+                   outcome.figure("most_messages_of_a_query")};
+  });
 }
 
 struct Published {

@@ -2,14 +2,13 @@
 #include <fmt/core.h>
 #include <sys/resource.h>
 
-#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <stdexcept>
 #include <string>
 #include <vector>
 
-#include "core/base/check.hpp"
+#include "sim/program/bench/measure.hpp"
 #include "sim/program/bench/words.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/interrupts.hpp"
@@ -98,9 +97,7 @@ FuzzSpeed median_speed(const FuzzBenchFlags& flags, unsigned jobs, Progress& pro
     speeds.push_back(attack_at_speed(jobs, first, flags.runs));
     progress.done(done + static_cast<std::uint64_t>(batch) + 1);
   }
-  std::sort(speeds.begin(), speeds.end(),
-            [](const FuzzSpeed& a, const FuzzSpeed& b) { return a.runs < b.runs; });
-  const FuzzSpeed middle = speeds[speeds.size() / 2];
+  const FuzzSpeed middle = median(speeds, &FuzzSpeed::runs);
   const double each = jobs;
   return {middle.runs / each, middle.simulated / each, middle.messages / each, middle.steps / each};
 }
@@ -118,12 +115,7 @@ CampaignMemory memory_after(std::uint64_t runs) {
   plan.jobs = 2;
   const CampaignResult result = run_campaign(plan, {});
   if (result.interrupted) throw Interrupted();
-  const auto mebibytes = [](decltype(RUSAGE_SELF) whose) {
-    rusage used{};
-    getrusage(whose, &used);
-    return static_cast<double>(used.ru_maxrss) / 1024;
-  };
-  return {result.runs, mebibytes(RUSAGE_SELF), mebibytes(RUSAGE_CHILDREN)};
+  return {result.runs, peak_mebibytes(RUSAGE_SELF), peak_mebibytes(RUSAGE_CHILDREN)};
 }
 
 void print_row(const char* what, double value, double wanted) {

@@ -10,6 +10,7 @@
 #include "core/predict/predictor.hpp"
 #include "sim/base/stats/quantiles.hpp"
 #include "sim/program/bench/heartbeat.hpp"
+#include "sim/program/bench/measure.hpp"
 #include "sim/program/bench/words.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/terminal.hpp"
@@ -120,19 +121,11 @@ double train_ms(std::uint32_t sample) {
   return (cpu_seconds() - start) * 1e3 / forests;
 }
 
-template <class Measure>
-double middle_of_five(Measure measure) {
-  std::vector<double> values;
-  for (int i = 0; i < 5; ++i) values.push_back(measure());
-  std::sort(values.begin(), values.end());
-  return values[2];
-}
-
 Cost measure_cost() {
-  return {.train_ms = middle_of_five([] { return train_ms(predict::Config{}.forest.sample); }),
-          .train_window_ms = middle_of_five([] { return train_ms(256); }),
-          .observe_us = middle_of_five([] { return observe_us(false); }),
-          .observe_with_training_us = middle_of_five([] { return observe_us(true); }),
+  return {.train_ms = median_of(5, [] { return train_ms(predict::Config{}.forest.sample); }),
+          .train_window_ms = median_of(5, [] { return train_ms(256); }),
+          .observe_us = median_of(5, [] { return observe_us(false); }),
+          .observe_with_training_us = median_of(5, [] { return observe_us(true); }),
           .step = measure_heartbeats(100'000)};
 }
 

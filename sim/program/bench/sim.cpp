@@ -1,23 +1,18 @@
 // bench sim: how fast the simulator is, as medians and as ratios to something run beside it.
 #include <fmt/core.h>
-#include <sys/resource.h>
 
-#include <algorithm>
 #include <chrono>
 #include <ctime>
-#include <functional>
-#include <map>
 #include <nlohmann/json.hpp>
 #include <string>
 
 #include "core/base/check.hpp"
 #include "sim/program/bench/bare_loop.hpp"
+#include "sim/program/bench/measure.hpp"
 #include "sim/program/bench/python_steps.hpp"
 #include "sim/program/bench/words.hpp"
 #include "sim/program/common/exit_codes.hpp"
-#include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/terminal.hpp"
-#include "sim/program/common/worker_pool.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/scenario/parse.hpp"
 
@@ -78,41 +73,10 @@ Measured measure(const Load& load, FabricKind fabric, const RunOptions& options 
           scenario.duration.seconds()};
 }
 
-// Throws when the one job has no answer.
-void require_answer(const JobResults& results) {
-  if (results.interrupted) throw Interrupted();
-  if (!results.errors.empty()) throw std::runtime_error(results.errors.front());
-  check(results.answers.contains(0), "a job answers or fails");
-}
-
 // SimGrid serves one run a process, so every measurement there has a process of its own, and the
 // loop the same, to be fair.
 Measured measure_apart(const Load& load, FabricKind fabric) {
-  Jobs jobs;
-  jobs.numbers = {0};
-  jobs.perform = [&](std::uint64_t) {
-    const Measured m = measure(load, fabric);
-    return fmt::format("{} {} {} {} {}", m.seconds, m.steps, m.delivered, m.commits,
-                       m.simulated_seconds);
-  };
-  const JobResults results = run_jobs(jobs, [](std::uint64_t) {});
-  require_answer(results);
-  Measured m;
-  check(std::sscanf(results.answers.at(0).c_str(), "%lf %lf %lf %lf %lf", &m.seconds, &m.steps,
-                    &m.delivered, &m.commits, &m.simulated_seconds) == 5,
-        "a worker answers with five numbers");
-  return m;
-}
-
-double median(std::vector<double> values) {
-  std::sort(values.begin(), values.end());
-  return values[values.size() / 2];
-}
-
-double median_of(int runs, const std::function<double()>& one) {
-  std::vector<double> values;
-  for (int i = 0; i < runs; ++i) values.push_back(one());
-  return median(std::move(values));
+  return in_own_process([&] { return measure(load, fabric); });
 }
 
 // One run with the digest against the mean of the runs without it before and after. Short ones, and
@@ -133,27 +97,14 @@ struct Start {
 
 // Ten thousand Bully processes, platform and all, from nothing to the end of their first second.
 Start start_ten_thousand() {
-  Jobs jobs;
-  jobs.numbers = {0};
-  jobs.perform = [](std::uint64_t) {
-    const auto start = Clock::now();
-    const Scenario scenario = parse_scenario(
-        "bench", R"json({"format": 1, "title": "bench", "protocol": "bully", "nodes": 10000,
+  const auto start = Clock::now();
+  const Scenario scenario = parse_scenario(
+      "bench", R"json({"format": 1, "title": "bench", "protocol": "bully", "nodes": 10000,
                          "duration": "1 s", "config": {"start_with_highest": true}})json");
-    const Outcome outcome = execute(scenario, FabricKind::simgrid);
-    const std::chrono::duration<double> spent = Clock::now() - start;
-    check(outcome.verdict == RunVerdict::pass, "ten thousand processes start");
-    rusage used{};
-    getrusage(RUSAGE_SELF, &used);
-    return fmt::format("{} {}", spent.count(), static_cast<double>(used.ru_maxrss) / 1024);
-  };
-  const JobResults results = run_jobs(jobs, [](std::uint64_t) {});
-  Start start;
-  require_answer(results);
-  check(
-      std::sscanf(results.answers.at(0).c_str(), "%lf %lf", &start.seconds, &start.mebibytes) == 2,
-      "a worker answers with two numbers");
-  return start;
+  const Outcome outcome = execute(scenario, FabricKind::simgrid);
+  const std::chrono::duration<double> spent = Clock::now() - start;
+  check(outcome.verdict == RunVerdict::pass, "ten thousand processes start");
+  return {spent.count(), peak_mebibytes()};
 }
 
 struct SimBench {
@@ -168,7 +119,7 @@ SimBench bench_sim(int runs) {
   SimBench b;
   Progress progress("bench", 7);
   // First, while this process is small: a child's memory counts from what its parent holds.
-  if (simgrid_is_built()) b.ten_thousand = start_ten_thousand();
+  if (simgrid_is_built()) b.ten_thousand = in_own_process(start_ten_thousand);
   measure(messages_load, FabricKind::loop);  // warm-up
   progress.done(1);
   b.messages = median_of(runs, [] {
