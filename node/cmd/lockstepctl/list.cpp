@@ -1,8 +1,6 @@
 // `lockstepctl list`: the keys that begin alike, page after page.
 #include <fmt/format.h>
-#include <openssl/evp.h>
 
-#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -14,6 +12,7 @@
 #include "node/cmd/lockstepctl/order.hpp"
 #include "node/cmd/lockstepctl/shown_bytes.hpp"
 #include "node/cmd/lockstepctl/words.hpp"
+#include "node/config/json_bytes.hpp"
 
 namespace lockstep::ctl {
 namespace {
@@ -26,16 +25,11 @@ struct ListWords {
 };
 
 std::string from_base64(const std::string& letters) {
-  std::vector<unsigned char> bytes(letters.size());
-  const int count =
-      EVP_DecodeBlock(bytes.data(), reinterpret_cast<const unsigned char*>(letters.data()),
-                      static_cast<int>(letters.size()));
-  // OpenSSL gives a zero for each letter of the padding.
-  const auto size = count - std::count(letters.begin(), letters.end(), '=');
-  if (size <= 0)
+  std::string bytes = node::from_base64(letters).value_or("");
+  if (bytes.empty())
     throw Stop(exit_failed,
                "the server returned a key that is not valid base64; check its version");
-  return {bytes.begin(), bytes.begin() + size};
+  return bytes;
 }
 
 // The parameter that asks for the page behind this one; none behind the last.

@@ -4,9 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 #include <vector>
 
+#include "core/text/parse_number.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/terminal.hpp"
 #include "sim/program/common/whole_files.hpp"
@@ -35,12 +35,10 @@ std::map<std::uint64_t, std::string> digests_in(const std::string& table) {
   const std::size_t run = column_of(header, "run"), digest = column_of(header, "digest");
   for (std::size_t i = 1; i < lines.size() && digest < header.size(); ++i) {
     const auto fields = csv_fields(lines[i]);
-    std::uint64_t number = 0;
     if (fields.size() != header.size() || run >= fields.size()) return {};
-    const char* const end = fields[run].data() + fields[run].size();
-    const auto read = std::from_chars(fields[run].data(), end, number);
-    if (read.ec != std::errc() || read.ptr != end) return {};
-    digests[number] = fields[digest];
+    const auto number = text::parse_number<std::uint64_t>(fields[run]);
+    if (!number) return {};
+    digests[*number] = fields[digest];
   }
   return digests;
 }

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
+#include "node/config/json_bytes.hpp"
 #include "tools/bench/node/loads.hpp"
 #include "tools/bench/node/servers.hpp"
 
@@ -18,7 +19,7 @@ std::string item_key(unsigned item) { return fmt::format("item/{:05}", item); }
 
 std::string item_value(Kind kind) {
   const std::string value(value_bytes, 'x');
-  return kind == Kind::etcd ? in_base64(value) : value;
+  return kind == Kind::etcd ? node::base64(value) : value;
 }
 
 net::HttpCall transaction_call(Kind kind, unsigned first, unsigned count, bool compares) {
@@ -28,12 +29,12 @@ net::HttpCall transaction_call(Kind kind, unsigned first, unsigned count, bool c
   for (unsigned item = first; item < first + count; ++item) {
     if (item != first) puts += ',';
     puts += of_etcd ? fmt::format(R"({{"request_put":{{"key":"{}","value":"{}"}}}})",
-                                  in_base64(item_key(item)), value)
+                                  node::base64(item_key(item)), value)
                     : fmt::format(R"({{"put":"{}","value":"{}"}})", item_key(item), value);
   }
   if (compares)
     condition = of_etcd ? fmt::format(R"({{"key":"{}","target":"VALUE","value":"{}"}})",
-                                      in_base64(item_key(first)), value)
+                                      node::base64(item_key(first)), value)
                         : fmt::format(R"({{"key":"{}","value":"{}"}})", item_key(first), value);
   return {.method = "POST",
           .target = of_etcd ? "/v3/kv/txn" : "/v1/kv:transaction",
@@ -64,7 +65,7 @@ void fill_items(Kind kind, std::uint16_t leader_port) {
   unsigned next = 0;
   const auto is_next = [&](const nlohmann::json& entry) {
     const std::string key = item_key(next++);
-    return entry.value("key", "") == (kind == Kind::etcd ? in_base64(key) : key) &&
+    return entry.value("key", "") == (kind == Kind::etcd ? node::base64(key) : key) &&
            entry.value("value", "") == value;
   };
   for (const net::HttpCall& call : page_calls(kind)) {
@@ -80,11 +81,11 @@ std::vector<net::HttpCall> page_calls(Kind kind) {
   for (unsigned first = 0; first < item_count; first += items_a_page) {
     if (kind == Kind::etcd) {
       // "item0" is the first key behind all that begin with "item/".
-      calls.push_back(
-          {.method = "POST",
-           .target = "/v3/kv/range",
-           .body = fmt::format(R"({{"key":"{}","range_end":"{}","limit":{}}})",
-                               in_base64(item_key(first)), in_base64("item0"), items_a_page)});
+      calls.push_back({.method = "POST",
+                       .target = "/v3/kv/range",
+                       .body = fmt::format(R"({{"key":"{}","range_end":"{}","limit":{}}})",
+                                           node::base64(item_key(first)), node::base64("item0"),
+                                           items_a_page)});
     } else {
       calls.push_back({.target = fmt::format("/v1/kv?prefix=item/&values&limit={}{}", items_a_page,
                                              first == 0 ? "" : "&after=" + item_key(first - 1))});
@@ -98,21 +99,6 @@ std::vector<net::HttpCall> transaction_calls(Kind kind) {
   for (unsigned first = 0; first < keys; first += items_a_transaction)
     calls.push_back(transaction_call(kind, first, items_a_transaction, true));
   return calls;
-}
-
-std::string in_base64(std::string_view bytes) {
-  constexpr std::string_view digits =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  for (std::size_t at = 0; at < bytes.size(); at += 3) {
-    const std::string_view group = bytes.substr(at, 3);
-    unsigned bits = 0;
-    for (std::size_t i = 0; i < group.size(); ++i)
-      bits |= unsigned{static_cast<unsigned char>(group[i])} << (16 - 8 * i);
-    for (std::size_t i = 0; i < 4; ++i)
-      text += i <= group.size() ? digits[(bits >> (18 - 6 * i)) & 63] : '=';
-  }
-  return text;
 }
 
 }  // namespace lockstep::processes

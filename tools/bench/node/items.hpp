@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "net/http/client.hpp"
@@ -22,8 +21,5 @@ void fill_items(Kind kind, std::uint16_t leader_port);
 [[nodiscard]] std::vector<net::HttpCall> page_calls(Kind kind);
 // Each compares the value of one item, and then puts it and the three behind it.
 [[nodiscard]] std::vector<net::HttpCall> transaction_calls(Kind kind);
-
-// Bytes as etcd's gateway takes them.
-[[nodiscard]] std::string in_base64(std::string_view bytes);
 
 }  // namespace lockstep::processes

@@ -12,8 +12,8 @@
 
 #include "net/driver/alarm.hpp"
 #include "net/http/client.hpp"
+#include "node/config/json_bytes.hpp"
 #include "sim/base/stats/quantiles.hpp"
-#include "tools/bench/node/items.hpp"
 #include "tools/bench/node/loads.hpp"
 #include "tools/bench/node/zookeeper/watchers.hpp"
 
@@ -107,7 +107,7 @@ class WatchedPrefix {
       call = {.method = "POST",
               .target = "/v3/watch",
               .body = fmt::format(R"({{"create_request":{{"key":"{}","range_end":"{}"}}}})",
-                                  in_base64("busy/"), in_base64("busy0"))};
+                                  node::base64("busy/"), node::base64("busy0"))};
     watcher.client.follow(
         std::move(call), watchers_patience,
         [this, &watcher](std::string_view piece) { hear(watcher, piece); },
@@ -142,10 +142,10 @@ class WatchedPrefix {
     const std::string value(value_bytes, 'x');
     net::HttpCall call{.method = "PUT", .target = "/v1/kv/" + key, .body = value};
     if (of_etcd())
-      call = {
-          .method = "POST",
-          .target = "/v3/kv/put",
-          .body = fmt::format(R"({{"key":"{}","value":"{}"}})", in_base64(key), in_base64(value))};
+      call = {.method = "POST",
+              .target = "/v3/kv/put",
+              .body = fmt::format(R"({{"key":"{}","value":"{}"}})", node::base64(key),
+                                  node::base64(value))};
     net::HttpClient& writer = writers_[changes_.size() % writers_.size()];
     changes_.push_back({.put = net::now()});
     writer.call(std::move(call), watchers_patience, [this](const net::HttpResult& answer) {
