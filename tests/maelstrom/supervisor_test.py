@@ -42,13 +42,24 @@ def processes_with(mark):
     return found
 
 
-def refuse_ptrace():
-    """Installs a seccomp filter under which ptrace fails with EPERM, as in some containers."""
-    load_number, if_ptrace, fail, allow = (0x20, 0, 0, 0), (0x15, 0, 1, 101), (6, 0, 0, 0x50001), (6, 0, 0, 0x7fff0000)
-    code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *x) for x in (load_number, if_ptrace, fail, allow)))
+def refuse(call):
+    """Installs a seccomp filter under which a system call fails with EPERM, as in some containers."""
+    load_number, if_call, fail, allow = (0x20, 0, 0, 0), (0x15, 0, 1, call), (6, 0, 0, 0x50001), (6, 0, 0, 0x7fff0000)
+    code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *x) for x in (load_number, if_call, fail, allow)))
     set_no_new_privs, set_seccomp, prctl = 38, 22, ctypes.CDLL(None).prctl
     assert prctl(set_no_new_privs, 1, 0, 0, 0) == 0
     assert prctl(set_seccomp, 2, struct.pack("HP", 4, ctypes.addressof(code))) == 0
+
+
+def refuse_ptrace():
+    refuse(101)
+
+
+def refuse_shortcuts():
+    """Without these calls, the supervisor stops a thread for every clock reading and every attempt of epoll_wait."""
+    shmget, pidfd_getfd = 29, 438
+    refuse(shmget)
+    refuse(pidfd_getfd)
 
 
 class VirtualTime(unittest.TestCase):
@@ -118,6 +129,66 @@ class VirtualTime(unittest.TestCase):
             return [json.loads(sys.stdin.readline())["body"].get("value") for _ in range(2)]
         """), [None, "v" * 300000])
         self.assertEqual(self.log, "e" * 200000)
+
+    def test_clock_readings_seldom_stop_the_program(self):
+        stops, gaps = self.result("""
+            def stops():
+                words = open("/proc/self/status").read().split()
+                return int(words[words.index("voluntary_ctxt_switches:") + 1])
+            before = stops()
+            times = [time.time_ns() for _ in range(500)]
+            return stops() - before, [later - earlier for earlier, later in zip(times, times[1:])]
+        """)
+        self.assertLess(stops, 100)
+        self.assertEqual(set(gaps), {500})
+
+    def test_shortcuts_change_neither_times_nor_preemptions(self):
+        program = generating("""
+            import _thread, select
+            seen, (reader, writer), epoll = [], os.pipe(), select.epoll()
+            epoll.register(reader, select.EPOLLIN | select.EPOLLET)
+            def wait():
+                while True:
+                    seen.append([len(epoll.poll(0.05)), time.time_ns()])
+            _thread.start_new_thread(wait, ())
+            for turn in range(12):
+                seen.append(sum(time.clock_gettime_ns(turn % 8) % 999983 for _ in range(turn ** 3)))
+                time.sleep(0.01)
+                if turn % 4 == 3:
+                    os.write(writer, b"x")
+            return seen
+        """)
+        fast, slow = (run(f"{ONE_REQUEST} --preempt 0.5", program, preexec_fn=f) for f in (None, refuse_shortcuts))
+        self.assertRegex(fast["reasons"][-1], "were preempted at")
+        self.assertEqual((fast["verdict"], fast["digest"], fast["reasons"]), ("pass", slow["digest"], slow["reasons"]))
+
+    def test_standard_streams_can_be_interrupted_and_replaced(self):
+        self.assertEqual(self.result("""
+            import signal
+            def read():
+                try:
+                    return os.read(0, 9).decode()
+                except (OSError, ZeroDivisionError) as error:
+                    return type(error).__name__
+            signal.signal(signal.SIGALRM, lambda *_: 1 / 0)
+            signal.alarm(1)
+            seen = [read(), len(os.read(0, 0))]
+            os.set_blocking(0, False)
+            seen.append(read())
+            os.set_blocking(0, True)
+            for text in (b"a", b"b" * 5000, b"c"):
+                os.write(2, text)
+            stdin, (reader, writer) = os.dup(0), os.pipe()
+            os.dup2(writer, 2)
+            os.write(2, b"piped")
+            os.close(0)
+            seen.append(read())
+            os.dup(reader)
+            seen.append(read())
+            os.dup2(stdin, 0)
+            return seen
+        """), ["ZeroDivisionError", 0, "BlockingIOError", "OSError", "piped"])
+        self.assertEqual(self.log, "a" + "b" * 5000 + "c")
 
     def test_a_wrapper_with_a_pipeline_repeats(self):
         program = ["/bin/bash", "-c", f"cat | {shlex.join([*NODE, 'g-set'])} 2> >(cat >&2) | tee log$RANDOM"]

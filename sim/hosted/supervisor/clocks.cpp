@@ -14,8 +14,6 @@
 namespace lockstep::sim::supervisor {
 namespace {
 
-// Two readings differ, even as floating-point seconds since 1970.
-constexpr Duration reading_time = nanoseconds(500);
 constexpr Duration uptime_at_start = seconds(100'000);
 constexpr std::int64_t second_ns = seconds(1).ns(), century_s = 100LL * 365 * 86'400;
 
@@ -128,10 +126,9 @@ void Supervisor::create_timer_file(Thread& thread) {
   const auto descriptor = static_cast<int>(attempt(thread));
   thread.answer(descriptor);
   if (descriptor < 0) return;
-  const Descriptor process(static_cast<int>(syscall(SYS_pidfd_open, thread.process_id, 0)));
   Timer timer;
   timer.clock = thread.int_argument(0);
-  timer.file = Descriptor(static_cast<int>(syscall(SYS_pidfd_getfd, process.get(), descriptor, 0)));
+  timer.file = copy_descriptor(thread, descriptor);
   if (timer.file.get() < 0)
     throw Stuck{"uses a timerfd, but this host refuses pidfd_getfd; use --real-time"};
   timers_[{virtual_id(thread.process_id), Timer::Kind::file, descriptor}] = std::move(timer);

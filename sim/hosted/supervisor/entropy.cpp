@@ -22,9 +22,9 @@ long Supervisor::fill_randomly(const Thread& thread, Address buffer, std::size_t
   return static_cast<long>(size);
 }
 
-// Seeds the 16 random bytes that a new program gets, and hides the vDSO, through which the program
-// could read clocks without a system call.
-void Supervisor::rewrite_auxiliary_vector(const Thread& thread) {
+// Seeds the 16 random bytes that a new program gets, and replaces or hides the kernel's vDSO,
+// through which the program could read real clocks without a system call.
+void Supervisor::rewrite_auxiliary_vector(Thread& thread) {
   // The stack holds argc, the arguments, a null pointer, the environment and another null pointer.
   Address place = thread.registers().rsp;
   place += (thread.read<Address>(place) + 2) * sizeof(Address);
@@ -32,7 +32,10 @@ void Supervisor::rewrite_auxiliary_vector(const Thread& thread) {
   for (place += sizeof(Address);; place += sizeof(Elf64_auxv_t)) {
     const auto entry = thread.read<Elf64_auxv_t>(place);
     if (entry.a_type == AT_NULL) return;
-    if (entry.a_type == AT_SYSINFO_EHDR) thread.write(place, Elf64_auxv_t{AT_IGNORE, {0}});
+    if (entry.a_type == AT_SYSINFO_EHDR) {
+      const Address ours = map_vdso(thread, entry.a_un.a_val);
+      thread.write(place, Elf64_auxv_t{ours == 0 ? AT_IGNORE : entry.a_type, {ours}});
+    }
     if (entry.a_type == AT_RANDOM) fill_randomly(thread, entry.a_un.a_val, 16);
   }
 }

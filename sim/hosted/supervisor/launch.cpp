@@ -87,6 +87,7 @@ pid_t StandardStreams::launch(const Command& command, const std::function<void()
 
 bool StandardStreams::feed() {
   if (queued_.empty()) return false;
+  input_is_empty_ = false;
   const ssize_t count = write(input_.writer.get(), queued_.data(), queued_.size());
   if (count < 0 && errno != EAGAIN) throw_errno("cannot write a program's input");
   if (count > 0) queued_.erase(0, static_cast<std::size_t>(count));
@@ -99,8 +100,14 @@ bool StandardStreams::drain(Step& step) const {
 }
 
 bool StandardStreams::has_unread_input() const {
+  if (input_is_empty_) return false;
   int bytes = 0;
-  return ioctl(input_.reader.get(), FIONREAD, &bytes) == 0 && bytes > 0;
+  input_is_empty_ = ioctl(input_.reader.get(), FIONREAD, &bytes) != 0 || bytes == 0;
+  return !input_is_empty_;
+}
+
+bool StandardStreams::input_blocks() const {
+  return (fcntl(input_.reader.get(), F_GETFL) & O_NONBLOCK) == 0;
 }
 
 AdoptOrphans::AdoptOrphans() { prctl(PR_SET_CHILD_SUBREAPER, 1); }

@@ -52,7 +52,12 @@ class StandardStreams {
   // Appends the available output to the step. Returns whether there was any.
   bool drain(Step& step) const;
   [[nodiscard]] bool has_unread_input() const;
+  [[nodiscard]] bool input_blocks() const;  // false if the program has set O_NONBLOCK
 
+  // REQUIRES: the descriptor is 0, 1 or 2.
+  [[nodiscard]] const Pipe& pipe(int descriptor) const {
+    return descriptor == 0 ? input_ : descriptor == 1 ? output_ : errors_;
+  }
   [[nodiscard]] bool is_input(const struct stat& file) const { return input_.is(file); }
   // The part of the step that collects what is written to this file, or null.
   [[nodiscard]] std::string* destination(const struct stat& file, Step& step) const {
@@ -62,6 +67,7 @@ class StandardStreams {
  private:
   Pipe input_, output_, errors_;
   std::string queued_;
+  mutable bool input_is_empty_ = true;  // as last seen; only feed() can fill the pipe
 };
 
 // While this exists, orphaned descendants become our children, so that we can wait for them.

@@ -40,7 +40,13 @@ int Supervisor::await_stop(Thread& thread) {
   Duration cpu_before, blocked;
   for (int ticks = 0;; ++ticks) {
     int status = 0;
-    if (waitpid(thread.id, &status, __WALL) == thread.id) {
+    const pid_t found = waitpid(thread.id, &status, __WALL);
+    if (count_readings(thread)) {  // a reading of the clock ends a computation, like any call
+      ticks = 0;
+      blocked = Duration();
+    }
+    if (found == thread.id) {
+      granted_readings_ = 0;
       if (WIFSTOPPED(status)) return status;
       note_death(thread, status);
       throw ThreadDied();
@@ -126,6 +132,7 @@ void Supervisor::on_exec(Thread& thread) {
     if (other.process_id == thread.process_id && &other != &thread) other.wait = Wait::gone;
   }
   release_vfork_parent(thread.id);
+  note_streams_closed_on_exec(thread);
   try {
     rewrite_auxiliary_vector(thread);
   } catch (const BadAddress&) {

@@ -36,6 +36,10 @@ bool is_preemption_point(long call, Random& random) {
   }
 }
 
+bool draw_preemption(long call, Ratio probability, Random& random) {
+  return is_preemption_point(call, random) && random.chance(probability);
+}
+
 }  // namespace
 
 bool Supervisor::has_siblings(const Thread& thread) const {
@@ -47,11 +51,25 @@ bool Supervisor::has_siblings(const Thread& thread) const {
 Supervisor::Preemption Supervisor::choose_preemption(const Thread& thread) {
   const long call = thread.call.call();
   if (thread.retrying || clock_ < next_preemption_ || !has_siblings(thread) ||
-      !is_preemption_point(call, preemption_random_) || !preemption_random_.chance(preemption_))
+      !draw_preemption(call, preemption_, preemption_random_))
     return Preemption::none;
   // The kernel may execute a read only when the thread resumes, and by then the read could block.
   return call == SYS_read || preemption_random_.chance({1, 2}) ? Preemption::before_call
                                                                : Preemption::after_call;
+}
+
+// Draws as choose_preemption() would for up to `most` readings of the clock in a row. Returns the
+// number of readings before the first one that is preempted.
+std::int64_t Supervisor::pass_readings(const Thread& thread, std::int64_t most,
+                                       Random& random) const {
+  const bool may_preempt = has_siblings(thread);
+  std::int64_t count = 0;
+  for (Instant at = clock_; count < most; ++count, at = at + reading_time) {
+    if (may_preempt && at >= next_preemption_ &&
+        draw_preemption(SYS_clock_gettime, preemption_, random))
+      break;
+  }
+  return count;
 }
 
 void Supervisor::preempt(Thread& thread) {

@@ -14,8 +14,6 @@ namespace {
 // Shorter waits end within the step. Language runtimes make many of them.
 constexpr Duration lookahead = microseconds(100);
 constexpr Duration shortest_pause = microseconds(10), longest_pause = milliseconds(10);
-// A longer step is split, so that the caller can examine the output so far.
-constexpr std::size_t most_calls_in_step = 20'000, most_bytes_in_step = 1 << 20;
 
 }  // namespace
 
@@ -35,12 +33,14 @@ Step Supervisor::step(Instant now, std::string_view input) {
   }
   try {
     run_until_idle(now);
+    streams_.drain(step_);
     check_responsive(now);
   } catch (const Stuck& stuck) {
+    streams_.drain(step_);
     step_.state = Step::State::stuck;
     step_.reason = stuck.reason;
   }
-  streams_.drain(step_);
+  undrained_ = 0;
   return std::exchange(step_, {});
 }
 
@@ -87,7 +87,7 @@ Thread* Supervisor::next_thread() {
   if (!ready.empty()) return schedule_.pick(ready);
   if (signals_pending_ && wake_for_signal()) return next_thread();
   if (to_retry != nullptr) {
-    to_retry->set(to_retry->call.repeating());
+    to_retry->retry_due = true;
     to_retry->retrying = true;
     to_retry->wait = Wait::none;
   }
@@ -108,22 +108,10 @@ std::optional<Instant> Supervisor::next_deadline() const {
 void Supervisor::run(Thread& thread) {
   int signal = 0;
   while (thread.wait == Wait::none && !step_.wake) {
-    if (thread.forked != 0) {
-      attempt(thread);
-      thread.set(thread.registers().returning(virtual_id(std::exchange(thread.forked, 0))));
-    }
-    if (!thread.retrying) ++changes_;
-    thread.resume(std::exchange(signal, 0));
-    const int status = await_stop(thread);
-    switch (status >> 16) {
-      case PTRACE_EVENT_SECCOMP: handle_call(thread); break;
-      case PTRACE_EVENT_CLONE:
-      case PTRACE_EVENT_FORK: on_clone(thread, false); break;
-      case PTRACE_EVENT_VFORK: on_clone(thread, true); break;
-      case PTRACE_EVENT_EXEC: on_exec(thread); break;
-      case PTRACE_EVENT_STOP: break;
-      default:
-        if (WSTOPSIG(status) != SIGSEGV || !emulate_instruction(thread)) signal = WSTOPSIG(status);
+    const bool retry_due = std::exchange(thread.retry_due, false);
+    if (!retry_due || !retry_in_place(thread)) {
+      if (retry_due) thread.set(thread.call.repeating());
+      signal = run_to_next_stop(thread, signal);
     }
     if (signal != 0) continue;
     if (thread.wait == Wait::none && thread.polling >= pause_at) pause(thread);
@@ -133,12 +121,37 @@ void Supervisor::run(Thread& thread) {
   }
 }
 
+// Delivers `signal` unless it is 0, and returns the signal to deliver next.
+int Supervisor::run_to_next_stop(Thread& thread, int signal) {
+  if (thread.forked != 0) {
+    attempt(thread);
+    thread.set(thread.registers().returning(virtual_id(std::exchange(thread.forked, 0))));
+  }
+  if (!thread.retrying) ++changes_;
+  grant_readings(thread);
+  thread.resume(signal);
+  const int status = await_stop(thread);
+  switch (status >> 16) {
+    case PTRACE_EVENT_SECCOMP: handle_call(thread); break;
+    case PTRACE_EVENT_CLONE:
+    case PTRACE_EVENT_FORK: on_clone(thread, false); break;
+    case PTRACE_EVENT_VFORK: on_clone(thread, true); break;
+    case PTRACE_EVENT_EXEC: on_exec(thread); break;
+    case PTRACE_EVENT_STOP: break;
+    default:
+      if (WSTOPSIG(status) != SIGSEGV || !emulate_instruction(thread)) return WSTOPSIG(status);
+  }
+  return 0;
+}
+
 void Supervisor::handle_call(Thread& thread) {
   const Registers call = thread.registers();
+  if (note_descriptor_change(call)) return;
   // A signal handler may have come between two attempts of a call.
   if (call.rip != thread.call.rip || call.rsp != thread.call.rsp) thread.retrying = false;
   if (!thread.retrying) {
     thread.written = 0;
+    thread.epoll.reset();
     thread.polling += cost_of_call;
   }
   thread.call = call;
@@ -147,13 +160,14 @@ void Supervisor::handle_call(Thread& thread) {
     thread.set(call.repeating());
     return preempt(thread);
   }
+  preempts_after_call_ = preemption == Preemption::after_call;
   try {
     handlers().at(call.call())(*this, thread);
   } catch (const BadAddress&) {
     thread.answer(-EFAULT);
   }
   thread.retrying = false;
-  if (preemption == Preemption::after_call && thread.wait == Wait::none) preempt(thread);
+  if (preempts_after_call_ && thread.wait == Wait::none) preempt(thread);
 }
 
 void Supervisor::suspend(Thread& thread, Wait wait, std::optional<Instant> deadline) {

@@ -5,6 +5,7 @@
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -29,10 +30,26 @@ std::vector<sock_filter> system_call_filter() {
                                   BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0),
                                   BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
                                   BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr))};
-  for (const auto& [number, handler] : Supervisor::handlers()) {
+  const auto trace = [&](long number) {
     filter.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, static_cast<unsigned>(number), 0, 1));
     filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE));
-  }
+  };
+  const auto trace_for_standard_streams = [&](unsigned number, unsigned argument) {
+    const unsigned descriptor = unsigned{offsetof(seccomp_data, args)} + 8 * argument;
+    filter.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 4));
+    filter.push_back(BPF_STMT(BPF_LD | BPF_W | BPF_ABS, descriptor));
+    filter.push_back(BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, STDERR_FILENO, 1, 0));
+    filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE));
+    filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
+  };
+  for (const auto& [number, handler] : Supervisor::handlers()) trace(number);
+  // For Supervisor::note_descriptor_change().
+  trace(SYS_signalfd);
+  trace(SYS_signalfd4);
+  trace_for_standard_streams(SYS_close, 0);
+  trace_for_standard_streams(SYS_close_range, 0);
+  trace_for_standard_streams(SYS_dup2, 1);
+  trace_for_standard_streams(SYS_dup3, 1);
   filter.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
   return filter;
 }

@@ -5,11 +5,15 @@
 // timers. It lets the kernel attempt any other blocking call with an interrupt pending, so that the
 // call either completes or returns at once. In the second case the thread stays stopped, and the
 // call is attempted again after something else has happened. A step ends when all threads wait.
+//
+// Stops take most of the time of a run. clock_readings.cpp and descriptors.cpp avoid those whose
+// outcome is known in advance, without changing the run.
 #pragma once
 #ifdef __x86_64__
 
 #include <signal.h>
 
+#include <bitset>
 #include <list>
 #include <map>
 #include <memory>
@@ -22,6 +26,7 @@
 #include "sim/hosted/supervisor/launch.hpp"
 #include "sim/hosted/supervisor/process.hpp"
 #include "sim/hosted/supervisor/tracee.hpp"
+#include "sim/hosted/supervisor/vdso.hpp"
 
 namespace lockstep::sim::supervisor {
 
@@ -52,6 +57,10 @@ struct Thread : Tracee {
   int polling = 0;  // grows with each call, until the thread waits for time or input
   Duration pause;   // the length of its latest pause
   bool preempted = false;
+
+  bool retry_due = false;      // the scheduler has chosen it to repeat `call`
+  bool read_deferred = false;  // it waits for input, and the kernel has not started its read yet
+  std::optional<Descriptor> epoll = {};  // a copy of the descriptor on which `call` waits
 
   [[nodiscard]] Address argument(int index) { return call.argument(index); }
   [[nodiscard]] int int_argument(int index) { return static_cast<int>(argument(index)); }
@@ -90,6 +99,10 @@ class Supervisor final : public Process {
   };
   // How much a call counts towards a pause.
   static constexpr int cost_of_call = 1, cost_of_write = 10, cost_of_poll = 250, pause_at = 1000;
+  // A longer step is split, so that the caller can examine the output so far.
+  static constexpr std::size_t most_calls_in_step = 20'000, most_bytes_in_step = 1 << 20;
+  // Two readings of a clock differ, even as floating-point seconds since 1970.
+  static constexpr Duration reading_time = nanoseconds(500);
 
   // calls.cpp: which function handles which call.
   struct CallTable {
@@ -110,6 +123,7 @@ class Supervisor final : public Process {
   Thread* next_thread();
   [[nodiscard]] std::optional<Instant> next_deadline() const;
   void run(Thread& thread);
+  int run_to_next_stop(Thread& thread, int signal);
   void handle_call(Thread& thread);
   void suspend(Thread& thread, Wait wait, std::optional<Instant> deadline);
   void pause(Thread& thread);
@@ -119,6 +133,7 @@ class Supervisor final : public Process {
   enum class Preemption : std::uint8_t { none, before_call, after_call };
   [[nodiscard]] bool has_siblings(const Thread& thread) const;
   Preemption choose_preemption(const Thread& thread);
+  std::int64_t pass_readings(const Thread& thread, std::int64_t most, Random& random) const;
   void preempt(Thread& thread);
 
   // lifecycle.cpp: threads and processes start, stop and end.
@@ -142,6 +157,7 @@ class Supervisor final : public Process {
   void futex(Thread& thread);
   void read(Thread& thread);
   void write(Thread& thread);
+  bool leave_write_to_kernel(Thread& thread);
   bool write_directly(Thread& thread);
   void write_in_kernel(Thread& thread);
   void poll(Thread& thread, int timeout_argument);
@@ -163,9 +179,24 @@ class Supervisor final : public Process {
   void access_timer(Thread& thread, Timer::Kind kind, bool sets);
   void fire_timers();
 
+  // clock_readings.cpp: readings of the clock that need no stop.
+  Address map_vdso(Thread& thread, Address kernel_vdso);
+  long inject_call(Thread& thread, long number, std::initializer_list<Address> arguments);
+  void grant_readings(const Thread& thread);
+  bool count_readings(Thread& thread);
+
+  // descriptors.cpp: what is known about the program's descriptors.
+  bool note_descriptor_change(Registers call);
+  void note_streams_closed_on_exec(const Thread& thread);
+  [[nodiscard]] bool is_original_stream(int descriptor) const;
+  [[nodiscard]] struct stat file_of(const Thread& thread, int descriptor) const;
+  [[nodiscard]] static Descriptor copy_descriptor(const Thread& thread, int descriptor);
+  static void watch_epoll(Thread& thread);
+  bool retry_in_place(Thread& thread);
+
   // entropy.cpp: random bytes, and instructions whose results differ between runs.
   long fill_randomly(const Thread& thread, Address buffer, std::size_t size);
-  void rewrite_auxiliary_vector(const Thread& thread);
+  void rewrite_auxiliary_vector(Thread& thread);
   bool emulate_instruction(Thread& thread);
 
   std::shared_ptr<Host> host_ = Host::shared();
@@ -192,6 +223,13 @@ class Supervisor final : public Process {
   std::map<pid_t, Duration> pace_cpu_;  // the first sample of each process since then
   Step step_;
   std::size_t calls_in_step_ = 0;
+
+  Vdso vdso_;
+  std::int64_t granted_readings_ = 0;  // to the running thread, and not counted yet
+  std::bitset<3> redirected_;  // the standard streams that any process has closed or replaced
+  bool has_signalfd_ = false;
+  std::size_t undrained_ = 0;         // bytes of the writes that were left to the kernel
+  bool preempts_after_call_ = false;  // for the call that is being handled
 };
 
 // Times are capped at a century, so that sums of them do not overflow.

@@ -20,8 +20,8 @@ constexpr unsigned long long no_call = ~0ULL;
 constexpr int syscall_instruction_bytes = 2;
 
 template <class Data>
-void request(__ptrace_request what, pid_t thread, Data data) {
-  if (ptrace(what, thread, nullptr, data) != 0 && errno != ESRCH) throw_errno("ptrace");
+void request(__ptrace_request what, pid_t thread, Data data, Address address = 0) {
+  if (ptrace(what, thread, address, data) != 0 && errno != ESRCH) throw_errno("ptrace");
 }
 
 // The text after a label of /proc/ID/status, or an empty text.
@@ -60,12 +60,27 @@ Registers Tracee::registers() const {
 
 void Tracee::set(const Registers& registers) const { request(PTRACE_SETREGS, id, &registers); }
 void Tracee::resume(int signal) const { request(PTRACE_CONT, id, long{signal}); }
+void Tracee::resume_until_call() const { request(PTRACE_SYSCALL, id, 0L); }
 void Tracee::interrupt() const { request(PTRACE_INTERRUPT, id, 0L); }
 
 pid_t Tracee::new_child() const {
   unsigned long child = 0;
   if (ptrace(PTRACE_GETEVENTMSG, id, nullptr, &child) != 0) throw_errno("ptrace");
   return static_cast<pid_t>(child);
+}
+
+std::optional<std::uint64_t> Tracee::exchange_code(Address place, std::uint64_t code) const {
+  errno = 0;
+  const long previous = ptrace(PTRACE_PEEKTEXT, id, place, nullptr);
+  if (errno != 0 || ptrace(PTRACE_POKETEXT, id, place, code) != 0) return std::nullopt;
+  return static_cast<std::uint64_t>(previous);
+}
+
+std::uint64_t Tracee::exchange_blocked_signals(std::uint64_t signals) const {
+  std::uint64_t previous = 0;
+  request(PTRACE_GETSIGMASK, id, &previous, sizeof previous);
+  request(PTRACE_SETSIGMASK, id, &signals, sizeof signals);
+  return previous;
 }
 
 void Tracee::read_bytes(Address from, void* to, std::size_t size) const {

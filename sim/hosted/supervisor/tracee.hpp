@@ -7,6 +7,7 @@
 #include <sys/user.h>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace lockstep::sim::supervisor {
@@ -37,10 +38,14 @@ struct Tracee {
   [[nodiscard]] Registers registers() const;
   void set(const Registers& registers) const;
   void resume(int signal = 0) const;
+  void resume_until_call() const;  // until the next entry to or exit from any system call
   // Makes the thread stop before it next runs in user mode. A system call that would block in the
   // meantime returns early, as if a signal had arrived.
   void interrupt() const;
   [[nodiscard]] pid_t new_child() const;  // at a stop for fork or clone
+  // Both return the previous value. The first returns nothing if the code cannot be changed.
+  std::optional<std::uint64_t> exchange_code(Address place, std::uint64_t code) const;
+  std::uint64_t exchange_blocked_signals(std::uint64_t signals) const;
 
   // These throw BadAddress.
   void read_bytes(Address from, void* to, std::size_t size) const;

@@ -9,6 +9,8 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
+#include <utility>
 
 namespace lockstep::sim::supervisor {
 namespace {
@@ -78,7 +80,7 @@ void Supervisor::futex(Thread& thread) {
 }
 
 void Supervisor::read(Thread& thread) {
-  const struct stat file = thread.file(thread.int_argument(0));
+  const struct stat file = file_of(thread, thread.int_argument(0));
   const bool is_random = file.st_rdev == makedev(1, 8) || file.st_rdev == makedev(1, 9);
   if (S_ISCHR(file.st_mode) && is_random)
     return thread.answer(fill_randomly(thread, thread.argument(1), thread.argument(2)));
@@ -86,14 +88,22 @@ void Supervisor::read(Thread& thread) {
   const bool cannot_block = streams_.is_input(file) ? streams_.has_unread_input()
                                                     : S_ISREG(file.st_mode) && file.st_size > 0;
   if (cannot_block) return;
-  finish_or_wait(thread, attempt(thread));
+  thread.read_deferred = thread.int_argument(0) == STDIN_FILENO &&
+                         is_original_stream(STDIN_FILENO) && thread.int_argument(2) > 0 &&
+                         streams_.input_blocks();
+  finish_or_wait(thread, thread.read_deferred ? restart_sys : attempt(thread));
   if (thread.wait == Wait::kernel && streams_.is_input(file)) thread.wait = Wait::input;
 }
 
 void Supervisor::write(Thread& thread) {
-  const std::size_t output_before = step_.output.size();
-  if (!write_directly(thread)) write_in_kernel(thread);
-  if (step_.output.size() > output_before) {
+  bool has_output = thread.int_argument(0) == STDOUT_FILENO;
+  if (!leave_write_to_kernel(thread)) {
+    if (std::exchange(undrained_, 0) > 0) streams_.drain(step_);
+    const std::size_t output_before = step_.output.size();
+    if (!write_directly(thread)) write_in_kernel(thread);
+    has_output = step_.output.size() > output_before;
+  }
+  if (has_output) {
     thread.polling = 0;
     thread.pause = Duration();
   } else if (!thread.retrying) {
@@ -101,12 +111,28 @@ void Supervisor::write(Thread& thread) {
   }
 }
 
+// A write to stdout or stderr needs no answer if it fits into the pipe. The kernel executes it when
+// the thread resumes, so nothing may hold the thread back after this call.
+bool Supervisor::leave_write_to_kernel(Thread& thread) {
+  const int stream = thread.int_argument(0);
+  const std::size_t size = thread.argument(2);
+  if (thread.call.call() != SYS_write || thread.retrying || stream == STDIN_FILENO ||
+      !is_original_stream(stream) || size == 0 || size > PIPE_BUF - undrained_)
+    return false;
+  if (preempts_after_call_ || thread.polling + cost_of_write >= pause_at ||
+      calls_in_step_ >= most_calls_in_step ||
+      step_.output.size() + step_.errors.size() + PIPE_BUF > most_bytes_in_step)
+    return false;
+  undrained_ += size;
+  return true;
+}
+
 // Takes a short write to stdout or stderr from the thread's memory, which saves a second stop.
 bool Supervisor::write_directly(Thread& thread) {
   char bytes[1 << 14];
   const std::size_t size = thread.argument(2);
   if (thread.call.call() != SYS_write || size > sizeof bytes || thread.retrying) return false;
-  std::string* const text = streams_.destination(thread.file(thread.int_argument(0)), step_);
+  std::string* const text = streams_.destination(file_of(thread, thread.int_argument(0)), step_);
   if (text == nullptr) return false;
   thread.read_bytes(thread.argument(1), bytes, size);
   text->append(bytes, size);
@@ -155,6 +181,10 @@ void Supervisor::poll(Thread& thread, int timeout_argument) {
   endless.argument(timeout_argument) = in_milliseconds ? ~Address{0} : 0;
   thread.set(endless);
   finish_or_wait(thread, attempt(thread), deadline);
+  const bool is_epoll =
+      number == SYS_epoll_wait || number == SYS_epoll_pwait || number == SYS_epoll_pwait2;
+  // After one needless attempt, more are likely.
+  if (is_epoll && thread.retrying && thread.wait == Wait::kernel) watch_epoll(thread);
 }
 
 void Supervisor::wait_for_child(Thread& thread) {
@@ -215,6 +245,15 @@ bool Supervisor::wake_for_signal() {
     const PendingSignals signals = thread.pending_signals();
     if (signals.pending != 0) signals_pending_ = true;
     if ((signals.pending & ~signals.blocked) == 0 || thread.wait == Wait::vfork) continue;
+    if (std::exchange(thread.read_deferred, false)) {
+      thread.set(thread.call.returning(0));
+      try {
+        attempt(thread);  // moves on to the end of the call, without reading
+      } catch (const ThreadDied&) {
+        reap_process(thread.process_id);
+        return true;
+      }
+    }
     if (thread.wait == Wait::kernel || thread.wait == Wait::input) {
       Registers interrupted = thread.call;  // the kernel restarts the call if the handler asks
       interrupted.rax = static_cast<Address>(thread.interrupted);

@@ -1,0 +1,41 @@
+// A replacement for the kernel's vDSO, through which a program reads the virtual clock without
+// stopping. It lives in memory that the supervisor shares with all processes of one program.
+#pragma once
+#ifdef __x86_64__
+
+#include <time.h>
+
+#include <array>
+#include <atomic>
+#include <cstdint>
+
+namespace lockstep::sim::supervisor {
+
+class Vdso {
+ public:
+  // In nanoseconds. clock_gettime() adds `reading_time` to `now`, and returns the sum plus the
+  // clock's origin. If `now` had already reached `limit`, it makes the system call instead.
+  struct Clock {
+    std::atomic<std::int64_t> now;
+    std::int64_t limit, reading_time;
+    std::array<std::int64_t, CLOCK_TAI + 1> origins;  // by clock id
+  };
+
+  Vdso();
+  ~Vdso();
+  Vdso(const Vdso&) = delete;
+  Vdso& operator=(const Vdso&) = delete;
+
+  // Null if the host refuses shared memory. Runs are then slower, but give the same results.
+  [[nodiscard]] Clock* clock() const;
+  [[nodiscard]] int segment() const { return segment_; }  // for shmat()
+
+ private:
+  struct Memory;
+  int segment_;
+  Memory* memory_ = nullptr;
+};
+
+}  // namespace lockstep::sim::supervisor
+
+#endif
