@@ -4,48 +4,23 @@
 
 #include "core/text/to_text.hpp"
 #include "sim/check/state_key.hpp"
-#include "sim/world/byzantine/payload_fields.hpp"
+#include "sim/world/byzantine/notice_fields.hpp"
 
 namespace lockstep::byzantine {
 namespace {
 
-// Gives equal values the same text. The order of an object's members has no meaning, and 1.0 is 1.
-void canonicalize(JsonTree& tree) {
-  if (tree.kind == JsonTree::Kind::number && tree.scalar.ends_with(".0"))
-    tree.scalar.resize(tree.scalar.size() - 2);
-  for (JsonTree& item : tree.items) canonicalize(item);
-  if (tree.kind != JsonTree::Kind::object) return;
-  std::sort(tree.items.begin(), tree.items.end(),
-            [](const JsonTree& a, const JsonTree& b) { return a.key < b.key; });
-}
-
-std::string member_json(const JsonTree& body, std::string_view key) {
-  const JsonTree* member = body.find(key);
-  if (member == nullptr) return "";
-  JsonTree value = *member;
-  canonicalize(value);
-  return value.dump();
-}
-
 std::string in_slot(const std::string& slot) { return slot.empty() ? "" : " in slot " + slot; }
-
-NodeId proposer_in(const JsonTree& body) {
-  const JsonTree* member = body.find("proposer");
-  return NodeId(member == nullptr ? 0 : static_cast<std::uint32_t>(member->integer().value_or(0)));
-}
 
 }  // namespace
 
 void Decisions::proposed(NodeId node, const Payload& notice) {
-  const JsonTree body = body_of(notice);
-  const Entry proposal{node, member_json(body, "slot"), member_json(body, "value")};
-  proposals_.emplace(proposal.value, proposal);
+  NoticeFields proposal = notice_fields(notice);
+  proposals_.emplace(std::move(proposal.value), std::move(proposal.slot), node);
 }
 
 std::vector<sim::Violation> Decisions::decided(Instant now, NodeId node, const Payload& notice) {
   if (faulty_.contains(node)) return {};
-  const JsonTree body = body_of(notice);
-  const Entry decision{node, member_json(body, "slot"), member_json(body, "value")};
+  const NoticeFields decision = notice_fields(notice);
   if (decision.value.empty())
     return {
         {"internal check", "the notice '" + notice.type + "' needs a field 'value'", node, now}};
@@ -57,7 +32,7 @@ std::vector<sim::Violation> Decisions::decided(Instant now, NodeId node, const P
                          ", but " + but,
                      node, now});
   };
-  if (first_.size() >= archives_at_) archive_old_slots();
+  if (slots_.size() >= archives_at_) archive_old_slots();
   // The validity of an archived value was checked when it was first decided.
   if (const auto late = archive_.decide(node, decision.slot, decision.value)) {
     if (!late->agrees) violates("agreement", "an honest node decided another value earlier");
@@ -66,17 +41,23 @@ std::vector<sim::Violation> Decisions::decided(Instant now, NodeId node, const P
     if (late->is_new) nodes_[node].latest = now;
     return found;
   }
-  const Entry& first = first_.try_emplace(decision.slot, decision).first->second;
-  if (first.value != decision.value)
-    violates("agreement", display_name(first.node) + " decided " + first.value);
+  const auto [entry, is_first] = slots_.try_emplace(decision.slot);
+  Slot& slot = entry->second;
+  if (is_first) slot = {node, decision.value};
+  const bool agrees = slot.value == decision.value;
+  if (!agrees) violates("agreement", display_name(slot.first) + " decided " + slot.value);
 
   Log& log = nodes_[node];
-  const auto [slot, is_new] = log.slots.try_emplace(decision.slot, log.starts);
+  const bool is_new = slot.deciders.insert(node, log.starts);
   if (is_new) log.latest = now;
-  if (!is_new && std::exchange(slot->second, log.starts) == log.starts)
+  if (!is_new && std::exchange(slot.deciders[node], log.starts) == log.starts)
     violates("integrity", "had already made a decision" + in_slot(decision.slot));
 
-  if (const NodeId proposer = proposer_in(body); !is_valid(decision, proposer)) {
+  const NodeId proposer = decision.proposer;
+  if (agrees && slot.valid_from == proposer) return found;
+  if (is_valid(decision.slot, decision.value, proposer)) {
+    if (agrees) slot.valid_from = proposer;
+  } else {
     violates("validity", (proposer == nobody ? "no node proposed that value"
                                              : "the honest node " + display_name(proposer) +
                                                    " did not propose that value"));
@@ -87,41 +68,38 @@ std::vector<sim::Violation> Decisions::decided(Instant now, NodeId node, const P
 void Decisions::archive_old_slots() {
   if (declaration_->progress == Progress::broadcast) return;  // missing_delivery() reads all slots
   std::map<std::uint64_t, std::string> numbered;
-  for (const auto& [slot, first] : first_) {
+  for (const auto& [slot, decided] : slots_) {
     if (const auto number = slot_number(slot)) numbered.emplace(*number, slot);
   }
   for (; numbered.size() > recent_slots; numbered.erase(numbered.begin())) {
     const auto& [number, slot] = *numbered.begin();
-    if (!archive_.add(number, first_.at(slot).value)) continue;
-    first_.erase(slot);
-    for (auto& [node, log] : nodes_) {
-      if (const auto entry = log.slots.extract(slot))
-        archive_.add_decider(node, entry.mapped() == log.starts);
-    }
+    if (!archive_.add(number, slots_.at(slot).value)) continue;
+    for (const auto& [node, start] : slots_.at(slot).deciders)
+      archive_.add_decider(node, start == nodes_.at(node).starts);
+    slots_.erase(slot);
   }
-  std::erase_if(proposals_, [&](const auto& item) { return archive_.contains(item.second.slot); });
-  archives_at_ = 2 * first_.size();
+  std::erase_if(proposals_, [&](const auto& item) { return archive_.contains(std::get<1>(item)); });
+  archives_at_ = 2 * slots_.size();
 }
 
-bool Decisions::is_valid(const Entry& decision, NodeId proposer) const {
+bool Decisions::is_valid(std::string_view slot, std::string_view value, NodeId proposer) const {
   if (declaration_->proposal.empty()) return true;
   if (proposer == nobody ? altered_ && declaration_->traitors_propose : faulty_.contains(proposer))
     return true;
-  const auto [begin, end] = proposals_.equal_range(decision.value);
-  return std::any_of(begin, end, [&](const auto& item) {
-    const Entry& proposal = item.second;
-    return (proposer == nobody || proposer == proposal.node) &&
-           (proposal.slot.empty() || proposal.slot == decision.slot);
-  });
+  const auto is_proposed_for = [&](std::string_view place) {
+    // `nobody` comes before every node.
+    const auto found = proposals_.lower_bound(std::tuple(value, place, proposer));
+    return found != proposals_.end() &&
+           *found == std::tuple(value, place, proposer == nobody ? std::get<2>(*found) : proposer);
+  };
+  return is_proposed_for(slot) || is_proposed_for("");
 }
 
 std::string Decisions::history() const {
-  std::set<std::string> proposed;
-  for (const auto& [value, one] : proposals_)
-    proposed.insert(sim::state_key(value, one.node, one.slot));
-  std::string key = sim::state_key(faulty_, altered_, archive_, proposed, first_.size());
-  for (const auto& [slot, first] : first_) sim::append_key(key, slot, first.value);
-  for (const auto& [node, log] : nodes_) sim::append_key(key, node, log.starts, log.slots);
+  std::string key = sim::state_key(faulty_, altered_, archive_, proposals_.size(), slots_.size());
+  for (const auto& [value, slot, node] : proposals_) sim::append_key(key, value, slot, node);
+  for (const auto& [name, slot] : slots_) sim::append_key(key, name, slot.value, slot.deciders);
+  for (const auto& [node, log] : nodes_) sim::append_key(key, node, log.starts);
   return key;
 }
 
@@ -142,19 +120,19 @@ std::string Decisions::missing(const std::vector<NodeId>& running, Instant calm_
 }
 
 std::string Decisions::missing_delivery(const std::vector<NodeId>& running) const {
-  std::set<std::string> values;
-  for (const auto& [slot, first] : first_) {
-    values.insert(first.value);
+  std::set<std::string_view> values;
+  for (const auto& [name, slot] : slots_) {
+    values.insert(slot.value);
     for (const NodeId node : running) {
-      if (!nodes_.at(node).slots.contains(slot))
-        return display_name(first.node) + " decided " + first.value + in_slot(slot) + ", but " +
+      if (!slot.deciders.contains(node))
+        return display_name(slot.first) + " decided " + slot.value + in_slot(name) + ", but " +
                display_name(node) + " has not";
     }
   }
-  for (const auto& [value, proposal] : proposals_) {
-    if (std::count(running.begin(), running.end(), proposal.node) == 0) continue;
-    if (proposal.slot.empty() ? !values.contains(value) : !first_.contains(proposal.slot))
-      return display_name(proposal.node) + " proposed " + value + in_slot(proposal.slot) +
+  for (const auto& [value, slot, node] : proposals_) {
+    if (std::count(running.begin(), running.end(), node) == 0) continue;
+    if (slot.empty() ? !values.contains(value) : !slots_.contains(slot))
+      return display_name(node) + " proposed " + value + in_slot(slot) +
              ", but no honest node has decided it";
   }
   return {};

@@ -1,12 +1,16 @@
 // The invariants on what the honest nodes decide: agreement, integrity, validity and progress.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
+#include <tuple>
 #include <vector>
 
+#include "core/base/flat_map.hpp"
 #include "sim/check/history.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/byzantine/slot_archive.hpp"
@@ -38,17 +42,18 @@ class Decisions {
 
  private:
   // Slots and values are JSON. A notice without a slot has the empty one.
-  struct Entry {
-    NodeId node;
-    std::string slot, value;
+  struct Slot {
+    NodeId first;  // the first node that decided the slot
+    std::string value;
+    FlatMap<NodeId, std::uint32_t> deciders = {};  // after which start each last decided it
+    std::optional<NodeId> valid_from = {};  // a proposer for which `value` was found to be valid
   };
   struct Log {
     std::uint32_t starts = 0;
-    std::map<std::string, std::uint32_t> slots;  // after which start each was last decided
     std::optional<Instant> latest;
   };
 
-  [[nodiscard]] bool is_valid(const Entry& decision, NodeId proposer) const;
+  [[nodiscard]] bool is_valid(std::string_view slot, std::string_view value, NodeId proposer) const;
   [[nodiscard]] std::string missing_delivery(const std::vector<NodeId>& running) const;
   void archive_old_slots();
 
@@ -57,11 +62,11 @@ class Decisions {
   const Declaration* declaration_;
   std::set<NodeId> faulty_;
   bool altered_ = false;
-  std::multimap<std::string, Entry> proposals_;  // by value
-  std::map<std::string, Entry> first_;           // the first decision of each slot
+  std::set<std::tuple<std::string, std::string, NodeId>, std::less<>> proposals_;  // value, slot
+  std::map<std::string, Slot, std::less<>> slots_;
   std::map<NodeId, Log> nodes_;
   SlotArchive archive_;
-  std::size_t archives_at_ = 2 * recent_slots;  // a size of first_
+  std::size_t archives_at_ = 2 * recent_slots;  // a size of slots_
 };
 
 }  // namespace lockstep::byzantine

@@ -57,6 +57,27 @@ TEST_CASE_FIXTURE(ThreeDeciders, "a decided value must come from its proposer or
   CHECK(decide(2, R"({"slot":6,"value":9})") == "validity");
 }
 
+TEST_CASE_FIXTURE(ThreeDeciders, "every decision of a slot is checked against the proposals") {
+  decisions.proposed(NodeId(3), {"proposed", R"({"slot":1,"value":9})"});
+  CHECK(decide(2, R"({"slot":1,"value":9,"proposer":3})") == "");
+  CHECK(decide(3, R"({"slot":1,"value":9,"proposer":2})") == "validity");
+  CHECK(decide(4, R"({"slot":1,"value":7,"proposer":3})") == "agreementvalidity");
+  CHECK(decide(2, R"({"slot":2,"value":9})") == "validity");
+  CHECK(decide(3, R"({"slot":2,"value":9})") == "validity");
+}
+
+TEST_CASE_FIXTURE(ThreeDeciders, "the spelling of a value does not matter") {
+  decisions.message_altered();
+  std::uint32_t node = 2;
+  for (const char* body :
+       {R"({"value":{"a":[1,null],"b":"x}"}})", R"({"value":{"b":"x}","a":[1,null]}})",
+        R"({"value":{"a":[1.0,null],"b":"x}"}})", R"({"value":{"a":[1, null],"b":"x}"}})",
+        R"({"value":{"a":[1,null],"b":"\u0078}"}})",
+        R"({"other":{"value":3},"value":{"a":[1,null],"b":"x}"}})"})
+    CHECK(decide(node++, body) == "");
+  CHECK(decide(node, R"({"value":{"a":[null,1],"b":"x}"}})") == "agreement");
+}
+
 TEST_CASE_FIXTURE(ThreeDeciders, "each kind of progress names what is missing") {
   decide(2, R"({"slot":1,"value":7})");
   CHECK(missing(Progress::once) == "n3 has decided nothing");
