@@ -19,7 +19,7 @@ template <class T>
 void Bracha::send_to_all(const T& message, Effects<Alphabet>& out) {
   const T own = committee_.sign(message);
   for (NodeId peer(1); peer <= NodeId(committee_.nodes); ++peer) {
-    if (peer != committee_.self()) out.push_back(Send<Message>{peer, own});
+    if (peer != committee_.self()) out.emplace_back(Send<Message>{peer, own});
   }
   handle(own, out);
 }

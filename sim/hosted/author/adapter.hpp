@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "core/base/random.hpp"
 #include "core/quorum/committee.hpp"
@@ -11,31 +12,40 @@
 #include "sim/hosted/author/choice_source.hpp"
 #include "sim/hosted/author/definition.hpp"
 #include "sim/hosted/author/json_cursor.hpp"
+#include "sim/hosted/author/json_equal.hpp"
 
 namespace lockstep::author {
 
 template <class T>
+void write_payload(const T& value, hosted::Payload& payload) {
+  payload.type.clear();
+  payload.body.clear();
+  author::with_struct(value, [&](const auto& held) {
+    payload.type.append(held.name);
+    author::write_json(held, payload.body);
+  });
+}
+
+template <class T>
 [[nodiscard]] hosted::Payload payload_of(const T& value) {
   hosted::Payload payload;
-  author::with_struct(value, [&](const auto& held) {
-    payload.type = held.name;
-    payload.body = author::json_of(held);
-  });
+  author::write_payload(value, payload);
   return payload;
+}
+
+// REQUIRES: a value that is not a variant is new.
+template <class T>
+void read_payload(const hosted::Payload& payload, T& value) {
+  JsonCursor cursor(payload.body);
+  const auto read = [&](auto& held) { cursor.read(held); };
+  if (author::emplace_named(payload.type, value, read) && cursor.complete()) return;
+  author::read_named(payload.type, parse_json(payload.body), value);
 }
 
 template <class T>
 [[nodiscard]] T value_of(const hosted::Payload& payload) {
   T value{};
-  JsonCursor cursor(payload.body);
-  bool done = false;
-  for_each_type<T>([&](auto one) {
-    if (one.name != payload.type) return;
-    cursor.read(one);
-    done = cursor.complete();
-    if (done) value = std::move(one);
-  });
-  if (!done) author::read_named(payload.type, parse_json(payload.body), value);
+  author::read_payload(payload, value);
   return value;
 }
 
@@ -132,8 +142,7 @@ class Adapter final : public hosted::Machine {
     } catch (const std::exception& error) {
       fail("threw an exception", error);
     }
-    for (const auto& effect : effects)
-      std::visit([&](const auto& one) { out.push_back(erase(one)); }, effect);
+    append_effects(out);
   }
 
   [[nodiscard]] hosted::Status status() const override {
@@ -201,7 +210,7 @@ class Adapter final : public hosted::Machine {
   // Returns false for a message that a fault has made unreadable, which is then ignored.
   bool decode(const hosted::Event& erased) {
     try {
-      std::visit([this](const auto& one) { event = typed(one); }, erased);
+      visit_inline([this](const auto& one) { this->set_event(one); }, erased);
       return true;
     } catch (const Mismatch&) {
       if (std::holds_alternative<Received<Payload>>(erased)) return false;
@@ -209,14 +218,51 @@ class Adapter final : public hosted::Machine {
     }
   }
 
+  void set_event(const auto& erased) { event = typed(erased); }
+
+  // Most events are messages, so these are read in place.
+  void set_event(const Received<Payload>& erased) {
+    using Arrival = Received<typename A::Message>;
+    Arrival* received = Variant<typename A::Message> ? std::get_if<Arrival>(&event) : nullptr;
+    if (received == nullptr) received = &event.template emplace<Arrival>();
+    received->from = erased.from;
+    author::read_payload(erased.message, received->message);
+  }
+
+  void append_effects(hosted::Effects& out) const {
+    using Sent = Send<typename A::Message>;
+    const Sent* previous = nullptr;
+    for (const auto& effect : effects) {
+      visit_inline(
+          [&]<class T>(const T& one) {
+            if constexpr (std::same_as<T, Sent>) {
+              append_message(one, previous && author::same_json(previous->message, one.message),
+                             out);
+            } else {
+              out.emplace_back(erase(one));
+            }
+          },
+          effect);
+      previous = std::get_if<Sent>(&effect);
+    }
+  }
+  static void append_message(const Send<typename A::Message>& send, bool repeats,
+                             hosted::Effects& out) {
+    const auto last = [&]() -> Send<Payload>& { return std::get<Send<Payload>>(out.back()); };
+    if (repeats) {
+      out.emplace_back(std::as_const(last()));
+    } else {
+      out.emplace_back(std::in_place_type<Send<Payload>>);
+      author::write_payload(send.message, last().message);
+    }
+    last().to = send.to;
+  }
+
   static Started<typename A::Record> typed(const Started<Payload>& started) {
     Started<typename A::Record> result;
     for (const Payload& record : started.records)
       result.records.push_back(value_of<typename A::Record>(record));
     return result;
-  }
-  static Received<typename A::Message> typed(const Received<Payload>& received) {
-    return {received.from, value_of<typename A::Message>(received.message)};
   }
   static Requested<typename A::Request> typed(const Requested<Payload>& requested) {
     return {requested.id, value_of<typename A::Request>(requested.request)};
@@ -238,9 +284,6 @@ class Adapter final : public hosted::Machine {
     } else {
       return timer_of_payload(author::payload_of(timer));
     }
-  }
-  static Send<Payload> erase(const Send<typename A::Message>& send) {
-    return {send.to, author::payload_of(send.message)};
   }
   static SetTimer<hosted::Timer> erase(const SetTimer<Timer>& set) {
     return {label_of(set.timer), set.epoch, set.at};

@@ -76,7 +76,7 @@ class TypedSession final : public CheckingSession {
   void stepped(Instant now, NodeId node, const hosted::Machine& erased, const hosted::Event&,
                const hosted::Effects&) override {
     const auto& adapter = static_cast<const Adapter<M>&>(erased);
-    if (!adapter.stepped) return;
+    if (!adapter.stepped || !has_checks()) return;  // only the checks read the cluster
     cluster_.now = now;
     cluster_.running[node] = &adapter.machine;
     cluster_.groups.clear();

@@ -24,6 +24,11 @@ struct Checks {
   std::vector<std::pair<std::string, std::function<double(const void*, bool ended)>>>
       running_metrics = {};
   bool keeps_history = true;
+
+  [[nodiscard]] bool empty() const {
+    return always.empty() && eventually.empty() && at_end.empty() && sometimes.empty() &&
+           metrics.empty() && monitors.empty() && running_metrics.empty();
+  }
 };
 
 // Runs the checks of one run.
@@ -43,6 +48,7 @@ class CheckingSession : public hosted::Session {
   void check_crash(const void* cluster, Instant now, NodeId node, bool all_down);
   [[nodiscard]] std::optional<sim::Violation> check_liveness(const void* cluster, Instant now);
   void check_end(const void* cluster, Instant now);
+  [[nodiscard]] bool has_checks() const { return !checks_.empty(); }
   [[nodiscard]] bool keeps_history() const { return checks_.keeps_history; }
 
  private:

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <charconv>
 
 #include "core/text/one_line.hpp"
 #include "core/text/parse_number.hpp"
@@ -22,23 +23,71 @@ std::optional<std::uint64_t> whole_number(std::string_view digits, std::uint64_t
 
 }  // namespace
 
+[[gnu::noinline, gnu::flatten]] void JsonWriter::flush() {
+  out_.append(buffer_.data(), std::exchange(used_, 0));
+}
+
+void JsonWriter::put_slowly(std::string_view a, std::string_view b, std::string_view c) {
+  flush();
+  out_.append(a).append(b).append(c);
+}
+
+void JsonWriter::close(char bracket) {
+  char& last = used_ > 0 ? buffer_[used_ - 1] : out_.back();
+  if (last != ',') return put({&bracket, 1});
+  last = bracket;
+}
+
+[[gnu::flatten]] void JsonWriter::number(std::uint64_t value) {
+  constexpr std::size_t most_digits = 20;
+  if (used_ + most_digits > buffer_.size()) flush();
+  char* const place = &buffer_[used_];
+  used_ += static_cast<std::size_t>(std::to_chars(place, place + most_digits, value).ptr - place);
+}
+
+void JsonWriter::number(std::int64_t value) {
+  const auto bits = static_cast<std::uint64_t>(value);
+  if (value < 0) put("-");
+  number(value < 0 ? 0 - bits : bits);
+}
+
+void JsonWriter::ratio(Ratio value) {
+  string(fmt::format("{}/{}", value.numerator, value.denominator));
+}
+
+void JsonWriter::string(std::string_view value) {
+  if (value.empty()) return put("\"\"");
+  if (std::all_of(value.begin(), value.end(), [](char c) { return is_plain_character(c); }))
+    return put("\"", value, "\"");
+  if (text::is_utf8(value)) return put(hosted::json_string(value));
+  list(std::vector<std::uint8_t>(value.begin(), value.end()));
+}
+
+[[gnu::flatten]] void JsonWriter::hex(std::span<const std::uint8_t> bytes) {
+  static constexpr auto pairs = [] {
+    constexpr std::string_view digits = "0123456789abcdef";
+    std::array<std::array<char, 2>, 256> table{};
+    for (std::size_t i = 0; i < table.size(); ++i) table[i] = {digits[i >> 4], digits[i & 15]};
+    return table;
+  }();
+  static constexpr std::array<std::uint8_t, 56> padding{};
+  if (std::equal(bytes.begin() + 8, bytes.end(), padding.begin(), padding.end()))
+    bytes = bytes.first(8);
+  put("\"");
+  for (const std::uint8_t byte : bytes) put({pairs[byte].data(), 2});
+  put("\"");
+}
+
 void write_text(std::string_view value, std::string& out) {
-  if (!text::is_utf8(value))
-    return write_json(std::vector<std::uint8_t>(value.begin(), value.end()), out);
-  out += hosted::json_string(value);
+  JsonWriter writer(out);
+  writer.string(value);
+  writer.flush();
 }
 
 void write_hex(std::span<const std::uint8_t> bytes, std::string& out) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  constexpr std::array<std::uint8_t, 56> padding{};
-  if (std::equal(bytes.begin() + 8, bytes.end(), padding.begin(), padding.end()))
-    bytes = bytes.first(8);
-  const std::size_t start = out.size();
-  char* next = &out.append(2 * bytes.size() + 2, '"')[start];
-  for (const std::uint8_t byte : bytes) {
-    *++next = digits[byte >> 4];
-    *++next = digits[byte & 15];
-  }
+  JsonWriter writer(out);
+  writer.hex(bytes);
+  writer.flush();
 }
 
 void begin_item(std::string& out) {

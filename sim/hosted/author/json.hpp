@@ -1,6 +1,8 @@
 // Converts an author's described types to and from the JSON of hosted payloads.
 #pragma once
 
+#include <array>
+#include <cstring>
 #include <limits>
 #include <optional>
 #include <span>
@@ -50,6 +52,35 @@ void for_each_type(const auto& visit) {
   }
 }
 
+template <class T>
+[[nodiscard, gnu::always_inline]] inline bool has_type_named(std::string_view name) {
+  if constexpr (Variant<T>) {
+    return [name]<class... Ts>(std::variant<Ts...>*) {
+      return (author::has_type_named<Ts>(name) || ...);
+    }(static_cast<T*>(nullptr));
+  } else {
+    static_assert(Described<T>, "add LOCKSTEP_FIELDS to each type of the Alphabet or of a variant");
+    return T::name == name;
+  }
+}
+
+// Makes a struct or a variant hold the struct with this name, and calls `visit` with that struct.
+// Returns false if there is none. REQUIRES: a value that is not a variant is new.
+template <class T>
+bool emplace_named(std::string_view name, T& value, const auto& visit) {
+  if constexpr (Variant<T>) {
+    return [&]<class... Ts>(std::variant<Ts...>& variant) {
+      return ((author::has_type_named<Ts>(name) &&
+               author::emplace_named(name, variant.template emplace<Ts>(), visit)) ||
+              ...);
+    }(value);
+  } else {
+    if (T::name != name) return false;
+    visit(value);
+    return true;
+  }
+}
+
 // Calls `visit` with the struct that the value is or holds.
 template <class T>
 void with_struct(const T& value, const auto& visit) {
@@ -61,67 +92,133 @@ void with_struct(const T& value, const auto& visit) {
   }
 }
 
-// Bytes that are not UTF-8 are written as a list of numbers.
-void write_text(std::string_view value, std::string& out);
-// Leaves out the zeros that pad a simulated signature.
-void write_hex(std::span<const std::uint8_t> bytes, std::string& out);
-// Both add a comma where one is needed.
-void begin_item(std::string& out);
-void begin_member(std::string_view key, std::string& out);
+// Gathers JSON in a buffer on the stack, so that a short value reaches the string in one piece.
+class JsonWriter {
+ public:
+  explicit JsonWriter(std::string& out) : out_(out) {}
+  JsonWriter(const JsonWriter&) = delete;
+  JsonWriter& operator=(const JsonWriter&) = delete;
+
+  template <class T>
+  void write(const T& value);
+  // Bytes that are not UTF-8 are written as a list of numbers.
+  void string(std::string_view value);
+  // Leaves out the zeros that pad a simulated signature.
+  void hex(std::span<const std::uint8_t> bytes);
+  // Appends the buffer to the string. Call this last.
+  void flush();
+
+ private:
+  template <class T>
+  [[gnu::noinline]] void list(const T& items) {
+    put("[");
+    for (const auto& item : items) {
+      write(item);
+      put(",");
+    }
+    close(']');
+  }
+  // Flattening turns the keys into constants.
+  template <class T>
+  [[gnu::noinline, gnu::flatten]] void object(const T& value) {
+    put("{");
+    T::fields(value, [this](std::string_view key, const auto& field) { this->member(key, field); });
+    close('}');
+  }
+  void member(std::string_view key, const auto& field) {
+    put("\"", key, "\":");
+    write(field);
+    put(",");
+  }
+
+  [[gnu::always_inline]] void put(std::string_view a, std::string_view b = "",
+                                  std::string_view c = "") {
+    const std::size_t size = a.size() + b.size() + c.size();
+    if (used_ + size > buffer_.size()) return put_slowly(a, b, c);
+    char* const place = buffer_.data() + std::exchange(used_, used_ + size);
+    std::memcpy(place, a.data(), a.size());
+    std::memcpy(place + a.size(), b.data(), b.size());
+    std::memcpy(place + a.size() + b.size(), c.data(), c.size());
+  }
+  [[gnu::cold]] void put_slowly(std::string_view a, std::string_view b, std::string_view c);
+  void close(char bracket);  // replaces the comma after the last item
+  void number(std::uint64_t value);
+  void number(std::int64_t value);
+  void ratio(Ratio value);
+
+  std::string& out_;
+  std::size_t used_ = 0;
+  std::array<char, 512> buffer_;
+};
 
 template <class T>
-void write_json(const T& value, std::string& out) {
-  const auto member = [&](std::string_view key, const auto& field) {
-    begin_member(key, out);
-    author::write_json(field, out);
-  };
+void JsonWriter::write(const T& value) {
   if constexpr (std::same_as<T, bool>) {
-    out += value ? "true" : "false";
-  } else if constexpr (std::integral<T>) {
-    out += std::to_string(value);
+    value ? put("true") : put("false");
+  } else if constexpr (std::signed_integral<T>) {
+    number(std::int64_t{value});
+  } else if constexpr (std::unsigned_integral<T>) {
+    number(std::uint64_t{value});
   } else if constexpr (is_a<T, Strong>) {
-    author::write_json(value.value(), out);
+    write(value.value());
   } else if constexpr (Time<T>) {
-    author::write_json(value.ns(), out);
+    write(value.ns());
   } else if constexpr (DescribedEnum<T>) {
-    write_text(name_of(value), out);
+    string(name_of(value));
   } else if constexpr (std::same_as<T, std::string>) {
-    write_text(value, out);
+    string(value);
   } else if constexpr (Hexadecimal<T>) {
-    write_hex(value.bytes, out);
+    hex(value.bytes);
   } else if constexpr (std::same_as<T, Bytes>) {
-    write_text(value.view(), out);
+    string(value.view());
   } else if constexpr (std::same_as<T, Ratio>) {
-    write_text(std::to_string(value.numerator) + "/" + std::to_string(value.denominator), out);
+    ratio(value);
   } else if constexpr (is_a<T, std::optional>) {
     static_assert(!is_a<typename T::value_type, std::optional>,
                   "put the inner optional in a struct");
-    if (value) return author::write_json(*value, out);
-    out += "null";
+    value ? write(*value) : put("null");
   } else if constexpr (is_a<T, std::pair>) {
-    author::write_json(value.first, out += '[');
-    author::write_json(value.second, out += ',');
-    out += ']';
+    put("[");
+    write(value.first);
+    put(",");
+    write(value.second);
+    put("]");
   } else if constexpr (Container<T>) {
-    out += '[';
-    for (const auto& item : value) {
-      begin_item(out);
-      author::write_json(item, out);
-    }
-    out += ']';
+    list(value);
   } else if constexpr (Variant<T>) {
-    out += '{';
-    author::with_struct(value, [&](const auto& held) { member(held.name, held); });
-    out += '}';
+    put("{");
+    author::with_struct(value, [this](const auto& held) { this->member(held.name, held); });
+    close('}');
   } else if constexpr (Described<T>) {
-    out += '{';
-    T::fields(value, member);
-    out += '}';
+    object(value);
   } else {
     static_assert(Described<T>,
                   "this type cannot be a field: a struct needs LOCKSTEP_FIELDS and an enum "
                   "LOCKSTEP_ENUM; floating point, pointers and hashed containers are not allowed");
   }
+}
+
+// These append to `out`, as JsonWriter does.
+template <class T>
+void write_json(const T& value, std::string& out) {
+  JsonWriter writer(out);
+  writer.write(value);
+  writer.flush();
+}
+void write_text(std::string_view value, std::string& out);
+void write_hex(std::span<const std::uint8_t> bytes, std::string& out);
+// Both add a comma where one is needed.
+void begin_item(std::string& out);
+void begin_member(std::string_view key, std::string& out);
+
+// Whether a character is printable ASCII that stands for itself in a JSON string.
+[[nodiscard]] inline bool is_plain_character(char c) {
+  static constexpr auto table = [] {
+    std::array<bool, 256> plain{};
+    for (std::size_t i = ' '; i <= '~'; ++i) plain[i] = i != '"' && i != '\\';
+    return plain;
+  }();
+  return table[static_cast<unsigned char>(c)];
 }
 
 template <class T>
@@ -182,6 +279,24 @@ void read_named(std::string_view name, const JsonTree& json, T& value) {
   if (!known) throw Mismatch(json, "a type of the protocol instead of '" + std::string(name) + "'");
 }
 
+// Adds an item to a container of variable size, after `read(item)` has filled the item.
+template <Container T>
+void add_item(T& items, const auto& read) {
+  auto item = [] {
+    if constexpr (requires { typename T::mapped_type; }) {
+      return std::pair<typename T::key_type, typename T::mapped_type>();
+    } else {
+      return typename T::value_type();
+    }
+  }();
+  read(item);
+  if constexpr (is_a<T, FlatMap>) {
+    items.insert(item.first, std::move(item.second));
+  } else {
+    items.insert(items.end(), std::move(item));
+  }
+}
+
 template <Container T>
 void read_container(const JsonTree& json, T& value) {
   if constexpr (requires { std::tuple_size<T>::value; }) {
@@ -189,21 +304,8 @@ void read_container(const JsonTree& json, T& value) {
     for (std::size_t i = 0; i < items.size(); ++i) author::read_json(items[i], value[i]);
   } else {
     value.clear();
-    for (const JsonTree& item : read_list(json)) {
-      auto read = [] {
-        if constexpr (requires { typename T::mapped_type; }) {
-          return std::pair<typename T::key_type, typename T::mapped_type>();
-        } else {
-          return typename T::value_type();
-        }
-      }();
-      author::read_json(item, read);
-      if constexpr (is_a<T, FlatMap>) {
-        value.insert(read.first, std::move(read.second));
-      } else {
-        value.insert(value.end(), std::move(read));
-      }
-    }
+    for (const JsonTree& item : read_list(json))
+      author::add_item(value, [&](auto& read) { author::read_json(item, read); });
   }
 }
 

@@ -1,7 +1,6 @@
 #include "sim/hosted/author/json_cursor.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 namespace lockstep::author {
@@ -11,50 +10,47 @@ void JsonCursor::fail() {
   rest_ = {};
 }
 
-bool JsonCursor::skip(std::string_view text) {
-  if (rest_.size() < text.size() || !std::equal(text.begin(), text.end(), rest_.begin()))
-    return false;
-  rest_.remove_prefix(text.size());
-  return true;
-}
-
-void JsonCursor::expect(std::string_view text) {
-  if (!skip(text)) fail();
-}
-
-[[gnu::flatten]] void JsonCursor::open(char bracket) {
-  expect({&bracket, 1});
-  if (++depth_ >= JsonTree::max_depth) fail();
-  first_ = true;
-}
-
-[[gnu::flatten]] void JsonCursor::close(char bracket) {
-  expect({&bracket, 1});
-  --depth_;
-  first_ = false;
-}
-
 bool JsonCursor::next_item() {
   return std::exchange(first_, false) ? !failed_ && !rest_.starts_with(']') : skip(",");
 }
 
-[[gnu::flatten]] void JsonCursor::member(std::string_view key) {
-  if (!std::exchange(first_, false)) expect(",");
-  expect("\"");
-  expect(key);
-  expect("\":");
+[[gnu::flatten]] void JsonCursor::string(std::string& value) {
+  value.clear();
+  value.append(plain_text());
+}
+
+void JsonCursor::string(Bytes& value) { value = plain_text(); }
+
+std::size_t JsonCursor::choice(const std::vector<std::string>& (*names)()) {
+  const std::vector<std::string>& all = names();
+  const auto found = std::find(all.begin(), all.end(), plain_text());
+  if (found != all.end()) return static_cast<std::size_t>(found - all.begin());
+  fail();
+  return 0;
+}
+
+std::int64_t JsonCursor::signed_number(std::int64_t most) {
+  const auto limit = static_cast<std::uint64_t>(most);
+  return static_cast<std::int64_t>(skip("-") ? 0 - number(limit + 1) : number(limit));
 }
 
 std::uint64_t JsonCursor::number(std::uint64_t most) {
   if (skip("0")) return 0;
   std::uint64_t value = 0;
-  const auto [stop, error] = std::from_chars(rest_.data(), rest_.data() + rest_.size(), value);
-  rest_.remove_prefix(static_cast<std::size_t>(stop - rest_.data()));
-  if (error != std::errc() || value > most) fail();
+  const char *next = rest_.data(), *const end = next + rest_.size();
+  for (unsigned digit = 0; next != end && (digit = static_cast<unsigned>(*next - '0')) <= 9;
+       ++next) {
+    if (value >= UINT64_MAX / 10 && value > (UINT64_MAX - digit) / 10) break;
+    value = value * 10 + digit;
+  }
+  // After an overflow, the next expected character is not there.
+  const bool valid = next != rest_.data() && value <= most;
+  rest_ = {next, end};
+  if (!valid) fail();
   return value;
 }
 
-std::string_view JsonCursor::quoted() {
+[[gnu::flatten]] std::string_view JsonCursor::quoted() {
   expect("\"");
   const std::string_view text = rest_.substr(0, rest_.find('"'));
   rest_.remove_prefix(text.size());
@@ -63,9 +59,12 @@ std::string_view JsonCursor::quoted() {
 }
 
 std::string_view JsonCursor::plain_text() {
-  const std::string_view text = quoted();
-  if (std::any_of(text.begin(), text.end(), [](char c) { return c < ' ' || c > '~' || c == '\\'; }))
-    fail();
+  expect("\"");
+  std::size_t size = 0;
+  while (size < rest_.size() && is_plain_character(rest_[size])) ++size;
+  const std::string_view text(rest_.data(), size);
+  rest_.remove_prefix(size);
+  expect("\"");
   return text;
 }
 

@@ -2,6 +2,7 @@
 // the rarer kinds of field, are left to read_json, which also explains errors.
 #pragma once
 
+#include <cstring>
 #include <span>
 #include <string>
 #include <string_view>
@@ -22,42 +23,96 @@ class JsonCursor {
     if constexpr (std::same_as<T, bool>) {
       value = skip("true");
       if (!value) expect("false");
+    } else if constexpr (std::signed_integral<T>) {
+      value = static_cast<T>(signed_number(std::numeric_limits<T>::max()));
     } else if constexpr (std::integral<T>) {
       value = static_cast<T>(number(std::numeric_limits<T>::max()));
     } else if constexpr (is_a<T, Strong>) {
       value = T(static_cast<typename T::rep>(number(std::numeric_limits<typename T::rep>::max())));
     } else if constexpr (Time<T>) {
-      value = T(static_cast<std::int64_t>(number(INT64_MAX)));
+      value = T(signed_number(INT64_MAX));
+    } else if constexpr (DescribedEnum<T>) {
+      value = static_cast<T>(choice(enumerators<T>));
     } else if constexpr (Hexadecimal<T>) {
       if (!decode_hex(quoted(), value.bytes)) fail();
     } else if constexpr (Text<T>) {
-      value = plain_text();
+      string(value);
     } else if constexpr (is_a<T, std::optional>) {
       skip("null") ? value.reset() : read(value.emplace());
-    } else if constexpr (is_a<T, std::vector> && !std::same_as<T, std::vector<bool>>) {
-      value.clear();
-      for (open('['); next_item();) read(value.emplace_back());
+    } else if constexpr (is_a<T, std::pair>) {
+      open('[');
+      read(value.first);
+      expect(",");
+      read(value.second);
       close(']');
+    } else if constexpr (Container<T> && !requires { std::tuple_size<T>::value; }) {
+      list(value);
+    } else if constexpr (Variant<T>) {
+      alternative(value);
     } else if constexpr (Described<T>) {
-      open('{');
-      T::fields(value, [this](std::string_view key, auto& field) {
-        member(key);
-        this->read(field);
-      });
-      close('}');
+      object(value);
     } else {
       fail();
     }
   }
 
  private:
-  void fail();  // also discards the rest of the text
-  bool skip(std::string_view text);
-  void expect(std::string_view text);
-  void open(char bracket);
-  void close(char bracket);
+  template <class T>
+  [[gnu::noinline]] void list(T& items) {
+    items.clear();
+    for (open('['); next_item();) author::add_item(items, [this](auto& item) { this->read(item); });
+    close(']');
+  }
+  template <class T>
+  [[gnu::noinline]] void alternative(T& value) {
+    open('{');
+    const std::string_view name = quoted();
+    expect(":");
+    if (!author::emplace_named(name, value, [this](auto& held) { this->read(held); })) fail();
+    close('}');
+  }
+  // Flattening turns the keys into constants.
+  template <class T>
+  [[gnu::noinline, gnu::flatten]] void object(T& value) {
+    open('{');
+    std::string_view before = "\"";
+    T::fields(value, [&](std::string_view key, auto& field) {
+      if (!skip(before, key, "\":")) fail();
+      before = ",\"";
+      this->read(field);
+    });
+    close('}');
+  }
+
+  [[gnu::always_inline]] bool skip(std::string_view a, std::string_view b = "",
+                                   std::string_view c = "") {
+    const char* const place = rest_.data();
+    const std::size_t size = a.size() + b.size() + c.size();
+    if (rest_.size() < size || std::memcmp(place, a.data(), a.size()) != 0 ||
+        std::memcmp(place + a.size(), b.data(), b.size()) != 0 ||
+        std::memcmp(place + a.size() + b.size(), c.data(), c.size()) != 0)
+      return false;
+    rest_.remove_prefix(size);
+    return true;
+  }
+  [[gnu::always_inline]] void expect(std::string_view text) {
+    if (!skip(text)) fail();
+  }
+  [[gnu::cold]] void fail();  // also discards the rest of the text
+  void open(char bracket) {
+    if (!skip({&bracket, 1}) || ++depth_ >= JsonTree::max_depth) fail();
+    first_ = true;
+  }
+  void close(char bracket) {
+    expect({&bracket, 1});
+    --depth_;
+    first_ = false;
+  }
   bool next_item();
-  void member(std::string_view key);
+  void string(std::string& value);
+  void string(Bytes& value);
+  std::size_t choice(const std::vector<std::string>& (*names)());
+  std::int64_t signed_number(std::int64_t most);
   std::uint64_t number(std::uint64_t most);
   std::string_view quoted();
   std::string_view plain_text();  // printable ASCII without escapes

@@ -69,19 +69,23 @@ struct CommonTypes {
   Hash hash;
   NodeId node;
   bool flag = false;
-  LOCKSTEP_FIELDS(CommonTypes, tree, texts, hash, node, flag);
+  std::map<std::int64_t, Colour> colours = {{INT64_MIN, Colour::red}, {-1, Colour::green}};
+  std::set<std::uint64_t> numbers = {0, UINT64_MAX};
+  std::variant<ACK, std::variant<RPCTree>> inner = RPCTree{-128, {}};
+  LOCKSTEP_FIELDS(CommonTypes, tree, texts, hash, node, flag, colours, numbers, inner);
 };
 
 TEST_CASE("whatever the cursor accepts, the tree reads as the same value") {
-  const std::string written =
-      json_of(CommonTypes{RPCTree{127, {{}, {}}}, {"a", ""}, Hash{{0xab}}, NodeId(10), true});
-  const auto accepted = [](const std::string& json) {
+  const CommonTypes original{RPCTree{127, {{}, {}}}, {"a", ""}, Hash{{0xab}}, NodeId(10), true};
+  const std::string written = json_of(original);
+  const auto accepted = [&](const std::string& json) {
     CommonTypes quick, general;
     JsonCursor cursor(json);
     cursor.read(quick);
     if (!cursor.complete()) return false;
     read_json(parse_json(json), general);
     CHECK((quick == general));
+    CHECK(same_json(quick, original) == (json_of(quick) == written));
     return true;
   };
   REQUIRE(accepted(written));
@@ -92,6 +96,29 @@ TEST_CASE("whatever the cursor accepts, the tree reads as the same value") {
       accepted(std::string(written).insert(at, other));
     }
   }
+}
+
+TEST_CASE("the end of the writer's buffer may fall anywhere in a value") {
+  const std::string rest = json_of(CommonTypes{});
+  for (std::size_t size = 0; size < 600; ++size) {
+    const std::string text(size, ',');
+    CHECK(json_of(std::pair(text, CommonTypes{})) == "[\"" + text + "\"," + rest + "]");
+  }
+}
+
+struct AlwaysEqual {
+  std::string note;
+  bool operator==(const AlwaysEqual&) const { return true; }
+};
+struct NotedMessage : AlwaysEqual {
+  LOCKSTEP_FIELDS(NotedMessage, note);
+};
+
+TEST_CASE("messages that compare equal but differ are not taken for copies") {
+  CHECK(same_json(NotedMessage{{"a"}}, NotedMessage{{"a"}}));
+  CHECK_FALSE(same_json(NotedMessage{{"a"}}, NotedMessage{{"b"}}));
+  CHECK_FALSE(same_json(Ratio{1, 2}, Ratio{2, 4}));
+  CHECK(same_json(EveryType{}, EveryType{}));
 }
 
 TEST_CASE("the paths of a type that contains itself end") {
