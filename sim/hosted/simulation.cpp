@@ -207,6 +207,7 @@ class SessionWatch : public sim::PlainWatch {
     now_ = now;
     node_ = node;
     run_.guarded(call);
+    if (run_.session().violations.empty() && !run_.failure) return;
     for (auto& violation : std::exchange(run_.session().violations, {}))
       report(std::move(violation));
     if (run_.failure) report({run_.failure->rule, run_.failure->what(), node, now});
