@@ -7,8 +7,8 @@ inline namespace built_in {
 namespace {
 
 // Counts the statement unless its signer has been counted, and returns the votes for its value.
-std::int64_t count_vote(std::map<NodeId, std::string>& votes, const Statement& statement) {
-  votes.emplace(statement.signer, statement.value);
+std::int64_t count_vote(FlatMap<NodeId, std::string>& votes, const Statement& statement) {
+  votes.insert(statement.signer, statement.value);
   return std::count_if(votes.begin(), votes.end(),
                        [&](const auto& vote) { return vote.second == statement.value; });
 }

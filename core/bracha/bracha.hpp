@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "core/base/fields.hpp"
+#include "core/base/flat_map.hpp"
 #include "core/base/machine.hpp"
 #include "core/quorum/committee.hpp"
 
@@ -63,7 +64,7 @@ struct Delivered {
 
 class Bracha {
   struct Tally {
-    std::map<NodeId, std::string> echoes, readies;  // the first value from each node
+    FlatMap<NodeId, std::string> echoes, readies;  // the first value from each node
     bool delivered = false;
     LOCKSTEP_FIELDS(Tally, echoes, readies, delivered);
   };
