@@ -58,6 +58,7 @@ set(python_example ${PROJECT_SOURCE_DIR}/tools/new/python/ring_election.py)
 set(python_sources ${CMAKE_CURRENT_BINARY_DIR}/python_sources.cpp)
 add_custom_command(
   OUTPUT ${python_sources}
+  DEPENDS hosted/child/lockstep_mailbox.py hosted/child/lockstep_reuse.py
   COMMAND ${CMAKE_COMMAND} -DLIBRARY=${python_library} -DEXAMPLE=${python_example} -DOUTPUT=${python_sources}
           -P ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
   DEPENDS ${python_library} hosted/child/lockstep_inspector.py ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake

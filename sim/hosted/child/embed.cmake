@@ -7,3 +7,7 @@ const char lockstep::child::python_library[] = R\"python(${library})python\";
 const char lockstep::child::python_inspector[] = R\"python(${inspector})python\";
 const char lockstep::child::python_example[] = R\"python(${example})python\";
 ")
+foreach(name mailbox reuse)
+  file(READ ${CMAKE_CURRENT_LIST_DIR}/lockstep_${name}.py source)
+  file(APPEND ${OUTPUT} "const char lockstep::child::python_${name}[] = R\"python(${source})python\";\n")
+endforeach()

@@ -7,4 +7,7 @@ extern const char python_library[];    // lockstep_machine.py
 extern const char python_inspector[];  // lockstep_inspector.py
 extern const char python_example[];    // the ring election, for `bench sim`
 
+extern const char python_mailbox[];  // lockstep_mailbox.py
+extern const char python_reuse[];    // lockstep_reuse.py
+
 }  // namespace lockstep::child
