@@ -9,13 +9,17 @@
 #include "sim/base/process/programs.hpp"
 #include "sim/hosted/child/answer.hpp"
 #include "sim/hosted/child/embedded.hpp"
+#include "sim/hosted/child/mailbox.hpp"
 #include "sim/scenario/document.hpp"
 
 namespace lockstep::child {
 namespace {
 
 constexpr Duration startup_allowance = seconds(25);
-constexpr int max_calls = 100'000;  // before one answer
+constexpr int max_calls = 100'000;                       // before one answer
+constexpr std::uint64_t commands_before_mailbox = 1000;  // fewer would not repay its set-up
+// Its forks are the workers of campaigns and sweeps, which must use only one core each.
+const pid_t main_process = getpid();
 
 struct IdleProcess {
   std::string program;
@@ -47,6 +51,8 @@ std::vector<std::string> command_for(const std::string& program) {
       "exec(compile(os.environ.pop('LOCKSTEP_LIBRARY'), name, 'exec'), vars(module)); "
       "module.serve(sys.argv[1])";
   return {"env",
+          std::string("LOCKSTEP_MAILBOX=") + python_mailbox,
+          std::string("LOCKSTEP_REUSE=") + python_reuse,
           "PYTHONHASHSEED=0",
           std::string("LOCKSTEP_LIBRARY=") + python_library,
           std::string("LOCKSTEP_INSPECTOR=") + python_inspector,
@@ -65,31 +71,61 @@ Client::Client(std::string program, bool busy)
   connection_ =
       ready_ ? std::move(idle.connection) : std::make_unique<Connection>(command_for(program_));
   if (busy) core_.emplace(connection_->process());
+  if (busy && core_->can_separate() && getpid() == main_process) spin_.emplace();
 }
 
 Client::~Client() {
   if (ready_) idle = {std::move(program_), std::move(connection_)};
 }
 
+void Client::offer_mailbox() {
+  auto mailbox = Mailbox::create();
+  if (mailbox && boolean_at(ask(mailbox->invitation()), "accepted", false))
+    connection_->use(std::move(mailbox));
+}
+
 JsonTree Client::ask(std::string command, const CallHandler& handle) {
+  return ask(std::move(command), handle, {});
+}
+
+JsonTree Client::ask(std::string command, const CallHandler& handle, const LineReader& read) {
+  if (is_library_ && connection_->count_command() == commands_before_mailbox) offer_mailbox();
   const Duration timeout = std::exchange(ready_, false) ? timeout_ : timeout_ + startup_allowance;
-  JsonTree answer = exchange_lines(std::move(command), timeout);
+  JsonTree answer = exchange_lines(std::move(command), timeout, read);
   for (int calls = 0; handle && answer.find("call") != nullptr; ++calls) {
     if (calls == max_calls)
       bad_answer("more than " + std::to_string(max_calls) + " calls; look for an endless loop");
-    answer = exchange_lines(handle(answer), timeout);
+    answer = exchange_lines(handle(answer), timeout, read);
   }
   ready_ = true;
+  if (answer.kind == JsonTree::Kind::null) return answer;
   if (const std::string error = text_at(answer, "error"); !error.empty())
     throw hosted::MachineFailed(hosted::machine_failure, error, text_at(answer, "details"));
   return answer;
 }
 
-JsonTree Client::exchange_lines(std::string command, Duration timeout) {
-  if (core_) core_->next_turn();
+void Client::begin_turn() {
+  Mailbox* const mailbox = connection_->mailbox();
+  bool spins = false;
+  if (mailbox != nullptr && spin_) {
+    const auto now = std::chrono::steady_clock::now();
+    const std::chrono::nanoseconds previous = now - std::exchange(turn_start_, now);
+    spins = spin_->next_turn(Duration(previous.count()));
+  }
+  if (mailbox != nullptr) mailbox->set_spinning(spins);
+  if (spins) {
+    core_->separate();
+  } else if (core_) {
+    core_->next_turn();
+  }
+}
+
+JsonTree Client::exchange_lines(std::string command, Duration timeout, const LineReader& read) {
+  begin_turn();
   if (!connection_->write_line(std::move(command), timeout)) report_timeout(timeout);
   const auto line = connection_->read_line(timeout);
   if (!line) report_timeout(timeout);
+  if (read && read(*line)) return {};
   auto answer = JsonTree::parse(*line);
   if (!answer || answer->kind != JsonTree::Kind::object)
     bad_answer(sim::in_quotes(*line) + " is not a JSON object; write other output to stderr");

@@ -4,14 +4,17 @@
 // the next client of the same program, unless the process has failed.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "sim/base/json_tree.hpp"
 #include "sim/hosted/child/connection.hpp"
 #include "sim/hosted/child/shared_core.hpp"
+#include "sim/hosted/child/spin_policy.hpp"
 
 namespace lockstep::child {
 
@@ -28,9 +31,19 @@ class Client {
 
   // Returns a JSON object. Throws hosted::MachineFailed, also if the program reports an error.
   hosted::JsonTree ask(std::string command, const CallHandler& handle = {});
+  // Shows each line to `read` first. If that returns true, the line is the answer and the result is
+  // a JSON null. The line stays valid until the next command.
+  using LineReader = std::function<bool(std::string_view line)>;
+  hosted::JsonTree ask(std::string command, const CallHandler& handle, const LineReader& read);
+
+  // Whether the program is the embedded Python library, which also takes batches, short steps and a
+  // mailbox. Those are not part of the step protocol, because both sides always change together.
+  [[nodiscard]] bool is_library() const { return is_library_; }
 
  private:
-  hosted::JsonTree exchange_lines(std::string command, Duration timeout);
+  hosted::JsonTree exchange_lines(std::string command, Duration timeout, const LineReader& read);
+  void offer_mailbox();
+  void begin_turn();
   [[noreturn]] void report_timeout(Duration timeout);
 
   std::string program_;
@@ -38,6 +51,9 @@ class Client {
   std::unique_ptr<Connection> connection_;
   std::optional<SharedCore> core_;
   bool ready_ = false;  // the process has answered its last command
+  bool is_library_ = program_.ends_with(".py");
+  std::optional<SpinPolicy> spin_;
+  std::chrono::steady_clock::time_point turn_start_ = std::chrono::steady_clock::now();
 };
 
 }  // namespace lockstep::child

@@ -98,6 +98,7 @@ bool Connection::wait_for(int file, short event, Duration& left) {
 }
 
 bool Connection::write_line(std::string line, Duration timeout) {
+  if (mailbox_ && mailbox_->post(line)) return true;
   line += '\n';
   for (std::string_view rest = line; !rest.empty();) {
     const ssize_t count = write(input_.writer, rest.data(), rest.size());
@@ -108,6 +109,16 @@ bool Connection::write_line(std::string line, Duration timeout) {
 }
 
 std::optional<std::string_view> Connection::read_line(Duration timeout) {
+  if (!mailbox_) return read_pipe(timeout);
+  for (; timeout > Duration(0); timeout = timeout - milliseconds(wait_slice_ms)) {
+    if (const auto line = mailbox_->take(milliseconds(wait_slice_ms)))
+      return line->empty() ? read_pipe(timeout) : line;
+    if (has_ended()) report_end();
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string_view> Connection::read_pipe(Duration timeout) {
   line_.clear();
   char buffer[1 << 16];
   while (line_.size() <= max_line_bytes) {

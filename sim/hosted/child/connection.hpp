@@ -1,14 +1,17 @@
 // A child process that answers each line on its stdin with one line on its stdout.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/time.hpp"
 #include "sim/base/process/child.hpp"
+#include "sim/hosted/child/mailbox.hpp"
 
 namespace lockstep::child {
 
@@ -28,6 +31,12 @@ class Connection {
   // Returns nothing after the timeout. The line is valid until the next call.
   [[nodiscard]] std::optional<std::string_view> read_line(Duration timeout);
 
+  // Passes all further lines through a mailbox that the process has accepted.
+  void use(std::unique_ptr<Mailbox> mailbox) { mailbox_ = std::move(mailbox); }
+  [[nodiscard]] Mailbox* mailbox() const { return mailbox_.get(); }
+  // Returns the number of commands so far, from all clients of this process.
+  std::uint64_t count_command() { return ++commands_; }
+
   [[nodiscard]] pid_t process() const { return process_->id(); }
   // False in a forked copy of the process that started the child.
   [[nodiscard]] bool is_ours() const;
@@ -43,6 +52,7 @@ class Connection {
 
   [[nodiscard]] bool has_ended() const;
   [[nodiscard]] bool wait_for(int file, short event, Duration& left);
+  [[nodiscard]] std::optional<std::string_view> read_pipe(Duration timeout);
   End kill_group();
   [[noreturn]] void report_end();
 
@@ -52,6 +62,8 @@ class Connection {
   std::unique_ptr<Child> process_;
   bool killed_ = false;
   std::string line_;
+  std::unique_ptr<Mailbox> mailbox_;
+  std::uint64_t commands_ = 0;
 };
 
 }  // namespace lockstep::child

@@ -1,11 +1,13 @@
 #include "sim/hosted/child/encoding.hpp"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
 
 #include "core/base/overloaded.hpp"
+#include "core/text/json_escaper.hpp"
 #include "sim/hosted/choices.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/suggest.hpp"
@@ -49,6 +51,34 @@ std::string event_members(const hosted::Event& event) {
                  },
                  [](const Sampled&) { return std::string(); }},
       event);
+}
+
+std::string short_step(std::uint64_t machine, Instant now, bool with_liveness,
+                       const hosted::Event& event) {
+  static constexpr text::JsonEscaper escaper("");
+  const auto* received = std::get_if<Received<Payload>>(&event);
+  const auto* fired = std::get_if<TimerFired<Timer>>(&event);
+  const auto* persisted = std::get_if<Persisted>(&event);
+  if (!received && !fired && !persisted) return {};
+  const std::string_view name = received ? received->message.type
+                                : fired  ? fired->timer.label
+                                         : std::string_view();
+  const std::string_view body = received ? received->message.body : std::string_view();
+  constexpr std::size_t numbers_and_punctuation = 96;
+  std::string line(numbers_and_punctuation + escaper.escaped_size(name) + body.size(), '\0');
+  char* end =
+      fmt::format_to(line.data(), FMT_COMPILE("[{},{},{},"), machine, now.ns(), with_liveness);
+  if (persisted) {
+    end = fmt::format_to(end, FMT_COMPILE("{}"), persisted->upto.value());
+  } else {
+    *end++ = '"';
+    for (const char c : name) end = escaper.write(c, end);
+    *end++ = '"';
+  }
+  if (received) end = fmt::format_to(end, FMT_COMPILE(",{},{}"), received->from.value(), body);
+  *end++ = ']';
+  line.resize(static_cast<std::size_t>(end - line.data()));
+  return line;
 }
 
 std::string groups_member(Groups groups) {

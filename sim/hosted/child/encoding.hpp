@@ -11,6 +11,9 @@ using Groups = std::vector<std::vector<std::uint32_t>>;
 
 // Empty for an event that programs do not receive.
 [[nodiscard]] std::string event_members(const hosted::Event& event);
+// A step as the arguments of the Python library's `short_step`. Empty for the rarer events.
+[[nodiscard]] std::string short_step(std::uint64_t machine, Instant now, bool with_liveness,
+                                     const hosted::Event& event);
 [[nodiscard]] std::string groups_member(Groups groups);
 [[nodiscard]] std::string leaders_command(const quorum::LeaderSchedule& leaders);
 

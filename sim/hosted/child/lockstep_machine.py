@@ -23,9 +23,12 @@ import copy
 import dataclasses
 import enum
 import functools
+import gc
 import hashlib
 import inspect
 import json
+import linecache
+import operator
 import os
 import random
 import re
@@ -50,6 +53,8 @@ _T = TypeVar("_T")
 _Json = dict[str, Any]
 _Convert = Callable[[Any], Any]
 _Call = Callable[[str, str], Any]  # asks Lockstep to sign, verify or choose
+_MAILBOX_SOURCE = os.environ.pop("LOCKSTEP_MAILBOX", "")
+_REUSE_SOURCE = os.environ.pop("LOCKSTEP_REUSE", "")
 _MAX_EFFECTS = 100_000  # of one step
 _RULES = ("invariant", "eventually", "at_end")
 _CHECKS = (*_RULES, "sometimes", "metric")
@@ -113,7 +118,8 @@ class Machine:
 
     def send(self, to: int, message: object) -> None:
         """Tries once to send a copy of the message."""
-        self._lockstep.emit(self._lockstep.sending(to, message))
+        runtime = self._lockstep
+        runtime.emit(runtime.sending(to, message))
 
     def send_to_peers(self, message: object) -> None:
         for peer in self.peers:
@@ -129,14 +135,17 @@ class Machine:
 
     def set_timer(self, name: str, delay: float, *arguments: object) -> None:
         """Calls the @on_timer method `name` after `delay` nanoseconds. Replaces a timer with the same arguments."""
-        label = self._lockstep.timer_label(name, arguments)
-        self._lockstep.timers[label] = (name, arguments)
-        self._lockstep.emit(f'{{"effect":"set_timer","timer":{_quote(label)},"at":{self.now + round(delay)}}}')
+        runtime = self._lockstep
+        label = runtime.timer_label(name, arguments)
+        runtime.timers[label] = (name, arguments)
+        at = self.now + (delay if type(delay) is int else round(delay))
+        runtime.emit(f'{{"effect":"set_timer","timer":{_quote(label)},"at":{at}}}')
 
     def cancel_timer(self, name: str, *arguments: object) -> None:
-        label = self._lockstep.timer_label(name, arguments)
-        self._lockstep.timers.pop(label, None)
-        self._lockstep.emit(f'{{"effect":"cancel_timer","timer":{_quote(label)}}}')
+        runtime = self._lockstep
+        label = runtime.timer_label(name, arguments)
+        runtime.timers.pop(label, None)
+        runtime.emit(f'{{"effect":"cancel_timer","timer":{_quote(label)}}}')
 
     def persist(self, record: object) -> int:
         """Appends a record to the node's log and returns its number. The record is not durable yet."""
@@ -162,8 +171,7 @@ class Machine:
         if runtime.noticed is not None:
             runtime.noticed.append(Notice(self.id, self.now, copy.deepcopy(notice)))
         elif runtime.session.running.get(self.id) is self:
-            runtime.session.notices.setdefault(type(notice), []).append(
-                Notice(self.id, self.now, copy.deepcopy(notice)))
+            runtime.session.notices.setdefault(type(notice), []).append(Notice(self.id, self.now, _copy_of(notice)))
 
 
 class Byzantine(NamedTuple):
@@ -218,11 +226,21 @@ class ByzantineMachine(Machine):
     def sign(self, value: _S) -> _S:
         """Returns a copy with this node's signature, which covers the type and all other fields."""
         own = dataclasses.replace(_require_signed(value), signer=self.id)
-        return dataclasses.replace(own, signature=self._lockstep.session.call("sign", _payload(own)))
+        session, unsigned = self._lockstep.session, _payload(own)
+        signature = session.call("sign", unsigned)
+        signed = dataclasses.replace(own, signature=signature)
+        payload = _payload(signed)
+        # A __post_init__ could have changed a field, which makes the signature invalid.
+        if signed.signature == signature and payload.replace(signature, "", 1) == unsigned:
+            if len(session.signed) >= 4096:
+                session.signed.clear()
+            session.signed.add(payload)
+        return signed
 
     def verify(self, value: Signed) -> bool:
         """Whether `value.signer` signed the value. Does not verify the signed values within it."""
-        return bool(self._lockstep.session.call("verify", _payload(_require_signed(value))))
+        session, payload = self._lockstep.session, _payload(_require_signed(value))
+        return payload in session.signed or bool(session.call("verify", payload))
 
 
 def _require_signed(value: _S) -> _S:
@@ -249,12 +267,15 @@ class Cluster(Generic[_M]):
     def __iter__(self) -> Iterator[_M]:
         return iter(self._machines)
 
+    if not typing.TYPE_CHECKING:  # the same without a Python call, because checks iterate after every step
+        __iter__ = property(operator.attrgetter("_machines.__iter__"))  # noqa: F811
+
     def __len__(self) -> int:
         return len(self._machines)
 
     @property
     def is_majority(self) -> bool:
-        return 2 * len(self) > self.size
+        return 2 * len(self._machines) > self.size
 
     @property
     def faulty(self) -> frozenset[NodeId]:
@@ -355,9 +376,18 @@ def metric(measure: _F) -> _F:
 
 # Values and JSON. Type annotations decide how a field is encoded, so a tuple arrives as a tuple.
 
-_dumps = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False).encode
-_quote = functools.lru_cache(maxsize=1024)(_dumps)  # for names, which recur
+_ENCODER = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False)
+_quote: Callable[[str], str] = getattr(json.encoder, "encode_basestring_ascii")
+_encode_chunks = _ENCODER.iterencode
+if _make_encoder := getattr(json.encoder, "c_make_encoder", None):  # JSONEncoder would set this up for every value
+    _encode_chunks = _make_encoder(None, _ENCODER.default, _quote, None, ":", ",", False, False, False)
+_scan: Callable[[str, int], tuple[Any, int]] = getattr(json.JSONDecoder(), "scan_once")
+_SCALARS = frozenset([int, bool, str, float, bytes, type(None)])
 _KINDS: dict[Any, str] = {int: "integer", bool: "boolean", str: "text", Duration: "duration", NodeId: "node"}
+
+
+def _dumps(value: Any) -> str:
+    return _quote(value) if type(value) is str else "".join(_encode_chunks(value, False))
 
 
 def _same(value: Any) -> Any:
@@ -417,14 +447,18 @@ def _collection_converter(origin: Any, arguments: tuple[Any, ...], encode: bool)
     if origin is dict:
         return lambda pairs: {first(key): last(item) for key, item in (pairs.items() if type(pairs) is dict else pairs)}
     if len(parts) > 1:
-        return lambda value: tuple(part(item) for part, item in zip(parts, value, strict=True))
+        plain_size = len(parts) if set(parts) == {_same} else None
+        return lambda value: tuple(value if type(value) in (tuple, list) and len(value) == plain_size
+                                   else [part(item) for part, item in zip(parts, value, strict=True)])
     if encode and origin in (set, frozenset):
         return lambda value: sorted(map(first, value), key=_dumps)
-    return lambda value: origin(map(first, value))
+    return typing.cast(_Convert, origin) if first is _same else lambda value: origin(map(first, value))
 
 
 def _has_type(value: Any, hint: Any) -> bool:
     """Whether a decoded value matches its annotation. Decoding alone lets any JSON through as a scalar."""
+    if type(value) in _SCALARS and type(value) is getattr(hint, "__supertype__", hint):
+        return True
     origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
     if hasattr(hint, "__supertype__"):
         return _has_type(value, hint.__supertype__)
@@ -447,6 +481,18 @@ def _items_have_types(items: Any, hints: tuple[Any, ...]) -> bool:
     return all(_has_type(item, hints[0]) for item in items)
 
 
+@functools.cache
+def _payload_code(name: str, fields: tuple[tuple[str, bool], ...]) -> types.CodeType:
+    """Compiles _Codec.payload as a single f-string. Each field has its name, and whether it needs a converter."""
+    members = []
+    for index, (field, is_converted) in enumerate(fields):
+        data = f"encoders[{index}](field)" if is_converted else "field"
+        members.append(f'"{field}":{{field if type(field := value.{field}) is int else dumps({data})}}')
+    template = '"type":"' + name.replace("{", "{{").replace("}", "}}") + '","body":{{' + ",".join(members) + "}}"
+    code: types.CodeType = compile(f"lambda value: f{template!r}", serve.__code__.co_filename, "eval")
+    return code
+
+
 class _Codec:
     """Converts the instances of one dataclass."""
 
@@ -460,23 +506,30 @@ class _Codec:
         self.fields = [(field, hints[field.name]) for field in dataclasses.fields(kind) if field.init]
         self.encoders = {field.name: _converter(hint, True) for field, hint in self.fields}
         self.decoders = {field.name: _converter(hint, False) for field, hint in self.fields}
-        self.is_plain = all(convert is _same for convert in self.decoders.values())
-
-    def payload(self, value: object) -> str:
-        """The keys `type` and `body` as JSON. Integers bypass the JSON encoder, which is slow to set up."""
-        body = ""
-        for name, convert in self.encoders.items():
-            field = getattr(value, name)
-            body += f',"{name}":{field if type(field) is int else _dumps(convert(field))}'
-        return f'"type":"{self.name}","body":{{{body[1:]}}}'
+        self.converted = [name for name, convert in self.decoders.items() if convert is not _same]
+        self.is_plain = not self.converted
+        self.copies_plainly = all(getattr(kind, hook, None) is getattr(object, hook, None) for hook in (
+            "__deepcopy__", "__getstate__", "__new__", "__reduce__", "__reduce_ex__", "__setstate__", "__slots__"))
+        # Returns the keys `type` and `body` as JSON.
+        self.payload: Callable[[object], str] = eval(
+            _payload_code(self.name, tuple((name, name in self.converted) for name in self.encoders)),
+            {"dumps": _dumps, "encoders": list(self.encoders.values())})
 
     def encode(self, value: object) -> _Json:
-        return {name: convert(getattr(value, name)) for name, convert in self.encoders.items()}
+        body = {}
+        for name in self.encoders:
+            body[name] = getattr(value, name)
+        for name in self.converted:
+            body[name] = self.encoders[name](body[name])
+        return body
 
     def decode(self, body: _Json) -> Any:
-        if self.is_plain:
-            return self.kind(**body)
-        return self.kind(**{name: self.decoders[name](data) for name, data in body.items()})
+        if not self.is_plain:
+            body = {**body}
+            for name in self.converted:
+                if name in body:
+                    body[name] = self.decoders[name](body[name])
+        return self.kind(**body)
 
     def accepts(self, body: _Json) -> bool:
         try:
@@ -518,6 +571,16 @@ def _codec(kind: Any) -> _Codec:
 
 def _payload(value: Any) -> str:
     return _codec(value.__class__).payload(value)
+
+
+def _copy_of(value: Any) -> Any:
+    """As copy.deepcopy, but faster for a dataclass that holds only scalars."""
+    if not (_codec(value.__class__).copies_plainly and _SCALARS.issuperset(map(type, vars(value).values()))):
+        return copy.deepcopy(value)
+    copied = object.__new__(value.__class__)
+    for name, field in vars(value).items():
+        object.__setattr__(copied, name, field)
+    return copied
 
 
 class _Pairs(list[Any]):
@@ -721,7 +784,9 @@ class _Runtime:
     def sending(self, to: int, message: object) -> str:
         if type(to) is not int or not 1 <= to <= len(self.session.nodes):
             raise ValueError(f"cannot send to {to!r}; the nodes are numbered 1 to {len(self.session.nodes)}")
-        return f'{{"effect":"send","to":{to},{self.session.protocol.encode("on_message", message)}}}'
+        write = self.session.message_writers.get(type(message))
+        payload = write(message) if write else self.session.protocol.encode("on_message", message)
+        return f'{{"effect":"send","to":{to},{payload}}}'
 
     def timer_label(self, name: str, arguments: tuple[object, ...]) -> str:
         if name not in self.session.protocol.timers:
@@ -755,7 +820,9 @@ def _violation(name: str, check: _Convert, cluster: Cluster[Any]) -> _Json | Non
         if result is None or result is True or not (text := _problem(result)):
             return None
     except AssertionError as error:
-        text = str(error) or f"{traceback.extract_tb(error.__traceback__)[-1].line} failed"
+        if not (text := str(error)):
+            *_, (frame, line) = traceback.walk_tb(error.__traceback__)
+            text = f"{linecache.getline(frame.f_code.co_filename, line, frame.f_globals).strip()} failed"
     return {"rule": _rule(name), "text": text}
 
 
@@ -769,7 +836,7 @@ def _is_met(name: str, result: Any) -> bool:
 
 def _brief(value: Any, depth: int = 3) -> str:
     """Shows a value in a trace, in time that does not grow with the size of its collections."""
-    if isinstance(value, (list, tuple, set, frozenset, dict)):
+    if type(value) not in _SCALARS and isinstance(value, (list, tuple, set, frozenset, dict)):
         if len(value) > 8 or depth == 0:
             return f"[{len(value)} items]"
         if isinstance(value, dict):
@@ -833,11 +900,16 @@ def _slots_of(value: Any) -> _Json:
             if isinstance(member, types.MemberDescriptorType) and hasattr(value, name)}
 
 
+def _embedded(name: str, source: str) -> _Json:
+    """Executes a module that Lockstep has passed to this interpreter, and returns its variables."""
+    namespace: _Json = {"__name__": name}
+    exec(compile(source, serve.__code__.co_filename, "exec"), namespace)
+    return namespace
+
+
 def _new_inspector() -> Any:
     """Returns an Inspector of lockstep_inspector.py, or None if Lockstep has not started this interpreter."""
-    namespace: _Json = {"__name__": "lockstep_inspector"}
-    exec(compile(_INSPECTOR_SOURCE, serve.__code__.co_filename, "exec"), namespace)
-    return namespace["Inspector"]() if _INSPECTOR_SOURCE else None
+    return _embedded("lockstep_inspector", _INSPECTOR_SOURCE)["Inspector"]() if _INSPECTOR_SOURCE else None
 
 
 class _Session:
@@ -847,6 +919,7 @@ class _Session:
         self.protocol = protocol
         self.uncached_call = call
         self.call = functools.lru_cache(maxsize=4096)(call)  # all nodes verify the same signatures
+        self.signed: set[str] = set()  # recent results of sign(), which are known to be valid
         self.leaders: tuple[list[NodeId], list[NodeId]] = ([], [])
         self.faulty: frozenset[NodeId] = frozenset()
         self.nodes = tuple(map(NodeId, range(1, command["nodes"] + 1)))
@@ -856,6 +929,9 @@ class _Session:
         self.machines: dict[int, Machine] = {}
         self.running: dict[int, Machine] = {}  # by node: the machines that the checks see
         self.cluster: Cluster[Machine] = Cluster(self, [])
+        self.groups: list[Cluster[Machine]] = []  # of the latest check of liveness
+        self.message_handlers = protocol.handlers["on_message"]
+        self.message_writers = {codec.kind: codec.payload for codec, _ in self.message_handlers.values()}
         self.notices: dict[type, list[Notice[Any]]] = {}
         self.unviolated = dict(protocol.checks["invariant"]) if command["checks"] else {}
         self.uncovered = dict(protocol.checks["sometimes"]) if command["checks"] else {}
@@ -895,67 +971,106 @@ class _Session:
         return Cluster(self, [self.running[node] for node in nodes])
 
     def deliver(self, machine: Machine, command: _Json) -> None:
-        event, runtime = command["event"], machine._lockstep
+        event = command["event"]
         machine.now = command["now"]
         if event == "received" and (not self.faulty or self.is_readable(command)):
             self.protocol.dispatch(machine, "on_message", command, command["from"])
         elif event == "timer_fired":
-            name, arguments = runtime.timers.pop(command["timer"])
-            getattr(type(machine), name)(machine, *arguments)
+            self.fire(machine, command["timer"])
         elif event == "requested":
             machine.request_id = command["id"]
             reply = self.protocol.dispatch(machine, "on_request", command)
             if reply is not None:
                 machine.reply(command["id"], reply)
         elif event == "persisted":
-            runtime.durable = command["upto"]
-            runtime.effects += [effect for record, effect in runtime.held if record <= runtime.durable]
-            runtime.held = [(record, effect) for record, effect in runtime.held if record > runtime.durable]
-            machine.persisted(runtime.durable)
+            self.make_durable(machine, command["upto"])
         elif event == "started":
             type(machine).__init__(machine)
             for record in command["records"]:
                 self.protocol.dispatch(machine, "on_record", record)
             machine.start()
 
+    def fire(self, machine: Machine, label: str) -> None:
+        name, arguments = machine._lockstep.timers.pop(label)
+        getattr(type(machine), name)(machine, *arguments)
+
+    def make_durable(self, machine: Machine, upto: int) -> None:
+        runtime = machine._lockstep
+        runtime.durable = upto
+        if runtime.held:
+            runtime.effects += [effect for record, effect in runtime.held if record <= upto]
+            runtime.held = [(record, effect) for record, effect in runtime.held if record > upto]
+        machine.persisted(upto)
+
     def op_step(self, command: _Json) -> str:
-        """Builds the answer as text, because this is the hot path."""
         machine = self.machines[command["machine"]]
         self.deliver(machine, command)
+        if "groups" in command:
+            self.set_groups(command["groups"])
+        return self.result(machine, "groups" in command)
+
+    def short_step(self, number: int, now: int, with_liveness: bool, subject: Any, sender: int | None = None,
+                   body: Any = None) -> str:
+        """As op_step, for the frequent events. The subject is a message's type, a timer's label or a record's number.
+
+        Lockstep sends `check` whenever the groups or their machines have changed, so a short step has no groups.
+        """
+        machine = self.machines[number]
+        machine.now = now
+        if sender is not None and subject in self.message_handlers:
+            codec, method = self.message_handlers[subject]
+            if sender not in self.faulty or codec.accepts(body):
+                message = codec.kind(**body) if codec.is_plain else codec.decode(body)
+                getattr(self.protocol.machine, method)(machine, sender, message)
+        elif sender is not None:  # reports the unknown type
+            self.protocol.dispatch(machine, "on_message", {"type": subject, "body": body}, sender)
+        elif type(subject) is str:
+            self.fire(machine, subject)
+        else:
+            self.make_durable(machine, subject)
+        return self.result(machine, with_liveness)
+
+    def result(self, machine: Any, with_liveness: bool) -> str:
+        """Runs the checks after a step. Builds the answer as text, in the form that plain_step.hpp reads fastest."""
         runtime = machine._lockstep
         answer = f'{{"effects":[{",".join(runtime.effects)}]'
         runtime.effects.clear()
         if machine.roles:
-            answer += f',"role":{_quote(getattr(machine, "role"))}'
-        for name in ("term", "commit"):
-            number = getattr(machine, name, None)
-            if type(number) is int and number > 0:
-                answer += f',"{name}":{number}'
+            answer = f'{answer},"role":{_dumps(machine.role)}'
+        if type(term := getattr(machine, "term", 0)) is int and term > 0:
+            answer = f'{answer},"term":{term}'
+        if type(commit := getattr(machine, "commit", 0)) is int and commit > 0:
+            answer = f'{answer},"commit":{commit}'
         if runtime.released:
             answer += f',"released":{runtime.released}'
         if runtime.noticed is not None:  # op_judge checks the copies
             return answer + "}"
         if self.traced:
-            answer += ',"state":' + _dumps(" ".join(f"{name}={_brief(value)}" for name, value in vars(machine).items()
-                                                    if name[0] != "_" and name not in Machine.__annotations__))
+            hidden = Machine.__annotations__
+            answer += ',"state":' + _quote(" ".join([f"{name}={_brief(value)}" for name, value in vars(machine).items()
+                                                     if name not in hidden and name[0] != "_"]))
         if self.unviolated and (violations := self.violations(self.unviolated)):
             answer += f',"violations":{_dumps(violations)}'
-        for name in tuple(self.uncovered):
+        for name in self.uncovered:
             if (result := self.uncovered[name](self.cluster)) and _is_met(name, result):
-                del self.uncovered[name]
-        if "groups" in command:
-            unsettled = self.op_check(command)["unsettled"]
-            answer += f',"unsettled":{_dumps(unsettled) if unsettled else "null"}'
-        return answer + "}"
+                self.uncovered = {key: other for key, other in self.uncovered.items() if key != name}
+        if not with_liveness:
+            return answer + "}"
+        if not (found := self.unsettled()):
+            return answer + ',"unsettled":null}'
+        return f'{answer},"unsettled":{{"rule":{_quote(found["rule"])},"text":{_quote(found["text"])}}}}}'
 
     def violations(self, checks: _Json) -> list[_Json]:
         """Runs the checks, and removes those that fail."""
-        found = []
-        for name in tuple(checks):
+        found = {}
+        for name in checks:
             if violation := _violation(name, checks[name], self.cluster):
-                found.append(violation)
-                del checks[name]
-        return found
+                found[name] = violation
+        if not found:
+            return []
+        for name in found:
+            del checks[name]
+        return list(found.values())
 
     def violated_invariants(self, invariants: _Json) -> list[_Json]:
         """As violations(). An invariant such as `max(node.term for node in cluster) < 9` needs a running node."""
@@ -969,13 +1084,21 @@ class _Session:
                 continue
         return found
 
+    def set_groups(self, groups: list[list[int]]) -> None:
+        self.groups = [self.cluster if len(nodes) == len(self.running) else self.group(sorted(nodes))
+                       for nodes in groups]
+
+    def unsettled(self) -> _Json | None:
+        checks = self.protocol.checks["eventually"]
+        for group in self.groups:
+            for name in checks:
+                if violation := _violation(name, checks[name], group):
+                    return violation
+        return None
+
     def op_check(self, command: _Json) -> _Json:
-        for nodes in command["groups"]:
-            group = self.cluster if len(nodes) == len(self.running) else self.group(sorted(nodes))
-            for name, check in self.protocol.checks["eventually"].items():
-                if violation := _violation(name, check, group):
-                    return {"unsettled": violation}
-        return {"unsettled": None}
+        self.set_groups(command["groups"])
+        return {"unsettled": self.unsettled()}
 
     def op_finish(self, command: _Json) -> _Json:
         checks = self.protocol.checks
@@ -1045,7 +1168,7 @@ class _Session:
             violations = view.violated_invariants(dict(self.protocol.checks["invariant"]))
         covered = [name for name, condition in self.uncovered.items()
                    if view.running and (result := condition(view.cluster)) and _is_met(name, result)]
-        view.cluster = self.cluster  # breaks the reference cycle
+        view.cluster, view.groups = self.cluster, []  # breaks the reference cycle
         return {"violations": violations, "covered": covered}
 
     def answer_inspected(self, inspector: Any, method: _Convert, command: _Json) -> Any:
@@ -1069,6 +1192,7 @@ class _Program:
         self.folder = os.path.join(os.path.dirname(path), "")
         self.session: _Session | None = None
         self.decorated: list[_Check] = []  # by the latest load()
+        self.runs = 0
 
     @functools.cached_property
     def code(self) -> types.CodeType:
@@ -1083,7 +1207,7 @@ class _Program:
                 if file.startswith((f"{self.folder}{name.split('.')[0]}/", f"{self.folder}{name}.py"))}
 
     def load(self) -> _Protocol:
-        """Executes the file again for each run, so that no global variable carries over."""
+        """Executes the file again, so that no global variable carries over."""
         global _decorated
         for name in {*self.imports(), *(name for check in self.decorated for name in check.importers)} - {"__main__"}:
             package, _, last = name.rpartition(".")
@@ -1116,20 +1240,39 @@ class _Program:
                 _require_executed_decorators(tree, file, {check.line for check in self.decorated if check.file == file})
         return protocol.describe() | {"imports": imports}
 
-    def answer(self, command: _Json) -> _Json | str | None:
+    @functools.cached_property
+    def loader(self) -> Any:
+        return _embedded("lockstep_reuse", _REUSE_SOURCE)["Loader"](self.load, lambda: (
+            {name: sys.modules[name] for name in ("__protocol__", *self.imports())},
+            [check.function for check in self.decorated]))
+
+    def fresh_protocol(self) -> _Protocol:
+        """As load(), but faster in a series of runs. The caller may change the protocol's table of checks."""
+        if self.runs < 2 or not _REUSE_SOURCE:
+            return self.load()
+        protocol: _Protocol = copy.copy(self.loader.fresh())
+        protocol.checks = {purpose: dict(checks) for purpose, checks in protocol.checks.items()}
+        return protocol
+
+    def answer(self, command: Any) -> _Json | str | None:
+        if type(command) is list and self.session:
+            return self.session.short_step(*command)
         op = command["op"]
+        if op == "batch":
+            return [self.answer(each) for each in command["commands"]][-1]
         if op == "step" and self.session and not self.session.inspector:
             return self.session.op_step(command)
         if op == "describe":
             return self.describe()
         if op == "configure":
-            if config := self.load().config:
+            if config := self.fresh_protocol().config:
                 config.decode(command["config"])
             return None
         if op == "open":
             inspector = _new_inspector() if command.get("search") else None
-            protocol = inspector.load(self.load) if inspector else self.load()
+            protocol = inspector.load(self.load) if inspector else self.fresh_protocol()
             self.session = _Session(protocol, command, self.call, inspector)
+            self.runs += 1
             return None
         method = getattr(self.session, "op_" + op, None)
         if method and self.session and self.session.inspector:
@@ -1155,21 +1298,38 @@ def serve(path: str) -> None:
     sys.stdout = sys.stderr
     signal.signal(signal.SIGINT, signal.default_int_handler)  # Lockstep interrupts an endless loop
 
-    def call(name: str, payload: str) -> Any:
-        answers.write(f'{{"call":"{name}",{payload}}}\n'.encode())
+    def through_pipes(answer: str) -> bytes:
+        answers.write(f"{answer}\n".encode())
         answers.flush()
-        return json.loads(commands.readline())["result"]
+        return commands.readline()
+
+    exchange = through_pipes
+
+    def accept_mailbox(invitation: _Json) -> _Json:
+        nonlocal exchange
+        try:
+            exchange = _embedded("lockstep_mailbox", _MAILBOX_SOURCE)["accept"](invitation, commands, answers)
+        except (AttributeError, ImportError, OSError, TypeError) as error:  # the pipes are only slower
+            return {"accepted": False, "reason": str(error)}
+        return {"accepted": True}
+
+    def call(name: str, payload: str) -> Any:
+        return _scan(exchange(f'{{"call":"{name}",{payload}}}').decode(), 0)[0]["result"]
 
     program = _Program(os.path.abspath(path), call)
     sys.path.insert(0, os.path.dirname(program.path))
-    decode = json.JSONDecoder().raw_decode
-    for line in commands:
+    gc.freeze()  # spares the collector the objects of this library and of Python's
+    line = commands.readline()
+    while line:
         try:
-            answer = program.answer(decode(line.decode())[0])
-            text = answer if isinstance(answer, str) else _dumps(answer or {})
+            command = _scan(line.decode(), 0)[0]
+            if type(command) is list and program.session:
+                text = program.session.short_step(*command)
+            else:
+                answer = accept_mailbox(command) if command["op"] == "mailbox" else program.answer(command)
+                text = answer if isinstance(answer, str) else _dumps(answer or {})
         except _Refused as error:
             text = _dumps({"refused": str(error)})
         except BaseException as error:
             text = _dumps(program.report(error))
-        answers.write(text.encode() + b"\n")
-        answers.flush()
+        line = exchange(text)

@@ -6,11 +6,14 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <span>
+#include <variant>
 
 #include "core/text/one_line.hpp"
 #include "sim/hosted/child/answer.hpp"
 #include "sim/hosted/child/client.hpp"
 #include "sim/hosted/child/encoding.hpp"
+#include "sim/hosted/child/plain_step.hpp"
 #include "sim/hosted/child/signatures.hpp"
 #include "sim/hosted/choices.hpp"
 #include "sim/scenario/document.hpp"
@@ -111,13 +114,19 @@ class ChildSession final : public hosted::Session {
     liveness_.known = liveness_.wanted = false;  // a node has started or crashed
   }
   // The program can sign and choose only for the machine that is `stepping`.
-  JsonTree ask(std::string command, NodeId stepping = nobody, Random* choices = nullptr) {
+  JsonTree ask(std::string command, NodeId stepping = nobody, Random* choices = nullptr,
+               const Client::LineReader& read = {}) {
+    if (!deferred_.empty() && client_.is_library()) {
+      command =
+          fmt::format(R"({{"op":"batch","commands":[{},{}]}})", fmt::join(deferred_, ","), command);
+      deferred_.clear();
+    }
     for (std::string& earlier : std::exchange(deferred_, {})) client_.ask(std::move(earlier));
     const auto handle = [&](const JsonTree& call) {
       return text_at(call, "call") == "choose" ? result_of_choice(call, choices)
                                                : result_of(call, stepping);
     };
-    return client_.ask(std::move(command), std::cref(handle));
+    return client_.ask(std::move(command), std::cref(handle), read);
   }
 
   // For the commands of a search, which a program refuses if its state cannot be saved.
@@ -154,18 +163,52 @@ class ChildSession final : public hosted::Session {
     return R"({"result":)" + json_string(signature_of(keyrings_.at(stepping), type, *body)) + "}";
   }
 
-  JsonTree step(std::uint64_t machine, NodeId node, Instant now, const std::string& event,
-                Random& choices) {
-    const bool with_liveness = std::exchange(liveness_.wanted, false);
+  [[nodiscard]] std::string step_command(std::uint64_t machine, Instant now, bool with_liveness,
+                                         const hosted::Event& event) const {
+    if (client_.is_library() && !directed_) {
+      if (std::string line = short_step(machine, now, with_liveness, event); !line.empty())
+        return line;
+    }
+    return fmt::format(R"({{"op":"step","machine":{},"now":{},{}{}}})", machine, now.ns(),
+                       event_members(event), with_liveness ? "," + liveness_.member : "");
+  }
+
+  // The effects of a PlainStep are appended to `effects`.
+  std::variant<PlainStep, JsonTree> step(std::uint64_t machine, NodeId node, Instant now,
+                                         const hosted::Event& event, Random& choices,
+                                         std::uint64_t records, hosted::Effects& effects) {
+    // A disk without latency completes a write before the simulator asks about the step that began
+    // it.
+    const bool with_liveness = std::exchange(liveness_.wanted, false) ||
+                               (liveness_.known && std::holds_alternative<Persisted>(event));
     liveness_.known = false;
-    JsonTree answer = ask(fmt::format(R"({{"op":"step","machine":{},"now":{},{}{}}})", machine,
-                                      now.ns(), event, with_liveness ? "," + liveness_.member : ""),
-                          node, &choices);
+    std::optional<PlainStep> plain;
+    const std::size_t first = effects.size();
+    const auto read = [&](std::string_view line) {
+      plain = read_plain_step(line, nodes_, records, effects);
+      // The general reader validates a rule when it first appears.
+      if (plain && plain->unsettled_rule &&
+          (!liveness_.result || liveness_.result->rule != plain->unsettled_rule)) {
+        effects.resize(first);
+        plain.reset();
+      }
+      return plain.has_value();
+    };
+    JsonTree answer =
+        ask(step_command(machine, now, with_liveness, event), node, &choices, std::cref(read));
+    if (plain && with_liveness && plain->has_liveness) note_plain_liveness(*plain);
+    if (plain) return *plain;
     allow_keys(answer, {"effects", "role", "term", "commit", "state", "released", "violations",
                         "unsettled"});
     note_violations(answer, node, now);
     if (with_liveness && answer.find("unsettled") != nullptr) note_liveness(answer);
     return answer;
+  }
+
+  void note_plain_liveness(const PlainStep& step) {
+    answers_check_ = liveness_.known = true;
+    if (!step.unsettled_rule) return liveness_.result.reset();
+    liveness_.result->text = step.unsettled_text;
   }
 
   void note_violations(const JsonTree& answer, NodeId node, Instant now) {
@@ -213,12 +256,18 @@ class ChildMachine final : public hosted::Machine {
   ChildMachine& operator=(const ChildMachine&) = delete;
 
   void step(Instant now, const hosted::Event& event, hosted::Effects& effects) override {
-    const std::string members = event_members(event);
-    if (members.empty() || is_outdated(event)) return;
+    if (std::holds_alternative<Sampled>(event) || is_outdated(event)) return;
     saved_.reset();
-    const JsonTree answer = session_.step(number_, node_, now, members, choices_);
+    const std::size_t first = effects.size();
+    const auto result = session_.step(number_, node_, now, event, choices_,
+                                      static_cast<std::uint64_t>(state_.records), effects);
+    if (const auto* plain = std::get_if<PlainStep>(&result)) {
+      for (hosted::Effect& effect : std::span(effects).subspan(first)) track(effect);
+      return take_state(*plain);
+    }
+    const JsonTree& answer = std::get<JsonTree>(result);
     for (const JsonTree& effect : list_at(answer, "effects"))
-      effects.push_back(read_effect(effect));
+      track(effects.emplace_back(read_effect(effect)));
     state_.status = {.term = static_cast<std::uint64_t>(integer_at(answer, "term", 0)),
                      .commit = static_cast<std::uint64_t>(integer_at(answer, "commit", 0))};
     if (const std::string role = text_at(answer, "role"); !role.empty())
@@ -294,6 +343,30 @@ class ChildMachine final : public hosted::Machine {
     return saved_.emplace(text_at(answer, "saved"));
   }
 
+  void take_state(const PlainStep& step) {
+    const std::string_view role = state_.status.role;
+    state_.status = {.term = step.term, .commit = step.commit};
+    if (!step.role.empty()) {
+      const bool is_known = step.role == role && role != state_.status.role;
+      state_.status.role =
+          is_known ? role : declared(std::string(step.role), session_.description_.roles, "roles");
+    }
+    state_.line = step.state;
+    if (step.released) state_.released = static_cast<std::int64_t>(*step.released);
+  }
+
+  // Counts a record or notes a timer. A timer that is set gets its epoch.
+  void track(hosted::Effect& effect) {
+    if (std::holds_alternative<Persist<Payload>>(effect)) ++state_.records;
+    if (const auto* cancel = std::get_if<CancelTimer<Timer>>(&effect))
+      state_.timers[cancel->timer.label].pending = false;
+    if (auto* set = std::get_if<SetTimer<Timer>>(&effect)) {
+      TimerState& timer = state_.timers[set->timer.label];
+      set->epoch = session_.counts_epochs_ ? timer.epoch.next() : TimerEpoch(1);
+      timer = {.epoch = set->epoch, .pending = true};
+    }
+  }
+
   bool is_outdated(const hosted::Event& event) {
     const auto* fired = std::get_if<TimerFired<Timer>>(&event);
     if (fired == nullptr) return false;
@@ -310,18 +383,12 @@ class ChildMachine final : public hosted::Machine {
     }
     if (kind == "set_timer" || kind == "cancel_timer") {
       const std::string& label = need_text(effect, "timer");
-      TimerState& timer = state_.timers[label];
-      timer.pending = kind == "set_timer";
-      if (!timer.pending) return CancelTimer<Timer>{{label}};
+      if (kind == "cancel_timer") return CancelTimer<Timer>{{label}};
       constexpr std::int64_t latest = INT64_MAX / 2;  // leaves room for clock faults
       const Instant at(need_integer(effect, "at", -latest, latest));
-      timer.epoch = session_.counts_epochs_ ? timer.epoch.next() : TimerEpoch(1);
-      return SetTimer<Timer>{{label}, timer.epoch, at};
+      return SetTimer<Timer>{{label}, TimerEpoch(), at};
     }
-    if (kind == "persist") {
-      ++state_.records;
-      return Persist<Payload>{{read_payload(effect)}};
-    }
+    if (kind == "persist") return Persist<Payload>{{read_payload(effect)}};
     if (kind == "answer") return Answer<Payload>{read_request_id(effect), read_payload(effect)};
     if (kind == "notify") return Notify<Payload>{read_payload(effect)};
     bad_answer("unknown effect " + sim::in_quotes(kind) + "; " +

@@ -14,33 +14,42 @@ class SharedCore {
  public:
   explicit SharedCore(pid_t child)
       : child_(child), usable_(sched_getaffinity(0, sizeof allowed_, &allowed_) == 0) {}
-  ~SharedCore() { confine(allowed_); }
+  ~SharedCore() { place(Placement::free); }
   SharedCore(const SharedCore&) = delete;
   SharedCore& operator=(const SharedCore&) = delete;
 
   void next_turn() {
     turn_ = (turn_ + 1) % period;
-    if (turn_ == 0) confine(allowed_);
-    if (turn_ != free_turns) return;
-    cpu_set_t current;
-    CPU_ZERO(&current);
-    CPU_SET(static_cast<unsigned>(sched_getcpu()), &current);
-    confine(current);
+    place(turn_ < free_turns ? Placement::free : Placement::together);
   }
 
+  // Keeps the child off this thread's core until next_turn().
+  void separate() { place(Placement::apart); }
+  [[nodiscard]] bool can_separate() const { return usable_ && CPU_COUNT(&allowed_) > 1; }
+
  private:
+  enum class Placement { free, together, apart };
   static constexpr unsigned period = 1000, free_turns = 8;
 
-  void confine(const cpu_set_t& cores) const {
-    if (!usable_) return;
-    (void)sched_setaffinity(0, sizeof cores, &cores);
-    (void)sched_setaffinity(child_, sizeof cores, &cores);
+  void place(Placement placement) {
+    if (!usable_ || placement == placement_) return;
+    placement_ = placement;
+    cpu_set_t own = allowed_, others = allowed_;
+    if (placement != Placement::free) {
+      const auto current = static_cast<unsigned>(sched_getcpu());
+      CPU_ZERO(&own);
+      CPU_SET(current, &own);
+      CPU_CLR(current, &others);
+    }
+    (void)sched_setaffinity(0, sizeof own, &own);
+    (void)sched_setaffinity(child_, sizeof own, placement == Placement::apart ? &others : &own);
   }
 
   pid_t child_;
   cpu_set_t allowed_{};
   bool usable_;
-  unsigned turn_ = 0;
+  Placement placement_ = Placement::free;
+  static inline thread_local unsigned turn_ = 0;  // continues across runs, which may be short
 };
 
 }  // namespace lockstep::child
