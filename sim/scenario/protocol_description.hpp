@@ -23,6 +23,8 @@ namespace lockstep::hosted {
 
 class Session;
 struct SessionOptions;
+struct StandardChecks;
+class WireLayouts;
 
 // A setting, or a field of a message, request or state. In JSON a duration is a number of
 // nanoseconds and a node is its number; scenarios write "100 ms" and "n3".
@@ -67,6 +69,10 @@ struct Description {
   bool durable = false;                                           // machines persist records
   Fuzzing fuzzing = {};
   std::shared_ptr<const byzantine::Declaration> byzantine = {};  // null if it has none
+  // The ready-made checks, or null. Their rules are not among `invariants` and `liveness`.
+  std::shared_ptr<const StandardChecks> checks = {};
+  std::shared_ptr<const WireLayouts> wire_layouts = {};  // null if every message counts as its JSON
+  bool local_delivery = false;  // a node's messages to itself bypass the network
 };
 
 class Definition {
