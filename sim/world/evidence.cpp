@@ -29,6 +29,21 @@ bool may_prevent_progress(const Scenario& scenario) {
          (schedule && (!schedule->rounds.empty() || !schedule->twins.empty()));
 }
 
+// A Twins search is about agreement, whatever else it asserts.
+bool needs_decisions(const Scenario& scenario) {
+  return !has_own_assertions(scenario) || scenario.sweep.twins;
+}
+
+void apply_gap(const Scenario& scenario, const std::string& gap, Outcome& outcome) {
+  if (gap.empty() || outcome.verdict != RunVerdict::pass || !outcome.violations.empty()) return;
+  if (evidence_of(outcome).steps > 0 && may_prevent_progress(scenario)) {
+    outcome.reasons.push_back("warning: " + gap);
+    return;
+  }
+  outcome.verdict = RunVerdict::undecided;
+  outcome.reasons.insert(outcome.reasons.begin(), gap);
+}
+
 }  // namespace
 
 CheckEvidence& CheckEvidence::operator+=(const CheckEvidence& more) {
@@ -65,7 +80,8 @@ std::string CheckEvidence::gap() const {
     return "no node took a step, so no invariant was checked; remove a node from 'down'";
   if (decisions == 0U)
     return "no honest node decided anything, so agreement was not checked; let the nodes reach a "
-           "decision, and check that 'decision' in the Byzantine declaration names their notice";
+           "decision, and check that they emit the notice of each ready-made check, or the one "
+           "that 'decision' in the Byzantine declaration names";
   if (operations == 0U)
     return "no operation succeeded, so no response was checked; make the run longer or its faults "
            "milder";
@@ -77,8 +93,7 @@ std::string CheckEvidence::gap(const Scenario& scenario) const {
   const bool asserts = has_own_assertions(scenario);
   if (operations == 0U && (asserts || scenario.expect.linearizable != true))
     needed.operations.reset();
-  // A Twins search is about agreement, whatever else it asserts.
-  if (asserts && !scenario.sweep.twins) needed.decisions.reset();
+  if (!needs_decisions(scenario)) needed.decisions.reset();
   return needed.gap();
 }
 
@@ -91,16 +106,11 @@ CheckEvidence evidence_of(const Outcome& outcome) {
 }
 
 void judge_evidence(const Scenario& scenario, Outcome& outcome) {
-  if (outcome.verdict != RunVerdict::pass || !outcome.violations.empty()) return;
-  const CheckEvidence evidence = evidence_of(outcome);
-  const std::string gap = evidence.gap(scenario);
-  if (gap.empty()) return;
-  if (evidence.steps > 0 && may_prevent_progress(scenario)) {
-    outcome.reasons.push_back("warning: " + gap);
-    return;
-  }
-  outcome.verdict = RunVerdict::undecided;
-  outcome.reasons.insert(outcome.reasons.begin(), gap);
+  apply_gap(scenario, evidence_of(outcome).gap(scenario), outcome);
+}
+
+void judge_missing_decisions(const Scenario& scenario, const std::string& gap, Outcome& outcome) {
+  if (needs_decisions(scenario)) apply_gap(scenario, gap, outcome);
 }
 
 }  // namespace lockstep::sim

@@ -32,5 +32,7 @@ struct CheckEvidence {
 // Makes a pass undecided if the evidence has a gap. If the scenario's faults can explain a lack of
 // operations or decisions, the run only gets a warning: a sweep or campaign judges the total.
 void judge_evidence(const Scenario& scenario, Outcome& outcome);
+// The same for a check that reports its own gap after the run.
+void judge_missing_decisions(const Scenario& scenario, const std::string& gap, Outcome& outcome);
 
 }  // namespace lockstep::sim

@@ -9,6 +9,7 @@
 #include "sim/program/sweep/twins_runs.hpp"
 #include "sim/program/sweep/verdict.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/scenario/protocol_description.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 
 namespace lockstep::sim {
@@ -42,6 +43,8 @@ SweepWork::SweepWork(Scenario of, FabricKind on)
     mixed = mixed || own != figures || one.protocol != at_point.front().protocol;
     add_missing(figures, own);
     if (one.format->byzantine && !one.format->byzantine->decision.empty()) checks_decisions = true;
+    if (one.format->definition && one.format->definition->description().checks)
+      checks_decisions = true;
   }
   if (scenario.sweep.twins) twins = std::make_shared<TwinsRuns>(scenario, at_point);
 }

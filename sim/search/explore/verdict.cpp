@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/definition.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/formats.hpp"
@@ -31,7 +32,25 @@ bool tested_an_invariant(const Report& report, bool lacks_decisions) {
 bool has_invariants(const ProtocolFormat& format) {
   if (!format.definition) return true;
   const hosted::Description& description = format.definition->description();
-  return !description.invariants.empty() || !description.liveness.empty();
+  return !description.invariants.empty() || !description.liveness.empty() || description.checks;
+}
+
+// Moves the rules of each ready-made check that judged no notice to the unchecked ones.
+void discount_idle_checks(const Scenario& scenario, Report& report) {
+  const auto& definition = scenario.format->definition;
+  if (!definition || !definition->description().checks) return;
+  const Exploration& plan = plan_of(scenario);
+  for (const hosted::StandardCheck& one : definition->description().checks->all) {
+    if (report.witnesses.contains(one.witness())) continue;
+    for (const std::string& rule : one.safety) {
+      if (std::erase(report.rules.always, rule) > 0) report.unchecked.push_back(rule);
+    }
+    if (plan.goals.empty() && plan.sometimes.empty()) {
+      report.undecided = one.gap() + "; add explore.requests, or raise the bounds";
+    } else {
+      report.caveats.push_back(one.gap());
+    }
+  }
 }
 
 std::string why_undecided(const Scenario& scenario, const Report& report,
@@ -53,6 +72,7 @@ std::string why_undecided(const Scenario& scenario, const Report& report,
 void qualify_verdict(const Scenario& scenario, Report& report) {
   const std::string no_decision = missing_decision(scenario, report);
   report.undecided = why_undecided(scenario, report, no_decision);
+  discount_idle_checks(scenario, report);
   if (!report.undecided.empty()) return;
   if (!no_decision.empty()) {
     report.caveats.push_back(no_decision);
