@@ -66,6 +66,10 @@ enum class Hook : std::uint8_t {
   violations,
   add_witnesses,
   add_figures,
+  // Of the checker again.
+  wire_size,
+  local_delivery,
+  idle_checks,
   count
 };
 
@@ -166,6 +170,10 @@ LOCKSTEP_HOOK(sent, "Watch::sent(message, from)", a.watch.sent(a.number, a.index
 LOCKSTEP_HOOK(delivered, "Watch::delivered(message, to)", a.watch.delivered(a.number, a.index));
 LOCKSTEP_HOOK(clock_tells, "Watch::clock_tells(now)", a.watch.clock_tells(a.now));
 LOCKSTEP_HOOK(disturbed, "Watch::disturbed()", a.watch.disturbed());
+LOCKSTEP_HOOK(wire_size, "Watch::wire_size(message, encoded)",
+              a.watch.wire_size(a.message, a.number));
+LOCKSTEP_HOOK(local_delivery, "Watch::local_delivery()", a.watch.local_delivery());
+LOCKSTEP_HOOK(idle_checks, "Watch::idle_checks()", a.watch.idle_checks());
 LOCKSTEP_HOOK(corrupted, "Watch::corrupted(node)", a.watch.corrupted(NodeId()));
 LOCKSTEP_HOOK(refounded, "Watch::refounded(node, records)", a.watch.refounded(NodeId(), a.records));
 LOCKSTEP_HOOK(stopped, "Watch::stopped(now, node, machine)",

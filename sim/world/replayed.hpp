@@ -109,6 +109,14 @@ class Replayed final : public ReplayedMachines<P> {
     return this->started() != nullptr && this->started()->records.size() > expected;
   }
 
+  std::vector<ReplayedCluster::Omission> omissions() const override {
+    std::vector<ReplayedCluster::Omission> found;
+    if constexpr (provides::idle_checks<P>) {
+      for (const auto& sentence : watch_.idle_checks()) found.push_back({sentence, true});
+    }
+    return found;
+  }
+
  private:
   const Scenario& scenario_;
   MachineFactory<P> factory_{scenario_};

@@ -1,5 +1,8 @@
 #include "node/cmd/serve/emulation.hpp"
 
+#include "core/wire/codec.hpp"
+#include "sim/hosted/definition.hpp"
+#include "sim/hosted/wire_size.hpp"
 #include "sim/world/purpose.hpp"
 
 namespace lockstep::serve {
@@ -9,6 +12,14 @@ namespace {
 sim::Scenario without_flows(sim::Scenario scenario) {
   scenario.network.bulk_from = UINT64_MAX;
   return scenario;
+}
+
+std::uint64_t simulated_size(const sim::Scenario& scenario, const std::string& encoded) {
+  const hosted::Definition* definition = hosted::definition_of(scenario);
+  if (definition == nullptr || !definition->description().wire_layouts) return encoded.size();
+  hosted::Payload message;
+  check(wire::decode_into(std::string_view(encoded), message), "what was encoded is decoded");
+  return definition->description().wire_layouts->size_of(message, encoded.size());
 }
 
 }  // namespace
@@ -45,11 +56,21 @@ void Emulation::set_network(const real::NetworkState& network) {
   }
 }
 
+bool Emulation::is_local(NodeId peer) const {
+  const hosted::Definition* definition = hosted::definition_of(scenario_);
+  return peer == self_ && definition != nullptr && definition->description().local_delivery;
+}
+
 real::Fate Emulation::fate_of(Instant now, const sim::EncodedEffect& send) {
+  real::Fate fate;
+  if (is_local(send.to)) {
+    fate.due = {now};
+    return fate;
+  }
+  fate.bytes = simulated_size(scenario_, send.bytes);
   channels_.bursts().next_is({send.name, send.wrapped});
   const auto drawn = channels_.dispatch(now, self_.value() - 1, send.to.value() - 1,
-                                        channels_.measures_bytes() ? send.bytes.size() : 0);
-  real::Fate fate;
+                                        channels_.measures_bytes() ? fate.bytes : 0);
   fate.lost = drawn.lost;
   fate.clogged = drawn.clogged;
   if (drawn.lost.empty()) fate.due.push_back(drawn.copy.arrives);

@@ -15,7 +15,9 @@ class Emulation {
   Emulation(const sim::Scenario& scenario, NodeId self, std::uint64_t seed);
 
   void set_network(const real::NetworkState& network);
-  // Fills in all but the tag and the size.
+  // Whether messages to and from this peer bypass the network.
+  [[nodiscard]] bool is_local(NodeId peer) const;
+  // Fills in all but the tag.
   [[nodiscard]] real::Fate fate_of(Instant now, const sim::EncodedEffect& send);
   // The least time that a sync takes. `slow` replaces the scenario's disk latency.
   [[nodiscard]] Duration sync_time(std::uint64_t bytes, std::optional<Duration> slow);

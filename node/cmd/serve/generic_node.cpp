@@ -211,7 +211,8 @@ void GenericNode::work() {
 void GenericNode::deliver_next() {
   auto next = inbox_.extract(inbox_.begin());
   Input& input = next.mapped();
-  if (input.from == nobody) return step(std::move(input));
+  if (input.from == nobody || (emulation_ && emulation_->is_local(input.from)))
+    return step(std::move(input));
   if (next.key() <= start_->at) return;  // it arrived while the node was down
   const real::LinkState& link = network_.links[input.from.value() - 1];
   if (link.clogged_in) {
@@ -302,9 +303,9 @@ real::Fate GenericNode::send(Instant at, const sim::EncodedEffect& effect) {
     fate = emulation_->fate_of(at, effect);
   } else {
     fate.due = {at};
+    fate.bytes = effect.bytes.size();
   }
   fate.tag = last_tag_ += 2;
-  fate.bytes = effect.bytes.size();
   for (std::size_t copy = 0; copy < fate.due.size(); ++copy) {
     std::string bytes;
     wire::encode(Envelope{fate.tag + copy, fate.due[copy], effect.bytes}, bytes);

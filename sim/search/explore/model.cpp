@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/formats.hpp"
+#include "sim/scenario/protocol_description.hpp"
 #include "sim/search/explore/traitors.hpp"
 #include "sim/world/channels.hpp"
 #include "sim/world/real_nodes.hpp"
@@ -61,6 +63,8 @@ Model::Model(const Scenario& explored, DirectedWorld& world)
       plan(plan_of(explored)),
       links(world.steps().channels().links()),
       nodes(explored, world) {
+  if (const auto& definition = scenario.format->definition)
+    local_delivery = definition->description().local_delivery;
   for (std::uint32_t n = 0; n < scenario.nodes; ++n) initial.nodes.push_back(nodes.add_initial(n));
   add_initial_messages(*this, world.messages());
   add_requests(*this, world);
@@ -73,7 +77,7 @@ void Model::send(State& state, Id message) const {
   const auto place = std::upper_bound(messages.begin(), messages.end(), message, [&](Id a, Id b) {
     return scenario.network.fifo ? nodes.input(a).link() < nodes.input(b).link() : a < b;
   });
-  const bool is_set = plan.duplicates == Exploration::unlimited;
+  const bool is_set = repeats(message);
   if (!is_set || place == messages.begin() || place[-1] != message) messages.insert(place, message);
 }
 

@@ -13,8 +13,16 @@ struct Model {
   // The world must stay as it is while steps are checked.
   Model(const Scenario& explored, DirectedWorld& world);
 
+  // A local message is neither lost nor duplicated, but does not survive a crash.
+  [[nodiscard]] bool is_local(const Input& message) const {
+    return local_delivery && message.from == message.node;
+  }
+  // Whether the message stays in flight after its delivery.
+  [[nodiscard]] bool repeats(Id message) const {
+    return plan.duplicates == Exploration::unlimited && !is_local(nodes.input(message));
+  }
   [[nodiscard]] bool is_cut(const Input& message) const {
-    return !links.untouched() && links.is_cut(message.from, message.node);
+    return !links.untouched() && !is_local(message) && links.is_cut(message.from, message.node);
   }
   // Puts a message in flight, unless its link is cut.
   void send(State& state, Id message) const;
@@ -31,6 +39,7 @@ struct Model {
   std::vector<std::pair<Id, std::uint64_t>> initial_messages;  // with their numbers in the run
   std::vector<Id> requests, forged;
   std::vector<std::vector<Id>> proposals;  // each has one input for each node
+  bool local_delivery = false;
 };
 
 }  // namespace lockstep::sim::explore

@@ -51,7 +51,8 @@ bool Transitions::can_receive(const State& state, Id message) {
 // where it differs from leaving the message in flight forever.
 bool Transitions::can_lose(const State& state, Id message) {
   if (receiver(state, message).machine)
-    return allows(Cuts::losses, state.used[State::losses] < plan_.losses);
+    return !model_.is_local(model_.nodes.input(message)) &&
+           allows(Cuts::losses, state.used[State::losses] < plan_.losses);
   return model_.scenario.network.fifo || plan_.timers_wait || plan_.check_end ||
          plan_.max_in_flight != Exploration::unlimited || mode_ == Mode::schedule;
 }
@@ -99,6 +100,7 @@ void Transitions::add_message_moves(const State& state) {
     if (can_receive(state, message)) {
       moves_.push_back({Move::Kind::deliver, message, i});
       if (plan_.duplicates != Exploration::unlimited &&
+          !model_.is_local(model_.nodes.input(message)) &&
           allows(Cuts::duplicates, state.used[State::duplicates] < plan_.duplicates))
         moves_.push_back({Move::Kind::duplicate, message, i});
     }
@@ -154,9 +156,8 @@ auto Transitions::apply(const State& from, const Move& move, State& to, std::vec
   next_outcome_ = step.alternative;
   if (path != nullptr) path->back().outcome = &step;
   if (const Result result = judge(from, step); result != Result::moved) return result;
-  const bool stays =
-      move.kind == Move::Kind::forge || move.kind == Move::Kind::duplicate ||
-      (move.kind == Move::Kind::deliver && plan_.duplicates == Exploration::unlimited);
+  const bool stays = move.kind == Move::Kind::forge || move.kind == Move::Kind::duplicate ||
+                     (move.kind == Move::Kind::deliver && model_.repeats(move.input));
   if (stays && step.idle && checked_->after == from.checker) return Result::unchanged;
   charge(to = from, move);
   take(to, step);
@@ -186,13 +187,17 @@ void Transitions::take(State& state, const Step& step) {
   state.checker = checked_->after;
   state.nodes[model_.nodes.input(step.input).node] = step.after;
   for (const Id message : step.sent) model_.send(state, message);
+  if (!model_.local_delivery || model_.nodes.state(step.after).machine) return;
+  std::erase_if(state.messages, [&](Id message) {
+    return model_.is_local(model_.nodes.input(message)) && !receiver(state, message).machine;
+  });
 }
 
 void Transitions::charge(State& state, const Move& move) const {
   const auto remove = [&] { state.messages.erase(state.messages.begin() + move.index); };
   switch (move.kind) {
     case Move::Kind::deliver:
-      if (plan_.duplicates != Exploration::unlimited) remove();
+      if (!model_.repeats(move.input)) remove();
       break;
     case Move::Kind::lose:
       if (receiver(state, move.input).machine) ++state.used[State::losses];

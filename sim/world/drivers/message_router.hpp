@@ -30,6 +30,10 @@ class MessageRouter {
       : run_(run), events_(events), step_(step), transmitter_(run, events, step.watch) {}
 
   void send_message(std::uint32_t n, std::uint32_t to, typename Alphabet::Message&& message) {
+    if constexpr (provides::local_delivery<P>) {
+      if (step_.watch.local_delivery() && to == step_.nodes.endpoint_of(n))
+        return send_locally(n, to, message);
+    }
     const auto post = [&](NodeId as, typename Alphabet::Message&& what) {
       if (step_.nodes[n].adversary) return send_as_traitor(n, to, std::move(what));
       send_as(n, as, to, std::move(what));
@@ -88,6 +92,16 @@ class MessageRouter {
   void set_from_machine(bool from_machine) { transmitter_.from_machine = from_machine; }
 
  private:
+  // A traitor does not deceive itself, and each copy of a twin gets only its own messages.
+  void send_locally(std::uint32_t n, std::uint32_t endpoint, typename Alphabet::Message& message) {
+    using Arrival = Received<typename Alphabet::Message>;
+    transmitter_.loop_back(endpoint, message, [&](std::uint64_t number) {
+      return ForNode(n, endpoint, number,
+                     Event<Alphabet>(Arrival{run_.id(endpoint), std::move(message)}));
+    });
+    if (run_.options.listener) run_.traced.sent.back().to_second_copy = step_.nodes.is_copy(n);
+  }
+
   [[gnu::always_inline]] void send_as(std::uint32_t n, NodeId as, std::uint32_t to,
                                       typename Alphabet::Message&& message) {
     if (run_.channels.bursts().wants_kinds()) [[unlikely]]

@@ -33,14 +33,16 @@ class Transmitter {
     const bool round_trip = run.scenario.network.wire;
     wire::Writer writer(wire_);
     std::string_view bytes;
+    std::uint64_t size = 0;
     if (round_trip || run.channels.measures_bytes()) {
       wire_.clear();
       writer.put(message);
       bytes = writer.take();
-      run.channels.counts.bytes += bytes.size();
+      size = size_of(message, bytes);
+      run.channels.counts.bytes += size;
     }
     Channels::Fate fate =
-        run.channels.dispatch(run.now, from, to, run.channels.measures_bytes() ? bytes.size() : 0);
+        run.channels.dispatch(run.now, from, to, run.channels.measures_bytes() ? size : 0);
     if constexpr (provides::byzantine<P>) {
       const Duration delay = std::exchange(round_delay, {});
       const auto hold = [&](Channels::Copy& copy) {
@@ -67,10 +69,29 @@ class Transmitter {
     run.agenda.add(fate.copy.arrives, slot);
   }
 
+  // Hands a message back to its sender at once. It meets no fault of the network.
+  template <class Message, class MakeItem>
+  void loop_back(std::uint32_t endpoint, const Message& message, MakeItem make) {
+    ++run_.channels.counts.sent;
+    const std::uint64_t number = ++run_.last_message;
+    if (run_.options.listener)
+      run_.traced.sent.push_back(
+          {number, run_.id(endpoint), std::string(traced_name(message)), run_.now, ""});
+    run_.channels.leaves(endpoint, endpoint, number);
+    note_sent(number, endpoint);
+    events_.add(run_.now, make(number));
+  }
+
   Duration round_delay;      // added to the next message by the Byzantine engine
   bool from_machine = true;  // the checker hears only of messages that a state machine sent
 
  private:
+  std::uint64_t size_of([[maybe_unused]] const auto& message, std::string_view bytes) {
+    if constexpr (requires { watch_.wire_size(message, bytes.size()); })
+      return watch_.wire_size(message, bytes.size());
+    return bytes.size();
+  }
+
   // For a message that is traced, lost, damaged, duplicated, held back or sent as a flow.
   template <class Message, class MakeItem>
   [[gnu::noinline]] void transmit_in_detail(std::uint32_t from, std::uint32_t to, Message& message,
@@ -78,6 +99,7 @@ class Transmitter {
                                             MakeItem make) {
     const std::uint64_t number = ++run_.last_message;
     const std::string_view name = run_.options.listener ? traced_name(message) : std::string_view();
+    const std::uint64_t size = fate.flow ? size_of(message, bytes) : 0;
     if (fate.lost == "corrupt") ++run_.channels.counts.damaged;
     if (fate.damage != 0 && !damage(message, fate.damage)) fate.lost = "corrupt";
     const auto trace_copy = [&](std::uint64_t copy, const std::optional<Instant>& arrives) {
@@ -95,7 +117,7 @@ class Transmitter {
       const Slot slot = events_.items.take();
       const auto content = [&] { return std::move(what); };
       make(slot, content, copy);
-      run_.channels.carry(run_.now, from, to, bytes.size(), fate, way, slot);
+      run_.channels.carry(run_.now, from, to, size, fate, way, slot);
     };
     trace_copy(number, arrival(fate.copy));
     if (!fate.lost.empty()) return run_.channels.count_loss(run_.now, fate);
