@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "sim/base/json_tree.hpp"
+#include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/hosted/simulation.hpp"
 #include "sim/hosted/storm.hpp"
@@ -109,6 +110,7 @@ sim::ProtocolFormat format_of(const Description& description) {
   for (const auto& [name, meaning] : description.metrics)
     format.figures.push_back({name, figure_kind(name), meaning});
   if (description.byzantine) byzantine::attach(format, *description.byzantine);
+  if (description.checks) description.checks->add_rules(format);
   return format;
 }
 

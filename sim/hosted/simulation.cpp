@@ -10,8 +10,10 @@
 #include "core/text/to_text.hpp"
 #include "sim/check/state_key.hpp"
 #include "sim/hosted/alarms.hpp"
+#include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/definition.hpp"
 #include "sim/hosted/storm.hpp"
+#include "sim/hosted/wire_size.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/byzantine/payload_fields.hpp"
 #include "sim/world/world.hpp"
@@ -32,6 +34,8 @@ struct Run {
                 .traced = run_options.listener != nullptr,
                 .scenario = &scenario,
                 .real_time = run_options.real != nullptr},
+        notices(definition.description(), scenario.nodes,
+                run_options.director ? std::nullopt : scenario.expect.recovers_within),
         in_world(is_run) {}
 
   Session& session() {
@@ -50,6 +54,7 @@ struct Run {
 
   const Definition& definition;
   SessionOptions options;
+  NoticeChecker notices;
   bool in_world;  // false on a real node and in a replay, where a step that fails must throw
   std::unique_ptr<Session> opened;
   std::optional<MachineFailed> failure;  // ends the run
@@ -158,32 +163,47 @@ class SessionWatch : public sim::PlainWatch {
                const Effects& effects) {
     notify(now, node, [&] {
       run_.session().stepped(now, node, machine.get(), event, effects);
+      run_.notices.stepped(now, node, effects, run_.session().violations);
       end_storm(storm_.stepped(now, node, std::holds_alternative<TimerFired<Timer>>(event)));
     });
     note_role(node, machine.get().status().role);
   }
   void crashed(Instant now, NodeId node, const MachineValue& machine) {
+    run_.notices.crashed(node);
     notify(now, node, [&] { run_.session().crashed(now, node, machine.get()); });
     note_role(node, {});
   }
   void stopped(Instant now, NodeId node, const MachineValue& machine) {
+    run_.notices.crashed(node);
     notify(now, node, [&] { run_.session().stopped(now, node, machine.get()); });
     note_role(node, {});
   }
   void corrupted(NodeId node) {
+    run_.notices.corrupted(node);
     notify(now_, node, [&] { run_.session().corrupted(node); });
   }
+  void disturbed() { run_.notices.disturbed(); }
   bool ends_run(std::size_t pending) {
     notify(now_, node_, [&] { end_storm(storm_.scheduled(pending)); });
     return run_.failure.has_value();
   }
 
-  bool settled(const Cluster& cluster) { return !unsettled(now_, cluster); }
+  bool settled(const Cluster& cluster) {
+    return !unsettled(now_, cluster) && run_.notices.has_recovered(cluster.groups);
+  }
   void judge_quiet(Instant now, const Cluster& cluster) {
     if (auto violation = unsettled(now, cluster)) report(*std::move(violation));
+    for (auto& violation : run_.notices.overdue(now, cluster.groups)) report(std::move(violation));
   }
   void finished(Instant now, const Cluster& cluster) {
     notify(now, nobody, [&] { run_.session().finished(now, view_of(cluster)); });
+  }
+
+  [[nodiscard]] std::vector<std::string> idle_checks() const { return run_.notices.gaps(); }
+  [[nodiscard]] bool local_delivery() const { return description_.local_delivery; }
+  [[nodiscard]] std::uint64_t wire_size(const Payload& message, std::uint64_t encoded) const {
+    const auto& layouts = description_.wire_layouts;
+    return layouts ? layouts->size_of(message, encoded) : encoded;
   }
 
   [[nodiscard]] std::optional<Instant> leader_since() const {
@@ -231,7 +251,7 @@ class SessionWatch : public sim::PlainWatch {
   void note_role(NodeId node, std::string_view role) {
     const bool differs = std::exchange(roles_[node.value() - 1], role) != role;
     // A liveness condition may depend on any part of the state.
-    changed_ = changed_ || differs || !description_.liveness.empty();
+    changed_ = changed_ || differs || !description_.liveness.empty() || run_.notices.has_liveness();
     if (!differs) return;
     if (sim::plays(role, "leader")) {
       leader_ = node;
@@ -254,10 +274,13 @@ class SessionWatch : public sim::PlainWatch {
 class ForkedWatch {
  public:
   explicit ForkedWatch(std::unique_ptr<Session> session) : session_(std::move(session)) {}
-  ForkedWatch(const ForkedWatch& other) : session_(other.session_->fork()) {}
+  ForkedWatch(const ForkedWatch& other)
+      : session_(other.session_->fork()), notices_(other.notices_) {}
 
-  [[nodiscard]] sim::CheckedRules checked_rules() const { return session_->checked_rules(); }
-  [[nodiscard]] std::string history() const { return session_->history(); }
+  [[nodiscard]] sim::CheckedRules checked_rules() const {
+    return notices_.checked_rules(session_->checked_rules());
+  }
+  [[nodiscard]] std::string history() const { return notices_.history() + session_->history(); }
 
   void started(Instant now, NodeId node, const std::vector<Payload>& records) {
     session_->started(now, node, records);
@@ -265,12 +288,15 @@ class ForkedWatch {
   void stepped(Instant now, NodeId node, const MachineValue& machine, const Event& event,
                const Effects& effects) {
     session_->stepped(now, node, machine.get(), event, effects);
+    notices_.stepped(now, node, effects, violations());
   }
   void crashed(Instant now, NodeId node, const MachineValue& machine) {
     session_->crashed(now, node, machine.get());
+    notices_.crashed(node);
   }
   void judge_quiet(Instant now, const SessionWatch::Cluster& cluster) {
     if (auto found = session_->unsettled(now, view_of(cluster))) violations().push_back(*found);
+    for (const auto& found : notices_.overdue(now, cluster.groups)) violations().push_back(found);
   }
   void finished(Instant now, const SessionWatch::Cluster& cluster) {
     session_->finished(now, view_of(cluster));
@@ -278,10 +304,12 @@ class ForkedWatch {
   std::vector<sim::Violation>& violations() { return session_->violations; }
   void add_witnesses(std::set<std::string>& witnesses) const {
     witnesses.insert(session_->covered.begin(), session_->covered.end());
+    notices_.add_witnesses(witnesses);
   }
 
  private:
   std::unique_ptr<Session> session_;
+  NoticeChecker notices_ = Run::current()->notices;
 };
 
 struct Simulated : sim::WithoutClients {
@@ -298,6 +326,10 @@ struct Simulated : sim::WithoutClients {
                                          Hook::spell_out,
                                          Hook::released,
                                          Hook::corrupted,
+                                         Hook::disturbed,
+                                         Hook::idle_checks,
+                                         Hook::local_delivery,
+                                         Hook::wire_size,
                                          Hook::stopped,
                                          Hook::ends_run,
                                          Hook::started,
@@ -380,6 +412,7 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
   Run::latest = run;
   sim::Outcome outcome = sim::World<Simulated>(scenario, fabric, options).run();
   run->session().amend(outcome);
+  if (options.director == nullptr) run->notices.add_evidence(scenario, outcome);
   if (run->failure) {
     // What the scenario expects of the rest of the run is beside the point.
     std::erase_if(outcome.reasons,

@@ -13,6 +13,7 @@
 #include "sim/base/process/child.hpp"
 #include "sim/check/state_key.hpp"
 #include "sim/hosted/author/json.hpp"
+#include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/byzantine/keys.hpp"
@@ -119,7 +120,9 @@ hosted::Description complete_description(const Declaration& declaration) {
   if (description.byzantine) require_notices(declaration);
   // Without a bound the fuzzer would never check liveness.
   auto& bound = description.fuzzing.recovers_within;
-  if (!bound && !description.liveness.empty()) bound = description.fuzzing.timescale * 10;
+  const bool has_liveness =
+      !description.liveness.empty() || (description.checks && description.checks->has_liveness());
+  if (!bound && has_liveness) bound = description.fuzzing.timescale * 10;
   return description;
 }
 

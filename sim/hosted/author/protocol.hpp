@@ -6,10 +6,12 @@
 #include <utility>
 #include <vector>
 
+#include "sim/hosted/author/checks.hpp"
 #include "sim/hosted/author/cluster.hpp"
 #include "sim/hosted/author/description.hpp"
 #include "sim/hosted/author/optional_members.hpp"
 #include "sim/hosted/author/resign.hpp"
+#include "sim/hosted/author/wire_layout.hpp"
 
 namespace lockstep {
 
@@ -29,6 +31,7 @@ class Protocol {
   // Scenarios name the protocol in their key `protocol`.
   explicit Protocol(const std::string& name) : declared_(name) {
     author::describe<M>(declared_);
+    declared_.description.wire_layouts = author::LayoutWriter::layouts_of<typename M::Alphabet>();
     declared_.open = [](const author::Checks& checks, std::uint32_t nodes) {
       return std::unique_ptr<hosted::Session>(new author::TypedSession<M>(checks, nodes));
     };
@@ -74,6 +77,15 @@ class Protocol {
   void at_end(std::string name, auto invariant) {
     declared_.checks.at_end.emplace_back(std::move(name), erase<std::string>(invariant));
   }
+
+  // Adds a ConsensusCheck, LogCheck, ElectionCheck or BroadcastCheck.
+  void check(const auto& ready_made) {
+    author::add_check<typename M::Alphabet::Notice>(declared_.description, ready_made);
+  }
+  // A node's messages to itself arrive at once, and meet no fault of the network.
+  void local_delivery() { declared_.description.local_delivery = true; }
+  // Counts every message as its JSON, whatever bytes it holds or size it declares.
+  void json_wire_sizes() { declared_.description.wire_layouts = nullptr; }
 
   // A coverage condition for `expect.sometimes`. It is met if it is true after some step.
   void sometimes(std::string name, auto condition) {

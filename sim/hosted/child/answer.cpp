@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/child/signatures.hpp"
+#include "sim/hosted/wire_size.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -211,9 +213,9 @@ std::vector<std::string> texts_at(const JsonTree& object, std::string_view key) 
 }
 
 hosted::Description read_description(std::string name, const JsonTree& answer) {
-  allow_keys(answer,
-             {"version", "settings", "messages", "requests", "state", "roles", "invariants",
-              "liveness", "coverage", "metrics", "durable", "fuzzing", "imports", "byzantine"});
+  allow_keys(answer, {"version", "settings", "messages", "requests", "state", "roles", "invariants",
+                      "liveness", "coverage", "metrics", "durable", "fuzzing", "imports",
+                      "byzantine", "notices", "checks", "wire_layouts", "local_delivery"});
   if (const auto version = need_integer(answer, "version"); version != 1)
     bad_answer(fmt::format("version {} of the step protocol is not supported; use 1", version));
   hosted::Description description{.name = std::move(name)};
@@ -230,6 +232,12 @@ hosted::Description read_description(std::string name, const JsonTree& answer) {
     allow_keys(metric, {"name", "meaning"});
     description.metrics.emplace_back(need_text(metric, "name"), text_at(metric, "meaning"));
   }
+  const std::vector<hosted::PayloadType> notices = types_at(answer, "notices");
+  for (const JsonTree& declared : list_at(answer, "checks"))
+    hosted::add_standard_check(description, declared, notices);
+  if (const JsonTree* layouts = member(answer, "wire_layouts", JsonPart::object))
+    description.wire_layouts = hosted::WireLayouts::read(*layouts);
+  description.local_delivery = boolean_at(answer, "local_delivery", false);
   if (const JsonTree* fuzzing = member(answer, "fuzzing", JsonPart::object))
     description.fuzzing = read_fuzzing(*fuzzing);
   if (const JsonTree* declared = member(answer, "byzantine", JsonPart::object)) {

@@ -41,7 +41,7 @@ from typing import Any, Callable, Generic, Iterable, Iterator, NamedTuple, NewTy
 
 __all__ = ["Cluster", "Duration", "Fuzzing", "Machine", "NodeId", "Notice", "at_end", "eventually", "invariant",
            "metric", "ms", "on_message", "on_record", "on_request", "on_timer", "seconds", "sometimes",
-           "Byzantine", "ByzantineMachine", "Signed"]
+           "Byzantine", "ByzantineMachine", "Signed", "BroadcastCheck", "ConsensusCheck", "ElectionCheck", "LogCheck"]
 
 NodeId = NewType("NodeId", int)  # from 1; a scenario writes "n3"
 Duration = NewType("Duration", int)  # in nanoseconds; a scenario writes "100 ms"
@@ -86,6 +86,9 @@ class Machine:
 
     A subclass may define __init__ without parameters; the attributes below are set before it runs. Handlers must be
     deterministic: they use `now` and `random` in place of the modules `time` and `random`, and perform no I/O.
+
+    The class may also set `checks` to a list of ready-made checks, such as ConsensusCheck, and `local_delivery = True`
+    to let a node's messages to itself bypass the network.
     """
 
     id: NodeId
@@ -166,7 +169,7 @@ class Machine:
     def notify(self, notice: object) -> None:
         """Reports something to the trace and the checks. Unlike the node's state, notices survive a crash."""
         runtime = self._lockstep
-        payload = _notice_payload(notice, self.byzantine) if isinstance(self, ByzantineMachine) else _payload(notice)
+        payload = _notice_payload(notice, runtime.session.protocol.compared_notices)
         runtime.emit(f'{{"effect":"notify",{payload}}}')
         if runtime.noticed is not None:
             runtime.noticed.append(Notice(self.id, self.now, copy.deepcopy(notice)))
@@ -372,6 +375,164 @@ def sometimes(condition: _F) -> _F:
 def metric(measure: _F) -> _F:
     """`measure(cluster)` returns a number, or None, at the end of the run. Its docstring describes the metric."""
     return _mark(measure, "metric")
+
+
+# Ready-made checks (docs/reference/ready_made_checks.md), which Lockstep validates and runs. The name of a field may be
+# "" for the default, or None for no field.
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class _ReadyMadeCheck:
+    liveness: bool = False
+    name: str = ""  # the first word of the check's rules
+
+    def __post_init__(self) -> None:
+        if _decorated is None:
+            raise RuntimeError(f"the {type(self).__name__} is created too late; list it in the class's `checks`")
+        _ready_made.append(self)
+
+    def notices(self) -> dict[str, _Codec]:
+        keys = [field.name for field in dataclasses.fields(self) if str(field.type).startswith("type")]
+        return {key: _codec(getattr(self, key)) for key in keys if getattr(self, key) is not None}
+
+    def describe(self) -> _Json:
+        kind = type(self).__name__.removesuffix("Check").lower()
+        return {"check": kind} | vars(self) | {key: codec.name for key, codec in self.notices().items()}
+
+
+@dataclasses.dataclass(frozen=True)
+class ConsensusCheck(_ReadyMadeCheck):
+    """All nodes decide the same proposed value, in each slot if the notice has one."""
+
+    decided: type
+    _: dataclasses.KW_ONLY
+    proposed: type | None = None
+    value: str = "value"
+    slot: str | None = ""
+    once: bool = False  # a node repeats a decision only after a restart
+
+
+@dataclasses.dataclass(frozen=True)
+class LogCheck(_ReadyMadeCheck):
+    """All nodes apply the same submitted values, in order and without gaps."""
+
+    applied: type
+    _: dataclasses.KW_ONLY
+    submitted: type | None = None
+    restored: type | None = None  # the node has installed a snapshot that ends at `index`
+    index: str = "index"
+    value: str = "value"
+    first_index: int = 1
+    noop: object = None  # needs no submission, and may repeat
+    unique: bool = False  # no value has two indexes
+
+    def describe(self) -> _Json:
+        encode = _codec(self.applied).encoders.get(self.value) or _converter(type(self.noop), True)
+        return super().describe() | {"noop": None if self.noop is None else _sort_pairs(encode(self.noop))}
+
+
+@dataclasses.dataclass(frozen=True)
+class ElectionCheck(_ReadyMadeCheck):
+    """There is at most one leader in each term or, with term=None, at any time."""
+
+    elected: type
+    _: dataclasses.KW_ONLY
+    resigned: type | None = None
+    term: str | None = "term"
+    leader: str | None = ""  # without this field, the node that emits the notice is the leader
+
+
+@dataclasses.dataclass(frozen=True)
+class BroadcastCheck(_ReadyMadeCheck):
+    """Nodes deliver only messages that were broadcast, at most once each, and in the declared order."""
+
+    delivered: type
+    _: dataclasses.KW_ONLY
+    sent: type
+    value: str = "value"
+    origin: str | None = ""
+    id: str | None = ""
+    order: str | Sequence[str] = ()  # "fifo", "causal" or "total"
+    redelivers: bool = False  # a node may deliver a message again after a restart
+    uniform: bool = False  # liveness also covers the messages that only crashed nodes delivered
+
+
+_ready_made: list[_ReadyMadeCheck] = []  # created since loading began
+
+
+def _ready_made_checks(machine: type) -> list[_ReadyMadeCheck]:
+    """An older protocol may use the attribute `checks` for something else."""
+    listed = getattr(machine, "checks", ())
+    items = list(listed) if isinstance(listed, (list, tuple)) else [listed]
+    if not any(issubclass(item if isinstance(item, type) else type(item), _ReadyMadeCheck) for item in items):
+        return []
+    if not all(isinstance(item, _ReadyMadeCheck) for item in items):
+        raise TypeError("`checks` may hold only checks such as ConsensusCheck(Decided); use @invariant for a function")
+    return items
+
+
+def _describe_ready_made(machine: type) -> _Json:
+    for check in _ready_made:
+        if not any(check in _ready_made_checks(base) for base in machine.__mro__):
+            raise TypeError(f"the {type(check).__name__} would never run; list it in {machine.__name__}.checks")
+    checks = _ready_made_checks(machine)
+    notices = {codec.kind: codec for check in checks for codec in check.notices().values()}
+    for kind in notices:
+        if derived := [one.__name__ for one in kind.__subclasses__() if one not in notices]:
+            raise TypeError(f"the check of {kind.__name__} would ignore its subclass {derived[0]}; use one class")
+    return {"checks": [check.describe() for check in checks],
+            "notices": [{"name": codec.name, "fields": list(codec.paths())} for codec in notices.values()]}
+
+
+class _WireLayouts:
+    """Tells Lockstep where messages hold bytes or declare their size."""
+
+    def __init__(self, candidates: Iterable[Any]) -> None:
+        self.by_name: _Json = {}
+        self.is_recursive: dict[Any, bool] = {}  # for the dataclasses that enclose the current type
+        for kind in candidates:
+            if isinstance(kind, type) and (layout := self.of_dataclass(kind)) != {}:
+                self.by_name.setdefault(_codec(kind).name, layout)
+
+    def of_members(self, hints: Iterable[tuple[Any, Any]]) -> _Json:
+        return {str(key): layout for key, hint in hints if (layout := self.of(hint)) != {}}
+
+    def of(self, hint: Any) -> Any:
+        """Returns {} if values of this type count as their JSON."""
+        hint = _optional_of(hint)
+        origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
+        if hasattr(hint, "__supertype__"):
+            return self.of(hint.__supertype__)
+        if origin in (typing.Union, types.UnionType):
+            return self.of_members((getattr(option, "__name__", ""), option) for option in arguments)
+        if origin is dict and arguments:
+            item = self.of(arguments[1]) if arguments[0] is str else self.of_members(enumerate(arguments))
+            return {} if item == {} else {"*": item}
+        if origin is tuple and ... not in arguments:
+            return self.of_members(enumerate(arguments))
+        if origin in (list, tuple, set, frozenset):
+            return self.of_members(zip("*", arguments))
+        return "bytes" if origin is bytes else self.of_dataclass(origin)
+
+    def of_dataclass(self, kind: Any) -> Any:
+        try:
+            codec = _codec(kind)
+        except (NameError, TypeError):  # it cannot be sent
+            return {}
+        if kind in self.is_recursive:
+            self.is_recursive[kind] = True
+            return "@" + codec.name
+        hints = {field.name: hint for field, hint in codec.fields}
+        is_field = any(field.name == "wire_size" for field in dataclasses.fields(kind))
+        if not is_field and type(getattr(kind, "wire_size", None)) is int:
+            return kind.wire_size
+        if (is_field or hasattr(kind, "wire_size")) and _optional_of(hints.get("wire_size")) is not int:
+            raise TypeError(f"{kind.__name__}.wire_size would be ignored; make it an integer constant of the class, "
+                            "or a field `wire_size: int = 0` that __post_init__ sets")
+        self.is_recursive[kind] = False
+        layout = self.of_members(hints.items()) | ({"wire_size": "size"} if is_field else {})
+        if self.is_recursive.pop(kind):
+            self.by_name.setdefault(codec.name, layout)
+        return layout
 
 
 # Values and JSON. Type annotations decide how a field is encoded, so a tuple arrives as a tuple.
@@ -598,10 +759,10 @@ def _sort_pairs(data: Any) -> Any:
     return items
 
 
-def _notice_payload(notice: Any, byzantine: Byzantine) -> str:
+def _notice_payload(notice: Any, compared: set[str]) -> str:
     """Lockstep compares decisions and proposals as JSON, so equal dicts must become equal lists."""
     codec = _codec(notice.__class__)
-    if codec.is_plain or codec.name not in (byzantine.decision, byzantine.proposal):
+    if codec.is_plain or codec.name not in compared:
         return codec.payload(notice)
     return f'"type":"{codec.name}","body":{_dumps(_sort_pairs(codec.encode(notice)))}'
 
@@ -690,6 +851,10 @@ class _Protocol:
         self.hints = typing.get_type_hints(self.machine)
         self.config = None if self.hints["config"] is Any else _codec(self.hints["config"])
         self.checks = _collect_checks(module, decorated)
+        self.ready_made = _ready_made_checks(self.machine)
+        self.compared_notices = {codec.name for check in self.ready_made for codec in check.notices().values()}
+        if self.byzantine:
+            self.compared_notices |= {self.byzantine.decision, self.byzantine.proposal}
         for method in (self.machine.start, self.machine.persisted):
             _require_plain_function(method, "method")
         self.timers: set[str] = set()
@@ -735,8 +900,10 @@ class _Protocol:
 
     def describe(self) -> _Json:
         fuzzing = self.machine.fuzzing
-        if (self.checks["eventually"] or self.byzantine) and fuzzing.recovers_within is None:
+        has_liveness = self.checks["eventually"] or any(check.liveness for check in self.ready_made)
+        if (has_liveness or self.byzantine) and fuzzing.recovers_within is None:
             fuzzing = fuzzing._replace(recovers_within=20 * fuzzing.timescale)
+        handled = [codec.kind for handlers in self.handlers.values() for codec, _ in handlers.values()]
         settings = self.config.describe() if self.config else []
         for setting in settings:
             if "default" not in setting:
@@ -757,6 +924,9 @@ class _Protocol:
             "metrics": [{"name": name, "meaning": " ".join((measure.__doc__ or name).split())}
                         for name, measure in self.checks["metric"].items()],
             "durable": bool(self.handlers["on_record"]),
+            **_describe_ready_made(self.machine),
+            "wire_layouts": _WireLayouts([*handled, *vars(self.module).values()]).by_name,  # replies have no handler
+            "local_delivery": not callable(local := getattr(self.machine, "local_delivery", False)) and local,
             "fuzzing": fuzzing._asdict(),
             "byzantine": self.byzantine and self.byzantine._asdict(),
         }
@@ -1214,6 +1384,7 @@ class _Program:
             if sys.modules.pop(name, None) and package in sys.modules:
                 vars(sys.modules[package]).pop(last, None)  # or `from package import checks` would not import again
         _decorated = self.decorated = []
+        _ready_made.clear()
         _codec.cache_clear()
         module = sys.modules["__protocol__"] = types.ModuleType("__protocol__")
         module.__file__ = self.path

@@ -55,6 +55,7 @@ void add_coverage(Protocol<Replica>& protocol) {
 
 Protocol<Replica> define_protocol() {
   Protocol<Replica> protocol("hotstuff");
+  protocol.json_wire_sizes();  // saved runs with a bandwidth depend on these sizes
   protocol.optional_members<author::Has::config, author::Has::role, author::Has::commit,
                             author::Has::released>();
   protocol.validate(refusal);

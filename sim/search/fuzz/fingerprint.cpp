@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/definition.hpp"
 #include "sim/scenario/formats.hpp"
 
@@ -21,6 +22,7 @@ bool has_one_shape(std::string_view rule) {
 bool is_hosted_check(std::string_view rule, const ProtocolFormat* format) {
   if (format == nullptr || format->definition == nullptr) return false;
   const hosted::Description& description = format->definition->description();
+  if (description.checks && description.checks->has_rule(rule)) return true;
   return std::count(description.invariants.begin(), description.invariants.end(), rule) > 0 ||
          std::count(description.liveness.begin(), description.liveness.end(), rule) > 0;
 }

@@ -60,6 +60,7 @@ class RingElection(Machine):
     leader: NodeId | None  # a scenario can make assertions about attributes that are declared here
 
     roles = ("leader", "follower", "candidate")
+    local_delivery = True  # a node's messages to itself bypass the network
     fuzzing = Fuzzing(latency=ms(9), recovers_within=seconds(3), needs_majority=False)
 
     def __init__(self) -> None:

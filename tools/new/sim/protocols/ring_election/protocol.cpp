@@ -26,6 +26,7 @@ Protocol<RingElection> define_protocol() {
   // List each optional member that you add, so that the compiler checks its name and type.
   protocol.optional_members<author::Has::config, author::Has::role>();
   protocol.roles({"leader", "follower", "candidate"});
+  protocol.local_delivery();  // a node's messages to itself bypass the network
   protocol.validate([](const Config& config, std::uint32_t) { return refusal(config); });
   protocol.always("no lower leader", [](const Nodes& cluster) {
     const NodeId leader = cluster.running.at(cluster.node)->leader();
