@@ -7,6 +7,7 @@
 #include "sim/base/json_tree.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/fuzzing.hpp"
+#include "sim/hosted/service/checker.hpp"
 #include "sim/hosted/simulation.hpp"
 #include "sim/hosted/storm.hpp"
 #include "sim/scenario/fault_spec.hpp"
@@ -58,7 +59,9 @@ void check_request(const PayloadType& request) {
 }
 
 void check_metrics(const Description& description) {
-  for (const auto* builtin : {&sim::world_figures(), &sim::leader_figures()}) {
+  for (const auto* builtin :
+       {&sim::world_figures(), &sim::leader_figures(), &sim::client_figures()}) {
+    if (builtin == &sim::client_figures() && !description.service) continue;
     for (const sim::FigureSpec& figure : *builtin) {
       for (const auto& [name, meaning] : description.metrics) {
         if (name == figure.name)
@@ -78,6 +81,39 @@ sim::StateField state_field(const Field& field) {
 sim::FigureKind figure_kind(const std::string& name) {
   if (name.ends_with("_at_ms")) return sim::FigureKind::instant;
   return name.ends_with("_ms") ? sim::FigureKind::duration : sim::FigureKind::number;
+}
+
+std::string read_operation(const Service& service, const PayloadType& type, sim::Reader& arguments,
+                           std::uint32_t nodes) {
+  const Payload request{type.name, read_fields(arguments, type.fields, nodes)};
+  if (service.kind == Service::Kind::custom) return request.body;
+  const OperationId identity = identity_of(request);
+  if ((identity.client == 0) != (identity.serial == 0))
+    arguments.fail("an identity consists of 'client' and 'serial', each from 1; give both or none");
+  sim::HistoryOperation operation = history_entry(service, request);
+  if (service.kind == Service::Kind::single_register) operation.key = Service::register_key;
+  if (const auto expected = type.name == "cas" ? arguments.take("expected") : std::nullopt) {
+    if (!expected->json().is_null()) operation.expected = expected->string();
+  }
+  return with_identity(request_for(service, operation), identity).body;
+}
+
+void add_service(const Service& service, sim::ProtocolFormat& format) {
+  format.has_clients = true;
+  for (const PayloadType& type : service.operations) format.operations.push_back(type.name);
+  for (const std::string rule : {linearizability_rule, malformed_reply}) {
+    if (std::count(format.rules.begin(), format.rules.end(), rule) > 0)
+      throw std::invalid_argument("a service has the invariant '" + rule + "'; rename yours");
+    format.rules.push_back(rule);
+  }
+  format.witnesses.insert(format.witnesses.end(), {"client_retried", result_checked});
+  format.read_arguments = [&service, read_request = format.read_arguments](const std::string& verb,
+                                                                           sim::Reader& arguments,
+                                                                           std::uint32_t nodes) {
+    const PayloadType* const type = service.find(verb);
+    return type != nullptr ? read_operation(service, *type, arguments, nodes)
+                           : read_request(verb, arguments, nodes);
+  };
 }
 
 // The result refers to the description.
@@ -109,6 +145,7 @@ sim::ProtocolFormat format_of(const Description& description) {
   for (const Field& field : description.state) format.state.push_back(state_field(field));
   for (const auto& [name, meaning] : description.metrics)
     format.figures.push_back({name, figure_kind(name), meaning});
+  if (description.service) add_service(*description.service, format);
   if (description.byzantine) byzantine::attach(format, *description.byzantine);
   if (description.checks) description.checks->add_rules(format);
   return format;
@@ -134,6 +171,7 @@ sim::Protocol protocol_of(std::shared_ptr<const Definition> definition) {
   protocol.make_machine = make_encoded_machine;
   protocol.make_replay = make_replayed_cluster;
   protocol.attacks = attacks_of(description);
+  protocol.attacks->linearizable = description.service.has_value();
   return protocol;
 }
 

@@ -29,6 +29,7 @@ struct SessionOptions {
   bool traced = false;                      // state_text() will be called after every step
   const sim::Scenario* scenario = nullptr;  // null outside the simulator
   bool real_time = false;                   // steps follow the wall clock instead of one another
+  bool clients = false;  // the machines are the protocol's own clients, and not its nodes
 };
 
 struct MachineOptions {

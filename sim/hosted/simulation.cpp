@@ -11,7 +11,11 @@
 #include "sim/check/state_key.hpp"
 #include "sim/hosted/alarms.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
+#include "sim/hosted/choices.hpp"
 #include "sim/hosted/definition.hpp"
+#include "sim/hosted/service/checker.hpp"
+#include "sim/hosted/service/client.hpp"
+#include "sim/hosted/service/simulated.hpp"
 #include "sim/hosted/storm.hpp"
 #include "sim/hosted/wire_size.hpp"
 #include "sim/world/byzantine/declaration.hpp"
@@ -36,11 +40,24 @@ struct Run {
                 .real_time = run_options.real != nullptr},
         notices(definition.description(), scenario.nodes,
                 run_options.director ? std::nullopt : scenario.expect.recovers_within),
-        in_world(is_run) {}
+        in_world(is_run) {
+    if (service && in_world) service_checker.emplace(*service, scenario, run_options);
+  }
 
   Session& session() {
     if (!opened) opened = definition.open(options);
     return *opened;
+  }
+
+  // The session of the protocol's own client machines.
+  Session& client_session() {
+    if (!opened_clients) {
+      SessionOptions own = options;
+      own.checks = own.traced = false;
+      own.clients = true;
+      opened_clients = service->open_clients(own);
+    }
+    return *opened_clients;
   }
 
   // Calls the protocol's code, unless that has failed before.
@@ -60,6 +77,11 @@ struct Run {
   std::optional<MachineFailed> failure;  // ends the run
   std::uint64_t steps = 0;
   std::pair<Payload, byzantine::Position> located;  // the latest message; a broadcast repeats it
+
+  const std::optional<Service>& service = definition.description().service;
+  std::optional<ServiceChecker> service_checker;
+  std::unique_ptr<Session> opened_clients;
+  bool liveness_postponed = false;  // the latest check of liveness gave way to the workload
 };
 
 // Keeps the run alive, also for a real node or a replay, whose objects outlive their factory.
@@ -82,9 +104,16 @@ class MachineValue {
   using Alphabet = hosted::Alphabet;
 
   MachineValue(std::shared_ptr<Run> run, const MachineOptions& options)
-      : run_(std::move(run)), node_(options.node), machine_(run_->session().make(options)) {}
+      : run_(std::move(run)),
+        node_(options.node),
+        seed_(options.seed),
+        machine_(run_->session().make(options)) {}
   MachineValue(const MachineValue& other)
-      : run_(other.run_), node_(other.node_), machine_(other.machine_->clone()), is_copy_(true) {
+      : run_(other.run_),
+        node_(other.node_),
+        seed_(other.seed_),
+        machine_(other.machine_->clone()),
+        is_copy_(true) {
     check(machine_ != nullptr, "only a machine that supports it is copied");
   }
   MachineValue(MachineValue&&) = default;
@@ -97,6 +126,10 @@ class MachineValue {
 
   // A step that fails has no effects, but appears in the trace.
   void step(Instant now, const Event& event, Effects& effects) {
+    if (run_->service) {
+      if (const auto identified = with_fresh_identity(*run_->service, event, seed_))
+        return step(now, *identified, effects);
+    }
     if (is_copy_) {  // in a search, where a failure ends only one path
       machine_->step(now, event, effects);
       return check_receivers(effects);
@@ -131,6 +164,7 @@ class MachineValue {
 
   std::shared_ptr<Run> run_;
   NodeId node_;
+  std::uint64_t seed_;
   std::unique_ptr<Machine> machine_;
   bool is_copy_ = false;
 };
@@ -164,6 +198,7 @@ class SessionWatch : public sim::PlainWatch {
     notify(now, node, [&] {
       run_.session().stepped(now, node, machine.get(), event, effects);
       run_.notices.stepped(now, node, effects, run_.session().violations);
+      if (run_.service_checker) run_.service_checker->stepped(now, node, event, effects);
       end_storm(storm_.stepped(now, node, std::holds_alternative<TimerFired<Timer>>(event)));
     });
     note_role(node, machine.get().status().role);
@@ -181,6 +216,26 @@ class SessionWatch : public sim::PlainWatch {
   void corrupted(NodeId node) {
     run_.notices.corrupted(node);
     notify(now_, node, [&] { run_.session().corrupted(node); });
+    if (!run_.service_checker) return;
+    run_.service_checker->corrupted(node);
+    if (run_.service->open_clients) run_.client_session().corrupted(node);
+  }
+  void client_stepped(Instant now, NodeId client, const ClientEffects& effects) {
+    for (const auto& effect : effects) {
+      if (std::holds_alternative<Send<ClientMessage>>(effect)) latest_client_request_ = now;
+    }
+    // A protocol's own client can loop without ever involving a node.
+    notify(now, client, [&] {
+      if (run_.service->open_clients) end_storm(storm_.stepped(now, NodeId(1), false));
+    });
+  }
+  void judge_clients(Instant now, Instant, const std::vector<sim::HistoryOperation>& history,
+                     const sim::RunOptions&, sim::Outcome& outcome) {
+    if (!run_.service_checker) return;
+    notify(now, nobody, [&] {
+      if (auto found = run_.service_checker->judge(now, history, outcome))
+        report(*std::move(found));
+    });
   }
   void disturbed() { run_.notices.disturbed(); }
   bool ends_run(std::size_t pending) {
@@ -192,7 +247,13 @@ class SessionWatch : public sim::PlainWatch {
     return !unsettled(now_, cluster) && run_.notices.has_recovered(cluster.groups);
   }
   void judge_quiet(Instant now, const Cluster& cluster) {
-    if (auto violation = unsettled(now, cluster)) report(*std::move(violation));
+    // Like any request, an operation may unsettle the nodes until `recovers_within` has passed.
+    const sim::Scenario& scenario = *run_.options.scenario;
+    run_.liveness_postponed = latest_client_request_ && !ChoiceScope::is_active() &&
+                              now - *latest_client_request_ <= scenario.expect.recovers_within;
+    if (!run_.liveness_postponed) {
+      if (auto violation = unsettled(now, cluster)) report(*std::move(violation));
+    }
     for (auto& violation : run_.notices.overdue(now, cluster.groups)) report(std::move(violation));
   }
   void finished(Instant now, const Cluster& cluster) {
@@ -205,12 +266,16 @@ class SessionWatch : public sim::PlainWatch {
     const auto& layouts = description_.wire_layouts;
     return layouts ? layouts->size_of(message, encoded) : encoded;
   }
+  [[nodiscard]] std::uint64_t wire_size(const ClientMessage& message, std::uint64_t encoded) const {
+    return wire_size(message.payload, encoded);
+  }
 
   [[nodiscard]] std::optional<Instant> leader_since() const {
     return leader_ == nobody ? std::nullopt : std::optional(leader_since_);
   }
   void add_witnesses(std::set<std::string>& witnesses) const {
     witnesses.insert(run_.session().covered.begin(), run_.session().covered.end());
+    if (run_.service_checker) run_.service_checker->add_witnesses(witnesses);
   }
   void add_figures(std::vector<std::pair<std::string, double>>& figures) const {
     for (const auto& declared : description_.metrics) {
@@ -268,19 +333,26 @@ class SessionWatch : public sim::PlainWatch {
   std::vector<std::string_view> roles_;  // by node
   Instant now_, leader_since_;
   NodeId node_, leader_;
+  std::optional<Instant> latest_client_request_;
 };
 
 // A fork of the run's session, as the watch that the exhaustive search copies.
 class ForkedWatch {
  public:
-  explicit ForkedWatch(std::unique_ptr<Session> session) : session_(std::move(session)) {}
-  ForkedWatch(const ForkedWatch& other)
-      : session_(other.session_->fork()), notices_(other.notices_) {}
+  ForkedWatch(std::unique_ptr<Session> session, const std::optional<ServiceChecker>& service)
+      : session_(std::move(session)), service_(service) {}
+  ForkedWatch(const ForkedWatch& other) : session_(other.session_->fork()), notices_(other.notices_), service_(other.service_) {}
 
   [[nodiscard]] sim::CheckedRules checked_rules() const {
-    return notices_.checked_rules(session_->checked_rules());
+    sim::CheckedRules rules = session_->checked_rules();
+    if (service_) service_->add_rules(rules);
+    return notices_.checked_rules(std::move(rules));
   }
-  [[nodiscard]] std::string history() const { return notices_.history() + session_->history(); }
+  [[nodiscard]] std::string history() const {
+    const std::string own = notices_.history() + session_->history();
+    return service_ ? sim::state_key(own, service_->history())
+                    : own;
+  }
 
   void started(Instant now, NodeId node, const std::vector<Payload>& records) {
     session_->started(now, node, records);
@@ -289,6 +361,7 @@ class ForkedWatch {
                const Effects& effects) {
     session_->stepped(now, node, machine.get(), event, effects);
     notices_.stepped(now, node, effects, violations());
+    if (service_) service_->search_step(now, node, event, effects, violations());
   }
   void crashed(Instant now, NodeId node, const MachineValue& machine) {
     session_->crashed(now, node, machine.get());
@@ -305,14 +378,16 @@ class ForkedWatch {
   void add_witnesses(std::set<std::string>& witnesses) const {
     witnesses.insert(session_->covered.begin(), session_->covered.end());
     notices_.add_witnesses(witnesses);
+    if (service_) service_->add_witnesses(witnesses);
   }
 
  private:
   std::unique_ptr<Session> session_;
   NoticeChecker notices_ = Run::current()->notices;
+  std::optional<ServiceChecker> service_;
 };
 
-struct Simulated : sim::WithoutClients {
+struct Simulated : WithServiceClients<Run> {
   using Machine = MachineValue;
   using Config = RunConfig;
   using Watch = SessionWatch;
@@ -320,6 +395,11 @@ struct Simulated : sim::WithoutClients {
   static constexpr std::size_t released_records_kept = 512;
   static constexpr sim::HookSet hooks = {Hook::released_records_kept,
                                          Hook::field,
+                                         Hook::has_registers,
+                                         Hook::client_connections,
+                                         Hook::proposal,
+                                         Hook::client_stepped,
+                                         Hook::judge_clients,
                                          Hook::well_formed,
                                          Hook::byzantine,
                                          Hook::checker,
@@ -369,7 +449,8 @@ struct Simulated : sim::WithoutClients {
   static std::unique_ptr<sim::Checker> checker(const Watch&) {
     auto fork = Run::current()->session().fork();
     if (!fork) return nullptr;
-    return std::make_unique<sim::CheckerOf<Simulated, ForkedWatch>>(ForkedWatch(std::move(fork)));
+    return std::make_unique<sim::CheckerOf<Simulated, ForkedWatch>>(
+        ForkedWatch(std::move(fork), Run::current()->service_checker));
   }
   static void spell_out(const Effect& effect, sim::EncodedEffect& encoded) {
     if (const auto* answer = std::get_if<Answer<Payload>>(&effect))
@@ -413,6 +494,12 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
   sim::Outcome outcome = sim::World<Simulated>(scenario, fabric, options).run();
   run->session().amend(outcome);
   if (options.director == nullptr) run->notices.add_evidence(scenario, outcome);
+  if (run->service_checker) run->service_checker->amend(outcome);
+  if (run->liveness_postponed && !run->definition.description().liveness.empty()) {
+    outcome.reasons.emplace_back(
+        "warning: clients were active within 'recovers_within' of the end, so the liveness "
+        "conditions were not checked there; set an earlier workload.stop");
+  }
   if (run->failure) {
     // What the scenario expects of the rest of the run is beside the point.
     std::erase_if(outcome.reasons,

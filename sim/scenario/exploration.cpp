@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::sim {
@@ -74,6 +75,19 @@ void adopt_later_requests(const Scenario& scenario, Exploration& plan) {
   }
 }
 
+// By default, the search makes the operations of a service's script, or one write and one read.
+void adopt_workload(const Scenario& scenario, const ParseContext& context, Exploration& plan) {
+  const hosted::Service* const service = hosted::service_of(context.format);
+  if (service == nullptr || service->open_clients) return;
+  const auto is_operation = [&](const Exploration::Request& request) {
+    return service->find(request.verb.substr(0, request.verb.find(' '))) != nullptr;
+  };
+  plan.proposals = static_cast<std::uint32_t>(
+      std::min<std::size_t>(explored_script(scenario, plan).size(), Exploration::max_count));
+  if (plan.proposals == 0 && std::none_of(plan.requests.begin(), plan.requests.end(), is_operation))
+    plan.proposals = 2;
+}
+
 void read_forgeries(const Value& traitors, const Scenario& scenario, Exploration& plan) {
   if (scenario.format->definition == nullptr)
     traitors.fail_at_key("the messages of " + scenario.protocol +
@@ -133,6 +147,15 @@ void refuse_search_conflicts(const Reader& reader, const Scenario& scenario,
 
 }  // namespace
 
+std::vector<Operation> explored_script(const Scenario& scenario, const Exploration& plan) {
+  std::vector<Operation> script = scenario.workload.script;
+  std::erase_if(script,
+                [&](const Operation& one) { return plan.runs_first && one.at <= plan.from; });
+  std::stable_sort(script.begin(), script.end(),
+                   [](const Operation& a, const Operation& b) { return a.at < b.at; });
+  return script;
+}
+
 std::shared_ptr<const Exploration> read_exploration(Reader& top, const Scenario& scenario,
                                                     const ParseContext& context) {
   const auto schedule = top.take("schedule");
@@ -152,6 +175,7 @@ std::shared_ptr<const Exploration> read_exploration(Reader& top, const Scenario&
   } else {
     adopt_later_requests(scenario, *plan);
   }
+  if (!reader.has("proposals")) adopt_workload(scenario, context, *plan);
   if (const auto traitors = reader.take("traitors")) read_forgeries(*traitors, scenario, *plan);
   const Reader only_to = reader.object("only_to");
   for (const auto& [type, role] : only_to.value().members()) {

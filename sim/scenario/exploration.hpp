@@ -65,8 +65,13 @@ struct Exploration {
 };
 
 class Reader;
+struct Operation;
 struct ParseContext;
 struct Scenario;
+
+// The steps of `workload.script` that follow the start of the search, in the order of their times.
+[[nodiscard]] std::vector<Operation> explored_script(const Scenario& scenario,
+                                                     const Exploration& plan);
 
 // Null if the scenario has neither key.
 [[nodiscard]] std::shared_ptr<const Exploration> read_exploration(Reader& top,

@@ -2,6 +2,18 @@
 
 #include <algorithm>
 
+#include "sim/scenario/protocol_description.hpp"
+
+namespace lockstep::hosted {
+
+const Service* service_of(const sim::ProtocolFormat& format) {
+  if (!format.definition) return nullptr;
+  const auto& service = format.definition->description().service;
+  return service ? &*service : nullptr;
+}
+
+}  // namespace lockstep::hosted
+
 namespace lockstep::sim {
 
 bool has_role(const ProtocolFormat& format, std::string_view role) {

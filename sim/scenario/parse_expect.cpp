@@ -2,6 +2,7 @@
 
 #include "sim/scenario/claims/parse.hpp"
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/rounds.hpp"
 
 namespace lockstep::sim {
@@ -9,6 +10,8 @@ namespace lockstep::sim {
 Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& context) {
   Expect expect;
   const auto& rules = context.format.rules;
+  // The operations of a service may also be requests in `faults`.
+  const bool has_history = context.clients > 0 || hosted::service_of(context.format) != nullptr;
   if (const auto linearizable = reader.take("linearizable")) {
     expect.linearizable = linearizable->boolean();
     if (!context.format.has_clients) {
@@ -19,7 +22,7 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
       linearizable->fail_at_key("the protocol " + context.format.name +
                                 " has no registers to read; leave the key out");
     }
-    if (*expect.linearizable && context.clients == 0)
+    if (*expect.linearizable && !has_history)
       linearizable->fail_at_key(
           "there are no clients, so there is no history to check; set workload.clients");
   }
@@ -43,7 +46,7 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
       violates->fail(
           "a linearizability violation is expected, but 'linearizable' turns that check off; "
           "remove one of the two");
-    if (expect.violates == "linearizability" && context.clients == 0)
+    if (expect.violates == "linearizability" && !has_history)
       violates->fail("there are no clients, so there is no history to check; set workload.clients");
     if (expect.violates == "recovery" && !expect.recovers_within)
       violates->fail("recovery is checked only with 'recovers_within'; add it");

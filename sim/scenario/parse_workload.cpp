@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/suggest.hpp"
 
 namespace lockstep::sim {
@@ -75,7 +76,14 @@ Operation read_operation(Reader reader, const ParseContext& context) {
                          "'; split it into two steps");
     }
     operation.verb = verb;
-    read_arguments(*value, operation);
+    const hosted::Service* const service = hosted::service_of(context.format);
+    if (service != nullptr && service->kind == hosted::Service::Kind::custom) {
+      Reader arguments = value->object();
+      operation.value = context.format.read_arguments(verb, arguments, context.nodes);
+      arguments.finish();
+    } else {
+      read_arguments(*value, operation);
+    }
   }
   reader.finish();
   if (operation.verb.empty())
@@ -123,16 +131,52 @@ void read_span(Reader& reader, const ParseContext& context, Workload& workload) 
   }
 }
 
+// The standard operations keep their usual weights, so that a sweep compares equal workloads.
+void set_default_mix(const hosted::Service& service, Workload& workload) {
+  std::erase_if(workload.mix, [&](const auto& entry) {
+    return service.kind == hosted::Service::Kind::custom || service.find(entry.first) == nullptr;
+  });
+  for (const hosted::PayloadType& operation : service.operations) {
+    const auto is_it = [&](const auto& entry) { return entry.first == operation.name; };
+    if (std::none_of(workload.mix.begin(), workload.mix.end(), is_it))
+      workload.mix.emplace_back(operation.name, 1);
+  }
+}
+
+void restrict_to_one_key(const Reader& reader, Workload& workload) {
+  if (reader.has("keys") && workload.keys > 1)
+    reader.fail("keys", "the protocol serves a single register; set 'keys' to 1");
+  workload.keys = 1;
+  for (const Operation& operation : workload.script) {
+    if (operation.key != workload.script.front().key)
+      reader.fail("script", "the protocol serves a single register; use the same key in all steps");
+  }
+  for (Operation& operation : workload.script) operation.key = hosted::Service::register_key;
+}
+
+std::string how_to_declare_a_service(const ProtocolFormat& format) {
+  if (!format.definition || format.name == "maelstrom") return {};
+  const char* const declaration =
+      format.program.empty()            ? "protocol.serves_register<service::Get, service::Put>()"
+      : format.program.ends_with(".py") ? "'service = Register(Get, Put)' in the Machine"
+                                        : "the key 'service' in the description";
+  return std::string(", or declare what the protocol serves, for example with ") + declaration +
+         " (see docs/reference/services.md)";
+}
+
 }  // namespace
 
 Workload read_workload(Reader reader, const ParseContext& context) {
   Workload workload;
   if (!context.format.has_clients && !reader.value().json().empty())
-    reader.fail("the protocol " + context.format.name + " has no clients; leave the workload out");
+    reader.fail("the protocol " + context.format.name + " has no clients; leave the workload out" +
+                how_to_declare_a_service(context.format));
   if (!reader.value().json().empty()) (void)reader.need("clients");
   workload.clients = context.clients;
   read_load(reader, workload);
   const auto& operations = context.format.operations;
+  const hosted::Service* const service = hosted::service_of(context.format);
+  if (service != nullptr) set_default_mix(*service, workload);
   if (operations.size() == 1) workload.mix = {{operations.front(), 1}};
   if (const auto mix = reader.take("mix")) read_mix(*mix, context.format, workload);
   read_patience(reader, workload);
@@ -142,6 +186,8 @@ Workload read_workload(Reader reader, const ParseContext& context) {
       workload.script.push_back(read_operation(item.object(), context));
   }
   reader.finish();
+  if (service != nullptr && service->kind == hosted::Service::Kind::single_register)
+    restrict_to_one_key(reader, workload);
   // A script alone is the whole workload.
   const bool asks_for_load = workload.rate || reader.has("think") || workload.operations;
   const bool script_alone = !workload.script.empty() && !asks_for_load;

@@ -2,10 +2,13 @@
 // and the traitors use the description; sim/hosted/definition.hpp runs the protocol.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -17,11 +20,13 @@ struct Declaration;
 
 namespace lockstep::sim {
 class Reader;
-}
+struct ProtocolFormat;
+}  // namespace lockstep::sim
 
 namespace lockstep::hosted {
 
 class Session;
+struct Payload;
 struct SessionOptions;
 struct StandardChecks;
 class WireLayouts;
@@ -55,6 +60,40 @@ struct Fuzzing {
   std::uint32_t min_nodes = 1, max_nodes = 7;
 };
 
+// What a protocol offers to clients. See docs/reference/services.md.
+struct Service {
+  enum class Kind : std::uint8_t { single_register, key_value, custom };
+  static constexpr const char* register_key = "k1";  // the first key of a generated workload
+
+  Kind kind = Kind::key_value;
+  std::vector<PayloadType> operations = {};
+  std::vector<std::string> reads = {};  // the operations that never change the state
+  bool deduplicates = false;            // each pair of `client` and `serial` takes effect once
+
+  // The sequential model of a custom service. A state is JSON. `apply` updates it and returns the
+  // reply, or throws MachineFailed.
+  std::string initial_state = {};
+  std::function<Payload(std::string& state, const Payload& operation)> apply = {};
+  bool per_key = false;  // each value of the field `key` has its own instance of the model
+
+  // If set, the machines of this session replace the standard client.
+  std::function<std::unique_ptr<Session>(const SessionOptions&)> open_clients = {};
+
+  [[nodiscard]] const PayloadType* find(std::string_view name) const {
+    for (const PayloadType& operation : operations) {
+      if (operation.name == name) return &operation;
+    }
+    return nullptr;
+  }
+  [[nodiscard]] bool is_read(std::string_view name) const {
+    return std::find(reads.begin(), reads.end(), name) != reads.end();
+  }
+  // The protocol's own client may send any request.
+  [[nodiscard]] bool sent_by_clients(std::string_view request) const {
+    return open_clients || find(request) != nullptr;
+  }
+};
+
 struct Description {
   std::string name;
   std::vector<Field> settings = {};  // the keys of `config`
@@ -73,6 +112,7 @@ struct Description {
   std::shared_ptr<const StandardChecks> checks = {};
   std::shared_ptr<const WireLayouts> wire_layouts = {};  // null if every message counts as its JSON
   bool local_delivery = false;  // a node's messages to itself bypass the network
+  std::optional<Service> service = {};
 };
 
 class Definition {
@@ -95,5 +135,8 @@ class Definition {
  private:
   Description description_;
 };
+
+// Null unless the protocol is hosted and declares a service.
+[[nodiscard]] const Service* service_of(const sim::ProtocolFormat& format);
 
 }  // namespace lockstep::hosted

@@ -105,6 +105,10 @@ CheckEvidence evidence_of(const Outcome& outcome) {
   return evidence;
 }
 
+bool excuses_lack_of_progress(const Scenario& scenario) {
+  return has_own_assertions(scenario) || may_prevent_progress(scenario);
+}
+
 void judge_evidence(const Scenario& scenario, Outcome& outcome) {
   apply_gap(scenario, evidence_of(outcome).gap(scenario), outcome);
 }

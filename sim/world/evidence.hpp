@@ -35,4 +35,7 @@ void judge_evidence(const Scenario& scenario, Outcome& outcome);
 // The same for a check that reports its own gap after the run.
 void judge_missing_decisions(const Scenario& scenario, const std::string& gap, Outcome& outcome);
 
+// Whether the scenario has faults that may prevent all progress, or assertions of its own.
+[[nodiscard]] bool excuses_lack_of_progress(const Scenario& scenario);
+
 }  // namespace lockstep::sim

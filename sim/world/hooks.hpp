@@ -70,6 +70,8 @@ enum class Hook : std::uint8_t {
   wire_size,
   local_delivery,
   idle_checks,
+  // Of the protocol again, because released enumerators keep their values.
+  client_connections,
   count
 };
 
@@ -162,6 +164,10 @@ LOCKSTEP_HOOK_IF(repair, "P::Byzantine::repair(message, keys)",
 LOCKSTEP_HOOK(proposal, "P::proposal(number)", P::proposal(a.index));
 LOCKSTEP_HOOK(checker, "P::checker(watch)", P::checker(a.watch));
 LOCKSTEP_HOOK(spell_out, "P::spell_out(effect, encoded)", P::spell_out(a.effect, a.encoded));
+// A client's Message is then {attempt, payload}. A reply carries the attempt that it answers, and
+// arrives intact and with its true sender, or not at all.
+LOCKSTEP_HOOK(client_connections, "P::tolerates_duplicate_requests()",
+              P::tolerates_duplicate_requests());
 
 LOCKSTEP_HOOK(released, "Machine::released()", a.machine.released());
 LOCKSTEP_HOOK(obsolete, "Machine::obsolete()", a.machine.obsolete());

@@ -17,6 +17,7 @@
 #include "sim/scenario/suggest.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/byzantine/keys.hpp"
+#include "sim/world/byzantine/payload_fields.hpp"
 #include "sim/world/protocol.hpp"
 
 namespace lockstep::author {
@@ -225,6 +226,9 @@ void Declaration::set_examples(std::string_view path, std::vector<std::string> v
   };
   search("", description.settings);
   for (auto& request : description.requests) search(request.name + ".", request.fields);
+  if (description.service && description.service->open_clients) {
+    for (auto& one : description.service->operations) search(one.name + ".", one.fields);
+  }
   if (found == nullptr)
     throw std::invalid_argument("examples: there is no setting or argument " +
                                 sim::in_quotes(path) + "; " + sim::suggestion(path, paths));
@@ -268,7 +272,9 @@ sim::Protocol protocol_of(const std::shared_ptr<const Definition>& definition) {
                                        std::uint32_t nodes) {
     std::string json = read(verb, arguments, nodes);
     try {
-      if (!json.empty()) definition->declaration.check_request({verb, json});
+      // Only the protocol's own client receives an operation that is not among the requests.
+      if (!json.empty() && hosted::find_type(definition->description().requests, verb) != nullptr)
+        definition->declaration.check_request({verb, json});
     } catch (const Mismatch& error) {
       arguments.fail(error.what());
     }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,6 +13,8 @@
 #include "sim/hosted/author/optional_members.hpp"
 #include "sim/hosted/author/resign.hpp"
 #include "sim/hosted/author/wire_layout.hpp"
+#include "sim/hosted/author/service.hpp"
+#include "sim/hosted/service/declaration.hpp"
 
 namespace lockstep {
 
@@ -135,6 +138,9 @@ class Protocol {
       }
     };
     declaration->resign = byzantine::resigner<Message>(repair);
+    using Reply = typename M::Alphabet::Reply;
+    if constexpr (!std::same_as<Reply, Nothing>)
+      declaration->resign_reply = byzantine::resigner<Reply>([](auto&, const auto&) {});
     author::for_each_type<typename M::Alphabet::Notice>(
         [&](const auto& notice) { declared_.notice_names.emplace_back(notice.name); });
     declared_.description.byzantine = declaration;
@@ -142,6 +148,31 @@ class Protocol {
   }
   byzantine::Declaration& byzantine(auto position) {
     return this->byzantine(position, [](auto&, const auto&) {});
+  }
+
+  // These three give the protocol a workload, clients and a linearizability check
+  // (docs/reference/services.md), and return the declaration for further settings.
+  template <class... Operations>
+  hosted::Service& serves_register() {
+    return serve(author::service_of<Operations...>(hosted::Service::Kind::single_register));
+  }
+  template <class... Operations>
+  hosted::Service& serves_key_value_store() {
+    return serve(author::service_of<Operations...>(hosted::Service::Kind::key_value));
+  }
+  // `model.apply(operation)` returns the reply. If it is const, the operation is a read.
+  template <class Model, class... Operations>
+  hosted::Service& serves() {
+    return serve(author::modelled_service<Model, Operations...>());
+  }
+  // Replaces the standard client with a state machine whose requests are the operations.
+  template <class Client>
+  void client() {
+    static_assert(Described<Client> && Machine<Client>,
+                  "a client is a state machine with LOCKSTEP_FIELDS, like a node");
+    if (!declared_.description.service)
+      throw std::invalid_argument("a client needs a service; declare that before calling client()");
+    declared_.description.service->open_clients = author::open_clients<Client>;
   }
 
   [[nodiscard]] hosted::Fuzzing& fuzzing() { return declared_.description.fuzzing; }
@@ -152,10 +183,23 @@ class Protocol {
   }
 
   [[nodiscard]] std::shared_ptr<const author::Definition> definition() const {
-    return author::define(declared_);
+    author::Declaration complete = declared_;
+    hosted::complete_service(complete.description);
+    if (const auto& all = complete.description.requests;
+        all.size() > declared_.description.requests.size()) {
+      throw std::invalid_argument("no node handles the operation '" + all.back().name +
+                                  "'; add it to Alphabet::Request");
+    }
+    return author::define(complete);
   }
 
  private:
+  hosted::Service& serve(hosted::Service declared) {
+    if (declared_.description.service)
+      throw std::invalid_argument("the protocol declares two services; keep one");
+    return declared_.description.service.emplace(std::move(declared));
+  }
+
   // Members that are missing from LOCKSTEP_FIELDS must also keep a monitor's states apart.
   template <class State>
   static std::string identify(const State& state,

@@ -34,6 +34,8 @@ void allow_keys(const JsonTree& object, std::initializer_list<std::string_view> 
 [[nodiscard]] bool boolean_at(const JsonTree& object, std::string_view key, bool otherwise);
 [[nodiscard]] const std::vector<JsonTree>& list_at(const JsonTree& object, std::string_view key);
 [[nodiscard]] std::vector<std::string> texts_at(const JsonTree& object, std::string_view key);
+[[nodiscard]] std::vector<hosted::PayloadType> payload_types_at(const JsonTree& object,
+                                                                std::string_view key);
 
 // Reads the answer to `describe`.
 [[nodiscard]] hosted::Description read_description(std::string name, const JsonTree& answer);

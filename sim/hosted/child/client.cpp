@@ -5,6 +5,7 @@
 
 #include <cstdlib>
 #include <utility>
+#include <vector>
 
 #include "sim/base/process/programs.hpp"
 #include "sim/hosted/child/answer.hpp"
@@ -25,7 +26,8 @@ struct IdleProcess {
   std::string program;
   std::unique_ptr<Connection> connection;
 };
-thread_local IdleProcess idle;
+// All of one program. A run needs up to three: for the nodes, the clients and the model.
+thread_local std::vector<IdleProcess> idle;
 
 Duration step_timeout() {
   const char* const setting = std::getenv("LOCKSTEP_STEP_TIMEOUT");
@@ -67,15 +69,19 @@ std::vector<std::string> command_for(const std::string& program) {
 
 Client::Client(std::string program, bool busy)
     : program_(std::move(program)), timeout_(step_timeout()) {
-  ready_ = idle.connection && idle.program == program_ && idle.connection->is_ours();
-  connection_ =
-      ready_ ? std::move(idle.connection) : std::make_unique<Connection>(command_for(program_));
+  std::erase_if(idle, [&](const IdleProcess& one) {
+    return one.program != program_ || !one.connection->is_ours();
+  });
+  ready_ = !idle.empty();
+  connection_ = ready_ ? std::move(idle.back().connection)
+                       : std::make_unique<Connection>(command_for(program_));
+  if (ready_) idle.pop_back();
   if (busy) core_.emplace(connection_->process());
   if (busy && core_->can_separate() && getpid() == main_process) spin_.emplace();
 }
 
 Client::~Client() {
-  if (ready_) idle = {std::move(program_), std::move(connection_)};
+  if (ready_) idle.push_back({std::move(program_), std::move(connection_)});
 }
 
 void Client::offer_mailbox() {

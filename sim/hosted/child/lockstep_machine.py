@@ -166,6 +166,13 @@ class Machine:
     def reply(self, request_id: str, reply: object) -> None:
         self._lockstep.emit(f'{{"effect":"answer","id":{_dumps(request_id)},{_payload(reply)}}}')
 
+    def reply_when_durable(self, request_id: str, reply: object) -> None:
+        """Replies once all records so far are durable."""
+        runtime = self._lockstep
+        Machine.reply(self, request_id, reply)
+        if runtime.durable < runtime.written:
+            runtime.held.append((runtime.written, runtime.effects.pop()))
+
     def notify(self, notice: object) -> None:
         """Reports something to the trace and the checks. Unlike the node's state, notices survive a crash."""
         runtime = self._lockstep
@@ -175,6 +182,188 @@ class Machine:
             runtime.noticed.append(Notice(self.id, self.now, copy.deepcopy(notice)))
         elif runtime.session.running.get(self.id) is self:
             runtime.session.notices.setdefault(type(notice), []).append(Notice(self.id, self.now, _copy_of(notice)))
+
+
+# Services (docs/reference/services.md).
+
+__all__ += ["Append", "Cas", "Client", "Delete", "Done", "Found", "Get", "KeyValueStore", "Operation", "Put",
+            "Redirect", "Register", "Result", "Service", "Swapped"]
+
+
+@dataclasses.dataclass(frozen=True)
+class Found:
+    """The reply to Get. The value is None if the key is absent."""
+
+    value: str | None
+
+
+@dataclasses.dataclass(frozen=True)
+class Done:
+    """The reply to Put, Delete and Append."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Swapped:
+    """The reply to Cas."""
+
+    swapped: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class Redirect:
+    """Says that this attempt has no effect. The client tries the node `to`, or any other node."""
+
+    to: NodeId | None = None
+
+
+@dataclasses.dataclass(frozen=True)
+class _KeyOperation:
+    """`client` and `serial` identify an operation, and are the same in each retry."""
+
+    key: str
+    client: int = dataclasses.field(default=0, kw_only=True)
+    serial: int = dataclasses.field(default=0, kw_only=True)
+
+
+class Get(_KeyOperation):
+    def apply(self, store: dict[str, str]) -> Found:
+        return Found(store.get(self.key))
+
+
+class Delete(_KeyOperation):
+    def apply(self, store: dict[str, str]) -> Done:
+        store.pop(self.key, None)
+        return Done()
+
+
+@dataclasses.dataclass(frozen=True)
+class Put(_KeyOperation):
+    value: str
+
+    def apply(self, store: dict[str, str]) -> Done:
+        store[self.key] = self.value
+        return Done()
+
+
+@dataclasses.dataclass(frozen=True)
+class Append(_KeyOperation):
+    value: str
+
+    def apply(self, store: dict[str, str]) -> Done:
+        store[self.key] = store.get(self.key, "") + self.value
+        return Done()
+
+
+@dataclasses.dataclass(frozen=True)
+class Cas(_KeyOperation):
+    expected: str | None  # None: the key must be absent
+    value: str
+
+    def apply(self, store: dict[str, str]) -> Swapped:
+        if matches := store.get(self.key) == self.expected:
+            store[self.key] = self.value
+        return Swapped(matches)
+
+
+Operation: typing.TypeAlias = typing.Union[Get, Put, Cas, Delete, Append]
+Result: typing.TypeAlias = typing.Union[Found, Done, Swapped]
+
+
+class Client(Machine):
+    """A protocol's own client. Its requests are the operations, and the replies of the nodes arrive as messages."""
+
+    def send(self, to: int, message: object) -> None:
+        """Tries once to send a request to a node."""
+        self._lockstep.emit(f'{{"effect":"send","to":{_dumps(to)},{_payload(message)}}}')
+
+
+class _Service:
+    kind = ""
+
+    def __init__(self, *operations: Any, deduplicates: bool = False, client: type[Client] | None = None) -> None:
+        if client is not None and not (isinstance(client, type) and issubclass(client, Client)):
+            raise TypeError("the service's client must be a subclass of lockstep_machine.Client")
+        self.operations = tuple(one for listed in operations for one in typing.get_args(listed) or [listed])
+        self.deduplicates = deduplicates
+        self.client = client
+
+    def describe(self) -> _Json:
+        return {"kind": self.kind, "deduplicates": self.deduplicates, "own_client": self.client is not None,
+                "operations": [{"name": one.name, "fields": one.describe()} for one in map(_codec, self.operations)]}
+
+
+class Register(_Service):
+    """With `service = Register(Get, Put)`, a Machine serves one linearizable value, which is None at first.
+
+    Clients retry an unanswered write only if the protocol `deduplicates` operations by their `client` and `serial`.
+    """
+
+    kind = "register"
+
+
+class KeyValueStore(_Service):
+    """As Register, with one value for each key."""
+
+    kind = "key_value"
+
+
+class Service(_Service):
+    """Operations of your own. `model` is a dataclass whose method apply(operation) executes one and returns its reply.
+
+    `reads` never change the model. With `per_key`, each value of the operations' field `key` has a model of its own.
+    """
+
+    kind = "custom"
+
+    def __init__(self, *operations: Any, model: type[Any], reads: Sequence[type] = (), per_key: bool = False,
+                 deduplicates: bool = False, client: type[Client] | None = None) -> None:
+        super().__init__(*operations, deduplicates=deduplicates, client=client)
+        if not (isinstance(model, type) and dataclasses.is_dataclass(model) and hasattr(model, "apply")):
+            raise TypeError("the service's model must be a dataclass with the method apply(self, operation)")
+        self.model: Any = model
+        self.reads, self.per_key = tuple(reads), per_key
+
+    def describe(self) -> _Json:
+        return super().describe() | {"reads": [_codec(read).name for read in self.reads], "per_key": self.per_key,
+                                     "initial": _codec(self.model).encode(self.model())}
+
+    def apply(self, command: _Json) -> str:
+        """Answers the command `apply` of the step protocol."""
+        codec = _codec(self.model)
+        model = codec.decode(command["state"])
+        operation = next(one for one in map(_codec, self.operations) if one.name == command["type"])
+        reply = model.apply(operation.decode(command["body"]))
+        if lost := sorted(getattr(model, "__dict__", {}).keys() - codec.encoders.keys()):
+            raise TypeError(f"the attribute '{lost[0]}' would be lost between operations; declare it as a field")
+        if reply is None:
+            raise TypeError("apply() returned None; return the reply, such as Done()")
+        return f'{{"state":{_dumps(codec.encode(model))},{_payload(reply)}}}'
+
+
+def _client_protocol(protocol: _Protocol) -> _Protocol:
+    module = types.ModuleType("client")
+    setattr(module, "client", getattr(protocol.machine, "service").client)
+    client = _Protocol(module, [])
+    client.config = protocol.config
+    return client
+
+
+def _describe_service(protocol: _Protocol) -> _Json | None:
+    """An older protocol may use the attribute `service` for something else."""
+    service = getattr(protocol.machine, "service", None)
+    if not isinstance(service, _Service):
+        values = [value for owner in (protocol.module, *protocol.machine.__mro__) for value in vars(owner).values()]
+        if any(isinstance(value, _Service) for value in values) or any(
+                service is kind for kind in (Register, KeyValueStore, Service)):
+            raise TypeError(f"the service would be ignored; declare it in the class {protocol.machine.__name__}, as "
+                            "in 'service = Register(Get, Put)'")
+        return None
+    receiver = _client_protocol(protocol) if service.client else protocol
+    for codec in map(_codec, service.operations):
+        if codec.name not in receiver.handlers["on_request"]:
+            raise TypeError(f"no method of {receiver.machine.__name__} handles the operation {codec.kind.__name__}; "
+                            "add one with @on_request")
+    return service.describe()
 
 
 class Byzantine(NamedTuple):
@@ -841,6 +1030,7 @@ class _Protocol:
     def __init__(self, module: types.ModuleType, decorated: list[_Check]) -> None:
         classes = {value for value in vars(module).values() if isinstance(value, type) and issubclass(value, Machine)}
         leaves = classes - {Machine, ByzantineMachine} - {base for one in classes for base in one.__mro__[1:]}
+        leaves = {one for one in leaves if not issubclass(one, Client)} or leaves - {Client}
         if len(leaves) != 1:
             raise TypeError(f"the file must define one subclass of lockstep_machine.Machine, but has {len(leaves)}")
         self.module = module
@@ -895,6 +1085,8 @@ class _Protocol:
         return codec.payload(value)
 
     def dispatch(self, machine: Machine, purpose: str, payload: _Json, *sender: int) -> Any:
+        if payload["type"] not in self.handlers[purpose]:
+            raise TypeError(f"no method of {self.machine.__name__} handles '{payload['type']}'; add an @{purpose}")
         codec, method = self.handlers[purpose][payload["type"]]
         return getattr(self.machine, method)(machine, *sender, codec.decode(payload["body"]))
 
@@ -910,6 +1102,7 @@ class _Protocol:
                 raise TypeError(f"the setting '{setting['name']}' needs a default value")
         return {
             "version": 1,
+            "service": _describe_service(self),
             "settings": settings,
             "messages": [{"name": name, "fields": list(codec.paths())}
                          for name, (codec, _) in self.handlers["on_message"].items()],
@@ -1086,7 +1279,7 @@ class _Session:
     """The machines and checks of one run. Each method `op_NAME` answers the command NAME."""
 
     def __init__(self, protocol: _Protocol, command: _Json, call: _Call, inspector: Any) -> None:
-        self.protocol = protocol
+        self.protocol = protocol = _client_protocol(protocol) if command.get("clients") else protocol
         self.uncached_call = call
         self.call = functools.lru_cache(maxsize=4096)(call)  # all nodes verify the same signatures
         self.signed: set[str] = set()  # recent results of sign(), which are known to be valid
@@ -1370,6 +1563,11 @@ class _Program:
             compiled: types.CodeType = compile(file.read(), self.path, "exec", dont_inherit=True, optimize=0)
         return compiled
 
+    @functools.cached_property
+    def service(self) -> Service:
+        """The model keeps no state here, so one load serves all runs."""
+        return typing.cast(Service, getattr(self.load().machine, "service"))
+
     def imports(self) -> dict[str, str]:
         """The modules that were imported from the protocol's folder, with their relative paths."""
         files = {name: getattr(module, "__file__", None) or "" for name, module in list(sys.modules.items())}
@@ -1433,6 +1631,8 @@ class _Program:
             return [self.answer(each) for each in command["commands"]][-1]
         if op == "step" and self.session and not self.session.inspector:
             return self.session.op_step(command)
+        if op == "apply":
+            return self.service.apply(command)
         if op == "describe":
             return self.describe()
         if op == "configure":

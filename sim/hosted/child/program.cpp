@@ -6,6 +6,7 @@
 
 #include "sim/hosted/child/answer.hpp"
 #include "sim/hosted/child/client.hpp"
+#include "sim/hosted/child/service.hpp"
 #include "sim/hosted/child/session.hpp"
 
 namespace lockstep::child {
@@ -54,8 +55,8 @@ sim::Protocol load_program(const std::filesystem::path& path) {
   const std::string name = path.filename();
   try {
     const JsonTree answer = Client(path).ask(R"({"op":"describe"})");
-    sim::Protocol protocol = hosted::protocol_of(
-        std::make_shared<ProgramDefinition>(path, read_description(name, answer)));
+    sim::Protocol protocol = hosted::protocol_of(std::make_shared<ProgramDefinition>(
+        path, with_service(read_description(name, answer), path, answer)));
     protocol.format.program = path;
     protocol.format.imports = read_imports(answer);
     return protocol;

@@ -37,7 +37,10 @@ class ChildSession final : public hosted::Session {
         nodes_(options.nodes),
         client_(program, options.checks && !options.real_time) {
     defer(fmt::format(R"({{"op":"open","nodes":{},"checks":{},"traced":{}{}}})", options.nodes,
-                      options.checks, options.traced, directed_ ? R"(,"search":true)" : ""));
+                      options.checks, options.traced,
+                      options.clients ? R"(,"clients":true)"
+                      : directed_     ? R"(,"search":true)"
+                                      : ""));
   }
 
   std::unique_ptr<hosted::Machine> make(const hosted::MachineOptions& options) override;

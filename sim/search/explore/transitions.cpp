@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/scenario/formats.hpp"
+
 namespace lockstep::sim::explore {
 namespace {
 
@@ -122,7 +124,8 @@ void Transitions::add_request_moves(const State& state, std::vector<Move>& moves
     const Step& step = step_of(state, proposal);
     const bool rejected =
         step.after == step.before && step.sent.empty() && !step.failure && step.choices.empty();
-    if (!rejected || judge(state, step) == Result::violated)
+    // A service may answer a read without any other effect.
+    if (!rejected || model_.scenario.format->definition || judge(state, step) == Result::violated)
       moves.push_back({Move::Kind::propose, proposal});
   }
 }

@@ -4,6 +4,7 @@
 
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/definition.hpp"
+#include "sim/hosted/service/checker.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/formats.hpp"
 
@@ -16,6 +17,19 @@ std::string missing_decision(const Scenario& scenario, const Report& report) {
   if (!declaration || declaration->decision.empty() || report.decided) return {};
   return "no node emitted the notice " + in_quotes(declaration->decision) +
          ", so agreement was never tested";
+}
+
+// Empty unless the protocol declares a service, and no operation returned a result.
+std::string missing_result(const Scenario& scenario, const Report& report) {
+  const hosted::Service* const service = hosted::service_of(*scenario.format);
+  if (service == nullptr || scenario.expect.linearizable == false ||
+      report.witnesses.contains(hosted::result_checked))
+    return {};
+  if (service->open_clients)
+    return "the protocol's own client takes no steps in a search, so linearizability was never "
+           "tested; use the fuzzer, or set expect.linearizable to false";
+  return "no read succeeded, so linearizability was never tested; raise explore.proposals or the "
+         "other bounds, or set expect.linearizable to false";
 }
 
 bool tested_an_invariant(const Report& report, bool lacks_decisions) {
@@ -57,6 +71,7 @@ std::string why_undecided(const Scenario& scenario, const Report& report,
                           const std::string& no_decision) {
   if (report.counts.transitions == 0 && report.counts.states <= 1)
     return "no step was possible; start some nodes, add explore.requests or raise the bounds";
+  if (std::string reason = missing_result(scenario, report); !reason.empty()) return reason;
   const Exploration& plan = plan_of(scenario);
   if (tested_an_invariant(report, !no_decision.empty()) || !plan.goals.empty() ||
       !plan.sometimes.empty())

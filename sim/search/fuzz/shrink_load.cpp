@@ -1,4 +1,5 @@
 // What clients ask for, as a script, and plainer.
+#include <algorithm>
 #include <map>
 #include <string>
 
@@ -26,6 +27,18 @@ void add_plain_puts(const Json& scenario, Candidates& out) {
     }
   }
   out.push_back(std::move(all));
+}
+
+// The operations of a custom service may have any arguments.
+bool has_key_value_form(const Json& line) {
+  for (const auto& [verb, argument] : line.items()) {
+    if (!argument.is_object()) continue;
+    if (argument.size() != 1) return false;
+    const Json& value = argument.front();
+    const bool writes = (verb == "put" || verb == "append") && value.is_string();
+    if (!writes && !(verb == "cas" && value.is_array() && value.size() == 2)) return false;
+  }
+  return true;
 }
 
 // The history holds each request as JSON. Requests after `duration` are made in any case.
@@ -68,7 +81,9 @@ std::optional<Json> scripted(const Json& scenario, const std::vector<HistoryOper
     Json line = Json::object();
     line["at"] = to_text(operation.invoked);
     line["client"] = "c" + std::to_string(operation.client.value() - client_base);
-    if (operation.verb == "get" || operation.verb == "delete") {
+    if (operation.key.empty() && operation.verb != "post" && operation.value.starts_with('{')) {
+      line[operation.verb] = Json::parse(operation.value, nullptr, false);  // of a custom service
+    } else if (operation.verb == "get" || operation.verb == "delete") {
       line[operation.verb] = operation.key;
     } else if (operation.verb == "post") {
       line["post"] = operation.value;
@@ -91,6 +106,8 @@ std::optional<Json> scripted(const Json& scenario, const std::vector<HistoryOper
 Candidates plainer_script(const Json& scenario) {
   Candidates out;
   if (!scenario.value("workload", Json::object()).contains("script")) return out;
+  const Json& script = scenario["workload"]["script"];
+  if (!std::all_of(script.begin(), script.end(), has_key_value_form)) return out;
   Json plain = scenario;
   std::map<std::string, std::string> keys, values;
   const auto key_of = [&](const std::string& key) {

@@ -112,7 +112,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
   void answer(std::uint32_t n, RequestId id, typename Alphabet::Reply&& reply) {
     const std::uint32_t client = RunState::client_of(id);
     if (client == RunState::no_client) return operator_.hears(n, reply);
-    router.send_reply(n, client, std::move(reply));
+    router.send_reply(n, id, std::move(reply));
   }
 
   // The part of a crash that all drivers share. Returns whether the simulated disk lost records.

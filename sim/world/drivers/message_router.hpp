@@ -48,10 +48,9 @@ class MessageRouter {
     post(run_.id(step_.nodes.endpoint_of(n)), std::move(message));
   }
 
-  void send_request(std::uint32_t c, std::uint32_t to, typename Alphabet::Request&& request) {
+  void send_request(RequestId number, std::uint32_t to, typename Alphabet::Request&& request) {
     using Request = typename Alphabet::Request;
-    const std::uint32_t from = run_.endpoints.nodes + c;
-    const RequestId number = run_.request_from(c);
+    const std::uint32_t from = run_.endpoints.nodes + RunState::client_of(number);
     const auto ask_of = [&](std::uint32_t copy, Request&& what) {
       transmitter_.transmit(
           from, to, std::move(what), [&](Slot slot, auto& content, auto message) -> auto& {
@@ -75,17 +74,20 @@ class MessageRouter {
     envelope_ = nullptr;
   }
 
-  void send_reply(std::uint32_t n, std::uint32_t client, typename Alphabet::Reply&& reply) {
+  void send_reply(std::uint32_t n, RequestId id, typename Alphabet::Reply&& reply) {
+    const std::uint32_t client = RunState::client_of(id);
+    if (provides::client_connections<P> && client >= run_.endpoints.clients) return;
     if (!P::has_clients || !step_.nodes.talk(n, run_.endpoints.nodes + client)) return;
     if constexpr (provides::byzantine<P> && P::has_clients) {
       if (intercepts()) {
         return intercept({step_.instance(n), run_.id(run_.endpoints.nodes + client), {}},
                          std::move(reply), [&](NodeId as, typename Alphabet::Reply&& what) {
-                           route(false, [&] { reply_to(client, as.value() - 1, std::move(what)); });
+                           if (provides::client_connections<P>) as = step_.instance(n).node;
+                           route(false, [&] { reply_to(id, as.value() - 1, std::move(what)); });
                          });
       }
     }
-    reply_to(client, step_.nodes.endpoint_of(n), std::move(reply));
+    reply_to(id, step_.nodes.endpoint_of(n), std::move(reply));
   }
 
   // False while a driver replies in place of the state machine.
@@ -145,11 +147,14 @@ class MessageRouter {
     }
   }
 
-  void reply_to(std::uint32_t client, std::uint32_t from, typename Alphabet::Reply&& reply) {
+  void reply_to(RequestId id, std::uint32_t from, typename Alphabet::Reply&& reply) {
     if constexpr (P::has_clients) {
       using ClientMessage = typename ClientAlphabet::Message;
+      const std::uint32_t client = RunState::client_of(id);
       const auto for_client = [&] {
-        if constexpr (std::constructible_from<ClientMessage, typename Alphabet::Reply>) {
+        if constexpr (provides::client_connections<P>) {
+          return ClientMessage{RunState::number_of(id), std::move(reply)};
+        } else if constexpr (std::constructible_from<ClientMessage, typename Alphabet::Reply>) {
           return ClientMessage(std::move(reply));
         } else {
           return P::for_client(std::move(reply));

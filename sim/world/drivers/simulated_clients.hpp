@@ -99,11 +99,7 @@ class SimulatedClients {
     // An answer only schedules the next operation, so effects_ stays unchanged in this loop.
     for (auto& effect : effects_) {
       std::visit(Overloaded{[&](Send<Message>& send) {
-                              if constexpr (P::has_clients) {
-                                ++run_.requests;
-                                router_.send_request(c, send.to.value() - 1,
-                                                     P::as_request(std::move(send.message)));
-                              }
+                              if constexpr (P::has_clients) request(c, send);
                             },
                             [&](SetTimer<typename ClientAlphabet::Timer>& set) {
                               const Instant at = std::max(set.at, run_.now);
@@ -121,6 +117,20 @@ class SimulatedClients {
                  effect);
     }
     if (run_.options.listener) run_.end_trace();
+    if constexpr (provides::ends_run<P>)
+      run_.stopped = step_.watch.ends_run(run_.agenda.size()) || run_.stopped;
+  }
+
+  [[gnu::always_inline]] void request(std::uint32_t c,
+                                      Send<typename ClientAlphabet::Message>& send) {
+    ++run_.requests;
+    const std::uint32_t to = send.to.value() - 1;
+    if constexpr (provides::client_connections<P>) {
+      router_.send_request(RunState::request_id(c, send.message.attempt), to,
+                           std::move(send.message.payload));
+    } else {
+      router_.send_request(run_.request_from(c), to, P::as_request(std::move(send.message)));
+    }
   }
 
   void think(std::uint32_t c, Instant until) {

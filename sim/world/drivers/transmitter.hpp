@@ -99,6 +99,12 @@ class Transmitter {
                                             MakeItem make) {
     const std::uint64_t number = ++run_.last_message;
     const std::string_view name = run_.options.listener ? traced_name(message) : std::string_view();
+    if constexpr (provides::client_connections<P>) {
+      const bool is_request = from >= run_.endpoints.nodes;
+      if (is_request && !P::tolerates_duplicate_requests()) fate.duplicate.reset();
+      if ((is_request || to >= run_.endpoints.nodes) && std::exchange(fate.damage, 0) != 0)
+        fate.lost = "corrupt";
+    }
     const std::uint64_t size = fate.flow ? size_of(message, bytes) : 0;
     if (fate.lost == "corrupt") ++run_.channels.counts.damaged;
     if (fate.damage != 0 && !damage(message, fate.damage)) fate.lost = "corrupt";

@@ -49,6 +49,7 @@ struct RunState {
   static std::uint32_t client_of(RequestId request) {
     return static_cast<std::uint32_t>(request.value() >> 40);
   }
+  static std::uint64_t number_of(RequestId request) { return request.value() << 24 >> 24; }
   RequestId request_from(std::uint32_t client) { return request_id(client, ++last_request); }
 
   [[gnu::cold]] void report(Violation violation);

@@ -1,0 +1,57 @@
+// Checks the service of a hosted protocol in a run, or on one path of an exhaustive search.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/check/checked_rules.hpp"
+#include "sim/hosted/service/node_history.hpp"
+#include "sim/world/outcome.hpp"
+
+namespace lockstep::hosted {
+
+// The coverage condition by which a search knows that it has checked a result.
+inline constexpr const char* result_checked = "result_checked";
+
+// The functions that check throw MachineFailed for a malformed reply, or if the model fails.
+class ServiceChecker {
+ public:
+  ServiceChecker(const Service& service, const sim::Scenario& scenario,
+                 const sim::RunOptions& options);
+
+  void corrupted(NodeId node) { faulty_.insert(node); }
+  [[nodiscard]] const std::set<NodeId>& faulty() const { return faulty_; }
+  // Returns whether an operation that is recorded at the nodes has ended.
+  bool stepped(Instant now, NodeId node, const Event& event, const Effects& effects);
+
+  // Checks the clients' history together with that of the nodes. May make the outcome undecided.
+  [[nodiscard]] std::optional<sim::Violation> judge(
+      Instant now, const std::vector<sim::HistoryOperation>& of_clients, sim::Outcome& outcome);
+  // Call this last. Qualifies a pass for which judge() had no result to check.
+  void amend(sim::Outcome& outcome) const;
+  void add_witnesses(std::set<std::string>& witnesses) const;
+
+  // For the exhaustive search, as in sim::Checker.
+  void search_step(Instant now, NodeId node, const Event& event, const Effects& effects,
+                   std::vector<sim::Violation>& violations);
+  void add_rules(sim::CheckedRules& rules) const;
+  [[nodiscard]] const std::string& history() const { return searched_; }
+
+ private:
+  void require_known_request(NodeId node, const Answer<Payload>& answer) const;
+  void note_evidence(const std::vector<sim::HistoryOperation>& history);
+
+  const Service& service_;
+  const sim::Scenario& scenario_;
+  std::uint64_t search_steps_;
+  bool directed_;  // by a search or a schedule, in which clients take no steps
+  NodeHistory at_nodes_;
+  std::set<NodeId> faulty_;
+  std::string searched_;  // the requests and replies since the search began
+  bool invoked_ = false, completed_ = false;
+  bool result_wanted_ = false, result_seen_ = false;  // of operations that return something
+};
+
+}  // namespace lockstep::hosted

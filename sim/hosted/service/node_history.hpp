@@ -1,0 +1,41 @@
+// A history that is recorded at the nodes, for operations that no client follows: the requests in a
+// scenario's `faults`, and all operations of an exhaustive search. An operation lasts from the step
+// that receives it to the step that answers it, which is the shortest interval a client could see.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "sim/check/history.hpp"
+#include "sim/hosted/machine.hpp"
+#include "sim/hosted/service/operations.hpp"
+
+namespace lockstep::hosted {
+
+class NodeHistory {
+ public:
+  // `with_clients`: the requests of the workload's clients are recorded too.
+  NodeHistory(const Service& service, std::uint32_t nodes, bool with_clients)
+      : service_(&service), nodes_(nodes), with_clients_(with_clients) {}
+
+  void requested(Instant now, NodeId node, const Requested<Payload>& request);
+  // Returns whether the history has a new outcome. Throws MachineFailed for an invalid reply.
+  bool answered(Instant now, NodeId node, const Answer<Payload>& answer);
+
+  [[nodiscard]] const std::vector<sim::HistoryOperation>& operations() const { return operations_; }
+
+ private:
+  const Service* service_;
+  std::uint32_t nodes_;
+  bool with_clients_;
+  std::vector<sim::HistoryOperation> operations_;
+  std::map<RequestId, std::size_t> by_request_;
+  std::map<OperationId, std::size_t> by_identity_;  // if the service deduplicates
+  std::uint64_t order_ = 0;
+};
+
+// False for a request of a scenario or a search.
+[[nodiscard]] bool is_from_client(RequestId id);
+
+}  // namespace lockstep::hosted

@@ -1,0 +1,159 @@
+// The standard client. Raft's client decides when and where to send, so that measurements compare
+// protocols and not clients. It works on placeholders, which this adapter replaces with payloads.
+#include <deque>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/overloaded.hpp"
+#include "core/kv/client.hpp"
+#include "core/text/to_text.hpp"
+#include "sim/hosted/service/client.hpp"
+#include "sim/scenario/byzantine_declaration.hpp"
+
+namespace lockstep::hosted {
+namespace {
+
+kv::Client make_retrier(const ClientOptions& options) {
+  std::vector<NodeId> servers;
+  for (std::uint32_t n = 1; n <= options.scenario.nodes; ++n) servers.emplace_back(n);
+  const sim::Workload& load = options.scenario.workload;
+  const kv::ClientConfig config{.attempt_timeout = load.attempt_timeout,
+                                .timeout = load.timeout,
+                                .backoff_low = load.backoff.low,
+                                .backoff_high = load.backoff.high,
+                                .pipeline = load.pipeline,
+                                .session_idle = {}};
+  return {options.self, std::move(servers), config, options.seed};
+}
+
+class StandardClient final : public ServiceClient {
+ public:
+  explicit StandardClient(const ClientOptions& options)
+      : options_(options), retrier_(make_retrier(options)), identities_(options) {}
+
+  void step(Instant now, const ClientEvent& event, ClientEffects& out) override {
+    if (const auto* asked = std::get_if<Requested<Payload>>(&event)) begin(*asked);
+    if (const auto* in = std::get_if<Received<ClientMessage>>(&event))
+      receive(in->from, in->message);
+    if (const auto* fired = std::get_if<TimerFired<Timer>>(&event))
+      inbox_.emplace_back(TimerFired<kv::ClientTimer>{kv::ClientTimer::deadline, fired->epoch});
+    for (; !inbox_.empty(); inbox_.pop_front()) {
+      kv::Client::Out effects;
+      retrier_.step(now, inbox_.front(), effects);
+      for (const auto& effect : effects) {
+        std::visit(Overloaded{[&](const Send<RetrierMessage>& send) { attempt(send, out); },
+                              [&](const Answer<kv::ClientReply>& answer) { end(answer, out); },
+                              [&](const SetTimer<kv::ClientTimer>& set) {
+                                out.emplace_back(SetTimer<Timer>{{"deadline"}, set.epoch, set.at});
+                              },
+                              [](const auto&) {}},
+                   effect);
+      }
+    }
+  }
+
+ private:
+  using RetrierMessage = kv::Client::Alphabet::Message;
+
+  struct OpenOperation {
+    OperationId identity;
+    Payload request, result;
+    kv::Serial serial;  // the retrier's
+    std::vector<std::uint64_t> attempts;
+    NodeId awaited;  // the receiver of the latest attempt; nobody after a redirect
+    std::map<std::string, std::set<NodeId>> votes;  // by result, for a Byzantine protocol
+  };
+
+  void tell_retrier(NodeId from, kv::Reply reply) {
+    inbox_.emplace_back(Received<RetrierMessage>{from, RetrierMessage(std::move(reply))});
+  }
+
+  // A placeholder's key is the number of the operation.
+  void begin(const Requested<Payload>& asked) {
+    OpenOperation& operation = open_[asked.id];
+    operation.identity = identities_.take();
+    operation.request = with_identity(asked.request, operation.identity);
+    const std::string key = std::to_string(asked.id.value());
+    const bool reads = service_.is_read(asked.request.type);
+    inbox_.emplace_back(
+        Requested<kv::Operation>{asked.id, reads ? kv::Operation(kv::Get{key}) : kv::Delete{key}});
+  }
+
+  void attempt(const Send<RetrierMessage>& send, ClientEffects& out) {
+    const auto* request = std::get_if<kv::ClientRequest>(&std::get<kv::Request>(send.message));
+    if (request == nullptr) return tell_retrier(send.to, kv::SessionOpened{kv::SessionId(1)});
+    const auto* read = std::get_if<kv::Get>(&request->operation);
+    const RequestId id(
+        std::stoull(read != nullptr ? read->key : std::get<kv::Delete>(request->operation).key));
+    OpenOperation& operation = open_.at(id);
+    // The unanswered attempt may still take effect. Even a put is not safe to repeat, because
+    // another client's write can come between its two effects.
+    if (read == nullptr && !service_.deduplicates && operation.awaited != nobody)
+      return tell_retrier(send.to, kv::Stale{request->serial});
+    operation.serial = request->serial;
+    operation.awaited = send.to;
+    for (NodeId node(1); node <= NodeId(options_.scenario.nodes); ++node) {
+      if (node != send.to && !options_.description.byzantine) continue;
+      operation_of_attempt_[operation.attempts.emplace_back(++last_attempt_)] = id;
+      out.emplace_back(Send<ClientMessage>{node, {last_attempt_, operation.request}});
+    }
+  }
+
+  void receive(NodeId from, const ClientMessage& message) {
+    const auto found = operation_of_attempt_.find(message.attempt);
+    if (found == operation_of_attempt_.end()) return;
+    OpenOperation& operation = open_.at(found->second);
+    const Payload& reply = message.payload;
+    const std::uint32_t nodes = options_.scenario.nodes;
+    if (const auto error = reply_error(service_, operation.request.type, reply, nodes);
+        !error.empty()) {
+      if (options_.faulty.contains(from)) return;
+      throw MachineFailed(malformed_reply, display_name(from) + " " + error);
+    }
+    const auto& byzantine = options_.description.byzantine;
+    if (const auto hint = redirect_of(reply)) {
+      if (byzantine || message.attempt != operation.attempts.back() || operation.awaited == nobody)
+        return;
+      return tell_retrier(std::exchange(operation.awaited, nobody),
+                          kv::NotLeader{operation.serial, *hint});
+    }
+    if (byzantine) {
+      std::set<NodeId>& voters = operation.votes[result_text(reply)];
+      voters.insert(from);
+      if (voters.size() <= byzantine->fault_bound(nodes)) return;
+    }
+    operation.result = reply;
+    tell_retrier(from, kv::Completed{operation.serial, kv::Done{}});
+  }
+
+  void end(const Answer<kv::ClientReply>& answer, ClientEffects& out) {
+    OpenOperation& operation = open_.at(answer.id);
+    Answer<ClientAlphabet::Reply> ended{answer.id, kv::Unknown{kv::Reason::timed_out}};
+    if (const auto* failed = std::get_if<kv::Failed>(&answer.reply)) ended.reply = *failed;
+    if (std::holds_alternative<kv::Finished>(answer.reply))
+      ended.reply = std::move(operation.result);
+    out.emplace_back(std::move(ended));
+    for (const std::uint64_t number : operation.attempts) operation_of_attempt_.erase(number);
+    identities_.release(operation.identity);
+    open_.erase(answer.id);
+  }
+
+  ClientOptions options_;
+  const Service& service_ = *options_.description.service;
+  kv::Client retrier_;
+  std::deque<lockstep::Event<kv::Client::Alphabet>> inbox_;  // empty between steps
+  IdentityPool identities_;
+  std::map<RequestId, OpenOperation> open_;
+  std::map<std::uint64_t, RequestId> operation_of_attempt_;
+  std::uint64_t last_attempt_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<ServiceClient> make_standard_client(const ClientOptions& options) {
+  return std::make_unique<StandardClient>(options);
+}
+
+}  // namespace lockstep::hosted
