@@ -2,6 +2,7 @@
 """Planted bugs against the default fuzzer: each patch of property_tests/mutants is applied to a
 scratch copy of the sources, built, attacked, and the first finding is shrunk. Called by
 `./lockstep mutants`; docs/how-to/fuzz.md says what a patch is and how to read the table.
+`./lockstep mutants examples` measures the bugs of the Python examples instead.
 
 Exit codes: 0 every mutant was killed in every campaign, 1 one lives, does not apply or does not
 build, 64 usage, 70 the unmutated program does not build or run, 130 interrupted.
@@ -92,17 +93,21 @@ class Patch:
         return self.fields["Protocol"]
 
     def apply(self, folder, check_only=False):
-        """To the tree at `folder`, with no regard to a checkout that it may lie in."""
-        if shutil.which("git"):
-            command = ["git", "apply"] + (["--check"] if check_only else []) + [str(self.path)]
-        else:
-            command = ["patch", "-p1", "--fuzz=0", "--batch", "--forward", f"--input={self.path}"]
-            command += ["--dry-run"] if check_only else []
-        env = {**os.environ, "GIT_CEILING_DIRECTORIES": str(pathlib.Path(folder).parent)}
-        done = subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True)
-        if done.returncode != 0:
-            raise PatchError(f"{self.path}: does not apply; make it anew against these sources: "
-                             f"{(done.stderr or done.stdout).strip()}")
+        apply_patch(self.path, folder, check_only)
+
+
+def apply_patch(path: pathlib.Path, folder: pathlib.Path, check_only: bool = False) -> None:
+    """To the tree at `folder`, with no regard to a checkout that it may lie in."""
+    if shutil.which("git"):
+        command = ["git", "apply"] + (["--check"] if check_only else []) + [str(path)]
+    else:
+        command = ["patch", "-p1", "--fuzz=0", "--batch", "--forward", f"--input={path}"]
+        command += ["--dry-run"] if check_only else []
+    env = {**os.environ, "GIT_CEILING_DIRECTORIES": str(pathlib.Path(folder).parent)}
+    done = subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True)
+    if done.returncode != 0:
+        raise PatchError(f"{path}: does not apply; make it anew against these sources: "
+                         f"{(done.stderr or done.stdout).strip()}")
 
 
 def read_patches(folder, names=()):

@@ -191,6 +191,13 @@ has calls 'dpkg-query'
 has calls "python3 -B $repo/tools/mutants.py figure_8 --seeds 5"
 lacks calls 'ninja -C'
 
+fresh 'mutants examples builds the simulator for its script'
+ln -s stub "$stubs/python3"
+action python3 'exit 1'
+entry mutants examples paxos
+has calls 'ninja -C'
+has calls "python3 -B $repo/tools/mutants_examples.py paxos"
+
 fresh 'bench files builds the real nodes, and its own script measures'
 ln -s stub "$stubs/python3"
 action python3 'exit 69'
