@@ -110,6 +110,45 @@ RequestId read_request_id(const JsonTree& effect) {
   return RequestId(id);
 }
 
+hosted::Effect read_effect(const JsonTree& effect, std::uint32_t nodes) {
+  allow_keys(effect, {"effect", "to", "type", "body", "timer", "at", "id"});
+  const std::string& kind = need_text(effect, "effect");
+  if (kind == "send") {
+    const auto to = static_cast<std::uint32_t>(need_integer(effect, "to", 1, nodes));
+    return Send<Payload>{NodeId(to), read_payload(effect)};
+  }
+  if (kind == "set_timer" || kind == "cancel_timer") {
+    const std::string& label = need_text(effect, "timer");
+    if (kind == "cancel_timer") return CancelTimer<Timer>{{label}};
+    constexpr std::int64_t latest = INT64_MAX / 2;  // leaves room for clock faults
+    const Instant at(need_integer(effect, "at", -latest, latest));
+    return SetTimer<Timer>{{label}, TimerEpoch(), at};
+  }
+  if (kind == "persist") return Persist<Payload>{{read_payload(effect)}};
+  if (kind == "answer") return Answer<Payload>{read_request_id(effect), read_payload(effect)};
+  if (kind == "notify") return Notify<Payload>{read_payload(effect)};
+  bad_answer(
+      "unknown effect " + sim::in_quotes(kind) + "; " +
+      sim::suggestion(kind, {"send", "set_timer", "cancel_timer", "persist", "answer", "notify"}));
+}
+
+std::string read_field(const JsonTree& answer, const std::string& name,
+                       const std::vector<hosted::Field>& state) {
+  using Kind = hosted::Field::Kind;
+  const JsonTree* value = answer.find("value");
+  if (value == nullptr) bad_answer("the answer to 'inspect' needs 'value', which may be null");
+  for (const hosted::Field& field : state) {
+    if (field.name != name) continue;
+    if (field.kind == Kind::integer || field.kind == Kind::duration)
+      return std::to_string(need_integer(answer, "value", INT64_MIN));
+    if (field.kind != Kind::node) break;
+    const std::int64_t node = integer_at(answer, "value", 0);
+    return node == 0 ? "none" : fmt::format("n{}", node);
+  }
+  if (value->kind == JsonTree::Kind::null) return "none";
+  return value->kind == JsonTree::Kind::text ? value->scalar : value->dump();
+}
+
 const std::string& declared(const std::string& name, const std::vector<std::string>& names,
                             const char* list) {
   const auto found = std::find(names.begin(), names.end(), name);

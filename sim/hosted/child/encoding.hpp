@@ -20,6 +20,11 @@ using Groups = std::vector<std::vector<std::uint32_t>>;
 // These throw hosted::MachineFailed, as the functions of answer.hpp do.
 [[nodiscard]] hosted::Payload read_payload(const JsonTree& effect);
 [[nodiscard]] RequestId read_request_id(const JsonTree& effect);
+// A timer has no epoch yet.
+[[nodiscard]] hosted::Effect read_effect(const JsonTree& effect, std::uint32_t nodes);
+// The answer to `inspect`, in the notation of hosted::Machine::field.
+[[nodiscard]] std::string read_field(const JsonTree& answer, const std::string& name,
+                                     const std::vector<hosted::Field>& state);
 // Returns the element of `names` that equals `name`. `list` is their key in the description.
 [[nodiscard]] const std::string& declared(const std::string& name,
                                           const std::vector<std::string>& names, const char* list);

@@ -180,8 +180,7 @@ class ChildSession final : public hosted::Session {
   std::variant<PlainStep, JsonTree> step(std::uint64_t machine, NodeId node, Instant now,
                                          const hosted::Event& event, Random& choices,
                                          std::uint64_t records, hosted::Effects& effects) {
-    // A disk without latency completes a write before the simulator asks about the step that began
-    // it.
+    // A disk without latency completes a write before the simulator asks about the writing step.
     const bool with_liveness = std::exchange(liveness_.wanted, false) ||
                                (liveness_.known && std::holds_alternative<Persisted>(event));
     liveness_.known = false;
@@ -270,7 +269,7 @@ class ChildMachine final : public hosted::Machine {
     }
     const JsonTree& answer = std::get<JsonTree>(result);
     for (const JsonTree& effect : list_at(answer, "effects"))
-      track(effects.emplace_back(read_effect(effect)));
+      track(effects.emplace_back(read_effect(effect, session_.nodes_)));
     state_.status = {.term = static_cast<std::uint64_t>(integer_at(answer, "term", 0)),
                      .commit = static_cast<std::uint64_t>(integer_at(answer, "commit", 0))};
     if (const std::string role = text_at(answer, "role"); !role.empty())
@@ -287,21 +286,9 @@ class ChildMachine final : public hosted::Machine {
   }
 
   [[nodiscard]] std::string field(const std::string& name) const override {
-    using Kind = hosted::Field::Kind;
     const JsonTree answer = session_.ask(
         fmt::format(R"({{"op":"inspect","machine":{},"field":{}}})", number_, json_string(name)));
-    const JsonTree* value = answer.find("value");
-    if (value == nullptr) bad_answer("the answer to 'inspect' needs 'value', which may be null");
-    for (const hosted::Field& field : session_.description_.state) {
-      if (field.name != name) continue;
-      if (field.kind == Kind::integer || field.kind == Kind::duration)
-        return std::to_string(need_integer(answer, "value", INT64_MIN));
-      if (field.kind != Kind::node) break;
-      const std::int64_t node = integer_at(answer, "value", 0);
-      return node == 0 ? "none" : fmt::format("n{}", node);
-    }
-    if (value->kind == JsonTree::Kind::null) return "none";
-    return value->kind == JsonTree::Kind::text ? value->scalar : value->dump();
+    return read_field(answer, name, session_.description_.state);
   }
 
   [[nodiscard]] std::unique_ptr<Machine> clone() const override {
@@ -375,28 +362,6 @@ class ChildMachine final : public hosted::Machine {
     if (fired == nullptr) return false;
     TimerState& timer = state_.timers[fired->timer.label];
     return timer.epoch != fired->epoch || !std::exchange(timer.pending, false);
-  }
-
-  hosted::Effect read_effect(const JsonTree& effect) {
-    allow_keys(effect, {"effect", "to", "type", "body", "timer", "at", "id"});
-    const std::string& kind = need_text(effect, "effect");
-    if (kind == "send") {
-      const auto to = static_cast<std::uint32_t>(need_integer(effect, "to", 1, session_.nodes_));
-      return Send<Payload>{NodeId(to), read_payload(effect)};
-    }
-    if (kind == "set_timer" || kind == "cancel_timer") {
-      const std::string& label = need_text(effect, "timer");
-      if (kind == "cancel_timer") return CancelTimer<Timer>{{label}};
-      constexpr std::int64_t latest = INT64_MAX / 2;  // leaves room for clock faults
-      const Instant at(need_integer(effect, "at", -latest, latest));
-      return SetTimer<Timer>{{label}, TimerEpoch(), at};
-    }
-    if (kind == "persist") return Persist<Payload>{{read_payload(effect)}};
-    if (kind == "answer") return Answer<Payload>{read_request_id(effect), read_payload(effect)};
-    if (kind == "notify") return Notify<Payload>{read_payload(effect)};
-    bad_answer("unknown effect " + sim::in_quotes(kind) + "; " +
-               sim::suggestion(
-                   kind, {"send", "set_timer", "cancel_timer", "persist", "answer", "notify"}));
   }
 
   ChildSession& session_;
