@@ -78,7 +78,10 @@ class TreasonReader {
 
   void read_forgery() {
     const auto signer = take_declared("signer");
-    if (signer) treason_.field = "signer";
+    if (signer) {
+      const auto link = reader_.take("link");
+      treason_.field = link && link->boolean() ? "link" : "signer";
+    }
     treason_.sender = read_node(signer ? *signer : reader_.need("as"), context_.nodes);
   }
 

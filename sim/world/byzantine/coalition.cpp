@@ -76,9 +76,13 @@ bool Coalition::execute(const Treason& treason, NodeId to, std::vector<Outgoing>
         out.front() = std::move(forged);
         return true;
       }
-      // Only the field `signer` is forged, so the copy leaves on the traitor's own link.
       if (forged.message == out.front().message) return false;
-      out.push_back({Outgoing::Kind::altered, sender, std::move(forged.message)});
+      // A receiver can expose a false sender only if the whole message is signed, and it need not
+      // verify messages from itself. Any other copy leaves on the traitor's own link.
+      const bool on_their_link = treason.field == "link" && treason.sender != to &&
+                                 body_of(forged.message).find("signer") != nullptr;
+      if (!on_their_link) forged.sender = sender;
+      out.push_back(std::move(forged));
       return true;
     }
     case Treason::Kind::replay:
