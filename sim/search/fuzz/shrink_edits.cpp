@@ -69,12 +69,22 @@ void rename_in_rounds(Json& scenario, char letter, std::uint32_t number) {
   }
 }
 
+// "n3 sends vote". False if the trigger waits for the node that is gone.
+bool rename_in_trigger(Json& fault, char letter, std::uint32_t number) {
+  const std::string when = fault.value("when", "");
+  const std::size_t space = when.find(' ');
+  if (space == std::string::npos) return true;
+  const auto name = renamed(when.substr(0, space), letter, number);
+  if (name) fault["when"] = name->get<std::string>() + when.substr(space);
+  return name.has_value();
+}
+
 void rename_in_faults(Json& scenario, char letter, std::uint32_t number) {
   rename_in_rounds(scenario, letter, number);
   if (!scenario.contains("faults")) return;
   Json kept = Json::array();
   for (Json fault : scenario["faults"]) {
-    if (!rename_in(fault, letter, number)) continue;
+    if (!rename_in(fault, letter, number) || !rename_in_trigger(fault, letter, number)) continue;
     // A partition of one group is none.
     if (fault.contains("partition") && fault["partition"].size() < 2) continue;
     kept.push_back(std::move(fault));
