@@ -16,6 +16,7 @@
 #include "sim/hosted/service/checker.hpp"
 #include "sim/hosted/service/client.hpp"
 #include "sim/hosted/service/simulated.hpp"
+#include "sim/hosted/step_observer.hpp"
 #include "sim/hosted/storm.hpp"
 #include "sim/hosted/wire_size.hpp"
 #include "sim/world/byzantine/declaration.hpp"
@@ -202,6 +203,7 @@ class SessionWatch : public sim::PlainWatch {
       end_storm(storm_.stepped(now, node, std::holds_alternative<TimerFired<Timer>>(event)));
     });
     note_role(node, machine.get().status().role);
+    StepObserver::notify(now, node, machine.get(), event, effects);
   }
   void crashed(Instant now, NodeId node, const MachineValue& machine) {
     run_.notices.crashed(node);
