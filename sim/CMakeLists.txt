@@ -68,6 +68,7 @@ target_sources(lockstep_sim_hosted PRIVATE ${python_sources})
 set_source_files_properties(${python_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 
 sim_part(sim_explore FOLDERS search/explore USES sim_hosted sim_search)
+sim_part(sim_guided COLD FOLDERS search/guided USES sim_hosted sim_search)
 sim_part(sim_search FOLDERS search USES sim_world)
 
 # One part for each protocol. It uses the folder of its name in core, and the parts named here.
@@ -142,7 +143,7 @@ set_source_files_properties(program/common/version.cpp PROPERTIES SKIP_PRECOMPIL
 
 # The program as a library, for programs with further protocols in them, and ours.
 sim_part(program_run COLD FOLDERS program/run USES results_run arguments)
-sim_part(program_fuzz COLD FOLDERS program/fuzz USES program_run results_tables)
+sim_part(program_fuzz COLD FOLDERS program/fuzz USES program_run results_tables sim_guided)
 sim_part(program_rest COLD FOLDERS program)
 add_library(lockstep_program STATIC)
 add_objects(lockstep_program program_run program_fuzz program_rest)

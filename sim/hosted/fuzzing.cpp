@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <stdexcept>
+#include <utility>
 
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/formats.hpp"
@@ -13,6 +14,9 @@ namespace {
 
 using sim::Json;
 
+// In a list of faults, this is a power of traitors and no action of its own.
+constexpr const char* forged_senders = "forge";
+
 std::vector<std::string> faults_of(const Description& description) {
   if (description.fuzzing.faults) return *description.fuzzing.faults;
   std::vector<std::string> faults{"partition", "cut",       "isolate", "swizzle", "clog",
@@ -20,7 +24,7 @@ std::vector<std::string> faults_of(const Description& description) {
                                   "slow_link", "throttle",  "pause",   "clock",   "restart",
                                   "crash",     "slow_disk"};
   if (!description.byzantine) return faults;
-  faults.insert(faults.end(), {"traitor", "twins"});
+  faults.insert(faults.end(), {"traitor", "twins", forged_senders});
   // A node that forgets its votes, or misses messages on reliable links, would be one more faulty
   // node.
   const bool reliable = description.byzantine->reliable_links;
@@ -80,21 +84,6 @@ void remove_forbidden_faults(Json& scenario, const Description& description) {
   }
 }
 
-// Numbers and texts differ between requests, so that a checker can tell the requests apart.
-Json draw_argument(sim::Sketch& sketch, const Field& field, std::uint32_t serial) {
-  sim::Dice& dice = sketch.dice;
-  if (!field.examples.empty()) return Json::parse(dice.pick(field.examples));
-  switch (field.kind) {
-    case Field::Kind::integer: return serial;
-    case Field::Kind::boolean: return dice.one_in(2);
-    case Field::Kind::text: return "v" + std::to_string(serial);
-    case Field::Kind::duration: return dice.span(milliseconds(1), sketch.stage.beat);
-    case Field::Kind::node: return sim::node_name(dice.between(1, sketch.stage.nodes));
-    case Field::Kind::any: break;
-  }
-  return Json::parse(field.otherwise);
-}
-
 // Half of the requests come just before a fault or another request, where they are most at risk.
 Duration draw_request_time(sim::Sketch& sketch, const Fuzzing& fuzzing) {
   sim::Dice& dice = sketch.dice;
@@ -137,8 +126,11 @@ void draw_crash_after(sim::Sketch& sketch, const Description& description, Durat
 void draw_workload(sim::Sketch& sketch) {
   const Description& description = description_in(sketch);
   remove_forbidden_faults(sketch.scenario, description);
-  std::vector<PayloadType> types = description.requests;
-  std::erase_if(types, argument_without_values);
+  if (sketch.stage.clients > 0) {
+    const Duration think = sketch.calm / sketch.dice.between(4, 32);
+    draw_clients(sketch, std::max(think, sketch.stage.beat / 8));
+  }
+  const std::vector<PayloadType> types = generated_requests(*sketch.stage.format);
   if (types.empty()) return;
   sim::Dice& dice = sketch.dice;
   const std::uint32_t count = dice.between(1, dice.pick({3U, 20U}));
@@ -164,12 +156,33 @@ bool goes_on(const sim::Scenario& scenario, std::size_t lost) {
              : lost < scenario.nodes;
 }
 
+// Liveness is required only of clients that wait this long for a reply.
+Duration patient_attempt(const Fuzzing& fuzzing) {
+  return std::max(fuzzing.timescale, fuzzing.latency * 20);
+}
+
+// Adds the time in which a client gives up its last operation and finds a node that serves it.
+std::optional<Duration> owed_to_clients(sim::Scenario scenario, const sim::Harms& harms,
+                                        Duration owed) {
+  sim::Workload& load = scenario.workload;
+  if (load.attempt_timeout < patient_attempt(definition_of(scenario)->description().fuzzing))
+    return std::nullopt;
+  const auto stop = std::exchange(load.stop, std::nullopt);
+  const auto search = sim::clients_need(scenario, harms);
+  if (!search) return std::nullopt;
+  // A write that is not retried tries only one node.
+  owed = owed + load.timeout + *search + load.think * scenario.nodes;
+  if (stop && *stop < harms.last + owed) return std::nullopt;
+  return owed;
+}
+
 std::optional<Duration> owes(const sim::Scenario& scenario, const sim::Harms& harms) {
   const Fuzzing& fuzzing = definition_of(scenario)->description().fuzzing;
   if (!fuzzing.recovers_within || sim::longest_message(scenario, false) > fuzzing.latency ||
       harms.one_way || scenario.network.duplicate_by > Duration(0))
     return std::nullopt;
-  return *fuzzing.recovers_within + harms.late;
+  const Duration owed = *fuzzing.recovers_within + harms.late;
+  return scenario.workload.clients > 0 ? owed_to_clients(scenario, harms, owed) : owed;
 }
 
 sim::FaultKind fault_kind(const std::string& name, const Description& description) {
@@ -233,11 +246,55 @@ void check_ranges(const Fuzzing& fuzzing) {
 
 }  // namespace
 
+Json draw_argument(sim::Sketch& sketch, const Field& field, std::uint32_t serial) {
+  sim::Dice& dice = sketch.dice;
+  if (!field.examples.empty()) return Json::parse(dice.pick(field.examples));
+  switch (field.kind) {
+    case Field::Kind::integer: return serial;
+    case Field::Kind::boolean: return dice.one_in(2);
+    case Field::Kind::text: return "v" + std::to_string(serial);
+    case Field::Kind::duration: return dice.span(milliseconds(1), sketch.stage.beat);
+    case Field::Kind::node: return sim::node_name(dice.between(1, sketch.stage.nodes));
+    case Field::Kind::any: break;
+  }
+  return Json::parse(field.otherwise);
+}
+
+std::vector<PayloadType> generated_requests(const sim::ProtocolFormat& format) {
+  std::vector<PayloadType> types = format.definition->description().requests;
+  std::erase_if(types, [&](const PayloadType& type) {
+    return argument_without_values(type) != nullptr ||
+           std::count(format.operations.begin(), format.operations.end(), type.name) > 0;
+  });
+  return types;
+}
+
+void draw_clients(sim::Sketch& sketch, Duration think) {
+  sim::Dice& dice = sketch.dice;
+  const Fuzzing& fuzzing = description_in(sketch).fuzzing;
+  const Duration beat = sketch.stage.beat;
+  const Duration attempt = sketch.owes ? patient_attempt(fuzzing)
+                                       : dice.duration(beat / 4, beat * 2) + fuzzing.latency * 2;
+  Json load{{"clients", sketch.stage.clients}, {"keys", 1}, {"think", to_text(think)}};
+  load["attempt_timeout"] = to_text(attempt);
+  load["timeout"] = to_text(attempt * dice.between(2, 6));
+  const Duration backoff = std::min(attempt, beat);
+  load["backoff"] = to_text(backoff / 8) + ".." + to_text(backoff / 2);
+  for (const std::string& operation : sketch.stage.format->operations)
+    load["mix"][operation] = dice.pick({1, 4}) * (operation == "get" ? 2 : 1);
+  sketch.scenario["workload"] = std::move(load);
+}
+
+bool allows_forged_senders(const Description& description) {
+  return allows(description, forged_senders);
+}
+
 sim::Attacks attacks_of(const Description& description) {
   const Fuzzing& fuzzing = description.fuzzing;
   check_ranges(fuzzing);
   sim::Attacks attacks;
   for (const std::string& name : faults_of(description)) {
+    if (name == forged_senders && description.byzantine) continue;
     if (name != "slow_disk" || description.durable)
       attacks.survives.push_back(fault_kind(name, description));
   }

@@ -9,6 +9,18 @@ namespace lockstep::hosted {
 // The result refers to the description. Throws std::invalid_argument.
 [[nodiscard]] sim::Attacks attacks_of(const Description& description);
 
+// Numbers and texts differ with `serial`, so that a checker can tell the requests apart.
+[[nodiscard]] sim::Json draw_argument(sim::Sketch& sketch, const Field& field,
+                                      std::uint32_t serial);
+
+// The requests that the fuzzer sends itself, and not through clients.
+[[nodiscard]] std::vector<PayloadType> generated_requests(const sim::ProtocolFormat& format);
+// Sets the sketch's `workload`. Unless the sketch requires liveness, the clients retry early.
+void draw_clients(sim::Sketch& sketch, Duration think);
+
+// Whether a traitor may send a signed message on the link of another node.
+[[nodiscard]] bool allows_forged_senders(const Description& description);
+
 // Whether a fault can name the role as its target.
 [[nodiscard]] inline bool is_target(std::string_view role) {
   return role == "leader" || role == "follower" || role == "candidate" || role == "coordinator";

@@ -11,6 +11,9 @@
 #include "sim/program/run/execute.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/search/fuzz/uneven_links.hpp"
+#include "sim/search/guided/dense_scenario.hpp"
+#include "sim/search/guided/encoding.hpp"
+#include "sim/search/guided/guide.hpp"
 #include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
@@ -38,17 +41,28 @@ Json answer_of(const Scenario& scenario, const Outcome& outcome) {
   return answer;
 }
 
-std::string perform(const CampaignPlan& plan, std::uint64_t seed) {
+std::string perform(const CampaignPlan& plan, const std::string& task) {
+  const guided::Recipe recipe = guided::decode_recipe(Json::parse(task));
+  const std::uint64_t seed = recipe.seed;
   if (plan.dies == seed) std::abort();
   if (plan.hangs == seed) {
     for (;;) pause();
   }
   const std::string name = "seed-" + std::to_string(seed);
-  const Scenario scenario = parse_scenario(name, drawn_scenario(plan, seed).dump());
+  const std::string text = scenario_of(plan, recipe).dump();
+  const Scenario scenario = parse_scenario(name, text);
   RunOptions options;
   options.keep_history = false;
   options.search_steps = campaign_search_steps;
-  return answer_of(scenario, execute(scenario, FabricKind::loop, options)).dump();
+  std::optional<guided::Observer> observer;
+  if (recipe.method != guided::Recipe::Method::broad) observer.emplace(scenario.nodes);
+  const Outcome outcome = execute(scenario, FabricKind::loop, options);
+  Json answer = answer_of(scenario, outcome);
+  guided::Feedback feedback{outcome.steps};
+  if (observer) feedback.observation = observer->observation();
+  if (observer && outcome.verdict == RunVerdict::pass) feedback.scenario = text;
+  answer["feedback"] = guided::encode(feedback);
+  return answer.dump();
 }
 
 RunEnd end_from(const WorkerAnswer& answer, const Json& told) {
@@ -73,16 +87,23 @@ class Campaign {
       : plan_(plan),
         events_(events),
         result_(plan.protocol),
-        pool_([&plan](const std::string& task) { return perform(plan, std::stoull(task)); },
-              plan.jobs,
+        pool_([&plan](const std::string& task) { return perform(plan, task); }, plan.jobs,
               {.patience = plan.patience, .time_limit = plan.patience * slow_run_factor}),
-        next_(plan.first) {}
+        next_(plan.first) {
+    if (!is_guided(plan)) return;
+    const hosted::Definition& definition = *protocol_named(plan.protocol).format.definition;
+    guide_.emplace(definition.description().fuzzing, plan.strategies);
+  }
+
+  guided::Recipe next_recipe() { return guide_ ? guide_->next(next_++) : guided::Recipe{next_++}; }
 
   CampaignResult run() {
     for (;;) {
-      while (pool_.open() < pool_.wanted() && more()) give({next_++, std::nullopt});
+      while (pool_.open() < pool_.wanted() && (!guide_ || guide_->ready()) && more())
+        give({next_recipe(), std::nullopt});
       if (pool_.open() == 0) break;
-      if (const auto answer = pool_.take(std::chrono::milliseconds(200))) take(*answer);
+      if (const auto answer = pool_.take(std::chrono::milliseconds(200)))
+        guide_ ? take_in_order(*answer) : take(*answer);
       result_.interrupted = NotesInterrupts::came();
       result_.wall_seconds = seconds_since_start();
       if (result_.interrupted) break;
@@ -93,7 +114,7 @@ class Campaign {
 
  private:
   struct Run {
-    std::uint64_t seed;
+    guided::Recipe recipe;
     std::optional<std::uint64_t> digest;  // of its first time, when this is its second
   };
 
@@ -109,15 +130,28 @@ class Campaign {
   }
   void give(const Run& run) {
     runs_.emplace(++numbers_, run);
-    pool_.give(numbers_, std::to_string(run.seed));
+    pool_.give(numbers_, guided::encode(run.recipe).dump());
   }
   // The same seeds whatever else is run.
   [[nodiscard]] bool is_run_twice(std::uint64_t seed) const {
     return mix_seed(seed, 0x7477) % 100 < plan_.twice_percent;
   }
-  void report(std::uint64_t seed, RunEnd end) {
+  void report(const guided::Recipe& recipe, RunEnd end) {
     ++result_.findings;
-    if (events_.found) events_.found({seed, std::move(end), seconds_since_start()});
+    if (events_.found) events_.found({recipe.seed, std::move(end), seconds_since_start(), recipe});
+  }
+
+  // Takes first runs in the order of their seeds, and none after the last wanted finding.
+  void take_in_order(const WorkerAnswer& answer) {
+    const Run& run = runs_.at(answer.number);
+    if (run.digest) return take(answer);
+    early_.emplace(run.recipe.seed, answer);
+    while (result_.findings < plan_.most_findings) {
+      const auto due = early_.extract(plan_.first + result_.runs);
+      if (due.empty()) return;
+      take(due.mapped());
+    }
+    result_.last_seed = plan_.first + result_.runs - 1;
   }
 
   void take(const WorkerAnswer& answer) {
@@ -131,16 +165,19 @@ class Campaign {
     if (run.digest) return take_second(run, answered, told);
     ++result_.runs;
     if (answered) add(told);
+    if (guide_)
+      guide_->add(run.recipe,
+                  answered ? guided::decode_feedback(told.at("feedback")) : guided::Feedback());
     if (end.kind == RunEnd::Kind::undecided) {
       ++result_.undecided;
       if (!result_.first_undecided) {
-        result_.first_undecided = run.seed;
+        result_.first_undecided = run.recipe.seed;
         result_.undecided_text = end.text;
       }
     }
-    if (end.finding()) report(run.seed, end);
-    if (answered && is_run_twice(run.seed))
-      give({run.seed, told.at("digest").get<std::uint64_t>()});
+    if (end.finding()) report(run.recipe, end);
+    if (answered && is_run_twice(run.recipe.seed))
+      give({run.recipe, told.at("digest").get<std::uint64_t>()});
   }
 
   void take_second(const Run& run, bool answered, const Json& told) {
@@ -151,7 +188,7 @@ class Campaign {
     end.rule = end.fingerprint = "digest";
     end.text =
         answered ? "a second run produced a different digest" : "a second run did not finish";
-    report(run.seed, std::move(end));
+    report(run.recipe, std::move(end));
   }
 
   void add(const Json& told) {
@@ -177,6 +214,8 @@ class Campaign {
   std::uint64_t numbers_ = 0;
   bool ended_ = false;
   std::map<std::uint64_t, Run> runs_;  // by number, those that are open
+  std::optional<guided::Guide> guide_;
+  std::map<std::uint64_t, WorkerAnswer> early_;  // by seed, waiting for those of lower seeds
 };
 
 }  // namespace
@@ -188,6 +227,30 @@ Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
     return draw_uneven_links(protocol, seed);
   return plan.base ? draw_around(*plan.base, seed, plan.budget)
                    : draw_by_any_method(protocol, seed, plan.budget);
+}
+
+bool is_guided(const CampaignPlan& plan) {
+  return !plan.base && !plan.byzzfuzz && !is_built_in(plan.protocol) &&
+         protocol_named(plan.protocol).format.definition != nullptr &&
+         plan.strategies.has(guided::Strategy::dense);
+}
+
+Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe) {
+  if (recipe.method == guided::Recipe::Method::broad) return drawn_scenario(plan, recipe.seed);
+  return guided::draw_dense(protocol_named(plan.protocol), recipe, plan.strategies, plan.budget);
+}
+
+Json last_scenario(const CampaignPlan& plan) {
+  if (!is_guided(plan)) return drawn_scenario(plan, plan.last);
+  CampaignPlan earlier = plan;
+  earlier.last = plan.last - 1;
+  earlier.time.reset();
+  earlier.most_findings = UINT64_MAX;
+  earlier.twice_percent = 0;
+  const CampaignEvents no_events;
+  Campaign campaign(earlier, no_events);
+  if (plan.first < plan.last && campaign.run().interrupted) return nullptr;
+  return scenario_of(plan, campaign.next_recipe());
 }
 
 CampaignResult run_campaign(const CampaignPlan& plan, const CampaignEvents& events) {

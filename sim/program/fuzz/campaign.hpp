@@ -12,6 +12,7 @@
 #include "sim/search/fuzz/coverage.hpp"
 #include "sim/search/fuzz/draw.hpp"
 #include "sim/search/fuzz/fingerprint.hpp"
+#include "sim/search/guided/recipe.hpp"
 #include "sim/search/twins/draw_rounds.hpp"
 #include "sim/world/evidence.hpp"
 
@@ -36,12 +37,14 @@ struct CampaignPlan {
   std::uint64_t most_findings = UINT64_MAX;  // no further run is begun after these
   std::chrono::seconds patience{60};         // after which a run hangs
   std::optional<std::uint64_t> dies, hangs;  // for tests: the run of this seed does
+  guided::Strategies strategies = {};
 };
 
 struct Finding {
   std::uint64_t seed = 0;
   RunEnd end;
   double wall_seconds = 0;  // since the campaign began
+  guided::Recipe recipe = {};
 };
 
 struct CampaignResult {
@@ -57,7 +60,13 @@ struct CampaignResult {
   CheckEvidence judged = {};
 };
 
-// The scenario of a seed.
+// Whether the scenario of a seed depends on the campaign's earlier runs (sim/search/guided).
+[[nodiscard]] bool is_guided(const CampaignPlan& plan);
+[[nodiscard]] Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe);
+// The scenario of `plan.last`. For a guided campaign, this runs the seeds before it, and returns
+// null if it is interrupted.
+[[nodiscard]] Json last_scenario(const CampaignPlan& plan);
+// The scenario of a seed in a campaign that is not guided.
 [[nodiscard]] Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed);
 
 struct CampaignEvents {

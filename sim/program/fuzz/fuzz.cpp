@@ -34,6 +34,7 @@ struct FuzzFlags {
   std::string seeds, from, byzzfuzz, budget = "majority";
   std::string out = "results/fuzz";
   std::optional<double> minutes;
+  std::vector<std::string> without;
   unsigned jobs = 1, twice = 5;
   std::uint64_t patience = 60;
   std::optional<std::uint64_t> stop_at, print, dies, hangs;
@@ -81,6 +82,22 @@ ByzzFuzz read_byzzfuzz(const std::string& text, const ProtocolFormat& format) {
                    " names no round, so no partition would apply; set its 'round', or use D = 0");
   }
   return bounds;
+}
+
+void read_strategies(const std::vector<std::string>& without, CampaignPlan& plan) {
+  const auto& known = guided::strategy_names;
+  for (const std::string& name : without) {
+    if (std::find(known.begin(), known.end(), name) == known.end())
+      throw BadUsage(fmt::format("--without: expected one of {}, not {}", fmt::join(known, ", "),
+                                 in_quotes(name)));
+  }
+  if (!without.empty() && !is_guided(plan))
+    throw BadUsage(
+        "--without: only a guided campaign of your own protocol has strategies; omit the flag");
+  plan.strategies = {without};
+  if (!plan.strategies.has(guided::Strategy::broad) &&
+      !plan.strategies.has(guided::Strategy::dense))
+    throw BadUsage("--without: every run is either broad or dense; keep one of the two");
 }
 
 // Seeds nobody has tried, in a range that is easy to type again.
@@ -146,6 +163,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
   } else if (plan.last == UINT64_MAX) {
     plan.time = std::chrono::minutes(1);
   }
+  read_strategies(flags.without, plan);
   plan.jobs = flags.jobs;
   plan.twice_percent = flags.twice;
   plan.patience = std::chrono::seconds(flags.patience);
@@ -228,7 +246,7 @@ class Findings {
                finding.end.text);
     if (file.empty()) {
       fmt::print("  again: {} fuzz {} --seeds {}{}{}{}\n", own_command(),
-                 command_argument(flags_.protocol), finding.seed,
+                 command_argument(flags_.protocol), seeds_to_repeat(finding.seed),
                  plan_.budget == Budget::none ? " --budget none" : "",
                  plan_.byzzfuzz ? " --byzzfuzz " + flags_.byzzfuzz : "",
                  flags_.from.empty() ? "" : " --from " + command_argument(flags_.from));
@@ -245,12 +263,19 @@ class Findings {
   [[nodiscard]] const Json& firsts() const { return firsts_; }
 
  private:
+  [[nodiscard]] std::string seeds_to_repeat(std::uint64_t seed) const {
+    std::string text =
+        is_guided(plan_) ? fmt::format("{}..{}", plan_.first, seed) : std::to_string(seed);
+    for (const std::string& strategy : flags_.without) text += " --without " + strategy;
+    return text;
+  }
+
   // The path, or nothing when nothing is to be written.
   [[nodiscard]] std::string save(const Finding& finding) const {
     if (flags_.no_write) return "";
     Json scenario;
     try {
-      scenario = drawn_scenario(plan_, finding.seed);
+      scenario = scenario_of(plan_, finding.recipe);
     } catch (const std::exception&) {
       return "";  // drawing it is what went wrong
     }
@@ -338,12 +363,24 @@ void print_end(const CampaignPlan& plan, const CampaignResult& result, const Fin
              plan.first, result.last_seed.value_or(plan.first), result.undecided, result.findings);
 }
 
+int print_scenario(CampaignPlan plan, const FuzzFlags& flags) {
+  plan.last = *flags.print;
+  if (flags.seeds.empty() || plan.first > plan.last) plan.first = plan.last;
+  if (flags.seeds.empty() && is_guided(plan)) {
+    fmt::print(stderr,
+               "note: this is the scenario of a campaign that starts at seed {}; for another "
+               "campaign, add its --seeds\n",
+               plan.first);
+  }
+  const Json scenario = last_scenario(plan);
+  if (scenario.is_null()) return exit_interrupted;
+  fmt::print("{}", pretty(scenario));
+  return exit_pass;
+}
+
 int fuzz(const FuzzFlags& flags) {
   const CampaignPlan plan = plan_of(flags);
-  if (flags.print) {
-    fmt::print("{}", pretty(drawn_scenario(plan, *flags.print)));
-    return exit_pass;
-  }
+  if (flags.print) return print_scenario(plan, flags);
   if (!flags.no_write) require_writable(fs::path(flags.out) / plan.protocol);
   if (!flags.json) {
     fmt::print("fuzz {}: seeds {}..{}\n", plan.protocol, plan.first,
@@ -410,6 +447,8 @@ Word fuzz_word() {
   word.flag("--budget", one_of(flags.budget, {"majority", "none"}),
             "fault budget. majority: a majority is available in the end, and liveness is required; "
             "none: check safety only");
+  word.flag("--without STRATEGY", flags.without,
+            "switch off one strategy for your own protocols, such as feedback");
   word.flag("--out FOLDER", flags.out,
             "save failing scenarios as FOLDER/<protocol>/seed-<seed>.json");
   word.flag("--twice PERCENT", within(flags.twice, 0, 100),

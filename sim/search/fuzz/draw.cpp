@@ -33,8 +33,22 @@ void draw_parts(Sketch& sketch, const Attacks& attacks) {
   if (attacks.draw_workload != nullptr) attacks.draw_workload(sketch);
 }
 
-// Says what must hold, and makes the run long enough for it.
-void claim(Sketch& sketch, const Attacks& attacks) {
+// The liveness conditions of a hosted protocol are checked only once its clients are silent.
+// Without such conditions, nothing is left to check after a client has been served.
+void end_hosted_workload(Sketch& sketch, const Scenario& parsed, Duration bound) {
+  Json& scenario = sketch.scenario;
+  if (!parsed.format->liveness_rules.empty()) {
+    const Duration stop = parse_duration(scenario["duration"].get<std::string>()).value();
+    scenario["workload"]["stop"] = to_text(stop);
+    scenario["duration"] = to_text(stop + parsed.workload.timeout + bound + sketch.stage.beat * 2);
+  } else if (!scenario.contains("calm")) {
+    scenario["until"]["recovered_for"] = to_text(sketch.stage.beat * 4);
+  }
+}
+
+}  // namespace
+
+void add_expectations(Sketch& sketch, const Attacks& attacks) {
   Json& scenario = sketch.scenario;
   const Duration beat = sketch.stage.beat;
   // Long enough for every end of a fault, so that what is owed does not depend on it.
@@ -67,11 +81,12 @@ void claim(Sketch& sketch, const Attacks& attacks) {
   const bool waits = owed || scenario.contains("calm");
   const Duration faults_end = std::max(sketch.calm, last_disturbance(parsed).since_start());
   scenario["duration"] = to_text((waits ? faults_end : sketch.calm) + rest);
+  if (owed && parsed.format->definition && parsed.workload.clients > 0)
+    end_hosted_workload(sketch, parsed, *owed);
   if (!expect.empty()) scenario["expect"] = expect;
 }
 
-// In the order people read them.
-Json in_order(const Json& scenario) {
+Json in_reading_order(const Json& scenario) {
   Json ordered = Json::object();
   for (const char* key :
        {"format", "title", "why", "source", "protocol", "nodes", "down", "seed", "duration",
@@ -81,8 +96,6 @@ Json in_order(const Json& scenario) {
   }
   return ordered;
 }
-
-}  // namespace
 
 void draw_cluster(Sketch& sketch, const Protocol& protocol, std::uint64_t seed) {
   check(protocol.attacks.has_value(), "the fuzzer knows how to attack it");
@@ -111,8 +124,8 @@ Json draw_scenario(std::string_view protocol, std::uint64_t seed, Budget budget)
   const Protocol& drawn_of = protocol_named(protocol);
   draw_cluster(sketch, drawn_of, seed);
   draw_parts(sketch, *drawn_of.attacks);
-  claim(sketch, *drawn_of.attacks);
-  return in_order(sketch.scenario);
+  add_expectations(sketch, *drawn_of.attacks);
+  return in_reading_order(sketch.scenario);
 }
 
 }  // namespace lockstep::sim

@@ -25,6 +25,9 @@ struct Sketch;
 
 // Begins a scenario: its size and the protocol's settings.
 void draw_cluster(Sketch& sketch, const Protocol& protocol, std::uint64_t seed);
+// Ends a scenario: says what must hold, and makes the run long enough for it.
+void add_expectations(Sketch& sketch, const Attacks& attacks);
+[[nodiscard]] Json in_reading_order(const Json& scenario);
 // The protocol's roles, or "random" if it has none.
 [[nodiscard]] std::vector<std::string_view> targeted_roles(const Attacks& attacks);
 

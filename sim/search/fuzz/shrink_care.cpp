@@ -19,7 +19,10 @@ void claim_what_is_owed(Json& scenario, Json like) {
     if (!owed) return;
     const auto up = [](Duration d) { return seconds(d.ns() / 1'000'000'000 + 1); };
     const Duration bound = up(*owed);
-    const Duration calm = last_disturbance(parsed).since_start();
+    Duration calm = last_disturbance(parsed).since_start();
+    // A hosted protocol's liveness conditions wait for the last operation too.
+    if (const auto& stop = parsed.workload.stop; stop && parsed.format->definition)
+      calm = stop->since_start() + parsed.workload.timeout;
     scenario["expect"]["recovers_within"] = to_text(bound);
     scenario["duration"] = to_text(up(calm + bound * (parsed.expect.steady ? 2 : 1)));
   } catch (const ScenarioError&) {

@@ -1,0 +1,107 @@
+#include "sim/search/guided/dense_traitors.hpp"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/hosted/fuzzing.hpp"
+#include "sim/world/random_faults/draw_treason.hpp"
+
+namespace lockstep::sim::guided {
+namespace {
+
+constexpr int max_lies = 100;  // so that a traitor cannot keep an exchange going for ever
+
+std::string last_name(const std::string& path) { return path.substr(path.rfind('.') + 1); }
+
+// The last part of each field's path, once for each occurrence.
+std::vector<std::string> field_names(const ProtocolFormat& format) {
+  std::vector<std::string> names;
+  for (const MessageFormat& message : format.messages) {
+    for (const std::string& path : message.fields) names.push_back(last_name(path));
+  }
+  return names;
+}
+
+// Changes the fields of that name alike in all messages, so that the victims hear one account.
+void add_consistent_lie(Dice& dice, const ProtocolFormat& format, const std::string& name,
+                        const Json& victims, Json& does) {
+  std::set<std::string> paths;
+  for (const MessageFormat& message : format.messages) {
+    for (const std::string& path : message.fields) {
+      if (last_name(path) == name) paths.insert(path);
+    }
+  }
+  const char* change = dice.pick({"add", "add", "set", "heard"});
+  for (const std::string& path : paths)
+    does.push_back({{"lie", {{"field", path}, {change, 1}, {"to", victims}, {"times", max_lies}}}});
+}
+
+// Repeats each statement in the name of every node.
+void add_forged_copies(const Stage& stage, bool on_their_links,
+                       const std::vector<std::string>& victims, Json& does) {
+  for (std::uint32_t node = 1; node <= stage.nodes; ++node) {
+    Json forge{{"signer", node_name(node)}, {"to", victims}, {"times", max_lies}};
+    if (on_their_links) forge["link"] = true;
+    does.push_back({{"forge", std::move(forge)}});
+  }
+}
+
+Json draw_deception(Sketch& sketch, const ProtocolFormat& format) {
+  Dice& dice = sketch.dice;
+  const std::vector<std::uint32_t>& culprits = sketch.stage.culprits;
+  std::vector<std::string> traitors, victims;
+  for (std::uint32_t node = 1; node <= sketch.stage.nodes; ++node) {
+    const bool faulty = std::count(culprits.begin(), culprits.end(), node) > 0;
+    (faulty ? traitors : victims).push_back(node_name(node));
+  }
+  dice.shuffle(victims);
+  victims.resize(dice.between(1, static_cast<std::uint32_t>(victims.size())));
+
+  std::vector<std::string> names = field_names(format);
+  const bool signs = std::erase(names, "signer") > 0;
+  std::erase(names, "signature");
+  if (names.empty()) return draw_traitor(dice, sketch.stage);
+  Json does = Json::array();
+  for (int lies = dice.pick({1, 1, 2}); lies > 0; --lies)
+    add_consistent_lie(dice, format, dice.pick(names), victims, does);
+  if (signs && dice.one_in(2)) {
+    const bool links = hosted::allows_forged_senders(format.definition->description());
+    add_forged_copies(sketch.stage, links && dice.one_in(2), victims, does);
+  }
+  return {{"who", traitors}, {"does", std::move(does)}};
+}
+
+// Unlike a fault at 0 s, a round also changes the messages that a node sends as it starts.
+Json as_rounds(const Json& traitor) {
+  Json round{{"repeat", 100}};
+  for (const Json& behaviour : traitor["does"]) {
+    round["changes"].push_back({{"from", traitor["who"]}});
+    round["changes"].back().update(behaviour);
+  }
+  return Json::array({round});
+}
+
+}  // namespace
+
+void add_dense_traitors(Sketch& sketch, const Protocol& protocol, const Strategies& strategies) {
+  Dice& dice = sketch.dice;
+  const bool lies = find_kind(*protocol.attacks, "traitor") != nullptr;
+  Json fault{{"at", "0 s"}};
+  if (find_kind(*protocol.attacks, "twins") != nullptr && (!lies || dice.one_in(4))) {
+    fault["twins"] = draw_twins(dice, sketch.stage);
+  } else if (protocol.format.byzantine && strategies.has(Strategy::forgeries) && !dice.one_in(3)) {
+    fault["traitor"] = draw_deception(sketch, protocol.format);
+  } else {
+    fault["traitor"] = draw_traitor(dice, sketch.stage);
+  }
+  if (protocol.format.byzantine && fault.contains("traitor") && dice.one_in(2)) {
+    sketch.scenario["rounds"] = as_rounds(fault["traitor"]);
+  } else {
+    sketch.scenario["faults"].push_back(std::move(fault));
+  }
+}
+
+}  // namespace lockstep::sim::guided

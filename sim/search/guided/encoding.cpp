@@ -1,0 +1,45 @@
+#include "sim/search/guided/encoding.hpp"
+
+#include <utility>
+
+namespace lockstep::sim::guided {
+namespace {
+
+Duration decode_duration(const Json& json) { return Duration(json.get<std::int64_t>()); }
+
+}  // namespace
+
+Json encode(const Recipe& recipe) {
+  return Json::array({recipe.seed, static_cast<int>(recipe.method), recipe.pace.ns(), recipe.parent,
+                      recipe.branch.at.ns(), recipe.branch.node});
+}
+
+Recipe decode_recipe(const Json& json) {
+  return {.seed = json[0].get<std::uint64_t>(),
+          .method = static_cast<Recipe::Method>(json[1].get<int>()),
+          .pace = decode_duration(json[2]),
+          .parent = json[3].get<std::string>(),
+          .branch = {decode_duration(json[4]), json[5].get<std::uint32_t>()}};
+}
+
+Json encode(const Feedback& feedback) {
+  Json situations = Json::array(), timeouts = Json::array();
+  for (const auto& [hash, moment] : feedback.observation.situations)
+    situations.push_back({hash, moment.at.ns(), moment.node});
+  for (const Duration timeout : feedback.observation.timeouts) timeouts.push_back(timeout.ns());
+  return Json::array(
+      {feedback.steps, feedback.scenario, std::move(situations), std::move(timeouts)});
+}
+
+Feedback decode_feedback(const Json& json) {
+  Feedback feedback{json[0].get<std::uint64_t>(), json[1].get<std::string>()};
+  for (const Json& situation : json[2]) {
+    feedback.observation.situations[situation[0].get<std::uint64_t>()] = {
+        decode_duration(situation[1]), situation[2].get<std::uint32_t>()};
+  }
+  for (const Json& timeout : json[3])
+    feedback.observation.timeouts.insert(decode_duration(timeout));
+  return feedback;
+}
+
+}  // namespace lockstep::sim::guided

@@ -1,0 +1,72 @@
+// Chooses the recipe of each seed from the results of earlier seeds. Runs that reached a rare
+// situation are kept, and later seeds continue from the step that reached it.
+//
+// A recipe depends only on results that are a fixed number of seeds old. A campaign therefore runs
+// the same scenarios with any number of jobs. Memory is bounded.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/protocol_description.hpp"
+#include "sim/search/guided/observer.hpp"
+#include "sim/search/guided/recipe.hpp"
+#include "sim/world/random_faults/dice.hpp"
+
+namespace lockstep::sim::guided {
+
+struct Feedback {
+  std::uint64_t steps = 0;
+  std::string scenario = {};  // empty if the run cannot be continued
+  Observation observation = {};
+};
+
+class Guide {
+ public:
+  Guide(hosted::Fuzzing fuzzing, Strategies strategies);
+
+  // False while the next recipe depends on a result that is missing.
+  [[nodiscard]] bool ready() const;
+  // REQUIRES: ready().
+  [[nodiscard]] Recipe next(std::uint64_t seed);
+  // Call this once for each recipe, in the order of next().
+  void add(const Recipe& recipe, Feedback feedback);
+
+ private:
+  struct Result {
+    Recipe::Method method;
+    Duration pace;
+    Feedback feedback;
+  };
+  struct Situation {
+    std::shared_ptr<const std::string> scenario;
+    Moment moment;
+    Duration pace;
+    std::uint64_t runs = 0;  // that reached it or continued from it
+  };
+  struct Cost {
+    std::uint64_t runs = 1, steps = 0;
+    [[nodiscard]] std::uint64_t mean() const { return 1 + steps / runs; }
+  };
+
+  [[nodiscard]] std::uint64_t results_needed() const;
+  void learn(Result result);
+  [[nodiscard]] bool draws_broad(Dice& dice) const;
+  [[nodiscard]] Duration draw_pace(Dice& dice) const;
+  [[nodiscard]] Situation& draw_rare_situation(Dice& dice);
+
+  hosted::Fuzzing fuzzing_;
+  Strategies strategies_;
+  std::uint64_t issued_ = 0, learnt_ = 0;
+  std::deque<Result> recent_;  // added, but too new to be used
+  std::vector<Situation> situations_;
+  std::map<std::uint64_t, std::size_t> index_;  // of situations_, by hash
+  std::map<Duration, std::uint32_t> timeouts_;  // with the number of runs that set them
+  Cost broad_cost_, dense_cost_;
+};
+
+}  // namespace lockstep::sim::guided

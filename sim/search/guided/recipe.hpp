@@ -1,0 +1,63 @@
+// All that is needed to generate one scenario of a guided campaign.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.hpp"
+
+namespace lockstep::sim::guided {
+
+// `fuzz --without` switches these off.
+enum class Strategy : std::uint8_t {
+  broad,
+  dense,
+  feedback,
+  timers,
+  races,
+  losses,
+  tails,
+  priorities,
+  crashes,
+  outages,
+  forgeries,
+  bridges,
+  rounds
+};
+inline constexpr std::array<std::string_view, 13> strategy_names{
+    "broad",      "dense",   "feedback", "timers",    "races",   "losses", "tails",
+    "priorities", "crashes", "outages",  "forgeries", "bridges", "rounds"};
+
+struct Strategies {
+  std::vector<std::string> without;
+
+  [[nodiscard]] bool has(Strategy strategy) const {
+    const std::string_view name = strategy_names[static_cast<std::size_t>(strategy)];
+    return std::find(without.begin(), without.end(), name) == without.end();
+  }
+};
+
+// One step of a run.
+struct Moment {
+  Duration at;
+  std::uint32_t node = 1;
+};
+
+struct Recipe {
+  enum class Method : std::uint8_t {
+    broad,     // the generator that built-in protocols use
+    dense,     // a short run on a small cluster
+    continued  // `parent` up to `branch`, and new faults from there
+  };
+  std::uint64_t seed = 0;
+  Method method = Method::broad;
+  Duration pace = {};       // the typical duration of a fault
+  std::string parent = {};  // a dense or continued scenario, as JSON
+  Moment branch = {};
+};
+
+}  // namespace lockstep::sim::guided
