@@ -1,5 +1,6 @@
 #include "sim/world/fabric/simgrid_platform.hpp"
 
+#include <signal.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -167,7 +168,12 @@ sg::Engine& simgrid_engine() {
     for (auto& argument : arguments) pointers.push_back(argument.data());
     static int count = static_cast<int>(pointers.size());
     pointers.push_back(nullptr);
-    return new sg::Engine(&count, pointers.data());
+    // SimGrid's own handler of Ctrl-C exits with 1, which would mean "violated".
+    struct sigaction ours {};
+    sigaction(SIGINT, nullptr, &ours);
+    auto* const engine = new sg::Engine(&count, pointers.data());
+    sigaction(SIGINT, &ours, nullptr);
+    return engine;
   }();
   return *instance;
 }
