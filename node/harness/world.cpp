@@ -12,6 +12,7 @@
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/figures.hpp"
 #include "sim/world/evidence.hpp"
+#include "sim/world/ignored_violations.hpp"
 #include "sim/world/run_check.hpp"
 #include "sim/world/verdict.hpp"
 
@@ -150,7 +151,9 @@ sim::Outcome ProcessWorld::judge() {
   sim::name_instants(scenario_, outcome);
   sim::judge_claims(real_claims(scenario_.expect.claims, *protocol_, history), history, witnesses,
                     ended_, violations, outcome);
+  sim::drop_ignored(scenario_, violations);
   sim::settle_verdict(scenario_.expect, violations, witnesses, outcome, protocol_->unknowable());
+  sim::note_ignored(scenario_, outcome);
   // What the nodes sent one another is not counted; the names are the simulator's.
   auto place = outcome.figures.begin();
   for (const sim::FigureSpec& figure : sim::world_figures()) {

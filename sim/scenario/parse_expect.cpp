@@ -1,11 +1,25 @@
 #include <algorithm>
 
 #include "sim/scenario/claims/parse.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/rounds.hpp"
 
 namespace lockstep::sim {
+namespace {
+
+void read_ignored(const Value& list, const ProtocolFormat& format, Expect& expect) {
+  for (const Value& item : list.items()) {
+    const std::string rule = item.string();
+    if (const std::string why = why_not_ignorable(format, rule); !why.empty()) item.fail(why);
+    if (rule == expect.violates)
+      item.fail("'violates' expects a violation of this rule; remove one of the two");
+    if (rule == "linearizability") expect.linearizable = false;
+  }
+}
+
+}  // namespace
 
 Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& context) {
   Expect expect;
@@ -63,6 +77,7 @@ Expect read_expect(Reader reader, const Scenario& scenario, const ParseContext& 
     for (const Value& item : allowed->items())
       expect.may_violate.push_back(rules[item.choice(rules)]);
   }
+  if (const auto ignored = reader.take("ignore")) read_ignored(*ignored, context.format, expect);
   expect.claims = read_run_claims(reader, scenario, context);
   (void)reader.take("sweep");  // read when the points are known
   reader.finish();

@@ -7,6 +7,7 @@
 #include "sim/program/common/own_command.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/pretty.hpp"
 
@@ -71,6 +72,7 @@ std::string scheduled_scenario(const Scenario& scenario, const explore::Finding&
   json["title"] = fmt::format("A path to the {} '{}'", kind, finding.name);
   if (!scenario.expect.may_violate.empty())
     json["expect"]["may_violate"] = scenario.expect.may_violate;
+  for (const std::string& rule : ignored_rules(scenario)) json["expect"]["ignore"].push_back(rule);
   json["schedule"] = finding.schedule;
   return pretty(json);
 }
@@ -128,6 +130,7 @@ void print_search_verdict(const Json& summary) {
     remarks.insert(remarks.begin(), "the search never reached " + comma_list(summary["unreached"]));
   const char* separator = complete ? ", but " : ", because ";
   for (const std::string& remark : remarks) verdict += std::exchange(separator, ", and ") + remark;
+  verdict += ignored_suffix(summary["ignored"].get<std::vector<std::string>>());
   fmt::print("verdict: {}\n", text::one_line(verdict));
 }
 
@@ -156,6 +159,7 @@ Json summarise_search(const Scenario& scenario, const explore::Report& report,
                {"checked_at_end", report.rules.at_end},
                {"checked_in_part", report.rules.partly},
                {"not_checked", report.unchecked},
+               {"ignored", ignored_rules(scenario)},
                {"witnesses", std::vector(report.witnesses.begin(), report.witnesses.end())},
                {"unreached", report.unreached}};
   write_search_findings(scenario, report, out, summary);

@@ -9,6 +9,7 @@
 
 #include "sim/program/results/results.hpp"
 #include "sim/program/results/tables/csv_text.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -87,6 +88,9 @@ SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
   CheckEvidence total;
   for (const auto& [point, evidence] : tally.by_point) total += evidence;
   SweepVerdict result;
+  for (const Scenario& point : work.at_point) {
+    for (const std::string& rule : ignored_rules(point)) result.ignored.insert(rule);
+  }
   if (!tally.by_point.empty()) result.judged = total;
   if (!assertions.broken.empty() || tally.passed + tally.undecided < tally.runs) return result;
   if (result.judged) result.reason = gap_of_sweep(work, tally, total);
@@ -103,12 +107,14 @@ SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
 
 void SweepVerdict::print(bool quiet) const {
   if (judged && !quiet) fmt::print("judged: {}\n", judged->text());
+  for (const std::string& rule : ignored) fmt::print("not checked: {} (expect.ignore)\n", rule);
   if (!reason.empty()) fmt::print("undecided: {}\n", reason);
 }
 
 Json SweepVerdict::json() const {
   Json members{{"verdict", name_of(verdict)}, {"judged", judged ? judged->json() : Json()}};
   if (!reason.empty()) members["reason"] = reason;
+  if (!ignored.empty()) members["ignored"] = ignored;
   return members;
 }
 

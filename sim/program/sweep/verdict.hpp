@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "sim/program/common/exit_codes.hpp"
@@ -20,6 +21,7 @@ struct SweepVerdict {
   std::string reason = {};                   // if undecided
   std::optional<CheckEvidence> judged = {};  // none for a table of an older version
   int exit_code = exit_violated;
+  std::set<std::string> ignored = {};  // rules, at any point
 
   void print(bool quiet) const;
   [[nodiscard]] Json json() const;

@@ -6,6 +6,7 @@
 
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 #include "sim/search/explore/fresh_process.hpp"
 #include "sim/search/explore/repetition.hpp"
 #include "sim/search/explore/replay.hpp"
@@ -217,6 +218,7 @@ Report explore(const Scenario& given, const Options& options) {
   Scenario scenario = given;
   scenario.expect = {};  // it describes a whole run
   scenario.expect.may_violate = given.expect.may_violate;
+  for (const std::string& rule : ignored_rules(given)) scenario.expect.may_violate.push_back(rule);
   Report report = Searches(scenario, options).run();
   confirm_violations(scenario, report);
   list_unreached(plan_of(scenario), report);

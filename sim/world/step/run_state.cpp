@@ -7,8 +7,10 @@
 
 #include "core/text/to_text.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/faults/targets.hpp"
+#include "sim/world/ignored_violations.hpp"
 #include "sim/world/verdict.hpp"
 
 namespace lockstep::sim {
@@ -27,6 +29,7 @@ RunState::RunState(const Scenario& run_scenario, Fabric& run_fabric, const RunOp
 RunState::~RunState() = default;
 
 void RunState::report(Violation violation) {
+  if (is_ignored(scenario, violation.rule)) return;
   if (options.listener) {
     options.listener(
         TracedViolation{violation.at, steps, violation.node, violation.rule, violation.text});
@@ -78,7 +81,8 @@ void RunState::end_trace() { options.listener(std::move(traced)); }
 void RunState::begin_outcome(Outcome& outcome, bool checks_linearizability) {
   if (engine) engine->finish(stopped, outcome);
   recovery.finished();
-  if (!stopped) judge_recovery(scenario.expect, recovery, now, violations, outcome);
+  if (!stopped && !is_ignored(scenario, "recovery"))
+    judge_recovery(scenario.expect, recovery, now, violations, outcome);
   if (checks_linearizability)
     judge_history(scenario.expect, load.history(), now, violations, outcome, options.search_steps);
   channels.add_figures(outcome.figures);
@@ -118,6 +122,7 @@ void RunState::finish_outcome(Outcome& outcome) {
   outcome.ended = now;
   judge_message_account(outcome);
   if (!options.director) judge_evidence(scenario, outcome);
+  note_ignored(scenario, outcome);
 }
 
 }  // namespace lockstep::sim
