@@ -55,8 +55,8 @@ Finished run_tool(std::vector<std::string> words, const std::string& input) {
 std::string output_of_self(const std::vector<std::string>& arguments) {
   std::vector<std::string> words{"/proc/self/exe"};
   words.insert(words.end(), arguments.begin(), arguments.end());
-  const ScratchFile out;
-  Child(std::move(words), {.out = out.descriptor()}).wait();
+  const ScratchFile in, out;  // with an empty input, the process stops at no breakpoint
+  Child(std::move(words), {.in = in.descriptor(), .out = out.descriptor()}).wait();
   return out.content();
 }
 

@@ -15,6 +15,7 @@
 #include "sim/program/replay/replay_journals.hpp"
 #include "sim/program/replay/state_at.hpp"
 #include "sim/program/results/tables/kept_scenario.hpp"
+#include "sim/program/run/debugging.hpp"
 #include "sim/program/sweep/replay_runs.hpp"
 #include "sim/program/words.hpp"
 #include "sim/world/trace/json_text.hpp"
@@ -124,6 +125,8 @@ int replay(const ReplayFlags& flags) {
   if (flags.out && (flags.out->empty() || !is_bundle(place) || fs::is_directory(place)))
     throw BadUsage(
         "--out applies only to a bundle (.tar.zst), and names the folder to unpack it into");
+  if (journal.break_at && (is_bundle(place) || (holds_sweep(place) && !flags.run)))
+    throw BadUsage("--break-at applies to a single run; name its folder, or select it with --run");
   if (is_bundle(place)) {
     if (standstill || flags.run)
       throw BadUsage(
@@ -144,6 +147,8 @@ int replay(const ReplayFlags& flags) {
                                                       : recorded_elsewhere(place, flags.fabric);
   RunOptions options;
   if (standstill) options.listener = [&](TraceLine&& line) { (*standstill)(line); };
+  const auto debugger = debugger_for(recorded.scenario, journal.break_at);
+  if (debugger) count_steps(*debugger, options);
   const Outcome outcome = execute(recorded.scenario, recorded.fabric, options);
   const std::string digest = digest_text(outcome.digest);
   const bool same = digest == recorded.digest;
@@ -208,6 +213,7 @@ void warn_of_unlike(const ReplayFlags& flags) {
 int diff(const ReplayFlags& flags) {
   if (flags.runs.size() != 2 || !flags.until.empty() || flags.out)
     throw BadUsage("--diff takes two run folders, and cannot be combined with --until or --out");
+  if (flags.journal.break_at) throw BadUsage("--diff runs nothing; omit --break-at");
   std::ifstream first = trace_of(flags.runs[0]), second = trace_of(flags.runs[1]);
   const auto parting = parting_of(first, second);
   if (flags.json) {
@@ -254,6 +260,7 @@ Word replay_word() {
   word.flag("--until WHEN", flags.until,
             "stop at a time (such as \"5 s\") or step number, and print every node's state and the "
             "messages in flight");
+  add_break_flag(word, flags.journal.break_at);
   word.flag("--fabric", one_of(flags.fabric, {"simgrid", "loop"}),
             "network backend to use for a scenario file");
   word.flag("--run N", flags.run, "for a sweep: replay only run number N of runs.csv");

@@ -11,6 +11,7 @@
 #include "sim/program/common/utc_text.hpp"
 #include "sim/program/results/keep_inputs.hpp"
 #include "sim/program/results/results.hpp"
+#include "sim/program/run/debugging.hpp"
 #include "sim/real/journal/replay.hpp"
 #include "sim/report/report.hpp"
 #include "sim/world/faults/targets.hpp"
@@ -135,6 +136,7 @@ int replay_journals_command(const std::vector<fs::path>& directories, const Jour
   ReplayOptions options{.until_time = until.time, .until_step = until.step};
   options.trace_steps =
       flags.no_write && !stops ? 0 : flags.trace_steps.value_or(options.trace_steps);
+  const auto debugger = debugger_for(scenario, flags.break_at);
   const ReplayResult result = replay_journals(scenario, journals, options);
 
   auto summary = replay_summary(scenario, result);

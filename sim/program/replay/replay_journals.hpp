@@ -15,6 +15,7 @@ struct JournalFlags {
   std::optional<std::string> scenario;
   std::optional<std::uint64_t> trace_steps;
   bool allow_torn = false, no_write = false;
+  std::optional<std::uint64_t> break_at = {};  // also for a simulated run
 };
 
 // Returns the journal directories that the arguments name, or nothing if none is one. The folder

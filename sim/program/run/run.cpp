@@ -15,10 +15,12 @@
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/terminal.hpp"
 #include "sim/program/results/results.hpp"
+#include "sim/program/run/debugging.hpp"
 #include "sim/program/run/scenario_flags.hpp"
 #include "sim/program/run/twice.hpp"
 #include "sim/protocols/in_lockstepd.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/registry.hpp"
 #include "sim/world/trace/json_text.hpp"
@@ -36,7 +38,7 @@ struct RunFlags {
   RealRunner on_generic_nodes = nullptr, on_lockstepd = nullptr;  // null: not in this program
   bool trace = false, json = false, quiet = false, twice = false, no_write = false;
   std::uint64_t trace_steps = 100'000;
-  std::optional<std::uint64_t> shiviz_events;
+  std::optional<std::uint64_t> shiviz_events, break_at;
 };
 
 constexpr std::size_t most_shiviz_bytes = 64u << 20;
@@ -72,7 +74,10 @@ void check_placement(RunFlags& flags) {
     std::swap(*flags.hosts, flags.scenario.file);
   if (flags.on == "simulator") return;
   const std::pair<bool, const char*> simulator_only[] = {
-      {flags.trace, "--trace"}, {flags.twice, "--twice"}, {flags.no_write, "--no-write"}};
+      {flags.trace, "--trace"},
+      {flags.twice, "--twice"},
+      {flags.no_write, "--no-write"},
+      {flags.break_at.has_value(), "--break-at"}};
   for (const auto& [given, name] : simulator_only) {
     if (!given) continue;
     throw BadUsage(
@@ -153,6 +158,23 @@ void print_timeline(const Scenario& scenario, const Recording& recording, const 
   fmt::print("\n");
 }
 
+void print_verdict(const RunFlags& flags, const RunRecord& record, bool differs) {
+  const Scenario& scenario = *record.scenario;
+  const Outcome& outcome = *record.outcome;
+  const bool simulated = flags.on == "simulator";
+  for (const auto& reason : outcome.reasons) fmt::print("{}\n", reason);
+  if (!scenario.sweep.claims.empty())
+    fmt::print("expect.sweep is checked only by lockstep sweep\n");
+  if (!scenario.expect.violates.empty() && outcome.verdict == RunVerdict::pass) {
+    fmt::print("violated as expected: {}\n", scenario.expect.violates);
+  }
+  fmt::print("verdict: {}  digest: {}  seed: {}  fabric: {}  steps: {}{}{}\n",
+             coloured_verdict(outcome.verdict), simulated ? digest_text(outcome.digest) : "none",
+             scenario.seed, record.fabric, outcome.steps,
+             flags.twice ? (differs ? "  twice: DIFFERENT" : "  twice: same") : "",
+             ignored_suffix(ignored_rules(scenario)));
+}
+
 int run(const RunFlags& flags) {
   const Scenario scenario = flags.scenario.load();
   const bool simulated = flags.on == "simulator";
@@ -160,6 +182,7 @@ int run(const RunFlags& flags) {
     return hand_over_to_harness(flags);
   const std::string program = simulated ? "" : find_node_program(flags);
   const FabricKind kind = flags.scenario.kind();
+  const auto debugger = simulated ? debugger_for(scenario, flags.break_at) : nullptr;
   std::optional<RunFolder> folder;
   if (!flags.no_write) {
     const HoldsInterrupts held;  // no folder without a note that names it
@@ -181,6 +204,7 @@ int run(const RunFlags& flags) {
   std::optional<SecondRun> second;
   if (flags.twice) options.digest_listener = first.listener();
   if (flags.step_digests) options.digest_listener = second.emplace(*flags.step_digests).listener();
+  if (debugger) count_steps(*debugger, options);
   const auto start = std::chrono::steady_clock::now();
   Outcome outcome;
   RunRecord record{&scenario, &outcome, &recording, std::string(name_of(kind)), {}, 0, {}};
@@ -221,16 +245,7 @@ int run(const RunFlags& flags) {
                  flags.trace_steps, recording.steps_total());
     }
   }
-  for (const auto& reason : outcome.reasons) fmt::print("{}\n", reason);
-  if (!scenario.sweep.claims.empty())
-    fmt::print("expect.sweep is checked only by lockstep sweep\n");
-  if (!scenario.expect.violates.empty() && outcome.verdict == RunVerdict::pass) {
-    fmt::print("violated as expected: {}\n", scenario.expect.violates);
-  }
-  fmt::print("verdict: {}  digest: {}  seed: {}  fabric: {}  steps: {}{}\n",
-             coloured_verdict(outcome.verdict), simulated ? digest_text(outcome.digest) : "none",
-             scenario.seed, record.fabric, outcome.steps,
-             flags.twice ? (differs ? "  twice: DIFFERENT" : "  twice: same") : "");
+  print_verdict(flags, record, differs);
   return code;
 }
 
@@ -275,6 +290,7 @@ Word run_word(RealRunner on_generic_nodes) {
   word.flag("--twice", flags.twice,
             "check determinism by running again in another process; exit 3 if the digests differ");
   word.flag("--no-write", flags.no_write, "do not write a results folder");
+  add_break_flag(word, flags.break_at);
   // For the second process of --twice.
   word.flag("--step-digests FILE", flags.step_digests, "").hidden = true;
   return word;

@@ -9,6 +9,7 @@
 #include <new>
 #include <utility>
 
+#include "sim/base/debugger.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/results/results.hpp"
@@ -62,6 +63,8 @@ int exit_code_of_failure() {
     return report(error, exit_internal);
   } catch (const real::RunFailed& error) {
     return report(error, exit_internal);
+  } catch (const DebuggerQuit&) {
+    return exit_interrupted;
   } catch (const Interrupted&) {
     fmt::print(stderr, "lockstep: interrupted; nothing was finished\n");
     return exit_interrupted;

@@ -8,9 +8,12 @@
 #include <utility>
 
 #include "core/text/to_text.hpp"
+#include "sim/base/debugger.hpp"
 #include "sim/real/journal/merge.hpp"
 #include "sim/real/journal/replayed_store.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/fabric/fabric.hpp"
+#include "sim/world/ignored_violations.hpp"
 #include "sim/world/registry.hpp"
 
 namespace lockstep::sim {
@@ -36,7 +39,8 @@ class ReplayPass {
  public:
   ReplayPass(const Scenario& scenario, const std::vector<NodeJournal>& journals,
              const ReplayOptions& options, TraceWindow window)
-      : journals_(journals),
+      : scenario_(scenario),
+        journals_(journals),
         options_(options),
         window_(std::move(window)),
         cluster_(cluster_for(scenario, journals.front())),
@@ -144,6 +148,7 @@ class ReplayPass {
     const journal::Step& step = merged.step;
     std::uint64_t digest = 0;  // as in the record of a failed step
     std::optional<std::string> failure;
+    if (Debugger::current != nullptr) Debugger::current->begin_step(traced_.number);
     try {
       digest = cluster_->step(traced_.node, step.now);
       cluster_->trace_role(traced_);
@@ -257,6 +262,7 @@ class ReplayPass {
     report({rule, std::move(text), traced_.node, at_});
   }
   void report(Violation found) {
+    if (is_ignored(scenario_, found.rule)) return;
     if (result_.outcome.violations.size() == most_findings) return;
     result_.outcome.reasons.push_back(position() + ": " + found.rule + ": " + found.text);
     result_.trace.emplace_back(
@@ -290,6 +296,7 @@ class ReplayPass {
       outcome.reasons.push_back("not checked: " + omission.text);
       complete = complete && !omission.prevents_pass;
     }
+    note_ignored(scenario_, outcome);
     result_.recorded_digest = recorded.value();
     outcome.digest = replayed.value();
     outcome.ended = at_;
@@ -298,6 +305,7 @@ class ReplayPass {
                                                   : RunVerdict::undecided;
   }
 
+  const Scenario& scenario_;
   const std::vector<NodeJournal>& journals_;
   const ReplayOptions& options_;
   const TraceWindow window_;
