@@ -63,6 +63,7 @@ add_custom_command(
   COMMAND ${CMAKE_COMMAND} -DLIBRARY=${python_library} -DEXAMPLE=${python_example} -DOUTPUT=${python_sources}
           -P ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
   DEPENDS ${python_library} hosted/child/lockstep_inspector.py ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
+          hosted/child/lockstep_debugger.py
   VERBATIM)
 target_sources(lockstep_sim_hosted PRIVATE ${python_sources})
 set_source_files_properties(${python_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)

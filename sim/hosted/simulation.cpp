@@ -17,8 +17,10 @@
 #include "sim/hosted/service/client.hpp"
 #include "sim/hosted/service/simulated.hpp"
 #include "sim/hosted/step_observer.hpp"
+#include "sim/hosted/seen_events.hpp"
 #include "sim/hosted/storm.hpp"
 #include "sim/hosted/wire_size.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/byzantine/payload_fields.hpp"
 #include "sim/world/world.hpp"
@@ -202,6 +204,7 @@ class SessionWatch : public sim::PlainWatch {
       if (run_.service_checker) run_.service_checker->stepped(now, node, event, effects);
       end_storm(storm_.stepped(now, node, std::holds_alternative<TimerFired<Timer>>(event)));
     });
+    SeenEvents::record(event);
     note_role(node, machine.get().status().role);
     StepObserver::notify(now, node, machine.get(), event, effects);
   }
@@ -506,6 +509,10 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
     // What the scenario expects of the rest of the run is beside the point.
     std::erase_if(outcome.reasons,
                   [](const std::string& reason) { return reason.starts_with("never seen: "); });
+    if (outcome.verdict == sim::RunVerdict::pass && sim::is_ignored(scenario, run->failure->rule)) {
+      outcome.verdict = sim::RunVerdict::undecided;
+      outcome.reasons.push_back("the run ended early with a violation of " + run->failure->rule);
+    }
     std::istringstream details(run->failure->details);
     for (std::string line; std::getline(details, line);)
       outcome.reasons.push_back(text::one_line(line));

@@ -14,6 +14,7 @@
 #include "sim/check/state_key.hpp"
 #include "sim/hosted/author/json.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/byzantine/keys.hpp"
@@ -245,7 +246,12 @@ class Definition final : public hosted::Definition {
       : hosted::Definition(complete_description(declared)), declaration(declared) {}
 
   std::unique_ptr<hosted::Session> open(const hosted::SessionOptions& options) const override {
-    auto session = declaration.open(declaration.checks, options.nodes);
+    Checks checks = declaration.checks;
+    const auto is_off = [&](const auto& check) {
+      return options.scenario != nullptr && sim::is_ignored(*options.scenario, check.first);
+    };
+    std::erase_if(checks.eventually, is_off);  // it would hide the conditions after it
+    auto session = declaration.open(checks, options.nodes);
     static_cast<CheckingSession&>(*session).scenario = options.scenario;
     return session;
   }

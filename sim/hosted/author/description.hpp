@@ -94,6 +94,12 @@ template <class M>
       add_argument<Argument>(key, description.requests.back());
     });
   });
+  if constexpr (DescribedEnum<typename A::Timer>) {
+    description.timers = enumerators<typename A::Timer>();
+  } else if constexpr (!std::same_as<typename A::Timer, Nothing>) {
+    for_each_type<typename A::Timer>(
+        [&](const auto& one) { description.timers.emplace_back(one.name); });
+  }
   describe_state<M>(description);
   description.durable = !std::same_as<typename A::Record, Nothing>;
   add_type_names<typename A::Message>(declaration);

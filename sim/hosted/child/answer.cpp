@@ -219,7 +219,7 @@ std::vector<hosted::PayloadType> payload_types_at(const JsonTree& object, std::s
 hosted::Description read_description(std::string name, const JsonTree& answer) {
   allow_keys(answer, {"version", "settings", "messages", "requests", "state", "roles", "invariants",
                       "liveness", "coverage", "metrics", "durable", "fuzzing", "imports",
-                      "byzantine", "notices", "checks", "wire_layouts", "local_delivery", "service"});
+                      "byzantine", "notices", "checks", "wire_layouts", "local_delivery", "service", "timers"});
   if (const auto version = need_integer(answer, "version"); version != 1)
     bad_answer(fmt::format("version {} of the step protocol is not supported; use 1", version));
   hosted::Description description{.name = std::move(name)};
@@ -227,6 +227,7 @@ hosted::Description read_description(std::string name, const JsonTree& answer) {
   description.messages = types_at(answer, "messages");
   description.requests = types_at(answer, "requests");
   description.state = fields_at(answer, "state");
+  description.timers = texts_at(answer, "timers");
   description.roles = texts_at(answer, "roles");
   description.invariants = texts_at(answer, "invariants");
   description.liveness = texts_at(answer, "liveness");

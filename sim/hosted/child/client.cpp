@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/base/debugger.hpp"
 #include "sim/base/process/programs.hpp"
 #include "sim/hosted/child/answer.hpp"
 #include "sim/hosted/child/embedded.hpp"
@@ -58,6 +59,7 @@ std::vector<std::string> command_for(const std::string& program) {
           "PYTHONHASHSEED=0",
           std::string("LOCKSTEP_LIBRARY=") + python_library,
           std::string("LOCKSTEP_INSPECTOR=") + python_inspector,
+          std::string("LOCKSTEP_DEBUGGER=") + python_debugger,
           "python3",
           "-B",
           "-c",
@@ -98,10 +100,12 @@ JsonTree Client::ask(std::string command, const CallHandler& handle, const LineR
   if (is_library_ && connection_->count_command() == commands_before_mailbox) offer_mailbox();
   const Duration timeout = std::exchange(ready_, false) ? timeout_ : timeout_ + startup_allowance;
   JsonTree answer = exchange_lines(std::move(command), timeout, read);
-  for (int calls = 0; handle && answer.find("call") != nullptr; ++calls) {
+  for (int calls = 0; answer.find("call") != nullptr; ++calls) {
+    const auto for_debugger = sim::Debugger::answer(text_at(answer, "call"));
+    if (!for_debugger && !handle) break;
     if (calls == max_calls)
       bad_answer("more than " + std::to_string(max_calls) + " calls; look for an endless loop");
-    answer = exchange_lines(handle(answer), timeout, read);
+    answer = exchange_lines(for_debugger ? *for_debugger : handle(answer), timeout, read);
   }
   ready_ = true;
   if (answer.kind == JsonTree::Kind::null) return answer;

@@ -5,6 +5,7 @@ namespace lockstep::child {
 
 extern const char python_library[];    // lockstep_machine.py
 extern const char python_inspector[];  // lockstep_inspector.py
+extern const char python_debugger[];   // lockstep_debugger.py
 extern const char python_example[];    // the ring election, for `bench sim`
 
 extern const char python_mailbox[];  // lockstep_mailbox.py

@@ -59,6 +59,7 @@ _MAX_EFFECTS = 100_000  # of one step
 _RULES = ("invariant", "eventually", "at_end")
 _CHECKS = (*_RULES, "sometimes", "metric")
 _INSPECTOR_SOURCE = os.environ.pop("LOCKSTEP_INSPECTOR", "")
+_DEBUGGER_SOURCE = os.environ.pop("LOCKSTEP_DEBUGGER", "")
 
 
 def ms(count: float) -> Duration:
@@ -1111,6 +1112,7 @@ class _Protocol:
             "state": [{"name": name, "kind": "node" if _optional_of(hint) is NodeId else _KINDS.get(hint, "any")}
                       for name, hint in self.hints.items() if name not in (*Machine.__annotations__, "role")],
             "roles": self.machine.roles,
+            "timers": sorted(self.timers),
             "invariants": [_rule(name) for name in (*self.checks["invariant"], *self.checks["at_end"])],
             "liveness": [_rule(name) for name in self.checks["eventually"]],
             "coverage": list(self.checks["sometimes"]),
@@ -1309,6 +1311,13 @@ class _Session:
 
     def op_leaders(self, command: _Json) -> None:
         self.leaders = (command["listed"], command["later"])
+
+    def op_ignore(self, command: _Json) -> None:
+        self.protocol = copy.copy(self.protocol)
+        self.protocol.checks = {purpose: dict(checks) for purpose, checks in self.protocol.checks.items()}
+        for checks in (self.unviolated, *(self.protocol.checks[purpose] for purpose in _RULES)):
+            for name in [name for name in checks if _rule(name) in command["rules"]]:
+                del checks[name]
 
     def op_corrupted(self, command: _Json) -> None:
         self.faulty |= {command["node"]}
@@ -1568,6 +1577,12 @@ class _Program:
         """The model keeps no state here, so one load serves all runs."""
         return typing.cast(Service, getattr(self.load().machine, "service"))
 
+    @functools.cached_property
+    def debugger(self) -> Any:
+        namespace: _Json = {"__name__": "lockstep_debugger"}
+        exec(compile(_DEBUGGER_SOURCE, serve.__code__.co_filename, "exec"), namespace)
+        return namespace["Debugger"](lambda name: self.call(name, '"debugger":"pdb"'))
+
     def imports(self) -> dict[str, str]:
         """The modules that were imported from the protocol's folder, with their relative paths."""
         files = {name: getattr(module, "__file__", None) or "" for name, module in list(sys.modules.items())}
@@ -1635,6 +1650,8 @@ class _Program:
             return self.service.apply(command)
         if op == "describe":
             return self.describe()
+        if op == "break" and _DEBUGGER_SOURCE:
+            self.debugger.stop_in_next_handler()
         if op == "configure":
             if config := self.fresh_protocol().config:
                 config.decode(command["config"])
@@ -1689,6 +1706,8 @@ def serve(path: str) -> None:
 
     program = _Program(os.path.abspath(path), call)
     sys.path.insert(0, os.path.dirname(program.path))
+    if _DEBUGGER_SOURCE and not os.environ.get("PYTHONBREAKPOINT"):
+        sys.breakpointhook = lambda *, header=None: program.debugger.enter(sys._getframe(1), header)
     gc.freeze()  # spares the collector the objects of this library and of Python's
     line = commands.readline()
     while line:

@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "core/text/one_line.hpp"
+#include "sim/base/debugger.hpp"
 #include "sim/hosted/child/answer.hpp"
 #include "sim/hosted/child/client.hpp"
 #include "sim/hosted/child/encoding.hpp"
@@ -17,6 +18,7 @@
 #include "sim/hosted/child/signatures.hpp"
 #include "sim/hosted/choices.hpp"
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/world/byzantine/keys.hpp"
@@ -41,6 +43,7 @@ class ChildSession final : public hosted::Session {
                       options.clients ? R"(,"clients":true)"
                       : directed_     ? R"(,"search":true)"
                                       : ""));
+    if (!ignored_.empty()) defer(sim::Json{{"op", "ignore"}, {"rules", ignored_}}.dump());
   }
 
   std::unique_ptr<hosted::Machine> make(const hosted::MachineOptions& options) override;
@@ -180,6 +183,7 @@ class ChildSession final : public hosted::Session {
   std::variant<PlainStep, JsonTree> step(std::uint64_t machine, NodeId node, Instant now,
                                          const hosted::Event& event, Random& choices,
                                          std::uint64_t records, hosted::Effects& effects) {
+    if (sim::Debugger::current && sim::Debugger::current->take_break()) ask(R"({"op":"break"})");
     // A disk without latency completes a write before the simulator asks about the writing step.
     const bool with_liveness = std::exchange(liveness_.wanted, false) ||
                                (liveness_.known && std::holds_alternative<Persisted>(event));
@@ -227,11 +231,15 @@ class ChildSession final : public hosted::Session {
     if (const JsonTree* item = member(answer, "unsettled", JsonTree::Kind::object)) {
       liveness_.result = {declared(need_text(*item, "rule"), description_.liveness, "liveness"),
                           need_text(*item, "text"), nobody, Instant()};
+      if (std::count(ignored_.begin(), ignored_.end(), liveness_.result->rule) > 0)
+        bad_answer("an ignored rule in 'unsettled' hides the others; handle the command 'ignore'");
     }
   }
 
   const hosted::Description& description_;
   const sim::Scenario* scenario_;
+  std::vector<std::string> ignored_ =
+      scenario_ ? sim::ignored_rules(*scenario_) : std::vector<std::string>();
   std::map<NodeId, quorum::Keyring> keyrings_;  // of the nodes whose machines were made here
   std::uint32_t nodes_;
   Client client_;
