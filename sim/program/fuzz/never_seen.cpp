@@ -1,0 +1,100 @@
+#include "sim/program/fuzz/never_seen.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "sim/scenario/protocol_description.hpp"
+#include "sim/scenario/rounds.hpp"
+#include "sim/world/byzantine/declaration.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+// The simulator's own conditions are left to the table of faults.
+std::vector<std::string> own_conditions(const Protocol& protocol) {
+  if (protocol.format.definition) return protocol.format.definition->description().coverage;
+  std::vector<std::string> names = protocol.format.witnesses;
+  for (const std::string& name : with_those_of_the_world({}, true)) std::erase(names, name);
+  for (const Unreachable& known : protocol.attacks->unreachable) std::erase(names, known.witness);
+  return names;
+}
+
+std::vector<std::string> rules_with_deadline(const ProtocolFormat& format) {
+  std::vector<std::string> rules = format.liveness_rules;
+  if (format.byzantine && format.byzantine->progress != byzantine::Progress::none) {
+    rules.emplace_back("progress");
+  } else if (!format.definition || format.has_clients) {
+    rules.emplace_back("recovery");
+  }
+  std::erase_if(rules,
+                [&](const auto& rule) { return std::ranges::count(format.rules, rule) == 0; });
+  return rules;
+}
+
+std::vector<std::string> payload_names(const std::vector<hosted::PayloadType>& types) {
+  std::vector<std::string> names;
+  for (const hosted::PayloadType& type : types) names.push_back(type.name);
+  return names;
+}
+
+}  // namespace
+
+Json NeverSeen::seen_in(const Scenario& scenario, const Outcome& outcome,
+                        const hosted::SeenEvents& events) {
+  std::vector<std::string> deadlines;
+  if (scenario.expect.recovers_within) {
+    deadlines = scenario.format->liveness_rules;
+    deadlines.emplace_back("recovery");
+  }
+  if (scenario.byzantine && scenario.byzantine->calm.progress_within)
+    deadlines.emplace_back("progress");
+  return {{"messages", events.messages},
+          {"timers", events.timers},
+          {"requests", events.requests},
+          {"coverage", outcome.witnesses},
+          {"liveness", deadlines}};
+}
+
+void NeverSeen::add(const Json& seen) {
+  for (const auto& [kind, names] : seen.items()) {
+    for (const Json& name : names) seen_.insert(kind + " " + name.get<std::string>());
+  }
+}
+
+Json NeverSeen::json(const Protocol& protocol) const {
+  Json lists = Json::object();
+  const auto list = [&](const std::string& kind, std::vector<std::string> names) {
+    std::erase_if(names, [&](const auto& name) { return seen_.contains(kind + " " + name); });
+    lists[kind] = names;
+  };
+  if (const auto& definition = protocol.format.definition) {
+    list("messages", payload_names(definition->description().messages));
+    list("timers", definition->description().timers);
+    list("requests", payload_names(definition->description().requests));
+  }
+  list("coverage", own_conditions(protocol));
+  list("liveness", rules_with_deadline(protocol.format));
+  return lists;
+}
+
+std::string NeverSeen::text(const Protocol& protocol) const {
+  constexpr std::pair<const char*, const char*> labels[] = {
+      {"messages", "messages never received"},
+      {"timers", "timers never fired"},
+      {"requests", "requests never made"},
+      {"coverage", "coverage conditions never met"},
+      {"liveness", "liveness rules never required"}};
+  const Json lists = json(protocol);
+  std::string lines;
+  for (const auto& [kind, label] : labels) {
+    const auto names = lists.value(kind, std::vector<std::string>());
+    if (!names.empty()) lines += fmt::format("{}: {}\n", label, fmt::join(names, ", "));
+  }
+  return lines;
+}
+
+}  // namespace lockstep::sim

@@ -1,0 +1,29 @@
+// The parts of a protocol that no run of a campaign exercised.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "sim/hosted/seen_events.hpp"
+#include "sim/scenario/document.hpp"
+#include "sim/world/protocol.hpp"
+
+namespace lockstep::sim {
+
+class NeverSeen {
+ public:
+  // What a worker reports of one run, for add().
+  [[nodiscard]] static Json seen_in(const Scenario& scenario, const Outcome& outcome,
+                                    const hosted::SeenEvents& events);
+  void add(const Json& seen);
+
+  // Lists of names by kind. Only a hosted protocol has "messages", "timers" and "requests".
+  [[nodiscard]] Json json(const Protocol& protocol) const;
+  // One line for each of those lists that is not empty.
+  [[nodiscard]] std::string text(const Protocol& protocol) const;
+
+ private:
+  std::set<std::string> seen_;  // "timers retry"
+};
+
+}  // namespace lockstep::sim

@@ -1,0 +1,101 @@
+#include "sim/program/fuzz/settings.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "core/base/random.hpp"
+#include "sim/scenario/parse.hpp"
+#include "sim/world/random_faults/owed.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+constexpr const char* generated_name = "generated scenario";
+
+struct Deadline {
+  const char *part, *key;
+  std::optional<Duration> (*owed)(const Scenario&);
+};
+constexpr Deadline liveness_deadlines[] = {{"expect", "recovers_within", owed_within},
+                                           {"calm", "progress_within", progress_owed_within}};
+
+bool overrides_path(const Overrides& overrides, const std::string& path) {
+  return std::any_of(overrides.begin(), overrides.end(), [&](const auto& one) {
+    return one.first == path || path.starts_with(one.first + ".");
+  });
+}
+
+// A slower network or a longer timeout delays recovery, or makes it impossible.
+void adapt_deadline(Json& json, const Deadline& deadline, const Scenario& before,
+                    const Scenario& after, const Overrides& overrides) {
+  const std::string part = deadline.part, key = deadline.key;
+  if (!json.contains(part) || !json[part].contains(key)) return;
+  Duration bound = *parse_duration(json[part][key].get<std::string>());
+  if (!overrides_path(overrides, part + "." + key)) {
+    const auto owed = deadline.owed(after);
+    if (owed == deadline.owed(before)) return;
+    if (!owed) {
+      json[part].erase(key);
+      json[part].erase("steady");
+      return;
+    }
+    if (*owed <= bound) return;
+    bound = *owed;
+    json[part][key] = to_text(bound);
+  }
+  if (!overrides_path(overrides, "duration"))
+    json["duration"] = to_text(*parse_duration(json["duration"].get<std::string>()) + bound);
+}
+
+// Faults, quorums and initial logs are generated for a particular number of nodes.
+bool has_other_size(const Json& scenario, const Overrides& overrides) {
+  const auto last = std::find_if(overrides.rbegin(), overrides.rend(),
+                                 [](const auto& one) { return one.first == "nodes"; });
+  return last != overrides.rend() && last->second != scenario.at("nodes").dump();
+}
+
+// Such assertions, as in the scenarios with uneven links, hold only with the generated values.
+bool has_generated_assertions(const Json& scenario) {
+  const Json expect = scenario.value("expect", Json::object());
+  return std::any_of(std::begin(keys_of_run_claims), std::end(keys_of_run_claims),
+                     [&](const char* key) { return expect.contains(key); });
+}
+
+}  // namespace
+
+Json CampaignSettings::apply(Json scenario) const {
+  if (!overrides.empty()) {
+    const std::string text = scenario.dump();
+    const Scenario after = parse_scenario(generated_name, text, overrides);
+    const Scenario before = parse_scenario(generated_name, text);
+    scenario = Json::parse(after.resolved);
+    scenario["duration"] = to_text(after.duration);
+    for (const Deadline& deadline : liveness_deadlines)
+      adapt_deadline(scenario, deadline, before, after, overrides);
+  }
+  if (!ignored.empty()) scenario["expect"]["ignore"] = ignored;
+  return scenario;
+}
+
+Json CampaignSettings::draw(std::uint64_t seed,
+                            const std::function<Json(std::uint64_t)>& generate) const {
+  if (overrides.empty()) return apply(generate(seed));
+  std::optional<ScenarioError> refusal;
+  for (unsigned attempt = 0; attempt < attempts; ++attempt) {
+    // 53 bits are exact in every reader of JSON.
+    Json scenario = generate(attempt == 0 ? seed : mix_seed(seed, attempt) >> 11);
+    if (has_other_size(scenario, overrides) || has_generated_assertions(scenario)) continue;
+    try {
+      return apply(std::move(scenario));
+    } catch (const ScenarioError& error) {
+      if (!refusal) refusal = error;
+    }
+  }
+  throw refusal.value_or(ScenarioError(
+      generated_name, {}, "nodes",
+      "the fuzzer generates no clusters of this size; change the protocol's min_nodes and "
+      "max_nodes, or pass a scenario to --from (set by --set)"));
+}
+
+}  // namespace lockstep::sim
