@@ -56,8 +56,10 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
   options.search_steps = campaign_search_steps;
   std::optional<guided::Observer> observer;
   if (recipe.method != guided::Recipe::Method::broad) observer.emplace(scenario.nodes);
+  hosted::SeenEvents events;
   const Outcome outcome = execute(scenario, FabricKind::loop, options);
   Json answer = answer_of(scenario, outcome);
+  answer["seen"] = NeverSeen::seen_in(scenario, outcome, events);
   guided::Feedback feedback{outcome.steps};
   if (observer) feedback.observation = observer->observation();
   if (observer && outcome.verdict == RunVerdict::pass) feedback.scenario = text;
@@ -196,6 +198,7 @@ class Campaign {
     result_.messages += told.at("delivered").get<double>();
     result_.steps += told.at("steps").get<double>();
     result_.judged += CheckEvidence::from_json(told.at("judged"));
+    result_.never_seen.add(told.at("seen"));
     std::vector<Struck> struck;
     for (const Json& s : told.at("struck")) {
       struck.push_back({s[0].get<std::string>(), s[1].get<std::string>(), s[2].get<std::string>(),
@@ -218,9 +221,7 @@ class Campaign {
   std::map<std::uint64_t, WorkerAnswer> early_;  // by seed, waiting for those of lower seeds
 };
 
-}  // namespace
-
-Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
+Json generated_scenario(const CampaignPlan& plan, std::uint64_t seed) {
   const Protocol& protocol = protocol_named(plan.protocol);
   if (plan.byzzfuzz) return draw_byzzfuzz(protocol, plan.base, *plan.byzzfuzz, seed, plan.budget);
   if (!plan.base && plan.budget == Budget::majority && tests_uneven_links(protocol, seed))
@@ -251,6 +252,12 @@ Json last_scenario(const CampaignPlan& plan) {
   Campaign campaign(earlier, no_events);
   if (plan.first < plan.last && campaign.run().interrupted) return nullptr;
   return scenario_of(plan, campaign.next_recipe());
+}
+
+}  // namespace
+
+Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
+  return plan.settings.draw(seed, [&](std::uint64_t one) { return generated_scenario(plan, one); });
 }
 
 CampaignResult run_campaign(const CampaignPlan& plan, const CampaignEvents& events) {

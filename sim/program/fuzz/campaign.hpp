@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/program/fuzz/never_seen.hpp"
+#include "sim/program/fuzz/settings.hpp"
 #include "sim/search/fuzz/coverage.hpp"
 #include "sim/search/fuzz/draw.hpp"
 #include "sim/search/fuzz/fingerprint.hpp"
@@ -38,6 +40,7 @@ struct CampaignPlan {
   std::chrono::seconds patience{60};         // after which a run hangs
   std::optional<std::uint64_t> dies, hangs;  // for tests: the run of this seed does
   guided::Strategies strategies = {};
+  CampaignSettings settings = {};
 };
 
 struct Finding {
@@ -58,6 +61,7 @@ struct CampaignResult {
   bool interrupted = false;
   std::uint64_t timed_out = 0;  // runs that were too slow to finish; the campaign cannot pass
   CheckEvidence judged = {};
+  NeverSeen never_seen = {};
 };
 
 // Whether the scenario of a seed depends on the campaign's earlier runs (sim/search/guided).
