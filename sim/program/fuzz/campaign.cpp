@@ -230,6 +230,12 @@ Json generated_scenario(const CampaignPlan& plan, std::uint64_t seed) {
                    : draw_by_any_method(protocol, seed, plan.budget);
 }
 
+}  // namespace
+
+Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
+  return plan.settings.draw(seed, [&](std::uint64_t one) { return generated_scenario(plan, one); });
+}
+
 bool is_guided(const CampaignPlan& plan) {
   return !plan.base && !plan.byzzfuzz && !is_built_in(plan.protocol) &&
          protocol_named(plan.protocol).format.definition != nullptr &&
@@ -238,7 +244,11 @@ bool is_guided(const CampaignPlan& plan) {
 
 Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe) {
   if (recipe.method == guided::Recipe::Method::broad) return drawn_scenario(plan, recipe.seed);
-  return guided::draw_dense(protocol_named(plan.protocol), recipe, plan.strategies, plan.budget);
+  guided::Recipe attempt = recipe;
+  return plan.settings.draw(recipe.seed, [&](std::uint64_t seed) {
+    attempt.seed = seed;
+    return guided::draw_dense(protocol_named(plan.protocol), attempt, plan.strategies, plan.budget);
+  });
 }
 
 Json last_scenario(const CampaignPlan& plan) {
@@ -252,12 +262,6 @@ Json last_scenario(const CampaignPlan& plan) {
   Campaign campaign(earlier, no_events);
   if (plan.first < plan.last && campaign.run().interrupted) return nullptr;
   return scenario_of(plan, campaign.next_recipe());
-}
-
-}  // namespace
-
-Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
-  return plan.settings.draw(seed, [&](std::uint64_t one) { return generated_scenario(plan, one); });
 }
 
 CampaignResult run_campaign(const CampaignPlan& plan, const CampaignEvents& events) {

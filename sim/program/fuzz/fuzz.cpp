@@ -8,7 +8,6 @@
 #include <ctime>
 #include <filesystem>
 #include <fstream>
-#include <map>
 #include <sstream>
 
 #include "core/base/random.hpp"
@@ -17,8 +16,10 @@
 #include "sim/program/common/own_command.hpp"
 #include "sim/program/common/progress_log.hpp"
 #include "sim/program/fuzz/campaign.hpp"
+#include "sim/program/fuzz/summary.hpp"
 #include "sim/program/results/results.hpp"
 #include "sim/program/words.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/pretty.hpp"
@@ -33,6 +34,8 @@ struct FuzzFlags {
   std::string protocol;
   std::string seeds, from, byzzfuzz, budget = "majority";
   std::string out = "results/fuzz";
+  std::vector<std::string> settings, ignored;
+  std::optional<std::string> junit;
   std::optional<double> minutes;
   std::vector<std::string> without;
   unsigned jobs = 1, twice = 5;
@@ -130,6 +133,37 @@ void warn_of_skipped_requests(const ProtocolFormat& format) {
   }
 }
 
+Overrides read_overrides(const FuzzFlags& flags) {
+  Overrides overrides = overrides_from(flags.protocol, flags.settings, std::nullopt);
+  for (const auto& [path, value] : overrides) {
+    if (path == "seed") throw BadUsage("--set seed: each run has its own seed; use --seeds");
+    if (path == "protocol" || path.starts_with("sweep"))
+      throw BadUsage("--set " + path + ": a campaign cannot change this key; leave it out");
+  }
+  return overrides;
+}
+
+// Tries the settings on one scenario, so that a mistake in them does not become a finding.
+void add_settings(const FuzzFlags& flags, const ProtocolFormat& format, CampaignPlan& plan) {
+  CampaignSettings& settings = plan.settings;
+  settings.overrides = read_overrides(flags);
+  // The base has the values already, but its variations get new expectations.
+  std::erase_if(settings.overrides, [&](const auto& one) {
+    return plan.base && !one.first.starts_with("expect") && !one.first.starts_with("calm");
+  });
+  if (plan.base || !settings.overrides.empty()) {
+    CampaignPlan trial = plan;
+    trial.settings.attempts = 300;
+    settings.ignored = drawn_scenario(trial, 1).value(Json::json_pointer("/expect/ignore"),
+                                                      std::vector<std::string>());
+  }
+  for (const std::string& rule : flags.ignored) {
+    if (const std::string why = why_not_ignorable(format, rule); !why.empty())
+      throw BadUsage("--ignore: " + why);
+    if (std::ranges::count(settings.ignored, rule) == 0) settings.ignored.push_back(rule);
+  }
+}
+
 CampaignPlan plan_of(const FuzzFlags& flags) {
   CampaignPlan plan;
   const ProtocolFormat& format = format_to_fuzz(flags.protocol);
@@ -138,7 +172,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
   plan.written = {{"protocol", flags.protocol}};
   plan.budget = flags.budget == "none" ? Budget::none : Budget::majority;
   if (!flags.from.empty()) {
-    const Scenario base = load_scenario(flags.from);
+    const Scenario base = load_scenario(flags.from, read_overrides(flags));
     if (base.format != &format) {
       const std::string& own = base.format->program.empty() ? base.protocol : base.format->program;
       throw ScenarioError(
@@ -158,6 +192,7 @@ CampaignPlan plan_of(const FuzzFlags& flags) {
     plan.byzzfuzz = read_byzzfuzz(flags.byzzfuzz, format);
     (void)drawn_scenario(plan, plan.first);  // rejects a cluster that is too small
   }
+  add_settings(flags, format, plan);
   if (flags.minutes) {
     plan.time = std::chrono::seconds(static_cast<std::int64_t>(*flags.minutes * 60));
   } else if (plan.last == UINT64_MAX) {
@@ -228,39 +263,20 @@ class Findings {
   Findings(const CampaignPlan& plan, const FuzzFlags& flags) : plan_(plan), flags_(flags) {}
 
   void add(const Finding& finding) {
-    const std::uint64_t times = ++times_[finding.end.fingerprint];
+    const std::uint64_t times = ++found_.times[finding.end.fingerprint];
     differs_only_ = differs_only_ && finding.end.kind == RunEnd::Kind::differs;
-    if (!first_ || finding.seed < first_->seed) first_ = finding;
+    found_.lowest_seed = std::min(found_.lowest_seed.value_or(finding.seed), finding.seed);
     const std::string file = times <= 10 ? save(finding) : "";
     if (times > 1) return;
-    const Json one{{"seed", finding.seed},
-                   {"end", name_of(finding.end.kind)},
-                   {"rule", finding.end.rule},
-                   {"text", finding.end.text},
-                   {"fingerprint", finding.end.fingerprint},
-                   {"wall_seconds", finding.wall_seconds},
-                   {"file", file}};
-    firsts_.push_back(one);
+    const std::string again = command_for(finding, file);
+    found_.firsts.push_back({finding, file, again});
     if (flags_.json) return;
-    fmt::print("seed {}: {}: {}: {}\n", finding.seed, name_of(finding.end.kind), finding.end.rule,
-               finding.end.text);
-    if (file.empty()) {
-      fmt::print("  again: {} fuzz {} --seeds {}{}{}{}\n", own_command(),
-                 command_argument(flags_.protocol), seeds_to_repeat(finding.seed),
-                 plan_.budget == Budget::none ? " --budget none" : "",
-                 plan_.byzzfuzz ? " --byzzfuzz " + flags_.byzzfuzz : "",
-                 flags_.from.empty() ? "" : " --from " + command_argument(flags_.from));
-    } else {
-      fmt::print("  again: {} run {} --fabric loop{}\n", own_command(), command_argument(file),
-                 finding.end.kind == RunEnd::Kind::differs ? " --twice" : "");
-    }
+    fmt::print("seed {}: {}: {}: {}\n  again: {}\n", finding.seed, name_of(finding.end.kind),
+               finding.end.rule, finding.end.text, again);
     std::fflush(stdout);
   }
-  [[nodiscard]] bool none() const { return times_.empty(); }
   [[nodiscard]] bool differs_only() const { return differs_only_; }
-  [[nodiscard]] const std::optional<Finding>& first() const { return first_; }
-  [[nodiscard]] const std::map<std::string, std::uint64_t>& times() const { return times_; }
-  [[nodiscard]] const Json& firsts() const { return firsts_; }
+  [[nodiscard]] const FindingsByKind& found() const { return found_; }
 
  private:
   [[nodiscard]] std::string seeds_to_repeat(std::uint64_t seed) const {
@@ -268,6 +284,21 @@ class Findings {
         is_guided(plan_) ? fmt::format("{}..{}", plan_.first, seed) : std::to_string(seed);
     for (const std::string& strategy : flags_.without) text += " --without " + strategy;
     return text;
+  }
+
+  [[nodiscard]] std::string command_for(const Finding& finding, const std::string& file) const {
+    if (!file.empty()) {
+      return fmt::format("{} run {} --fabric loop{}", own_command(), command_argument(file),
+                         finding.end.kind == RunEnd::Kind::differs ? " --twice" : "");
+    }
+    std::string line = fmt::format("{} fuzz {} --seeds {}", own_command(),
+                                   command_argument(flags_.protocol), seeds_to_repeat(finding.seed));
+    if (plan_.budget == Budget::none) line += " --budget none";
+    if (plan_.byzzfuzz) line += " --byzzfuzz " + flags_.byzzfuzz;
+    if (!flags_.from.empty()) line += " --from " + command_argument(flags_.from);
+    for (const auto& setting : flags_.settings) line += " --set " + command_argument(setting);
+    for (const auto& rule : flags_.ignored) line += " --ignore " + command_argument(rule);
+    return line;
   }
 
   // The path, or nothing when nothing is to be written.
@@ -293,75 +324,9 @@ class Findings {
 
   const CampaignPlan& plan_;
   const FuzzFlags& flags_;
-  std::map<std::string, std::uint64_t> times_;  // by fingerprint
-  std::optional<Finding> first_;                // of the lowest seed
+  FindingsByKind found_;
   bool differs_only_ = true;
-  Json firsts_ = Json::array();
 };
-
-// Why a campaign that ended without findings is not a pass; otherwise empty.
-std::string why_undecided(const CampaignResult& result) {
-  if (result.findings > 0 || result.interrupted) return {};
-  if (result.timed_out > 0)
-    return fmt::format("timed out: {} runs; raise --patience", result.timed_out);
-  if (result.runs == 0) return "no run was started; raise --minutes or --stop-at";
-  if (std::string gap = result.judged.gap(); !gap.empty()) return gap;
-  return result.undecided == result.runs ? "every run was undecided" : "";
-}
-
-const char* campaign_verdict(const CampaignResult& result) {
-  if (result.findings > 0) return "violated";
-  if (result.interrupted) return "interrupted";
-  return why_undecided(result).empty() ? "pass" : "undecided";
-}
-
-Json json_of(const CampaignPlan& plan, const CampaignResult& result, const Findings& findings) {
-  Json kinds = Json::object();
-  for (const auto& [fingerprint, times] : findings.times()) kinds[fingerprint] = times;
-  Json out{{"protocol", plan.protocol},
-           {"verdict", campaign_verdict(result)},
-           {"judged", result.judged.json()},
-           {"first_seed", plan.first},
-           {"last_seed", result.last_seed.value_or(plan.first)},
-           {"runs", result.runs},
-           {"twice", result.twice},
-           {"undecided", result.undecided},
-           {"timed_out", result.timed_out},
-           {"findings", result.findings},
-           {"by_fingerprint", kinds},
-           {"firsts", findings.firsts()},
-           {"lowest_seed_found", nullptr},
-           {"wall_seconds", result.wall_seconds},
-           {"simulated_seconds", result.simulated_seconds},
-           {"runs_per_s", static_cast<double>(result.runs) / result.wall_seconds},
-           {"sim_seconds_per_s", result.simulated_seconds / result.wall_seconds},
-           {"messages_per_s", result.messages / result.wall_seconds},
-           {"coverage", result.coverage.json()},
-           {"interrupted", result.interrupted}};
-  if (const std::string why = why_undecided(result); !why.empty()) out["reason"] = why;
-  if (findings.first()) out["lowest_seed_found"] = findings.first()->seed;
-  return out;
-}
-
-void print_end(const CampaignPlan& plan, const CampaignResult& result, const Findings& findings) {
-  if (!plan.byzzfuzz) fmt::print("{}\n", result.coverage.table());  // of timed faults
-  for (const auto& [fingerprint, times] : findings.times())
-    fmt::print("{} times: {}\n", times, fingerprint);
-  if (result.first_undecided) {
-    fmt::print("undecided: {} runs, the first with seed {}: {}\n", result.undecided,
-               *result.first_undecided, result.undecided_text);
-  }
-  const double wall = result.wall_seconds;
-  fmt::print(
-      "{}: {} runs in {:.1f} s, {:.0f} runs/s, {:.0f} simulated seconds/s, {:.0f} messages/s; "
-      "{} run twice\n",
-      plan.protocol, result.runs, wall, static_cast<double>(result.runs) / wall,
-      result.simulated_seconds / wall, result.messages / wall, result.twice);
-  fmt::print("judged: {}\n", result.judged.text());
-  if (const std::string why = why_undecided(result); !why.empty()) fmt::print("{}\n", why);
-  fmt::print("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}\n", campaign_verdict(result),
-             plan.first, result.last_seed.value_or(plan.first), result.undecided, result.findings);
-}
 
 int print_scenario(CampaignPlan plan, const FuzzFlags& flags) {
   plan.last = *flags.print;
@@ -379,6 +344,8 @@ int print_scenario(CampaignPlan plan, const FuzzFlags& flags) {
 }
 
 int fuzz(const FuzzFlags& flags) {
+  if (flags.junit && flags.print) throw BadUsage("--print runs nothing; omit --junit");
+  if (flags.junit) write_unfinished_junit(*flags.junit, flags.protocol);
   const CampaignPlan plan = plan_of(flags);
   if (flags.print) return print_scenario(plan, flags);
   if (!flags.no_write) require_writable(fs::path(flags.out) / plan.protocol);
@@ -407,13 +374,11 @@ int fuzz(const FuzzFlags& flags) {
     result = run_campaign(plan, events);
     log.end(fmt::format("{} runs, {} found", result->runs, result->findings));
   }
-  if (flags.json) {
-    fmt::print("{}\n", json_of(plan, *result, findings).dump());
-  } else {
-    print_end(plan, *result, findings);
-  }
+  const CampaignSummary summary{plan, *result, findings.found(), flags.settings};
+  fmt::print("{}", flags.json ? summary.json().dump() + "\n" : summary.text());
+  if (flags.junit) summary.write_junit_report(*flags.junit);
   if (result->interrupted) return exit_interrupted;
-  if (findings.none()) return why_undecided(*result).empty() ? exit_pass : exit_undecided;
+  if (result->findings == 0) return why_undecided(*result).empty() ? exit_pass : exit_undecided;
   return findings.differs_only() ? exit_not_deterministic : exit_violated;
 }
 
@@ -441,6 +406,10 @@ Word fuzz_word() {
             "time limit (default: 1, unless --seeds has an upper end)");
   word.flag("--jobs N", within(flags.jobs, 1, 1024), "number of worker processes");
   word.flag("--from FILE", flags.from, "generate variations of this scenario");
+  word.flag("--set PATH=VALUE", flags.settings,
+            "fix a value in every scenario, as in --set nodes=3; may be repeated");
+  word.flag("--ignore RULE", flags.ignored,
+            "switch off this rule and keep checking the others; may be repeated");
   word.flag("--byzzfuzz C,D,R", flags.byzzfuzz,
             "for a Byzantine protocol: of the first R rounds, change a faulty node's messages in C "
             "and partition the network in D");
@@ -459,6 +428,7 @@ Word fuzz_word() {
   word.flag("--print SEED", flags.print,
             "print the scenario generated from this seed without running it");
   word.flag("--no-write", flags.no_write, "do not save failing scenarios");
+  word.flag("--junit FILE", flags.junit, "also write a JUnit XML report");
   word.flag("--json", flags.json, "print only one JSON object");
   // For tests: the run of this seed aborts, or never ends.
   word.flag("--dies-at SEED", flags.dies, "").hidden = true;

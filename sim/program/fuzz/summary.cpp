@@ -1,0 +1,118 @@
+#include "sim/program/fuzz/summary.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <filesystem>
+
+#include "sim/program/fuzz/junit.hpp"
+#include "sim/scenario/ignored_rules.hpp"
+#include "sim/world/registry.hpp"
+
+namespace lockstep::sim {
+
+std::string why_undecided(const CampaignResult& result) {
+  if (result.findings > 0 || result.interrupted) return {};
+  if (result.timed_out > 0)
+    return fmt::format("timed out: {} runs; raise --patience", result.timed_out);
+  if (result.runs == 0) return "no run was started; raise --minutes or --stop-at";
+  if (std::string gap = result.judged.gap(); !gap.empty()) return gap;
+  return result.undecided == result.runs ? "every run was undecided" : "";
+}
+
+static const char* campaign_verdict(const CampaignResult& result) {
+  if (result.findings > 0) return "violated";
+  if (result.interrupted) return "interrupted";
+  return why_undecided(result).empty() ? "pass" : "undecided";
+}
+
+Json CampaignSummary::json() const {
+  Json firsts = Json::array();
+  for (const auto& [finding, file, again] : findings.firsts) {
+    firsts.push_back({{"seed", finding.seed},
+                      {"end", name_of(finding.end.kind)},
+                      {"rule", finding.end.rule},
+                      {"text", finding.end.text},
+                      {"fingerprint", finding.end.fingerprint},
+                      {"wall_seconds", finding.wall_seconds},
+                      {"file", file},
+                      {"again", again}});
+  }
+  Json kinds = Json::object();
+  for (const auto& [fingerprint, times] : findings.times) kinds[fingerprint] = times;
+  Json out{{"protocol", plan.protocol},
+           {"verdict", campaign_verdict(result)},
+           {"judged", result.judged.json()},
+           {"first_seed", plan.first},
+           {"last_seed", result.last_seed.value_or(plan.first)},
+           {"runs", result.runs},
+           {"twice", result.twice},
+           {"undecided", result.undecided},
+           {"timed_out", result.timed_out},
+           {"findings", result.findings},
+           {"by_fingerprint", kinds},
+           {"firsts", firsts},
+           {"lowest_seed_found", nullptr},
+           {"wall_seconds", result.wall_seconds},
+           {"simulated_seconds", result.simulated_seconds},
+           {"runs_per_s", static_cast<double>(result.runs) / result.wall_seconds},
+           {"sim_seconds_per_s", result.simulated_seconds / result.wall_seconds},
+           {"messages_per_s", result.messages / result.wall_seconds},
+           {"coverage", result.coverage.json()},
+           {"never_seen", result.never_seen.json(protocol_named(plan.protocol))},
+           {"settings", settings},
+           {"ignored", plan.settings.ignored},
+           {"interrupted", result.interrupted}};
+  if (const std::string why = why_undecided(result); !why.empty()) out["reason"] = why;
+  if (findings.lowest_seed) out["lowest_seed_found"] = *findings.lowest_seed;
+  return out;
+}
+
+std::string CampaignSummary::text() const {
+  std::string out = plan.byzzfuzz ? "" : result.coverage.table() + "\n";  // of timed faults
+  for (const auto& [fingerprint, times] : findings.times)
+    out += fmt::format("{} times: {}\n", times, fingerprint);
+  if (result.first_undecided) {
+    out += fmt::format("undecided: {} runs, the first with seed {}: {}\n", result.undecided,
+                       *result.first_undecided, result.undecided_text);
+  }
+  const double wall = result.wall_seconds;
+  out += fmt::format(
+      "{}: {} runs in {:.1f} s, {:.0f} runs/s, {:.0f} simulated seconds/s, {:.0f} messages/s; "
+      "{} run twice\n",
+      plan.protocol, result.runs, wall, static_cast<double>(result.runs) / wall,
+      result.simulated_seconds / wall, result.messages / wall, result.twice);
+  if (!settings.empty()) out += fmt::format("settings: {}\n", fmt::join(settings, ", "));
+  if (result.findings == 0) out += result.never_seen.text(protocol_named(plan.protocol));
+  out += "judged: " + result.judged.text() + "\n";
+  if (const std::string why = why_undecided(result); !why.empty()) out += why + "\n";
+  return out + fmt::format("verdict: {}  seeds: {}..{}  undecided: {}  findings: {}{}\n",
+                           campaign_verdict(result), plan.first,
+                           result.last_seed.value_or(plan.first), result.undecided, result.findings,
+                           ignored_suffix(plan.settings.ignored));
+}
+
+void CampaignSummary::write_junit_report(const std::string& path) const {
+  using enum JUnitCase::Result;
+  JUnitCase whole{"campaign", passed, result.interrupted ? "interrupted" : why_undecided(result),
+                  text(), result.wall_seconds};
+  if (result.findings > 0)
+    whole.message = fmt::format("{} findings in {} runs", result.findings, result.runs);
+  if (!whole.message.empty()) whole.result = result.findings > 0 ? failure : error;
+  std::vector<JUnitCase> cases{whole};
+  for (const auto& [finding, file, again] : findings.firsts) {
+    cases.push_back({finding.end.fingerprint, failure, finding.end.text,
+                     fmt::format("seed {}: {}\nagain: {}", finding.seed, finding.end.text, again)});
+  }
+  for (const std::string& rule : plan.settings.ignored)
+    cases.push_back({rule, skipped, "the rule is ignored"});
+  write_junit(path, "fuzz " + plan.protocol, cases);
+}
+
+void write_unfinished_junit(const std::string& path, const std::string& protocol) {
+  write_junit(
+      path, "fuzz " + std::filesystem::path(protocol).filename().string(),
+      {{"campaign", JUnitCase::Result::error, "the campaign did not finish; see its output"}});
+}
+
+}  // namespace lockstep::sim
