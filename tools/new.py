@@ -27,6 +27,7 @@ COMMAND = "lockstep" if INSTALLED else "./lockstep"
 HEADERS = PREFIX / "include" / "lockstep" if INSTALLED else ROOT
 MANUAL = PREFIX / "share" / "doc" / "lockstep" / "docs" if INSTALLED else ROOT / "docs"
 PYTHON_LIBRARY = ROOT / ("python" if INSTALLED else "sim/hosted/child") / "lockstep_machine.py"
+PYTHON_TESTING = PYTHON_LIBRARY.with_name("lockstep_testing.py")
 TEMPLATES = ROOT / "tools" / "new"
 REGISTRY = ROOT / "sim" / "protocols" / "built_in.cpp"
 SCHEMA = ROOT / "scenarios" / "scenario.schema.json"
@@ -242,14 +243,17 @@ def make_python(name: str, folder: Path) -> str:
     refuse_bad_spelling(name, set(keyword.kwlist), "Python")
     identifiers = {node.id for node in ast.walk(ast.parse(texts["ring_election.py"])) if isinstance(node, ast.Name)}
     taken = (identifiers | set(keyword.kwlist)) - {"RingElection"}
-    if name in sys.stdlib_module_names or name == PYTHON_LIBRARY.stem or class_name(name) in taken:
+    modules = {*sys.stdlib_module_names, PYTHON_LIBRARY.stem, PYTHON_TESTING.stem, "pytest"}
+    if name in modules or class_name(name) in taken:
         raise Refused(f"'{name}' means something else in Python or in the template: choose another name")
     refuse_used_folder(folder)
     files = {folder / renamed(file, name): renamed(text, name) for file, text in texts.items()}
     files[folder / PYTHON_LIBRARY.name] = PYTHON_LIBRARY.read_text(encoding="utf-8")  # for editors and mypy
+    files[folder / PYTHON_TESTING.name] = PYTHON_TESTING.read_text(encoding="utf-8")
     write_all(files)
     scenario = shlex.quote(os.path.relpath(folder / "first.json"))
-    return f"made {folder}, with the protocol in {name}.py\nrun it: {COMMAND} run {scenario}"
+    return (f"made {folder}, with the protocol in {name}.py\n"
+            f"test it: pytest {shlex.quote(os.path.relpath(folder))}\nrun it: {COMMAND} run {scenario}")
 
 
 class Parser(argparse.ArgumentParser):
