@@ -1,10 +1,13 @@
-"""Where this package lies: in a checkout, or in share/lockstep of an installed Lockstep."""
+"""Finds the Lockstep that this package belongs to: a checkout, or share/lockstep of an installation."""
 
+import os
 import pathlib
 
-_ROOT = pathlib.Path(__file__).resolve().parent.parent
-_INSTALLED_PROGRAM = _ROOT.parent.parent / "lib/lockstep/lockstep"
-_INSTALLED = _ROOT.match("share/lockstep") and _INSTALLED_PROGRAM.exists()
+_HERE = pathlib.Path(__file__).resolve().parent
+_CHECKOUT = _HERE / "checkout.txt"  # exists if pip installed this package
+ROOT = pathlib.Path(os.fsdecode(_CHECKOUT.read_bytes())) if _CHECKOUT.exists() else _HERE.parent
+_INSTALLED_PROGRAM = ROOT.parent.parent / "lib/lockstep/lockstep"
+_INSTALLED = ROOT.match("share/lockstep") and _INSTALLED_PROGRAM.exists()
 
 COMMAND = "lockstep" if _INSTALLED else "./lockstep"
-PROGRAM = _INSTALLED_PROGRAM if _INSTALLED else _ROOT / "build/lockstep"
+PROGRAM = _INSTALLED_PROGRAM if _INSTALLED else ROOT / "build/lockstep"

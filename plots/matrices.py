@@ -11,11 +11,10 @@ import numpy as np
 
 from . import results, run_folder, units
 from .errors import BadSpec
-from .installation import COMMAND
+from .installation import COMMAND, ROOT
 from .spec import parse_json
 
 NODE = re.compile(r"[nc]\d+")
-ROOT = pathlib.Path(__file__).resolve().parent.parent
 
 
 def of(path):

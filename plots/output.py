@@ -17,7 +17,7 @@ import pyparsing
 from matplotlib import ticker
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 
-from . import csv_cell, style
+from . import csv_cell, installation, style
 from .errors import BadSpec, CannotWrite, why
 from .installation import COMMAND
 from .kinds import Drawn, common
@@ -28,7 +28,7 @@ MM = 1 / 25.4
 CAPTION_SIZE, LINE_INCHES = 6, 0.115
 LATEX = {**{sign: "\\" + sign for sign in "&%$#_{}"}, "\\": r"\textbackslash{}", "^": r"\^{}", "~": r"\~{}",
          "<": "$<$", ">": "$>$", "|": "$|$", "\u202f": r"\,"}
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+ROOT = installation.ROOT
 
 
 def figure(spec, drawn, module):

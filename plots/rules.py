@@ -1,7 +1,6 @@
 """Which runs of a sweep broke a rule, from the column `broke` of its runs.csv."""
 
 import json
-import pathlib
 import re
 from typing import Any, Iterator, Sequence
 
@@ -9,10 +8,11 @@ import numpy as np
 import pandas as pd
 
 from .errors import BadSpec
+from .installation import ROOT
 from .intervals import Numbers
 from .spec import meant
 
-SCHEMA = pathlib.Path(__file__).resolve().parent.parent / "scenarios/scenario.schema.json"
+SCHEMA = ROOT / "scenarios/scenario.schema.json"
 CLAIMS = {"expected figure", "expected state"}  # claims of `expect` break as rules do
 
 

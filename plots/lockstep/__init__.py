@@ -4,6 +4,7 @@
 
     lockstep.open("results/sweeps/raft-paper_wan_elections").runs
     lockstep.run("scenarios/raft/leader_partitioned.json", nodes=7).history
+    lockstep.fuzz("vote.py", seeds=range(1, 101)).findings
 
 Whatever is refused raises `Error`, with the line that the command would print. A run that does not pass is a result
 like any other.
@@ -13,5 +14,7 @@ from ..errors import UserError as Error
 from .drawing import Plot, plot
 from .folders import Run, Sweep, open
 from .program import run, sweep
+from .searches import Campaign, Exploration, Finding, explore, fuzz, shrink
 
-__all__ = ["Error", "Plot", "Run", "Sweep", "open", "plot", "run", "sweep"]
+__all__ = ["Campaign", "Error", "Exploration", "Finding", "Plot", "Run", "Sweep", "explore", "fuzz", "open", "plot",
+           "run", "shrink", "sweep"]

@@ -4,21 +4,22 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 from typing import Any, Iterable, Mapping
 
 from ..errors import UserError, why
-from ..installation import COMMAND, PROGRAM
-from ..output import ROOT
+from ..installation import COMMAND, PROGRAM, ROOT
 from ..results import Place
 from .folders import Run, Sweep
 
-JUDGED = (0, 1, 2)  # exit codes: pass, violated, undecided
+JUDGED = (0, 1, 2, 3)  # exit codes: pass, violated, undecided, not deterministic
 
 
 def run(scenario: Place, /, *, out: Place = "results/runs", fabric: str | None = None,
         trace_steps: int | None = None, **changes: Any) -> Run:
     """`lockstep run`. Each change is a --set, with __ for a dot: config__heartbeat="20 ms", faults__0__at="3 s"."""
+    fabric = fabric or getattr(scenario, "fabric", None)  # of a Finding
     said = call("run", scenario, changes, "--json", out=out, fabric=fabric, trace_steps=trace_steps)
     return Run(pathlib.Path(json.loads(said)["path"]).resolve())
 
@@ -45,11 +46,23 @@ def plain(value: Any) -> Any:
     raise UserError(f"{value!r}: is not a scenario value; give a number, a string such as '20 ms', a list or a dict")
 
 
+def scenario_path(scenario: Place) -> str:
+    return os.fspath(ROOT / scenario if not os.path.exists(scenario) and (ROOT / scenario).exists() else scenario)
+
+
+def flag_words(name: str, value: Any) -> list[str]:
+    flag = "--" + name.replace("_", "-")
+    if value is None or isinstance(value, bool):
+        return [flag] if value else []
+    return [f"{flag}={one}" for one in (value if isinstance(value, list) else [value])]
+
+
 def call(word: str, scenario: Place, changes: Mapping[str, Any], output: str, **flags: Any) -> str:
-    program = os.environ.get("LOCKSTEP_PROGRAM") or str(PROGRAM)
-    file = ROOT / scenario if not os.path.exists(scenario) and (ROOT / scenario).exists() else scenario
-    words = [program, word, os.fspath(file), output]
-    words += [f"--{flag.replace('_', '-')}={value}" for flag, value in flags.items() if value is not None]
+    program = os.environ.get("LOCKSTEP_PROGRAM") or str(PROGRAM if PROGRAM.exists() else
+                                                        shutil.which("lockstep") or PROGRAM)
+    file = scenario_path(scenario)
+    words = [program, word, file, output]
+    words += [part for name, value in flags.items() for part in flag_words(name, value)]
     for name, value in changes.items():
         path = re.sub(r"__(\d+)(?=__|$)", r"[\1]", name).replace("__", ".")
         words += ["--set", f"{path}={json.dumps(value, default=plain, ensure_ascii=False)}"]

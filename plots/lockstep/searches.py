@@ -1,0 +1,95 @@
+"""Searches for bugs from Python: `lockstep fuzz`, `lockstep shrink` and `lockstep explore`."""
+
+import dataclasses
+import json
+import os
+import pathlib
+from typing import Any, Iterable
+
+from ..errors import UserError
+from ..results import Place
+from .program import call, scenario_path
+
+
+@dataclasses.dataclass(frozen=True)
+class Finding:
+    """A scenario that fails, or that reaches a goal. Pass it to run() or shrink() in place of a path."""
+
+    rule: str
+    text: str
+    path: pathlib.Path | None  # None if the scenario could not be generated
+    summary: dict[str, Any] = dataclasses.field(repr=False)
+    fabric = "loop"  # the network backend on which it was found
+
+    def __fspath__(self) -> str:
+        if self.path is None:
+            raise UserError(f"this finding has no scenario file: {self.text}")
+        return str(self.path)
+
+
+@dataclasses.dataclass(frozen=True)
+class Search:
+    """`passed` means exit code 0. A search without findings may still be undecided."""
+
+    passed: bool
+    verdict: str
+    findings: list[Finding]
+    summary: dict[str, Any] = dataclasses.field(repr=False)
+
+    def __bool__(self) -> bool:
+        """Keeps `assert fuzz(...)` from being always true."""
+        return self.passed
+
+
+@dataclasses.dataclass(frozen=True)
+class Campaign(Search):
+    never_seen: dict[str, list[str]]
+
+
+@dataclasses.dataclass(frozen=True)
+class Exploration(Search):
+    goals: list[Finding]
+
+
+def _finding(entry: dict[str, Any], name: str = "rule") -> Finding:
+    return Finding(entry[name], entry["text"], pathlib.Path(entry["file"]).resolve() if entry["file"] else None, entry)
+
+
+def _seed_range(seeds: range | str | None) -> str | None:
+    if seeds is None or isinstance(seeds, str):
+        return seeds
+    if not isinstance(seeds, range) or not seeds or seeds.step != 1:
+        raise UserError(f"seeds: expected consecutive seeds, such as range(1, 101) or '1..100', not {seeds!r}")
+    return f"{seeds[0]}..{seeds[-1]}"
+
+
+def fuzz(protocol: Place, /, *, seeds: range | str | None = None, minutes: float | None = None,
+         jobs: int | None = None, stop_at: int | None = None, ignore: str | Iterable[str] = (),
+         base: Place | None = None, byzzfuzz: str | None = None, budget: str | None = None, twice: int | None = None,
+         patience: int | None = None, junit: Place | None = None, out: Place | None = None, **changes: Any) -> Campaign:
+    """`lockstep fuzz`. `base` is its --from, and changes are those of run()."""
+    named = protocol if isinstance(protocol, str) else os.path.abspath(protocol)
+    summary = json.loads(call(
+        "fuzz", named, changes, "--json", seeds=_seed_range(seeds), minutes=minutes, jobs=jobs, stop_at=stop_at,
+        ignore=ignore if isinstance(ignore, str) else list(ignore), byzzfuzz=byzzfuzz, budget=budget, twice=twice,
+        patience=patience, junit=junit, out=out, **{"from": base and scenario_path(base)}))
+    return Campaign(summary["verdict"] == "pass", summary["verdict"], list(map(_finding, summary["firsts"])), summary,
+                    summary["never_seen"])
+
+
+def shrink(scenario: Place, /, *, out: Place | None = None, rule: str | None = None, seconds: int | None = None,
+           jobs: int | None = None, patience: int | None = None) -> Finding:
+    """`lockstep shrink` of a file, a Finding or a Run. Raises Error if the scenario does not fail."""
+    return _finding(json.loads(call("shrink", scenario, {}, "--json", out=out, rule=rule, seconds=seconds, jobs=jobs,
+                                    patience=patience)))
+
+
+def explore(scenario: Place, /, *, seconds: int | None = None, memory: int | None = None, jobs: int | None = None,
+            all: bool = False, depth_first: bool = False, recompute: bool = False, out: Place | None = None,
+            **changes: Any) -> Exploration:
+    """`lockstep explore`. Changes are those of run(), as in explore__crashes=1."""
+    summary = json.loads(call("explore", scenario, changes, "--json", seconds=seconds, memory=memory, jobs=jobs,
+                              all=all, depth_first=depth_first, recompute=recompute, out=out))
+    findings, goals = ([_finding(entry, "name") for entry in summary[key]] for key in ("violations", "goals"))
+    passed = summary["verdict"] == "complete" and not summary["unreached"]
+    return Exploration(passed, summary["verdict"], findings, summary, goals)
