@@ -58,8 +58,8 @@ def flag_words(name: str, value: Any) -> list[str]:
 
 
 def call(word: str, scenario: Place, changes: Mapping[str, Any], output: str, **flags: Any) -> str:
-    program = os.environ.get("LOCKSTEP_PROGRAM") or str(PROGRAM if PROGRAM.exists() else
-                                                        shutil.which("lockstep") or PROGRAM)
+    installed = None if PROGRAM.exists() else shutil.which("lockstep")
+    program = os.environ.get("LOCKSTEP_PROGRAM") or installed or str(PROGRAM)
     file = scenario_path(scenario)
     words = [program, word, file, output]
     words += [part for name, value in flags.items() for part in flag_words(name, value)]

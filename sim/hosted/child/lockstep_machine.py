@@ -1707,7 +1707,7 @@ def serve(path: str) -> None:
     program = _Program(os.path.abspath(path), call)
     sys.path.insert(0, os.path.dirname(program.path))
     if _DEBUGGER_SOURCE and not os.environ.get("PYTHONBREAKPOINT"):
-        sys.breakpointhook = lambda *, header=None: program.debugger.enter(sys._getframe(1), header)
+        setattr(sys, "breakpointhook", lambda *, header=None: program.debugger.enter(sys._getframe(1), header))
     gc.freeze()  # spares the collector the objects of this library and of Python's
     line = commands.readline()
     while line:
