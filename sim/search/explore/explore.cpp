@@ -4,6 +4,7 @@
 #include <chrono>
 #include <thread>
 
+#include "sim/hosted/machine.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/ignored_rules.hpp"

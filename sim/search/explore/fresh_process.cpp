@@ -9,6 +9,7 @@
 
 #include "core/base/digest.hpp"
 #include "sim/check/state_key.hpp"
+#include "sim/scenario/formats.hpp"
 #include "sim/search/explore/schedule.hpp"
 
 namespace lockstep::sim::explore {

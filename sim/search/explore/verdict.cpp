@@ -7,6 +7,7 @@
 #include "sim/hosted/service/checker.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/formats.hpp"
+#include "sim/world/byzantine/declaration.hpp"
 
 namespace lockstep::sim::explore {
 namespace {
