@@ -113,7 +113,7 @@ struct Description {
   std::shared_ptr<const WireLayouts> wire_layouts = {};  // null if every message counts as its JSON
   bool local_delivery = false;  // a node's messages to itself bypass the network
   std::optional<Service> service = {};
-  std::vector<std::string> timers = {};                          // names, without arguments
+  std::vector<std::string> timers = {};  // names, without arguments
 };
 
 class Definition {

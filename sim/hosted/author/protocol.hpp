@@ -12,8 +12,8 @@
 #include "sim/hosted/author/description.hpp"
 #include "sim/hosted/author/optional_members.hpp"
 #include "sim/hosted/author/resign.hpp"
-#include "sim/hosted/author/wire_layout.hpp"
 #include "sim/hosted/author/service.hpp"
+#include "sim/hosted/author/wire_layout.hpp"
 #include "sim/hosted/service/declaration.hpp"
 
 namespace lockstep {

@@ -217,9 +217,10 @@ std::vector<hosted::PayloadType> payload_types_at(const JsonTree& object, std::s
 }
 
 hosted::Description read_description(std::string name, const JsonTree& answer) {
-  allow_keys(answer, {"version", "settings", "messages", "requests", "state", "roles", "invariants",
-                      "liveness", "coverage", "metrics", "durable", "fuzzing", "imports",
-                      "byzantine", "notices", "checks", "wire_layouts", "local_delivery", "service", "timers"});
+  allow_keys(answer, {"version", "settings",     "messages",       "requests",  "state",
+                      "roles",   "invariants",   "liveness",       "coverage",  "metrics",
+                      "durable", "fuzzing",      "imports",        "byzantine", "notices",
+                      "checks",  "wire_layouts", "local_delivery", "service",   "timers"});
   if (const auto version = need_integer(answer, "version"); version != 1)
     bad_answer(fmt::format("version {} of the step protocol is not supported; use 1", version));
   hosted::Description description{.name = std::move(name)};

@@ -291,8 +291,9 @@ class Findings {
       return fmt::format("{} run {} --fabric loop{}", own_command(), command_argument(file),
                          finding.end.kind == RunEnd::Kind::differs ? " --twice" : "");
     }
-    std::string line = fmt::format("{} fuzz {} --seeds {}", own_command(),
-                                   command_argument(flags_.protocol), seeds_to_repeat(finding.seed));
+    std::string line =
+        fmt::format("{} fuzz {} --seeds {}", own_command(), command_argument(flags_.protocol),
+                    seeds_to_repeat(finding.seed));
     if (plan_.budget == Budget::none) line += " --budget none";
     if (plan_.byzzfuzz) line += " --byzzfuzz " + flags_.byzzfuzz;
     if (!flags_.from.empty()) line += " --from " + command_argument(flags_.from);

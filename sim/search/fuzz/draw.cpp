@@ -89,9 +89,9 @@ void add_expectations(Sketch& sketch, const Attacks& attacks) {
 Json in_reading_order(const Json& scenario) {
   Json ordered = Json::object();
   for (const char* key :
-       {"format", "title", "why", "source", "protocol", "nodes", "down", "seed", "duration",
-        "until", "budget", "network", "disk", "config", "setup", "workload", "faults", "twins",
-        "rounds", "calm", "expect"}) {
+       {"format", "title",    "why",    "source", "protocol", "nodes", "down",
+        "seed",   "duration", "until",  "budget", "network",  "disk",  "config",
+        "setup",  "workload", "faults", "twins",  "rounds",   "calm",  "expect"}) {
     if (scenario.contains(key)) ordered[key] = scenario[key];
   }
   return ordered;

@@ -61,9 +61,8 @@ bool claims_what_is_owed(const Json& scenario) {
 
 bool rests_on_recovery(std::string_view rule) {
   return rule == "recovery" || rule == "one coordinator" || rule == "highest coordinator" ||
-         rule == "lease never ends" ||
-         rule == "everyone knows" || rule == "message lost" || rule == "message twice" ||
-         rule == "logs differ";
+         rule == "lease never ends" || rule == "everyone knows" || rule == "message lost" ||
+         rule == "message twice" || rule == "logs differ";
 }
 
 bool rests_on_recovery(const Json& scenario, std::string_view rule) {

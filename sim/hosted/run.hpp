@@ -1,0 +1,162 @@
+// The shared state of one run of a hosted protocol, and the machines that belong to the run.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "core/text/to_text.hpp"
+#include "sim/hosted/checks/standard_checks.hpp"
+#include "sim/hosted/definition.hpp"
+#include "sim/hosted/service/checker.hpp"
+#include "sim/hosted/service/simulated.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/world/byzantine/declaration.hpp"
+#include "sim/world/protocol.hpp"
+
+namespace lockstep::hosted {
+
+// What the machines and the checker of one run share. The simulator calls a protocol through
+// static functions, which find the run with current().
+struct Run {
+  static inline thread_local std::weak_ptr<Run> latest;
+  static std::shared_ptr<Run> current() { return std::shared_ptr<Run>(latest); }
+
+  Run(const sim::Scenario& scenario, const sim::RunOptions& run_options, bool is_run)
+      : definition(*definition_of(scenario)),
+        options{.nodes = scenario.nodes,
+                .config = config_of(scenario),
+                .checks = false,
+                .traced = run_options.listener != nullptr,
+                .scenario = &scenario,
+                .real_time = run_options.real != nullptr},
+        notices(definition.description(), scenario.nodes,
+                run_options.director ? std::nullopt : scenario.expect.recovers_within),
+        in_world(is_run) {
+    if (service && in_world) service_checker.emplace(*service, scenario, run_options);
+  }
+
+  Session& session() {
+    if (!opened) opened = definition.open(options);
+    return *opened;
+  }
+
+  // The session of the protocol's own client machines.
+  Session& client_session() {
+    if (!opened_clients) {
+      SessionOptions own = options;
+      own.checks = own.traced = false;
+      own.clients = true;
+      opened_clients = service->open_clients(own);
+    }
+    return *opened_clients;
+  }
+
+  // Calls the protocol's code, unless that has failed before.
+  void guarded(const auto& call) {
+    try {
+      if (!failure) call();
+    } catch (const MachineFailed& failed) {
+      failure = failed;
+    }
+  }
+
+  const Definition& definition;
+  SessionOptions options;
+  NoticeChecker notices;
+  bool in_world;  // false on a real node and in a replay, where a step that fails must throw
+  std::unique_ptr<Session> opened;
+  std::optional<MachineFailed> failure;  // ends the run
+  std::uint64_t steps = 0;
+  std::pair<Payload, byzantine::Position> located;  // the latest message; a broadcast repeats it
+
+  const std::optional<Service>& service = definition.description().service;
+  std::optional<ServiceChecker> service_checker;
+  std::unique_ptr<Session> opened_clients;
+  bool liveness_postponed = false;  // the latest check of liveness gave way to the workload
+};
+
+// Keeps the run alive, also for a real node or a replay, whose objects outlive their factory.
+struct RunConfig {
+  std::shared_ptr<Run> run;
+  std::string json;
+};
+
+// A type-erased machine as the regular value that the simulator expects.
+class MachineValue {
+ public:
+  using Alphabet = hosted::Alphabet;
+
+  MachineValue(std::shared_ptr<Run> run, const MachineOptions& options)
+      : run_(std::move(run)),
+        node_(options.node),
+        seed_(options.seed),
+        machine_(run_->session().make(options)) {}
+  MachineValue(const MachineValue& other)
+      : run_(other.run_),
+        node_(other.node_),
+        seed_(other.seed_),
+        machine_(other.machine_->clone()),
+        is_copy_(true) {
+    check(machine_ != nullptr, "only a machine that supports it is copied");
+  }
+  MachineValue(MachineValue&&) = default;
+  MachineValue& operator=(const MachineValue& other) { return *this = MachineValue(other); }
+  MachineValue& operator=(MachineValue&&) = default;
+  bool operator==(const MachineValue& other) const { return machine_->equals(*other.machine_); }
+
+  [[nodiscard]] const Machine& get() const { return *machine_; }
+  [[nodiscard]] RecordSeq released() const { return machine_->released(); }
+
+  // A step that fails has no effects, but appears in the trace.
+  void step(Instant now, const Event& event, Effects& effects) {
+    if (run_->service) {
+      if (const auto identified = with_fresh_identity(*run_->service, event, seed_))
+        return step(now, *identified, effects);
+    }
+    if (is_copy_) {  // in a search, where a failure ends only one path
+      machine_->step(now, event, effects);
+      return check_receivers(effects);
+    }
+    if (run_->failure) return;
+    ++run_->steps;
+    try {
+      machine_->step(now, event, effects);
+      check_receivers(effects);
+    } catch (const MachineFailed& failed) {
+      effects.clear();
+      const std::string node = display_name(node_), what = failed.what();
+      const std::string message =
+          fmt::format("{}{} (step {}: {})", what.starts_with(node) ? "" : node + " ", what,
+                      run_->steps, to_text(event));
+      if (!run_->in_world) throw std::runtime_error(message + "\n" + failed.details);
+      run_->failure.emplace(failed.rule, message, failed.details);
+    }
+  }
+
+ private:
+  void check_receivers(const Effects& effects) const {
+    for (const Effect& effect : effects) {
+      const auto* send = std::get_if<Send<Payload>>(&effect);
+      if (send == nullptr || (send->to != nobody && send->to.value() <= run_->options.nodes))
+        continue;
+      throw MachineFailed(machine_failure,
+                          fmt::format("sent {} to node {}, but the nodes are numbered 1 to {}",
+                                      send->message.type, send->to.value(), run_->options.nodes));
+    }
+  }
+
+  std::shared_ptr<Run> run_;
+  NodeId node_;
+  std::uint64_t seed_;
+  std::unique_ptr<Machine> machine_;
+  bool is_copy_ = false;
+};
+
+}  // namespace lockstep::hosted
