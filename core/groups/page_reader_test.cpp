@@ -1,5 +1,6 @@
 #include "core/groups/page_reader.hpp"
 
+#include "core/base/random.hpp"
 #include "core/groups/shards_for_tests.hpp"
 #include "core/groups/subscriptions.hpp"
 

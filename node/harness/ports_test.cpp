@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "net/asio.hpp"
+
 namespace lockstep::processes {
 namespace {
 

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "sim/hosted/maelstrom/topology.hpp"
+#include "sim/hosted/maelstrom/workload.hpp"
 #include "sim/program/maelstrom/consistency_models.hpp"
 #include "sim/program/maelstrom/nemesis.hpp"
 #include "sim/scenario/parse.hpp"
