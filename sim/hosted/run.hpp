@@ -16,6 +16,7 @@
 #include "sim/hosted/definition.hpp"
 #include "sim/hosted/service/checker.hpp"
 #include "sim/hosted/service/simulated.hpp"
+#include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/protocol.hpp"
@@ -39,6 +40,7 @@ struct Run {
         notices(definition.description(), scenario.nodes,
                 run_options.director ? std::nullopt : scenario.expect.recovers_within),
         in_world(is_run) {
+    if (notices.has_liveness()) notices.ignore(sim::ignored_rules(scenario));
     if (service && in_world) service_checker.emplace(*service, scenario, run_options);
   }
 

@@ -113,6 +113,7 @@ class Checks(Project):
         actions, expect = [say(1, "In()"), say(1, "Out()"), say(2, "Out()")], {"recovers_within": "200 ms"}
         self.assertIn("consensus liveness: n3 has not decided", self.play(*actions, expect=expect, code=1))
         self.play(*actions, {"isolate": "n3"}, expect=expect)
+        self.play(*actions, expect={**expect, "ignore": ["consensus liveness"]})
         self.declare("[LogCheck(Out, liveness=True)]")
         self.assertEqual(self.explore(say(1, "Out()"), check_end=True, code=1)["violations"][0]["name"], "log liveness")
 

@@ -80,6 +80,11 @@ NoticeChecker::NoticeChecker(const Description& description, std::uint32_t nodes
   for (const StandardCheck& one : description.checks->all) states_.push_back({&one, one.initial});
 }
 
+void NoticeChecker::ignore(const std::vector<std::string>& rules) {
+  for (State& state : states_)
+    state.ignores_liveness = std::ranges::find(rules, state.declared->liveness) != rules.end();
+}
+
 NoticeMonitor& NoticeChecker::State::writable() {
   if (monitor.use_count() > 1) monitor = monitor->clone();
   return *monitor;
@@ -133,7 +138,7 @@ std::vector<sim::Violation> NoticeChecker::missing(const Groups& groups, Instant
       (faulty_.contains(NodeId(n + 1)) ? group.faulty : group.honest).emplace(n + 1);
     if (group.honest.size() <= (description_->fuzzing.needs_majority ? nodes_ / 2 : 0)) continue;
     for (const State& state : states_) {
-      if (state.declared->liveness.empty()) continue;
+      if (state.declared->liveness.empty() || state.ignores_liveness) continue;
       if (std::string what = state.monitor->missing(group, horizon); !what.empty())
         found.push_back({state.declared->liveness, std::move(what), nobody, {}});
     }

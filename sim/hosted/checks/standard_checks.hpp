@@ -71,6 +71,8 @@ class NoticeChecker {
   }
   void crashed(NodeId node);
   void corrupted(NodeId node);
+  // Recovery does not wait for the liveness rules among these.
+  void ignore(const std::vector<std::string>& rules);
 
   [[nodiscard]] bool has_liveness() const { return has_liveness_; }
   // A busy cluster always has work in progress. Recovery therefore concerns the work that begins up
@@ -94,6 +96,7 @@ class NoticeChecker {
     const StandardCheck* declared;
     std::shared_ptr<NoticeMonitor> monitor;  // copied on write
     std::uint64_t judged = 0;
+    bool ignores_liveness = false;
     NoticeMonitor& writable();
   };
 
