@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/text/parse_number.hpp"
+#include "sim/base/canonical_json.hpp"
 #include "sim/base/json_tree.hpp"
 #include "sim/world/byzantine/payload_fields.hpp"
 
@@ -14,21 +15,11 @@ namespace {
 
 using hosted::JsonTree;
 
-// Gives equal values the same text. The order of an object's members has no meaning, and 1.0 is 1.
-void canonicalize(JsonTree& tree) {
-  if (tree.kind == JsonTree::Kind::number && tree.scalar.ends_with(".0"))
-    tree.scalar.resize(tree.scalar.size() - 2);
-  for (JsonTree& item : tree.items) canonicalize(item);
-  if (tree.kind != JsonTree::Kind::object) return;
-  std::sort(tree.items.begin(), tree.items.end(),
-            [](const JsonTree& a, const JsonTree& b) { return a.key < b.key; });
-}
-
 std::string member_json(const JsonTree& body, std::string_view key) {
   const JsonTree* member = body.find(key);
   if (member == nullptr) return "";
   JsonTree value = *member;
-  canonicalize(value);
+  hosted::make_canonical(value);
   return value.dump();
 }
 
