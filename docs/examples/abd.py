@@ -7,8 +7,8 @@ the network may lose, duplicate and reorder messages.
 
 from dataclasses import dataclass, field
 
-from lockstep_machine import (Done, Found, Get, Machine, NodeId, Put, Register, on_message, on_record, on_request,
-                              on_timer, seconds)
+from lockstep_machine import (Done, Found, Fuzzing, Get, Machine, NodeId, Put, Register, on_message, on_record,
+                              on_request, on_timer, seconds)
 
 
 @dataclass
@@ -49,6 +49,7 @@ class Pending:
 
 class Abd(Machine):
     service = Register(Get, Put)
+    fuzzing = Fuzzing(recovers_within=seconds(5))
     local_delivery = True
 
     def __init__(self) -> None:

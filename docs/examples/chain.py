@@ -34,7 +34,7 @@ class Heartbeat:
 
 class Chain(Machine):
     service = KeyValueStore(Get, Put, Cas, Append, Delete, deduplicates=True)
-    fuzzing = Fuzzing(faults=["crash"], timescale=MAX_DELAY, needs_majority=False)
+    fuzzing = Fuzzing(faults=["crash"], timescale=MAX_DELAY, recovers_within=20 * MAX_DELAY, needs_majority=False)
 
     def __init__(self) -> None:
         self.chain = list(self.nodes)  # from head to tail

@@ -8,8 +8,8 @@ Nodes may crash and restart, and the network may lose, duplicate and reorder mes
 
 from dataclasses import dataclass
 
-from lockstep_machine import (Append, Cas, Delete, Get, KeyValueStore, LogCheck, Machine, NodeId, Operation, Put,
-                              Redirect, Result, ms, on_message, on_record, on_request, on_timer)
+from lockstep_machine import (Append, Cas, Delete, Fuzzing, Get, KeyValueStore, LogCheck, Machine, NodeId, Operation,
+                              Put, Redirect, Result, ms, on_message, on_record, on_request, on_timer, seconds)
 
 HEARTBEAT = ms(150)
 VIEW_TIMEOUT = ms(500)
@@ -70,6 +70,7 @@ class Applied:
 class Replica(Machine):
     service = KeyValueStore(Get, Put, Cas, Append, Delete, deduplicates=True)
     checks = [LogCheck(Applied)]
+    fuzzing = Fuzzing(recovers_within=seconds(10))
     local_delivery = True  # the primary also acts as its own backup
     roles = ["leader", "follower", "candidate"]  # primary, backup, and either during a view change
 
