@@ -88,7 +88,7 @@ bool Decisions::is_valid(std::string_view slot, std::string_view value, NodeId p
     return true;
   const auto is_proposed_for = [&](std::string_view place) {
     // `nobody` comes before every node.
-    const auto found = proposals_.lower_bound(std::tuple(value, place, proposer));
+    const auto found = proposals_.lower_bound({std::string(value), std::string(place), proposer});
     return found != proposals_.end() &&
            *found == std::tuple(value, place, proposer == nobody ? std::get<2>(*found) : proposer);
   };
