@@ -175,6 +175,7 @@ simulator_test(python.ready_made default python/ready_made_test.py BUILDS lockst
 simulator_test(python.wire default python/wire_test.py BUILDS lockstep-serve)
 simulator_test(python.byzantine default python/byzantine_test.py)
 simulator_test(python.service default python/service_test.py)
+simulator_test(python.guided default python/guided_test.py)
 simulator_test(verdicts default python/verdicts_test.py)
 simulator_test(fabric.random_protocols default python/backends_test.py)
 simulator_test(explore default python/explore_test.py)

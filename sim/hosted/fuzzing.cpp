@@ -54,6 +54,9 @@ void draw_settings(sim::Sketch& sketch) {
     nodes = sketch.dice.between(fuzzing.min_nodes, fuzzing.max_nodes);
   sketch.scenario["nodes"] = nodes;
   sketch.stage.beat = fuzzing.timescale;
+  // Checking a history against the author's own model is slow.
+  if (description.service && description.service->kind == Service::Kind::custom)
+    sketch.stage.clients = std::min(sketch.stage.clients, 3U);
   for (const Field& setting : description.settings) {
     if (!setting.examples.empty())
       sketch.scenario["config"][setting.name] = Json::parse(sketch.dice.pick(setting.examples));
@@ -261,10 +264,11 @@ Json draw_argument(sim::Sketch& sketch, const Field& field, std::uint32_t serial
 }
 
 std::vector<PayloadType> generated_requests(const sim::ProtocolFormat& format) {
-  std::vector<PayloadType> types = format.definition->description().requests;
+  const Description& description = format.definition->description();
+  std::vector<PayloadType> types = description.requests;
   std::erase_if(types, [&](const PayloadType& type) {
     return argument_without_values(type) != nullptr ||
-           std::count(format.operations.begin(), format.operations.end(), type.name) > 0;
+           (description.service && description.service->sent_by_clients(type.name));
   });
   return types;
 }
@@ -275,13 +279,16 @@ void draw_clients(sim::Sketch& sketch, Duration think) {
   const Duration beat = sketch.stage.beat;
   const Duration attempt = sketch.owes ? patient_attempt(fuzzing)
                                        : dice.duration(beat / 4, beat * 2) + fuzzing.latency * 2;
-  Json load{{"clients", sketch.stage.clients}, {"keys", 1}, {"think", to_text(think)}};
+  const Service& service = description_in(sketch).service.value();
+  const bool has_keys = service.kind == Service::Kind::key_value || service.per_key;
+  const int keys = has_keys && dice.one_in(4) ? 2 : 1;
+  Json load{{"clients", sketch.stage.clients}, {"keys", keys}, {"think", to_text(think)}};
   load["attempt_timeout"] = to_text(attempt);
   load["timeout"] = to_text(attempt * dice.between(2, 6));
   const Duration backoff = std::min(attempt, beat);
   load["backoff"] = to_text(backoff / 8) + ".." + to_text(backoff / 2);
   for (const std::string& operation : sketch.stage.format->operations)
-    load["mix"][operation] = dice.pick({1, 4}) * (operation == "get" ? 2 : 1);
+    load["mix"][operation] = dice.pick({1, 4}) * (service.is_read(operation) ? 2 : 1);
   sketch.scenario["workload"] = std::move(load);
 }
 

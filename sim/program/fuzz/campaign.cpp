@@ -247,6 +247,8 @@ Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe) {
   guided::Recipe attempt = recipe;
   return plan.settings.draw(recipe.seed, [&](std::uint64_t seed) {
     attempt.seed = seed;
+    // The values of --set may fit no continuation of this parent.
+    if (seed != recipe.seed) attempt.method = guided::Recipe::Method::dense;
     return guided::draw_dense(protocol_named(plan.protocol), attempt, plan.strategies, plan.budget);
   });
 }

@@ -23,8 +23,47 @@ class DenseFaults {
         strategies_(strategies),
         window_(window) {}
 
-  // Swarm selection: each strategy is on or off for the whole window.
+  // Most strategies add nothing for a protocol that tolerates few kinds of fault.
   void add_faults() {
+    const std::size_t before = sketch_.scenario["faults"].size();
+    for (int tries = 0; tries < 4 && sketch_.scenario["faults"].size() == before; ++tries)
+      apply_some_strategies();
+  }
+
+  // Bursts of requests that reach different nodes at almost the same time.
+  void add_requests() {
+    const bool races = strategies_.has(Strategy::races);
+    const std::uint32_t bursts = dice_.pick({1U, 2U, 3U, 5U});
+    for (std::uint32_t burst = 0; burst < bursts; ++burst) {
+      const Duration at = burst == 0 && !dice_.one_in(4) ? window_.from : draw_time(window_);
+      const Window soon{at, std::min(at + dice_.duration(hop_ / 4, hop_ * 4), window_.until)};
+      const bool across_bridge = burst == 0 && !rivals_.empty();
+      for (const std::string& node : across_bridge ? rivals_ : draw_names(dice_.between(1, 3)))
+        add_request({{"at", to_text(draw_time(races ? soon : window_))}}, node);
+    }
+    if (!races) return;
+    // Another request in the middle of an exchange, or for a node that has just lost its memory.
+    for (const std::string& type : draw_types(dice_.pick({0U, 0U, 1U, 2U})))
+      add_request(draw_trigger(type), "random");
+    if (!restarts_ || !dice_.one_in(3)) return;
+    for (const std::string& node : draw_names(3))
+      add_request(trigger(node + " starts", {window_.from + instant, window_.until}), "it");
+  }
+
+  void disturb(const std::string& node) {
+    const Duration at =
+        window_.from + (dice_.one_in(3) ? Duration(0) : dice_.duration(hop_ / 16, hop_));
+    if (at >= window_.until) return;
+    if (restarts_ && uses(Strategy::crashes, 3)) {
+      add({at, at + draw_downtime()}, "crash", dice_.one_in(2) ? node : "random");
+    } else if (uses(Strategy::outages, 2)) {
+      add_outage(timing_of({at, at + draw_outage_length()}), node);
+    }
+  }
+
+ private:
+  // Swarm selection: each strategy is on or off for the whole window.
+  void apply_some_strategies() {
     const std::uint32_t rarity = dice_.pick({2U, 4U});
     if (uses(Strategy::bridges, 2)) {
       for (const Window part : draw_parts()) add_bridge(part);
@@ -42,31 +81,6 @@ class DenseFaults {
     if (dice_.one_in(4)) add_any_declared_fault();
   }
 
-  // Bursts of requests that reach different nodes at almost the same time.
-  void add_requests() {
-    const bool races = strategies_.has(Strategy::races);
-    const std::uint32_t bursts = dice_.pick({1U, 2U, 3U, 5U});
-    for (std::uint32_t burst = 0; burst < bursts; ++burst) {
-      const Duration at = burst == 0 && !dice_.one_in(4) ? window_.from : draw_time(window_);
-      const Window soon{at, std::min(at + dice_.duration(hop_ / 4, hop_ * 4), window_.until)};
-      const bool across_bridge = burst == 0 && !rivals_.empty();
-      for (const std::string& node : across_bridge ? rivals_ : draw_names(dice_.between(1, 3)))
-        add_request(draw_time(races ? soon : window_), node);
-    }
-  }
-
-  void disturb(const std::string& node) {
-    const Duration at =
-        window_.from + (dice_.one_in(3) ? Duration(0) : dice_.duration(hop_ / 16, hop_));
-    if (at >= window_.until) return;
-    if (restarts_ && uses(Strategy::crashes, 3)) {
-      add({at, at + draw_downtime()}, "crash", dice_.one_in(2) ? node : "random");
-    } else if (uses(Strategy::outages, 2)) {
-      add_outage(timing_of({at, at + draw_outage_length()}), node);
-    }
-  }
-
- private:
   bool allows(std::string_view fault) const {
     const FaultKind* kind = find_kind(attacks_, fault);
     return kind != nullptr && kind->on(sketch_.stage);
@@ -78,13 +92,13 @@ class DenseFaults {
   static Json timing_of(Window window) {
     return {{"at", to_text(window.from)}, {"for", to_text(window.length())}};
   }
-  static Json trigger(const std::string& node, const std::string& type, Window window) {
-    return {{"when", node + " sends " + type},
-            {"from", to_text(window.from)},
-            {"until", to_text(window.until)}};
+  static Json trigger(const std::string& event, Window window) {
+    return {{"when", event}, {"from", to_text(window.from)}, {"until", to_text(window.until)}};
   }
   void add_timed(Json timing, const std::string& action, Json value) {
     timing[action] = std::move(value);
+    if (const Json length = timing.value("for", Json()); timing.erase("for") > 0)
+      timing["for"] = length;  // reads better after the action
     sketch_.scenario["faults"].push_back(std::move(timing));
   }
   void add(Window window, const std::string& action, Json value) {
@@ -94,6 +108,10 @@ class DenseFaults {
   Duration draw_time(Window window) {
     return window.from + instant * (window.length().ns() / 1000 * dice_.below(1000) / 1000);
   }
+  // Much happens in the first round trips after a start, a request or a branch.
+  Duration draw_early_time() {
+    return draw_time({window_.from, std::min(window_.from + hop_ * 4, window_.until)});
+  }
   Duration draw_downtime() { return dice_.duration(instant * 10, dice_.one_in(4) ? pace_ : hop_); }
   Duration draw_outage_length() { return dice_.duration(pace_ / 2, pace_ * 4); }
 
@@ -101,7 +119,7 @@ class DenseFaults {
   std::vector<Window> draw_parts() {
     std::vector<Duration> ends{window_.until};
     for (std::uint32_t points = dice_.pick({0U, 0U, 1U, 3U}); points > 0; --points)
-      ends.push_back(draw_time(window_));
+      ends.push_back(dice_.one_in(3) ? draw_early_time() : draw_time(window_));
     std::sort(ends.begin(), ends.end());
     std::vector<Window> parts;
     Duration from = window_.from;
@@ -128,7 +146,7 @@ class DenseFaults {
     return draw_some(std::move(types), most);
   }
 
-  void add_request(Duration at, const std::string& node) {
+  void add_request(Json timing, const std::string& node) {
     const auto types = hosted::generated_requests(*sketch_.stage.format);
     if (types.empty()) return;
     const hosted::PayloadType& type = dice_.pick(types);
@@ -137,7 +155,7 @@ class DenseFaults {
     const std::uint32_t serial = next_serial();
     for (const hosted::Field& field : type.fields)
       request[field.name] = hosted::draw_argument(sketch_, field, serial);
-    add_timed({{"at", to_text(at)}}, type.name, std::move(request));
+    add_timed(std::move(timing), type.name, std::move(request));
   }
 
   // A number that no request of the scenario has as an argument.
@@ -189,7 +207,7 @@ class DenseFaults {
     }
     if (!restarts_ || !uses(Strategy::crashes, 2)) return;
     for (const std::string& type : draw_types(dice_.one_in(2) ? max_rules : 2)) {
-      Json timing = trigger(names.back(), type, window);
+      Json timing = trigger(names.back() + " sends " + type, window);
       timing["times"] = 4;
       timing["for"] = to_text(instant * 10);
       add_timed(std::move(timing), "crash", "it");
@@ -244,14 +262,15 @@ class DenseFaults {
   Json draw_trigger(const std::string& type) {
     const std::string node = dice_.one_in(2) ? "any" : draw_name();
     const Duration from = dice_.one_in(2) ? window_.from : draw_time(window_);
-    return trigger(node, type, {from, window_.until});
+    return trigger(node + " sends " + type, {from, window_.until});
   }
 
   // The node loses its unsynced writes, and is back in time for the messages that are under way.
   void add_crashes() {
-    if (!restarts_) return;
+    if (!restarts_) return dice_.one_in(2) ? add_triggered_outages(1) : add_attrition();
     for (const std::string& type : draw_types(dice_.between(1, 3))) {
       Json timing = draw_trigger(type);
+      if (uses(Strategy::outages, 3)) add_second_failure(timing);
       timing["times"] = dice_.pick({1, 2, 4, 10});
       if (dice_.one_in(4)) timing["after"] = dice_.span(hop_ / 4, hop_);
       timing["for"] = to_text(draw_downtime());
@@ -261,17 +280,26 @@ class DenseFaults {
       add(window_, "slow_disk", {{"who", "all"}, {"latency", dice_.span(hop_, hop_ * 8)}});
   }
 
+  // The nodes fail permanently, one by one, with time to recover from each loss.
+  void add_attrition() {
+    const Duration gap = window_.length() / sketch_.stage.nodes;
+    for (Duration from = window_.from; allows("crash") && can_lose_node();
+         from = from + gap * 3 / 2) {
+      if (from + gap / 2 >= window_.until) return;
+      add_timed({{"at", to_text(draw_time({from, from + gap / 2}))}}, "crash", "random");
+    }
+  }
+
+  // What a crashed node has lost matters only if another node that knows it goes away too.
+  void add_second_failure(Json timing) {
+    timing["after"] = dice_.span(hop_, hop_ * 3 / 2);
+    timing["for"] = dice_.span(pace_ * 2, pace_ * 4);
+    add_outage(std::move(timing), draw_role(dice_, sketch_.stage));
+  }
+
   // One node after another is away for about a timeout, often in the middle of a broadcast.
   void add_outages() {
-    if (dice_.one_in(2)) {
-      for (const std::string& type : draw_types(dice_.between(1, 3))) {
-        Json timing = draw_trigger(type);
-        timing["after"] = dice_.span(hop_ / 4, hop_);
-        timing["for"] = to_text(draw_outage_length());
-        add_outage(std::move(timing), "it");
-      }
-      return;
-    }
+    if (dice_.one_in(2)) return add_triggered_outages(dice_.between(1, 3));
     Duration at = draw_time({window_.from, window_.from + window_.length() / 3});
     for (std::size_t count = 0; count < max_rules && at < window_.until; ++count) {
       const Duration length = draw_outage_length();
@@ -280,13 +308,34 @@ class DenseFaults {
     }
   }
 
+  // Hits the sender, or a node to which its message may be under way.
+  void add_triggered_outages(std::uint32_t count) {
+    for (const std::string& type : draw_types(count)) {
+      Json timing = draw_trigger(type);
+      timing["after"] = dice_.span(hop_ / 8, hop_);
+      timing["for"] = to_text(draw_outage_length());
+      add_outage(std::move(timing), dice_.pick({"it", "random"}));
+    }
+  }
+
+  // Whether the protocol can go on after one more permanent crash.
+  bool can_lose_node() const {
+    const Json& faults = sketch_.scenario["faults"];
+    const auto lost = 1 + std::count_if(faults.begin(), faults.end(),
+                                        [](const Json& fault) { return fault.contains("crash"); });
+    return lost * (description_.fuzzing.needs_majority ? 2 : 1) < sketch_.stage.nodes;
+  }
+
   void add_outage(Json timing, const Json& node) {
     std::vector<std::string> kinds{"crash", "partition", "isolate", "cut", "clog", "pause"};
     std::erase_if(kinds, [&](const std::string& kind) { return !allows(kind); });
     if (kinds.empty()) return;
     const std::string kind = dice_.pick(kinds);
     Json value = node;
-    if (kind == "crash" && !restarts_) timing.erase("for");
+    if (kind == "crash" && !restarts_) {
+      if (!can_lose_node()) return;
+      timing.erase("for");
+    }
     if (kind == "partition") {  // clients reach both sides
       value = Json::array({Json::array({node}), Json::array()});
       for (std::uint32_t n = 1; n < sketch_.stage.nodes; ++n)

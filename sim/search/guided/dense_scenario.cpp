@@ -14,7 +14,7 @@ namespace lockstep::sim::guided {
 namespace {
 
 Duration duration_at(const Json& object, const char* key) {
-  return parse_duration(object.at(key).get<std::string>()).value();
+  return parse_duration(object.value(key, "0 s")).value();
 }
 Duration start_of(const Json& fault) {
   return duration_at(fault, fault.contains("at") ? "at" : "from");
@@ -40,10 +40,7 @@ class DenseScenario {
     if (dice_.one_in(2) && strategies_.has(Strategy::rounds)) add_round_drops(sketch_, protocol_);
     sketch_.still = scenario_.contains("calm") && !dice_.one_in(3);
     window_.until = recipe_.pace * dice_.pick({2, 4, 8, 16});
-    if (stage_.clients > 0) {
-      stage_.clients = dice_.pick({2U, 3U, 3U, 4U});
-      hosted::draw_clients(sketch_, window_.length() / dice_.pick({4, 8, 16}));
-    }
+    if (stage_.clients > 0) draw_load();
     add_dense_faults(sketch_, protocol_, strategies_, window_);
   }
 
@@ -57,7 +54,8 @@ class DenseScenario {
     stage_.nodes = scenario_["nodes"].get<std::uint32_t>();
     stage_.clients = scenario_.value(Json::json_pointer("/workload/clients"), 0U);
     window_ = {recipe_.branch.at, recipe_.branch.at + recipe_.pace * dice_.pick({1, 2, 4, 8})};
-    if (stage_.clients > 0) {  // bounds the number of operations
+    if (stage_.clients > 0 &&
+        scenario_["workload"].contains("think")) {  // bounds the number of operations
       const Duration cycle = duration_at(scenario_["workload"], "think") + fuzzing_.latency;
       window_.until = std::min(window_.until, window_.from + cycle * 16);
     }
@@ -100,9 +98,33 @@ class DenseScenario {
     return std::min(nodes, fuzzing_.max_nodes);
   }
 
+  // A few dozen operations. In an open loop, they also pile up at a node that does not answer.
+  void draw_load() {
+    const hosted::Service& service = protocol_.format.definition->description().service.value();
+    const bool is_standard = service.kind != hosted::Service::Kind::custom && !service.open_clients;
+    stage_.clients = dice_.pick({2U, 3U, 3U, is_standard ? 4U : 2U});
+    const Duration think = window_.length() / dice_.pick({4, 8, 16});
+    hosted::draw_clients(sketch_, think);
+    if (service.kind == hosted::Service::Kind::key_value) preserve_evidence();
+    if (!is_standard || !dice_.one_in(3)) return;
+    const std::int64_t rate = seconds(2).ns() / std::max(think, recipe_.pace / 2).ns();
+    if (rate == 0) return;
+    scenario_["workload"].erase("think");
+    scenario_["workload"]["rate"] = std::to_string(rate) + " /s";
+  }
+
+  // A later write to the same key hides a write that was lost or applied twice.
+  void preserve_evidence() {
+    Json& load = scenario_["workload"];
+    if (dice_.one_in(4)) load["keys"] = 4;
+    if (load["mix"].contains("append") && load["mix"].contains("get") && dice_.one_in(2))
+      load["mix"] = {{"append", 1}, {"get", 1}};
+  }
+
   // Broad runs check the other cases, which take long.
   bool can_check_liveness() const {
     return !scenario_.contains("rounds") &&
+           !scenario_.contains(Json::json_pointer("/workload/rate")) &&
            (stage_.clients == 0 || protocol_.format.liveness_rules.empty());
   }
 

@@ -67,7 +67,7 @@ Json draw_deception(Sketch& sketch, const ProtocolFormat& format) {
   Json does = Json::array();
   for (int lies = dice.pick({1, 1, 2}); lies > 0; --lies)
     add_consistent_lie(dice, format, dice.pick(names), victims, does);
-  if (signs && dice.one_in(2)) {
+  if (signs && !dice.one_in(3)) {
     const bool links = hosted::allows_forged_senders(format.definition->description());
     add_forged_copies(sketch.stage, links && dice.one_in(2), victims, does);
   }

@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::size_t max_situations = 20'000;
 constexpr std::size_t max_scenario_bytes = 8192;  // continuing a scenario makes it longer
+constexpr std::uint64_t warm_up = 200;            // seeds; until then, fresh runs find bugs sooner
 constexpr std::uint64_t min_lag = 8, max_lag = 2048;
 
 }  // namespace
@@ -37,7 +38,7 @@ Recipe Guide::next(std::uint64_t seed) {
   ++issued_;
   Dice dice(mix_seed(seed, 0x67756964));
   if (draws_broad(dice)) return {.seed = seed};
-  if (situations_.empty() || dice.one_in(2))
+  if (issued_ <= warm_up || situations_.empty() || !dice.one_in(3))
     return {.seed = seed, .method = Recipe::Method::dense, .pace = draw_pace(dice)};
   Situation& rare = draw_rare_situation(dice);
   ++rare.runs;
@@ -67,7 +68,7 @@ void Guide::learn(Result result) {
     if (is_new) situations_.emplace_back();
     Situation& situation = situations_[entry->second];
     // A fresh run replaces the kept one, so that a campaign does not stay with its first runs.
-    if (is_new || result.method == Recipe::Method::dense)
+    if (is_new || result.method == Recipe::Method::dense || moment.at < situation.moment.at)
       situation = {scenario, moment, result.pace, situation.runs};
     ++situation.runs;
   }

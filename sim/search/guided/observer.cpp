@@ -13,7 +13,7 @@ using hosted::JsonTree;
 using hosted::Payload;
 using Fields = std::map<std::string, JsonTree>;
 
-constexpr std::uint32_t max_observed_steps = 1000;  // later ones are too expensive to reach again
+constexpr std::uint32_t max_observed_steps = 400;  // later ones are too expensive to reach again
 
 enum class Relation : std::uint8_t { equal, less, greater, different, unknown };
 

@@ -1,0 +1,111 @@
+"""Guided campaigns: they repeat, stay within the declared faults, and save findings that replay and shrink."""
+
+import json
+import unittest
+
+from project import ROOT, Project
+
+CHATTER = """
+    class Chatter(Machine):
+        fuzzing = Fuzzing(faults=%r, timescale=ms(20), max_nodes=4)
+
+        def start(self):
+            self.sent, self.heard = 0, {}
+            self.notify(Ping())
+            self.tick()
+
+        @on_timer
+        def tick(self):
+            self.sent += 1
+            self.send_to_peers(Ping(self.sent))
+            if self.sent < 6:
+                self.set_timer("tick", ms(10))
+
+        @on_message
+        def ping(self, sender: NodeId, message: Ping):
+            assert message.value == self.heard.get(sender, 0) + 1, "a message was lost, repeated or overtaken"
+            self.heard[sender] = message.value
+
+    @invariant
+    def nobody_restarts(cluster):
+        starts = [notice.node for notice in cluster.notices(Ping)]
+        return len(starts) == len(set(starts))
+    """
+
+SIGNED = """
+    @dataclass(frozen=True)
+    class Hello(Signed):
+        value: int
+
+    class Greeter(ByzantineMachine):
+        byzantine = Byzantine(decision="")
+        fuzzing = Fuzzing(faults=%r, min_nodes=4, max_nodes=4)
+
+        def start(self):
+            self.set_timer("greet", ms(10))
+
+        @on_timer
+        def greet(self):
+            self.send_to_peers(self.sign(Hello(self.id)))
+
+        @on_message
+        def hello(self, sender: NodeId, message: Hello):
+            assert message.signer != sender or self.verify(message), "the sender is forged"
+    """
+
+
+class Campaigns(Project):
+    def fuzz(self, seeds, *flags, code=0):
+        return json.loads(self.lockstep("fuzz", "p.py", "--seeds", seeds, "--json", *flags, code=code))
+
+    def example(self, name, correct, wrong):
+        source = (ROOT / "docs/examples" / name).read_text()
+        self.assertIn(correct, source)
+        self.write("p.py", source.replace(correct, wrong))
+
+    def test_the_number_of_jobs_changes_nothing(self):
+        self.protocol(CHATTER % ["delay", "pause"])
+        one, three = (self.fuzz("1..240", "--jobs", jobs) for jobs in "13")
+        for key in ("judged", "coverage", "simulated_seconds"):
+            self.assertEqual(one[key], three[key])
+        self.assertNotEqual(one["judged"], self.fuzz("1..240", "--without", "feedback")["judged"])
+
+    def test_a_finding_is_printed_replayed_and_shrunk(self):
+        self.example("paxos.py", "send_when_durable", "send")
+        found = self.fuzz("1..400", "--stop-at", "1", "--jobs", "2", code=1)
+        first = found["firsts"][0]
+        self.assertEqual((found["findings"], found["runs"], found["last_seed"]), (1, first["seed"], first["seed"]))
+        saved = json.loads((self.folder / first["file"]).read_text())
+        self.assertEqual(self.fuzz("1..400", "--print", str(first["seed"]))["faults"], saved["faults"])
+        self.assertIn(first["rule"], self.lockstep("run", first["file"], "--fabric", "loop", "--no-write", code=1))
+        shrunk = json.loads(self.lockstep("shrink", first["file"], "--json", "--seconds", "600"))
+        self.assertEqual(shrunk["rule"], first["rule"])
+        self.assertLess(shrunk["faults"], len(saved["faults"]))
+
+    def test_only_declared_faults_occur(self):
+        self.protocol(CHATTER % ["crash", "delay", "clog", "pause"])
+        self.fuzz("1..100")
+        for faults in (["lose"], ["duplicate"], ["reorder"], ["crash", "restart"]):
+            self.protocol(CHATTER % faults)
+            self.fuzz("1..100", "--stop-at", "1", "--without", "broad", code=1)
+
+    def test_senders_are_forged_only_if_that_is_declared(self):
+        self.protocol(SIGNED % ["traitor"])
+        self.fuzz("1..60")
+        self.protocol(SIGNED % ["traitor", "forge"])
+        self.assertIn("the sender is forged", self.fuzz("1..60", "--stop-at", "1", code=1)["firsts"][0]["text"])
+
+    def test_fixed_values_reach_every_run(self):
+        self.protocol(CHATTER % ["delay"] + "\n    @invariant\n    def two(cluster):\n        return len(cluster) <= 2\n")
+        self.fuzz("1..240", "--set", "nodes=2")
+        self.fuzz("1..40", "--ignore", "two")
+
+    def test_wrong_strategies_are_rejected(self):
+        self.protocol(CHATTER % ["delay"])
+        for words, message in (("p.py --without luck", "expected one of"), ("raft --without feedback", "omit"),
+                               ("p.py --without broad --without dense", "keep one")):
+            self.assertIn(message, self.lockstep("fuzz", *words.split(), code=64))
+
+
+if __name__ == "__main__":
+    unittest.main()
