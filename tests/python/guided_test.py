@@ -96,7 +96,7 @@ class Campaigns(Project):
         self.assertIn("the sender is forged", self.fuzz("1..60", "--stop-at", "1", code=1)["firsts"][0]["text"])
 
     def test_fixed_values_reach_every_run(self):
-        self.protocol(CHATTER % ["delay"] + "\n    @invariant\n    def two(cluster):\n        return len(cluster) <= 2\n")
+        self.protocol(CHATTER % ["delay"] + "\n    @invariant\n    def two(nodes):\n        return len(nodes) <= 2\n")
         self.fuzz("1..240", "--set", "nodes=2")
         self.fuzz("1..40", "--ignore", "two")
 

@@ -33,6 +33,13 @@ bool becomes(const std::string& fault, const std::string& plainer) {
   return has(some, Json::json_pointer("/faults/0"), plainer);
 }
 
+TEST_CASE("a trigger follows its node when a lower one is removed") {
+  const Json scenario = with_faults(R"([{"when": "n3 starts", "crash": "it"}])");
+  const Json::json_pointer when("/faults/0/when");
+  CHECK(has(fewer_nodes(scenario), when, R"("n2 starts")"));
+  CHECK_FALSE(has(fewer_nodes(scenario), when, R"("n3 starts")"));
+}
+
 TEST_CASE("a fault without what it may leave unsaid") {
   CHECK(becomes(R"({"at": "1 s", "crash": {"who": "n1", "again": 2, "torn": true}, "for": "1 s"})",
                 R"({"at": "1 s", "crash": {"who": "n1", "torn": true}, "for": "1 s"})"));
