@@ -19,7 +19,7 @@ LOCKSTEP = [
         **SCENARIO, "--out": One("x"), "--on": One("simulator", "moon"), "--trace": SWITCH,
         "--trace-steps": One("10", "-1", "x"), "--shiviz-events": One("10", "-1"), "--json": SWITCH,
         "--quiet": SWITCH, "--twice": SWITCH, "--no-write": SWITCH, "--ssh": One("ssh"),
-        "--node": One("generic", "moon", "")}),
+        "--node": One("generic", "moon", ""), "--break-at": One("5", "x")}),
     ("validate", "STORY STORY", {}),
     ("list", "scenarios", {}),
     ("show", "STORY", SCENARIO),
@@ -36,7 +36,8 @@ LOCKSTEP = [
         "--seeds": One("1..5"), "--minutes": One("0.5", "0", "x"), "--jobs": JOBS, "--from": One("x"),
         "--byzzfuzz": One("1,0,8"), "--budget": One("none", "more"), "--out": One("x"),
         "--twice": One("5", "101", "-1"), "--stop-at": One("3", "-1"), "--patience": PATIENCE, "--print": One("5", "x"),
-        "--no-write": SWITCH, "--json": SWITCH}),
+        "--no-write": SWITCH, "--json": SWITCH, "--set": Many("a=1"), "--ignore": Many("x"), "--junit": One("x"),
+        "--without": Many("tails")}),
     ("shrink", "x", {
         "--out": One("x"), "--rule": One("log matching"), "--seconds": PATIENCE, "--jobs": JOBS,
         "--patience": PATIENCE, "--json": SWITCH}),
@@ -47,7 +48,8 @@ LOCKSTEP = [
     ("replay", "x", {
         "--until": One("5 s"), "--fabric": One("simgrid", "pigeons"), "--run": One("5", "-1"),
         "--jobs": JOBS, "--out": One("x"), "--diff": SWITCH, "--json": SWITCH, "--scenario": One("x"),
-        "--trace-steps": One("10", "-1", "x"), "--allow-torn": SWITCH, "--no-write": SWITCH}),
+        "--trace-steps": One("10", "-1", "x"), "--allow-torn": SWITCH, "--no-write": SWITCH,
+        "--break-at": One("5", "x")}),
     ("lin", "x y", {
         "--model": One("mutex", "fashion"), "--format": One("jepsen", "paper"), "--start": One("nil"),
         "--consistency-models": One("serializable", "x"),
