@@ -51,6 +51,11 @@ std::optional<Listing> listing_in(const std::string& text, NodeId self) {
   }
 }
 
+bool lists_sharded_cluster(const Listing& listing) {
+  return listing.says_sharded ||
+         has_groups(raft::ClusterId(std::strtoull(listing.cluster_id.c_str(), nullptr, 16)));
+}
+
 // The members' own authority signs members only, whose certificates need not name their addresses.
 std::optional<net::ClientTrust> trust_of(const Config& config) {
   const HttpsConfig& https = config.https;
@@ -191,17 +196,24 @@ NodeId id_to_join_with(const Config& config) {
   net::HttpResult answer;
   std::optional<Listing> told;
   const bool is_decided = holds_soon([&] {
+    // A member that is still catching up may not know yet that its cluster was converted.
+    const auto readiness = call_member(config, {.target = "/readyz"}).status;
+    const bool is_catching_up = readiness == 0 || readiness == 503;
     answer = ask_for_members(config, config.admin_token);
     told = listing_in(answer.body, nobody);
-    return told || answer.status == 401 || answer.status == 403;
+    if (told) return lists_sharded_cluster(*told) || !is_catching_up;
+    return answer.status == 401 || answer.status == 403;
   });
+  if (!is_decided && told)
+    throw NobodyToJoin(fmt::format(
+        "join: the member at {} is not ready; try again when a majority of the voters are running",
+        at));
   if (!is_decided)
     throw NobodyToJoin(fmt::format(
         "join: no cluster answers at {}; give the API address of a running member", at));
   if (!told)
     throw ConfigError(fmt::format("join: {} asks for a token; set LOCKSTEP_ADMIN_TOKEN", at));
-  if (!told->says_sharded &&
-      !has_groups(raft::ClusterId(std::strtoull(told->cluster_id.c_str(), nullptr, 16))))
+  if (!lists_sharded_cluster(*told))
     throw ConfigError(fmt::format(
         "--coordinator: the cluster at {} is not sharded; send requests directly to its members",
         at));

@@ -30,8 +30,9 @@ HealthMonitor::HealthMonitor(net::asio::io_context& io, const Config& config, St
   schedule(health_interval_in_change);
 }
 
+// After a restart, only the data directory shows a conversion until the log is applied again.
 bool HealthMonitor::has_map() const {
-  return has_groups(driver_.raft().configuration().cluster) ||
+  return groups_.is_founded() || has_groups(driver_.raft().configuration().cluster) ||
          driver_.replica().store().handover().has_begun();
 }
 

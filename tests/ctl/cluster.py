@@ -4,6 +4,7 @@ Nothing here waits without a deadline, and every process is ended by its id.
 """
 
 import contextlib
+import errno
 import http.server
 import json
 import os
@@ -39,6 +40,20 @@ def free_ports(count, host="127.0.0.1"):
         ports.append(reservation.getsockname()[1])
         reservation.detach()
     return ports
+
+
+def reserve_port(port):
+    """Reserves a given loopback port as free_ports() does. Returns False if the port is in use or reserved."""
+    with socket.socket() as reservation:
+        try:
+            reservation.bind(("127.0.0.1", port))
+        except OSError as error:
+            if error.errno != errno.EADDRINUSE:
+                raise
+            return False
+        reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reservation.detach()
+    return True
 
 
 def until(holds, seconds=LIMIT_SECONDS):

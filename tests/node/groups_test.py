@@ -17,7 +17,7 @@ import threading
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.append(str(ROOT / "tests/ctl"))
 import keys_test  # noqa: E402
-from cluster import PATIENCE, TOKEN, Cluster, Ctl, environment, free_ports, until  # noqa: E402
+from cluster import PATIENCE, TOKEN, Cluster, Ctl, environment, free_ports, reserve_port, until  # noqa: E402
 from keys_test import ADMIN, etag_of, transact  # noqa: E402
 from members_test import stop  # noqa: E402
 from node_test import ask, check, report, status  # noqa: E402
@@ -27,7 +27,7 @@ SHARDS = "=a,l/060=b,locks/=c,s=a,t/b=b,w/b=c,x=a"
 
 
 def is_ready(place):
-    return ask(place, "GET", "/v1/cluster/status").json().get("healthy")
+    return ask(place, "GET", "/readyz").status == 200 and ask(place, "GET", "/v1/cluster/status").json().get("healthy")
 
 
 @contextlib.contextmanager
@@ -50,10 +50,12 @@ def running(command, log, more=None):
 
 
 @contextlib.contextmanager
-def coordinator(cluster, ports=None):
+def coordinator(cluster, ports=None, then_start=()):
     peer, api = (f"127.0.0.1:{port}" for port in ports or free_ports(2))
     command = [cluster.program, "--coordinator", "--join", cluster.api[1], "--join_as", f"{peer}/{api}", *PATIENCE]
     with running(command, cluster.folder / "log-coordinator", {"TMPDIR": str(cluster.folder)}):
+        for node in then_start:
+            cluster.start(node)
         check(until(lambda: ask(api, "GET", "/readyz").status == 200), "a coordinator joins",
               cluster.log("coordinator")[-600:])
         yield api
@@ -241,10 +243,7 @@ def check_growth_and_backup(build, folder):
 
 
 def check_example(build, folder):
-    def is_free(port):
-        return port < 64000 and ask(f"127.0.0.1:{port + 1000}", "GET", "/").status == 0
-
-    urls = [f"http://127.0.0.1:{port}" for port in filter(is_free, free_ports(20))][:4]
+    urls = [f"http://127.0.0.1:{port}" for port in free_ports(20) if port < 64000 and reserve_port(port + 1000)][:4]
     lists = {"SHARDS_CONFIG_JSON": json.dumps({"events_a_m": urls[:1]}), "SHARD_USERS": urls[1], "TMPDIR": str(folder)}
     late = {"SHARD_NAME": "USUARIOS", "NODE_ID": "9", "COORD_URL": urls[2]}
     place = urls[2].removeprefix("http://")

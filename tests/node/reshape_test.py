@@ -99,6 +99,21 @@ def check_conversion(build, folder):
         check(ask(follower, "PUT", "/v1/kv/z", b"", fence).status == 409, "until its lease ends")
 
 
+def check_restart_after_conversion(build, folder):
+    """Without a snapshot or a leader, a restarted member has not applied the conversion again."""
+    with started(build, folder) as (cluster, ctl):
+        change(ctl, "shard", 2)
+        place = cluster.api[1]
+        check(until(lambda: held_by(place) == {"map", "g1", "g2"} and is_ready(place)), "the cluster is converted")
+        for node in cluster.api:
+            cluster.kill(node)
+        cluster.start(1)
+        problems = until(lambda: ask(place, "GET", "/v1/cluster/status").json().get("problems"))
+        check("group map" in str(problems), "the member's health check covers the groups", problems)
+        with coordinator(cluster, then_start=(2, 3)) as late:
+            check(until(lambda: "g1" in groups_of(late)), "a coordinator waits for the member to catch up")
+
+
 def check_groups_come_and_go(build, folder):
     words = ("--groups.shards", "=a,m=b", "--groups.members", "lost=3")
     with started(build, folder, *words) as (cluster, ctl), Appends([cluster.api[1]]):
@@ -124,7 +139,7 @@ def check_groups_come_and_go(build, folder):
 
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
-    for one in (check_conversion, check_groups_come_and_go):
+    for one in (check_conversion, check_restart_after_conversion, check_groups_come_and_go):
         if one.__name__ in sys.argv[2:] or not sys.argv[2:]:
             with tempfile.TemporaryDirectory(prefix="lockstep-reshape-") as name:
                 one(build, pathlib.Path(name))
