@@ -11,7 +11,7 @@ import time
 import typing
 
 from agenda_site import PASSWORD, Site
-from bench.cluster import BUILD, Caller, ProgramError, free_addresses, other_server, until
+from bench.cluster import BUILD, Caller, ProgramError, other_server, reserve_address, until
 from bench.command import Command, Metrics
 from bench.load import run_wrk
 
@@ -130,7 +130,7 @@ def measure_dav(site: Site) -> Metrics:
     if subprocess.run(["/usr/bin/python3", "-c", "import radicale"], capture_output=True, check=False).returncode:
         print("Radicale is left out: install python3-radicale", file=sys.stderr)
         return result
-    place, = free_addresses(1)
+    place = reserve_address(site)
     # In its default configuration, Radicale checks no password.
     with other_server("Radicale", place, "/usr/bin/python3", "-m", "radicale", "--config", "", "--server-hosts", place,
                       "--storage-filesystem-folder", site.folder / "radicale"):

@@ -11,6 +11,7 @@ import socket
 import subprocess
 import time
 import typing
+import weakref
 
 BUILD = pathlib.Path(__file__).resolve().parents[2] / "build"
 MEBIBYTE = 1 << 20
@@ -26,11 +27,13 @@ class Refused(ProgramError):
     """A node answered with an error status."""
 
 
-def free_addresses(count: int) -> list[str]:
-    with contextlib.ExitStack() as stack:
-        sockets = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)]
-        ports = [one.getsockname()[1] for one in sockets]
-    return [f"127.0.0.1:{port}" for port in ports]
+def reserve_address(owner: object) -> str:
+    """Keeps a free port bound for as long as `owner` exists. A server that sets SO_REUSEADDR can listen on it."""
+    reservation = socket.socket()
+    weakref.finalize(owner, reservation.close)
+    reservation.bind(("127.0.0.1", 0))
+    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    return f"127.0.0.1:{reservation.getsockname()[1]}"
 
 
 def until(what: str, holds: typing.Callable[[], object], seconds: int = 60) -> None:
@@ -121,7 +124,7 @@ class Cluster:
                  build: pathlib.Path = BUILD) -> None:
         self.build, self.folder, self.flags = build, folder, list(flags)
         self.nodes, self.members = range(1, size + 1), size
-        self.unused_addresses = iter(free_addresses(3 * size))
+        self.unused_addresses = iter([reserve_address(self) for _ in range(3 * size)])
         self.peer, self.api = (dict(zip(self.nodes, self.unused_addresses)) for _ in range(2))
         self.token = secrets.token_hex(16)
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
