@@ -16,24 +16,20 @@
 
 namespace lockstep::net {
 
-inline std::vector<std::uint16_t> free_ports(std::size_t count) {
-  asio::io_context io;
-  std::vector<asio::ip::tcp::acceptor> taken;
-  std::vector<std::uint16_t> ports;
-  for (std::size_t i = 0; i < count; ++i) {
-    taken.emplace_back(io, asio::ip::tcp::endpoint(asio::ip::address_v4::loopback(), 0));
-    ports.push_back(taken.back().local_endpoint().port());
-  }
-  return ports;
-}
-
 // Members 1 to n; nobody runs before start().
 class Members {
  public:
   using Change = std::function<void(TransportOptions&)>;
 
-  explicit Members(std::size_t count, Change change = {})
-      : ports(free_ports(count)), change_(std::move(change)) {}
+  explicit Members(std::size_t count, Change change = {}) : change_(std::move(change)) {
+    for (std::size_t i = 0; i < count; ++i) {
+      auto& reservation = reservations_.emplace_back(io);
+      reservation.open(asio::ip::tcp::v4());
+      reservation.bind({asio::ip::address_v4::loopback(), 0});
+      reservation.set_option(asio::socket_base::reuse_address(true));
+      ports.push_back(reservation.local_endpoint().port());
+    }
+  }
 
   Transport& start(std::uint32_t id, std::uint64_t incarnation = 1) {
     auto deliver = [this, id](NodeId from, std::string_view message) {
@@ -97,6 +93,8 @@ class Members {
 
  private:
   Change change_;
+  // Bound but not listening, so that no other process is given the port of a member that is down.
+  std::vector<asio::ip::tcp::acceptor> reservations_;
   std::map<std::uint32_t, std::unique_ptr<Transport>> running_;
 };
 
