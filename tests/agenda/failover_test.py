@@ -103,7 +103,8 @@ def check_each_leader_falls(site):
         other = Caller(site.agenda[5], ana.authorization)
         check([one["answer"] for one in shown(other)] == ["accepted"] * (turn + 1), "the other coordinator has it")
         site.start(fallen)
-        site.wait_for(fallen)
+        # Until it is ready, other members may answer its stale reads.
+        check(until(lambda fallen=fallen: site.status(fallen).get("ready"), 120), "the member catches up")
         keys = [one["key"] for one in Caller(site.api[4]).must("GET", "/v1/kv")["keys"]]
         check(len(keys) == 2 + 6 * (turn + 1), "there are no other keys", keys)
         true = [(200, value) for _, value in values_at(site, 4, keys, "")]

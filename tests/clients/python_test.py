@@ -27,7 +27,7 @@ import lockstep_client as lc  # noqa: E402
 from checks import check, verdict  # noqa: E402
 from cluster import Cluster, environment, free_ports, until  # noqa: E402
 from lockstep_client import Client, Do, If  # noqa: E402
-from node_test import leader_of  # noqa: E402
+from node_test import ask, leader_of  # noqa: E402
 
 FIRST_TOKEN = "the-first-token-of-a-test"
 KILLS = 3
@@ -185,8 +185,10 @@ def check_killed_leaders(cluster):
 def check_silence(cluster):
     """Nobody answers: the holder learns by its own clock, and a write that was sent is not said to have failed."""
     client = client_of(cluster, timeout=1, patience=0.3)
-    lock = client_of(cluster).lock("silence", ttl=2)
+    check(until(lambda: all(ask(one, "GET", "/readyz").status == 200 for one in cluster.api.values())),
+          "the restarted members are ready")
     client._sessions.append(client._session(lc._now() + 30))
+    lock = client_of(cluster).lock("silence", ttl=2)
     for process in cluster.processes.values():
         process.send_signal(signal.SIGSTOP)
     stopped = time.monotonic()

@@ -131,12 +131,12 @@ class Cluster:
     def data(self, node):
         return self.folder / f"data-{node}"
 
-    def start(self, node):
+    def start(self, node, *flags):
         with open(self.folder / f"log-{node}", "ab") as log:
             self.processes[node] = subprocess.Popen(
                 [self.program, "--id", str(node), *self.joins.get(node, ["--members", self.members, *self.groups]),
                  "--data", str(self.data(node)), "--admin.token", TOKEN, "--enable_faults", *PATIENCE,
-                 *self.words(node)],
+                 *self.words(node), *flags],
                 env=environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=self.prepare)
 
     def place(self, node):

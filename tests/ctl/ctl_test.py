@@ -42,7 +42,7 @@ def keys_and_values(ctl):
     expect(ctl("cas", "--absent", "other", "x"), 0, "cas of an absent key", "swapped\n")
     expect(ctl("append", "k", "!"), 0, "append", "done\n")
     expect(ctl("get", "k"), 0, "what was appended", "bye!")
-    check(until(lambda: ctl("get", "--stale", "k").out == "bye!", 5), "a stale read catches up")
+    check(until(lambda: ctl("get", "--stale", "k").out == "bye!"), "a stale read catches up")
     expect(ctl("get", "--stale", "no such key"), 1, "a stale read of a missing key", "")
     expect(ctl("delete", "k"), 0, "delete", "done\n")
     expect(ctl("get", "k"), 1, "a deleted key", "")
@@ -54,7 +54,7 @@ def keys_and_values(ctl):
     expect(ctl("put", "a/ü ?", "-", stdin=odd), 0, "any bytes from stdin", "done\n")
     answer = ctl("get", "a/ü ?")
     check(answer.code == 0 and answer.raw == odd, "any bytes come back", len(answer.raw))
-    check(until(lambda: ctl("get", "--stale", "a/ü ?").raw == odd, 5), "and from a stale read")
+    check(until(lambda: ctl("get", "--stale", "a/ü ?").raw == odd), "and from a stale read")
     refused(ctl)
     expect(ctl("put", "", "x"), 64, "an empty key", "", "1 to 1024 bytes")
     expect(ctl("put", "k" * 1025, "x"), 64, "a long key", "", "1 to 1024 bytes")
@@ -99,7 +99,7 @@ def words(ctl, folder):
 
 
 def admin(ctl, cluster):
-    first = leader_of(ctl)
+    first = settled(ctl)
     target = next(node for node in cluster.api if node != first)
     campaign = lambda *more, **env: ctl("campaign", *more, env=env)
     expect(campaign(target), 64, "no token", "", "LOCKSTEP_ADMIN_TOKEN")
@@ -205,7 +205,7 @@ def no_majority(ctl, cluster):
     expect(ctl("--timeout", "700ms", "get", "k"), 3, "a read without a majority", "", "failed")
     answer = ctl("--timeout", "700ms", "put", "k", "v")
     check(answer.code in (2, 3), "a write without a majority", answer)
-    check(until(lambda: "none of the reachable members is the leader" in ctl("status").out, 5),
+    check(until(lambda: "none of the reachable members is the leader" in ctl("status").out),
           "status without a majority", ctl("status"))
     for words in (["status"], ["status", "--json"]):
         answer = ctl(*words)

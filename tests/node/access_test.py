@@ -17,7 +17,7 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import LIMIT_SECONDS, SHARDED, TOKEN, Cluster, free_ports, until  # noqa: E402
-from node_test import Reply, ask, check, report, settle  # noqa: E402
+from node_test import Reply, ask, check, report, settle, wait_until_ready  # noqa: E402
 from streams import Events, WebSocket  # noqa: E402
 
 MAKE_CERTIFICATES = pathlib.Path(__file__).resolve().parents[2] / "deploy" / "make-certificates.sh"
@@ -137,9 +137,10 @@ def check_closing(build, folder):
     words = ["--messages.mode", "replicated", "--request_timeout", "1500 ms", "--limits.store_bytes", "100000",
              "--limits.connections", "20"]
     with Cluster(build / "lockstepd", folder, words=lambda n: [*words, "--listen.monitor", monitors[n]]) as cluster:
+        wait_until_ready(*cluster.api.values())
         leader = settle(cluster)
         place, follower = cluster.api[leader], cluster.api[leader % 3 + 1]
-        until(lambda: ask(place, "GET", "/v1/kv").status == 200 and ask(place, "GET", "/readyz").status == 200)
+        until(lambda: ask(place, "GET", "/v1/kv").status == 200)
         with Events(follower, "/v1/kv?watch") as events:
             ops = add_token(place, "ops", admin=True)
             check(ask(follower, "PUT", "/v1/kv/a", b"", ops).status == 200, "a follower knows a token at once")

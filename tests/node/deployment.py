@@ -62,8 +62,7 @@ def check_notify(program, folder):
     peer, api = free_ports(2)
     words = ["--id", 1, "--members", f"1=127.0.0.1:{peer}/127.0.0.1:{api}", "--data", folder / "data"]
     node = start(program, manager, *words)
-    told = manager.hear()
-    check(told == "READY=1", "a node that has started says so", told)
+    check(said_ready(manager), "a node that has started says so")
     check(ask(f"127.0.0.1:{api}", "GET", "/livez").status == 200, "and answers by then")
     with socket.create_connection(("127.0.0.1", peer), timeout=5):
         pass
@@ -91,7 +90,7 @@ def check_hang_up(program, folder):
                                 env=environment({"NOTIFY_SOCKET": manager.path}),
                                 stdin=terminal, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         os.close(terminal)
-        check(manager.hear() == "READY=1", "a node that is to be hung up is ready")
+        check(said_ready(manager), "a node that is to be hung up is ready")
         node.send_signal(signal.SIGHUP)
         check(manager.hear(0.5) == "nothing" and node.poll() is None, "an operator's SIGHUP does not end it")
         os.close(window)
@@ -109,7 +108,7 @@ def check_unwritable(program, folder):
     peer, api = free_ports(2)
     data = folder / "unwritable-data"
     node = start(program, manager, "--id", 1, "--members", f"1=127.0.0.1:{peer}/127.0.0.1:{api}", "--data", data, "--wal.segment_bytes", 1 << 20)
-    manager.hear()
+    said_ready(manager)
     (data / "segment-00000003.tmp").mkdir()  # which the node cannot take away as it does a file
     until(lambda: node.poll() is not None or ask(f"127.0.0.1:{api}", "PUT", "/v1/kv/a", b"x" * 100_000).status == 0)
     said = node.communicate(timeout=20)[1].decode()

@@ -39,7 +39,7 @@ def words_of(folder):
 
 
 def status(cluster, node):
-    return ask(cluster.api[node], "GET", "/v1/election/status", timeout=2).json()
+    return ask(cluster.api[node], "GET", "/v1/election/status").json()
 
 
 def events(cluster, node):
@@ -128,8 +128,9 @@ def check_killed(cluster):
     after = until(lambda: agreed(cluster))
     check(after and after != leader and status(cluster, after)["epoch"] > epoch, "another one leads a later epoch",
           {n: status(cluster, n) for n in cluster.processes})
-    kinds = {event["kind"] for event in events(cluster, after)}
-    check({"election_won", "quorum_reached", "token_issued", "leader_changed"} <= kinds, "its trail says so", kinds)
+    expected = {"election_won", "quorum_reached", "token_issued", "leader_changed"}
+    check(until(lambda: expected <= {event["kind"] for event in events(cluster, after)}), "its trail says so",
+          events(cluster, after))
     cluster.start(leader)
     check(until(lambda: calm(cluster, leader)), "the killed one is back")
     settle(cluster, "after a kill")

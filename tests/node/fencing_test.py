@@ -137,7 +137,8 @@ def check_one_leader(program, ctl_program, folder):
         def told():
             events = ask(cluster.api[before], "GET", "/v1/events").json()["events"]
             return [one["kind"] for one in events if one["kind"] in ("one_leader", "leaders_apart")]
-        check(until(lambda: told()[-1] == "leaders_apart") and "one_leader" in told(), "events tell of both", told())
+        check(until(lambda: told()[-1:] == ["leaders_apart"]) and "one_leader" in told(),
+              "events tell of both", told())
         check(f"member {before} leads the store" in leaders(cluster, before)["why"], "the status says why")
         check(cluster.ctl("audit", "verify", cluster.data(before) / "audit.db").code == 0, "the trail is whole")
 

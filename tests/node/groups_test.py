@@ -161,7 +161,7 @@ def check_api(build, folder):
             check(own.get("replicas", {}).get("count") == 0, "a coordinator holds nothing", own)
         with coordinator(cluster, ports) as place:
             check(ask(place, "GET", "/v1/status").json().get("id") == own.get("id"), "its address keeps its id")
-            check(is_ready(place), "and one that is gone is not missed")
+            check(until(lambda: is_ready(place)), "and one that is gone is not missed")
             check_tokens(place, ctl)
 
 
@@ -220,7 +220,7 @@ def check_growth_and_backup(build, folder):
         place = cluster.api[1]
         for first in range(0, 600, 100):
             transact(place, {"then": [{"put": f"k{n:03}", "value": "v" * 300} for n in range(first, first + 100)]})
-        check(until(lambda: all(groups_of(place)[name].get("keys") for name in ("g1", "g2", "g3"))),
+        check(until(lambda: all(groups_of(place).get(name, {}).get("keys") for name in ("g1", "g2", "g3"))),
               "shards are split and spread by themselves", groups_of(place))
         check(until(lambda: ask(place, "PUT", "/v1/kv/large", b"v" * 750_000).status == 507
                     or not ask(place, "DELETE", "/v1/kv/large")), "all groups of a node share its limit")

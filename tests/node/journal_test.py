@@ -9,7 +9,7 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import Cluster, Ctl, until  # noqa: E402
-from node_test import ask, check, report, settle  # noqa: E402
+from node_test import ask, check, report, settle, wait_until_ready  # noqa: E402
 
 BUILD = pathlib.Path(sys.argv[1])
 LIMIT = 2 << 20
@@ -99,6 +99,7 @@ def check_groups(cluster):
         cluster.kill(1)
         cluster.start(1)
         write(cluster, 2)
+        wait_until_ready(*cluster.api.values())  # so that every journal has steps of the groups
         stop(cluster)
     said = lockstep("replay", *journals, "--json", "--allow-torn", "--out", cluster.folder / "results")
     check(said.code == 0 and said.json()["same"], "a sharded cluster replays to the same digests", said)

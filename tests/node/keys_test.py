@@ -16,7 +16,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import TOKEN, Cluster, Ctl, until  # noqa: E402
-from node_test import ask, check, report, settle  # noqa: E402
+from node_test import ask, check, report, settle, wait_until_ready  # noqa: E402
 from streams import Events, WebSocket  # noqa: E402
 
 ADMIN = {"Authorization": f"Bearer {TOKEN}"}
@@ -130,15 +130,16 @@ def check_watches(place, follower):
 
 
 def check_leases(place, follower):
-    begun = time.monotonic()
-    put = ask(place, "PUT", "/v1/kv/s/short?ttl=1", b"")
+    before = ask(place, "GET", "/v1/kv?prefix=s/").json().get("position")
     lease = lease_for(follower, "1m")
     ask(place, "PUT", f"/v1/kv/s/long?lease={lease}", b"")
-    with Events(follower, f"/v1/kv?prefix=s/&watch&after={etag_of(put)}") as events:
-        changes = [events.next().get("changes") for _ in range(3)][1:]
-        check(changes == [[{"put": "s/long", "value": "", "lease": lease}], [{"delete": "s/short", "expired": True}]]
+    begun = time.monotonic()
+    own = ask(place, "PUT", "/v1/kv/s/short?ttl=1", b"").headers.get("Lockstep-Lease")
+    with Events(follower, f"/v1/kv?prefix=s/&watch&after={before}") as events:
+        changes = [events.next().get("changes") for _ in range(4)][1:]
+        check(changes == [[{"put": "s/long", "value": "", "lease": lease}],
+                          [{"put": "s/short", "value": "", "lease": own}], [{"delete": "s/short", "expired": True}]]
               and time.monotonic() - begun >= 1, "a key goes after its time to live, and no sooner", changes)
-        own = put.headers.get("Lockstep-Lease")
         check(ask(place, "POST", f"/v1/leases/{own}/keep-alive").status == 404, "and its lease is no more")
         shown = ask(follower, "GET", f"/v1/leases/{lease}").json()
         check(shown.get("keys") == [{"key": "s/long"}] and 0 < shown["left_seconds"] <= 60, "a lease is shown", shown)
@@ -180,6 +181,7 @@ def check_cut_off_leader(cluster, leader, follower):
 
 
 def check_restart_and_restore(cluster, build, folder):
+    wait_until_ready(*cluster.api.values())
     place = cluster.api[settle(cluster)]
     lease = lease_for(place, 600)
     tag = etag_of(ask(place, "PUT", "/v1/kv/kept", b"1"))
@@ -194,7 +196,9 @@ def check_restart_and_restore(cluster, build, folder):
         cluster.kill(node)
         cluster.start(node)
     place = cluster.api[settle(cluster)]
-    check(ask(place, "GET", "/v1/kv?limit=10000").json().get("keys") == listed, "ETags and leases outlast a snapshot")
+    # The groups may still be electing, but the first list that is answered must be right.
+    first = until(lambda: (reply := ask(place, "GET", "/v1/kv?limit=10000&forward=1")).status != 503 and reply)
+    check(first and first.json().get("keys") == listed, "ETags and leases outlast a snapshot", first)
     (folder / "anew").mkdir()
     anew = Cluster(build / "lockstepd", folder / "anew", size=1, sharded=False)  # a restore creates a plain cluster
     check(ctl("restore", folder / "backup", "--data", anew.data(1), "--id", 1).code == 0, "it is restored")
@@ -246,6 +250,7 @@ def main():
         with Cluster(build / "lockstepd", pathlib.Path(name), words=lambda node: words) as cluster:
             until(lambda: all(ask(api, "GET", "/livez").status == 200 for api in cluster.api.values()))
             check(etag_of(ask(cluster.api[1], "PUT", "/v1/kv/first?forward=1", b"")), "the first write has an ETag")
+            wait_until_ready(*cluster.api.values())
             leader = settle(cluster)
             place, follower = cluster.api[leader], cluster.api[leader % 3 + 1]
             check_etags(place)

@@ -20,7 +20,7 @@ BEARER = {"Authorization": f"Bearer {TOKEN}"}
 
 
 def members(cluster, node):
-    return ask(cluster.api[node], "GET", "/v1/members", timeout=2).json()
+    return ask(cluster.api[node], "GET", "/v1/members").json()
 
 
 def roles(cluster, node):

@@ -32,7 +32,7 @@ def words(mode, *more):
 
 
 def lamport(cluster, node):
-    return ask(cluster.api[node], "GET", "/v1/lamport", timeout=2).json()
+    return ask(cluster.api[node], "GET", "/v1/lamport").json()
 
 
 def post(cluster, node, text, name=None, headers=None, timeout=10):
@@ -374,10 +374,10 @@ def check_multicast(program, folder):
 
 
 def check_without(program, folder):
-    with Cluster(program, folder, words=lambda node: ["--messages.mode", "replicated", "--messages.answer_timeout", "20 s",
-                                                      "--messages.coordinator_timeout", "30 s"]) as cluster:
-        for node in (2, 3):
-            cluster.kill(node)
+    cluster = Cluster(program, folder, words=lambda node: ["--messages.mode", "replicated", "--messages.answer_timeout", "20 s",
+                                                           "--messages.coordinator_timeout", "30 s"])
+    del cluster.api[2], cluster.api[3]  # they never start, so neither can announce that it leads
+    with cluster:
         answer = until(lambda: (lambda a: a if a.status else None)(post(cluster, 1, b"x")))
         check(answer and answer.status == 503 and answer.json()["reason"] == "no_leader" and answer.headers["Retry-After"] == "1",
               "who knows no leader says so", answer)

@@ -89,7 +89,8 @@ def check_well(cluster):
     until(lambda: put(place) == 200)
     late = {"lockstep_peer_ping_seconds", "lockstep_disk_free_bytes"}
     until(lambda: late <= {name.split("{")[0] for name in scrape(cluster.api)})
-    until(lambda: ask(place, "GET", "/v1/cluster/status").json().get("healthy"))
+    # Each member's metrics show its own last health poll, which this request renews.
+    until(lambda: all(ask(one, "GET", "/v1/cluster/status").json().get("healthy") for one in cluster.api.values()))
     before = scrape(cluster.api)
     for _ in range(20):
         put(place)

@@ -66,7 +66,7 @@ def ask(place, method, target, body=None, headers=None, timeout=10):
 
 
 def status(cluster, node):
-    return ask(cluster.api[node], "GET", "/v1/status", timeout=2).json()
+    return ask(cluster.api[node], "GET", "/v1/status").json()
 
 
 def leader_of(cluster):
@@ -75,10 +75,18 @@ def leader_of(cluster):
 
 
 def settle(cluster):
-    leader = until(lambda: leader_of(cluster))
+    def known_to_all():
+        leader = leader_of(cluster)
+        return all(status(cluster, n).get("leader") == leader for n in cluster.processes) and leader
+    leader = until(known_to_all) or leader_of(cluster)
     check(leader, "a leader is elected", {n: cluster.log(n)[-300:] for n in cluster.api})
-    until(lambda: all(status(cluster, n).get("leader") == leader for n in cluster.processes))
     return leader
+
+
+def wait_until_ready(*places):
+    """A member knows its leader before it has caught up with the store and with its groups."""
+    for place in places:
+        check(until(lambda: ask(place, "GET", "/readyz").status == 200), f"{place} is ready", ask(place, "GET", "/readyz"))
 
 
 def check_keys(cluster):
@@ -173,6 +181,7 @@ def check_refusals(cluster):
 
 def check_pages_of_others(cluster):
     """What a browser sends for a page of another site is not answered; for one of a member it is."""
+    wait_until_ready(*cluster.api.values())
     leader = settle(cluster)
     place = cluster.api[leader]
     batch = json.dumps({"operations": [{"put": "cross", "value": "site"}]}).encode()
@@ -360,7 +369,7 @@ def check_start_errors(program, cluster, folder):
     check(start("--id", "1").returncode == 78, "no members")
     check(start("nonsense").returncode == 64, "no flag")
     copy = folder / "damaged"
-    shutil.copytree(cluster.data(node), copy)
+    shutil.copytree(cluster.data(node), copy, ignore=shutil.ignore_patterns("*.tmp"))
     segment = sorted(p for p in copy.iterdir() if p.stat().st_size > 4096)[0]
     data = bytearray(segment.read_bytes())
     end = len(bytes(data).rstrip(b"\0"))
@@ -373,12 +382,7 @@ def check_start_errors(program, cluster, folder):
 def check_full_disk(program, folder):
     """A limit on the size of files stands for a full disk: no second segment can be made."""
     limited = Cluster(program, folder)
-    plain_start = limited.start
-
-    def start(node):
-        plain_start(node)
-        resource.prlimit(limited.processes[node].pid, resource.RLIMIT_FSIZE, (4 << 20, 4 << 20))
-    limited.start = start
+    limited.prepare = lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (4 << 20, 4 << 20))
     with limited:
         leader = settle(limited)
         place = limited.api[leader]

@@ -26,8 +26,9 @@ def writes(place, key, value=b"v"):
     return until(lambda: ask(place, "PUT", f"/v1/kv/{key}?forward=1", value).status == 200)
 
 
-def member_ids(place):
-    return [one["id"] for one in ask(place, "GET", "/v1/members").json().get("members", [])]
+def is_removed(place, node):
+    now = ask(place, "GET", "/v1/members").json()
+    return now.get("committed") and not now["changing"] and all(one["id"] != node for one in now["members"])
 
 
 def new_disk(cluster, node):
@@ -107,7 +108,7 @@ def check_dead_members(program, _, folder):
         check(writes(place, "a") and writes(place, "b"), "each group has lost one replica")
         for node in (3, 5):
             change(ctl, "members", "remove", node, "--even")
-            check(until(lambda: node not in member_ids(place)), f"dead member {node} is removed", voters_of(place))
+            check(until(lambda: is_removed(place, node)), f"dead member {node} is removed", voters_of(place))
         expect_health(place, (True, 1), "the remaining members hold three replicas")
         cluster.joins[6] = ["--join", place, "--join_as", cluster.place(6)[2:], "--groups.hold", "a"]
         cluster.start(6)

@@ -66,8 +66,10 @@ def check_folders(ctl, folder):
 
 
 def check_store(cluster, expected):
-    leads = until(lambda: any(cluster.get(n, "/v1/status").json().get("role") == "leader" for n in MEMBERS))
-    check(leads, "a leader is elected", cluster.logs())
+    def agree_on_leader():
+        leaders = {cluster.get(n, "/v1/status").json().get("leader") for n in MEMBERS}
+        return len(leaders) == 1 and None not in leaders
+    check(until(agree_on_leader), "a leader is elected, and every member knows it", cluster.logs())
     different = [key for key, value in expected["keys"].items()
                  if cluster.get(1, f"/v1/kv/{key.replace('/', '%2F')}?forward=1").body != value.encode()]
     check(not different, f"all of {len(expected['keys'])} keys are there", different[:5])
@@ -119,9 +121,9 @@ def check_release(build, release, folder, programs, what):
         archive.extractall(folder)
     expected = json.loads((folder / "expected.json").read_text())
     check(expected["keys"], "there is something to find")
+    check_folders(Ctl(build / "lockstepctl", []), folder)
     with Released(folder, programs) as cluster:
         ctl = Ctl(build / "lockstepctl", cluster.api.values())
-        check_folders(ctl, folder)
         check_store(cluster, expected)
         check_guests(cluster, ctl, folder)
         if len(set(programs.values())) == 1:

@@ -6,8 +6,8 @@ import sys
 import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
-from cluster import Cluster, until  # noqa: E402
-from node_test import ask, check, report  # noqa: E402
+from cluster import SHARDED, Cluster, until  # noqa: E402
+from node_test import ask, check, report, status, wait_until_ready  # noqa: E402
 from streams import Events  # noqa: E402
 from watches_test import keys_until, put  # noqa: E402
 
@@ -23,6 +23,9 @@ def wait_for_keys(cluster):
 
 def check_stale_reads(cluster):
     place = cluster.api[1]
+    wait_until_ready(place)  # until then, another member may answer its stale reads
+    if not SHARDED:  # the status does not show the snapshots of groups
+        check(until(lambda: status(cluster, 1).get("log", {}).get("snapshot")), "the member has a snapshot")
     put(place, "k/last")
     check(until(lambda: stale(place, "/k/last") == 200), "a stale read finds a key")
     cluster.kill(3)
@@ -30,7 +33,7 @@ def check_stale_reads(cluster):
     check(until(lambda: ask(place, "GET", "/readyz").status == 503), "the last member loses its leader")
     check([stale(place, "/k/last"), stale(place, "/k/none")] == [200, 404], "it still answers stale reads")
     cluster.kill(1)
-    cluster.start(1)
+    cluster.start(1, "--request_timeout", "2 s")  # the next read may wait that long for a leader
     check(until(lambda: ask(place, "GET", "/livez").status == 200), "it restarts")
     check(stale(place, "/k/last") in (200, 503), "it does not report the key as missing")
     cluster.start(2)
@@ -59,7 +62,7 @@ def check_last_position(cluster):
 
 
 def main():
-    words = ["--raft.snapshot_bytes", "65536", "--request_timeout", "2 s"]
+    words = ["--raft.snapshot_bytes", "65536"]
     with tempfile.TemporaryDirectory(prefix="lockstep-restarts-") as name, \
             Cluster(pathlib.Path(sys.argv[1]) / "lockstepd", pathlib.Path(name), words=lambda node: words) as cluster:
         place = cluster.api[1]

@@ -15,7 +15,7 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import TOKEN, Cluster, until  # noqa: E402
-from node_test import ask, check, report, settle  # noqa: E402
+from node_test import ask, check, report, settle, wait_until_ready  # noqa: E402
 
 CALLER = "00f067aa0ba902b7"
 
@@ -130,6 +130,7 @@ def main():
     program = pathlib.Path(sys.argv[1]) / "lockstepd"
     with tempfile.TemporaryDirectory() as name, collector() as address:
         with Cluster(program, pathlib.Path(name), words=lambda _: ["--traces.collector", address]) as cluster:
+            wait_until_ready(*cluster.api.values())
             leader = settle(cluster)
             near, far = (member for member in cluster.api if member != leader)
             check(ask(cluster.api[leader], "PUT", "/v1/kv/first", b"1").status == 200, "the cluster serves")
