@@ -6,6 +6,7 @@
 #include <unordered_map>
 
 #include "sim/report/columns.hpp"
+#include "sim/report/data_diagnosis.hpp"
 #include "sim/report/data_parts.hpp"
 #include "sim/report/rows.hpp"
 #include "sim/report/select.hpp"
@@ -32,7 +33,9 @@ class Writer {
       : input_(input),
         lines_(*input.lines),
         leadership_(read_leadership(lines_)),
-        selected_(select_steps(lines_, leadership_, {input.max_steps, input.max_text})) {
+        index_(lines_, input.steps_total),
+        explained_(explain_report(index_, input)) {
+    select();
     rows_ = {input.nodes, input.clients};
     // Some clients take no steps and appear only in the history.
     for (const HistoryOperation& operation : *input.history) {
@@ -60,6 +63,9 @@ class Writer {
     write_messages(page);
     write_bands(page);
     write_broken(page, strings_, rows_, lines_);
+    write_explanations(page, strings_, rows_, index_, explained_);
+    write_crashes(page, strings_, rows_, index_);
+    write_requests(page, strings_, index_, selected_);
     write_leadership(page, strings_, rows_, leadership_);
     write_clients(page, strings_, rows_, input_);
     strings_.append_to(page.raw("strings"));
@@ -68,6 +74,18 @@ class Writer {
   }
 
  private:
+  // The chains that explain violations are included whatever the limits.
+  void select() {
+    SelectionLimits limits{input_.max_steps, input_.max_text};
+    for (const auto& one : explained_) {
+      for (const auto& mark : one.marks) limits.focus.push_back(mark.step->traced.at);
+    }
+    selected_ = select_steps(lines_, leadership_, limits);
+    for (const auto& one : explained_) {
+      for (const auto* step : one.chain) selected_[step->line] = true;
+    }
+  }
+
   std::int64_t text(std::string_view value) { return strings_.at(value); }
   void write_json(Members& page, std::string_view name, const nlohmann::json& value) {
     const std::string dumped = value.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
@@ -104,15 +122,15 @@ class Writer {
 
   void write_steps(Members& page) {
     Column number, at, who, event, name, from, what, role, term, commit, state, commits, second;
+    Column before, trigger;  // the previous state, and how many steps ago the trigger was, or 0
     std::vector<Column> effects;
     std::map<std::pair<NodeId, bool>, std::uint64_t> committed;
-    for (std::size_t i = 0; i < lines_.size(); ++i) {
-      const auto* step = std::get_if<TracedStep>(&lines_[i]);
-      if (step == nullptr) continue;
+    for (const diagnosis::LinkedStep& linked : index_.steps) {
+      const TracedStep* step = &linked.traced;
       std::uint64_t& known = committed[{step->node, step->second_copy}];
       const bool commits_more = step->commit > known;
       known = step->commit;
-      if (!selected_[i]) continue;
+      if (!selected_[linked.line]) continue;
       if (commits_more) commits.push_back(static_cast<std::int64_t>(number.size()));
       if (step->second_copy) second.push_back(std::ssize(number));
       number.push_back(static_cast<std::int64_t>(step->number));
@@ -128,6 +146,9 @@ class Writer {
       term.push_back(static_cast<std::int64_t>(step->term));
       commit.push_back(static_cast<std::int64_t>(step->commit));
       state.push_back(text(step->state));
+      before.push_back(linked.previous ? text(linked.previous->traced.state) : absent);
+      trigger.push_back(static_cast<std::int64_t>(
+          linked.trigger ? step->number - linked.trigger->traced.number : 0));
     }
     Members steps(page.raw("steps"));
     steps.column("number", deltas(number));
@@ -142,6 +163,8 @@ class Writer {
     steps.column("term", term);
     steps.column("commit", commit);
     steps.column("state", state);
+    steps.column("before", before);
+    steps.column("trigger", trigger);
     steps.column("commits", commits);
     steps.column("secondCopy", second);
     steps.close();
@@ -210,7 +233,7 @@ class Writer {
     columns.close();
   }
 
-  // Stretches of one role and term: [row, from, to or -1, role, term].
+  // Stretches of one role and term: [row, from, to or -1, role, term, first step].
   void write_bands(Members& page) {
     std::vector<Column> bands;
     std::unordered_map<std::uint32_t, std::size_t> open;
@@ -233,7 +256,8 @@ class Writer {
         close(step->node, step->at);
       }
       open[step->node.value()] = bands.size();
-      bands.push_back({rows_.row(step->node), step->at.ns(), absent, role, term});
+      bands.push_back({rows_.row(step->node), step->at.ns(), absent, role, term,
+                       static_cast<std::int64_t>(step->number)});
     }
     page.columns("bands", bands);
   }
@@ -241,6 +265,8 @@ class Writer {
   const ReportInput& input_;
   const std::vector<TraceLine>& lines_;
   Leadership leadership_;
+  diagnosis::TraceIndex index_;
+  std::vector<diagnosis::ExplainedViolation> explained_;
   std::vector<bool> selected_;
   Rows rows_;
   StringTable strings_;

@@ -12,12 +12,15 @@ void write_faults(Members& page, StringTable& strings, const Rows& rows,
                   const std::vector<TraceLine>& lines) {
   std::vector<Column> faults, hit, groups;
   std::unordered_map<std::size_t, std::int64_t> places;
+  std::uint64_t latest_step = 0;
   for (std::size_t i = 0; i < lines.size(); ++i) {
+    if (const auto* step = std::get_if<TracedStep>(&lines[i])) latest_step = step->number;
     const auto* fault = std::get_if<TracedFault>(&lines[i]);
     if (fault == nullptr) continue;
     places[i] = static_cast<std::int64_t>(faults.size());
     faults.push_back({fault->at.ns(), strings.at(fault->kind), strings.at(fault->text),
-                      static_cast<std::int64_t>(fault->cut_links.size())});
+                      static_cast<std::int64_t>(fault->cut_links.size()),
+                      static_cast<std::int64_t>(latest_step)});
     Column& nodes = hit.emplace_back();
     for (const NodeId node : fault->nodes) nodes.push_back(rows.row(node));
     RowLinks cut;

@@ -10,6 +10,7 @@ function(literal out file)
 endfunction()
 
 literal(document ${FOLDER}/template.html)
+literal(diagram ${FOLDER}/diagram.html)
 literal(style ${FOLDER}/report.css)
 file(GLOB scripts ${FOLDER}/js/*.js)
 list(SORT scripts)
@@ -23,6 +24,8 @@ file(WRITE ${OUTPUT} "#include \"sim/report/page.hpp\"
 namespace lockstep::sim::page {
 
 std::string_view document() { return ${document}; }
+
+std::string_view diagram() { return ${diagram}; }
 
 std::string_view style() { return ${style}; }
 

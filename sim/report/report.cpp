@@ -10,7 +10,7 @@ namespace lockstep::sim {
 
 namespace {
 
-// What stands for one of the template's marks, {{title}}, {{style}}, {{data}} and {{script}}.
+// What stands for one of the template's marks, such as {{title}}.
 std::string filled(std::string_view mark, const ReportInput& input) {
   if (mark == "title") {
     const auto title = input.summary.find("title");
@@ -19,6 +19,7 @@ std::string filled(std::string_view mark, const ReportInput& input) {
     return escaped_html(named ? title->get<std::string>() : "A run");
   }
   if (mark == "style") return std::string(page::style());
+  if (mark == "diagram") return std::string(page::diagram());
   if (mark == "data") return page_data(input);
   std::string script;
   for (const std::string_view part : page::scripts()) script += part;

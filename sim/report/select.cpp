@@ -85,6 +85,7 @@ std::vector<bool> select_steps(const std::vector<TraceLine>& lines, const Leader
       blocks.mark(violation->at, 0, 4, 1);
     if (const auto* fault = std::get_if<TracedFault>(&line)) blocks.mark(fault->at, 1, 1, 3);
   }
+  for (const Instant at : limits.focus) blocks.mark(at, 0, 2, 1);
   for (const Reign& reign : leadership.reigns) blocks.mark(reign.began, 1, 2, 2);
   for (const Campaign& campaign : leadership.campaigns) blocks.mark(campaign.began, 2, 1, 1);
   const std::vector<bool> chosen = blocks.choose(limits);

@@ -11,7 +11,8 @@ namespace lockstep::sim {
 
 struct SelectionLimits {
   std::size_t max_steps = 0;
-  std::size_t max_text = 0;  // bytes
+  std::size_t max_text = 0;         // bytes
+  std::vector<Instant> focus = {};  // as important as a violation
 };
 
 // For each line, whether it is a step that the page carries. Chosen in blocks of consecutive lines:

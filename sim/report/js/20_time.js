@@ -27,38 +27,42 @@ function count(number) {
   return number.toLocaleString('en-US').replaceAll(',', '\u202f');
 }
 
+// `from` and `to` are positions on the axis.
 const view = {
   from: 0,
-  to: duration,
+  to: 1,
   listeners: [],
   get span() { return this.to - this.from; },
   set(from, to) {
-    let span = Math.max(to - from, Math.min(2000, duration));
-    if (span > duration * 0.999) [from, to, span] = [-duration * 0.01, duration * 1.01, duration * 1.02];
+    let span = Math.max(to - from, Math.min(2000, axis.length));
+    if (span > axis.length * 0.999) [from, to, span] = [-axis.length * 0.01, axis.length * 1.01, axis.length * 1.02];
     const middle = (from + to) / 2;
-    from = Math.min(Math.max(middle - span / 2, -duration * 0.01), duration * 1.01 - span);
+    from = Math.min(Math.max(middle - span / 2, -axis.length * 0.01), axis.length * 1.01 - span);
     this.from = from;
     this.to = from + span;
     this.changed();
   },
   zoom(factor, around = (this.from + this.to) / 2) {
-    const span = Math.min(Math.max(this.span * factor, 2000), duration * 1.02);
+    const span = Math.min(Math.max(this.span * factor, 2000), axis.length * 1.02);
     const from = around - (around - this.from) * (span / this.span);
     this.set(from, from + span);
   },
   move(fraction) { this.set(this.from + this.span * fraction, this.to + this.span * fraction); },
-  // Shows an instant without changing the scale more than needed.
-  show(at, span = Math.min(this.span, duration / 20)) {
-    if (this.span > span * 1.01 || at < this.from + this.span * 0.1 || at > this.to - this.span * 0.1)
+  // Shows the period between two moments, and chooses the spacing for it.
+  frame(from, to) {
+    axis.adapt(from, to);
+    const margin = axis.even ? columnWidth : 0;
+    this.set(axis.position(from) - margin, axis.position(to, true) + 2 * margin);
+  },
+  // Shows a moment without changing the scale more than needed.
+  show(moment) {
+    const span = Math.min(this.span, axis.even ? mostColumns * 1.1 * columnWidth : duration / 20);
+    const at = axis.position(moment);
+    if (this.span > span * 1.01 || at < this.from + this.span * 0.02 || at > this.to - this.span * 0.02)
       this.set(at - span / 2, at + span / 2);
   },
-  all() { this.set(-duration * 0.01, duration * 1.01); },
+  all() { this.frame({at: 0}, {at: duration}); },
+  // In nanoseconds.
+  get period() { return [axis.time(this.from), axis.time(this.to)]; },
   changed() { for (const listener of this.listeners) listener(); },
 };
-
-// What "next event" visits: instants that somebody reading a run wants to see.
-const landmarks = [
-  ...violations.filter((v) => !v.judgedLate).map((v) => ({at: v.at, step: v.step, text: `invariant violated: ${v.rule}: ${v.text}`})),
-  ...faults.map((f) => ({at: f.at, step: 0, text: f.text})),
-  ...reigns.map((r) => ({at: r.from, step: r.step, text: `${rowName(r.row)} becomes ${r.role}${r.term ? ` in term ${r.term}` : ''}`})),
-].sort((a, b) => a.at - b.at);

@@ -10,19 +10,22 @@ let printing = false;
 const scheme = () => (darkScheme.matches && !printing ? 'dark' : 'light');
 
 // Each kind has a colour and a dash of its own; kinds beyond the seventh repeat a colour with another dash.
-const kinds = (() => {
+let kinds = [];
+let kindOf;
+function loadKinds() {
+  const hidden = new Set(kinds.filter((kind) => !kind.shown).map((kind) => kind.name));
   const counts = new Map();
   for (const kind of messages.kind) counts.set(kind, (counts.get(kind) || 0) + 1);
   const names = [...counts.keys()].sort((a, b) => (text(a) < text(b) ? -1 : 1));
-  return names.map((place, i) => ({
-    place, name: text(place), count: counts.get(place), shown: true,
+  kinds = names.map((place, i) => ({
+    place, name: text(place), count: counts.get(place), shown: !hidden.has(text(place)),
     get colour() { return palette[scheme()][i % 7]; },
     dash: dashes[(i + Math.floor(i / 7)) % 5],
   }));
-})();
-const kindOf = new Map(kinds.map((kind) => [kind.place, kind]));
+  kindOf = new Map(kinds.map((kind) => [kind.place, kind]));
+}
 
-const rowShown = new Uint8Array(rowCount).fill(1);
+let rowShown = [];
 
 let theme = {};
 function readTheme() {
@@ -36,6 +39,7 @@ function outcomeColour(outcome) { return [theme.good, theme.bad, theme.open][out
 
 function buildKinds(changed) {
   const box = document.getElementById('kinds');
+  box.replaceChildren();
   const labels = kinds.map((kind) => {
     const label = element('label', {title: `${count(kind.count)} of these messages are on this page`});
     const check = element('input', {type: 'checkbox', checked: kind.shown});

@@ -6,14 +6,15 @@ const spacer = document.getElementById('spacer');
 const inspector = document.getElementById('inspector');
 
 const layout = {
-  gutter: 58, axis: 22, flags: 20,
+  gutter: 58, axis: 22, flags: 34,
   rows: [],      // shown, top to bottom
-  place: new Int32Array(rowCount),  // of a row among the shown ones, -1 when hidden
+  place: [],     // of a row among the shown ones, -1 when hidden
   height: 0,     // of one node's row
   width: 0, visible: 0, scroll: 0,
   get top() { return this.axis + this.flags; },
   rowHeight(row) { return isClientRow(row) ? this.clientHeight : this.height; },
   y(row) { return this.tops[this.place[row]] + this.rowHeight(row) / 2 + this.top - this.scroll; },
+  // Between pixels and positions on the axis.
   x(at) { return this.gutter + ((at - view.from) / view.span) * (this.width - this.gutter); },
   at(x) { return view.from + ((x - this.gutter) / (this.width - this.gutter)) * view.span; },
 };
@@ -25,8 +26,8 @@ function arrange() {
     if (rowShown[row]) layout.rows.push(row);
   }
   const many = layout.rows.length;
-  layout.height = many <= 10 ? 58 : many <= 16 ? 44 : many <= 40 ? 32 : 26;
-  layout.clientHeight = Math.min(layout.height, many <= 10 ? 34 : 26);
+  layout.height = many <= 5 ? 84 : many <= 10 ? 58 : many <= 16 ? 44 : 26;
+  layout.clientHeight = Math.min(layout.height, many <= 5 ? 60 : many <= 10 ? 34 : 26);
   layout.gutter = Math.max(46, 22 + 9 * String(run.nodes).length);
   layout.tops = new Float64Array(many + 1);
   for (let i = 0; i < many; ++i) layout.tops[i + 1] = layout.tops[i] + layout.rowHeight(layout.rows[i]);
@@ -57,6 +58,7 @@ function prepared(target, width, height) {
 
 const hatches = new Map();
 function hatch(context, colour, direction) {
+  if (context instanceof SvgContext) return {tint: colour};
   const key = colour + direction;
   if (!hatches.has(key)) {
     const tile = document.createElement('canvas');

@@ -2,8 +2,21 @@
 
 const shades = {cut: 0.11, slow: 0.1};
 
-const eachTick = (context, draw) =>
-  drawTicks(context, (at) => layout.x(at), view.from, view.to, layout.gutter, layout.width, layout.axis / 2, draw);
+// With even spacing, a tick stands at the first column of an instant.
+function eachTick(context, draw) {
+  if (!axis.even) {
+    drawTicks(context, (at) => layout.x(at), view.from, view.to, layout.gutter, layout.width, layout.axis / 2, draw);
+    return;
+  }
+  let last = {x: -Infinity, at: -1};
+  for (let i = Math.max(0, Math.ceil(view.from / columnWidth) - 1); i < axis.times.length; ++i) {
+    const tick = {x: layout.x(columnPosition(i)), at: axis.times[i]};
+    if (tick.x > layout.width) break;
+    if (tick.x - last.x < 80 || tick.at === last.at || (last.at >= 0 && tick.at === axis.times[i - 1])) continue;
+    draw(tick.at, tick.x, last.at < 0 ? 1e6 : tick.at - last.at, layout.axis / 2);
+    last = tick;
+  }
+}
 
 function drawGrid(context) {
   context.fillStyle = theme.grid;
@@ -22,7 +35,10 @@ function drawAxis(context) {
   });
 }
 
-function overlap(from, to) {
+// The pixels of a period, or null if it is out of view.
+function overlap(period) {
+  const from = axis.position({at: period.from, order: period.order});
+  const to = Math.max(from, axis.position({at: period.to, order: period.endOrder}));
   if (to < view.from || from > view.to) return null;
   return [Math.max(layout.gutter, layout.x(from)), Math.min(layout.width, layout.x(to))];
 }
@@ -31,7 +47,7 @@ function overlap(from, to) {
 function drawCuts(context) {
   for (const trouble of troubles) {
     if (trouble.kind !== 'cut' && trouble.kind !== 'slow') continue;
-    const range = overlap(trouble.from, trouble.to);
+    const range = overlap(trouble);
     if (!range) continue;
     const groups = trouble.kind === 'cut' && trouble.fault ? trouble.fault.groups : [];
     context.globalAlpha = shades[trouble.kind];
@@ -60,7 +76,7 @@ function drawGaps(context) {
   }
   if (end < duration) gaps.push([end, duration]);
   for (const [from, to] of gaps) {
-    const range = overlap(from, to);
+    const range = overlap({from, to});
     if (!range || range[1] - range[0] < 1) continue;
     context.fillStyle = hatch(context, theme.grid, '\\');
     context.fillRect(range[0], layout.top, range[1] - range[0], layout.visible);
@@ -82,7 +98,7 @@ function visibleRows() {
 function drawDown(context, row, y) {
   const height = layout.rowHeight(row);
   for (const trouble of troublesOfRow[row]) {
-    const range = overlap(trouble.from, trouble.to);
+    const range = overlap(trouble);
     if (!range) continue;
     context.fillStyle = hatch(context, theme.passive, trouble.kind === 'down' ? '/' : '\\');
     context.fillRect(range[0], y - height / 2 + 4, range[1] - range[0], height - 8);
@@ -92,23 +108,18 @@ function drawDown(context, row, y) {
 function labelDown(context, row, y) {
   context.textAlign = 'center';
   for (const trouble of troublesOfRow[row]) {
-    const range = overlap(trouble.from, trouble.to);
+    const range = overlap(trouble);
     if (range && context.measureText(trouble.kind).width < range[1] - range[0] - 8)
       haloed(context, trouble.kind, (range[0] + range[1]) / 2, trouble.kind === 'down' ? y : y - Math.min(16, layout.height / 2 - 6), theme.fg);
   }
 }
-const troublesOfRow = Array.from({length: rowCount}, () => []);
-for (const trouble of troubles) if (trouble.row >= 0) troublesOfRow[trouble.row].push(trouble);
 
 const bandHeight = (role) => (chiefs.has(role) ? 15 : contenders.has(role) ? 11 : 6);
 
 function drawBands(context, row, y, height) {
-  const bands = bandsOfRow[row];
-  let first = lowerBound(bands.map((band) => band.from), view.from);
-  if (first > 0) --first;
-  for (let i = first; i < bands.length && bands[i].from <= view.to; ++i) {
-    const {from, to, role, term} = bands[i];
-    const range = overlap(from, to);
+  for (const band of bandsOfRow[row]) {
+    const {role, term} = band;
+    const range = overlap(band);
     if (!range) continue;
     const width = Math.max(range[1] - range[0], 1);
     const tall = Math.min(bandHeight(role), height - 10);
@@ -140,9 +151,10 @@ function drawBandLabels(context) {
     labelDown(context, row, layout.y(row));
     if (isClientRow(row) || layout.height < 32) continue;
     context.textAlign = 'left';
-    for (const {from, to, role, term} of bandsOfRow[row]) {
-      const range = overlap(from, to);
-      if (!range) continue;
+    for (const band of bandsOfRow[row]) {
+      const {role, term} = band;
+      const range = overlap(band);
+      if (!range || (role === 'node' && !term)) continue;
       const chief = chiefs.has(role);
       context.font = chief ? '600 11px system-ui, sans-serif' : '11px system-ui, sans-serif';
       const room = range[1] - range[0] - 4;
@@ -157,14 +169,17 @@ function drawBandLabels(context) {
 function drawOperations(context, row, y) {
   const own = operationsOfRow[row];
   const starts = operationStarts[row];
-  const first = lowerBound(starts, view.from - longestOperation);
-  for (let i = first; i < own.length && starts[i] <= view.to; ++i) {
+  const [begin, end] = view.period;
+  const first = lowerBound(starts, begin - longestOperation);
+  for (let i = first; i < own.length && starts[i] <= end; ++i) {
     const o = own[i];
     const took = operations.took[o];
-    const from = layout.x(operations.invoked[o]);
+    const moment = momentInRow(row, operations.invoked[o]);
+    if (filter.steps && moment.order === undefined) continue;
+    const from = layout.x(axis.position(moment));
     const outcome = operations.outcome[o];
-    if (took >= 0 && operations.invoked[o] + took < view.from) continue;
-    const width = took >= 0 ? Math.max(layout.x(operations.invoked[o] + took) - from, 2) : 26;
+    if (took >= 0 && operations.invoked[o] + took < begin) continue;
+    const width = took >= 0 ? Math.max(layout.x(axis.position(momentInRow(row, operations.invoked[o] + took))) - from, 2) : 26;
     const left = Math.max(from, layout.gutter);
     context.globalAlpha = 0.55;
     context.fillStyle = outcomeColour(outcome);
@@ -178,7 +193,6 @@ function drawOperations(context, row, y) {
     if (outcome === 1 && from + width >= layout.gutter) context.fillText('✕', from + width + 2, y);
   }
 }
-const operationStarts = operationsOfRow.map((own) => Float64Array.from(own, (o) => operations.invoked[o]));
 
 function drawRows(context) {
   for (const row of visibleRows()) {
@@ -209,20 +223,24 @@ function drawNames(context) {
 
 // Faults and broken rules stand as flags above the rows, with a line down.
 function drawFlags(context) {
-  context.fillStyle = theme.bg;
-  context.fillRect(0, layout.axis, layout.gutter, layout.flags);
-  context.textAlign = 'left';
-  const flags = [...faults.map((f) => ({at: f.at, text: f.text, colour: f.kind === 'heal' || f.kind === 'restart' || f.kind === 'resume' ? theme.good : theme.bad})),
-    ...violations.filter((v) => !v.judgedLate).map((v) => ({at: v.at, text: 'invariant violated: ' + v.rule, colour: theme.bad, strong: true}))]
-    .filter((flag) => flag.at >= view.from && flag.at <= view.to).sort((a, b) => a.at - b.at);
-  for (let i = 0; i < flags.length; ++i) {
-    const x = layout.x(flags[i].at);
-    const end = i + 1 < flags.length ? layout.x(flags[i + 1].at) : layout.width;
-    context.fillStyle = flags[i].colour;
-    context.globalAlpha = flags[i].strong ? 1 : 0.75;
-    for (let y = layout.axis; y < layout.visible; y += 7) context.fillRect(x, y, flags[i].strong ? 2 : 1, flags[i].strong ? 7 : 4);
-    context.globalAlpha = 1;
-    const words = clipped(context, flags[i].text, end - x - 12);
-    if (words) context.fillText(words, x + 5, layout.axis + layout.flags / 2);
+  const flags = [...explanations.map((e) => ({...e, text: (e.step < 0 ? 'check fails: ' : 'violated: ') + e.rule, colour: theme.bad, strong: true})),
+    ...shownActions().map((action) => ({...action, colour: actionColour(action)}))];
+  const taken = [];
+  for (const flag of flags) {
+    const x = layout.x(axis.position(flag));
+    if (x < layout.gutter || x > layout.width) continue;
+    context.strokeStyle = flag.colour;
+    context.lineWidth = flag.strong ? 1.5 : 1;
+    context.setLineDash(flag.strong ? [] : [4, 3]);
+    context.beginPath();
+    context.moveTo(x, layout.axis);
+    context.lineTo(x, layout.visible);
+    context.stroke();
+    context.setLineDash([]);
+    flag.x = x;
   }
+  for (const {x, text: words, colour} of flags)
+    if (x !== undefined) placeLabel(context, taken, words, x, [layout.axis + 9, layout.axis + 24], colour);
 }
+
+const actionColour = ({kind}) => (['heal', 'restart', 'resume'].includes(kind) ? theme.good : kind === 'tell' ? theme.muted : theme.bad);

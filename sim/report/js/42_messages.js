@@ -9,12 +9,12 @@ const shown = {messages: 0, arrows: [], steps: 0, tallest: 0};
 function collectMessages() {
   shown.arrows = [];
   shown.messages = 0;
-  const last = lowerBound(messages.sent, view.to);
+  const last = lowerBound(messages.start, view.to);
   for (let block = 0; block * blockSize < last; ++block) {
-    if (blockEnd[block] < view.from) continue;
+    if (messages.blockEnd[block] < view.from) continue;
     const stop = Math.min(last, (block + 1) * blockSize);
     for (let m = block * blockSize; m < stop; ++m) {
-      if (messages.end[m] < view.from || !kindOf.get(messages.kind[m]).shown) continue;
+      if (messages.end[m] < view.from || !showsMessage(m)) continue;
       if (!rowShown[messages.from[m]] || !(messages.to[m] >= 0 && rowShown[messages.to[m]])) continue;
       ++shown.messages;
       if (shown.arrows.length <= mostArrows) shown.arrows.push(m);
@@ -30,9 +30,10 @@ function attach(row, towards) {
 // From where to where a message is drawn.
 function arrowOf(m) {
   const down = layout.place[messages.to[m]] - layout.place[messages.from[m]];
-  const x1 = layout.x(messages.sent[m]);
+  const x1 = layout.x(messages.start[m]);
   const y1 = attach(messages.from[m], down);
   const x2 = layout.x(messages.end[m]);
+  if (down === 0) return {x1, y1: y1 + 3, x2, y2: y1 + 3, loop: true};
   if (!neverArrives(m)) return {x1, y1, x2, y2: attach(messages.to[m], -down)};
   // A stub that ends between its sender's line and the next, the farther its receiver the longer.
   const gap = layout.rowHeight(messages.from[m]) - 16;
@@ -55,23 +56,28 @@ function drawArrows(context) {
     context.globalAlpha = thin ? 0.7 : 0.95;
     context.setLineDash(kind.dash);
     context.beginPath();
-    for (const [, a] of arrows) {
-      context.moveTo(a.x1, a.y1);
-      context.lineTo(a.x2, a.y2);
-    }
+    for (const [, a] of arrows) shaft(context, a);
     context.stroke();
     context.setLineDash([]);
     context.beginPath();
-    for (const [m, a] of arrows) if (!neverArrives(m) && !messages.dropped[m]) head(context, a, thin ? 4 : 6.5);
+    for (const [m, a] of arrows) if (!isLost(m)) head(context, a, thin ? 4 : 6.5);
     context.fill();
     context.globalAlpha = 1;
-    for (const [m, a] of arrows) if (neverArrives(m) || messages.dropped[m]) cross(context, a, kind.colour);
+    for (const [m, a] of arrows) if (isLost(m)) cross(context, a, kind.colour);
   }
   drawAlterations(context);
 }
 
-function head(context, {x1, y1, x2, y2}, size) {
-  const angle = Math.atan2(y2 - y1, x2 - x1);
+// A message to its own sender is an arc above the line.
+const loopHeight = 16;
+function shaft(context, {x1, y1, x2, y2, loop}) {
+  context.moveTo(x1, y1);
+  if (loop) context.quadraticCurveTo((x1 + x2) / 2, y1 - loopHeight, x2, y2);
+  else context.lineTo(x2, y2);
+}
+
+function head(context, {x1, y1, x2, y2, loop}, size) {
+  const angle = Math.atan2(loop ? 2 * loopHeight : y2 - y1, x2 - x1);
   context.moveTo(x2, y2);
   context.lineTo(x2 - size * Math.cos(angle - 0.42), y2 - size * Math.sin(angle - 0.42));
   context.lineTo(x2 - size * Math.cos(angle + 0.42), y2 - size * Math.sin(angle + 0.42));
@@ -97,9 +103,9 @@ function drawDensity(context) {
   const width = 3;
   const columns = Math.ceil((layout.width - layout.gutter) / width);
   const counts = new Map(visibleRows().map((row) => [row, new Float64Array(columns)]));
-  const last = lowerBound(messages.sent, view.to);
+  const last = lowerBound(messages.start, view.to);
   for (let m = 0; m < last; ++m) {
-    if (messages.end[m] < view.from || !kindOf.get(messages.kind[m]).shown || !rowShown[messages.from[m]]) continue;
+    if (messages.end[m] < view.from || !showsMessage(m) || !rowShown[messages.from[m]]) continue;
     const column = counts.get(messages.to[m]);
     const place = Math.floor((layout.x(messages.end[m]) - layout.gutter) / width);
     if (column && place >= 0 && place < columns) ++column[place];
@@ -123,21 +129,22 @@ function drawDensity(context) {
 // Steps become ticks when there is room for them; commits become dots, small ones that may stand for several where they
 // are dense.
 function drawSteps(context) {
-  shown.steps = lowerBound(steps.at, view.to) - lowerBound(steps.at, view.from);
+  shown.steps = stepsInView().length;
   const ticks = shown.steps < 2500;
+  const tickWidth = hasRoomForLabels() ? 4 : 1.2;
   const [radius, apart] = ticks ? [3.6, 3] : [2, 6];
   for (const row of visibleRows()) {
     const own = stepsOfRow[row];
     const y = layout.y(row);
     let dotted = -Infinity;
     let labelled = -Infinity;
-    for (let i = lowerBoundOf(own, view.from); i < own.length && steps.at[own[i]] <= view.to; ++i) {
-      const x = layout.x(steps.at[own[i]]);
-      if (x < layout.gutter) continue;
+    for (let i = lowerBoundOf(own, view.from); i < own.length && steps.position[own[i]] <= view.to; ++i) {
+      const x = layout.x(steps.position[own[i]]);
+      if (x < layout.gutter || !showsStep(own[i])) continue;
       if (ticks) {
         context.fillStyle = chiefs.has(text(steps.role[own[i]])) ? theme.bg : theme.fg;
         context.globalAlpha = 0.8;
-        context.fillRect(x - 0.5, y - 3, 1.2, 6);
+        context.fillRect(x - tickWidth / 2, y - 3, tickWidth, 6);
         context.globalAlpha = 1;
       }
       if (!commitSteps.has(own[i]) || x - dotted < apart) continue;
@@ -149,7 +156,7 @@ function drawSteps(context) {
       context.arc(x, y, radius, 0, 2 * Math.PI);
       context.fill();
       if (ticks) context.stroke();
-      if (layout.height >= 44 && chiefs.has(text(steps.role[own[i]])) && x - labelled > 34 && nextCommitIsFar(own, i, x)) {
+      if (!axis.even && layout.height >= 44 && chiefs.has(text(steps.role[own[i]])) && x - labelled > 34 && nextCommitIsFar(own, i, x)) {
         labelled = x;
         context.textAlign = 'center';
         context.font = '10px system-ui, sans-serif';
@@ -162,16 +169,16 @@ function drawSteps(context) {
 
 function nextCommitIsFar(own, i, x) {
   for (let next = i + 1; next < own.length; ++next)
-    if (commitSteps.has(own[next])) return layout.x(steps.at[own[next]]) - x > 22;
+    if (commitSteps.has(own[next])) return layout.x(steps.position[own[next]]) - x > 22;
   return true;
 }
 
-function lowerBoundOf(own, at) {
+function lowerBoundOf(own, at, column = steps.position) {
   let from = 0;
   let to = own.length;
   while (from < to) {
     const middle = (from + to) >> 1;
-    if (steps.at[own[middle]] < at) from = middle + 1;
+    if (column[own[middle]] < at) from = middle + 1;
     else to = middle;
   }
   return from;
@@ -184,24 +191,23 @@ function drawChosen(context) {
   const related = [...(sentBy.get(chosen.step) || [])];
   if (receivedBy.has(chosen.step)) related.push(receivedBy.get(chosen.step));
   for (const m of related) {
-    if (!rowShown[messages.from[m]] || messages.to[m] < 0 || !rowShown[messages.to[m]]) continue;
+    if (!showsMessage(m) || !rowShown[messages.from[m]] || messages.to[m] < 0 || !rowShown[messages.to[m]]) continue;
     const arrow = arrowOf(m);
     const kind = kindOf.get(messages.kind[m]);
     context.strokeStyle = context.fillStyle = kind.colour;
     context.lineWidth = 3;
     context.setLineDash(kind.dash);
     context.beginPath();
-    context.moveTo(arrow.x1, arrow.y1);
-    context.lineTo(arrow.x2, arrow.y2);
+    shaft(context, arrow);
     context.stroke();
     context.setLineDash([]);
     context.beginPath();
-    if (neverArrives(m) || messages.dropped[m]) cross(context, arrow, kind.colour);
+    if (isLost(m)) cross(context, arrow, kind.colour);
     else head(context, arrow, 10);
     context.fill();
   }
-  if (!rowShown[row]) return;
-  const x = layout.x(steps.at[chosen.step]);
+  if (!rowShown[row] || !showsStep(chosen.step)) return;
+  const x = layout.x(steps.position[chosen.step]);
   context.strokeStyle = theme.fg;
   context.lineWidth = 2;
   context.beginPath();

@@ -5,7 +5,8 @@ const chosen = {step: -1, listeners: []};
 function choose(step, reveal = false) {
   chosen.step = step;
   if (step >= 0 && reveal) {
-    view.show(steps.at[step]);
+    if (!showsStep(step)) setFilter('all');
+    view.show(momentOf(step));
     revealRow(steps.who[step]);
   }
   for (const listener of chosen.listeners) listener();
@@ -26,17 +27,22 @@ function redraw() {
   requestAnimationFrame(() => { pending = false; drawAll(); });
 }
 
+const afterDrawing = [];
 function drawAll() {
   drawDiagram();
   drawOverview();
-  drawCharts();
   showWindow();
+  for (const listener of afterDrawing) listener();
 }
 
 function drawDiagram() {
   layout.scroll = scroller.scrollTop;
   layout.width = scroller.clientWidth;
-  const context = prepared(canvas, layout.width, layout.visible);
+  paintDiagram(prepared(canvas, layout.width, layout.visible));
+}
+
+// Draws on a canvas or into a figure.
+function paintDiagram(context) {
   collectMessages();
   drawGrid(context);
   context.save();
@@ -50,11 +56,13 @@ function drawDiagram() {
   if (shown.messages <= mostArrows) drawArrows(context);
   drawSteps(context);
   drawBandLabels(context);
-  drawChosen(context);
+  if (!(context instanceof SvgContext)) drawChosen(context);
+  drawFlags(context);
+  drawLabels(context);
+  drawMarks(context);
   context.restore();
   drawNames(context);
   drawAxis(context);
-  drawFlags(context);
 }
 
 // What is under the pointer: the nearest step of the row within 7 pixels, else the nearest arrow within 5.
@@ -62,15 +70,15 @@ function under(x, y) {
   let best = {distance: 7.5};
   for (const row of visibleRows()) {
     if (Math.abs(layout.y(row) - y) > 9) continue;
-    const own = stepsOfRow[row];
+    const own = filter.steps ? stepsOfRow[row].filter(showsStep) : stepsOfRow[row];
     const near = lowerBoundOf(own, layout.at(x));
     for (const i of [near - 1, near]) {
       if (i < 0 || i >= own.length) continue;
-      const distance = Math.abs(layout.x(steps.at[own[i]]) - x);
+      const distance = Math.abs(layout.x(steps.position[own[i]]) - x);
       if (distance < best.distance) best = {distance, step: own[i]};
     }
     if (best.step === undefined && isClientRow(row)) {
-      const operation = operationAt(row, layout.at(x));
+      const operation = operationAt(row, axis.time(layout.at(x)));
       if (operation >= 0) return {operation};
     }
   }
@@ -98,6 +106,7 @@ function operationAt(row, at) {
 }
 
 function fate(m) {
+  if (neverArrives(m) && !isLost(m)) return 'not delivered by the end of the trace';
   if (neverArrives(m)) return {loss: 'lost in transit', cut: 'lost: the link is cut', omitted: 'omitted by its faulty sender'}[text(messages.lost[m])] || `lost: ${text(messages.lost[m])}`;
   const took = inWords(messages.flight[m]);
   if (messages.dropped[m]) return `dropped on arrival after ${took}: the receiver was down or the link had been cut`;
@@ -196,23 +205,26 @@ function click(hit) {
 
 function chooseNeighbour(direction) {
   if (chosen.step < 0) {
-    const first = lowerBound(steps.at, (view.from + view.to) / 2);
-    if (steps.count) choose(Math.min(first, steps.count - 1), true);
+    const near = stepsInView();
+    if (steps.count) choose(near[near.length >> 1] ?? Math.min(lowerBound(steps.position, view.from), steps.count - 1), true);
     return;
   }
   let next = chosen.step + direction;
-  while (next >= 0 && next < steps.count && !rowShown[steps.who[next]]) next += direction;
+  while (next >= 0 && next < steps.count && !(rowShown[steps.who[next]] && showsStep(next))) next += direction;
   if (next >= 0 && next < steps.count) choose(next, true);
 }
 
+// The view cannot be centred on an event near the edge, so the latest visit is remembered until the view moves.
+let visited = {};
 function visitLandmark(direction) {
   const middle = (view.from + view.to) / 2;
-  const slack = view.span * 1e-6;
-  const next = direction > 0 ? landmarks.find((l) => l.at > middle + slack) : landmarks.findLast((l) => l.at < middle - slack);
+  const next = visited.middle === middle ? landmarks[landmarks.indexOf(visited.landmark) + direction]
+    : direction > 0 ? landmarks.find((l) => axis.position(l) > middle) : landmarks.findLast((l) => axis.position(l) < middle);
   if (!next) return;
-  const span = Math.min(view.span, duration / 10);
-  view.set(next.at - span / 2, next.at + span / 2);
-  const step = next.step ? placeOfNumber(next.step) : -1;
+  const span = Math.min(view.span, axis.even ? mostColumns * columnWidth : duration / 10);
+  view.set(axis.position(next) - span / 2, axis.position(next) + span / 2);
+  visited = {landmark: next, middle: (view.from + view.to) / 2};
+  const step = placeOfNumber(next.order);
   if (step >= 0) choose(step);
   say(`${exactly(next.at)}: ${next.text}`);
 }
@@ -222,7 +234,7 @@ const keys = {
   ArrowUp: () => { scroller.scrollTop -= layout.height; }, ArrowDown: () => { scroller.scrollTop += layout.height; },
   PageUp: () => view.move(-0.9), PageDown: () => view.move(0.9),
   '+': () => view.zoom(0.6), '=': () => view.zoom(0.6), '-': () => view.zoom(1 / 0.6), '0': () => view.all(),
-  Home: () => view.set(0, view.span), End: () => view.set(duration - view.span, duration),
+  Home: () => view.set(0, view.span), End: () => view.set(axis.length - view.span, axis.length),
   ',': () => chooseNeighbour(-1), '.': () => chooseNeighbour(1),
   n: () => visitLandmark(1), p: () => visitLandmark(-1), Escape: () => choose(-1),
 };

@@ -33,7 +33,7 @@ function drawOverview() {
     if (context.measureText(words).width < room) context.fillText(words, overviewX(reign.from) + 4, 9 + lane * 12);
   }
   for (const fault of faults) bar(fault.at, fault.at, 2, 25, theme.fg, 0.55);
-  for (const violation of violations) if (!violation.judgedLate) bar(violation.at, violation.at + duration / 500, 0, 29, theme.bad);
+  for (const violation of explanations) bar(violation.at, violation.at + duration / 500, 0, 29, theme.bad);
   context.font = '10.5px system-ui, sans-serif';
   context.fillStyle = theme.muted;
   context.textAlign = 'center';
@@ -43,9 +43,9 @@ function drawOverview() {
     context.fillRect(Math.round(x), 28, 1, 4);
   });
   context.textAlign = 'right';
-  context.fillText('leader', layout.gutter - 10, 14);
-  const left = Math.max(overviewX(view.from), layout.gutter - 4);
-  const right = Math.min(overviewX(view.to), width - 4);
+  if (reigns.length) context.fillText('leader', layout.gutter - 10, 14);
+  const left = Math.max(overviewX(view.period[0]), layout.gutter - 4);
+  const right = Math.min(overviewX(view.period[1]), width - 4);
   context.fillStyle = theme.focus;
   context.globalAlpha = 0.13;
   context.fillRect(left, 0, Math.max(right - left, 3), height);
@@ -57,7 +57,7 @@ function drawOverview() {
 
 function watchOverview() {
   let grabbed = null;
-  const at = (event) => overviewAt(event.clientX - overview.getBoundingClientRect().left);
+  const at = (event) => axis.position({at: overviewAt(event.clientX - overview.getBoundingClientRect().left)});
   overview.addEventListener('pointerdown', (event) => {
     overview.setPointerCapture(event.pointerId);
     const here = at(event);

@@ -3,7 +3,7 @@
 function jump(words, step, at) {
   const go = () => {
     if (step >= 0) choose(step, true);
-    else view.show(at);
+    else view.show({at});
     document.getElementById('diagram').scrollIntoView({block: 'nearest'});
   };
   return element('button', {className: 'jump', onclick: go}, words);
@@ -24,6 +24,15 @@ function sentItem(m) {
   return [got >= 0 ? jump(to, got, steps.at[got]) : to, ', ' + fate(m), ...alterationLines(m)];
 }
 
+const stepLink = (s) => jump(`step ${count(steps.number[s])}`, s);
+const triggerOf = (s) => (steps.trigger[s] ? placeOfNumber(steps.number[s] - steps.trigger[s]) : -1);
+
+// REQUIRES: triggerOf(s) >= 0.
+function triggerView(s) {
+  const verb = {timer_fired: 'timer set', persisted: 'write begun'}[text(steps.event[s])] ?? 'sent';
+  return [`${verb} in `, stepLink(triggerOf(s))];
+}
+
 function showChosen() {
   const s = chosen.step;
   if (s < 0) {
@@ -39,13 +48,17 @@ function showChosen() {
     element('p', {}, element('code', {}, text(steps.text[s]))),
   ];
   const role = text(steps.role[s]);
-  if (role) {
+  if (role && role !== 'node') {
     const term = steps.term[s] ? `, term ${steps.term[s]}` : '';
     const commit = steps.commit[s] ? `, committed up to ${steps.commit[s]}` : '';
     parts.push(element('p', {}, `Afterwards: ${role.replaceAll('_', ' ')}${term}${commit}`));
   }
-  for (const violation of violations)
-    if (violation.step === steps.number[s]) parts.push(element('p', {}, element('strong', {}, `Invariant violated here: ${violation.rule}. `), violation.text));
+  const mark = markOf(s);
+  if (mark) parts.push(element('p', {}, ...markView(mark)));
+  const crash = crashBefore(s);
+  if (crash) parts.push(element('h4', {}, `The crash at ${exactly(crash.fault.at)}`), ...crashView(crash));
+  if (text(steps.state[s])) parts.push(element('h4', {}, 'State afterwards'), stateView(text(steps.state[s]), strings[crash ? crash.before : steps.before[s]]));
+  if (!receivedBy.has(s) && triggerOf(s) >= 0) parts.push(element('p', {}, ...triggerView(s)));
   if (receivedBy.has(s)) {
     const m = receivedBy.get(s);
     const sender = messages.sentStep[m];
@@ -57,7 +70,6 @@ function showChosen() {
   if (sent.length) parts.push(element('h4', {}, 'Sent'), listOf(sent.map(sentItem)));
   const effects = steps.effects[s];
   if (effects.length) parts.push(element('h4', {}, 'Effects, in order'), listOf(effects.map((effect) => element('code', {}, text(effect)))));
-  if (steps.state[s] >= 0 && text(steps.state[s])) parts.push(element('h4', {}, 'State afterwards'), element('code', {}, text(steps.state[s])));
   const own = stepsOfRow[row];
   const here = own.indexOf(s);
   const neighbour = (words, place) => element('button', {disabled: place === undefined, onclick: () => choose(place, true)}, words);

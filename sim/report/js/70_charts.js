@@ -1,7 +1,6 @@
 // Latency and throughput over the whole run, with what was broken shaded.
 
 const margin = {left: 56, right: 8, top: 8, bottom: 22};
-const windows = run.windows;
 
 function frame(target) {
   const width = target.clientWidth;
@@ -18,8 +17,8 @@ function frame(target) {
   context.globalAlpha = 1;
   context.fillStyle = theme.focus;
   context.globalAlpha = 0.12;
-  const from = Math.max(box.left, x(view.from));
-  context.fillRect(from, box.bottom, Math.max(2, Math.min(box.right, x(view.to)) - from), margin.bottom);
+  const from = Math.max(box.left, x(view.period[0]));
+  context.fillRect(from, box.bottom, Math.max(2, Math.min(box.right, x(view.period[1])) - from), margin.bottom);
   context.globalAlpha = 1;
   context.fillStyle = theme.muted;
   context.textAlign = 'center';
@@ -39,6 +38,7 @@ function gridLine(context, box, y, words) {
 }
 
 function drawLatency() {
+  const {windows} = run;
   const {context, box, x} = frame(document.getElementById('latency'));
   const known = operations.took.filter((took) => took > 0).concat(windows.most.filter((most) => most > 0));
   if (known.length === 0 && operations.took.includes(0)) known.push(1);  // every answer came at once
@@ -88,6 +88,7 @@ function emptyChart(context, box) {
 }
 
 function drawThroughput() {
+  const {windows} = run;
   const {context, box, x} = frame(document.getElementById('throughput'));
   const rate = (number) => (number * 1e9) / windows.width;
   const sums = windows.ok.map((ok, i) => rate(ok + windows.failed[i] + windows.unknown[i]));
@@ -138,12 +139,13 @@ function buildCharts() {
   const sampled = operations.count < operations.total
     ? ` Points: ${count(operations.count)} of ${count(operations.total)} operations (failed, unknown and the slowest first, then every ${ordinal(operations.every)} of the rest).` : '';
   document.getElementById('clients-note').textContent =
-    `Lines and bars: all ${count(operations.total)} operations, in windows of ${inWords(windows.width)}.${sampled} Periods with faults are shaded.`;
+    `Lines and bars: all ${count(operations.total)} operations, in windows of ${inWords(run.windows.width)}.${sampled} Periods with faults are shaded.`;
   for (const id of ['latency', 'throughput']) {
     document.getElementById(id).addEventListener('click', (event) => {
       const box = event.currentTarget.getBoundingClientRect();
       const at = ((event.clientX - box.left - margin.left) / (box.width - margin.left - margin.right)) * duration;
-      view.set(at - view.span / 2, at + view.span / 2);
+      const middle = axis.position({at});
+      view.set(middle - view.span / 2, middle + view.span / 2);
     });
   }
 }

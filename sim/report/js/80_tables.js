@@ -23,7 +23,7 @@ function buildTable(section, columns, items, size, empty) {
     box.replaceChildren(...parts);
   };
   show();
-  return (replaced) => { items = replaced; first = 0; show(); };
+  return (replaced, from = 0) => { items = replaced; first = from; show(); };
 }
 
 function reignAfter(campaign) {
@@ -43,6 +43,7 @@ function untilOf(campaign) {
 }
 
 function buildElections() {
+  byId('elections').hidden = campaigns.length === 0;
   const withTerms = reigns.some((reign) => reign.term > 0) || campaigns.some((campaign) => campaign.term > 0);
   const withVotes = kinds.some((kind) => kind.name.endsWith('granted'));
   buildTable('elections', [
@@ -59,7 +60,7 @@ function buildElections() {
 function buildFaults() {
   buildTable('faults', [
     ['at', '', (f) => jump(clock(f.at), -1, f.at)],
-    ['description', 'wide', (f) => f.text],
+    ['description', 'wide', faultView],
     ['kind', '', (f) => f.kind.replaceAll('_', ' ')],
     ['until', '', (f) => (f.until < 0 ? '' : `${clock(f.until)} (${inWords(f.until - f.at)})`)],
     ['links cut from then on', 'number', (f) => (f.cut ? count(f.cut) : '')],

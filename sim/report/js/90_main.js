@@ -1,35 +1,30 @@
-// The head of the page, the controls, and what is shown first.
+// The head of the report, and what is shown first.
 
-const byId = (id) => document.getElementById(id);
+// The violations of the summary, or else those of the trace.
+const allViolations = () => run.summary?.violations ?? run.violations.map(([, , , rule, words]) => ({rule: text(rule), text: text(words)}));
+
+// A run that passes because its violation is expected must not look like a correct one.
+function buildVerdict({verdict, expected_violation: expected}) {
+  const excused = verdict === 'pass' && explanations.length > 0;
+  byId('verdict').textContent = !excused ? verdict || 'no verdict' : explanations[0].rule === expected ? 'violation reproduced' : 'violation tolerated';
+  byId('verdict').className = 'verdict ' + (excused ? 'violated' : verdict);
+}
 
 function buildHead() {
   const summary = run.summary || {};
-  const verdict = byId('verdict');
-  verdict.textContent = summary.verdict || 'no verdict';
-  verdict.classList.add(summary.verdict);
+  buildVerdict(summary);
   byId('why').textContent = [summary.why, summary.source && `Source: ${summary.source}.`].filter(Boolean).join(' ');
-  const expected = summary.expected_violation;
-  for (const violation of violations.slice(0, 5)) {
-    const lead = violation.rule === expected ? 'Invariant violated, as this scenario expects: ' : 'Invariant violated: ';
-    if (violation.judgedLate) {
-      byId('broken').append(element('div', {}, element('strong', {}, lead + violation.rule), ` over the whole run. ${violation.text} `, ...operationNamed(violation.text)));
-      continue;
-    }
-    const link = violation.step ? jumpToNumber(`go to step ${count(violation.step)}`, violation.step, violation.at) : jump('go to that instant', -1, violation.at);
-    byId('broken').append(element('div', {}, element('strong', {}, lead + violation.rule), ` at ${exactly(violation.at)}. ${violation.text} `, link));
+  byId('broken').append(...explanations.slice(0, 1).map(violationView));
+  const more = allViolations().length - explanations.length;
+  if (explanations.length > 1) {
+    const others = explanations.slice(1);
+    byId('broken').append(element('details', {}, element('summary', {}, `Also violated: ${others.map(({rule}) => rule).join(', ')}`), ...others.map(violationView)));
   }
-  if (violations.length > 5) byId('broken').append(element('div', {}, `and ${count(violations.length - 5)} more violations; summary.json lists them`));
-  const told = new Set(violations.map((v) => `${v.rule}: ${v.text}`));
-  for (const reason of summary.reasons || [])
-    if (!told.has(reason)) byId('broken').append(element('div', {}, reason));
+  if (more > 0) byId('broken').append(element('p', {className: 'note'}, `Further violations, which summary.json lists: ${count(more)}.`));
+  const listed = new Set(allViolations().map((v) => `${v.rule}: ${v.text}`));
+  const reasons = (summary.reasons || []).filter((reason) => !listed.has(reason));
+  if (reasons.length) byId('broken').append(element('pre', {}, reasons.join('\n')));
   buildCards(summary);
-}
-
-// A link to the operation that a verdict names, as in "key k1: #333 c1 get …".
-function operationNamed(words) {
-  const [, id] = words.match(/#(\d+) c\d+/) || [];
-  const o = id === undefined ? -1 : operations.id.indexOf(+id);
-  return o < 0 ? [] : [jump('go to that operation', -1, operations.invoked[o])];
 }
 
 function buildCards(summary) {
@@ -39,7 +34,7 @@ function buildCards(summary) {
     ['nodes, clients', `${count(run.nodes)}, ${count(run.clients)}`],
     ['simulated', inWords(run.duration)],
     ['steps', count(run.stepsTotal)],
-    [reigns.some((r) => r.role === 'coordinator') ? 'coordinators' : 'leaders', reigns.length ? `${count(reigns.length)}, last ${rowName(reigns.at(-1).row)}` : 'none'],
+    [reigns.some((r) => r.role === 'coordinator') ? 'coordinators' : 'leaders', reigns.length ? `${count(reigns.length)}, last ${rowName(reigns.at(-1).row)}` : ''],
     ['faults', count(faults.length)],
   ];
   if (faultyRows.size) cards.push(['faulty nodes', [...faultyRows].map(([row, kind]) => `${rowName(row)} (${kind})`).join(', ')]);
@@ -53,122 +48,42 @@ function buildCards(summary) {
     if (value !== undefined && value !== '') byId('cards').append(element('div', {}, element('dt', {}, name), element('dd', {}, value instanceof Node ? value : String(value))));
 }
 
-let said = '';
-function say(words) { said = words; redraw(); }
-
-function showWindow() {
-  const digits = (ns) => +(ns / 1e9).toFixed(view.span < 1e6 ? 9 : view.span < 1e9 ? 6 : 3);
-  for (const [id, at] of [['from', Math.max(0, view.from)], ['to', Math.min(duration, view.to)]])
-    if (document.activeElement !== byId(id)) byId(id).value = digits(at);
-  const status = [];
-  if (said) status.push(said + '.');
-  if (shown.messages > mostArrows)
-    status.push(`${count(shown.messages)} messages in view are too many for arrows: grey bars show how many arrive (the tallest ${count(shown.tallest)} in 3 pixels). Zoom in, or hide message types, to get below ${count(mostArrows)}.`);
-  else
-    status.push(`In view: ${count(shown.messages)} messages, ${count(shown.steps)} steps, ${inWords(Math.min(view.span, duration))}.`);
-  byId('status').textContent = status.join(' ');
-  said = '';
-}
-
-function buildExtent() {
-  const total = run.stepsTotal;
-  let words = steps.count >= total ? `All ${count(total)} steps of the run.` : `Showing ${count(steps.count)} of ${count(total)} steps`;
-  if (steps.count < total) {
-    const parts = run.spans.filter(([from, to]) => to - from > duration / 1e5).map(([from, to]) => `${clock(from)} to ${clock(to)}`);
-    words += parts.length > 3 ? `, complete in ${parts.length} stretches from ${clock(run.spans[0][0])} to ${clock(run.spans.at(-1)[1])}` : parts.length ? `, complete from ${parts.join(', ')}` : '';
-    words += '; elsewhere (striped) only roles, faults and operations.';
-  }
-  if (operations.count < operations.total) words += ` Of ${count(operations.total)} client operations ${count(operations.count)} are drawn one by one.`;
-  byId('extent').textContent = words;
-}
-
-function buildHelp() {
-  const item = (...content) => element('li', {}, ...content);
-  byId('help').append(
-    element('p', {}, 'Each line is a node or a client, time runs to the right, an arrow is a message from its sending to its arrival.'),
-    element('ul', {},
-      item('Tall blue band: leader or coordinator; striped amber: candidate; thin grey: follower, lighter and darker as terms change.'),
-      item('Green dot: a commit, with its index; a small dot stands for one or several. Tick: a step.'),
-      item('✕ on an arrow: a lost message. Between the lines, the message was lost in transit (drawn close to its sender). On a line, it arrived, but the receiver was down or the link had been cut.'),
-      item('Orange name: a traitor, or twins, whose two copies share the line. ◆ on an arrow: a message that a traitor altered, added or omitted.'),
-      item('Coloured backgrounds: during a partition, rows of the same colour can still reach each other. Hatched rows: down or paused.'),
-      item('Bars on a client’s line: operations, green ok, ✕ failed, ? unknown.')),
-    element('p', {}, 'Wheel or pinch zooms, dragging moves, shift and wheel scroll rows. Keys, with the diagram focused:'),
-    element('p', {}, ...[['← →', 'move'], ['+ −', 'zoom'], ['0', 'whole run'], ['N P', 'next, previous event'], [', .', 'previous, next step'], ['Esc', 'clear selection']]
-      .flatMap(([key, what]) => [element('kbd', {}, key), ` ${what}  `])));
-}
-
-function buildRowChoice() {
-  const box = byId('row-choice');
-  const refresh = () => { arrange(); redraw(); };
-  if (rowCount > 200) {
-    box.append(element('p', {}, `${count(rowCount)} rows: scroll the diagram to see them.`));
-    return;
-  }
-  const checks = [];
-  const all = (shownNow) => () => { for (const check of checks) check.checked = shownNow; rowShown.fill(shownNow ? 1 : 0); refresh(); };
-  box.append(element('button', {onclick: all(true)}, 'all'), ' ', element('button', {onclick: all(false)}, 'none'));
-  for (let row = 0; row < rowCount; ++row) {
-    const check = element('input', {type: 'checkbox', checked: true});
-    check.addEventListener('change', () => { rowShown[row] = check.checked ? 1 : 0; refresh(); });
-    checks.push(check);
-    box.append(element('label', {}, check, ' ' + rowName(row)));
-  }
-}
-
-function watchControls() {
-  const actions = {
-    'zoom-in': () => view.zoom(0.6), 'zoom-out': () => view.zoom(1 / 0.6), 'zoom-all': () => view.all(),
-    'event-back': () => visitLandmark(-1), 'event-next': () => visitLandmark(1),
-  };
-  for (const [id, action] of Object.entries(actions)) byId(id).addEventListener('click', action);
-  for (const id of ['from', 'to']) {
-    byId(id).addEventListener('change', () => {
-      const from = byId('from').value * 1e9;
-      const to = byId('to').value * 1e9;
-      if (to > from) view.set(from, to);
-    });
-  }
-  document.addEventListener('click', (event) => {
-    for (const menu of document.querySelectorAll('details.menu[open]')) if (!menu.contains(event.target)) menu.open = false;
-  });
-}
-
 // First: a broken rule, else the first election that a fault led up to, else the first election, else the whole run.
 function showFirst() {
   const focus = placeOfNumber(run.manifest?.focus_step ?? 0);  // set by a replay of journals
-  if (focus >= 0) {
+  if (focus >= 0 && focus !== explanations[0]?.step) {
     const length = Math.max(steps.at[focus] - steps.at[Math.max(0, focus - 60)], 1e5);
-    view.set(steps.at[focus] - length, steps.at[focus] + length / 10);
+    view.frame({at: steps.at[focus] - length}, {at: steps.at[focus] + length / 10});
     choose(focus);
     return;
   }
-  const broken = violations.find((v) => !v.judgedLate);
-  const fault = faults.find((f) => reigns.some((r) => r.from > f.at && r.from - f.at < duration / 5));
-  const reign = fault ? reigns.find((r) => r.from > fault.at) : reigns[0];
-  if (broken) {
-    // A short run, such as the path that a search found, is shown from its start.
-    view.set(steps.at.length <= 60 ? 0 : broken.at - duration / 60, broken.at + duration / 100);
-    if (broken.step) choose(placeOfNumber(broken.step));
+  if (explanations.length) {
+    showViolation(explanations[0]);
     return;
   }
+  const fault = faults.find((f) => reigns.some((r) => r.from > f.at && r.from - f.at < duration / 5));
+  const reign = fault ? reigns.find((r) => r.from > fault.at) : reigns[0];
   if (!reign) { view.all(); return; }
   if (fault) {
     const length = Math.max(reign.from - fault.at, duration / 1e4);
-    view.set(fault.at - length * 0.12, reign.from + length * 0.28);
+    view.frame({at: fault.at - length * 0.12}, {at: reign.from + length * 0.28});
   } else {
-    view.set(reign.from - duration / 60, reign.from + duration / 60);
+    view.frame({at: reign.from - duration / 60}, {at: reign.from + duration / 60});
   }
   choose(placeOfNumber(reign.step));
   revealRow(reign.row);
 }
 
 // The part shown and the step chosen are kept in the address, as #4.9-5.5 or #4.9-5.5/4628, so that a view can be passed on.
+// The spacing, the filter and the violation may follow, as in #4.9-5.5/4628,even,causes,0.
 function showAddressed() {
-  const [, from, to, step] = location.hash.match(/^#([\d.]+)-([\d.]+)(?:\/(\d+))?$/) || [];
-  if (!(to * 1e9 > from * 1e9)) return false;
-  view.set(from * 1e9, to * 1e9);
+  const [, from, to, step, spacing, mode, violation] = location.hash.match(/^#([\d.]+)-([\d.]+)(?:\/(\d+))?(?:,(auto|time|even),(\w+),(\d))?$/) || [];
+  if (!(+to >= +from)) return false;
+  explained = explanations[violation ?? 0];
+  byId('spacing').value = spacing ?? 'auto';
   choose(step ? placeOfNumber(+step) : -1);
+  applyFilter(canFilter(mode) ? mode : 'all');
+  view.frame({at: Math.round(from * 1e9)}, {at: Math.round(to * 1e9)});
   return true;
 }
 let addressing = 0;
@@ -177,46 +92,27 @@ function keepAddress() {
   addressing = setTimeout(() => {
     const at = (ns) => +(Math.max(0, ns) / 1e9).toFixed(9);
     const step = chosen.step >= 0 ? '/' + steps.number[chosen.step] : '';
-    history.replaceState(null, '', `#${at(view.from)}-${at(view.to)}${step}`);
+    const settings = [byId('spacing').value, filter.mode, Math.max(0, explanations.indexOf(explained))];
+    history.replaceState(null, '', `#${view.period.map(at).join('-')}${step},${settings}`);
   }, 500);
 }
 
-function start() {
-  readTheme();
+function startReport(data) {
+  showRun(data);
   buildHead();
-  buildExtent();
-  buildHelp();
-  buildRowChoice();
-  const refreshKinds = buildKinds(() => redraw());
+  buildRequests();
+  buildNotices();
   buildCharts();
   buildElections();
   buildFaults();
   buildAlterations();
   buildOperations();
   buildAbout();
-  watchControls();
-  watchPointer();
-  watchKeys();
-  watchOverview();
-  view.listeners.push(redraw);
-  scroller.addEventListener('scroll', redraw);
-  new ResizeObserver(() => { arrange(); redraw(); }).observe(scroller);
-  const recolour = () => { hatches.clear(); readTheme(); refreshKinds(); };
-  darkScheme.addEventListener('change', () => { recolour(); redraw(); });
-  const print = (now) => () => {
-    printing = now;
-    document.documentElement.classList.toggle('printing', now);
-    recolour();
-    drawAll();
-  };
-  addEventListener('beforeprint', print(true));
-  addEventListener('afterprint', print(false));
-  arrange();
-  showChosen();
+  afterDrawing.push(drawCharts);
   if (!showAddressed()) showFirst();
+  buildSteps();
   drawAll();
   view.listeners.push(keepAddress);
   chosen.listeners.push(keepAddress);
   addEventListener('hashchange', showAddressed);
 }
-start();

@@ -1,0 +1,85 @@
+#include "sim/report/diagnosis/chain_text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "core/text/one_line.hpp"
+#include "core/text/to_text.hpp"
+#include "sim/report/diagnosis/trace_text.hpp"
+
+namespace lockstep::sim::diagnosis {
+namespace {
+
+constexpr std::size_t most_crashes = 3;
+
+std::string fitted(std::string_view original, std::size_t width) {
+  const std::string whole = text::one_line(with_short_request_ids(original));
+  return whole.size() <= width ? whole : std::string(text::beginning_of(whole, width - 1)) + "…";
+}
+
+std::string chain_line(char mark, const std::string& number, Instant at, NodeId node,
+                       std::string_view what) {
+  return fmt::format("  {} {:>6} {:>8.3f} s  {} {}\n", mark, number, at.since_start().seconds(),
+                     display_name(node), what);
+}
+
+std::string step_summary(const TracedStep& step) {
+  std::string summary = (step.second_copy ? "(second copy) " : "") + fitted(step.text, 80);
+  const auto lost = std::count_if(step.sent.begin(), step.sent.end(),
+                                  [](const TracedSend& send) { return !send.lost.empty(); });
+  if (lost > 0) summary += fmt::format(" (sent {}, {} lost)", step.sent.size(), lost);
+  return summary;
+}
+
+std::string crash_summary(const NodeCrash& crash) {
+  std::string summary = "crashed";
+  if (!crash.unconfirmed.empty())
+    summary += " while writing " + fitted(crash.unconfirmed.back(), 50);
+  if (crash.last == nullptr || crash.restarted == nullptr) return summary;
+  std::string lost;
+  for (const auto& field : changed_fields(crash.last->traced.state, crash.restarted->traced.state))
+    lost += fmt::format(" {}{}{}", field.name, field.name.empty() ? "" : "=", field.before);
+  return lost.empty() ? summary : summary + "; the restart did not restore" + fitted(lost, 90);
+}
+
+}  // namespace
+
+std::string chain_text(const TraceIndex& trace, const ExplainedViolation& found) {
+  if (found.chain.empty()) return {};
+  std::multimap<std::size_t, std::string> lines;
+  std::string legend;
+  std::size_t marked = 0;
+  for (const LinkedStep* step : found.chain) {
+    char letter = ' ';
+    if (marked < found.marks.size() && found.marks[marked].step == step) {
+      const MarkedStep& mark = found.marks[marked];
+      letter = static_cast<char>('A' + marked++);
+      legend += fmt::format("  {}{}: {}\n", letter, mark.inferred ? " (inferred)" : "",
+                            fitted(mark.text, 200));
+    }
+    const TracedStep& traced = step->traced;
+    lines.emplace(step->line, chain_line(letter, std::to_string(traced.number), traced.at,
+                                         traced.node, step_summary(traced)));
+  }
+  for (auto crash = trace.crashes.rbegin(); crash != trace.crashes.rend(); ++crash) {
+    const auto follows = [&](const LinkedStep* step) {
+      return step->traced.node == crash->node && step->line > crash->line;
+    };
+    if (lines.size() == found.chain.size() + most_crashes) break;
+    if (std::none_of(found.chain.begin(), found.chain.end(), follows)) continue;
+    const Instant at = std::get<TracedFault>(trace.lines[crash->line]).at;
+    lines.emplace(crash->line, chain_line(' ', "", at, crash->node, crash_summary(*crash)));
+  }
+  std::string result =
+      fmt::format("steps before the violation of {}:\n", text::one_line(found.violation.rule));
+  for (const auto& entry : lines) result += entry.second;
+  return result + legend + (found.note.empty() ? "" : "  " + found.note + "\n");
+}
+
+}  // namespace lockstep::sim::diagnosis

@@ -1,0 +1,37 @@
+// Finds the steps that explain a violation. A check reports only a sentence, so some steps are
+// inferred from that sentence and are flagged as such. Only the trace is needed, which makes this
+// work for every protocol and for stored runs. No verdict depends on it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/check/history.hpp"
+#include "sim/report/diagnosis/trace_index.hpp"
+
+namespace lockstep::sim::diagnosis {
+
+struct MarkedStep {
+  const LinkedStep* step = nullptr;
+  std::string text;  // states only what the trace shows
+  // Whether the step's part in the violation is a guess, and not reported by the check.
+  bool inferred = true;
+};
+
+struct ExplainedViolation {
+  Violation violation;
+  std::uint64_t last_step = 0;                // the number of the last step before the check
+  const LinkedStep* detected = nullptr;       // the step that failed the check, if a step did
+  std::vector<MarkedStep> marks = {};         // in the order of the run
+  std::vector<const LinkedStep*> chain = {};  // the marks and their latest triggers, in order
+  std::string note = {};                      // what is not known
+};
+
+// Explains the first violation of each of up to five rules, beginning with the rule `expected`.
+// `reported` adds the violations that are found after the run, which the trace lacks.
+[[nodiscard]] std::vector<ExplainedViolation> explain_violations(
+    const TraceIndex& trace, const std::vector<Violation>& reported, std::string_view expected);
+
+}  // namespace lockstep::sim::diagnosis

@@ -1,0 +1,94 @@
+// Text within the diagram: requests, replies, notices, message types, and the letters of the marked steps.
+
+const hasRoomForLabels = () => shown.steps <= mostColumns * 1.2;
+
+// Reserves a line of text, unless it would overlap one in `taken` or leave the diagram.
+function reserve(taken, left, width, y) {
+  if (left < layout.gutter || left + width > layout.width) return false;
+  if (taken.some((box) => Math.abs(box.y - y) < 12 && left < box.right + 5 && left + width + 5 > box.left)) return false;
+  taken.push({left, right: left + width, y});
+  return true;
+}
+
+// Writes beside x, at the first of the heights that has room. The text is shortened or left out if necessary.
+function placeLabel(context, taken, words, x, heights, colour) {
+  context.textAlign = 'left';
+  for (const most of [300, 150, 70]) {
+    const fitted = clipped(context, words, most);
+    const width = context.measureText(fitted).width;
+    for (const left of [x + 3, x - width - 3]) {
+      const y = heights.find((height) => reserve(taken, left, width, height));
+      if (y === undefined) continue;
+      haloed(context, fitted, left, y, colour);
+      return;
+    }
+  }
+}
+
+// What the arrows do not show of a step. A client's request and its reply are written on the client's line.
+function stepLabel(s) {
+  const toClient = sentBy.get(s)?.some((m) => isClientRow(messages.to[m]));
+  const asked = text(steps.event[s]) === 'requested' && !receivedBy.has(s) ? [text(steps.text[s])] : [];
+  return [...asked, ...(toClient ? [] : effectsOf(s, 'answer')), ...effectsOf(s, 'notify')].map(withoutId).join(', ');
+}
+
+function drawLabels(context) {
+  if (!hasRoomForLabels()) return;
+  const font = context.font;
+  const taken = [];
+  const rows = new Set(visibleRows());
+  const some = stepsInView().filter((s) => rows.has(steps.who[s]));
+  const label = (s, words, colour) => {
+    const offsets = layout.rowHeight(steps.who[s]) >= 58 ? [-20, -32, 28] : [-14];
+    if (words) placeLabel(context, taken, words, layout.x(steps.position[s]), offsets.map((by) => layout.y(steps.who[s]) + by), colour);
+  };
+  context.font = '600 11px system-ui, sans-serif';
+  for (const s of some) if (markOf(s)) label(s, stepLabel(s), theme.bad);
+  context.font = '11px system-ui, sans-serif';
+  for (const s of some) if (!markOf(s)) label(s, stepLabel(s), theme.fg);
+  for (const s of some) if (text(steps.event[s]) === 'timer_fired') label(s, 'timer ' + text(steps.name[s]), theme.muted);
+  labelMessages(context, taken);
+  context.font = font;
+}
+
+// One label for each type of message that a step sent.
+function labelMessages(context, taken) {
+  const done = new Set();
+  context.textAlign = 'center';
+  for (const m of shown.arrows) {
+    const {x1, y1, x2, y2, loop} = arrowOf(m);
+    const key = `${messages.sentStep[m]} ${messages.kind[m]}`;
+    if (loop || neverArrives(m) || done.has(key)) continue;
+    const kind = kindOf.get(messages.kind[m]);
+    const width = context.measureText(kind.name).width;
+    for (const along of [0.5, 0.3, 0.7, 0.18, 0.82]) {
+      const [x, y] = [x1 + (x2 - x1) * along, y1 + (y2 - y1) * along];
+      if (y < layout.top || layout.rows.some((row) => y > layout.y(row) - 13 && y < layout.y(row) + 24) || !reserve(taken, x - width / 2, width, y)) continue;
+      haloed(context, kind.name, x, y, kind.colour);
+      done.add(key);
+      break;
+    }
+  }
+}
+
+const marksInView = () => (explained?.marks ?? []).filter(({step}) =>
+  showsStep(step) && rowShown[steps.who[step]] && steps.position[step] >= view.from && steps.position[step] <= view.to);
+
+function drawMarks(context) {
+  const font = context.font;
+  context.font = '700 12px system-ui, sans-serif';
+  context.textAlign = 'center';
+  context.strokeStyle = theme.bad;
+  context.lineWidth = 2;
+  for (const {step, letter, inferred} of marksInView()) {
+    const [x, y] = [layout.x(steps.position[step]), layout.y(steps.who[step])];
+    context.fillStyle = inferred ? theme.bg : theme.bad;
+    context.beginPath();
+    context.arc(x, y, 8.5, 0, 2 * Math.PI);
+    context.fill();
+    context.stroke();
+    context.fillStyle = inferred ? theme.bad : theme.bg;
+    context.fillText(letter, x, y + 0.5);
+  }
+  context.font = font;
+}

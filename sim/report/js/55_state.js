@@ -1,0 +1,68 @@
+// A node's state as fields, with the changes marked, and what a crash lost.
+
+// Reads "a=1 b=2" and "type{a=1 b=2}" as sim/report/diagnosis/trace_text.cpp does. Leading words have the name ''.
+function stateFields(state) {
+  state = state.replace(/^\w+\{(.*)\}$/s, '$1');
+  const fields = new Map();
+  let [begin, depth, quote] = [0, 0, ''];
+  const add = (end) => {
+    let [, name = '', value] = state.slice(begin, end).match(/^(?:(\w+)=)?(.*)$/s);
+    while (fields.has(name)) name += '′';  // a combined protocol may repeat a name
+    if (end > begin) fields.set(name, value);
+    [begin, depth, quote] = [end + 1, 0, ''];
+  };
+  for (let i = 0; i < state.length; ++i) {
+    const c = state[i];
+    // Python cuts a long value off with "...", which leaves its brackets and quotes open.
+    if (c === ' ' && /^\w+=/.test(state.slice(i + 1)) && ((!depth && !quote) || /\.\.\.[\]}]*$/.test(state.slice(Math.max(0, i - 8), i)))) add(i);
+    else if (quote && c === '\\') ++i;
+    else if (quote) quote = c === quote ? '' : quote;
+    else if ('"\''.includes(c)) quote = c;
+    else if ('([{'.includes(c)) ++depth;
+    else if (')]}'.includes(c) && depth) --depth;
+  }
+  add(state.length);
+  return fields;
+}
+
+// Short values are shown whole. Of long ones, the unchanged beginning and end appear only once.
+function changeView(before, after, brief) {
+  const change = (old, now) => [old && element('del', {}, old), old && now && ' → ', now && element('ins', {}, now)];
+  if (Math.min(before.length, after.length) <= 50) return change(before, after);
+  const [old, now] = [before, after].map((value) => value.match(/\w+|\W/gu));
+  let [head, tail] = [0, 0];
+  const most = Math.min(old.length, now.length);
+  while (head < most && old[head] === now[head]) ++head;
+  while (head + tail < most && old.at(-1 - tail) === now.at(-1 - tail)) ++tail;
+  const [start, end] = [now.slice(0, head).join(''), now.slice(now.length - tail).join('')];
+  const [removed, added] = [old, now].map((words) => words.slice(head, words.length - tail).join(''));
+  return [brief && start.length > 60 ? '…' + start.slice(-60) : start, '‹', removed && added ? '' : added ? '+ ' : '− ', ...change(removed, added), '›',
+    brief && end.length > 30 ? end.slice(0, 30) + '…' : end];
+}
+
+function stateView(after, before = after, onlyChanges = false) {
+  const [now, old] = [after, before ?? after].map((state) => stateFields(shortRequestIds(state)));
+  const box = element('div', {className: 'state'});
+  for (const name of new Set([...now.keys(), ...old.keys()])) {
+    const label = name ? name + ': ' : '';
+    if (now.get(name) !== old.get(name))
+      box.append(element('div', {className: 'changed'}, label, ...changeView(old.get(name) ?? '', now.get(name) ?? '', onlyChanges)));
+    else if (!onlyChanges) box.append(element('div', {}, label, now.get(name), ' '));
+  }
+  return box;
+}
+
+// The crash from which a step restarts its node, if any.
+const crashBefore = (s) => crashes.find(({restart}) => restart === steps.number[s]);
+
+function crashView({row, restart, before, after, writes}) {
+  const line = (...content) => element('div', {}, ...content);
+  if (before < 0) return [line(`The state of ${rowName(row)} before the crash is not in the trace.`)];
+  const parts = writes.map((records) => line('Write not yet confirmed by the disk: ', element('code', {}, text(records))));
+  if (restart < 0) return [...parts, line(`The trace has no restart of ${rowName(row)}. Its last state:`), stateView(text(before))];
+  if (before === after) return [...parts, line(`${rowName(row)} restarts with the same visible state.`)];
+  return [...parts, line(`Lost or reset at ${rowName(row)} (before the crash → after the restart):`), stateView(text(after), text(before), true)];
+}
+
+const lossesOf = (fault) => crashes.filter((crash) => crash.fault === fault).flatMap(crashView);
+const faultView = (fault) => [fault.text, ...lossesOf(fault)];

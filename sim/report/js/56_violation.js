@@ -1,0 +1,39 @@
+// A violation with its marked steps; see sim/report/diagnosis/explanation.hpp.
+
+let explained;  // the entry of `explanations` whose steps are marked
+const markOf = (s) => explained?.marks.find(({step}) => step === s);
+const letterView = ({letter, inferred}) => element('span', {className: inferred ? 'letter inferred' : 'letter'}, letter);
+
+function markView(mark, ...place) {
+  const words = mark.text.length > 400 ? mark.text.slice(0, 300) + ' … ' + mark.text.slice(-90) : mark.text;
+  return [letterView(mark), ' ', ...place, words, mark.inferred ? element('em', {}, ' (inferred)') : ''];
+}
+
+function violationView(explanation) {
+  const {rule, marks, note, at} = explanation;
+  const link = (words, step = -1) => element('button', {className: 'jump', onclick: () => {
+    if (step < 0 || explained !== explanation) showViolation(explanation);
+    if (step >= 0) choose(step, true);
+    byId('diagram').scrollIntoView({block: 'nearest'});
+  }}, words);
+  const lead = rule === run.summary?.expected_violation ? 'Expected violation reproduced: ' : 'Invariant violated: ';
+  const caveat = marks.some((mark) => mark.inferred) ? ' Inferred steps were chosen by matching the check’s message with the trace, and may be unrelated.' : '';
+  return element('div', {className: 'violation'},
+    element('strong', {}, lead + rule), ' ', link(`at ${exactly(at)}`), `. ${explanation.text}`,
+    ...marks.map((mark) => element('p', {}, ...markView(mark, link(`${stepOwner(mark.step)}, step ${count(steps.number[mark.step])}`, mark.step), ': '))),
+    element('p', {className: 'note'}, note + caveat));
+}
+
+// Hides only as many steps as needed to bring the marked ones into one view.
+function showViolation(explanation) {
+  explained = explanation;
+  const {marks, order, step} = explanation;
+  let mode = 'all';
+  if (marks.length && lowerBound(steps.number, order) > mostColumns)
+    mode = causesOf(marks.map((mark) => mark.step)).size <= mostColumns ? 'causes' : step >= 0 ? 'chain' : 'all';
+  applyFilter(mode);
+  frameUpTo(order);
+  const last = marks.at(-1)?.step ?? -1;
+  choose(last);
+  if (last >= 0) revealRow(steps.who[last]);
+}
