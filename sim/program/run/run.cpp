@@ -19,6 +19,7 @@
 #include "sim/program/run/scenario_flags.hpp"
 #include "sim/program/run/twice.hpp"
 #include "sim/protocols/in_lockstepd.hpp"
+#include "sim/report/diagnosis/chain_text.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/evidence.hpp"
@@ -156,6 +157,12 @@ void print_timeline(const Scenario& scenario, const Recording& recording, const 
   for (const auto& line : tell_story(recording.lines(), outcome.history, scenario.protocol))
     fmt::print("{}\n", line);
   fmt::print("\n");
+  if (outcome.violations.empty()) return;
+  const diagnosis::TraceIndex trace(recording.lines(), recording.steps_total());
+  const auto explained =
+      diagnosis::explain_violations(trace, outcome.violations, scenario.expect.violates);
+  const std::string chain = diagnosis::chain_text(trace, explained.front());
+  if (!chain.empty()) fmt::print("{}\n", chain);
 }
 
 void print_verdict(const RunFlags& flags, const RunRecord& record, bool differs) {
