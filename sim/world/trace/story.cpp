@@ -91,7 +91,9 @@ class Teller {
     happenings_.push_back({fault.at, weight, std::move(text)});
   }
   void tell(const TracedViolation& violation) {
-    const std::string where = violation.step == 0 ? "" : fmt::format(", step {}", violation.step);
+    // A check of the whole cluster has nothing to do with the latest step.
+    const bool at_step = violation.step != 0 && violation.node != nobody;
+    const std::string where = at_step ? fmt::format(", step {}", violation.step) : "";
     happenings_.push_back(
         {violation.at, Weight::always,
          fmt::format("invariant violated: {}{}: {}", violation.rule, where, violation.text)});
