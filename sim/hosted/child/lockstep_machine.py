@@ -1199,10 +1199,15 @@ def _is_met(name: str, result: Any) -> bool:
     return bool(result)
 
 
+def _is_flat(items: Any) -> bool:
+    """Whether a collection begins with a scalar, as one of votes or of indices by node does."""
+    return type(next(iter(items.values() if isinstance(items, dict) else items), None)) in _SCALARS
+
+
 def _brief(value: Any, depth: int = 3) -> str:
     """Shows a value in a trace, in time that does not grow with the size of its collections."""
     if type(value) not in _SCALARS and isinstance(value, (list, tuple, set, frozenset, dict)):
-        if len(value) > 8 or depth == 0:
+        if len(value) > (32 if depth == 3 and _is_flat(value) else 8) or depth == 0:
             return f"[{len(value)} items]"
         if isinstance(value, dict):
             return "{" + " ".join(f"{_brief(key)}:{_brief(item, depth - 1)}" for key, item in value.items()) + "}"
@@ -1210,7 +1215,7 @@ def _brief(value: Any, depth: int = 3) -> str:
     text = repr(value)
     if " at 0x" in text:  # an address differs between runs
         return type(value).__name__
-    return text if len(text) <= 80 else text[:77] + "..."
+    return text if len(text) <= 400 else text[:397] + "..."
 
 
 class _Refused(Exception):
