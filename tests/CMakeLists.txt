@@ -205,6 +205,8 @@ simulator_test(plots full plots/plots_test.py PACKAGES plot report TIMEOUT 600)
 add_executable(sample_pages EXCLUDE_FROM_ALL report/sample_pages.cpp)
 target_link_libraries(sample_pages PRIVATE lockstep_sim)
 lockstep_test(report_page full BUILDS sample_pages PACKAGES browser RUN report/page_test.sh $<TARGET_FILE:sample_pages>)
+simulator_test(report.violations default python/report_test.py WITH Marks)
+simulator_test(report.browser full python/report_test.py WITH Browser PACKAGES browser)
 
 if(NOT LOCKSTEP_NODE)
   return()

@@ -60,7 +60,7 @@ std::vector<diagnosis::ExplainedViolation> explain_report(const diagnosis::Trace
                                        string_member(input.summary, "expected_violation"));
 }
 
-// Explanations: [rule, text, note, time, last step, failing step or -1, chain…].
+// Explanations: [rule, text, note, time, last step, chain…].
 // Marks: [explanation, step, text, inferred].
 void write_explanations(Members& page, StringTable& strings, const Rows& rows,
                         const diagnosis::TraceIndex& trace,
@@ -73,8 +73,7 @@ void write_explanations(Members& page, StringTable& strings, const Rows& rows,
     }
     explanations.push_back({strings.at(one.violation.rule), strings.at(one.violation.text),
                             strings.at(one.note), one.violation.at.ns(),
-                            static_cast<std::int64_t>(one.last_step),
-                            number_or_absent(one.detected)});
+                            static_cast<std::int64_t>(one.last_step)});
     for (const LinkedStep* step : one.chain) explanations.back().push_back(number_or_absent(step));
     const std::uint64_t last =
         one.note.empty() ? one.marks.back().step->traced.number : one.last_step;

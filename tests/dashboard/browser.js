@@ -70,5 +70,5 @@ async function run(test) {
   console.log(failures.length === 0 ? 'the dashboard is as it should be' : `${failures.length} claims do not hold`);
   process.exit(failures.length === 0 ? 0 : 1);
 }
-module.exports = {expect, becomes, openPage, giveToken, verdict, headline, roleOf, isStale, electionVerdict, electionNote, trailHas, setCpu,
+module.exports = {expect, becomes, openBrowser, openPage, giveToken, verdict, headline, roleOf, isStale, electionVerdict, electionNote, trailHas, setCpu,
   rosterSays, seatSays, membersAre, typePlace, overflow, run};

@@ -10,6 +10,7 @@ const pointer = (kind, x, y, more = {}) => {
 };
 canvas.setPointerCapture = () => {};  // there is no real pointer to capture
 
+byId('spacing').value = 'time';  // violation_test.js covers even spacing
 press('0');
 expect(view.from < 0 && view.to > duration, '0 shows the whole run');
 press('+');

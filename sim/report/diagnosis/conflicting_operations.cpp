@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <utility>
 
@@ -21,18 +22,17 @@ bool includes(std::string_view text, std::string_view part) {
 
 const std::string& verb_of(const Exchange& one) { return one.requested->traced.name; }
 
-// The first string that is named `value`, with its quotes; empty if there is none.
-std::string_view quoted_value(std::string_view text) {
-  const std::string_view rest = text_after(text, "value=");
-  return rest.starts_with('"') ? rest.substr(0, rest.find('"', 1) + 1) : std::string_view();
+// The first string that is named `value`; empty if there is none.
+std::string_view plain_value(std::string_view text) {
+  const std::string_view rest = text_after(text, "value=\"");
+  return rest.substr(0, rest.find('"'));
 }
 
-// Whether the text quotes a value that the operation wrote, or helped to build.
-bool shows_write(std::string_view text, const Exchange& write) {
-  if (verb_of(write) == "delete") return includes(text, "absent");
-  const std::string_view value = quoted_value(write.request);
-  if (value.empty() || verb_of(write) != "append") return includes(text, value);
-  return includes(text_after(text, "\""), value.substr(1, value.size() - 2));
+// Whether a reply has the value of a write, or contains it if the write appends.
+bool returns_write(const Exchange& read, const Exchange& write) {
+  const std::string_view found = plain_value(read.reply), written = plain_value(write.request);
+  if (includes(write.reply, "swapped=false")) return false;
+  return verb_of(write) == "append" ? includes(found, written) : !found.empty() && found == written;
 }
 
 // Whether the reply is a result, as opposed to a refusal, a redirection or a timeout.
@@ -61,10 +61,10 @@ Exchanges named_operations(const Exchanges& operations, std::string_view message
     if (!includes(named, end) || !includes(named, words[1] + " " + begun.name)) continue;
     const bool same_caller = display_name(begun.node) == words[1];
     if (is_client(begun.node) && !same_caller) continue;
-    const std::string_view found = quoted_value(one->reply);
-    const std::pair rank(
-        same_caller && includes(named, to_text(begun.at) + end),
-        text_after(named, " found ").starts_with(found.empty() ? "absent" : found));
+    const std::string_view found = plain_value(one->reply);
+    const std::pair rank(same_caller && includes(named, to_text(begun.at) + end),
+                         text_after(named, " found ")
+                             .starts_with(found.empty() ? "absent" : fmt::format("\"{}\"", found)));
     if (rank > best_rank) best.clear();
     best_rank = std::max(rank, best_rank);
     if (rank == best_rank) best.push_back(one);
@@ -73,38 +73,51 @@ Exchanges named_operations(const Exchanges& operations, std::string_view message
 }
 
 MarkedStep mark_operation(const Exchange& one, const Exchange& rejected, std::string_view remark) {
+  constexpr std::string_view no_identity = " client=0 serial=0";
+  std::string request(one.request);
+  if (const std::size_t at = request.rfind(no_identity); at != std::string::npos)
+    request.erase(at, no_identity.size());
   if (has_result(one) && one.answered->line <= rejected.answered->line)
-    return {one.answered, fmt::format("{} returns {}. {}", one.request, one.reply, remark)};
-  return {one.requested, fmt::format("{} begins. {}", one.request, remark)};
+    return {one.answered, fmt::format("{} returns {}. {}", request, one.reply, remark)};
+  return {one.requested, fmt::format("{} begins. {}", request, remark)};
+}
+
+const Exchange* last_where(const Exchanges& all, const std::function<bool(const Exchange&)>& test) {
+  const auto found =
+      std::find_if(all.rbegin(), all.rend(), [&](const Exchange* one) { return test(*one); });
+  return found == all.rend() ? nullptr : *found;
 }
 
 // `others` use the same key, and began before the rejected operation returned.
-void mark_contradicted(const Exchanges& others, const Exchange& rejected, std::string_view message,
+void mark_contradicted(const Exchanges& others, const Exchange& rejected,
                        std::vector<MarkedStep>& marks) {
-  const std::string_view allowed = text_after(message, " is then ");
-  const Exchange *write = nullptr, *read = nullptr, *source = nullptr, *last_other = nullptr;
-  for (const Exchange* one : others) {
-    const bool earlier = precedes(*one, rejected);
-    if (shows_write(allowed, *one) && !shows_write(quoted_value(rejected.reply), *one) &&
-        (earlier || write == nullptr || !precedes(*write, rejected)))
-      write = one;
-    if (shows_write(quoted_value(rejected.reply), *one)) source = one;
-    if (earlier && verb_of(*one) == "get" && one->reply != rejected.reply) read = one;
-    if (earlier && (last_other == nullptr || verb_of(*one) != verb_of(rejected) ||
-                    verb_of(*last_other) == verb_of(rejected)))
-      last_other = one;
-  }
   const auto add = [&](const Exchange* one, std::string_view remark) {
     if (one != nullptr) marks.push_back(mark_operation(*one, rejected, remark));
   };
-  // A write may be ignored until it has finished or a read has seen it.
-  const bool finished = write != nullptr && precedes(*write, rejected);
-  add(write, finished ? "The rejected operation begins later."
-                      : "It has no result when the rejected operation begins.");
-  if (read != nullptr && (!finished || (source != nullptr && !precedes(*source, *write))))
-    add(read, "The rejected operation begins later, and has another result.");
+  const auto source_of = [&](const Exchange& read) {
+    return last_where(others, [&](const Exchange& one) { return returns_write(read, one); });
+  };
+  const Exchange* source = source_of(rejected);
   add(source, "This value appears in the rejected result.");
-  if (marks.size() == 1) add(last_other, "The rejected operation begins later.");
+  const auto may_conflict = [&](const Exchange& one) {
+    const bool overwritten =
+        source != nullptr && verb_of(*source) != "append" && precedes(one, *source);
+    return precedes(one, rejected) && !overwritten;
+  };
+  const Exchange* missed = last_where(others, [&](const Exchange& one) {
+    return may_conflict(one) && verb_of(one) != "get" && verb_of(one) != verb_of(rejected) &&
+           !includes(one.reply, "swapped=false") && !returns_write(rejected, one) &&
+           !(verb_of(one) == "append" && includes(rejected.reply, " bytes)"));  // abbreviated
+  });
+  add(missed, "The rejected operation begins later.");
+  if (missed != nullptr && (source == nullptr || precedes(*source, *missed))) return;
+  // A write that is unfinished or concurrent must be respected once a read has seen it.
+  const Exchange* earlier = last_where(others, [&](const Exchange& one) {
+    return may_conflict(one) &&
+           (verb_of(rejected) != "get" || (verb_of(one) == "get" && one.reply != rejected.reply));
+  });
+  add(earlier, "The rejected operation begins later.");
+  if (earlier != nullptr) add(source_of(*earlier), "A marked read returns this value.");
 }
 
 // For clients that take no steps of their own.
@@ -135,7 +148,7 @@ std::vector<MarkedStep> conflicting_operations(const TraceIndex& trace, std::str
            one->requested->line > rejected.answered->line ||
            field_value(one->request, "key") != key;
   });
-  mark_contradicted(operations, rejected, message, marks);
+  mark_contradicted(operations, rejected, marks);
   return marks;
 }
 

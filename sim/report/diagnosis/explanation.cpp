@@ -87,7 +87,7 @@ void mark_steps(const TraceIndex& trace, ExplainedViolation& one) {
   if (one.detected != nullptr) {
     one.marks = steps_around_failure(trace, one);
   } else if (!trace.complete) {
-    one.note = "No step is marked, because the trace is incomplete. Raise --trace-steps.";
+    one.note = "No step is marked, because the trace is incomplete; see --trace-steps.";
   } else {
     one.marks = steps_named_by(trace, one);
     one.note = one.last_step != 0 && trace.find(one.last_step) == nullptr

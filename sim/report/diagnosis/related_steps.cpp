@@ -4,15 +4,20 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
+#include "core/text/to_text.hpp"
 #include "sim/base/member_name.hpp"
 #include "sim/report/diagnosis/trace_text.hpp"
 
 namespace lockstep::sim::diagnosis {
 namespace {
+
+constexpr std::size_t most_nodes = 2;  // whose steps are marked because the message names them
 
 // A notice, or the change of one field of the state.
 struct Observation {
@@ -28,6 +33,7 @@ struct Observation {
     if (name.empty()) return fmt::format("Becomes {}.", value);
     return fmt::format("Sets {} to {}.", name, value);
   }
+  [[nodiscard]] MarkedStep mark() const { return {step, sentence()}; }
 };
 
 std::vector<Observation> observations_of(const LinkedStep& step) {
@@ -60,6 +66,12 @@ class MessageMatcher {
 
   [[nodiscard]] const std::vector<NodeId>& nodes() const { return nodes_; }
 
+  // Whether a node acts in the message, as n2 does in "n1 and n2 lead" but not in "n1 suspects n2".
+  [[nodiscard]] bool is_subject(NodeId node) const {
+    const auto name = std::find(words_.begin(), words_.end(), member_name(node));
+    return node == nodes_.front() || name[-1] == "and" || name[-1] == "but";
+  }
+
   [[nodiscard]] int score(const Observation& seen) const {
     int total = text_score(seen.name);
     if (!seen.is_notice) return total + field_score({seen.name, seen.value});
@@ -68,10 +80,9 @@ class MessageMatcher {
   }
 
  private:
-  // "lead" matches "leader", and a hash matches its abbreviation.
-  static bool similar(const std::string& a, const std::string& b) {
-    if (std::min(a.size(), b.size()) < 4) return a == b;
-    return a.starts_with(b) || b.starts_with(a);
+  // "decided" matches "decision", and a hash matches its abbreviation.
+  static bool similar(std::string_view a, std::string_view b) {
+    return a.substr(0, 4) == b.substr(0, 4);
   }
 
   // The score of the best word, so that a long value has no advantage.
@@ -134,71 +145,120 @@ bool is_exception(const Violation& violation) {
   return violation.rule == "machine failure" || violation.rule == "internal check";
 }
 
+// Whether two observations of one kind may conflict, although the message names no other node.
+bool may_conflict(const Observation& earlier, const Observation& later,
+                  const MessageMatcher& matcher) {
+  const int match = std::min(matcher.score(earlier), matcher.score(later));
+  if (earlier.step->traced.node == later.step->traced.node)
+    return earlier.is_notice && match >= MessageMatcher::word_score;
+  if (!matcher.nodes().empty() && !earlier.is_notice) return false;
+  if (match >= MessageMatcher::word_score) return true;
+  return earlier.value != later.value &&
+         (match > 0 || (earlier.is_notice && matcher.nodes().empty()));
+}
+
+// An earlier observation, and the one of the same kind in `last` that it seems to contradict.
+std::optional<std::pair<Observation, Observation>> find_conflict(const TraceIndex& trace,
+                                                                 const LinkedStep& last,
+                                                                 const MessageMatcher& matcher) {
+  std::vector<NodeId> others = matcher.nodes();
+  std::erase(others, last.traced.node);
+  const std::vector<Observation> own = observations_of(last);
+  BestMatch best;
+  std::optional<std::pair<Observation, Observation>> conflict;
+  for (const LinkedStep& step : trace.steps) {
+    if (&step == &last || own.empty()) break;
+    const NodeId node = step.traced.node;
+    if (!others.empty() && std::count(others.begin(), others.end(), node) == 0) continue;
+    for (const Observation& seen : observations_of(step)) {
+      for (const Observation& mine : own) {
+        if (!mine.same_kind(seen) || (others.empty() && !may_conflict(seen, mine, matcher)))
+          continue;
+        // In a tie, another node and another value are more likely to conflict.
+        const int contrast = int{node != last.traced.node} + int{seen.value != mine.value};
+        if (best.offer(seen, 3 * (matcher.score(seen) + matcher.score(mine)) + contrast))
+          conflict.emplace(seen, mine);
+      }
+    }
+  }
+  return conflict;
+}
+
+// The notice or new role that matches the message best, at one node or, for nobody, at any.
+std::optional<Observation> best_mention(const TraceIndex& trace, std::uint64_t last_step,
+                                        NodeId node, const MessageMatcher& matcher) {
+  BestMatch best{MessageMatcher::word_score};
+  for (const LinkedStep& step : trace.steps) {
+    if (step.traced.number > last_step) break;
+    if (node != nobody && step.traced.node != node) continue;
+    for (const Observation& seen : observations_of(step)) {
+      if (seen.is_notice || seen.name.empty()) best.offer(seen, matcher.score(seen));
+    }
+  }
+  return best.found;
+}
+
+std::vector<MarkedStep> last_change(const TraceIndex& trace, std::uint64_t last_step, NodeId node) {
+  for (auto step = trace.steps.rbegin(); step != trace.steps.rend(); ++step) {
+    if (step->traced.number > last_step || step->traced.node != node) continue;
+    if (step->previous == nullptr || step->previous->traced.state != step->traced.state)
+      return {{&*step, "The node's last visible change of state before the check."}};
+  }
+  return {};
+}
+
+// The message of `recovery` gives the time since which a client has been waiting.
+std::vector<MarkedStep> waiting_request(const TraceIndex& trace, const std::string& message) {
+  for (const Exchange& one : trace.exchanges) {
+    if (message.find(" of " + to_text(one.requested->traced.at) + ",") != std::string::npos)
+      return {{one.requested, fmt::format("{} begins, and so does the wait.", one.request)}};
+  }
+  return {};
+}
+
 }  // namespace
 
 std::vector<MarkedStep> steps_around_failure(const TraceIndex& trace,
                                              const ExplainedViolation& found) {
   const LinkedStep& failed = *found.detected;
   if (is_exception(found.violation)) return {{&failed, "The run fails at this step.", false}};
-  std::vector<MarkedStep> marks{{&failed, "The check fails after this step.", false}};
-  if (const auto commit = first_commit(trace, found)) return {marks.front(), *commit};
+  MarkedStep failure{&failed, "The check fails after this step.", false};
+  if (const auto commit = first_commit(trace, found)) return {failure, *commit};
 
   const MessageMatcher matcher(found.violation);
-  std::vector<NodeId> others = matcher.nodes();
-  std::erase(others, failed.traced.node);
-  const bool names_only_itself = others.empty() && !matcher.nodes().empty();
-  const std::vector<Observation> own = observations_of(failed);
-  // A node that the message names is evidence too.
-  BestMatch earlier{others.empty() ? 2 * MessageMatcher::number_score : 0};
-  const Observation* counterpart = nullptr;
-  for (const LinkedStep& step : trace.steps) {
-    if (&step == &failed || own.empty()) break;
-    const NodeId node = step.traced.node;
-    if (!others.empty() && std::count(others.begin(), others.end(), node) == 0) continue;
-    if (names_only_itself && node != failed.traced.node) continue;
-    for (const Observation& seen : observations_of(step)) {
-      for (const Observation& mine : own) {
-        if (!mine.same_kind(seen)) continue;
-        // In a tie, another node and another value are more likely to conflict.
-        const int match = matcher.score(seen) + matcher.score(mine);
-        const int contrast = int{node != failed.traced.node} + int{seen.value != mine.value};
-        if (match <= 0 && others.empty() && !(seen.is_notice && contrast == 2)) continue;
-        if (earlier.offer(seen, 3 * match + contrast)) counterpart = &mine;
-      }
-    }
+  const auto conflict = find_conflict(trace, failed, matcher);
+  // A periodic timer can fire at the very end, just before the checks of the final state.
+  failure.inferred = &failed == &trace.steps.back() && failed.traced.event == "timer_fired" &&
+                     !(conflict && matcher.score(conflict->second) >= MessageMatcher::word_score);
+  if (conflict && !failure.inferred) {
+    failure.text = conflict->second.sentence() + " " + failure.text;
+    return {failure, conflict->first.mark()};
   }
-  if (counterpart == nullptr) return marks;
-  marks.front().text = counterpart->sentence() + " " + marks.front().text;
-  marks.push_back({earlier.found->step, earlier.found->sentence()});
+  std::vector marks{failure};
+  for (const NodeId node : matcher.nodes()) {
+    if (marks.size() > most_nodes || (node == failed.traced.node && !failure.inferred)) continue;
+    if (const auto seen = best_mention(trace, found.last_step, node, matcher))
+      marks.push_back(seen->mark());
+  }
   return marks;
 }
 
 std::vector<MarkedStep> steps_named_by(const TraceIndex& trace, const ExplainedViolation& found) {
-  const MessageMatcher matcher(found.violation);
+  const Violation& violation = found.violation;
+  if (violation.rule == "recovery") return waiting_request(trace, violation.text);
+  if (is_exception(violation)) return last_change(trace, found.last_step, violation.node);
+  const MessageMatcher matcher(violation);
   std::vector<NodeId> nodes = matcher.nodes();
-  if (found.violation.node != nobody) {
-    std::erase(nodes, found.violation.node);
-    nodes.insert(nodes.begin(), found.violation.node);
-  }
-  nodes.resize(std::min<std::size_t>(nodes.size(), is_exception(found.violation) ? 1 : 2));
+  std::erase_if(nodes, [&](NodeId node) { return !matcher.is_subject(node); });
+  nodes.resize(std::clamp<std::size_t>(nodes.size(), 1, most_nodes), violation.node);
   std::vector<MarkedStep> marks;
   for (const NodeId node : nodes) {
-    BestMatch notice{MessageMatcher::word_score + 1};
-    const LinkedStep* last_change = nullptr;
-    for (const LinkedStep& step : trace.steps) {
-      if (step.traced.number > found.last_step) break;
-      if (step.traced.node != node) continue;
-      if (step.previous == nullptr || step.previous->traced.state != step.traced.state)
-        last_change = &step;
-      for (const Observation& seen : observations_of(step)) {
-        if (seen.is_notice) notice.offer(seen, matcher.score(seen));
-      }
-    }
-    if (notice.found && !is_exception(found.violation)) {
-      marks.push_back({notice.found->step, notice.found->sentence()});
-    } else if (last_change != nullptr) {
-      marks.push_back({last_change, "The node's last visible change of state before the check."});
-    }
+    const auto seen = best_mention(trace, found.last_step, node, matcher);
+    const auto own = seen ? std::vector{seen->mark()} : last_change(trace, found.last_step, node);
+    marks.insert(marks.end(), own.begin(), own.end());
+    if (!seen || node != nobody) continue;
+    if (const auto conflict = find_conflict(trace, *seen->step, matcher))
+      marks.push_back(conflict->first.mark());
   }
   return marks;
 }

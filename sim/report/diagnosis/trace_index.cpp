@@ -39,7 +39,7 @@ class TraceLinker {
     step.trigger = take_trigger(traced, machine);
     if (traced.event == "requested") {
       const std::string_view rest = text_after(traced.text, "#");
-      open_requests_[request_key(traced, rest)] = index_.exchanges.size();
+      open_requests_.emplace(request_key(traced, rest), index_.exchanges.size());
       index_.exchanges.push_back({&step, text_after(rest, " ")});
     }
     for (const std::string& effect : traced.effects) add_effect(effect, step, machine);
@@ -97,19 +97,31 @@ class TraceLinker {
       *machine.records += count_records(rest);
       machine.writes.push_back({&step, rest, *machine.records});
     } else if (effect.starts_with("answer #")) {
-      const auto open = open_requests_.find(request_key(step.traced, rest.substr(1)));
-      if (open == open_requests_.end()) return;
-      index_.exchanges[open->second].answered = &step;
-      index_.exchanges[open->second].reply = text_after(rest, " ");
-      open_requests_.erase(open);
+      add_reply(step, rest.substr(1));
     }
+  }
+
+  // Duplicates of a request are answered in order. Real nodes also reuse IDs for other requests,
+  // so the latest request to the replying node takes precedence.
+  void add_reply(const LinkedStep& step, std::string_view answer) {
+    auto [chosen, end] = open_requests_.equal_range(request_key(step.traced, answer));
+    if (chosen == end) return;
+    for (auto open = chosen; open != end; ++open) {
+      const TracedStep& later = index_.exchanges[open->second].requested->traced;
+      const TracedStep& earlier = index_.exchanges[chosen->second].requested->traced;
+      const bool duplicate = later.node == earlier.node && later.text == earlier.text;
+      if (later.node == step.traced.node && !duplicate) chosen = open;
+    }
+    index_.exchanges[chosen->second].answered = &step;
+    index_.exchanges[chosen->second].reply = text_after(answer, " ");
+    open_requests_.erase(chosen);
   }
 
   TraceIndex& index_;
   std::uint64_t latest_number_ = 0;
   std::map<std::pair<NodeId, bool>, Incarnation> machines_;  // by node and copy
   std::unordered_map<std::uint64_t, const LinkedStep*> senders_;
-  std::map<RequestKey, std::size_t> open_requests_;
+  std::multimap<RequestKey, std::size_t> open_requests_;
 };
 
 std::optional<std::uint64_t> next_step_number(const std::vector<TraceLine>& lines,

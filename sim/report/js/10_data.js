@@ -144,7 +144,7 @@ function loadRoles() {
 
 // A violation lies at the step that is blamed for it (`step`), and otherwise at the time of its check.
 function loadExplanations() {
-  explanations = run.explanations.map(([rule, words, note, checked, last, detected, ...chain], place) => {
+  explanations = run.explanations.map(([rule, words, note, checked, last, ...chain], place) => {
     const marks = run.marks.filter(([owner]) => owner === place).map(([, number, label, inferred], i) => ({
       step: placeOfNumber(number), text: text(label), inferred: !!inferred, letter: String.fromCharCode(65 + i),
     }));

@@ -1,7 +1,7 @@
 // Which steps are shown: all, the causes of some steps, or the direct chain of a violation.
 
 // `steps` is a set of places, or null for all. `end` is the order after which nothing is shown.
-const filter = {mode: 'all', steps: null, end: Infinity, listeners: []};
+const filter = {mode: 'all', steps: null, end: Infinity, emptyRows: [], listeners: []};
 
 const showsStep = (s) => !filter.steps || filter.steps.has(s);
 const shownActions = () => [...faults, ...commands].filter(({order}) => order <= filter.end);
@@ -45,12 +45,22 @@ function canFilter(mode) {
   return mode === 'all' || (mode === 'selected' && chosen.step >= 0);
 }
 
+// In a large cluster, a filter also hides the rows that it leaves without steps.
+function hideEmptyRows() {
+  for (const row of filter.emptyRows) rowShown[row] = 1;
+  filter.emptyRows = filter.steps && rowCount > 10 ? [...rowShown.keys()].filter((row) => rowShown[row] && !stepsOfRow[row].some(showsStep)) : [];
+  for (const row of filter.emptyRows) rowShown[row] = 0;
+  buildRowChoice();
+  arrange();
+}
+
 // The caller must then set the view. REQUIRES: canFilter(mode).
 function applyFilter(mode) {
   filter.mode = byId('filter').value = mode;
   if (mode === 'all') [filter.steps, filter.end] = [null, Infinity];
   else if (mode === 'selected') [filter.steps, filter.end] = [causesOf([chosen.step]), steps.number[chosen.step]];
   else [filter.steps, filter.end] = [mode === 'chain' ? new Set(explained.chain) : causesOf(explained.marks.map(({step}) => step)), explained.order];
+  hideEmptyRows();
   axis.rebuild();
   for (const listener of filter.listeners) listener();
 }
@@ -82,5 +92,5 @@ function filterNote() {
     selected: `step ${count(filter.end)} and the steps that causally precede it`,
   }[filter.mode];
   const gaps = steps.count < run.stepsTotal && filter.mode !== 'chain' ? ' Causes may be missing, because this page lacks some steps.' : '';
-  return `Only ${what} are shown (${count(filter.steps.size)} of ${count(steps.count)}).${gaps}`;
+  return `Only ${what} are shown (${count(filter.steps.size)} of ${count(steps.count)}).${filter.emptyRows.length ? ' Rows without them are hidden.' : ''}${gaps}`;
 }

@@ -26,7 +26,7 @@ function arrange() {
     if (rowShown[row]) layout.rows.push(row);
   }
   const many = layout.rows.length;
-  layout.height = many <= 5 ? 84 : many <= 10 ? 58 : many <= 16 ? 44 : 26;
+  layout.height = many <= 3 ? 120 : many <= 5 ? 84 : many <= 10 ? 58 : many <= 16 ? 44 : many <= 40 ? 32 : 26;
   layout.clientHeight = Math.min(layout.height, many <= 5 ? 60 : many <= 10 ? 34 : 26);
   layout.gutter = Math.max(46, 22 + 9 * String(run.nodes).length);
   layout.tops = new Float64Array(many + 1);

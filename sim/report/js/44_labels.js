@@ -1,6 +1,7 @@
 // Text within the diagram: requests, replies, notices, message types, and the letters of the marked steps.
 
-const hasRoomForLabels = () => shown.steps <= mostColumns * 1.2;
+const hasRoomForLabels = () => shown.steps <= (axis.even ? mostColumns * 1.2 : 30);
+const mostLabels = 16;  // of unmarked steps; more would hide the arrows
 
 // Reserves a line of text, unless it would overlap one in `taken` or leave the diagram.
 function reserve(taken, left, width, y) {
@@ -11,15 +12,17 @@ function reserve(taken, left, width, y) {
 }
 
 // Writes beside x, at the first of the heights that has room. The text is shortened or left out if necessary.
-function placeLabel(context, taken, words, x, heights, colour) {
+// A thin line joins it to the height `anchor`, if one is given.
+function placeLabel(context, taken, words, x, heights, colour, anchor) {
   context.textAlign = 'left';
-  for (const most of [300, 150, 70]) {
+  for (const most of [300, 200, 150, 70]) {
     const fitted = clipped(context, words, most);
     const width = context.measureText(fitted).width;
     for (const left of [x + 3, x - width - 3]) {
       const y = heights.find((height) => reserve(taken, left, width, height));
       if (y === undefined) continue;
       haloed(context, fitted, left, y, colour);
+      if (anchor) context.fillRect(x - 0.3, Math.min(y - 5, anchor), 0.6, Math.abs(y - anchor) + 5);
       return;
     }
   }
@@ -29,7 +32,7 @@ function placeLabel(context, taken, words, x, heights, colour) {
 function stepLabel(s) {
   const toClient = sentBy.get(s)?.some((m) => isClientRow(messages.to[m]));
   const asked = text(steps.event[s]) === 'requested' && !receivedBy.has(s) ? [text(steps.text[s])] : [];
-  return [...asked, ...(toClient ? [] : effectsOf(s, 'answer')), ...effectsOf(s, 'notify')].map(withoutId).join(', ');
+  return [...asked, ...(toClient ? [] : effectsOf(s, 'answer')), ...effectsOf(s, 'notify')].map(withoutId).join(', ').replace(' client=0 serial=0', '');
 }
 
 function drawLabels(context) {
@@ -39,14 +42,17 @@ function drawLabels(context) {
   const rows = new Set(visibleRows());
   const some = stepsInView().filter((s) => rows.has(steps.who[s]));
   const label = (s, words, colour) => {
-    const offsets = layout.rowHeight(steps.who[s]) >= 58 ? [-20, -32, 28] : [-14];
-    if (words) placeLabel(context, taken, words, layout.x(steps.position[s]), offsets.map((by) => layout.y(steps.who[s]) + by), colour);
+    const offsets = layout.rowHeight(steps.who[s]) >= 58 ? [-20, -32, 28] : [-14, 16];
+    const y = layout.y(steps.who[s]);
+    if (words) placeLabel(context, taken, words, layout.x(steps.position[s]), offsets.map((by) => y + by), colour, y);
   };
   context.font = '600 11px system-ui, sans-serif';
   for (const s of some) if (markOf(s)) label(s, stepLabel(s), theme.bad);
   context.font = '11px system-ui, sans-serif';
-  for (const s of some) if (!markOf(s)) label(s, stepLabel(s), theme.fg);
-  for (const s of some) if (text(steps.event[s]) === 'timer_fired') label(s, 'timer ' + text(steps.name[s]), theme.muted);
+  const outputs = some.filter((s) => !markOf(s) && stepLabel(s));
+  const timers = some.filter((s) => text(steps.event[s]) === 'timer_fired');
+  if (outputs.length <= mostLabels) for (const s of outputs) label(s, stepLabel(s), theme.fg);
+  if (outputs.length + timers.length <= mostLabels) for (const s of timers) label(s, 'timer ' + text(steps.name[s]), theme.muted);
   labelMessages(context, taken);
   context.font = font;
 }

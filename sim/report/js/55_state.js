@@ -2,7 +2,7 @@
 
 // Reads "a=1 b=2" and "type{a=1 b=2}" as sim/report/diagnosis/trace_text.cpp does. Leading words have the name ''.
 function stateFields(state) {
-  state = state.replace(/^\w+\{(.*)\}$/s, '$1');
+  state = state.replace(/^second copy: /, '').replace(/^\w+\{(.*)\}$/s, '$1');
   const fields = new Map();
   let [begin, depth, quote] = [0, 0, ''];
   const add = (end) => {
@@ -64,5 +64,10 @@ function crashView({row, restart, before, after, writes}) {
   return [...parts, line(`Lost or reset at ${rowName(row)} (before the crash → after the restart):`), stateView(text(after), text(before), true)];
 }
 
-const lossesOf = (fault) => crashes.filter((crash) => crash.fault === fault).flatMap(crashView);
+function lossesOf(fault) {
+  const views = crashes.filter((crash) => crash.fault === fault).map(crashView);
+  const rest = views.splice(3);
+  if (rest.length) views.push(element('details', {}, element('summary', {}, `Other nodes (${rest.length})`), ...rest.flat()));
+  return views.flat();
+}
 const faultView = (fault) => [fault.text, ...lossesOf(fault)];

@@ -24,13 +24,14 @@ function violationView(explanation) {
     element('p', {className: 'note'}, note + caveat));
 }
 
-// Hides only as many steps as needed to bring the marked ones into one view.
+// Hides only as many steps as needed to bring the marked ones into one view. If no step is blamed, what happened after
+// the marks matters too, so nothing is hidden.
 function showViolation(explanation) {
   explained = explanation;
   const {marks, order, step} = explanation;
   let mode = 'all';
-  if (marks.length && lowerBound(steps.number, order) > mostColumns)
-    mode = causesOf(marks.map((mark) => mark.step)).size <= mostColumns ? 'causes' : step >= 0 ? 'chain' : 'all';
+  if (step >= 0 && lowerBound(steps.number, order) > mostColumns)
+    mode = causesOf(marks.map((mark) => mark.step)).size <= mostColumns ? 'causes' : 'chain';
   applyFilter(mode);
   frameUpTo(order);
   const last = marks.at(-1)?.step ?? -1;

@@ -128,9 +128,7 @@ function showRun(data) {
   chosen.step = -1;
   explained = explanations[0];
   buildExtent();
-  buildRowChoice();
   refreshKinds = buildKinds(redraw);
-  arrange();
   applyFilter('all');
   view.all();
   showChosen();

@@ -3,10 +3,18 @@
 const codeView = (words) => element('code', {}, words);
 const noteView = (...content) => element('span', {className: 'note'}, ...content);
 
+// Whether the receiver has already had an equal message from the same step.
+function isRepeated(m) {
+  const got = messages.gotStep[m];
+  const content = (s) => stepOwner(s) + withoutId(text(steps.text[s]));
+  return (sentBy.get(messages.sentStep[m]) ?? []).map((other) => messages.gotStep[other]).some((s) => s >= 0 && s < got && content(s) === content(got));
+}
+
 function eventCell(s) {
   const m = receivedBy.get(s);
   const words = text(steps.text[s]).replace(/^received (\S+) /, 'from $1: ');
-  return [codeView(words), ' ', triggerOf(s) < 0 ? '' : noteView(...triggerView(s)), ...alterationLines(m)];
+  const again = m !== undefined && isRepeated(m) ? noteView('(duplicate) ') : '';
+  return [codeView(words), ' ', again, triggerOf(s) < 0 ? '' : noteView(...triggerView(s)), ...alterationLines(m)];
 }
 
 // Equal messages to several nodes share a line.
@@ -21,12 +29,12 @@ function effectsCell(s) {
   for (const m of sentBy.get(s) ?? []) {
     const late = explained && steps.number[s] < explained.order && messages.sent[m] + messages.flight[m] > explained.at;
     if (!isLost(m) && !neverArrives(m) && !late) continue;
-    const key = `${text(messages.kind[m])}: ${isLost(m) || !late ? fate(m) : 'still in flight at the violation'}`;
+    const key = `${text(messages.kind[m])} is ${isLost(m) || !late ? fate(m) : 'still in flight at the violation'}`;
     undelivered.set(key, [...(undelivered.get(key) ?? []), rowName(messages.to[m])]);
   }
   return [
     ...lines.map(({effect, message, to}) => element('div', {className: /^\w+_timer /.test(effect) ? 'note' : ''}, codeView(message ? `send ${to.join(' ')} ${message}` : effect))),
-    ...[...undelivered].map(([what, to]) => element('div', {className: 'lost'}, `to ${to.join(' ')}, ${what}`)),
+    ...[...undelivered].map(([what, to]) => element('div', {className: 'lost'}, `To ${to.join(' ')}, ${what}`)),
   ];
 }
 

@@ -13,7 +13,7 @@ function buildVerdict({verdict, expected_violation: expected}) {
 function buildHead() {
   const summary = run.summary || {};
   buildVerdict(summary);
-  byId('why').textContent = [summary.why, summary.source && `Source: ${summary.source}.`].filter(Boolean).join(' ');
+  byId('why').textContent = [summary.why !== explanations[0]?.text && summary.why, summary.source && `Source: ${summary.source}.`].filter(Boolean).join(' ');
   byId('broken').append(...explanations.slice(0, 1).map(violationView));
   const more = allViolations().length - explanations.length;
   if (explanations.length > 1) {

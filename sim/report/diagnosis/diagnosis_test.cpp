@@ -1,0 +1,95 @@
+#include <doctest/doctest.h>
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "sim/report/diagnosis/explanation.hpp"
+#include "sim/report/diagnosis/trace_index.hpp"
+#include "sim/report/diagnosis/trace_text.hpp"
+
+namespace lockstep::sim::diagnosis {
+namespace {
+
+TracedStep made_step(std::uint64_t number, std::uint32_t node, const std::string& text,
+                     std::vector<std::string> effects = {}) {
+  TracedStep step;
+  step.number = number;
+  step.node = NodeId(node);
+  step.event = text.substr(0, text.find(' '));
+  step.text = text;
+  step.effects = std::move(effects);
+  return step;
+}
+
+TEST_CASE("the states of built-in, C++ and Python protocols split into fields") {
+  CHECK(field_value("leader term=2", "") == "leader");
+  CHECK(field_value("node{wait=5 ms vote={term=1 for=2} term=3}", "wait") == "5 ms");
+  CHECK(field_value("node{wait=5 ms vote={term=1 for=2} term=3}", "term") == "3");
+  CHECK(field_value(R"(a='x b=1' c="\" b=2" b=3)", "b") == "3");
+  CHECK(field_value("a={1:Put(key='cut...} b=3", "b") == "3");
+  CHECK(changed_fields("a=1 b=2 gone=0", "a=1 b=3 added=0").size() == 3);
+}
+
+TEST_CASE("only the IDs of a scenario's requests are abbreviated") {
+  CHECK(with_short_request_ids("#18446742974197923842 7 18446744073709551615") ==
+        "#r2 7 18446744073709551615");
+}
+
+TEST_CASE("a crash interrupts the unconfirmed writes, which are unknown after a gap") {
+  std::vector<TraceLine> lines{
+      made_step(1, 1, "started []", {"persist [a{x=1 y=2} b ... 20 items]", "persist [c]"}),
+      made_step(2, 1, "persisted 20"), TracedFault{Instant(), "crash", "", {NodeId(1)}, {}},
+      made_step(3, 1, "started []")};
+  {
+    const TraceIndex whole(lines, 3);
+    CHECK(whole.crashes.at(0).unconfirmed == std::vector<std::string_view>{"[c]"});
+    CHECK(whole.crashes.at(0).restarted == whole.find(3));
+    CHECK(whole.find(2)->trigger == whole.find(1));
+  }
+  lines.erase(lines.begin() + 1);
+  const TraceIndex partial(lines, 3);
+  CHECK(partial.crashes.at(0).last == nullptr);
+  CHECK(partial.crashes.at(0).unconfirmed.empty());
+}
+
+TEST_CASE("each duplicate of a request gets its own reply") {
+  const std::vector<TraceLine> lines{
+      made_step(1, 2, "requested #1 get"), made_step(2, 1, "requested #1 add"),
+      made_step(3, 1, "requested #1 add", {"answer #1 one", "answer #1 two"})};
+  const TraceIndex trace(lines, 3);
+  CHECK(trace.exchanges.at(0).answered == nullptr);
+  CHECK(trace.exchanges.at(1).reply == "one");
+  CHECK(trace.exchanges.at(2).reply == "two");
+}
+
+TEST_CASE("the other decision is the one of the named node and slot") {
+  const std::vector<TraceLine> lines{
+      made_step(1, 1, "", {"notify decided{slot=2 value=7}"}),
+      made_step(2, 1, "", {"notify decided{slot=7 value=2}"}),
+      made_step(3, 3, "", {"notify decided{slot=2 value=7}"}),
+      made_step(4, 2, "", {"notify decided{slot=2 value=5}"}),
+      TracedViolation{Instant(), 4, NodeId(2), "agreement",
+                      "n2 decided 5 for slot 2, but n1 had decided 7"}};
+  const TraceIndex trace(lines, 4);
+  const auto marks = explain_violations(trace, {}, "").at(0).marks;
+  REQUIRE(marks.size() == 2);
+  CHECK(marks[0].step == trace.find(1));
+  CHECK(marks[0].inferred);
+  CHECK_FALSE(marks[1].inferred);
+}
+
+TEST_CASE("a check of the whole cluster does not blame the latest step") {
+  const std::vector<TraceLine> lines{made_step(1, 1, "started []"),
+                                     TracedViolation{Instant(), 1, nobody, "first", "failed"}};
+  const TraceIndex trace(lines, 1);
+  const auto all = explain_violations(trace, {{"expected", "", nobody, Instant()}}, "expected");
+  REQUIRE(all.size() == 2);
+  CHECK(all[0].violation.rule == "expected");
+  CHECK(all[1].marks.empty());
+}
+
+}  // namespace
+}  // namespace lockstep::sim::diagnosis

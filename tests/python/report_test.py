@@ -1,0 +1,95 @@
+"""The report and the terminal explain every kind of violation: report_test.py PROGRAM [Marks | Browser]"""
+
+import json
+import re
+import subprocess
+import sys
+import unittest
+
+from project import ROOT, Project
+
+EXAMPLES = ROOT / "docs/examples"
+CHOOSERS = """
+class Node(Machine):
+    def __init__(self):
+        self.choice = None
+
+    @on_request
+    def ping(self, request: Ping):
+        self.choice = 12 // request.value
+"""
+
+
+class Reports(Project):
+    def explain(self, scenario, *flags, code=1):
+        """Returns the node, text and `inferred` of each mark, which the page and the terminal must agree on."""
+        self.printed = self.lockstep("run", str(scenario), "--fabric", "loop", *flags, code=code)
+        self.report = self.folder / re.search(r"^report: (.*)", self.printed, re.M)[1]
+        page = json.loads(re.search(r'type="application/json">(.*?)</script>', self.report.read_text())[1])
+        chain = re.findall(r"^  ([A-Z ]) +(\d+) +[\d.]+ s  (\w+)", self.printed, re.M)
+        self.assertEqual([int(number) for _, number, _ in chain], page["explanations"][0][5:])
+        nodes = {int(number): node for letter, number, node in chain if letter != " "}
+        return [(nodes[step], page["strings"][text].split(". ")[0].rstrip("."), bool(inferred))
+                for owner, step, text, inferred in page["marks"] if owner == 0]
+
+    def example(self, bug, *flags, code=1):
+        source, patch = bug.split("_")[0] + ".py", next(EXAMPLES.glob(f"bugs/*/{bug}.patch"))
+        self.write(source, (EXAMPLES / source).read_text())
+        subprocess.run(["git", "apply", "-p3", patch], cwd=self.folder, check=True)
+        self.write("s.json", patch.with_suffix(".json").read_text().replace("../../", ""))
+        return self.explain("s.json", *flags, code=code)
+
+    def choosers(self, check, values, *flags):
+        self.protocol(CHOOSERS + check)
+        self.scenario(faults=[{"at": f"{node} ms", "ping": {"who": f"n{node}", "value": value}}
+                              for node, value in enumerate(values, 1)])
+        return self.explain("s.json", *flags)
+
+
+class Marks(Reports):
+    def test_reads_of_an_unfinished_write(self):
+        self.assertEqual(self.example("abd_no_write_back"), [
+            ("n1", 'put{key="k1" value="a"} begins', True),
+            ("n1", 'get{key="k1"} returns found{value="a"}', True),
+            ("n3", 'get{key="k1"} returns found{value=none}', False)])
+        self.assertIn("invariant violated: linearizability: key", self.printed)  # without the run's last step
+
+    def test_stale_read_in_raft(self):
+        self.assertEqual(self.explain(ROOT / "scenarios/raft/dynamic_quorum.json", code=0)[1:], [
+            ("c1", 'put{key="order" value="paid"} returns finished{result=done}', True),
+            ("c2", 'get{key="order"} returns finished{result=found{value="open"}}', False)])
+
+    def test_two_decisions_and_a_crash(self):
+        self.assertEqual(self.example("paxos_replies_before_sync"),
+                         [("n1", "Emits decided{value=1}", True), ("n2", "Emits decided{value=3}", False)])
+        self.assertRegex(self.printed, r"n2 crashed while writing .* did not restore promised=\[1 1\]")
+
+    def test_liveness_is_only_inferred(self):
+        self.assertEqual(self.example("swim_dead_never_probed"),
+                         [("n1", 'Emits rumour{node=3 incarnation=0 status="DEAD"}', True)])
+
+    def test_own_invariant(self):
+        check = "@invariant\ndef one_choice(cluster): assert len({node.choice for node in cluster} - {None}) < 2\n"
+        self.assertEqual(self.choosers(check, [3, 4]),
+                         [("n1", "Sets choice to 4", True), ("n2", "Sets choice to 3", False)])
+        self.assertEqual(self.choosers(check, [3, 4], "--trace-steps", "4"), [])
+
+    def test_exception(self):
+        self.assertEqual(self.choosers("", [3, 0]), [("n2", "The run fails at this step", False)])
+
+
+class Browser(Reports):
+    def test_controls(self):
+        self.example("abd_no_write_back", "--set", "expect.violates=linearizability", code=0)
+        register = self.report
+        self.example("paxos_replies_before_sync")
+        script = 'source dashboard/find_browser.sh; find_browser || skip "$missing"; node report/violation_test.js "$@"'
+        code = subprocess.run(["bash", "-c", script, "bash", register, self.report], cwd=ROOT / "tests").returncode
+        if code == 77:
+            self.skipTest("no browser")
+        self.assertEqual(code, 0)
+
+
+if __name__ == "__main__":
+    result = unittest.main(exit=False).result
+    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)

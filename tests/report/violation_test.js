@@ -1,0 +1,62 @@
+// violation_test.js REGISTER.html PAXOS.html: reads two reports by clicking. tests/python/report_test.py makes them.
+'use strict';
+const assert = require('assert/strict');
+const fs = require('fs');
+const {openBrowser, openPage} = require('../dashboard/browser.js');
+
+const listedSteps = async (page) => (await page.locator('#step-list td:first-child .jump').allInnerTexts()).map(Number);
+
+async function readRegister(page) {
+  assert.equal(await page.innerText('#verdict'), 'violation reproduced');
+  assert.match(await page.innerText('#inspector'), /step 25 of.*The check rejects this result/s);
+  assert.equal(await page.evaluate('marksInView().length'), 3);
+  assert.match(await page.innerText('#status'), /evenly spaced/);
+  assert.match(await page.innerText('#requests'), /#r1 put.*no reply.*#r3 get.*found\{value=none\}/s);
+  assert.doesNotMatch(await page.innerText('#faults'), /tell|put/);
+
+  // Step 20 is n1's, after its reply, and nothing that n1 sends later reaches n3.
+  const all = await listedSteps(page);
+  await page.selectOption('#filter', 'causes');
+  assert.deepEqual(await listedSteps(page), all.filter((number) => number !== 20));
+  await page.selectOption('#filter', 'chain');
+  assert.deepEqual(await listedSteps(page), [4, 14, 17, 19, 21, 24, 25]);
+
+  const [download] = await Promise.all([page.waitForEvent('download'), page.click('#save-svg')]);
+  const figure = fs.readFileSync(await download.path(), 'utf8');
+  assert.match(figure, /^<svg .*A \(inferred\): put.*\(7 of 25\)/s);
+  assert.doesNotMatch(figure, /NaN|undefined|>stored</);
+
+  await page.waitForFunction(() => location.hash.includes('chain'));
+  await page.reload();
+  assert.equal((await listedSteps(page)).length, 7);
+  await page.click('#step-list td:first-child .jump:text-is("17")');
+  await page.selectOption('#filter', 'selected');
+  assert.deepEqual(await listedSteps(page), [...all.slice(0, 14), 17]);
+  await page.selectOption('#spacing', 'time');
+  assert.equal(await page.evaluate('axis.even'), false);
+}
+
+async function readPaxos(page) {
+  assert.equal(await page.innerText('#verdict'), 'violated');
+  assert.match(await page.innerText('#faults'), /not yet confirmed.*promised: \[1 1\] → \[0 0\]/s);
+  await page.click('#broken p .jump');
+  assert.ok((await page.locator('#inspector .changed').allInnerTexts()).includes('decision: None → 1'));
+  await page.selectOption('#notice-choice', 'decided');
+  assert.equal(await page.locator('#notices tbody tr').count(), 4);
+  // Another page fills the diagram repeatedly.
+  await page.evaluate("showRun(JSON.parse(byId('data').textContent)); showLatest(); drawAll()");
+  assert.equal(await page.locator('#kinds label').count(), 4);
+}
+
+(async () => {
+  const browser = await openBrowser();
+  try {
+    for (const [i, read] of [readRegister, readPaxos].entries()) {
+      const page = await openPage(browser, 'file://' + process.argv[2 + i]);
+      await read(page);
+      assert.deepEqual([...page.errors, ...page.complaints], []);
+    }
+  } finally {
+    await browser.close();
+  }
+})();
