@@ -68,6 +68,17 @@ bool enough(const Scenario& scenario, const Harms& harms) {
   return (attacks ? attacks->goes_on : majority_goes_on)(scenario, lost);
 }
 
+// The nodes that are down after the last listed round.
+Reach crashed_by(const byzantine::Schedule& schedule) {
+  Reach down;
+  for (const byzantine::Round& round : schedule.rounds) {
+    for (const Instance crashed : round.crash) down.nodes.insert(crashed.node.value());
+    for (const Instance wiped : round.wipe) down.nodes.erase(wiped.node.value());
+    for (const Instance restarted : round.restart) down.nodes.erase(restarted.node.value());
+  }
+  return down;
+}
+
 }  // namespace
 
 Instant last_disturbance(const Scenario& scenario) { return harms_of(scenario).last; }
@@ -100,6 +111,7 @@ std::optional<Duration> progress_owed_within(const Scenario& scenario) {
   });
   Harms harms = harms_of(honest);
   harms.lose(traitors_in(scenario));
+  if (scenario.byzantine) harms.lose(crashed_by(*scenario.byzantine));
   const auto owed = enough(honest, harms) ? owed_within(honest) : std::nullopt;
   if (!owed) return std::nullopt;
   return milliseconds((owed->ns() + 999'999) / 1'000'000);

@@ -33,6 +33,17 @@ TEST_CASE("a minority may be lost for good, a majority not") {
   CHECK_FALSE(leaves(R"({"at": "1 s", "pause": "any"})", R"(, "down": ["n4", "n5"])"));
 }
 
+TEST_CASE("nodes that a round leaves down count against the fault bound") {
+  const auto owes_progress = [](const std::string& rounds) {
+    const std::string start = R"({"format": 1, "title": "t", "protocol": "hotstuff", "nodes": 4,
+      "duration": "100 s", "rounds": )";
+    return progress_owed_within(parse_scenario("owed", start + rounds + "}")).has_value();
+  };
+  CHECK(owes_progress(R"([{"crash": ["n1"]}])"));
+  CHECK_FALSE(owes_progress(R"([{"crash": ["n1", "n2"]}])"));
+  CHECK(owes_progress(R"([{"crash": ["n1", "n2"]}, {"restart": ["n2"]}])"));
+}
+
 TEST_CASE("what is undone later is no loss: by its end, or by what undoes its kind") {
   CHECK(leaves(R"({"at": "1 s", "crash": "all", "for": "1 s"})"));
   CHECK_FALSE(leaves(R"({"at": "1 s", "crash": "all", "for": "100 s"})"));
