@@ -16,7 +16,7 @@ class ReadyMade(Case):
         self.lockstep("explore", self.write(selfish), "--jobs", "1", code=1)
 
     def test_the_fuzzer_requires_liveness_by_default(self):
-        found = self.lockstep("fuzz", "announce", "--seeds", "1..1000", "--stop-at", "1", "--jobs", "1", code=1)
+        found = self.lockstep("fuzz", "announce", "--seeds", "1..100", "--jobs", "1", code=1)
         self.assertIn("consensus liveness", found)
 
     def test_only_the_local_message_survives_total_loss(self):

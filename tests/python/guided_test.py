@@ -53,6 +53,24 @@ SIGNED = """
             assert message.signer != sender or self.verify(message), "the sender is forged"
     """
 
+GREETING = """
+    class Greeter(Machine):
+        fuzzing = Fuzzing(faults=[%r], timescale=ms(20), min_nodes=3, max_nodes=3)
+
+        def start(self):
+            self.heard = 0
+            self.send_to_peers(Ping())
+            self.set_timer("count", ms(21))
+
+        @on_message
+        def ping(self, sender: NodeId, message: Ping):
+            self.heard += 1
+
+        @on_timer
+        def count(self):
+            assert self.heard == 2
+    """
+
 
 class Campaigns(Project):
     def fuzz(self, seeds, *flags, code=0):
@@ -88,6 +106,29 @@ class Campaigns(Project):
         for faults in (["lose"], ["duplicate"], ["reorder"], ["crash", "restart"]):
             self.protocol(CHATTER % faults)
             self.fuzz("1..100", "--stop-at", "1", "--without", "broad", code=1)
+
+    def test_dense_runs_disturb_the_first_messages(self):
+        for fault in ("lose", "duplicate", "delay"):
+            self.protocol(GREETING % fault)
+            self.fuzz("1..60", "--stop-at", "1", "--without", "broad", code=1)
+
+    def test_a_dense_run_has_a_fault_besides_the_final_heal(self):
+        self.protocol(GREETING % "duplicate")
+        for seed in "123":
+            faults = self.fuzz(f"{seed}..{seed}", "--print", seed, "--without", "broad")["faults"]
+            self.assertEqual(["duplicate" in fault for fault in faults[-2:]], [True, False])
+
+    def test_a_read_reaches_a_deposed_leader(self):
+        logs = "        self.save(len(self.log), [operation])\n"
+        self.example("viewstamped.py", logs,
+                     "        if isinstance(operation, Get) and self.commit == len(self.log):\n"
+                     "            return self.reply(self.request_id, operation.apply(self.store))\n" + logs)
+        found = self.fuzz("1..200", "--stop-at", "1", "--without", "broad", code=1)
+        self.assertEqual(found["firsts"][0]["rule"], "linearizability")
+
+    def test_progress_is_checked_after_split_rounds(self):
+        self.example("tendermint.py", "self.locked_round <= since", "self.locked_value is None")
+        self.assertEqual(self.fuzz("1..1000", "--stop-at", "1", code=1)["firsts"][0]["rule"], "progress")
 
     def test_senders_are_forged_only_if_that_is_declared(self):
         self.protocol(SIGNED % ["traitor"])

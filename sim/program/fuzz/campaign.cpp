@@ -55,7 +55,7 @@ std::string perform(const CampaignPlan& plan, const std::string& task) {
   options.keep_history = false;
   options.search_steps = campaign_search_steps;
   std::optional<guided::Observer> observer;
-  if (recipe.method != guided::Recipe::Method::broad) observer.emplace(scenario.nodes);
+  if (recipe.method != guided::Recipe::Method::broad) observer.emplace(scenario);
   hosted::SeenEvents events;
   const Outcome outcome = execute(scenario, FabricKind::loop, options);
   Json answer = answer_of(scenario, outcome);
@@ -83,6 +83,15 @@ RunEnd end_from(const WorkerAnswer& answer, const Json& told) {
   return end;
 }
 
+// Epochs send operations without a workload, so they would ignore a workload that --set fixes.
+guided::Strategies strategies_of(const CampaignPlan& plan) {
+  guided::Strategies strategies = plan.strategies;
+  for (const auto& [path, value] : plan.settings.overrides) {
+    if (path.starts_with("workload")) strategies.without.emplace_back("epochs");
+  }
+  return strategies;
+}
+
 class Campaign {
  public:
   Campaign(const CampaignPlan& plan, const CampaignEvents& events)
@@ -94,7 +103,7 @@ class Campaign {
         next_(plan.first) {
     if (!is_guided(plan)) return;
     const hosted::Definition& definition = *protocol_named(plan.protocol).format.definition;
-    guide_.emplace(definition.description().fuzzing, plan.strategies);
+    guide_.emplace(definition.description(), strategies_of(plan));
   }
 
   guided::Recipe next_recipe() { return guide_ ? guide_->next(next_++) : guided::Recipe{next_++}; }
@@ -248,8 +257,10 @@ Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe) {
   return plan.settings.draw(recipe.seed, [&](std::uint64_t seed) {
     attempt.seed = seed;
     // The values of --set may fit no continuation of this parent.
-    if (seed != recipe.seed) attempt.method = guided::Recipe::Method::dense;
-    return guided::draw_dense(protocol_named(plan.protocol), attempt, plan.strategies, plan.budget);
+    if (seed != recipe.seed && !recipe.parent.empty())
+      attempt.method = guided::Recipe::Method::dense;
+    return guided::draw_dense(protocol_named(plan.protocol), attempt, strategies_of(plan),
+                              plan.budget);
   });
 }
 

@@ -5,28 +5,37 @@
 #include <utility>
 #include <vector>
 
-#include "sim/hosted/fuzzing.hpp"
-#include "sim/world/random_faults/draw_treason.hpp"
-
 namespace lockstep::sim::guided {
 namespace {
 
-constexpr Duration instant(1'000);
 constexpr std::size_t max_rules = 8;  // of one strategy, however many nodes and types there are
 
-class DenseFaults {
+class DenseFaults : FaultWriter {
  public:
-  DenseFaults(Sketch& sketch, const Protocol& protocol, const Strategies& strategies, Window window)
-      : sketch_(sketch),
-        attacks_(*protocol.attacks),
-        description_(protocol.format.definition->description()),
-        strategies_(strategies),
-        window_(window) {}
+  DenseFaults(const FaultWriter& writer, Window window) : FaultWriter(writer), window_(window) {}
 
+  void add_all() {
+    if (!sketch_.still) add_faults();
+    add_requests();
+  }
+
+  void add_branch(const std::string& node) {
+    const std::size_t before = sketch_.scenario["faults"].size();
+    disturb(node);
+    if (sketch_.scenario["faults"].size() == before || dice_.one_in(2)) add_faults();
+    if (dice_.one_in(2)) add_requests();
+  }
+
+  void add_noise() {
+    add_message_faults(16);
+    if (uses(Strategy::duplicates, 4)) add_duplicates();
+  }
+
+ private:
   // Most strategies add nothing for a protocol that tolerates few kinds of fault.
   void add_faults() {
     const std::size_t before = sketch_.scenario["faults"].size();
-    for (int tries = 0; tries < 4 && sketch_.scenario["faults"].size() == before; ++tries)
+    for (int tries = 0; tries < 16 && sketch_.scenario["faults"].size() == before; ++tries)
       apply_some_strategies();
   }
 
@@ -39,15 +48,13 @@ class DenseFaults {
       const Window soon{at, std::min(at + dice_.duration(hop_ / 4, hop_ * 4), window_.until)};
       const bool across_bridge = burst == 0 && !rivals_.empty();
       for (const std::string& node : across_bridge ? rivals_ : draw_names(dice_.between(1, 3)))
-        add_request({{"at", to_text(draw_time(races ? soon : window_))}}, node);
+        add_request(timing_at(draw_time(races ? soon : window_)), node);
     }
     if (!races) return;
     // Another request in the middle of an exchange, or for a node that has just lost its memory.
     for (const std::string& type : draw_types(dice_.pick({0U, 0U, 1U, 2U})))
       add_request(draw_trigger(type), "random");
-    if (!restarts_ || !dice_.one_in(3)) return;
-    for (const std::string& node : draw_names(3))
-      add_request(trigger(node + " starts", {window_.from + instant, window_.until}), "it");
+    if (restarts_ && dice_.one_in(3)) add_requests_after_restarts();
   }
 
   void disturb(const std::string& node) {
@@ -61,53 +68,34 @@ class DenseFaults {
     }
   }
 
- private:
-  // Swarm selection: each strategy is on or off for the whole window.
+  // Swarm selection: each strategy is on or off for the whole window. Most runs use only one or
+  // two, because a further fault usually spoils what another one has prepared.
   void apply_some_strategies() {
-    const std::uint32_t rarity = dice_.pick({2U, 4U});
-    if (uses(Strategy::bridges, 2)) {
+    const std::uint32_t rarity = dice_.pick({4U, 8U, 16U});
+    if (uses(Strategy::bridges, description_.service ? 4 : 2)) {
       for (const Window part : draw_parts()) add_bridge(part);
     }
+    add_message_faults(rarity);
+    if (uses(Strategy::duplicates, rarity)) add_duplicates();
+    if (uses(Strategy::crashes, rarity)) add_crashes();
+    if (restarts_ && uses(Strategy::restarts, 6)) add_restart_among_old_messages();
+    if (uses(Strategy::outages, description_.service ? 2 : rarity / 2)) add_outages();
+    const bool loses_many = !description_.fuzzing.needs_majority || !restarts_;
+    if (uses(Strategy::attrition, loses_many ? 3 : 16)) add_attrition();
+    if (dice_.one_in(rarity)) add_any_declared_fault();
+  }
+
+  void add_message_faults(std::uint32_t rarity) {
     if (uses(Strategy::losses, rarity)) {
       for (const Window part : draw_parts()) add_losses(part);
     }
-    if (uses(Strategy::priorities, rarity)) {
+    if (uses(Strategy::priorities, rarity / 2)) {
       for (const Window part : draw_parts()) add_priorities(part);
     }
-    if (uses(Strategy::tails, rarity)) add_heavy_tail();
-    if (uses(Strategy::crashes, rarity)) add_crashes();
-    if (uses(Strategy::outages, 2)) add_outages();
-    if (dice_.one_in(4)) add_duplicates();
-    if (dice_.one_in(4)) add_any_declared_fault();
+    if (allows("delay") && uses(Strategy::priorities, rarity)) add_phase_priorities();
+    if (uses(Strategy::tails, rarity)) add_heavy_tail(dice_.duration(pace_ / 2, pace_ * 8));
   }
 
-  bool allows(std::string_view fault) const {
-    const FaultKind* kind = find_kind(attacks_, fault);
-    return kind != nullptr && kind->on(sketch_.stage);
-  }
-  bool uses(Strategy strategy, std::uint32_t rarity) {
-    return dice_.one_in(rarity) && strategies_.has(strategy);
-  }
-
-  static Json timing_of(Window window) {
-    return {{"at", to_text(window.from)}, {"for", to_text(window.length())}};
-  }
-  static Json trigger(const std::string& event, Window window) {
-    return {{"when", event}, {"from", to_text(window.from)}, {"until", to_text(window.until)}};
-  }
-  void add_timed(Json timing, const std::string& action, Json value) {
-    timing[action] = std::move(value);
-    if (const Json length = timing.value("for", Json()); timing.erase("for") > 0)
-      timing["for"] = length;  // reads better after the action
-    sketch_.scenario["faults"].push_back(std::move(timing));
-  }
-  void add(Window window, const std::string& action, Json value) {
-    add_timed(timing_of(window), action, std::move(value));
-  }
-
-  Duration draw_time(Window window) {
-    return window.from + instant * (window.length().ns() / 1000 * dice_.below(1000) / 1000);
-  }
   // Much happens in the first round trips after a start, a request or a branch.
   Duration draw_early_time() {
     return draw_time({window_.from, std::min(window_.from + hop_ * 4, window_.until)});
@@ -129,50 +117,7 @@ class DenseFaults {
     return parts;
   }
 
-  std::vector<std::string> draw_some(std::vector<std::string> items, std::size_t most) {
-    dice_.shuffle(items);
-    items.resize(std::min(items.size(), most));
-    return items;
-  }
-  std::vector<std::string> draw_names(std::size_t most) {
-    std::vector<std::string> names;
-    for (std::uint32_t n = 1; n <= sketch_.stage.nodes; ++n) names.push_back(node_name(n));
-    return draw_some(std::move(names), most);
-  }
   std::string draw_name() { return node_name(dice_.between(1, sketch_.stage.nodes)); }
-  std::vector<std::string> draw_types(std::size_t most) {
-    std::vector<std::string> types;
-    for (const hosted::PayloadType& type : description_.messages) types.push_back(type.name);
-    return draw_some(std::move(types), most);
-  }
-
-  void add_request(Json timing, const std::string& node) {
-    const auto types = hosted::generated_requests(*sketch_.stage.format);
-    if (types.empty()) return;
-    const hosted::PayloadType& type = dice_.pick(types);
-    Json request{{"who", node}};
-    if (!attacks_.roles.empty() && dice_.one_in(3)) request["who"] = attacks_.roles.front();
-    const std::uint32_t serial = next_serial();
-    for (const hosted::Field& field : type.fields)
-      request[field.name] = hosted::draw_argument(sketch_, field, serial);
-    add_timed(std::move(timing), type.name, std::move(request));
-  }
-
-  // A number that no request of the scenario has as an argument.
-  std::uint32_t next_serial() const {
-    std::vector<Json> used;
-    for (const Json& fault : sketch_.scenario["faults"]) {
-      for (const hosted::PayloadType& type : description_.requests) {
-        for (const Json& argument : fault.value(type.name, Json())) used.push_back(argument);
-      }
-    }
-    std::uint32_t serial = 1;
-    const auto is_serial = [&](const Json& argument) {
-      return argument == serial || argument == "v" + std::to_string(serial);
-    };
-    while (std::any_of(used.begin(), used.end(), is_serial)) ++serial;
-    return serial;
-  }
 
   // Holds back a share of the selected messages. On FIFO links, later messages wait behind them.
   void hold(Window window, Json messages, const char* ratio, Duration longest) {
@@ -190,9 +135,7 @@ class DenseFaults {
   // then rests on those nodes alone, so they are the ones that lie, or crash after they send.
   void add_bridge(Window window) {
     const Stage& stage = sketch_.stage;
-    const std::uint32_t side = description_.byzantine
-                                   ? tolerated_traitors(*stage.format, stage.nodes)
-                                   : (stage.nodes - 1) / 2;
+    const std::uint32_t side = minority_size();
     std::vector<std::string> names = draw_names(stage.nodes);
     for (const std::uint32_t culprit : stage.culprits) std::erase(names, node_name(culprit));
     if (side == 0 || names.size() < side * 2 || !(allows("partition") || allows("clog"))) return;
@@ -239,8 +182,7 @@ class DenseFaults {
 
   // Each message gets a random priority, as in partial order sampling (Yuan et al., CAV 2018). The
   // tail is a mixture of bounded delays, so that the deadline for liveness can allow for it.
-  void add_heavy_tail() {
-    const Duration longest = dice_.duration(pace_ / 2, pace_ * 8);
+  void add_heavy_tail(Duration longest) {
     const char* ratio = dice_.pick({"1/8", "1/4", "1/2", "3/4", "1/1"});
     hold(window_, Json::object(), ratio, longest);
     hold(window_, Json::object(), "1/2", longest / 8);
@@ -259,6 +201,21 @@ class DenseFaults {
     }
   }
 
+  // Each type of message has its own slow links, so each phase reaches another quorum first.
+  void add_phase_priorities() {
+    if (sketch_.stage.nodes < 2) return;
+    for (const std::string& type : draw_types(max_rules)) {
+      for (const std::string& sender : draw_names(dice_.between(1, 3))) {
+        Names others = draw_names(sketch_.stage.nodes);
+        std::erase(others, sender);
+        Json link{{"messages", type}, {"from", sender}};
+        link["to"] = draw_some(others, std::max(minority_size(), 1U) * dice_.pick({1U, 1U, 2U}));
+        link["by"] = dice_.span(std::min(hop_ * 2, pace_), pace_ * 4);
+        add(window_, "delay", std::move(link));
+      }
+    }
+  }
+
   Json draw_trigger(const std::string& type) {
     const std::string node = dice_.one_in(2) ? "any" : draw_name();
     const Duration from = dice_.one_in(2) ? window_.from : draw_time(window_);
@@ -267,7 +224,7 @@ class DenseFaults {
 
   // The node loses its unsynced writes, and is back in time for the messages that are under way.
   void add_crashes() {
-    if (!restarts_) return dice_.one_in(2) ? add_triggered_outages(1) : add_attrition();
+    if (!restarts_) return add_triggered_outages(1);
     for (const std::string& type : draw_types(dice_.between(1, 3))) {
       Json timing = draw_trigger(type);
       if (uses(Strategy::outages, 3)) add_second_failure(timing);
@@ -280,13 +237,31 @@ class DenseFaults {
       add(window_, "slow_disk", {{"who", "all"}, {"latency", dice_.span(hop_, hop_ * 8)}});
   }
 
-  // The nodes fail permanently, one by one, with time to recover from each loss.
+  // A node restarts and gets a new request while messages from and to its earlier incarnation are
+  // still under way.
+  void add_restart_among_old_messages() {
+    for (const std::string& type : draw_types(dice_.between(1, 2))) {
+      Json timing = trigger("any sends " + type, window_);
+      timing["for"] = to_text(instant * 10);
+      add_timed(std::move(timing), "crash", "it");
+      if (strategies_.has(Strategy::tails)) hold(window_, {{"messages", type}}, "2/3", hop_ * 16);
+    }
+    add_requests_after_restarts();
+    if (uses(Strategy::tails, 2)) add_heavy_tail(hop_ * 8);
+  }
+  void add_requests_after_restarts() {
+    for (const std::string& node : draw_names(3))
+      add_request(trigger(node + " starts", {window_.from + instant, window_.until}), "it");
+  }
+
+  // As many nodes as the protocol tolerates fail permanently, some during the recovery from the
+  // previous failure. Progress then depends on each of the others.
   void add_attrition() {
-    const Duration gap = window_.length() / sketch_.stage.nodes;
-    for (Duration from = window_.from; allows("crash") && can_lose_node();
-         from = from + gap * 3 / 2) {
-      if (from + gap / 2 >= window_.until) return;
-      add_timed({{"at", to_text(draw_time({from, from + gap / 2}))}}, "crash", "random");
+    Duration at = draw_time({window_.from, window_.from + window_.length() / 2});
+    for (const std::string& node : draw_names(max_rules)) {
+      if (at >= window_.until || !can_lose_node()) return;
+      add_timed(timing_at(at), "crash", node);
+      at = at + dice_.duration(pace_ / 4, pace_ * 4);
     }
   }
 
@@ -318,14 +293,6 @@ class DenseFaults {
     }
   }
 
-  // Whether the protocol can go on after one more permanent crash.
-  bool can_lose_node() const {
-    const Json& faults = sketch_.scenario["faults"];
-    const auto lost = 1 + std::count_if(faults.begin(), faults.end(),
-                                        [](const Json& fault) { return fault.contains("crash"); });
-    return lost * (description_.fuzzing.needs_majority ? 2 : 1) < sketch_.stage.nodes;
-  }
-
   void add_outage(Json timing, const Json& node) {
     std::vector<std::string> kinds{"crash", "partition", "isolate", "cut", "clog", "pause"};
     std::erase_if(kinds, [&](const std::string& kind) { return !allows(kind); });
@@ -349,12 +316,15 @@ class DenseFaults {
 
   void add_duplicates() {
     if (!allows("duplicate")) return;
-    add(window_, "duplicate", dice_.pick({"1/10", "1/3"}));
+    if (dice_.one_in(2)) return add(window_, "duplicate", "1/3");
+    for (const std::string& type : draw_types(2))
+      add(window_, "duplicate", {{"messages", type}, {"ratio", "2/3"}});
   }
 
   void add_any_declared_fault() {
     const FaultKind& kind = dice_.pick(attacks_.survives);
     if (!kind.on(sketch_.stage) || kind.spoils) return;
+    if (kind.name == std::string("heal") || kind.name == std::string("restart")) return;
     const Duration at = draw_time(window_);
     Json timing = timing_of({at, at + draw_outage_length()});
     Json value = kind.draw(dice_, sketch_.stage);
@@ -362,34 +332,22 @@ class DenseFaults {
     add_timed(std::move(timing), kind.name, std::move(value));
   }
 
-  Sketch& sketch_;
-  const Attacks& attacks_;
-  const hosted::Description& description_;
-  const Strategies& strategies_;
   const Window window_;
   std::vector<std::string> rivals_;  // one node from each side of the first bridge
-  Dice& dice_ = sketch_.dice;
-  const Duration pace_ = sketch_.stage.beat;
-  const Duration hop_ = description_.fuzzing.latency;
-  const bool restarts_ = allows("crash") && allows("restart");
 };
 
 }  // namespace
 
-void add_dense_faults(Sketch& sketch, const Protocol& protocol, const Strategies& strategies,
-                      Window window) {
-  DenseFaults faults(sketch, protocol, strategies, window);
-  if (!sketch.still) faults.add_faults();
-  faults.add_requests();
+void add_dense_faults(const FaultWriter& writer, Window window) {
+  DenseFaults(writer, window).add_all();
 }
 
-void add_branch_faults(Sketch& sketch, const Protocol& protocol, const Strategies& strategies,
-                       Window window, std::uint32_t node) {
-  DenseFaults faults(sketch, protocol, strategies, window);
-  const std::size_t before = sketch.scenario["faults"].size();
-  faults.disturb(node_name(node));
-  if (sketch.scenario["faults"].size() == before || sketch.dice.one_in(2)) faults.add_faults();
-  if (window.from == Duration(0) || sketch.dice.one_in(2)) faults.add_requests();
+void add_branch_faults(const FaultWriter& writer, Window window, std::uint32_t node) {
+  DenseFaults(writer, window).add_branch(node_name(node));
+}
+
+void add_noise(const FaultWriter& writer, Window window) {
+  DenseFaults(writer, window).add_noise();
 }
 
 }  // namespace lockstep::sim::guided

@@ -1,23 +1,17 @@
 // Fills a short window of time with requests and faults. Only the kinds of fault that the protocol
-// declares are used, and each fault has `at`, or `when` with `from` and `until`.
+// declares are used.
 #pragma once
 
-#include "sim/search/guided/recipe.hpp"
-#include "sim/world/protocol.hpp"
+#include <cstdint>
+
+#include "sim/search/guided/fault_writer.hpp"
 
 namespace lockstep::sim::guided {
 
-struct Window {
-  Duration from, until;  // from < until
-
-  [[nodiscard]] Duration length() const { return until - from; }
-};
-
-// These append to the sketch's `faults`. The sketch's beat is the typical duration of a fault.
-void add_dense_faults(Sketch& sketch, const Protocol& protocol, const Strategies& strategies,
-                      Window window);
+void add_dense_faults(const FaultWriter& writer, Window window);
 // For a scenario that is continued from a step of `node` at the start of the window.
-void add_branch_faults(Sketch& sketch, const Protocol& protocol, const Strategies& strategies,
-                       Window window, std::uint32_t node);
+void add_branch_faults(const FaultWriter& writer, Window window, std::uint32_t node);
+// Sometimes loses, delays or duplicates messages, in a window that already has other faults.
+void add_noise(const FaultWriter& writer, Window window);
 
 }  // namespace lockstep::sim::guided

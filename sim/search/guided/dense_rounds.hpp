@@ -1,12 +1,17 @@
-// Message loss that is tied to the rounds and phases which a Byzantine protocol declares.
+// Attacks that are tied to the rounds and phases which a Byzantine protocol declares.
 #pragma once
 
+#include "sim/search/guided/fault_writer.hpp"
 #include "sim/world/protocol.hpp"
 
 namespace lockstep::sim::guided {
 
-// In some phases of the first rounds, one node hears nobody or nobody hears it. The nodes then
-// leave a round with different knowledge. Does nothing if the protocol does not tolerate that.
-void add_round_drops(Sketch& sketch, const Protocol& protocol);
+// Whether the protocol has rounds, and tolerates that their messages are lost or overtaken.
+[[nodiscard]] bool tolerates_round_drops(const Protocol& protocol);
+
+// In each of the first rounds, only a few nodes complete some phase, so that they alone lock or
+// decide. Then the faulty nodes crash, or lead and lie. `phases` are in their usual order.
+// REQUIRES: tolerates_round_drops, and at least one phase.
+void add_split_rounds(const FaultWriter& writer, const Names& phases);
 
 }  // namespace lockstep::sim::guided

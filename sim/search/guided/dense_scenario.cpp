@@ -3,11 +3,15 @@
 #include <algorithm>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/hosted/fuzzing.hpp"
+#include "sim/scenario/byzantine_declaration.hpp"
 #include "sim/search/guided/dense_faults.hpp"
 #include "sim/search/guided/dense_rounds.hpp"
 #include "sim/search/guided/dense_traitors.hpp"
+#include "sim/search/guided/epochs.hpp"
+#include "sim/search/guided/probes.hpp"
 #include "sim/world/random_faults/draw_treason.hpp"
 
 namespace lockstep::sim::guided {
@@ -35,13 +39,24 @@ class DenseScenario {
     scenario_["nodes"] = stage_.nodes = draw_size();
     scenario_["faults"] = Json::array();
     draw_latencies();
+    if (!recipe_.traits.phases.empty() && tolerates_round_drops(protocol_) &&
+        strategies_.has(Strategy::rounds) && dice_.below(5) < 3)
+      return begin_split_rounds();
     if (survives_treason(attacks_) && !dice_.one_in(4)) draw_culprits(dice_, stage_);
     if (has_culprits(stage_)) add_dense_traitors(sketch_, protocol_, strategies_);
-    if (dice_.one_in(2) && strategies_.has(Strategy::rounds)) add_round_drops(sketch_, protocol_);
-    sketch_.still = scenario_.contains("calm") && !dice_.one_in(3);
-    window_.until = recipe_.pace * dice_.pick({2, 4, 8, 16});
-    if (stage_.clients > 0) draw_load();
-    add_dense_faults(sketch_, protocol_, strategies_, window_);
+    const bool by_epochs = recipe_.method == Recipe::Method::epochs;
+    if (dice_.one_in(by_epochs ? 4 : 8)) add_late_duplicates();
+    if (by_epochs) {
+      if (accepts_probes(description_)) stage_.clients = 0;
+      stage_.beat = recipe_.timeout;
+      window_.until = add_epochs(writer(), window_.from, {});
+      if (stage_.clients > 0) draw_load();
+    } else {
+      window_.until = recipe_.pace * dice_.pick({2, 4, 8, 16});
+      if (stage_.clients > 0) draw_load();
+      add_dense_faults(writer(), window_);
+    }
+    if (recipe_.traits.sends_at_start) start_after_faults();
   }
 
   // The parent's seed and earlier faults stay, so the run is the same up to the branch.
@@ -50,19 +65,23 @@ class DenseScenario {
     scenario_["title"] = "Continued at " + to_text(recipe_.branch.at) + ", from seed " +
                          std::to_string(recipe_.seed);
     for (const char* key : {"expect", "until"}) scenario_.erase(key);
-    if (checks_progress()) scenario_.erase("calm");
+    if (checks_progress()) scenario_["calm"].erase("progress_within");
+    if (!scenario_.contains(Json::json_pointer("/calm/after"))) scenario_.erase("calm");
     stage_.nodes = scenario_["nodes"].get<std::uint32_t>();
     stage_.clients = scenario_.value(Json::json_pointer("/workload/clients"), 0U);
-    window_ = {recipe_.branch.at, recipe_.branch.at + recipe_.pace * dice_.pick({1, 2, 4, 8})};
-    if (stage_.clients > 0 &&
-        scenario_["workload"].contains("think")) {  // bounds the number of operations
-      const Duration cycle = duration_at(scenario_["workload"], "think") + fuzzing_.latency;
-      window_.until = std::min(window_.until, window_.from + cycle * 16);
+    // The step itself must happen again. Its messages and writes may get time to arrive.
+    window_.from = recipe_.branch.at + instant + fuzzing_.latency * dice_.pick({0, 0, 1, 2}) / 2;
+    std::erase_if(faults(), [&](const Json& fault) { return start_of(fault) >= window_.from; });
+    const bool has_load = stage_.clients > 0 && !scenario_["workload"].contains("stop");
+    const bool by_epochs = description_.service ? accepts_probes(description_) : dice_.one_in(2);
+    if (by_epochs && strategies_.has(Strategy::epochs)) {
+      stage_.beat = recipe_.timeout;
+      for (Json& fault : faults()) cut_short(fault, window_.from);
+      if (has_load) scenario_["workload"]["stop"] = to_text(window_.from);
+      window_.until = add_epochs(writer(), window_.from, node_name(recipe_.branch.node));
+    } else {
+      continue_with_mixed_faults();
     }
-    std::erase_if(faults(), [&](const Json& fault) { return start_of(fault) > window_.from; });
-    const Duration end = dice_.one_in(2) ? window_.from + Duration(1) : window_.until;
-    for (Json& fault : faults()) cut_short(fault, end);
-    add_branch_faults(sketch_, protocol_, strategies_, window_, recipe_.branch.node);
   }
 
   Json finish(Budget budget) {
@@ -75,8 +94,9 @@ class DenseScenario {
     sketch_.owes = sketch_.owes && budget == Budget::majority && can_check_liveness();
     add_expectations(sketch_, attacks_);
     // Without such faults, a final check may rely on every exchange having ended.
-    if (stage_.clients > 0 || allows("crash") || allows("lose") || allows("partition"))
+    if (description_.service || allows("crash") || allows("lose") || allows("partition"))
       shorten_ending();
+    if (checks_progress() && scenario_.contains("rounds")) wait_for_rounds();
     return in_reading_order(scenario_);
   }
 
@@ -87,20 +107,80 @@ class DenseScenario {
   }
   Json::array_t& faults() { return scenario_["faults"].get_ref<Json::array_t&>(); }
 
-  // Usually the smallest cluster that tolerates a faulty node.
+  FaultWriter writer() { return {sketch_, protocol_, strategies_}; }
+
+  void begin_split_rounds() {
+    stage_.beat = recipe_.timeout;
+    add_split_rounds(writer(), recipe_.traits.phases);
+    sketch_.still = !dice_.one_in(6);
+    sketch_.owes = sketch_.owes || scenario_["rounds"].back().contains("crash");
+    window_.until = duration_at(scenario_["calm"], "after");
+    // Such a protocol is never idle, so each further timeout costs many steps.
+    if (description_.byzantine->progress == byzantine::Progress::continuous)
+      window_.until = window_.until / 3;
+    if (stage_.clients > 0) draw_load();
+    add_dense_faults(writer(), window_);
+  }
+
+  void continue_with_mixed_faults() {
+    window_.until = window_.from + recipe_.pace * dice_.pick({1, 2, 4, 8});
+    if (stage_.clients > 0 && scenario_["workload"].contains("think")) {
+      const Duration cycle = duration_at(scenario_["workload"], "think") + fuzzing_.latency;
+      window_.until = std::min(window_.until, window_.from + cycle * 16);  // bounds the operations
+    }
+    const Duration end = dice_.one_in(2) ? window_.from : window_.until;
+    for (Json& fault : faults()) cut_short(fault, end);
+    add_branch_faults(writer(), window_, recipe_.branch.node);
+  }
+
+  // A copy arrives when its receiver has moved on, or has restarted.
+  void add_late_duplicates() {
+    if (!strategies_.has(Strategy::duplicates) || !allows("duplicate") || stage_.fifo) return;
+    scenario_["network"]["duplicate"] = "1/2";
+    scenario_["network"]["duplicate_by"] = dice_.span(recipe_.timeout / 8, recipe_.timeout * 2);
+  }
+
+  // Nodes normally start before the faults at 0 s, which would spare their first messages.
+  void start_after_faults() {
+    const auto affects_sending = [](const Json& fault) {
+      const auto kinds = {"lose", "duplicate", "reorder", "delay", "clog", "traitor"};
+      return start_of(fault) == Duration(0) &&
+             std::any_of(kinds.begin(), kinds.end(),
+                         [&](auto kind) { return fault.contains(kind); });
+    };
+    if (std::none_of(faults().begin(), faults().end(), affects_sending) || dice_.one_in(4)) return;
+    for (std::uint32_t n = 1; n <= stage_.nodes; ++n) scenario_["down"].push_back(node_name(n));
+    faults().insert(faults().begin(), Json{{"at", "0 s"}, {"restart", "all"}});
+  }
+
+  // Each round may stall until it heals, and the protocol's timeouts may grow meanwhile.
+  void wait_for_rounds() {
+    const auto rounds = static_cast<std::int64_t>(scenario_["rounds"].size());
+    Json& calm = scenario_["calm"];
+    const Duration deadline =
+        duration_at(calm, "progress_within") + duration_at(calm, "after") * rounds;
+    calm["progress_within"] = to_text(deadline);
+    scenario_["duration"] = to_text(duration_at(scenario_, "duration") + deadline * (rounds + 1));
+  }
+
+  // Usually the smallest cluster that tolerates a faulty node. Some bugs need a minority of two, or
+  // several permanent crashes.
   std::uint32_t draw_size() {
     if (dice_.one_in(16)) return stage_.nodes;
     std::uint32_t nodes = std::max(fuzzing_.min_nodes, 3U);
     while (survives_treason(attacks_) && nodes < fuzzing_.max_nodes &&
            tolerated_traitors(protocol_.format, nodes) == 0)
       ++nodes;
-    nodes += static_cast<std::uint32_t>(dice_.weighted({6, 1, 1}));
+    std::vector<std::uint32_t> weights{6, 1, 1};
+    if (recipe_.method == Recipe::Method::epochs && !description_.byzantine)
+      weights = {allows("restart") ? 5U : 1U, 1, 2};
+    nodes += static_cast<std::uint32_t>(dice_.weighted(weights));
     return std::min(nodes, fuzzing_.max_nodes);
   }
 
   // A few dozen operations. In an open loop, they also pile up at a node that does not answer.
   void draw_load() {
-    const hosted::Service& service = protocol_.format.definition->description().service.value();
+    const hosted::Service& service = description_.service.value();
     const bool is_standard = service.kind != hosted::Service::Kind::custom && !service.open_clients;
     stage_.clients = dice_.pick({2U, 3U, 3U, is_standard ? 4U : 2U});
     const Duration think = window_.length() / dice_.pick({4, 8, 16});
@@ -123,7 +203,9 @@ class DenseScenario {
 
   // Broad runs check the other cases, which take long.
   bool can_check_liveness() const {
-    return !scenario_.contains("rounds") &&
+    if (description_.service && stage_.clients == 0 && protocol_.format.liveness_rules.empty())
+      return false;
+    return (!scenario_.contains("rounds") || scenario_.contains("calm")) &&
            !scenario_.contains(Json::json_pointer("/workload/rate")) &&
            (stage_.clients == 0 || protocol_.format.liveness_rules.empty());
   }
@@ -132,7 +214,8 @@ class DenseScenario {
   // such faults must still be safe on a network that is slow throughout, up to its timescale.
   void draw_latencies() {
     Duration hop = fuzzing_.latency;
-    if (!sketch_.owes && !allows("delay") && stage_.fifo)
+    if (!sketch_.owes && !allows("delay") && stage_.fifo &&
+        recipe_.method != Recipe::Method::epochs)
       hop = std::max(hop, std::min(recipe_.pace / 4, fuzzing_.timescale));
     scenario_["network"] = {{"latency", "uniform " + to_text(hop / 50) + ".." + to_text(hop)}};
     if (stage_.fifo) scenario_["network"]["ordering"] = "fifo";
@@ -149,7 +232,7 @@ class DenseScenario {
 
   // The run ends soon after the faults, or after recovery. Broad runs check that recovery lasts.
   void shorten_ending() {
-    const Duration rest = recipe_.pace * 2;
+    const Duration rest = recipe_.pace * (description_.service ? 1 : 2);
     if (checks_progress()) {
       scenario_["calm"].erase("stop");
       if (scenario_.contains("expect")) scenario_["expect"].erase("recovers_within");
@@ -164,7 +247,8 @@ class DenseScenario {
   const Recipe& recipe_;
   const Strategies& strategies_;
   const Attacks& attacks_ = *protocol_.attacks;
-  const hosted::Fuzzing& fuzzing_ = protocol_.format.definition->description().fuzzing;
+  const hosted::Description& description_ = protocol_.format.definition->description();
+  const hosted::Fuzzing& fuzzing_ = description_.fuzzing;
   Sketch sketch_{mix_seed(recipe_.seed, 0x64656E73)};
   Dice& dice_ = sketch_.dice;
   Stage& stage_ = sketch_.stage;

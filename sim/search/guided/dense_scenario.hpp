@@ -7,7 +7,7 @@
 
 namespace lockstep::sim::guided {
 
-// REQUIRES: a hosted protocol, and a recipe that is dense or continued.
+// REQUIRES: a hosted protocol, and a recipe that is not broad.
 [[nodiscard]] Json draw_dense(const Protocol& protocol, const Recipe& recipe,
                               const Strategies& strategies, Budget budget);
 

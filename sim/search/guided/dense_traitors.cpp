@@ -86,6 +86,31 @@ Json as_rounds(const Json& traitor) {
 
 }  // namespace
 
+Json draw_single_lie(Sketch& sketch, const std::string& phase) {
+  const std::vector<MessageFormat>& messages = sketch.stage.format->messages;
+  const auto is_phase = [&](const MessageFormat& message) { return message.name == phase; };
+  const bool is_type = std::any_of(messages.begin(), messages.end(), is_phase);
+  std::vector<std::string> paths;
+  for (const MessageFormat& message : messages) {
+    if (is_type && !is_phase(message)) continue;
+    for (const std::string& path : message.fields) {
+      if (last_name(path) != "signer" && last_name(path) != "signature") paths.push_back(path);
+    }
+  }
+  Json lie{{"phase", phase}};
+  if (paths.empty()) return {{"silent", lie}};
+  Dice& dice = sketch.dice;
+  const std::string path = dice.pick(paths);
+  const auto [change, amount] = dice.pick<std::pair<const char*, int>>(
+      {{"add", 1}, {"add", 1}, {"add", -1}, {"set", 0}, {"heard", 1}, {"heard", 2}});
+  // An old certificate is valid only as a whole.
+  const bool whole = change == std::string("heard") && dice.one_in(2);
+  lie["field"] = whole ? path.substr(0, path.rfind('.')) : path;
+  lie[change] = amount;
+  lie["times"] = max_lies;
+  return {{"lie", lie}};
+}
+
 void add_dense_traitors(Sketch& sketch, const Protocol& protocol, const Strategies& strategies) {
   Dice& dice = sketch.dice;
   const bool lies = find_kind(*protocol.attacks, "traitor") != nullptr;

@@ -10,13 +10,17 @@ namespace {
 
 constexpr std::size_t max_situations = 20'000;
 constexpr std::size_t max_scenario_bytes = 8192;  // continuing a scenario makes it longer
-constexpr std::uint64_t warm_up = 200;            // seeds; until then, fresh runs find bugs sooner
+constexpr std::uint64_t warm_up = 128;            // seeds; until then, fresh runs find bugs sooner
+constexpr std::uint64_t wear_of_reaching = 4;     // continuing counts 1
 constexpr std::uint64_t min_lag = 8, max_lag = 2048;
 
 }  // namespace
 
-Guide::Guide(hosted::Fuzzing fuzzing, Strategies strategies)
-    : fuzzing_(std::move(fuzzing)), strategies_(std::move(strategies)) {}
+// Epochs suit protocols that serve one request after another.
+Guide::Guide(const hosted::Description& description, Strategies strategies)
+    : fuzzing_(description.fuzzing),
+      epochs_in_six_(description.service ? 4 : 2),
+      strategies_(std::move(strategies)) {}
 
 // The lag grows, so that a short campaign learns early and a long one keeps many jobs busy.
 std::uint64_t Guide::results_needed() const {
@@ -26,7 +30,7 @@ std::uint64_t Guide::results_needed() const {
 bool Guide::ready() const { return learnt_ + recent_.size() >= results_needed(); }
 
 void Guide::add(const Recipe& recipe, Feedback feedback) {
-  recent_.push_back({recipe.method, recipe.pace, std::move(feedback)});
+  recent_.push_back({recipe.method, recipe.pace, recipe.branch.at, std::move(feedback)});
 }
 
 Recipe Guide::next(std::uint64_t seed) {
@@ -38,22 +42,26 @@ Recipe Guide::next(std::uint64_t seed) {
   ++issued_;
   Dice dice(mix_seed(seed, 0x67756964));
   if (draws_broad(dice)) return {.seed = seed};
-  if (issued_ <= warm_up || situations_.empty() || !dice.one_in(3))
-    return {.seed = seed, .method = Recipe::Method::dense, .pace = draw_pace(dice)};
-  Situation& rare = draw_rare_situation(dice);
-  ++rare.runs;
-  return {.seed = seed,
-          .method = Recipe::Method::continued,
-          .pace = rare.pace,
-          .parent = *rare.scenario,
-          .branch = rare.moment};
+  Recipe recipe{.seed = seed, .method = Recipe::Method::dense, .traits = traits_};
+  recipe.pace = draw_pace(dice);
+  recipe.timeout = draw_timeout(dice);
+  if (issued_ > warm_up && !situations_.empty() && dice.one_in(4)) {
+    Situation& rare = draw_rare_situation(dice);
+    ++rare.wear;
+    recipe.method = Recipe::Method::continued;
+    recipe.parent = *rare.scenario;
+    recipe.pace = rare.pace;
+    recipe.branch = rare.moment;
+  } else if (learnt_ > 0 && strategies_.has(Strategy::epochs) && dice.below(6) < epochs_in_six_) {
+    recipe.method = Recipe::Method::epochs;
+  }
+  return recipe;
 }
 
 void Guide::learn(Result result) {
   Feedback& feedback = result.feedback;
-  Cost& cost = result.method == Recipe::Method::broad ? broad_cost_ : dense_cost_;
-  ++cost.runs;
-  cost.steps += feedback.steps;
+  (result.method == Recipe::Method::broad ? broad_steps_ : dense_steps_).add(feedback.steps);
+  learn_traits(feedback.observation.traits);
   for (const Duration timeout : feedback.observation.timeouts) {
     if (timeout <= fuzzing_.timescale * 8 && strategies_.has(Strategy::timers))
       ++timeouts_[timeout];
@@ -62,29 +70,43 @@ void Guide::learn(Result result) {
       feedback.scenario.size() > max_scenario_bytes)
     return;
   const auto scenario = std::make_shared<const std::string>(std::move(feedback.scenario));
+  const bool is_continued = result.method == Recipe::Method::continued;
   for (const auto& [hash, moment] : feedback.observation.situations) {
+    if (is_continued && moment.at <= result.branch) continue;
     if (situations_.size() == max_situations && !index_.contains(hash)) continue;
     const auto [entry, is_new] = index_.try_emplace(hash, situations_.size());
     if (is_new) situations_.emplace_back();
     Situation& situation = situations_[entry->second];
     // A fresh run replaces the kept one, so that a campaign does not stay with its first runs.
-    if (is_new || result.method == Recipe::Method::dense || moment.at < situation.moment.at)
-      situation = {scenario, moment, result.pace, situation.runs};
-    ++situation.runs;
+    if (is_new || !is_continued || moment.at < situation.moment.at)
+      situation = {scenario, moment, result.pace, situation.wear};
+    situation.wear += wear_of_reaching;
   }
 }
 
-// Broad runs are long. They get about a fifth of the steps, and at least one seed in 64.
+void Guide::learn_traits(const Traits& seen) {
+  traits_.sends_at_start = traits_.sends_at_start || seen.sends_at_start;
+  for (std::size_t rank = 0; rank < seen.phases.size(); ++rank) {
+    if (!phase_ranks_.contains(seen.phases[rank])) traits_.phases.push_back(seen.phases[rank]);
+    phase_ranks_[seen.phases[rank]].add(rank * 1000);
+  }
+  std::stable_sort(traits_.phases.begin(), traits_.phases.end(), [&](const auto& a, const auto& b) {
+    return phase_ranks_.at(a).value() < phase_ranks_.at(b).value();
+  });
+}
+
+// Broad runs are long. They get about an eighth of the steps, and at least one seed in 64.
 bool Guide::draws_broad(Dice& dice) const {
   if (!strategies_.has(Strategy::broad)) return false;
-  const std::uint64_t rarity = 1 + 4 * broad_cost_.mean() / dense_cost_.mean();
+  const std::uint64_t rarity = 1 + 7 * broad_steps_.value() / (1 + dense_steps_.value());
   return dice.one_in(static_cast<std::uint32_t>(std::clamp<std::uint64_t>(rarity, 5, 64)));
 }
 
-// Either a few round trips, in which messages race, or one of the protocol's timeouts.
+// Either a few round trips, in which messages race, or one of the protocol's timeouts. A single
+// timer may be a tick, of which the protocol counts many.
 Duration Guide::draw_pace(Dice& dice) const {
   if (dice.one_in(4)) return std::min(fuzzing_.latency * 4, fuzzing_.timescale);
-  if (timeouts_.empty()) return fuzzing_.timescale;
+  if (timeouts_.empty() || (timeouts_.size() == 1 && dice.one_in(2))) return fuzzing_.timescale;
   std::vector<Duration> timeouts;
   std::vector<std::uint32_t> weights;
   for (const auto& [timeout, runs] : timeouts_) {
@@ -94,12 +116,26 @@ Duration Guide::draw_pace(Dice& dice) const {
   return timeouts[dice.weighted(weights)];
 }
 
+// Usually the longest timeout that many runs set, because the shorter ones tend to be heartbeats.
+Duration Guide::draw_timeout(Dice& dice) const {
+  if (dice.one_in(timeouts_.size() == 1 ? 2 : 8)) return fuzzing_.timescale;
+  if (dice.one_in(8)) return draw_pace(dice);
+  const auto common = std::find_if(timeouts_.rbegin(), timeouts_.rend(), [&](const auto& timeout) {
+    return timeout.second >= dense_steps_.count / 2;
+  });
+  return common == timeouts_.rend() ? draw_pace(dice) : common->first;
+}
+
 Guide::Situation& Guide::draw_rare_situation(Dice& dice) {
-  constexpr int contestants = 8;
+  const int contestants = dice.pick({16, 64});
+  // Messages vary with the order of requests, so a rare record or notice is the stronger sign.
+  const auto rank = [](const Situation& one) {
+    return one.wear * (one.moment.changes_state ? 1 : 4);
+  };
   Situation* rarest = nullptr;
   for (int i = 0; i < contestants; ++i) {
     Situation& other = situations_[dice.below(static_cast<std::uint32_t>(situations_.size()))];
-    if (rarest == nullptr || other.runs < rarest->runs) rarest = &other;
+    if (rarest == nullptr || rank(other) < rank(*rarest)) rarest = &other;
   }
   return *rarest;
 }

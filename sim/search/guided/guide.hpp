@@ -27,7 +27,7 @@ struct Feedback {
 
 class Guide {
  public:
-  Guide(hosted::Fuzzing fuzzing, Strategies strategies);
+  Guide(const hosted::Description& description, Strategies strategies);
 
   // False while the next recipe depends on a result that is missing.
   [[nodiscard]] bool ready() const;
@@ -40,33 +40,44 @@ class Guide {
   struct Result {
     Recipe::Method method;
     Duration pace;
+    Duration branch;  // up to here, a continued run repeats its parent
     Feedback feedback;
   };
   struct Situation {
     std::shared_ptr<const std::string> scenario;
     Moment moment;
     Duration pace;
-    std::uint64_t runs = 0;  // that reached it or continued from it
+    std::uint64_t wear = 0;  // grows with each run that reaches it or continues from it
   };
-  struct Cost {
-    std::uint64_t runs = 1, steps = 0;
-    [[nodiscard]] std::uint64_t mean() const { return 1 + steps / runs; }
+  struct Mean {
+    std::uint64_t count = 0, sum = 0;
+
+    void add(std::uint64_t sample) {
+      ++count;
+      sum += sample;
+    }
+    [[nodiscard]] std::uint64_t value() const { return count == 0 ? 0 : sum / count; }
   };
 
   [[nodiscard]] std::uint64_t results_needed() const;
   void learn(Result result);
+  void learn_traits(const Traits& seen);
   [[nodiscard]] bool draws_broad(Dice& dice) const;
   [[nodiscard]] Duration draw_pace(Dice& dice) const;
+  [[nodiscard]] Duration draw_timeout(Dice& dice) const;
   [[nodiscard]] Situation& draw_rare_situation(Dice& dice);
 
   hosted::Fuzzing fuzzing_;
+  std::uint32_t epochs_in_six_;  // of the fresh dense runs
   Strategies strategies_;
   std::uint64_t issued_ = 0, learnt_ = 0;
   std::deque<Result> recent_;  // added, but too new to be used
   std::vector<Situation> situations_;
   std::map<std::uint64_t, std::size_t> index_;  // of situations_, by hash
   std::map<Duration, std::uint32_t> timeouts_;  // with the number of runs that set them
-  Cost broad_cost_, dense_cost_;
+  Traits traits_;
+  std::map<std::string, Mean> phase_ranks_;  // in thousandths
+  Mean broad_steps_, dense_steps_;
 };
 
 }  // namespace lockstep::sim::guided

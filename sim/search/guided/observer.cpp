@@ -2,16 +2,18 @@
 
 #include <algorithm>
 #include <bit>
+#include <utility>
+#include <variant>
 
 #include "core/base/digest.hpp"
-#include "core/base/random.hpp"
+#include "sim/hosted/definition.hpp"
+#include "sim/scenario/formats.hpp"
 
 namespace lockstep::sim::guided {
 namespace {
 
 using hosted::JsonTree;
 using hosted::Payload;
-using Fields = std::map<std::string, JsonTree>;
 
 constexpr std::uint32_t max_observed_steps = 400;  // later ones are too expensive to reach again
 
@@ -31,48 +33,6 @@ Relation relation_of(const JsonTree& value, const JsonTree& known) {
   return value.items.size() < known.items.size() ? Relation::less : Relation::greater;
 }
 
-// With `own`, the node has sent or written the payload, so its fields replace the known ones.
-std::uint64_t abstract_payload(const Payload& payload, Fields& known, bool own) {
-  Digest digest;
-  digest.bytes(payload.type);
-  JsonTree body = JsonTree::parse(payload.body).value_or(JsonTree());
-  for (JsonTree& field : body.items) {
-    if (field.key == "signer" || field.key == "signature") continue;
-    const auto before = known.find(field.key);
-    digest.word(static_cast<std::uint64_t>(field.kind));
-    digest.word(static_cast<std::uint64_t>(
-        before == known.end() ? Relation::unknown : relation_of(field, before->second)));
-    if (own) std::swap(known[field.key], field);
-  }
-  return digest.value();
-}
-
-std::uint64_t abstract_event(const hosted::Event& event, Fields& known) {
-  if (const auto* received = std::get_if<Received<Payload>>(&event))
-    return abstract_payload(received->message, known, false);
-  return event.index();
-}
-
-// Ignores the order and the number of effects, which would make every batch size a new situation.
-std::uint64_t abstract_effects(const hosted::Effects& effects, Fields& known) {
-  std::set<std::uint64_t> kinds;
-  const Payload* previous = nullptr;
-  const auto add = [&](const Payload& payload) {
-    if (previous == nullptr || *previous != payload)
-      kinds.insert(abstract_payload(payload, known, true));
-    previous = &payload;
-  };
-  for (const hosted::Effect& effect : effects) {
-    if (const auto* send = std::get_if<Send<Payload>>(&effect)) add(send->message);
-    if (const auto* notify = std::get_if<Notify<Payload>>(&effect)) add(notify->notice);
-    if (const auto* persist = std::get_if<Persist<Payload>>(&effect)) add(persist->records.back());
-    kinds.insert(effect.index());
-  }
-  std::uint64_t hash = 0;
-  for (const std::uint64_t kind : kinds) hash = mix_seed(hash, kind);
-  return hash;
-}
-
 // To the nearest power of two, in milliseconds.
 Duration rounded_timeout(Duration timeout) {
   const auto count = static_cast<std::uint64_t>(timeout.ns() / 700'000);
@@ -81,24 +41,71 @@ Duration rounded_timeout(Duration timeout) {
 
 }  // namespace
 
-void Observer::stepped(Instant now, NodeId node, const hosted::Machine& machine,
-                       const hosted::Event& event, const hosted::Effects& effects) {
+Observer::Observer(const Scenario& scenario)
+    : declared_(scenario.format->byzantine.get()), nodes_(scenario.nodes) {}
+
+void Observer::stepped(Instant now, NodeId node, const hosted::Machine&, const hosted::Event& event,
+                       const hosted::Effects& effects) {
   if (++steps_ > max_observed_steps) return;
-  for (const hosted::Effect& effect : effects) {
-    const auto* set = std::get_if<SetTimer<hosted::Timer>>(&effect);
-    if (set != nullptr && set->at - now >= milliseconds(1))
-      observation_.timeouts.insert(rounded_timeout(set->at - now));
+  const Moment moment{now.since_start(), node.value()}, change{moment.at, moment.node, true};
+  const bool starts = std::holds_alternative<Started<Payload>>(event);
+  if (starts) {
+    for (auto& [type, output] : nodes_[node.value() - 1]) output.before_restart = true;
   }
-  if (effects.empty()) return;
-  Node& own = nodes_[node.value() - 1];
-  Digest step;
-  step.bytes(machine.status().role);
-  step.word(abstract_event(event, own.fields));
-  step.word(abstract_effects(effects, own.fields));
-  const Moment moment{now.since_start(), node.value()};
-  observation_.situations.emplace(step.value(), moment);
-  observation_.situations.emplace(mix_seed(own.previous_step, step.value()), moment);
-  own.previous_step = step.value();
+  // The copies of a broadcast and relayed messages say nothing more about the node.
+  const auto* received = std::get_if<Received<Payload>>(&event);
+  const Payload* previous = received == nullptr ? nullptr : &received->message;
+  for (const hosted::Effect& effect : effects) {
+    if (const auto* set = std::get_if<SetTimer<hosted::Timer>>(&effect)) {
+      if (set->at - now >= milliseconds(1))
+        observation_.timeouts.insert(rounded_timeout(set->at - now));
+    } else if (const auto* send = std::get_if<Send<Payload>>(&effect)) {
+      if (starts) observation_.traits.sends_at_start = true;
+      if (previous == nullptr || *previous != send->message)
+        note_output(moment, "message " + note_phase(send->message), send->message);
+      previous = &send->message;
+    } else if (const auto* notify = std::get_if<Notify<Payload>>(&effect)) {
+      note_output(change, "notice ", notify->notice);
+    } else if (const auto* persist = std::get_if<Persist<Payload>>(&effect)) {
+      for (const Payload& record : persist->records) note_output(change, "record ", record);
+    }
+  }
+}
+
+void Observer::note_output(Moment moment, const std::string& kind, const Payload& payload) {
+  const std::string type = kind + payload.type;
+  Output& previous = nodes_[moment.node - 1][type];
+  JsonTree body = JsonTree::parse(payload.body).value_or(JsonTree());
+  Digest digest;
+  digest.bytes(type);
+  digest.word(previous.before_restart ? 1 : 0);
+  for (const JsonTree& field : body.items) {
+    if (field.key == "signer" || field.key == "signature") continue;
+    const JsonTree* before = previous.body.find(field.key);
+    digest.word(static_cast<std::uint64_t>(field.kind));
+    digest.word(static_cast<std::uint64_t>(before == nullptr ? Relation::unknown
+                                                             : relation_of(field, *before)));
+  }
+  observation_.situations.emplace(digest.value(), moment);
+  previous = {std::move(body)};
+}
+
+std::string Observer::note_phase(const Payload& message) {
+  if (declared_ == nullptr || !declared_->position) return {};
+  byzantine::Position position;
+  try {
+    position = declared_->position(message);
+  } catch (const hosted::MachineFailed&) {
+    return {};  // the runs that need positions report this, so that their findings replay
+  }
+  const auto has = [](const std::vector<std::string>& names, const std::string& name) {
+    return std::find(names.begin(), names.end(), name) != names.end();
+  };
+  if (!position.phase.empty() && !has(declared_->phases, position.phase)) return {};
+  const std::string& phase = position.phase.empty() ? message.type : position.phase;
+  std::vector<std::string>& seen = observation_.traits.phases;
+  if (position.round && !has(seen, phase)) seen.push_back(phase);
+  return position.phase;
 }
 
 }  // namespace lockstep::sim::guided

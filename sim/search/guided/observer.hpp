@@ -1,9 +1,9 @@
 // Reduces a run to abstract situations, without any knowledge of the protocol.
 //
-// An abstract step consists of the node's role, the types of its event and effects, and how each
-// field compares with the last field of that name that the node has sent or written. For example:
-// "received accept with a lower ballot and another value, and sent reject". A situation is an
-// abstract step, or two that one node takes in a row.
+// A situation is a message, record or notice of a node, reduced to its type and to how each field
+// compares with the node's previous output of that type. For example: "after a restart, wrote
+// accept with a lower ballot and another value". A protocol has few situations, and a bug often
+// causes a rare one long before it violates an invariant.
 #pragma once
 
 #include <cstdint>
@@ -14,6 +14,8 @@
 
 #include "sim/base/json_tree.hpp"
 #include "sim/hosted/step_observer.hpp"
+#include "sim/scenario/byzantine_declaration.hpp"
+#include "sim/scenario/scenario.hpp"
 #include "sim/search/guided/recipe.hpp"
 
 namespace lockstep::sim::guided {
@@ -21,24 +23,31 @@ namespace lockstep::sim::guided {
 struct Observation {
   std::map<std::uint64_t, Moment> situations;  // by hash, each with its first occurrence
   std::set<Duration> timeouts;                 // of the timers that were set, rounded
+  Traits traits;
 };
 
 class Observer final : private hosted::StepObserver {
  public:
-  explicit Observer(std::uint32_t nodes) : nodes_(nodes) {}
+  explicit Observer(const Scenario& scenario);
 
   [[nodiscard]] const Observation& observation() const { return observation_; }
 
  private:
-  struct Node {
-    std::map<std::string, hosted::JsonTree> fields;  // survives a restart
-    std::uint64_t previous_step = 0;
+  struct Output {
+    hosted::JsonTree body;
+    bool before_restart = false;
   };
+  using Outputs = std::map<std::string, Output>;  // the latest of each type
 
   void stepped(Instant now, NodeId node, const hosted::Machine& machine, const hosted::Event& event,
                const hosted::Effects& effects) override;
 
-  std::vector<Node> nodes_;
+  void note_output(Moment moment, const std::string& kind, const hosted::Payload& payload);
+  // Returns the message's declared phase, if it has one.
+  std::string note_phase(const hosted::Payload& message);
+
+  const byzantine::Declaration* declared_;  // may be null
+  std::vector<Outputs> nodes_;
   Observation observation_;
   std::uint32_t steps_ = 0;
 };

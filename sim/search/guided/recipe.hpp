@@ -26,11 +26,16 @@ enum class Strategy : std::uint8_t {
   outages,
   forgeries,
   bridges,
-  rounds
+  rounds,
+  epochs,
+  duplicates,
+  attrition,
+  restarts
 };
-inline constexpr std::array<std::string_view, 13> strategy_names{
-    "broad",      "dense",   "feedback", "timers",    "races",   "losses", "tails",
-    "priorities", "crashes", "outages",  "forgeries", "bridges", "rounds"};
+inline constexpr std::array<std::string_view, 17> strategy_names{
+    "broad",  "dense",      "feedback",   "timers",    "races",     "losses",
+    "tails",  "priorities", "crashes",    "outages",   "forgeries", "bridges",
+    "rounds", "epochs",     "duplicates", "attrition", "restarts"};
 
 struct Strategies {
   std::vector<std::string> without;
@@ -45,12 +50,20 @@ struct Strategies {
 struct Moment {
   Duration at;
   std::uint32_t node = 1;
+  bool changes_state = false;  // the step matters for a record or notice, not for a message
+};
+
+// What runs have shown about the protocol.
+struct Traits {
+  bool sends_at_start = false;
+  std::vector<std::string> phases = {};  // of messages that carry a round, by their first use
 };
 
 struct Recipe {
   enum class Method : std::uint8_t {
     broad,     // the generator that built-in protocols use
     dense,     // a short run on a small cluster
+    epochs,    // a dense run in which quorums take turns
     continued  // `parent` up to `branch`, and new faults from there
   };
   std::uint64_t seed = 0;
@@ -58,6 +71,8 @@ struct Recipe {
   Duration pace = {};       // the typical duration of a fault
   std::string parent = {};  // a dense or continued scenario, as JSON
   Moment branch = {};
+  Traits traits = {};
+  Duration timeout = {};  // after which the nodes probably notice a failure
 };
 
 }  // namespace lockstep::sim::guided

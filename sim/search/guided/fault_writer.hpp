@@ -1,0 +1,71 @@
+// What the generators of dense runs share: appends faults and requests to a sketch, and answers
+// what the protocol tolerates. Each fault has `at`, or `when` with `from` and `until`.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/scenario/protocol_description.hpp"
+#include "sim/search/guided/recipe.hpp"
+#include "sim/world/protocol.hpp"
+
+namespace lockstep::sim::guided {
+
+inline constexpr Duration instant(1'000);
+
+using Names = std::vector<std::string>;
+
+struct Window {
+  Duration from, until;  // from < until
+
+  [[nodiscard]] Duration length() const { return until - from; }
+};
+
+class FaultWriter {
+ public:
+  FaultWriter(Sketch& sketch, const Protocol& protocol, const Strategies& strategies);
+
+ protected:
+  [[nodiscard]] bool allows(std::string_view fault) const;
+  // True once in `rarity` calls, unless the strategy is switched off.
+  [[nodiscard]] bool uses(Strategy strategy, std::uint32_t rarity);
+  // The most nodes without which the others still form a quorum.
+  [[nodiscard]] std::uint32_t minority_size() const;
+  // The targets of the permanent crashes so far.
+  [[nodiscard]] std::vector<Json> lost_nodes() const;
+  // Whether the protocol can go on after one more permanent crash.
+  [[nodiscard]] bool can_lose_node() const;
+  // A number that no request of the scenario has as an argument.
+  [[nodiscard]] std::uint32_t next_serial();
+
+  [[nodiscard]] static Json timing_at(Duration at);
+  [[nodiscard]] static Json timing_of(Window window);
+  [[nodiscard]] static Json trigger(const std::string& event, Window window);
+
+  [[nodiscard]] Duration draw_time(Window window);
+  [[nodiscard]] Names draw_some(Names items, std::size_t most);
+  [[nodiscard]] Names draw_names(std::size_t most);
+  [[nodiscard]] Names draw_types(std::size_t most);
+
+  void add_timed(Json timing, const std::string& action, Json value);
+  void add(Window window, const std::string& action, Json value);
+  // One of the requests that do not come from clients, if the protocol has any.
+  void add_request(Json timing, const std::string& node);
+
+  Sketch& sketch_;
+  const Attacks& attacks_;
+  const hosted::Description& description_;
+  const Strategies& strategies_;
+  Dice& dice_ = sketch_.dice;
+  const Duration pace_ = sketch_.stage.beat;  // the typical duration of a fault
+  const Duration hop_ = description_.fuzzing.latency;
+  const bool restarts_ = allows("crash") && allows("restart");
+
+ private:
+  std::uint32_t serial_ = 0;  // the latest result of next_serial()
+};
+
+}  // namespace lockstep::sim::guided
