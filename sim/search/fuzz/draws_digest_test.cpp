@@ -60,8 +60,9 @@ TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
       {"lamport", {"d6114acad0303fb8", "e34596ee1259a5f5", "6c80b621466b22cb", "7f18ab20e30cba1e"}},
       {"flood", {"ff811b950e165032", "a705e37edcd386c3", "1ea624bc872b5248", "20793f41c1f61727"}},
   };
-  for (const auto& [protocol, digests] : expected) {
-    CAPTURE(protocol);
+  for (const auto& entry : expected) {
+    const auto& [protocol, digests] = entry;
+    CAPTURE(entry.first);
     const Folded found = fold(protocol);
     CHECK(found.drawn == digests.drawn);
     CHECK(found.around == digests.around);
