@@ -95,6 +95,11 @@ struct SlowDisk {
   Duration latency;
   static const FaultSpec spec;
 };
+struct SlowProcessor {
+  std::vector<Target> who;
+  Ratio speed;  // as a fraction of the normal speed
+  static const FaultSpec spec;
+};
 struct DiskFault {
   // stall: no sync ends. full: what needs room is refused. fail_sync: the next sync fails, and the
   // node ends. flip: one bit of what is durable. misdirect: the next write lands elsewhere.
@@ -137,9 +142,10 @@ struct Tell {
   static const FaultSpec spec;
 };  // a protocol's own verb, as {"campaign": "n1"}
 
-using FaultAction = std::variant<Partition, Cut, Isolate, Swizzle, Heal, Clog, Burst, SlowLink,
-                                 Throttle, Crash, Wipe, Restart, Pause, Resume, SlowDisk, DiskFault,
-                                 ClockFault, Traitor, Twins, Measure, ChangeMembers, Tell>;
+using FaultAction =
+    std::variant<Partition, Cut, Isolate, Swizzle, Heal, Clog, Burst, SlowLink, Throttle, Crash,
+                 Wipe, Restart, Pause, Resume, SlowDisk, DiskFault, ClockFault, Traitor, Twins,
+                 Measure, ChangeMembers, Tell, SlowProcessor>;
 
 [[nodiscard]] const FaultSpec& spec_of(const FaultAction& action);
 // The key of the action in a scenario file: "partition", "lose", a verb of the protocol.

@@ -56,6 +56,8 @@ struct Network {
   bool checksum = true;  // a frame that was damaged on its way is known for it and dropped
   std::uint64_t bulk_from =
       65536;  // encoded bytes from which a message is a flow that shares bandwidth
+  bool queues = true;        // messages wait for the links that they share
+  bool connections = false;  // nodes talk over connections, which a lost message resets
   friend bool operator==(const Network&, const Network&) = default;
 };
 
@@ -93,6 +95,9 @@ struct Workload {
   std::optional<Instant> stop;              // none: the scenario's end
   std::optional<std::uint64_t> operations;  // at most this many altogether
   std::vector<Operation> script;
+  Duration warm_up = {};                // from `start` to the measured window
+  std::optional<Duration> window = {};  // length of the measured window; none: until `stop`
+  std::optional<Ratio> zipf = {};       // exponent of the keys' popularity; none: uniform
 };
 
 struct Expect {
@@ -142,6 +147,7 @@ struct ServerSettings {
 enum class Ties : std::uint8_t { planned, reversed, shuffled };
 
 struct Exploration;
+struct Processors;
 struct ProtocolFormat;
 struct SigningKeys;
 
@@ -171,6 +177,7 @@ struct Scenario {
   std::string resolved;   // the same with its shared values put in
   std::shared_ptr<const byzantine::Schedule> byzantine = {};  // rounds.hpp; may be null
   std::shared_ptr<const SigningKeys> keys = {};  // of real nodes; null: simulated signatures
+  std::shared_ptr<const Processors> processors = {};  // null: computing takes no time
 };
 
 // The scenario as a node sees it that has a config of its own.

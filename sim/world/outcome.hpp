@@ -21,6 +21,7 @@ class EncodedMachine;
 class Fabric;
 class RealNodes;
 class ReplayedCluster;
+struct Utilisation;
 
 enum class RunVerdict : std::uint8_t { pass, violated, undecided };
 constexpr std::string_view name_of(RunVerdict verdict) {
@@ -58,6 +59,7 @@ struct Outcome {
   std::optional<MessageAccount> messages = {};  // none on real nodes and in a scheduled run
   std::uint64_t client_steps = 0;               // included in `steps`
   std::optional<std::uint64_t> decisions = {};  // of honest nodes; none unless they are checked
+  std::shared_ptr<const Utilisation> utilisation = {};  // of links, processors and disks
 
   [[nodiscard]] std::optional<double> find_figure(std::string_view name) const;
   [[nodiscard]] double figure(std::string_view name) const;  // asserts that there is one
