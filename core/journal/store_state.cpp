@@ -71,7 +71,8 @@ struct CheckpointAccess {
   LOCKSTEP_STRUCT(raft::Electorate::Seat, place, folder)
   LOCKSTEP_CLASS(raft::Log, x.base_, x.base_term_, x.gone_, x.last_term_, x.end_, x.entries_,
                  x.ends_, x.dropped_)
-  LOCKSTEP_STRUCT(raft::Follower, leader, heard, committed, nearer)
+  LOCKSTEP_CLASS(raft::EarlyAppends, x.kept_, x.bytes_, x.window_)
+  LOCKSTEP_STRUCT(raft::EarlyAppends::Kept, message, arrived)
   LOCKSTEP_STRUCT(raft::PreCandidate, votes)
   LOCKSTEP_STRUCT(raft::Candidate, votes, forced, succeeds)
   LOCKSTEP_STRUCT(raft::Leader, members, reads, term_start, trial, transfer, mark, changes, begun,
@@ -119,6 +120,13 @@ struct CheckpointAccess {
   }
   static auto members_of(Is<kv::Feed> auto& x) {
     return std::tie(x.changes_, x.inherited_, x.horizon_, x.bytes_, x.limit_);
+  }
+  static auto members_of(Is<raft::Follower> auto& x) {
+    auto& [leader, heard, committed, nearer, early] = x;
+    return std::tie(leader, heard, committed, nearer);
+  }
+  static auto* follower_of(Is<kv::Replica> auto& x) {
+    return std::get_if<raft::Follower>(&base_of(x).raft_.role_);
   }
   static auto later_members_of(Is<kv::Replica> auto& x) {
     return std::tie(x.clock_.counted_until_, x.feed_.summary_);
@@ -302,6 +310,8 @@ std::optional<GroupsSetup> take_groups_setup(std::string_view& bytes) {
 void save_replica(const kv::Replica& replica, const std::function<void(std::string_view)>& write) {
   write_state(replica, write);
   write_state(CheckpointAccess::later_members_of(replica), write);
+  if (const auto* follower = CheckpointAccess::follower_of(replica))
+    write_state(follower->early, write);
 }
 
 bool restore_replica(std::string_view bytes, kv::Replica& replica) {
@@ -310,6 +320,8 @@ bool restore_replica(std::string_view bytes, kv::Replica& replica) {
   CheckpointAccess::default_later_members(replica);
   if (auto later = CheckpointAccess::later_members_of(replica); !reader.complete())
     reader.get(later);
+  if (auto* follower = CheckpointAccess::follower_of(replica); follower && !reader.complete())
+    reader.get(follower->early);
   return reader.complete();
 }
 

@@ -13,7 +13,8 @@
 
 namespace lockstep::raft {
 
-// heartbeat: a leader appends again, and a candidate asks again who has not answered.
+// heartbeat: a leader appends again, a candidate asks again who has not answered, and a follower
+// reports a gap in its log.
 enum class Timer : std::uint8_t { election, heartbeat };
 constexpr std::string_view name_of(Timer timer) {
   return timer == Timer::election ? "election" : "heartbeat";

@@ -130,6 +130,8 @@ void Raft::fire(Instant now, Timer timer, TimerEpoch epoch, Out& out) {
       if (epoch != heartbeat_) break;
       if (std::holds_alternative<Leader>(role_)) {
         on_heartbeat(turn);
+      } else if (std::holds_alternative<Follower>(role_)) {
+        on_gap_timer(turn);
       } else {
         ask_for_votes(turn);
       }

@@ -212,6 +212,9 @@ class Raft {
   [[nodiscard]] bool follow(Turn& turn, NodeId leader, Term term);
   void keep_up(Turn& turn, LogIndex committed);
   [[nodiscard]] bool take_entries(Turn& turn, const AppendEntries& message);
+  [[nodiscard]] LogIndex take_early(Turn& turn, const AppendEntries& message);
+  void on_mismatch(Turn& turn, NodeId leader, const AppendEntries& message);
+  void on_gap_timer(Turn& turn);
   void accept(Turn& turn, NodeId leader, const AppendEntries& message, LogIndex verified);
   void reject(Turn& turn, NodeId leader, const AppendEntries& message);
   void on(Turn& turn, NodeId from, const AppendEntries& message);

@@ -20,6 +20,10 @@ bool is_well_formed(const AppendEntries& message) {
   return highest <= message.term;
 }
 
+LogIndex last_index_of(const AppendEntries& message) {
+  return LogIndex(message.prev_index.value() + message.entries.size());
+}
+
 }  // namespace
 
 void Raft::on(Turn& turn, NodeId leader, const AppendEntries& message) {
@@ -27,9 +31,10 @@ void Raft::on(Turn& turn, NodeId leader, const AppendEntries& message) {
   if (message.term < term_) return reject(turn, leader, message);
   if (!follow(turn, leader, message.term)) return;
   keep_up(turn, message.commit);
-  if (!log_.matches(message.prev_index, message.prev_term)) return reject(turn, leader, message);
+  if (!log_.matches(message.prev_index, message.prev_term))
+    return on_mismatch(turn, leader, message);
   if (!take_entries(turn, message)) return;
-  const LogIndex verified(message.prev_index.value() + message.entries.size());
+  const LogIndex verified = take_early(turn, message);
   const LogIndex committed = std::min(message.commit, verified);
   if (committed > commit_) {
     commit_to(turn, committed);
@@ -85,6 +90,43 @@ bool Raft::take_entries(Turn& turn, const AppendEntries& message) {
   if (configured_at() != before) notify(turn, ConfigurationChanged{configured_at()});
   changed_from(turn, first);
   return true;
+}
+
+// Takes the kept appends that now fit, exactly as if they had arrived after this message. Returns
+// the index up to which the log is known to equal the leader's.
+LogIndex Raft::take_early(Turn& turn, const AppendEntries& message) {
+  LogIndex verified = last_index_of(message);
+  EarlyAppends& early = std::get<Follower>(role_).early;
+  if (early.empty()) return verified;
+  early.learn_from(turn.now, message, config_.heartbeat);
+  while (const auto next = early.take(log_.last_index())) {
+    if (log_.matches(next->prev_index, next->prev_term) && take_entries(turn, *next))
+      verified = std::max(verified, last_index_of(*next));
+  }
+  return verified;
+}
+
+// A log that ends in the current term is a prefix of the leader's log, so it only lacks entries
+// that may still be on their way. A heartbeat is answered at once, because reads wait for it.
+void Raft::on_mismatch(Turn& turn, NodeId leader, const AppendEntries& message) {
+  EarlyAppends& early = std::get<Follower>(role_).early;
+  const bool opens_gap = early.empty();
+  const bool is_early = log_.last_term() == term_ && !log_.holds(message.prev_index);
+  if (!is_early || !early.keep(turn.now, message, config_.max_bytes_in_flight) ||
+      early.deadline() <= turn.now)
+    return reject(turn, leader, message);
+  if (opens_gap) set_heartbeat_timer(turn, early.window());
+  if (message.entries.empty()) accept(turn, leader, message, log_.last_index());
+}
+
+// A follower sends no heartbeats, so it uses that timer for its oldest gap.
+void Raft::on_gap_timer(Turn& turn) {
+  Follower& follower = std::get<Follower>(role_);
+  if (follower.early.empty()) return;
+  const Instant deadline = follower.early.deadline();
+  if (turn.now < deadline) return set_heartbeat_timer(turn, deadline - turn.now);
+  follower.early.narrow();
+  reject(turn, follower.leader, follower.early.first());
 }
 
 // Entries are acknowledged when they are durable. A heartbeat's answer does not wait for the disk:

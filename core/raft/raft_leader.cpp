@@ -7,6 +7,12 @@
 #include "core/raft/raft.hpp"
 
 namespace lockstep::raft {
+namespace {
+
+// A longer append saves little, and on a slow link it can outlast the follower's election timeout.
+constexpr std::uint64_t full_batch_bytes = std::uint64_t{16} * 1024;
+
+}  // namespace
 
 void Raft::set_heartbeat_timer(Turn& turn, Duration wait) {
   ++heartbeat_;
@@ -87,7 +93,9 @@ std::size_t Raft::batch_for(const Progress& progress) const {
     count = std::min(count, config_.max_entries_in_flight - flying);
     // Under load an append waits until it carries a fair share of what is in flight: messages grow
     // in size, not in number, and an acknowledgement is never more than a round trip away.
-    if (count < flying / 8) return 0;
+    if (count < flying / 8 &&
+        log_.bytes_between(sent, LogIndex(sent.value() + count)) < full_batch_bytes)
+      return 0;
   }
   return count == 0 ? 0 : log_.count_within(sent, count, config_.max_bytes_per_message);
 }

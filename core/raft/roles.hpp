@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/time.hpp"
+#include "core/raft/early_appends.hpp"
 #include "core/raft/progress.hpp"
 #include "core/raft/quorum.hpp"
 #include "core/raft/reads.hpp"
@@ -21,6 +22,7 @@ struct Follower {
   Instant heard;       // meaningful while the leader is known
   LogIndex committed;  // the leader's commit index, as far as it was heard
   Instant nearer;      // when this server last had committed all of that, or more than before
+  EarlyAppends early = {};
   friend bool operator==(const Follower&, const Follower&) = default;
 };
 // Asks whether it would win, before it disturbs anybody with a higher term.
