@@ -28,8 +28,8 @@ HEAD = """# Simulation results compared with reference values
 This page compares Lockstep's simulator with published results and with formulas. `./lockstep reproduce` generates the
 page, so manual edits are overwritten.
 
-The twelve comparisons contain 347 numbers. Of the reference values, 43 are published results, 290 are computed from
-formulas or by graph search, and 14 are measurements of a deployment for which no publication can be cited.
+A reference value is a published result, a value computed from a formula or by graph search, or a measurement. The
+table gives the origin for each comparison. No publication can be cited for the measurements of the "uncited deployment".
 
 | Comparison | Numbers | Origin of the reference values | Parameters fitted to the reference values |
 |---|---|---|---|
@@ -148,7 +148,7 @@ class Failed(UserError):
 
 
 class NotHere(NoInput):
-    """Data of others."""
+    """The reproduction needs data of others, or something that this machine or user lacks."""
 
 
 def figures(paper: types.ModuleType, found: dict[str, Any]) -> list[variation.Figure]:
@@ -256,13 +256,21 @@ def reproduce(name, options):
     paper = importlib.import_module(f"{papers.__name__}.{name}")
     if missing := missing_data(paper, options):
         raise NotHere(f"{missing}: does not exist; {paper.DATA[missing.name]}, and name its folder with --data")
+    if hasattr(paper, "ON_REQUEST") and not options.names:
+        raise NotHere(f"it {paper.ON_REQUEST}; run it with ./lockstep reproduce {name}")
+    if obstacle := getattr(paper, "obstacle", str)():
+        raise NotHere(f"{name} was not run: {obstacle}")
+    if options.set and hasattr(paper, "measure"):
+        raise UserError(f"--set: {name} makes its own runs, which cannot be changed; leave it out")
     if options.set:
         vary(name, paper, options)
         return True
     start = time.monotonic()
     folders = perform(paper, pathlib.Path(options.sweeps) / name, options)
-    swept = time.monotonic() - start
     found = opened(folders)
+    if hasattr(paper, "measure"):
+        found |= paper.measure(pathlib.Path(options.sweeps) / name, options)
+    swept = time.monotonic() - start
     rows = paper.rows(found | answers(paper, options))
     remark = paper.remark(found) if hasattr(paper, "remark") else ""
     out = pathlib.Path(options.out or ("results/figures" if looks(options) else ROOT / "results/paper"))

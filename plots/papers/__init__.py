@@ -11,6 +11,11 @@ A module has
   DATA              optional: {file: where it is from}, of what is no part of the project
   FIGURES           plot specs beside the module, each drawn of all sweeps, or (spec, [folder, …]): of these
                     sweeps, or of the first seed of one of RUNS
+  ON_REQUEST        optional: why it runs only if it is named, as "takes five minutes"
+  obstacle()        optional: why it cannot run on this machine, or ""
+  measure(folder, options)
+                    optional: {name: [result of each run]} of runs that it makes itself; rows() gets them too
+  MISSES            optional: the rows that are published although they are outside their limits
   rows(found)       [Row], of {folder: table of a sweep, or [run_folder.RunFolder] a seed each}
   shown(rows)       optional: the rows of the page, where all would be too many
   remark(found)     optional: a paragraph below them, as why ours differ

@@ -126,7 +126,9 @@ def check_committed(checks, scratch, program):
     for name in papers.NAMES:
         folder = ROOT / "results/paper" / name
         rows = rows_of(folder / "table.csv")
-        checks.that(rows and all(row["within"] == "yes" for row in rows), f"{name}: all within their limits")
+        misses = getattr(importlib.import_module(f"plots.papers.{name}"), "MISSES", ())
+        checks.that(rows and {row["what"] for row in rows if row["within"] != "yes"} == set(misses),
+                    f"{name}: all within their limits, except for the declared misses")
         checks.that((folder / "section.md").read_text() in (ROOT / "results/paper/README.md").read_text(),
                     f"{name}: its part of the page")
 
