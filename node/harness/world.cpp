@@ -15,6 +15,7 @@
 #include "sim/world/ignored_violations.hpp"
 #include "sim/world/run_check.hpp"
 #include "sim/world/verdict.hpp"
+#include "sim/world/workload/window.hpp"
 
 namespace lockstep::processes {
 namespace {
@@ -147,7 +148,10 @@ sim::Outcome ProcessWorld::judge() {
   claims_.doubt(ended_, outcome);
   outcome.figures.emplace_back("recovery_ms", sim::recovery_ms(recovery_));
   outcome.figures.insert(outcome.figures.end(), seen.figures.begin(), seen.figures.end());
-  if (scenario_.workload.clients > 0) sim::add_client_figures(history, ended_, outcome.figures);
+  if (scenario_.workload.clients > 0) {
+    sim::add_client_figures(history, ended_, outcome.figures);
+    sim::add_window_figures(scenario_.workload, history, ended_, outcome.figures);
+  }
   sim::name_instants(scenario_, outcome);
   sim::judge_claims(real_claims(scenario_.expect.claims, *protocol_, history), history, witnesses,
                     ended_, violations, outcome);

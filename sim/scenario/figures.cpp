@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/formats.hpp"
+#include "sim/scenario/window_figures.hpp"
 
 namespace lockstep::sim {
 
@@ -55,6 +56,24 @@ const FigureSpecs& client_figures() {
   return figures;
 }
 
+const FigureSpecs& window_figures() {
+  using enum FigureKind;
+  static const FigureSpecs figures{
+      {"window_operations_ok", count, "Operations that succeeded in the measured window"},
+      {"window_operations_not_ok", count, "Operations that failed or were abandoned in the window"},
+      {"window_offered_per_s", rate,
+       "Operations that started in the window, divided by its length"},
+      {"window_throughput_per_s", rate,
+       "`window_operations_ok` divided by the length of the window"},
+      {"window_latency_mean_ms", duration,
+       "Mean latency of the operations that succeeded in the window, including the wait at the "
+       "client"},
+      {"window_latency_p50_ms", duration, "Median of the latencies in the window"},
+      {"window_latency_p90_ms", duration, "90th percentile of the latencies in the window"},
+      {"window_latency_p99_ms", duration, "99th percentile of the latencies in the window"}};
+  return figures;
+}
+
 const FigureSpecs& leader_figures() {
   using enum FigureKind;
   static const FigureSpecs figures{
@@ -71,6 +90,8 @@ FigureSpecs figures_of(const Scenario& scenario) {
   if (scenario.format == nullptr) return figures;
   add_missing(figures, scenario.format->figures);
   if (scenario.workload.clients > 0) add_missing(figures, client_figures());
+  if (scenario.workload.clients > 0 && scenario.workload.window)
+    add_missing(figures, window_figures());
   if (has_role(*scenario.format, "leader")) add_missing(figures, leader_figures());
   for (const FigureSpec& own : scenario.format->figures) {
     if (!own.same_as.empty()) figures.push_back({own.same_as, own.kind, own.meaning});

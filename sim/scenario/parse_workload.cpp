@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cmath>
 #include <limits>
 #include <utility>
 
@@ -14,6 +15,7 @@ constexpr std::uint32_t no_limit = std::numeric_limits<std::uint32_t>::max();
 constexpr std::uint32_t most_keys = 1'000'000;
 constexpr std::uint32_t most_value_bytes = 16 * 1024 * 1024;
 constexpr std::uint32_t most_weight = 1'000'000;
+constexpr std::uint64_t most_preloaded_bytes = 256 * 1024 * 1024;
 
 void read_mix(const Value& value, const ProtocolFormat& format, Workload& workload) {
   workload.mix.clear();
@@ -91,6 +93,36 @@ Operation read_operation(Reader reader, const ParseContext& context) {
   return operation;
 }
 
+bool serves_get_and_put(const ProtocolFormat& format) {
+  const auto serves = [&](const char* verb) {
+    return std::count(format.operations.begin(), format.operations.end(), verb) > 0;
+  };
+  return serves("get") && serves("put");
+}
+
+// The core workloads of YCSB (Cooper et al., 2010), with a record's ten fields as one value.
+void apply_preset(const Value& preset, const ProtocolFormat& format, Workload& workload) {
+  constexpr std::uint32_t reads_of_100[] = {50, 95, 100};
+  const std::uint32_t reads = reads_of_100[preset.choice({"ycsb-a", "ycsb-b", "ycsb-c"})];
+  if (!serves_get_and_put(format)) {
+    preset.fail("a preset needs the operations 'get' and 'put', which the protocol " + format.name +
+                " does not serve; set 'mix', 'keys', 'zipf' and 'value_bytes' instead");
+  }
+  workload.mix = {{"put", 100 - reads}, {"get", reads}};
+  workload.keys = 1000;
+  workload.value_bytes = 1000;
+  workload.zipf = Ratio{990'000, 1'000'000};
+}
+
+Ratio read_zipf_exponent(const Value& value) {
+  const Json number = value.json().is_string()
+                          ? Json::parse(value.json().get<std::string>(), nullptr, false)
+                          : value.json();
+  if (!number.is_number() || number.get<double>() < 0 || number.get<double>() > 4)
+    value.fail("expected an exponent from 0 to 4, such as 0.99");
+  return {static_cast<std::uint32_t>(std::lround(number.get<double>() * 1e6)), 1'000'000};
+}
+
 void read_load(Reader& reader, Workload& workload) {
   if (const auto rate = reader.take("rate")) workload.rate = rate->rate();
   workload.think = reader.duration("think", workload.think);
@@ -103,6 +135,7 @@ void read_load(Reader& reader, Workload& workload) {
   workload.keys = static_cast<std::uint32_t>(reader.integer("keys", workload.keys, 1, most_keys));
   workload.value_bytes = static_cast<std::uint32_t>(
       reader.integer("value_bytes", workload.value_bytes, 1, most_value_bytes));
+  if (const auto zipf = reader.take("zipf")) workload.zipf = read_zipf_exponent(*zipf);
   if (const auto operations = reader.take("operations"))
     workload.operations = operations->integer(0, std::uint64_t{1} << 40);
 }
@@ -128,6 +161,41 @@ void read_span(Reader& reader, const ParseContext& context, Workload& workload) 
     if (*workload.stop <= workload.start)
       stop->fail("the load stops before it starts, at " + to_text(workload.start) +
                  "; make 'stop' later");
+  }
+}
+
+void read_window(Reader& reader, const ParseContext& context, Workload& workload) {
+  workload.warm_up = reader.duration("warm_up", workload.warm_up);
+  const auto window = reader.take("window");
+  if (!window && !reader.has("warm_up")) return;
+  const Instant run_end = Instant() + context.duration;
+  const Instant load_end = std::min(workload.stop.value_or(run_end), run_end);
+  const Duration rest = load_end - (workload.start + workload.warm_up);
+  if (rest <= Duration(0)) {
+    reader.fail("warm_up", "leaves no time to measure before the load ends at " +
+                               to_text(load_end) + "; make it shorter or the load longer");
+  }
+  workload.window = window ? window->positive_duration() : rest;
+  if (*workload.window > rest) {
+    reader.fail("window", "ends after the load, which ends at " + to_text(load_end) +
+                              "; make it at most " + to_text(rest) + " or the load longer");
+  }
+}
+
+// Writes each key once, at even intervals in the first half of the warm-up. Without this, reads of
+// absent keys would have short replies and overstate the throughput.
+void add_preload(const Reader& reader, Workload& workload) {
+  if (std::uint64_t{workload.keys} * workload.value_bytes > most_preloaded_bytes) {
+    reader.fail("keys", "preloading takes at most 256 MiB; lower 'keys' or 'value_bytes', or set "
+                        "'preload' to false");
+  }
+  const std::int64_t interval = workload.warm_up.ns() / 2 / workload.keys;
+  for (std::uint32_t i = 0; i < workload.keys && workload.clients > 0; ++i) {
+    const std::string number = std::to_string(i + 1);
+    std::string value = "p" + number;
+    value.resize(std::max<std::size_t>(value.size(), workload.value_bytes), '.');
+    workload.script.push_back({workload.start + Duration(interval * i), 1 + i % workload.clients,
+                               "put", "k" + number, std::move(value), std::nullopt});
   }
 }
 
@@ -173,14 +241,22 @@ Workload read_workload(Reader reader, const ParseContext& context) {
                 how_to_declare_a_service(context.format));
   if (!reader.value().json().empty()) (void)reader.need("clients");
   workload.clients = context.clients;
-  read_load(reader, workload);
   const auto& operations = context.format.operations;
   const hosted::Service* const service = hosted::service_of(context.format);
   if (service != nullptr) set_default_mix(*service, workload);
   if (operations.size() == 1) workload.mix = {{operations.front(), 1}};
+  const auto preset = reader.take("preset");
+  if (preset) apply_preset(*preset, context.format, workload);
+  read_load(reader, workload);
   if (const auto mix = reader.take("mix")) read_mix(*mix, context.format, workload);
   read_patience(reader, workload);
   read_span(reader, context, workload);
+  read_window(reader, context, workload);
+  const bool can_preload = serves_get_and_put(context.format) &&
+                           (service == nullptr || service->kind != hosted::Service::Kind::custom);
+  const bool preload = reader.boolean("preload", preset && can_preload);
+  if (preload && !can_preload)
+    reader.fail("preload", "the protocol serves no key-value store or register; leave it out");
   if (const auto script = reader.take("script")) {
     for (const Value& item : script->items())
       workload.script.push_back(read_operation(item.object(), context));
@@ -189,11 +265,12 @@ Workload read_workload(Reader reader, const ParseContext& context) {
   if (service != nullptr && service->kind == hosted::Service::Kind::single_register)
     restrict_to_one_key(reader, workload);
   // A script alone is the whole workload.
-  const bool asks_for_load = workload.rate || reader.has("think") || workload.operations;
+  const bool asks_for_load = workload.rate || reader.has("think") || workload.operations || preset;
   const bool script_alone = !workload.script.empty() && !asks_for_load;
   if (script_alone) workload.operations = 0;
   // What comes at instants of its own waits for no answer to something else.
   if ((workload.rate || script_alone) && !reader.has("pipeline")) workload.pipeline = no_limit;
+  if (preload) add_preload(reader, workload);
   return workload;
 }
 

@@ -13,6 +13,7 @@
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/world/purpose.hpp"
 #include "sim/world/workload/generator.hpp"
+#include "sim/world/workload/key_choice.hpp"
 
 namespace lockstep::hosted {
 namespace {
@@ -62,7 +63,7 @@ std::string generated_value(const Field& field, const sim::Scenario& scenario,
     return example_value(field, field.examples[random.below(field.examples.size())],
                          scenario.nodes);
   const bool is_key = field.name == "key";
-  const std::uint64_t number = is_key ? 1 + random.below(scenario.workload.keys) : operation.id;
+  const std::uint64_t number = is_key ? sim::choose_key(scenario.workload, random) : operation.id;
   switch (field.kind) {
     case Field::Kind::integer: return std::to_string(number);
     case Field::Kind::boolean: return random.below(2) == 0 ? "false" : "true";

@@ -69,7 +69,7 @@ bool makes_load(const Json& scenario) {
   const Json load = scenario.value("workload", Json::object());
   if (load.empty()) return false;
   return load.contains("rate") || load.contains("think") || load.contains("operations") ||
-         load.value("script", Json::array()).empty();
+         load.contains("preset") || load.value("script", Json::array()).empty();
 }
 
 std::optional<Json> scripted(const Json& scenario, const std::vector<HistoryOperation>& history) {
@@ -96,8 +96,8 @@ std::optional<Json> scripted(const Json& scenario, const std::vector<HistoryOper
     script.push_back(std::move(line));
   }
   Json out = scenario;
-  for (const char* key :
-       {"rate", "think", "operations", "keys", "value_bytes", "mix", "start", "stop"})
+  for (const char* key : {"rate", "think", "operations", "keys", "value_bytes", "mix", "start",
+                          "stop", "warm_up", "window", "zipf", "preset", "preload"})
     out["workload"].erase(key);
   out["workload"]["script"] = std::move(script);
   return out;

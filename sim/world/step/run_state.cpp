@@ -12,6 +12,7 @@
 #include "sim/world/faults/targets.hpp"
 #include "sim/world/ignored_violations.hpp"
 #include "sim/world/verdict.hpp"
+#include "sim/world/workload/window.hpp"
 
 namespace lockstep::sim {
 
@@ -100,7 +101,10 @@ void RunState::finish_outcome(Outcome& outcome) {
   }
   if (requests > load.history().size()) witnesses.insert("client_retried");
 
-  if (endpoints.clients > 0) add_client_figures(load.history(), now, outcome.figures);
+  if (endpoints.clients > 0) {
+    add_client_figures(load.history(), now, outcome.figures);
+    add_window_figures(scenario.workload, load.history(), now, outcome.figures);
+  }
   if (scenario.format != nullptr && has_role(*scenario.format, "leader"))
     vacancies.add_figures(now, outcome.figures);
   name_instants(scenario, outcome);

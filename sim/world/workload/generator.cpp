@@ -5,6 +5,8 @@
 #include <charconv>
 #include <string_view>
 
+#include "sim/world/workload/key_choice.hpp"
+
 namespace lockstep::sim {
 namespace {
 
@@ -44,7 +46,7 @@ HistoryOperation Generator::draw() {
     }
     rest -= weight;
   }
-  const std::size_t key = random_.below(workload_->keys);
+  const std::size_t key = choose_key(*workload_, random_) - 1;
   if (!operation.is("post")) operation.key = numbered_text('k', key + 1, 0);
   if (!operation.is("get") && !operation.is("delete")) operation.value = value(operation.id);
   if (operation.is("cas")) operation.expected = known_[key];

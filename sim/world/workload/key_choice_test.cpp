@@ -1,0 +1,69 @@
+#include "sim/world/workload/key_choice.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <cmath>
+#include <cstddef>
+#include <vector>
+
+namespace lockstep::sim {
+namespace {
+
+Workload zipfian_workload(std::uint32_t keys, Ratio exponent) {
+  Workload workload;
+  workload.keys = keys;
+  workload.zipf = exponent;
+  return workload;
+}
+
+// Pearson's statistic for the chosen keys against k^-exponent, in standard deviations above its
+// mean. Neighbouring keys are pooled until 200 of them are expected.
+double deviation_from_zipf(const Workload& workload, double exponent) {
+  constexpr int choices = 100'000;
+  Random random(7);
+  std::vector<double> seen(workload.keys + 1);
+  for (int i = 0; i < choices; ++i) ++seen.at(choose_key(workload, random));
+  REQUIRE(seen[0] == 0);
+  double total = 0;
+  for (std::uint32_t key = 1; key <= workload.keys; ++key) total += std::pow(key, -exponent);
+  double statistic = 0;
+  double pools = 0;
+  double expected = 0;
+  double observed = 0;
+  for (std::uint32_t key = 1; key <= workload.keys; ++key) {
+    expected += choices * std::pow(key, -exponent) / total;
+    observed += seen[key];
+    if (expected < 200 && key < workload.keys) continue;
+    statistic += (observed - expected) * (observed - expected) / expected;
+    pools += 1;
+    expected = observed = 0;
+  }
+  return (statistic - pools) / std::sqrt(2 * pools);
+}
+
+TEST_CASE("Zipfian keys have the frequencies of the formula, up to the largest number of keys") {
+  for (const std::uint32_t keys : {1U, 2U, 7U, 8U, 1000U, 1'000'000U}) {
+    for (const std::uint32_t hundredths : {0U, 50U, 99U, 100U, 400U}) {
+      CAPTURE(keys);
+      CAPTURE(hundredths);
+      const Workload workload = zipfian_workload(keys, {hundredths * 10'000, 1'000'000});
+      CHECK(deviation_from_zipf(workload, hundredths / 100.0) < 4);
+    }
+  }
+}
+
+TEST_CASE("the test of Zipfian frequencies notices an exponent that is wrong by 0.04") {
+  CHECK(deviation_from_zipf(zipfian_workload(1000, {99, 100}), 0.95) > 10);
+}
+
+TEST_CASE("every build chooses the same Zipfian keys") {
+  const Workload workload = zipfian_workload(1'000'000, {99, 100});
+  Random random(1);
+  std::vector<std::uint32_t> keys(6);
+  std::generate(keys.begin(), keys.end(), [&] { return choose_key(workload, random); });
+  CHECK(keys == std::vector<std::uint32_t>{24910, 434, 2, 437543, 141617, 1});
+}
+
+}  // namespace
+}  // namespace lockstep::sim
