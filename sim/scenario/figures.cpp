@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/scenario/capacities.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/window_figures.hpp"
 
@@ -93,6 +94,7 @@ FigureSpecs figures_of(const Scenario& scenario) {
   if (scenario.workload.clients > 0 && scenario.workload.window)
     add_missing(figures, window_figures());
   if (has_role(*scenario.format, "leader")) add_missing(figures, leader_figures());
+  add_missing(figures, utilisation_figures_of(scenario));
   for (const FigureSpec& own : scenario.format->figures) {
     if (!own.same_as.empty()) figures.push_back({own.same_as, own.kind, own.meaning});
   }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 
+#include "sim/scenario/capacities.hpp"
 #include "sim/scenario/claims/parse.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/extends.hpp"
@@ -261,7 +262,9 @@ Scenario scenario_at(const Scenario& scenario, const Overrides& point) {
   document.erase("sweep");
   document.erase("expect.sweep");
   set_point(document, scenario.sweep, point);
-  return read_scenario(document);
+  Scenario at_point = read_scenario(document);
+  if (predates_queues(scenario)) at_point.network.queues = false;
+  return at_point;
 }
 
 }  // namespace lockstep::sim

@@ -82,6 +82,7 @@ Network read_network(Reader reader, const ParseContext& context) {
   network.wire = reader.boolean("wire", network.wire);
   network.checksum = reader.boolean("checksum", network.checksum);
   network.bulk_from = reader.size("bulk_from", network.bulk_from);
+  network.queues = reader.boolean("queues", network.queues);
   reader.finish();
   return network;
 }

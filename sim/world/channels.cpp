@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/scenario/capacities.hpp"
 #include "sim/scenario/fault_spec.hpp"
+#include "sim/world/fabric/link_queues.hpp"
 #include "sim/world/purpose.hpp"
 
 namespace lockstep::sim {
@@ -40,6 +42,28 @@ Channels::Channels(const Scenario& scenario, Fabric& fabric, Agenda& agenda, std
   if (!scenario.network.platform.empty()) latency_ = Latency{};
 }
 
+void Channels::start_queues(const Scenario& scenario, Scheduler scheduler) {
+  if (measures_links(scenario))
+    queues_ = std::make_shared<LinkQueues>(scenario, *fabric_, *agenda_, std::move(scheduler));
+}
+
+void Channels::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
+  fabric_->throttle(endpoint, bandwidth);
+  if (queues_) queues_->throttle(endpoint, bandwidth);
+}
+
+std::vector<UnsentMessage> Channels::drop_unsent(std::uint32_t from) {
+  return queues_ ? queues_->drop_unsent(from) : std::vector<UnsentMessage>();
+}
+
+std::vector<Slot> Channels::queued() const {
+  return queues_ ? queues_->waiting() : std::vector<Slot>();
+}
+
+void Channels::add_meters(Instant now, Meters& meters) {
+  if (queues_) queues_->finish(now, meters);
+}
+
 void Channels::calm() {
   loss_ = duplicate_ = reorder_ = Ratio{};
   bursts_.clear();
@@ -71,33 +95,51 @@ Instant Channels::sent_on(Instant now, std::uint32_t from, std::uint32_t to, Dur
   return last = std::max(at, last);
 }
 
+// Draws the same random numbers as a network without queues.
+inline void Channels::draw_queued_copies(Instant now, std::uint32_t from, std::uint32_t to,
+                                         std::uint64_t bytes, Fate& fate) {
+  fate.copy.late = lateness(from, to);
+  if (random_.chance(duplicate_) ||
+      (!bursts_.none() && bursts_.hits(Burst::Kind::duplicate, from, to, burst_random_))) {
+    fate.duplicate = Copy{{}, lateness(from, to)};
+    if (duplicate_by_ > Duration(0))
+      fate.duplicate->late = fate.duplicate->late + random_.between(Duration(0), duplicate_by_);
+  }
+  const auto arrives =
+      fate.clogged || fate.duplicate
+          ? std::nullopt
+          : queues_->send_at_once(now, {from, to, on_second_connection_}, bytes, fate.copy.late);
+  fate.flow = !arrives;
+  if (arrives) fate.copy = {*arrives, {}};
+}
+
 Channels::Fate Channels::draw_fate(Instant now, std::uint32_t from, std::uint32_t to,
                                    std::uint64_t bytes) {
   Fate fate;
-  if (is_cut(from, to)) {
-    fate.lost = "cut";
-    return fate;
-  }
-  if (random_.chance(loss_)) {
-    fate.lost = "loss";
-    return fate;
-  }
   const bool calm = bursts_.none();
   const auto hit = [&](Burst::Kind kind) {
     return !calm && bursts_.hits(kind, from, to, burst_random_);
   };
-  if (hit(Burst::Kind::lose)) {
+  if (is_cut(from, to)) {
+    fate.lost = "cut";
+  } else if (random_.chance(loss_) || hit(Burst::Kind::lose)) {
     fate.lost = "loss";
-    return fate;
-  }
-  if (hit(Burst::Kind::corrupt)) {
+  } else if (hit(Burst::Kind::corrupt)) {
     if (checksum_) {
       fate.lost = "corrupt";
-      return fate;
+    } else {
+      fate.damage = burst_random_.next();
     }
-    fate.damage = burst_random_.next();
+  }
+  if (!fate.lost.empty()) {
+    if (queues_) queues_->send_lost(now, {from, to, on_second_connection_}, bytes);
+    return fate;
   }
   fate.clogged = !links_.untouched() && links_.is_clogged(from, to);
+  if (queues_) {
+    draw_queued_copies(now, from, to, bytes, fate);
+    return fate;
+  }
   const Route route = one_route_ ? *one_route_ : fabric_->route(from, to);
   if (has_one_route_ && route.bandwidth == 0) {
     one_route_ = route;
@@ -121,17 +163,21 @@ Channels::Fate Channels::draw_fate(Instant now, std::uint32_t from, std::uint32_
 
 void Channels::carry_late(Instant now, std::uint32_t from, std::uint32_t to, std::uint64_t bytes,
                           const Fate& fate, const Copy& copy, Slot slot) {
+  if (!fate.clogged && queues_)
+    return queues_->send(now, {from, to, on_second_connection_}, bytes, copy.late, slot);
   if (!fate.clogged) return fabric_->start_flow(now, from, to, bytes, copy.late, slot);
   ++counts.clogged;
-  clogged_.push_back(
-      {from, to, slot, fate.flow ? bytes : 0, fate.flow ? copy.late : copy.arrives - now});
+  clogged_.push_back({from, to, slot, fate.flow ? bytes : 0,
+                      fate.flow ? copy.late : copy.arrives - now, on_second_connection_});
 }
 
 void Channels::release(Instant now) {
   for (const Clogged& waited : std::exchange(clogged_, {})) {
-    const auto& [from, to, slot, flow, way] = waited;
+    const auto& [from, to, slot, flow, way, on_second_connection] = waited;
     if (links_.is_clogged(from, to)) {
       clogged_.push_back(waited);
+    } else if (queues_) {
+      queues_->send(now, {from, to, on_second_connection}, flow, way, slot);
     } else if (flow != 0) {
       fabric_->start_flow(now, from, to, flow, way, slot);
     } else {
@@ -158,6 +204,19 @@ bool Channels::waits_for_others(Instant now, std::uint64_t pair, std::uint64_t m
     early.erase(early.begin());
   }
   return false;
+}
+
+void Channels::withdraw(Instant now, std::uint32_t from, std::uint32_t to, std::uint64_t message) {
+  if (!fifo_) return;
+  auto& [under_way, early] = streams_[pair(from, to)];
+  const auto found = std::lower_bound(under_way.begin(), under_way.end(), message);
+  check(found != under_way.end() && *found == message, "a queued message is under way");
+  const bool was_next = found == under_way.begin();
+  under_way.erase(found);
+  if (was_next && !early.empty() && early.begin()->first == under_way.front()) {
+    agenda_->add(now, early.begin()->second);
+    early.erase(early.begin());
+  }
 }
 
 void Channels::count_loss(Instant now, const Fate& fate) {

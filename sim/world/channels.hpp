@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -24,9 +25,27 @@
 
 namespace lockstep::sim {
 
+class LinkQueues;
+class Meters;
+
 class Channels {
  public:
   Channels(const Scenario& scenario, Fabric& fabric, Agenda& agenda, std::uint64_t seed);
+
+  // From now on messages wait for busy links (fabric/link_queues.hpp), if the scenario wants that.
+  void start_queues(const Scenario& scenario, Scheduler scheduler);
+  // Applies to the following messages. An ordering network has one connection for each pair.
+  void choose_connection(bool second) { on_second_connection_ = second && !fifo_; }
+  // Limits an endpoint's own link, in bits per second; 0 ends the limit.
+  void throttle(std::uint32_t endpoint, std::uint64_t bandwidth);
+  // Removes the queued messages of a sender that crashes. Call withdraw() for each of them.
+  [[nodiscard]] std::vector<UnsentMessage> drop_unsent(std::uint32_t from);
+  // The message will never arrive, so later messages must not wait for it.
+  void withdraw(Instant now, std::uint32_t from, std::uint32_t to, std::uint64_t message);
+  // The messages that wait for a link, and are not yet on the agenda.
+  [[nodiscard]] std::vector<Slot> queued() const;
+  // Call this once, at the end of the run.
+  void add_meters(Instant now, Meters& meters);
 
   struct Copy {
     Instant arrives;  // unless a flow
@@ -34,7 +53,7 @@ class Channels {
   };
   struct Fate {
     std::string_view lost;          // "cut", "loss" or "corrupt"; empty when it travels
-    bool flow = false;              // it travels as a flow of the fabric
+    bool flow = false;              // its arrival is decided later, by the queues or the fabric
     bool clogged = false;           // it waits until the clog on its link is gone
     std::uint64_t damage = 0;       // a number to damage it by, without a checksum to catch that
     Copy copy;                      // unless lost
@@ -98,7 +117,7 @@ class Channels {
   }
   // REQUIRES: the fate is to be lost.
   void count_loss(Instant now, const Fate& fate);
-  // Lacks the messages that are on the agenda or at a paused node.
+  // Lacks the messages that are queued, on the agenda or at a paused node.
   [[nodiscard]] MessageAccount account() const;
   // What was seen of them, and what that comes to.
   void add_witnesses(std::set<std::string>& witnesses) const;
@@ -111,6 +130,7 @@ class Channels {
     Slot slot;
     std::uint64_t flow;  // bytes; 0: no flow
     Duration way;        // what it takes from when the clog is gone; of a flow: beyond its own time
+    bool on_second_connection;
   };
   // Ordering fifo, from one endpoint to another one. Arrivals are drawn in order; a flow ends when
   // it ends, and what overtook it waits here.
@@ -124,6 +144,8 @@ class Channels {
   void carry_late(Instant now, std::uint32_t from, std::uint32_t to, std::uint64_t bytes,
                   const Fate& fate, const Copy& copy, Slot slot);
   Fate draw_fate(Instant now, std::uint32_t from, std::uint32_t to, std::uint64_t bytes);
+  void draw_queued_copies(Instant now, std::uint32_t from, std::uint32_t to, std::uint64_t bytes,
+                          Fate& fate);
   void join_stream(std::uint64_t pair, std::uint64_t message);
   bool waits_for_others(Instant now, std::uint64_t pair, std::uint64_t message, Slot slot);
   // When what leaves now arrives, if it takes `way` alone.
@@ -151,10 +173,12 @@ class Channels {
   std::optional<Route> one_route_;  // once the fabric has been asked
   bool is_lossless_ = false;        // on that route, a message needs no draw but its latency
   bool held_back_ = false;
+  bool on_second_connection_ = false;
   std::vector<Clogged> clogged_;             // in the order they were sent
   std::map<std::uint64_t, Stream> streams_;  // by pair; empty unless fifo
   std::unordered_map<std::uint64_t, Instant>
-      last_arrival_;  // fifo: an ordered pair; never iterated
+      last_arrival_;                    // fifo: an ordered pair; never iterated
+  std::shared_ptr<LinkQueues> queues_;  // null: messages do not wait for one another
 };
 
 }  // namespace lockstep::sim

@@ -72,6 +72,7 @@ enum class Hook : std::uint8_t {
   idle_checks,
   // Of the protocol again, because released enumerators keep their values.
   client_connections,
+  second_connection,
   count
 };
 
@@ -168,6 +169,8 @@ LOCKSTEP_HOOK(spell_out, "P::spell_out(effect, encoded)", P::spell_out(a.effect,
 // arrives intact and with its true sender, or not at all.
 LOCKSTEP_HOOK(client_connections, "P::tolerates_duplicate_requests()",
               P::tolerates_duplicate_requests());
+LOCKSTEP_HOOK(second_connection, "P::uses_second_connection(message)",
+              P::uses_second_connection(std::as_const(a.message)));
 
 LOCKSTEP_HOOK(released, "Machine::released()", a.machine.released());
 LOCKSTEP_HOOK(obsolete, "Machine::obsolete()", a.machine.obsolete());

@@ -37,6 +37,7 @@ TEST_CASE("a backend that drops a message or stops too early fails the run") {
   Scenario scenario = with({tell(10, 1, "shout")});
   scenario.network.bandwidth = 1'000'000;
   scenario.network.bulk_from = 1;
+  scenario.network.queues = false;
   scenario.expect.may_violate = {"internal check"};
   BuggyFabric correct(Bug::none);
   CHECK(run_on(correct, scenario).verdict == RunVerdict::pass);

@@ -231,6 +231,7 @@ Scenario with_flows() {
   Scenario scenario = two_nodes();
   scenario.network.bandwidth = 8'000'000;
   scenario.network.bulk_from = 1000;
+  scenario.network.queues = false;
   scenario.workload.clients = 1;
   scenario.workload.pipeline = 9;
   scenario.workload.operations = 0;
@@ -248,7 +249,7 @@ Lines verbs(const Lines& lines) {
   return found;
 }
 
-TEST_CASE("a flow takes the time of its bytes; small messages overtake it, unless fifo") {
+TEST_CASE("without queues, small messages overtake a flow, unless fifo") {
   Scenario scenario = with_flows();
   CHECK(verbs(play(scenario).of("n1", "requested")) ==
         Lines{"102 get", "113 put", "121 get", "151 put"});

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Both fabrics compute the same digest wherever no two messages compete for a link.
+"""Both fabrics compute the same digest for every scenario without a platform file.
 
 agree.py PROGRAM
 
@@ -16,18 +16,14 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
 from support import Checks, in_parallel, program_from_arguments, stories  # noqa: E402
 
 SEEDS = ("1", "77")
-# A story needs a bandwidth to contend for, and messages large enough to be flows.
-MOST_BYTES_OF_SMALL_VALUES = 1000
 
 
-def may_contend(effective):
+def why_not_comparable(effective):
     network = effective.get("network", {})
     if "platform" in network:
         return "it has a platform of its own"
-    values = effective.get("workload", {}).get("value_bytes", 8)
-    chunks = effective["protocol"] == "flood" and effective.get("setup", {}).get("files")
-    if "bandwidth" in network and ("bulk_from" in network or chunks or values > MOST_BYTES_OF_SMALL_VALUES):
-        return "its large messages share bandwidth"
+    if not network.get("queues", True):
+        return "without queues, only SimGrid shares bandwidth"
     return ""
 
 
@@ -36,7 +32,7 @@ def check_story(program, story):
     shown = program.run("show", story)
     if not checks.equal(shown.code, 0, f"{story}: show prints it", shown):
         return checks
-    reason = may_contend(json.loads(shown.out))
+    reason = why_not_comparable(json.loads(shown.out))
     if reason:
         print(f"not compared: {story}: {reason}")
         return checks

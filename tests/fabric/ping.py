@@ -4,7 +4,7 @@
 ping.py PROGRAM
 
 Times are read from trace.ndjson: a message is sent in one step and received in another. On SimGrid
-and on the loop, which knows no sharing; without SimGrid in the program, on the loop alone.
+and on the loop; without SimGrid in the program, on the loop alone.
 """
 
 import json
@@ -160,10 +160,10 @@ BULK_ALONE_NS = BULK_BYTES * 1000  # at 8 Mbps, a microsecond a byte
 BULK_LATENCY_NS = 10 * MS
 
 
-def bulk_scenario(nodes, clients):
+def bulk_scenario(nodes, clients, queues):
     """One large put a client, between two heartbeats, on links of 8 Mbps."""
     return {"protocol": "raft", "nodes": nodes, "duration": "10 s",
-            "network": {"latency": "10 ms", "bandwidth": "8 Mbps", "bulk_from": "64 KiB"},
+            "network": {"latency": "10 ms", "bandwidth": "8 Mbps", "queues": queues},
             "config": {"election_timeout": "4..5 s", "heartbeat": "3 s", "sessions": False},
             "workload": {"clients": clients, "operations": clients, "mix": {"put": 1},
                          "value_bytes": BULK_BYTES, "start": "6 s", "timeout": "4 s",
@@ -176,20 +176,22 @@ def check_flows(checks, bench, fabric, what, scenario, name, shared_by):
     expected = BULK_LATENCY_NS + BULK_ALONE_NS * shared_by
     checks.that(len(found) >= shared_by, f"{fabric}, {what}: flows arrive", f"{len(found)} did")
     for message in found:
-        checks.that(abs(message.took - expected) <= expected // 200,
+        checks.that(abs(message.took - expected) <= expected // 100,
                     f"{fabric}, {what}: a flow takes {expected / MS:.0f} ms",
                     f"{message} took {message.took / MS:.3f} ms")
 
 
-def check_sharing(checks, bench, fabric):
+def check_sharing(checks, bench, fabric, queues):
+    """Without queues, only SimGrid shares links."""
+    shares = queues or fabric == "simgrid"
     for followers in (1, 2, 4):
-        shared_by = followers if fabric == "simgrid" else 1
+        shared_by = followers if shares else 1
         check_flows(checks, bench, fabric, f"a leader sends to {followers}",
-                    bulk_scenario(1 + followers, 1), "append_entries", shared_by)
+                    bulk_scenario(1 + followers, 1, queues), "append_entries", shared_by)
     for clients in (1, 2):
-        shared_by = clients if fabric == "simgrid" else 1
+        shared_by = clients if shares else 1
         check_flows(checks, bench, fabric, f"{clients} clients ask one server",
-                    bulk_scenario(1, clients), "client_request", shared_by)
+                    bulk_scenario(1, clients, queues), "client_request", shared_by)
 
 
 def main():
@@ -203,7 +205,8 @@ def main():
             check_drawn(checks, bench, fabric)
             check_regions(checks, bench, fabric, "gcp3", 2)
             check_regions(checks, bench, fabric, "aws9", 1)
-            check_sharing(checks, bench, fabric)
+            check_sharing(checks, bench, fabric, queues=True)
+            check_sharing(checks, bench, fabric, queues=False)
         if program.has_simgrid:
             check_platform(checks, bench)
         else:

@@ -3,9 +3,9 @@
 
 storm.py PROGRAM
 
-At 10 Mbps a chunk alone takes 52 ms, less than any election timeout: on the loop, where nothing
-shares a link, the leader stays. On SimGrid eight chunks at a time share it, and the leader is lost.
-A fat link, or connections that heartbeats do not share with chunks, and it stays there as well.
+At 10 Mbps a chunk alone takes 52 ms, less than any election timeout. But eight chunks at a time
+share the link, and the leader is lost. The leader stays on a fat link, with connections that
+heartbeats do not share with chunks, and on the loop without queues, where nothing shares a link.
 
 Exit 77 (skipped) where the program was built without SimGrid.
 """
@@ -22,6 +22,7 @@ STORY = SCENARIOS / "mixed" / "chunk_storm_beside_raft.json"
 THIN = ("--set", "network.bandwidth=10 Mbps", "--set", 'expect.sometimes=["fetched"]')
 FAT = ("--set", "network.bandwidth=1 Gbps", "--set", 'expect.sometimes=["fetched"]')
 APART = (*THIN, "--set", "network.ordering=any")
+UNSHARED = (*THIN, "--set", "network.queues=false")
 SEEDS = (1, 2, 3)
 FILES = 20
 
@@ -40,7 +41,7 @@ def check_seed(program, seed):
     storm = figures("simgrid", THIN)
     checks.that(storm.get("candidacies", 0) > 1, f"seed {seed}: shared links cost the leader",
                 storm)
-    for fabric, settings in (("loop", THIN), ("simgrid", FAT), ("simgrid", APART)):
+    for fabric, settings in (("loop", UNSHARED), ("simgrid", FAT), ("simgrid", APART)):
         calm = figures(fabric, settings)
         checks.equal(calm.get("candidacies"), 1, f"seed {seed}, {fabric} {settings}: it stays", calm)
         checks.that(calm.get("latency_p99_ms", 1e9) * 5 < storm.get("latency_p99_ms", 0),

@@ -48,7 +48,7 @@ INTERPRETER = """
 """
 
 
-def random_scenario(dice, fan_out, faults):
+def random_scenario(dice, fan_out, faults, queues):
     nodes = dice.randint(2, 4)
 
     def actions():
@@ -64,7 +64,7 @@ def random_scenario(dice, fan_out, faults):
     return {"nodes": nodes, "seed": dice.randint(1, 1000), "faults": [fault() for _ in range(dice.randint(0, 2))],
             "config": {"table": [[actions() for _ in range(nodes)] for _ in range(dice.randint(1, 5))]},
             "network": {"bandwidth": "800 kbps", "bulk_from": "1000 B", "ordering": dice.choice(["any", "fifo"]),
-                        "latency": dice.choice(["1 ms", "30 ms", "uniform 1..20 ms"])}}
+                        "latency": dice.choice(["1 ms", "30 ms", "uniform 1..20 ms"]), "queues": queues}}
 
 
 def deliveries(table, node=1):
@@ -90,15 +90,23 @@ class Backends(Project):
         for seed in SEEDS:
             with self.subTest(seed=seed):
                 dice = random.Random(seed)
-                keys = random_scenario(dice, 1, ["clog", "delay", "pause", "lose", "isolate", "crash"])
+                keys = random_scenario(dice, 1, ["clog", "delay", "pause", "lose", "isolate", "crash"], False)
                 loop, simgrid = self.on_both(**keys, duration=f"{dice.randint(201, 400)} ms")
                 for key in ("messages", "figures", "digest"):
+                    self.assertEqual(loop[key], simgrid[key])
+
+    def test_with_queues_competing_messages_give_the_same_steps(self):
+        for seed in SEEDS:
+            with self.subTest(seed=seed):
+                keys = random_scenario(random.Random(seed), 3, ["clog", "lose", "isolate", "crash", "throttle"], True)
+                loop, simgrid = self.on_both(**keys, duration="400 ms")
+                for key in ("messages", "figures", "digest", "utilisation"):
                     self.assertEqual(loop[key], simgrid[key])
 
     def test_competing_messages_all_arrive(self):
         for seed in SEEDS:
             with self.subTest(seed=seed):
-                keys = random_scenario(random.Random(seed), 3, ["clog", "delay", "pause", "throttle"])
+                keys = random_scenario(random.Random(seed), 3, ["clog", "delay", "pause", "throttle"], seed % 2 == 0)
                 expected = list(deliveries(keys["config"]["table"]))
                 for summary in self.on_both(**keys, duration="100 s"):
                     self.assertEqual(summary["messages"]["delivered"], len(expected))

@@ -24,6 +24,9 @@ class WatchedFabric final : public Fabric, private Stepper {
     fabric_.run(*this);
   }
   [[nodiscard]] bool ended_early() const override { return testbed_.is_over(); }
+  std::vector<const PlatformLink*> links_between(std::uint32_t from, std::uint32_t to) override {
+    return fabric_.links_between(from, to);
+  }
 
  private:
   [[nodiscard]] bool finished() const override { return testbed_.is_over() || world_->finished(); }

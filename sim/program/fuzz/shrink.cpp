@@ -14,6 +14,7 @@
 #include "sim/program/results/tables/kept_scenario.hpp"
 #include "sim/program/run/execute.hpp"
 #include "sim/program/words.hpp"
+#include "sim/scenario/capacities.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/search/fuzz/anchor.hpp"
 #include "sim/search/fuzz/pretty.hpp"
@@ -243,7 +244,10 @@ Scenario load_named(const std::string& file) {
   if (!fs::is_directory(file)) return load_scenario(file);
   const Json manifest = manifest_of_run(file);
   const Json seed = manifest.value("seed", Json(1));
-  return kept_scenario(file, manifest, {{"seed", seed.dump()}});
+  Scenario kept = kept_scenario(file, manifest, {{"seed", seed.dump()}});
+  if (!predates_queues(kept) || !limits_bandwidth(kept)) return kept;
+  // The shrunk file must name the model that the run used.
+  return parse_scenario(kept.file, kept.resolved, {{"network.queues", "false"}});
 }
 
 // Beside what was read, so that it finds the same files; of a folder, in the folder.

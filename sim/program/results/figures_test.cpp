@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "sim/program/common/whole_files.hpp"
+#include "sim/scenario/capacities.hpp"
 #include "sim/scenario/window_figures.hpp"
 #include "sim/world/runs_for_tests.hpp"
 
@@ -56,10 +57,12 @@ std::string figures_section(const std::string& heading, const FigureSpecs& figur
 }
 
 TEST_CASE("docs/reference/metrics.md has every figure; LOCKSTEP_REWRITE=1 writes its tables") {
-  std::string tables = figures_section("Every run", world_figures()) +
-                       figures_section("With clients", client_figures()) +
-                       figures_section("With a measured window", window_figures()) +
-                       figures_section("With a leader or coordinator", leader_figures());
+  std::string tables =
+      figures_section("Every run", world_figures()) +
+      figures_section("With clients", client_figures()) +
+      figures_section("With a measured window", window_figures()) +
+      figures_section("With a leader or coordinator", leader_figures()) +
+      figures_section("With a limited link, processor or disk", utilisation_figures());
   for (const char* name : {"raft", "bully", "advanced_bully", "lamport", "flood", "groups", "pbft"})
     tables +=
         figures_section(fmt::format("Protocol `{}`", name), protocol_named(name).format.figures);

@@ -17,6 +17,7 @@
 #include "sim/program/results/keep_inputs.hpp"
 #include "sim/program/results/metrics.hpp"
 #include "sim/program/results/stamps.hpp"
+#include "sim/program/results/utilisation_files.hpp"
 #include "sim/report/report.hpp"
 #include "sim/scenario/figures.hpp"
 #include "sim/world/evidence.hpp"
@@ -151,6 +152,8 @@ nlohmann::ordered_json summary_json(const RunRecord& record) {
           {"steps", outcome.steps},
           {"judged", evidence_of(outcome).json()},
           {"messages", messages_json(outcome.messages)},
+          {"bottleneck", bottleneck_json(outcome)},
+          {"utilisation", utilisation_json(outcome)},
           {"twice", record.twice},
           {"ended_ns", outcome.ended.ns()},
           {"title", record.scenario->title},
@@ -170,6 +173,7 @@ nlohmann::ordered_json manifest_json(const RunRecord& record) {
       {"scenario_file", record.scenario->file},
       {"seed", record.scenario->seed},
       {"fabric", record.fabric},
+      {"link_queues", record.scenario->network.queues},
       {"started_utc", utc_text(std::chrono::system_clock::now())},
       {"wall_seconds", record.wall_seconds},
       {"digest", digest_json(*record.outcome)},
@@ -193,6 +197,8 @@ void write_run(const RunFolder& folder, const RunRecord& record) {
   folder.write("trace.ndjson", trace.str());
   folder.write("history.ndjson", history.str());
   folder.write("metrics.csv", metrics_csv(*record.outcome));
+  if (const std::string table = utilisation_csv(*record.outcome); !table.empty())
+    folder.write("utilisation.csv", table);
   folder.write("trace.shiviz", to_shiviz(lines, record.shiviz));
   ReportInput input;
   input.manifest = nlohmann::json(manifest);

@@ -15,6 +15,7 @@
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/terminal.hpp"
 #include "sim/program/results/results.hpp"
+#include "sim/program/results/utilisation_files.hpp"
 #include "sim/program/run/debugging.hpp"
 #include "sim/program/run/scenario_flags.hpp"
 #include "sim/program/run/twice.hpp"
@@ -246,6 +247,7 @@ int run(const RunFlags& flags) {
   if (!flags.quiet) {
     print_timeline(scenario, recording, outcome);
     fmt::print("judged: {}\n", evidence_of(outcome).text());
+    fmt::print("{}", bottleneck_line(scenario, outcome));
     if (!path.empty()) fmt::print("report: {}/report.html\n", path);
     if (!recording.complete()) {
       fmt::print("the trace keeps the first {} of {} steps in full; --trace-steps keeps more\n",

@@ -37,6 +37,7 @@ ManifestJson manifest_of_sweep(const AskedSweep& asked) {
           {"protocol", scenario.protocol},
           {"seed", scenario.seed},
           {"fabric", name_of(asked.work.fabric)},
+          {"link_queues", scenario.network.queues},
           {"runs", sweep_size(scenario)},
           {"effective_scenario", ManifestJson::parse(scenario.effective)},
           {"figures", figures_json(asked.work.figures)}};

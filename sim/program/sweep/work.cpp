@@ -8,6 +8,7 @@
 #include "sim/program/results/sweep/rows.hpp"
 #include "sim/program/sweep/twins_runs.hpp"
 #include "sim/program/sweep/verdict.hpp"
+#include "sim/scenario/capacities.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/world/byzantine/declaration.hpp"
@@ -50,7 +51,11 @@ SweepWork::SweepWork(Scenario of, FabricKind on)
 }
 
 Scenario scenario_of_run(const SweepWork& work, std::uint64_t number) {
-  if (work.twins) return parse_scenario(work.scenario.file, work.twins->scenario_of(number).dump());
+  if (work.twins) {
+    Scenario one = parse_scenario(work.scenario.file, work.twins->scenario_of(number).dump());
+    if (predates_queues(work.scenario)) one.network.queues = false;
+    return one;
+  }
   const SweepRun run = sweep_run(work.scenario, number);
   Scenario one = work.at_point[run.point];
   one.seed = run.seed;

@@ -48,10 +48,10 @@ struct RaftAndFloodProtocol {
   using Watch = RaftAndFloodWatch;
   using DiskContents = SharedLogStores;
   static constexpr bool has_clients = true;
-  static constexpr HookSet hooks = {Hook::wiped,           Hook::orders,    Hook::disk_contents,
-                                    Hook::field,           Hook::flaw_in,   Hook::needs_room,
-                                    Hook::hears_full_disk, Hook::take_news, Hook::elected,
-                                    Hook::note_quiet};
+  static constexpr HookSet hooks = {
+      Hook::wiped,   Hook::orders,     Hook::disk_contents,    Hook::field,
+      Hook::flaw_in, Hook::needs_room, Hook::hears_full_disk,  Hook::take_news,
+      Hook::elected, Hook::note_quiet, Hook::second_connection};
 
   static Config config(const Scenario& scenario) {
     Config plan{RaftProtocol::config(side_of(scenario, "raft")),
@@ -86,6 +86,9 @@ struct RaftAndFloodProtocol {
   static constexpr bool hears_full_disk = RaftProtocol::hears_full_disk;
   static bool needs_room(const Alphabet::Message& message) {
     return message.index() == 0 && RaftProtocol::needs_room(std::get<0>(message));
+  }
+  static bool uses_second_connection(const Alphabet::Message& message) {
+    return message.index() == 1;
   }
   static std::optional<Alphabet::Reply> busy(const Alphabet::Request&) { return std::nullopt; }
   static RoleView role(const Machine& machine) { return RaftProtocol::role(machine.first()); }

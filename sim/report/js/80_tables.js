@@ -67,6 +67,27 @@ function buildFaults() {
   ], faults, 40, 'No faults were injected.');
 }
 
+function buildUtilisation() {
+  const {bottleneck, utilisation} = run.summary || {};
+  const busiest = utilisation?.busiest ?? [];
+  if (bottleneck && (run.clients > 0 || busiest.length > 0)) {
+    byId('bottleneck').hidden = false;
+    byId('bottleneck').append(element('strong', {}, 'Bottleneck: '), `${bottleneck.text}.`);
+  }
+  if (busiest.length === 0) return;
+  byId('utilisation').hidden = false;
+  const rest = busiest.length < utilisation.resources ? ` This page lists ${count(busiest.length)} of ${count(utilisation.resources)} resources; utilisation.csv has all of them.` : '';
+  byId('utilisation-note').textContent = `From ${clock(utilisation.from_ns)} to ${clock(utilisation.to_ns)}.${rest}`;
+  buildTable('utilisation', [
+    ['resource', 'wide', (use) => `${use.kind} ${use.name}`],
+    ['busy', 'number', (use) => `${(100 * use.utilisation).toFixed(1)} %`],
+    ['messages, events or writes', 'number', (use) => count(use.jobs)],
+    ['mean wait', 'number', (use) => inWords(Math.round(use.mean_wait_ms * 1e6))],
+    ['longest wait', 'number', (use) => inWords(Math.round(use.max_wait_ms * 1e6))],
+    ['mean queue length', 'number', (use) => use.mean_queue.toFixed(2)],
+  ], busiest, 48, '');
+}
+
 function operationJump(o) {
   return jump(clock(operations.invoked[o]), -1, operations.invoked[o]);
 }

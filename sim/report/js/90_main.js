@@ -103,6 +103,7 @@ function startReport(data) {
   buildRequests();
   buildNotices();
   buildCharts();
+  buildUtilisation();
   buildElections();
   buildFaults();
   buildAlterations();

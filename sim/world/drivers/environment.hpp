@@ -126,6 +126,15 @@ class Environment final : public FaultableSimulation, public Console<typename P:
       events.items[slot].template emplace<std::monostate>();
       events.items.release(slot);
     }
+    for (const auto [to, slot] : run.channels.drop_unsent(n)) {
+      if (const auto message = events.message_in(slot)) {
+        run.channels.withdraw(run.now, n, to, message);
+        run.lose(to, message, &LostMessages::cut);
+      }
+      events.items[slot].template emplace<std::monostate>();
+      events.items.release(slot);
+    }
+    run.disk_meters.crashed(n, run.now);
     step.finish_crash(n);
     return lost;
   }
@@ -285,7 +294,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
   }
   void fail_sync(std::uint32_t n, bool fails) override { step.nodes[n].disk.faults.fails = fails; }
   void throttle(std::uint32_t n, std::uint64_t bandwidth) override {
-    run.fabric.throttle(n, bandwidth);
+    run.channels.throttle(n, bandwidth);
   }
   [[gnu::cold]] void add_copy(std::uint32_t n, const EndpointSet& talks_to) override {
     corrupt(n);

@@ -61,6 +61,7 @@ class SimulatedDriver final : public RunStepper,
       return;
     }
     if (faults.fails) return env_.run.faults.sync_fails(n);
+    env_.run.disk_meters.sync_ends(n, env_.run.now);
     bool another = false;
     if (faults.misdirects) {
       bool hit = false;
@@ -93,6 +94,9 @@ class SimulatedDriver final : public RunStepper,
     for (const Agenda::Due& due : env_.run.agenda.pending()) {
       const bool overdue = !stopped_early && due.at <= env_.run.end;
       if (is_message(due.slot)) ++(overdue ? account.overdue : account.pending.not_due);
+    }
+    for (const Slot slot : env_.run.channels.queued()) {
+      if (is_message(slot)) ++account.pending.not_due;
     }
     for (std::uint32_t n = 0; n < env_.run.endpoints.nodes; ++n) {
       for (const Slot slot : env_.step.nodes[n].pause.waiting()) {
@@ -146,7 +150,11 @@ class SimulatedDriver final : public RunStepper,
                      },
                      [&](Persist<typename Alphabet::Record>& persist) {
                        disk_contents_.persists(n, persist.records);
-                       if (node.disk.write(std::move(persist.records))) begin_sync(n);
+                       if (node.disk.write(std::move(persist.records))) {
+                         begin_sync(n);
+                       } else {
+                         env_.run.disk_meters.write_waits(n, env_.run.now);
+                       }
                        if (env_.run.scenario.disk.lies)
                          env_.events.add(env_.run.now,
                                          SyncClaimed{n, node.incarnation, node.disk.issued()});
@@ -176,6 +184,7 @@ class SimulatedDriver final : public RunStepper,
     const std::uint64_t bandwidth = env_.run.scenario.disk.bandwidth;
     const Duration writing =
         bandwidth == 0 ? Duration() : transmission_time(node.disk.bytes_in_sync(), bandwidth);
+    env_.run.disk_meters.sync_begins(n, env_.run.now, writing);
     env_.events.add(env_.run.now + latency + writing,
                     SyncEnds{n, node.incarnation, node.disk.issued()});
   }

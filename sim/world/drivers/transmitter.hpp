@@ -2,6 +2,7 @@
 // its arrival.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -41,6 +42,8 @@ class Transmitter {
       size = size_of(message, bytes);
       run.channels.counts.bytes += size;
     }
+    if constexpr (provides::second_connection<P>)
+      run.channels.choose_connection(uses_second_connection(message));
     Channels::Fate fate =
         run.channels.dispatch(run.now, from, to, run.channels.measures_bytes() ? size : 0);
     if constexpr (provides::byzantine<P>) {
@@ -86,6 +89,13 @@ class Transmitter {
   bool from_machine = true;  // the checker hears only of messages that a state machine sent
 
  private:
+  template <class Message>
+  static bool uses_second_connection([[maybe_unused]] const Message& message) {
+    if constexpr (std::same_as<Message, typename P::Machine::Alphabet::Message>)
+      return P::uses_second_connection(message);
+    return false;
+  }
+
   std::uint64_t size_of([[maybe_unused]] const auto& message, std::string_view bytes) {
     if constexpr (requires { watch_.wire_size(message, bytes.size()); })
       return watch_.wire_size(message, bytes.size());

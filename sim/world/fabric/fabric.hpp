@@ -1,14 +1,17 @@
 // The fabric moves time and carries bytes; the world decides everything else. Two implementations,
-// one interface: the loop (a plain loop over the agenda) and SimGrid (platform, clock, and flows
-// that share bandwidth).
+// one interface: the loop (a plain loop over the agenda) and SimGrid (platform and clock). On both,
+// messages share links through link_queues.hpp. Only a network without queues starts flows here.
 //
 // Int64 nanoseconds are the truth in both. The agenda is the world's; the fabric adds to it only
 // when a flow ends.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
@@ -22,6 +25,22 @@ struct Scenario;
 struct Route {
   Duration latency;             // one way
   std::uint64_t bandwidth = 0;  // bits per second; 0: unlimited
+};
+
+// A link of a platform file. Each direction of a split-duplex link is a link of its own.
+struct PlatformLink {
+  std::string name;
+  std::uint64_t bandwidth = 0;  // bits per second; 0: unlimited
+  bool shared = true;           // otherwise each pair of endpoints gets the whole bandwidth
+};
+
+// Calls a function at an instant of the run.
+using Scheduler = std::function<void(Instant, std::function<void()>)>;
+
+// A message that waited for a link when its sender crashed.
+struct UnsentMessage {
+  std::uint32_t to;
+  Slot slot;
 };
 
 // The time `bytes` need at `bandwidth` bits a second, rounded up to a nanosecond; 0 where bandwidth
@@ -75,6 +94,12 @@ class Fabric {
   virtual void run(Stepper& stepper) = 0;
   // Whether run() returned on purpose before the stepper had finished.
   [[nodiscard]] virtual bool ended_early() const { return false; }
+  // The links of a route on a platform file, in order. They live as long as the fabric, and route()
+  // brings their bandwidths up to date.
+  [[nodiscard]] virtual std::vector<const PlatformLink*> links_between(std::uint32_t /*from*/,
+                                                                       std::uint32_t /*to*/) {
+    return {};
+  }
 };
 
 // Latencies only: flows take latency plus bytes over bandwidth and do not disturb one another.

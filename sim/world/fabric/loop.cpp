@@ -7,6 +7,8 @@ namespace lockstep::sim {
 
 Duration transmission_time(std::uint64_t bytes, std::uint64_t bandwidth) {
   if (bandwidth == 0) return Duration(0);
+  if (bytes != 0 && bytes < (1U << 30)) [[likely]]
+    return Duration(static_cast<std::int64_t>((bytes * 8'000'000'000 - 1) / bandwidth + 1));
   __extension__ using Wide = unsigned __int128;
   const Wide bit_nanoseconds = Wide{bytes} * 8 * 1'000'000'000;
   return Duration(static_cast<std::int64_t>((bit_nanoseconds + bandwidth - 1) / bandwidth));

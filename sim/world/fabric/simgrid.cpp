@@ -1,6 +1,6 @@
-// The SimGrid fabric: the platform gives routes, the engine gives the clock, and bulk messages are
-// flows that share the bandwidth of links. Small messages go through the world's agenda with the
-// latency of their route.
+// The SimGrid fabric: the platform gives routes and their links, and the engine gives the clock.
+// In a network without queues, bulk messages are flows of SimGrid that share the bandwidth of
+// links.
 //
 // While flows are under way a dispatcher actor sleeps until the first of the agenda is due or a
 // flow ends, whichever comes first. The network model is CM02 without cross-traffic and TCP window:
@@ -12,10 +12,11 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
-#include "sim/world/fabric/simgrid.hpp"
 #include "sim/world/fabric/fabric.hpp"
 #include "sim/world/fabric/layout.hpp"
+#include "sim/world/fabric/simgrid.hpp"
 #include "sim/world/fabric/simgrid_platform.hpp"
 #include "sim/world/fabric/simgrid_versions.hpp"
 
@@ -26,6 +27,12 @@ namespace sg = simgrid::s4u;
 
 // The one place where SimGrid's seconds become nanoseconds.
 std::int64_t nanoseconds_of(double seconds) { return std::llround(seconds * 1e9); }
+
+// From SimGrid's bytes per second; 0: unlimited.
+std::uint64_t bits_per_second(double bandwidth) {
+  if (bandwidth >= simgrid_unlimited) return 0;
+  return static_cast<std::uint64_t>(std::llround(std::max(bandwidth * 8, 1.0)));
+}
 
 // The engine runs a little past the end, so that rounding hides no flow that arrives at the end.
 constexpr Duration end_margin = milliseconds(1);
@@ -40,7 +47,7 @@ class SimGridFabric final : public Fabric {
         hosts_(platform_.hosts) {}
 
   Route route(std::uint32_t from, std::uint32_t to) override {
-    if (from_file_) return route_of_file(from, to);
+    if (from_file_) return known_way(from, to).route;
     // On a platform of ours every pair of hosts of the same two regions has the same route.
     const std::uint64_t a = layout_.region(from), b = layout_.region(to);
     if (a != last_key_.first || b != last_key_.second) {
@@ -54,6 +61,13 @@ class SimGridFabric final : public Fabric {
       last_route_ = known->second;
     }
     return {last_route_.latency, layout_.throttled(last_route_.bandwidth, from, to)};
+  }
+
+  std::vector<const PlatformLink*> links_between(std::uint32_t from, std::uint32_t to) override {
+    std::vector<const PlatformLink*> links;
+    if (!from_file_) return links;
+    for (const auto& [link, ours] : known_way(from, to).links) links.push_back(ours);
+    return links;
   }
 
   void throttle(std::uint32_t endpoint, std::uint64_t bandwidth) override {
@@ -97,18 +111,30 @@ class SimGridFabric final : public Fabric {
   }
 
  private:
+  struct KnownWay {
+    Way way;
+    Route route;
+    std::vector<std::pair<const sg::Link*, PlatformLink*>> links;
+  };
+
   // Profiles change latencies and bandwidths in the middle of a run.
-  Route route_of_file(std::uint32_t from, std::uint32_t to) {
+  const KnownWay& known_way(std::uint32_t from, std::uint32_t to) {
     const auto [found, is_new] = ways_.try_emplace({from, to});
-    auto& [way, route] = found->second;
+    auto& [way, route, links] = found->second;
     if (is_new || has_changed(way)) {
       way = way_between(*hosts_[from], *hosts_[to]);
-      const double bits = std::max(way.bandwidth * 8, 1.0);
-      route = {
-          Duration(nanoseconds_of(way.latency)),
-          way.bandwidth >= simgrid_unlimited ? 0 : static_cast<std::uint64_t>(std::llround(bits))};
+      route = {Duration(nanoseconds_of(way.latency)), bits_per_second(way.bandwidth)};
     }
-    return route;
+    if (is_new) {
+      for (const sg::Link* link : way.links) links.emplace_back(link, &platform_link(*link));
+    }
+    for (const auto& [link, ours] : links) ours->bandwidth = bits_per_second(link->get_bandwidth());
+    return found->second;
+  }
+
+  PlatformLink& platform_link(const sg::Link& link) {
+    const bool shared = link.get_sharing_policy() != sg::Link::SharingPolicy::FATPIPE;
+    return links_.try_emplace(&link, PlatformLink{link.get_name(), 0, shared}).first->second;
   }
 
   void reach(Instant due) {
@@ -170,8 +196,9 @@ class SimGridFabric final : public Fabric {
   bool engine_runs_ = from_file_;
   SimGridPlatform platform_;
   std::vector<sg::Host*>& hosts_;
-  std::map<std::pair<std::uint64_t, std::uint64_t>, Route> routes_;                // by region
-  std::map<std::pair<std::uint32_t, std::uint32_t>, std::pair<Way, Route>> ways_;  // by endpoint
+  std::map<std::pair<std::uint64_t, std::uint64_t>, Route> routes_;   // by region
+  std::map<std::pair<std::uint32_t, std::uint32_t>, KnownWay> ways_;  // by endpoint
+  std::map<const sg::Link*, PlatformLink> links_;                     // never iterated
   std::pair<std::uint64_t, std::uint64_t> last_key_{~0ull, ~0ull};
   Route last_route_;
   Stepper* stepper_ = nullptr;
@@ -188,10 +215,9 @@ class SimGridFabric final : public Fabric {
 // What the program asks the module for (sim/program/run/load_simgrid.cpp).
 extern "C" const lockstep::sim::SimGridModule* lockstep_simgrid() {
   using namespace lockstep::sim;
-  static constexpr SimGridModule module{
-      [](const Scenario& scenario) -> std::unique_ptr<Fabric> {
-        return std::make_unique<SimGridFabric>(scenario);
-      },
-      judge_simgrid_platform};
+  static constexpr SimGridModule module{[](const Scenario& scenario) -> std::unique_ptr<Fabric> {
+                                          return std::make_unique<SimGridFabric>(scenario);
+                                        },
+                                        judge_simgrid_platform};
   return &module;
 }

@@ -15,6 +15,14 @@
 #include "sim/world/workload/window.hpp"
 
 namespace lockstep::sim {
+namespace {
+
+// Real nodes take their own time, and a director chooses the order of the steps.
+bool times_are_simulated(const RunOptions& options) {
+  return options.real == nullptr && options.director == nullptr;
+}
+
+}  // namespace
 
 RunState::RunState(const Scenario& run_scenario, Fabric& run_fabric, const RunOptions& run_options,
                    bool has_clients, FaultableSimulation& fault_target, const FieldOf& field)
@@ -25,7 +33,12 @@ RunState::RunState(const Scenario& run_scenario, Fabric& run_fabric, const RunOp
       end(Instant() + scenario.duration),
       faults(scenario, endpoints, fault_target, channels.links(), channels.bursts(),
              options.listener),
-      claims(scenario, field) {}
+      claims(scenario, field) {
+  if (!times_are_simulated(options)) return;
+  channels.start_queues(scenario, [&fault_target](Instant when, std::function<void()> call) {
+    fault_target.at(when, std::move(call));
+  });
+}
 
 RunState::~RunState() = default;
 
@@ -107,6 +120,12 @@ void RunState::finish_outcome(Outcome& outcome) {
   }
   if (scenario.format != nullptr && has_role(*scenario.format, "leader"))
     vacancies.add_figures(now, outcome.figures);
+  if (times_are_simulated(options)) {
+    channels.add_meters(now, meters);
+    disk_meters.finish(now);
+    outcome.utilisation = std::make_shared<const Utilisation>(meters.read(now));
+  }
+  add_utilisation_figures(scenario, outcome);
   name_instants(scenario, outcome);
   judge_claims(expect.claims, load.history(), witnesses, now, violations, outcome);
   settle_verdict(expect, violations, witnesses, outcome);

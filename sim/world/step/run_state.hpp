@@ -13,6 +13,7 @@
 #include "core/base/random.hpp"
 #include "sim/world/byzantine/engine.hpp"
 #include "sim/world/channels.hpp"
+#include "sim/world/disk_meters.hpp"
 #include "sim/world/fabric/fabric.hpp"
 #include "sim/world/faults/injector.hpp"
 #include "sim/world/load.hpp"
@@ -20,6 +21,7 @@
 #include "sim/world/purpose.hpp"
 #include "sim/world/recovery.hpp"
 #include "sim/world/run_check.hpp"
+#include "sim/world/utilisation.hpp"
 #include "sim/world/vacancies.hpp"
 
 namespace lockstep::sim {
@@ -78,6 +80,8 @@ struct RunState {
   bool stopped = false;
   bool changed = false;  // in this instant, in a way that can affect agreement
   Agenda agenda;
+  Meters meters{measured_window(scenario)};
+  DiskMeters disk_meters{scenario, meters};
   Channels channels{scenario, fabric, agenda, seed_for(Purpose::post)};
   Random disk_fault_random{seed_for(Purpose::disk_faults)};
   FaultInjector faults;

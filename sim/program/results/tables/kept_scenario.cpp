@@ -36,9 +36,13 @@ Scenario kept_scenario(const fs::path& folder, const nlohmann::ordered_json& man
   fs::path file = manifest.value("scenario_file", (folder / "scenario.json").string());
   // There is no such file; what the scenario names is looked for beside it first.
   if (has_inputs(folder)) file = folder / inputs_name / file.filename();
-  return parse_scenario(file.string(),
-                        manifest.value("effective_scenario", nlohmann::ordered_json()).dump(),
-                        overrides);
+  Scenario scenario = parse_scenario(
+      file.string(), manifest.value("effective_scenario", nlohmann::ordered_json()).dump(),
+      overrides);
+  // A release without link queues wrote neither this member nor `network.queues`.
+  if (manifest.value("link_queues", nlohmann::ordered_json()) != true)
+    scenario.network.queues = false;
+  return scenario;
 }
 
 }  // namespace lockstep::sim

@@ -1,0 +1,59 @@
+#include "sim/scenario/capacities.hpp"
+
+#include <algorithm>
+
+#include "sim/scenario/document.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace lockstep::sim {
+
+bool limits_bandwidth(const Scenario& scenario) {
+  const Network& network = scenario.network;
+  return network.bandwidth || !network.platform.empty() || has_fault<Throttle>(scenario);
+}
+
+bool measures_links(const Scenario& scenario) {
+  return scenario.network.queues && limits_bandwidth(scenario);
+}
+
+bool measures_disks(const Scenario& scenario) {
+  if (scenario.disk.bandwidth != 0) return true;
+  const auto has_own_disk = [](const auto& server) { return server.second.disk.has_value(); };
+  return scenario.workload.clients > 0 &&
+         (scenario.disk.latency != Disk().latency || has_fault<SlowDisk>(scenario) ||
+          std::any_of(scenario.servers.begin(), scenario.servers.end(), has_own_disk));
+}
+
+const FigureSpecs& utilisation_figures() {
+  using enum FigureKind;
+  static const FigureSpecs figures{
+      {"link_utilisation", share,
+       "Fraction of the measured window in which the busiest direction of any link was sending"},
+      {"link_wait_ms", duration, "Mean time that a message waited for that link"},
+      {"processor_utilisation", share,
+       "Fraction of the measured window in which the busiest processor was computing"},
+      {"processor_wait_ms", duration, "Mean time that an event waited for that processor"},
+      {"disk_utilisation", share,
+       "Fraction of the measured window in which the busiest disk was syncing"},
+      {"disk_wait_ms", duration,
+       "Mean time that a write to that disk waited for its sync to begin"}};
+  return figures;
+}
+
+FigureSpecs utilisation_figures_of(const Scenario& scenario) {
+  FigureSpecs figures;
+  for (const FigureSpec& figure : utilisation_figures()) {
+    const bool measured = figure.name.starts_with("link_")   ? measures_links(scenario)
+                          : figure.name.starts_with("disk_") ? measures_disks(scenario)
+                                                             : scenario.processors != nullptr;
+    if (measured) figures.push_back(figure);
+  }
+  return figures;
+}
+
+bool predates_queues(const Scenario& scenario) {
+  return !scenario.network.queues &&
+         !Json::parse(scenario.resolved).contains(Json::json_pointer("/network/queues"));
+}
+
+}  // namespace lockstep::sim

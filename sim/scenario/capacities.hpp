@@ -1,0 +1,26 @@
+// Which kinds of resources have a limit in a scenario, so that a run measures their utilisation.
+#pragma once
+
+#include "sim/scenario/figures.hpp"
+
+namespace lockstep::sim {
+
+struct Scenario;
+
+// The scenario has a bandwidth, a platform or a throttle.
+[[nodiscard]] bool limits_bandwidth(const Scenario& scenario);
+// It limits bandwidth, and its links have queues.
+[[nodiscard]] bool measures_links(const Scenario& scenario);
+// A sync can take time, and the scenario has clients or a disk bandwidth.
+[[nodiscard]] bool measures_disks(const Scenario& scenario);
+
+// The utilisation and the waiting time of the busiest link, processor and disk.
+[[nodiscard]] const FigureSpecs& utilisation_figures();
+// Those of them that a run of this scenario has.
+[[nodiscard]] FigureSpecs utilisation_figures_of(const Scenario& scenario);
+
+// The scenario comes from the results of a release without link queues: its queues are off although
+// its text does not say so. Scenarios that are made from this text must turn them off too.
+[[nodiscard]] bool predates_queues(const Scenario& scenario);
+
+}  // namespace lockstep::sim

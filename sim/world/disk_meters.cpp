@@ -1,0 +1,50 @@
+#include "sim/world/disk_meters.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "sim/scenario/capacities.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace lockstep::sim {
+
+DiskMeters::DiskMeters(const Scenario& scenario, Meters& meters) {
+  if (!measures_disks(scenario)) return;
+  disks_.reserve(scenario.nodes);
+  for (std::uint32_t node = 1; node <= scenario.nodes; ++node)
+    disks_.push_back({&meters.add(Resource::disk, "n" + std::to_string(node))});
+}
+
+void DiskMeters::crashed(std::uint32_t node, Instant now) {
+  if (node >= disks_.size()) return;
+  end_sync(disks_[node], now);
+  disks_[node] = {disks_[node].meter};
+}
+
+void DiskMeters::finish(Instant now) {
+  for (MeteredDisk& disk : disks_) end_sync(disk, now);
+}
+
+void DiskMeters::add_write(MeteredDisk& disk, Instant now) {
+  if (disk.waiting++ == 0) disk.oldest = now;
+  disk.after_oldest = disk.after_oldest + (now - disk.oldest);
+}
+
+void DiskMeters::begin_sync(MeteredDisk& disk, Instant now, Duration writing) {
+  if (disk.waiting == 0) add_write(disk, now);  // the write that found the disk idle
+  const Duration longest = now - disk.oldest;
+  const double total_ns = static_cast<double>(longest.ns()) * static_cast<double>(disk.waiting) -
+                          static_cast<double>(disk.after_oldest.ns());
+  disk.meter->count(now, disk.waiting, total_ns, longest);
+  disk = {disk.meter, now, writing};
+}
+
+void DiskMeters::end_sync(MeteredDisk& disk, Instant now) {
+  if (!disk.syncing_since) return;
+  const Instant written = std::min(now, *disk.syncing_since + disk.writing);
+  disk.meter->work(*disk.syncing_since, written);
+  disk.meter->occupy(written, now);
+  disk.syncing_since.reset();
+}
+
+}  // namespace lockstep::sim

@@ -1,0 +1,252 @@
+#include "sim/world/fabric/link_queues.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/base/member_name.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+constexpr std::uint32_t most_endpoints_in_table = 1024;
+
+// Rounds so that the parts of a message add up to the time of the whole message.
+[[gnu::always_inline]] inline Duration time_of_part(std::uint64_t offset, std::uint64_t bytes,
+                                                    std::uint64_t bandwidth) {
+  const Duration until_end = transmission_time(offset + bytes, bandwidth);
+  return offset == 0 ? until_end : until_end - transmission_time(offset, bandwidth);
+}
+
+}  // namespace
+
+// Fast links get larger packets, so that a large message needs few events. Very slow links get
+// smaller ones, so that nothing stays reserved for long after a throttle has ended.
+std::uint64_t packet_size(std::uint64_t bandwidth) {
+  if (bandwidth == 0) return UINT64_MAX;
+  const std::uint64_t in_one_ms = bandwidth / 8'000;
+  const std::uint64_t in_twenty_ms = std::max<std::uint64_t>(bandwidth / 400, 1);
+  return std::min(std::clamp<std::uint64_t>(in_one_ms, 1'500, 65'536), in_twenty_ms);
+}
+
+LinkQueues::LinkQueues(const Scenario& scenario, Fabric& fabric, Agenda& agenda,
+                       Scheduler scheduler)
+    : fabric_(&fabric),
+      agenda_(&agenda),
+      scheduler_(std::move(scheduler)),
+      endpoints_{scenario.nodes, scenario.workload.clients},
+      window_(measured_window(scenario)),
+      bandwidth_(scenario.network.bandwidth.value_or(0)),
+      fifo_(scenario.network.fifo) {
+  const std::size_t size = endpoints_.size();
+  if (scenario.network.platform.empty()) access_.assign(size, {bandwidth_, bandwidth_ != 0});
+  if (size <= most_endpoints_in_table) flow_table_.resize(size * size);
+}
+
+[[gnu::always_inline]] inline std::uint32_t LinkQueues::find_flow(FlowId id) {
+  const std::uint64_t size = endpoints_.size();
+  const std::uint64_t key = ((id.second ? size : 0) + id.from) * size + id.to;
+  std::uint32_t& entry = key < flow_table_.size() ? flow_table_[key] : flow_map_[key];
+  if (entry == 0) [[unlikely]]
+    entry = add_flow(id.from, id.to) + 1;
+  return entry - 1;
+}
+
+[[gnu::cold]] std::uint32_t LinkQueues::add_flow(std::uint32_t from, std::uint32_t to) {
+  const std::size_t first_hop = hops_.size();
+  if (access_.empty()) {
+    for (const PlatformLink* link : fabric_->links_between(from, to)) {
+      if (!link->shared) {
+        hops_.push_back(add_link(&link->bandwidth, link, from, to));
+        continue;
+      }
+      Link*& shared = shared_links_[link];
+      if (shared == nullptr) shared = add_link(&link->bandwidth, link, none, none);
+      hops_.push_back(shared);
+    }
+  } else if (from == to) {
+    // A message to oneself does not compete with the messages to others.
+    hops_.push_back(add_link(&access_[from].bandwidth, nullptr, from, to));
+  } else {
+    Access &sender = access_[from], &receiver = access_[to];
+    if (sender.out == nullptr) sender.out = add_link(&sender.bandwidth, nullptr, from, none);
+    if (receiver.in == nullptr) receiver.in = add_link(&receiver.bandwidth, nullptr, none, to);
+    hops_.insert(hops_.end(), {sender.out, receiver.in});
+  }
+  flows_.push_back({from, to, static_cast<std::uint32_t>(first_hop),
+                    static_cast<std::uint32_t>(hops_.size() - first_hop)});
+  return static_cast<std::uint32_t>(flows_.size() - 1);
+}
+
+LinkQueues::Link* LinkQueues::add_link(const std::uint64_t* bandwidth, const PlatformLink* platform,
+                                       std::uint32_t from, std::uint32_t to) {
+  links_.push_back({bandwidth, LinkSchedule(window_), platform, from, to});
+  return &links_.back();
+}
+
+void LinkQueues::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
+  Access& access = access_.at(endpoint);
+  const bool narrows = bandwidth != 0 && (bandwidth_ == 0 || bandwidth < bandwidth_);
+  access.bandwidth = narrows ? bandwidth : bandwidth_;
+  access.was_limited = access.was_limited || narrows;
+}
+
+[[gnu::always_inline]] inline Duration LinkQueues::update_route(Flow& flow) {
+  const Route route = fabric_->route(flow.from, flow.to);
+  if (route.bandwidth != flow.narrowest) [[unlikely]] {
+    flow.narrowest = route.bandwidth;
+    flow.packet = packet_size(route.bandwidth);
+    flow.credit = std::min(flow.credit, flow.packet);
+  }
+  return route.latency;
+}
+
+[[gnu::always_inline]] inline LinkQueues::Passage LinkQueues::pass(Instant now, Flow& flow,
+                                                                   std::uint32_t hops,
+                                                                   std::uint64_t offset,
+                                                                   std::uint64_t bytes) {
+  Passage passage{now, {}, nullptr};
+  Duration length, longest_stay(-1);
+  std::uint64_t bandwidth = 0;
+  Link* const* const route = hops_.data() + flow.first_hop;
+  for (std::uint32_t hop = 0; hop < hops; ++hop) {
+    Link& link = *route[hop];
+    if (*link.bandwidth != bandwidth) {
+      bandwidth = *link.bandwidth;
+      length = time_of_part(offset, bytes, bandwidth);
+    }
+    // A link cannot begin before the first bit has reached it, nor end before the last bit has.
+    const Instant earliest = passage.ends - std::min(length, passage.alone);
+    passage.ends = link.schedule.reserve(now, earliest, length);
+    passage.alone = std::max(passage.alone, length);
+    if (passage.ends - earliest > longest_stay) {
+      longest_stay = passage.ends - earliest;
+      passage.slowest = &link;
+    }
+  }
+  flow.credit -= bytes;
+  flow.drained = std::max(flow.drained, passage.ends);
+  return passage;
+}
+
+[[gnu::always_inline]] inline void LinkQueues::count_message(Instant now, const Flow& flow,
+                                                             std::uint32_t hops,
+                                                             const Link* slowest, Duration wait) {
+  Link* const* const route = hops_.data() + flow.first_hop;
+  for (std::uint32_t hop = 0; hop < hops; ++hop)
+    route[hop]->schedule.meter.count(now, route[hop] == slowest ? wait : Duration());
+}
+
+[[gnu::always_inline]] inline Instant LinkQueues::in_order(Flow& flow, Instant arrives) const {
+  return fifo_ ? flow.last_arrival = std::max(flow.last_arrival, arrives) : arrives;
+}
+
+std::optional<Instant> LinkQueues::send_at_once(Instant now, FlowId id, std::uint64_t bytes,
+                                                Duration late) {
+  const std::uint32_t number = find_flow(id);
+  Flow& flow = flows_[number];
+  if (flow.sleeps) return std::nullopt;
+  const Duration latency = update_route(flow);
+  if (bytes > flow.credit) {
+    if (bytes > flow.packet || flow.next_turn > now) return std::nullopt;
+    flow.credit = flow.packet;
+    flow.next_turn = flow.drained;
+  }
+  const Passage passage = pass(now, flow, flow.hops, 0, bytes);
+  count_message(now, flow, flow.hops, passage.slowest, passage.ends - now - passage.alone);
+  return in_order(flow, passage.ends + latency + late);
+}
+
+void LinkQueues::send(Instant now, FlowId id, std::uint64_t bytes, Duration late, Slot slot) {
+  const std::uint32_t number = find_flow(id);
+  Flow& flow = flows_[number];
+  if (free_ == none) {
+    free_ = static_cast<std::uint32_t>(queued_.size());
+    queued_.emplace_back().next = none;
+  }
+  const std::uint32_t entry = std::exchange(free_, queued_[free_].next);
+  queued_[entry] = {bytes, 0, now, late, slot, none};
+  (flow.first == none ? flow.first : queued_[flow.last].next) = entry;
+  flow.last = entry;
+  if (!flow.sleeps) take_turn(now, number);
+}
+
+void LinkQueues::take_turn(Instant now, std::uint32_t number) {
+  Flow& flow = flows_[number];
+  const Duration latency = update_route(flow);
+  flow.sleeps = false;
+  while (flow.first != none) {
+    if (flow.credit == 0 && flow.next_turn > now) {
+      flow.sleeps = true;
+      return scheduler_(flow.next_turn,
+                        [this, number] { take_turn(flows_[number].next_turn, number); });
+    }
+    if (flow.credit == 0) {
+      flow.credit = flow.packet;
+      flow.next_turn = flow.drained;
+    }
+    Queued& message = queued_[flow.first];
+    const bool is_lost = message.slot == no_slot;
+    const std::uint32_t hops = is_lost ? std::min(flow.hops, 1U) : flow.hops;
+    const std::uint64_t part = std::min(message.bytes - message.sent, flow.credit);
+    const Passage passage = pass(now, flow, hops, message.sent, part);
+    message.sent += part;
+    if (message.sent < message.bytes) continue;
+    const Duration alone =
+        part == message.bytes ? passage.alone : transmission_time(message.bytes, flow.narrowest);
+    count_message(now, flow, hops, passage.slowest,
+                  std::max(Duration(), passage.ends - message.since - alone));
+    if (!is_lost) agenda_->add(in_order(flow, passage.ends + latency + message.late), message.slot);
+    remove_first(flow);
+  }
+}
+
+void LinkQueues::remove_first(Flow& flow) {
+  const std::uint32_t next = std::exchange(queued_[flow.first].next, free_);
+  free_ = std::exchange(flow.first, next);
+}
+
+std::vector<Slot> LinkQueues::waiting() const {
+  std::vector<Slot> slots;
+  for (const Flow& flow : flows_) {
+    for (std::uint32_t entry = flow.first; entry != none; entry = queued_[entry].next) {
+      if (queued_[entry].slot != no_slot) slots.push_back(queued_[entry].slot);
+    }
+  }
+  return slots;
+}
+
+std::vector<UnsentMessage> LinkQueues::drop_unsent(std::uint32_t from) {
+  std::vector<UnsentMessage> dropped;
+  for (Flow& flow : flows_) {
+    while (flow.from == from && flow.first != none) {
+      if (const Slot slot = queued_[flow.first].slot; slot != no_slot)
+        dropped.push_back({flow.to, slot});
+      remove_first(flow);
+    }
+  }
+  return dropped;
+}
+
+std::string LinkQueues::name_of_link(const Link& link) const {
+  const auto name = [this](std::uint32_t index) { return name_of_endpoint(endpoints_.id(index)); };
+  if (link.platform != nullptr) {
+    if (link.platform->shared) return link.platform->name;
+    return link.platform->name + " from " + name(link.from) + " to " + name(link.to);
+  }
+  if (link.from == link.to) return name(link.from) + " loopback";
+  return link.to == none ? name(link.from) + " out" : name(link.to) + " in";
+}
+
+void LinkQueues::finish(Instant now, Meters& meters) {
+  for (Link& link : links_) {
+    const bool was_limited = link.platform != nullptr
+                                 ? *link.bandwidth != 0
+                                 : access_[std::min(link.from, link.to)].was_limited;
+    if (!was_limited) continue;
+    link.schedule.finish(now);
+    meters.add(Resource::link, name_of_link(link)) = link.schedule.meter;
+  }
+}
+
+}  // namespace lockstep::sim

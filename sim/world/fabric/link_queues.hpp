@@ -1,0 +1,133 @@
+// Makes messages wait for the links that they share, on every fabric.
+//
+// The messages from one endpoint to another form a flow, and leave in order. A flow reserves its
+// links for one packet at a time, and has at most two packets' worth of bytes reserved. Flows
+// therefore take turns on a busy link, as in round-robin scheduling. A packet passes a free link
+// without being stored, so a lone message takes its size over the smallest bandwidth of its route.
+// The route's latency is added after the last link. Buffers are unbounded.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "sim/world/fabric/fabric.hpp"
+#include "sim/world/fabric/link_schedule.hpp"
+#include "sim/world/utilisation.hpp"
+
+namespace lockstep::sim {
+
+// The bytes that a flow sends in one turn, if its narrowest link has this bandwidth (0: unlimited).
+[[nodiscard]] std::uint64_t packet_size(std::uint64_t bandwidth);
+
+struct FlowId {
+  std::uint32_t from, to;
+  bool second = false;  // a pair of endpoints can have two flows
+};
+
+class LinkQueues {
+ public:
+  // All references must outlive the queues.
+  LinkQueues(const Scenario& scenario, Fabric& fabric, Agenda& agenda, Scheduler scheduler);
+
+  // Sends a message whose turn has come and which fits into one packet, and returns when it
+  // arrives. Returns nothing, and changes nothing, for any other message. The message arrives
+  // `late` after the route's latency.
+  [[nodiscard]] std::optional<Instant> send_at_once(Instant now, FlowId id, std::uint64_t bytes,
+                                                    Duration late);
+  // Sends any message, and puts `slot` on the agenda for its arrival.
+  void send(Instant now, FlowId id, std::uint64_t bytes, Duration late, Slot slot);
+  // Sends a message that is lost after the first link.
+  void send_lost(Instant now, FlowId id, std::uint64_t bytes) { send(now, id, bytes, {}, no_slot); }
+  // Removes the messages that have not completely left an endpoint.
+  [[nodiscard]] std::vector<UnsentMessage> drop_unsent(std::uint32_t from);
+  // As Fabric::throttle, which must be called too.
+  void throttle(std::uint32_t endpoint, std::uint64_t bandwidth);
+
+  // The slots that are not yet on the agenda.
+  [[nodiscard]] std::vector<Slot> waiting() const;
+  // Adds a meter for each link that has had a limit. Call this once, at the end of the run.
+  void finish(Instant now, Meters& meters);
+
+ private:
+  static constexpr Slot no_slot = UINT32_MAX;
+  static constexpr std::uint32_t none = UINT32_MAX;
+
+  struct Link {
+    const std::uint64_t* bandwidth;  // bits per second; 0: unlimited
+    LinkSchedule schedule;
+    const PlatformLink* platform;  // null for an endpoint's own link
+    std::uint32_t from, to;        // the only endpoint that sends or receives on it, or none
+  };
+  struct Access {  // an endpoint's own link, if there is no platform file
+    std::uint64_t bandwidth = 0;
+    bool was_limited = false;
+    Link* out = nullptr;
+    Link* in = nullptr;
+  };
+  struct Queued {
+    std::uint64_t bytes, sent;
+    Instant since;
+    Duration late;
+    Slot slot;
+    std::uint32_t next;  // in the flow, or in the list of free entries
+  };
+  struct Flow {
+    std::uint32_t from = 0, to = 0;
+    std::uint32_t first_hop = 0, hops = 0;    // its links in hops_
+    std::uint32_t first = none, last = none;  // its messages in queued_
+    bool sleeps = false;                      // until next_turn, when the scheduler wakes it
+    std::uint64_t narrowest = 0, packet = UINT64_MAX;
+    std::uint64_t credit = 0;  // the bytes that are left of this turn
+    Instant next_turn = {};    // when the bytes of the previous turn have passed all links
+    Instant drained = {};      // when all reserved bytes have passed
+    Instant last_arrival = {};
+  };
+  struct Passage {
+    Instant ends;
+    Duration alone;  // the time that the packet would take on idle links
+    Link* slowest;   // where it stayed longest
+  };
+
+  std::uint32_t find_flow(FlowId id);
+  std::uint32_t add_flow(std::uint32_t from, std::uint32_t to);
+  Link* add_link(const std::uint64_t* bandwidth, const PlatformLink* platform, std::uint32_t from,
+                 std::uint32_t to);
+  // Follows throttles and profiles. Returns the route's latency.
+  Duration update_route(Flow& flow);
+  // Reserves the first `hops` links for the part of a message that begins at `offset`.
+  Passage pass(Instant now, Flow& flow, std::uint32_t hops, std::uint64_t offset,
+               std::uint64_t bytes);
+  void count_message(Instant now, const Flow& flow, std::uint32_t hops, const Link* slowest,
+                     Duration wait);
+  [[nodiscard]] Instant in_order(Flow& flow, Instant arrives) const;
+  // Sends queued messages until the flow has to wait for its next turn.
+  void take_turn(Instant now, std::uint32_t number);
+  void remove_first(Flow& flow);
+  [[nodiscard]] std::string name_of_link(const Link& link) const;
+
+  Fabric* fabric_;
+  Agenda* agenda_;
+  Scheduler scheduler_;
+  Endpoints endpoints_;
+  TimeWindow window_;
+  std::uint64_t bandwidth_;
+  bool fifo_;
+  std::vector<Access> access_;  // by endpoint; empty on a platform file
+  std::deque<Link> links_;
+  std::map<const PlatformLink*, Link*> shared_links_;  // never iterated
+  std::vector<Link*> hops_;
+  std::vector<Flow> flows_;
+  // The number of each flow plus one. The table has the first flows, if there are few endpoints.
+  std::vector<std::uint32_t> flow_table_;
+  std::unordered_map<std::uint64_t, std::uint32_t> flow_map_;  // never iterated
+  std::vector<Queued> queued_;
+  std::uint32_t free_ = none;
+};
+
+}  // namespace lockstep::sim

@@ -1,0 +1,125 @@
+// How busy the links, processors and disks of a simulated run were, how long work waited for them,
+// and which of them limits the throughput.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.hpp"
+
+namespace lockstep::sim {
+
+struct Outcome;
+struct Scenario;
+
+struct TimeWindow {
+  Instant from;
+  Instant to;  // >= from
+};
+// From the end of the warm-up until the end of `workload.window`, of the load or of the scenario.
+[[nodiscard]] TimeWindow measured_window(const Scenario& scenario);
+
+enum class Resource : std::uint8_t { link, processor, disk };
+[[nodiscard]] std::string_view name_of(Resource kind);
+
+// One link direction, processor or disk within the measured window. A job is a message, an event or
+// a write.
+struct ResourceUse {
+  Resource kind = Resource::link;
+  std::string name;
+  double utilisation = 0;  // the share of the time for which it was busy, averaged over its cores
+  // The part of `utilisation` that grows with the load. A sync takes all waiting records, so this
+  // leaves out a disk's latency.
+  double demand = 0;
+  std::uint64_t jobs = 0;
+  double mean_wait_ms = 0;
+  double max_wait_ms = 0;
+  double mean_queue = 0;  // the number of waiting jobs, by Little's law
+};
+
+struct Utilisation {
+  TimeWindow window;
+  std::vector<ResourceUse> resources;  // the busiest first
+
+  // Null if there is no resource of this kind.
+  [[nodiscard]] const ResourceUse* busiest(Resource kind) const;
+};
+
+struct Bottleneck {
+  enum class State : std::uint8_t { saturated, unsaturated, unlimited };
+  State state = State::unlimited;
+  const ResourceUse* resource = nullptr;  // the nearest to its limit; null if unlimited
+  std::string text;                       // one line for the user
+};
+[[nodiscard]] std::string_view name_of(Bottleneck::State state);
+// The result points into `utilisation`.
+[[nodiscard]] Bottleneck find_bottleneck(const Utilisation& utilisation);
+
+// Adds the metrics of utilisation_figures_of(scenario). They have no value without `utilisation`.
+void add_utilisation_figures(const Scenario& scenario, Outcome& outcome);
+
+// Adds up what one resource does within a window.
+class Meter {
+ public:
+  explicit Meter(TimeWindow window) : window_(window) {}
+
+  // A job was ready at `arrived`, and held one core from `begins` to `ends`.
+  void serve(Instant arrived, Instant begins, Instant ends) {
+    count(begins, begins - arrived);
+    work(begins, ends);
+  }
+  // A job is served at `at`, after it has waited.
+  void count(Instant at, Duration wait) { count(at, 1, static_cast<double>(wait.ns()), wait); }
+  void count(Instant at, std::uint64_t jobs, double total_wait_ns, Duration longest_wait) {
+    if (at < window_.from || at > window_.to) return;
+    jobs_ += jobs;
+    total_wait_ns_ += total_wait_ns;
+    longest_wait_ = std::max(longest_wait_, longest_wait);
+  }
+  void work(Instant begins, Instant ends) { working_ = working_ + within_window(begins, ends); }
+  // The resource is busy, but would not be busy for longer under more load.
+  void occupy(Instant begins, Instant ends) { occupied_ = occupied_ + within_window(begins, ends); }
+
+  // `length` is the part of the window that the run has reached.
+  [[nodiscard]] ResourceUse use(Duration length, std::uint32_t cores) const;
+
+ private:
+  [[nodiscard]] Duration within_window(Instant begins, Instant ends) const {
+    return std::max(Duration(), std::min(ends, window_.to) - std::max(begins, window_.from));
+  }
+
+  TimeWindow window_;
+  Duration working_, occupied_;
+  std::uint64_t jobs_ = 0;
+  double total_wait_ns_ = 0;  // an overloaded run can overflow 64 bits
+  Duration longest_wait_;
+};
+
+// The meters of one run.
+class Meters {
+ public:
+  explicit Meters(TimeWindow window) : window_(window) {}
+
+  // The reference stays valid.
+  Meter& add(Resource kind, std::string name, std::uint32_t cores = 1);
+  [[nodiscard]] TimeWindow window() const { return window_; }
+  // A run that ends early shortens the window.
+  [[nodiscard]] Utilisation read(Instant ended) const;
+
+ private:
+  struct Entry {
+    Resource kind;
+    std::string name;
+    std::uint32_t cores;
+    Meter meter;
+  };
+
+  TimeWindow window_;
+  std::deque<Entry> entries_;
+};
+
+}  // namespace lockstep::sim

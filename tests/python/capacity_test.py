@@ -1,0 +1,209 @@
+"""Checks the capacity of links on both network backends and on platform files, and what a run reports about it."""
+
+import csv
+import json
+import os
+import pathlib
+import random
+import unittest
+from typing import Any, NamedTuple
+
+from project import ROOT, Project
+
+SEEDS = range(int(os.environ.get("TEST_SEEDS", "4")))
+MS = 1_000_000
+NS_PER_BYTE = 1000  # at 8 Mbps
+# Each line of the plan is a time in ms, a sender, a receiver and a size.
+PLANNED = """
+    @dataclass
+    class Config:
+        plan: list[list[int]] = field(default_factory=list)
+
+    @dataclass
+    class Blob:
+        data: str
+
+    class Node(Machine):
+        config: Config
+
+        def start(self):
+            for line, (at, sender, _, _) in enumerate(self.config.plan):
+                if sender == self.id:
+                    self.set_timer("due", ms(at), line)
+
+        @on_timer
+        def due(self, line):
+            _, _, to, size = self.config.plan[line]
+            self.send(to, Blob("x" * size))
+
+        @on_message
+        def blob(self, sender: NodeId, blob: Blob):
+            pass
+"""
+# n1 and n2 are on the left of the link "middle", and n3 and n4 on its right.
+DUMBBELL = """<?xml version='1.0'?>
+<!DOCTYPE platform SYSTEM "https://simgrid.org/simgrid.dtd">
+<platform version="4.1"><zone id="z" routing="Full">
+<host id="a" speed="1Gf"/> <host id="b" speed="1Gf"/> <host id="c" speed="1Gf"/> <host id="d" speed="1Gf"/>
+<link id="middle" bandwidth="1MBps" latency="1ms" sharing_policy="{policy}" {more}/>
+<link id="near" bandwidth="1GBps" latency="0ms" sharing_policy="FATPIPE"/>
+<route src="a" dst="b"><link_ctn id="near"/></route> <route src="c" dst="d"><link_ctn id="near"/></route>
+{routes}</zone></platform>
+"""
+ACROSS = '<route src="{}" dst="{}"><link_ctn id="near"/><link_ctn id="middle" {}/></route>\n'
+
+
+class Message(NamedTuple):
+    sender: int
+    to: int
+    size: int  # without the few bytes of the encoding
+    sent: int
+    arrived: int
+
+
+def random_plan(dice: random.Random, pairs: list[tuple[int, int]]) -> list[list[int]]:
+    return [[at, *dice.choice(pairs), dice.choice([1, 200, 1400, 1600, 9000, 65_000, 66_000])]
+            for at in sorted(dice.sample(range(1, 200), 40))]
+
+
+class Capacity(Project):
+    def setUp(self) -> None:
+        super().setUp()
+        self.fabrics = ["loop", "simgrid"] if "=simgrid" in self.lockstep("run", "--help") else ["loop"]
+        self.protocol(PLANNED)
+
+    def run_scenario(self, *words: str) -> dict[str, Any]:
+        return dict(json.loads(self.lockstep("run", *words, "--json", "--out", "out")))
+
+    def deliver(self, fabric: str, plan: list[list[int]], **keys: Any) -> list[Message]:
+        """The messages that arrive, in the order of the plan. No two of them may be sent at the same time."""
+        self.scenario(nodes=4, duration="20 s", config={"plan": plan}, **keys)
+        self.summary = self.run_scenario("s.json", "--fabric", fabric)
+        lines = (self.folder / self.summary["path"] / "trace.ndjson").read_text().splitlines()
+        steps = [step for step in map(json.loads, lines) if step["type"] == "step"]
+        numbers = {step["t"]: sent["id"] for step in steps for sent in step.get("sent", [])}
+        arrivals = {step["message"]: step["t"] for step in steps if "message" in step}
+        return [Message(sender, to, size, at * MS, arrivals[numbers[at * MS]])
+                for at, sender, to, size in plan if numbers.get(at * MS) in arrivals]
+
+    def on_dumbbell(self, policy: str, plan: list[list[int]], more: str = "") -> list[Message]:
+        if "simgrid" not in self.fabrics:
+            self.skipTest("this build has no SimGrid")
+        direction = 'direction="UP"' if policy == "SPLITDUPLEX" else ""
+        routes = "".join(ACROSS.format(left, right, direction) for left in "ab" for right in "cd")
+        self.write("platform.xml", DUMBBELL.format(policy=policy, more=more, routes=routes))
+        return self.deliver("simgrid", plan, network={"platform": "platform.xml"})
+
+    def assert_within_capacity(self, messages: list[Message], ns_per_byte: int = NS_PER_BYTE) -> None:
+        for first in messages:
+            later = sorted((one for one in messages if one.sent >= first.sent), key=lambda one: one.arrived)
+            carried = 0
+            for one in later:
+                carried += one.size
+                self.assertGreaterEqual(one.arrived, first.sent + carried * ns_per_byte + MS)
+
+    def test_no_link_of_a_node_exceeds_its_bandwidth_and_no_message_overtakes(self) -> None:
+        pairs = [(sender, to) for sender in range(1, 5) for to in range(1, 5) if sender != to]
+        throttle = {"at": "0 s", "throttle": {"who": "n1", "bandwidth": "4 Mbps"}}
+        for seed in SEEDS:
+            plan = random_plan(random.Random(seed), pairs)
+            found = [self.deliver(fabric, plan, faults=[throttle],
+                                  network={"bandwidth": "8 Mbps", "bulk_from": bulk_from})
+                     for fabric, bulk_from in zip(self.fabrics, ("1 B", "64 KiB"))]
+            with self.subTest(seed=seed):
+                self.assertEqual(found[0], found[-1])
+                self.assertEqual(len(found[0]), len(plan))
+                for node in range(1, 5):
+                    ns_per_byte = NS_PER_BYTE * (2 if node == 1 else 1)
+                    self.assert_within_capacity([one for one in found[0] if one.sender == node], ns_per_byte)
+                    self.assert_within_capacity([one for one in found[0] if one.to == node], ns_per_byte)
+                for pair in pairs:
+                    arrivals = [one.arrived for one in found[0] if (one.sender, one.to) == pair]
+                    self.assertEqual(arrivals, sorted(arrivals))
+
+    def test_the_check_fails_without_queues(self) -> None:
+        plan = [[at, 1, 2, 9000] for at in (1, 2, 3)]
+        with self.assertRaises(AssertionError):
+            self.assert_within_capacity(self.deliver("loop", plan, network={"bandwidth": "8 Mbps", "queues": False}))
+
+    def test_a_shared_link_of_a_platform_keeps_its_bandwidth(self) -> None:
+        rightwards = [(left, right) for left in (1, 2) for right in (3, 4)]
+        for seed in SEEDS:
+            with self.subTest(seed=seed):
+                plan = random_plan(random.Random(seed), rightwards + [(to, sender) for sender, to in rightwards])
+                messages = self.on_dumbbell("SHARED", plan)
+                self.assertEqual(len(messages), len(plan))
+                self.assert_within_capacity(messages)
+
+    def test_sharing_policies(self) -> None:
+        plan = [[1, 1, 3, 100_000], [2, 2, 4, 100_000], [3, 3, 1, 100_000]]
+        for policy, shared_by in (("SHARED", [3, 3, 3]), ("SPLITDUPLEX", [2, 2, 1]), ("FATPIPE", [1, 1, 1])):
+            with self.subTest(policy=policy):
+                took = [round((one.arrived - one.sent) / (100 * MS)) for one in self.on_dumbbell(policy, plan)]
+                self.assertEqual(took, shared_by)
+                self.assertTrue(self.summary["bottleneck"]["name"].startswith("middle"))
+
+    def test_a_profile_changes_the_bandwidth_of_a_message_that_is_under_way(self) -> None:
+        self.write("bandwidth.profile", "0.101 100000\n")
+        message, = self.on_dumbbell("SHARED", [[1, 1, 3, 200_000]], 'bandwidth_file="bandwidth.profile"')
+        self.assertAlmostEqual(message.arrived / MS, 1102, delta=40)
+
+    def test_a_crash_loses_the_unsent_messages_and_later_ones_do_not_wait_for_them(self) -> None:
+        plan = [[1, 1, 2, 50_000], [2, 1, 2, 50_000], [3, 1, 2, 1], [500, 1, 2, 7]]
+        crash = {"at": "70 ms", "crash": "n1", "for": "10 ms"}
+        self.scenario(nodes=2, duration="1 s", config={"plan": plan}, faults=[crash],
+                      network={"bandwidth": "8 Mbps", "ordering": "fifo", "duplicate": "1/1"})
+        messages = self.run_scenario("s.json", "--fabric", "loop")["messages"]
+        # Only one copy of the first message has left at the crash. The restarted node sends the whole plan again.
+        self.assertEqual((messages["lost"]["cut"], messages["delivered"], messages["pending"]["fifo"]), (5, 9, 0))
+
+    def slow_links(self, *settings: str) -> list[str]:
+        scenario = ROOT / "scenarios/raft/paper_leader_link.json"
+        return [str(scenario), "--fabric", "loop", *(word for setting in settings for word in ("--set", setting))]
+
+    def test_the_leaders_link_limits_raft_and_is_named(self) -> None:
+        summary = self.run_scenario(*self.slow_links())
+        self.assertTrue(290 < summary["figures"]["window_throughput_per_s"] <= 312.5, summary["figures"])
+        bottleneck = summary["bottleneck"]
+        self.assertEqual((bottleneck["state"], bottleneck["kind"]), ("saturated", "link"))
+        self.assertRegex(bottleneck["name"], r"^n\d out$")
+        folder = self.folder / summary["path"]
+        with open(folder / "utilisation.csv", newline="") as file:
+            busiest = next(csv.DictReader(file))
+        self.assertEqual(busiest["name"], bottleneck["name"])
+        self.assertAlmostEqual(float(busiest["utilisation"]), summary["figures"]["link_utilisation"], places=5)
+        self.assertIn(bottleneck["text"], (folder / "report.html").read_text())
+        self.assertIn(f"\nbottleneck: {bottleneck['text']}\n", self.lockstep("run", *self.slow_links(), "--no-write"))
+
+    def test_other_bottlenecks(self) -> None:
+        def bottleneck(*settings: str) -> dict[str, Any]:
+            words = self.slow_links("workload.clients=4", "workload.window=300 ms", *settings)
+            return dict(json.loads(self.lockstep("run", *words, "--json", "--no-write"))["bottleneck"])
+
+        self.assertEqual(bottleneck("network.bandwidth=1 Gbps")["state"], "unsaturated")
+        self.assertEqual(bottleneck("network={}")["text"], "none; nothing in the model limits throughput")
+        syncing = bottleneck("network={}", "disk.latency=10 ms")
+        self.assertEqual(syncing["state"], "unlimited")
+        self.assertIn("a sync takes all waiting records", syncing["text"])
+        writing = bottleneck("disk.bandwidth=200 kbps")
+        self.assertEqual((writing["state"], writing["kind"]), ("saturated", "disk"))
+
+    def test_results_of_a_release_without_queues_replay_without_them(self) -> None:
+        short = ("workload.clients=4", "duration=1300 ms", 'workload.warm_up=0 s', "workload.window=300 ms")
+        axis = 'sweep={"network": [{"bandwidth": "10 Mbps", "queues": false}]}'
+        self.lockstep("run", *self.slow_links(*short, "network.queues=false"), "--out", "run")
+        self.lockstep("sweep", *self.slow_links(*short, axis), "--out", "sweep")
+        for kind in ("run", "sweep"):
+            path = next(pathlib.Path(self.folder / kind).glob("*/latest/manifest.json"))
+            manifest = json.loads(path.read_text())
+            scenario = manifest["effective_scenario"]
+            del (scenario["network"] if kind == "run" else scenario["sweep"]["network"][0])["queues"]
+            path.write_text(json.dumps(manifest | {"link_queues": True}))
+            self.lockstep("replay", str(path.parent), code=3)
+            del manifest["link_queues"]
+            path.write_text(json.dumps(manifest))
+            self.lockstep("replay", str(path.parent))
+
+
+if __name__ == "__main__":
+    unittest.main()
