@@ -1,0 +1,85 @@
+#include "core/quorum/request_schedule.hpp"
+
+#include <algorithm>
+
+#include "core/base/check.hpp"
+
+namespace lockstep::quorum {
+
+bool RequestSchedule::has_room() const {
+  return open_.size() < std::min(settings_.pipeline, max_lanes);
+}
+
+std::uint64_t RequestSchedule::open(Instant now, Instant deadline) {
+  check(has_room(), "a request is opened only if a lane is free");
+  const std::uint64_t timestamp =
+      free_.empty() ? open_.size() * timestamps_per_lane + 1 : free_.extract(free_.begin()).value();
+  const Open& request = open_[timestamp] = {++opened_, now, deadline};
+  plan(timestamp, now + wait_of(request));
+  return timestamp;
+}
+
+void RequestSchedule::answered(std::uint64_t timestamp, Instant now) {
+  const Open& request = open_.at(timestamp);
+  newest_answered_ = std::max(newest_answered_, request.number);
+  answered_at_ = now;
+  latency_ = now - request.opened;
+  close(timestamp);
+}
+
+std::vector<std::uint64_t> RequestSchedule::take_expired(Instant now) {
+  std::vector<std::uint64_t> expired = due_by(now);
+  std::erase_if(expired, [&](std::uint64_t one) { return open_.at(one).deadline > now; });
+  for (const std::uint64_t timestamp : expired) close(timestamp);
+  return expired;
+}
+
+std::vector<std::uint64_t> RequestSchedule::take_retries(Instant now) {
+  std::vector<std::uint64_t> retries;
+  for (const std::uint64_t timestamp : due_by(now)) {
+    Open& request = open_.at(timestamp);
+    const bool is_queued =
+        settings_.backs_off && newest_answered_ > 0 && newest_answered_ < request.number;
+    if (const Instant later = answered_at_ + wait_of(request); is_queued && later > now) {
+      plan(timestamp, later);
+      continue;
+    }
+    ++request.retries;
+    plan(timestamp, now + wait_of(request));
+    retries.push_back(timestamp);
+  }
+  return retries;
+}
+
+std::optional<Instant> RequestSchedule::next_wake_up() const {
+  return due_.empty() ? std::nullopt : std::optional(due_.begin()->first);
+}
+
+Duration RequestSchedule::wait_of(const Open& request) const {
+  const Duration base = settings_.attempt_timeout;
+  if (!settings_.backs_off) return base;
+  const Duration doubled = base * (std::int64_t{1} << std::min(request.retries, 3U));
+  return std::min(std::max(doubled, latency_ * 2), base * max_backoff);
+}
+
+void RequestSchedule::plan(std::uint64_t timestamp, Instant at) {
+  Open& request = open_.at(timestamp);
+  due_.erase({request.due, timestamp});
+  request.due = std::min(at, request.deadline);
+  due_.emplace(request.due, timestamp);
+}
+
+void RequestSchedule::close(std::uint64_t timestamp) {
+  due_.erase({open_.at(timestamp).due, timestamp});
+  open_.erase(timestamp);
+  free_.insert(timestamp + 1);
+}
+
+std::vector<std::uint64_t> RequestSchedule::due_by(Instant now) const {
+  std::vector<std::uint64_t> timestamps;
+  for (auto next = due_.begin(); next != due_.end() && next->first <= now; ++next)
+    timestamps.push_back(next->second);
+  return timestamps;
+}
+
+}  // namespace lockstep::quorum
