@@ -20,6 +20,8 @@ struct Config {
   std::uint64_t requests_per_view = 0;           // then the primary changes; 0: no limit
   // Whether replicas may sign requests (Submit). A faulty replica can then write to the store.
   bool local_requests = false;
+  std::uint32_t batch_size = 1;    // requests in a pre-prepare; 1 to quorum::max_batch_size
+  std::uint32_t open_batches = 4;  // proposed but not executed, if batch_size > 1; > 0
 
   // The distance between the low and the high watermark.
   [[nodiscard]] std::uint64_t window() const { return 4 * checkpoint_interval; }

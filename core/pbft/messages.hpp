@@ -21,13 +21,31 @@ inline namespace built_in {
 
 using View = Strong<struct ViewTag>;            // from 0
 using Sequence = Strong<struct SequenceTag>;    // from 1
-using Timestamp = Strong<struct TimestampTag>;  // counts a client's requests, from 1
+using Timestamp = Strong<struct TimestampTag>;  // see core/quorum/request_schedule.hpp
 using quorum::Signature;
 
-using Operation = std::variant<kv::Put, kv::Get, kv::Delete, kv::Append, kv::CompareAndSet>;
+using SingleOperation = std::variant<kv::Put, kv::Get, kv::Delete, kv::Append, kv::CompareAndSet>;
+
+// A client's Request within a batch. It is a type of its own, so that batches cannot be nested.
+struct BatchedRequest {
+  Timestamp timestamp;
+  SingleOperation operation;
+  NodeId client;
+  Signature signature;  // of the Request
+  LOCKSTEP_FIELDS(BatchedRequest, timestamp, operation, client, signature);
+};
+
+// The primary orders a batch as the operation of one Request, which has no timestamp and no signer.
+// No client may send a batch.
+struct Batch {
+  std::vector<BatchedRequest> requests;
+  LOCKSTEP_FIELDS(Batch, requests);
+};
+
+using Operation = std::variant<kv::Put, kv::Get, kv::Delete, kv::Append, kv::CompareAndSet, Batch>;
 using Result = std::variant<kv::Done, kv::Found, kv::Missing, kv::Swapped, kv::NotSwapped>;
 
-// Converts a kv::Operation or kv::Result. REQUIRES: it holds one of the alternatives above.
+// Converts between variants of operations or results. REQUIRES: Narrow has the alternative.
 template <class Narrow>
 [[nodiscard]] Narrow narrow(const auto& wide) {
   return std::visit(
@@ -125,7 +143,7 @@ struct LastReply {
 
 struct Snapshot {
   std::vector<kv::Put> values;     // sorted by key
-  std::vector<LastReply> replies;  // sorted by client
+  std::vector<LastReply> replies;  // sorted by client and lane
   LOCKSTEP_FIELDS(Snapshot, values, replies);
 };
 

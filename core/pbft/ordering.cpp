@@ -31,16 +31,35 @@ std::optional<std::vector<Vote>> votes_for(const PrePrepare& proposal,
 }  // namespace
 
 // The primary uses only half of the window, because the backups' checkpoints may lag behind.
-void Replica::propose(Out& out) {
+void Replica::propose(Instant now, Out& out) {
   if (changing_view() || !is_primary()) return;
-  for (Pending& pending : pending_) {
-    if (pending.proposed) continue;
+  for (; !open_batches_.empty() && open_batches_.front().sequence <= executed_;
+       open_batches_.pop_front())
+    batch_limit_.observe(open_batches_.front().bytes, now - open_batches_.front().proposed);
+  while (!unproposed_.empty() && open_batches_.size() < config_.open_batches) {
     const Sequence last = std::max({last_accepted_, last_reproposed(), executed_});
     if (last.value() - stable().value() >= config_.window() / 2 || exhausts_view(last)) return;
-    accept(committee_.sign(
-               PrePrepare{view_, last.next(), digest_of(pending.request), pending.request}),
-           out);
+    const std::optional<Request> batch = take_batch(last == executed_);
+    if (!batch) return;
+    if (config_.batch_size > 1) open_batches_.push_back({last.next(), now, bytes_of(*batch)});
+    accept(committee_.sign(PrePrepare{view_, last.next(), digest_of(batch), batch}), out);
   }
+}
+
+// A batch that is not full waits until all earlier ones have been executed. Batches therefore grow
+// with the load, and a lone request does not wait at all.
+std::optional<Request> Replica::take_batch(bool is_idle) {
+  std::size_t count = 0, bytes = 0;
+  auto end = unproposed_.begin();
+  for (; end != unproposed_.end() && count < config_.batch_size; ++end, ++count) {
+    bytes += pending_.at(*end).bytes;
+    if (count > 0 && bytes > batch_limit_.bytes()) break;
+  }
+  if (!is_idle && count < config_.batch_size && bytes < batch_limit_.bytes()) return std::nullopt;
+  std::vector<Request> requests;
+  for (auto next = unproposed_.begin(); next != end; next = unproposed_.erase(next))
+    requests.push_back(pending_.at(*next).request);
+  return batch_of(std::move(requests));
 }
 
 void Replica::on(const PrePrepare& proposal, Out& out) {
@@ -64,10 +83,9 @@ void Replica::accept(const PrePrepare& proposal, Out& out) {
 void Replica::vote_for(Slot& slot, Out& out) {
   const PrePrepare& proposal = *slot.proposal;
   last_accepted_ = std::max(last_accepted_, proposal.sequence);
-  if (proposal.request) {
-    on(*proposal.request, out);
-    Pending* const pending = pending_of(proposal.request->signer);
-    if (pending != nullptr && pending->request == *proposal.request) pending->proposed = true;
+  for (const Request& request : requests_in(proposal.request)) {
+    on(request, out);
+    if (const auto place = place_of(request)) unproposed_.erase(*place);
   }
   if (!is_primary()) {
     const Prepare vote = committee_.sign(Prepare{view_, proposal.sequence, proposal.digest});
@@ -127,7 +145,10 @@ void Replica::execute(Out& out) {
     const std::optional<Request>& request = slot.committed->pre_prepare.request;
     if (request) service_.execute(sequence, *request);
     out.emplace_back(Notify<Notice>{Decided{sequence, request}});
-    answer_executed(out);
+    for (const Request& one : requests_in(request)) {
+      if (const auto place = places_.find(lane_of(one)); place != places_.end())
+        answer_executed(place->second, out);
+    }
     if (sequence.value() % config_.checkpoint_interval == 0) take_checkpoint(slot);
   }
   if (!changing_view() && exhausts_view(executed_)) start_view_change(view_.next(), out);

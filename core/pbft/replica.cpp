@@ -8,7 +8,12 @@ namespace lockstep::pbft {
 inline namespace built_in {
 
 Replica::Replica(quorum::Committee committee, const Config& config)
-    : committee_(std::move(committee)), config_(config), view_timeout_(config.view_timeout) {
+    : committee_(std::move(committee)),
+      config_(config),
+      view_timeout_(config.view_timeout),
+      batch_limit_(config.view_timeout) {
+  check(config.batch_size > 0 && config.batch_size <= quorum::max_batch_size, "a batch has a size");
+  check(config.open_batches > 0, "the primary may propose a batch");
   check(config.checkpoint_interval > 0, "checkpoints have an interval");
 }
 
@@ -24,7 +29,7 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
     flush(out);
     execute(out);
     submit_next(out);
-    propose(out);
+    propose(now, out);
   } while (!outbox_.empty() && outbox_.front().until <= durable_);
   set_timers(now, out);
 }
@@ -45,11 +50,15 @@ bool Replica::is_redundant(const Message& message) const {
       message);
 }
 
+Validator Replica::validator() const {
+  return {committee_, config_, [this](const Request& one) { return place_of(one).has_value(); }};
+}
+
 void Replica::receive(const Received<Message>& received, Out& out) {
   if (is_redundant(received.message)) return;
   std::visit(
       [&]<class T>(const T& message) {
-        if (!Validator(committee_, config_).valid(message)) {
+        if (!this->validator().valid(message)) {
           out.emplace_back(Notify<Notice>{Rejected{received.from}});
         } else if constexpr (std::same_as<T, Status>) {
           this->help(received.from, message);

@@ -13,7 +13,10 @@
 #include <vector>
 
 #include "core/pbft/alphabet.hpp"
+#include "core/pbft/batch.hpp"
 #include "core/pbft/service.hpp"
+#include "core/pbft/validation.hpp"
+#include "core/quorum/batch_limit.hpp"
 #include "core/quorum/committee.hpp"
 
 namespace lockstep::pbft {
@@ -53,15 +56,28 @@ class Replica {
     std::optional<State> state;  // this replica's checkpoint, still without votes
     friend bool operator==(const Slot&, const Slot&) = default;
   };
-  // A client's latest request, until it is executed.
+  using Place = std::uint64_t;  // in the queue of pending requests
+  // The latest request of a client's lane, until it is executed.
   struct Pending {
     Request request;
     std::optional<RequestId> asked;  // none: a replica has forwarded it
-    bool proposed = false;           // in the current view
     // The request that holds this place in the queue. The client may have sent a later one, because
     // it needs the replies of only f+1 replicas.
     Timestamp awaited = request.timestamp;
+    std::size_t bytes = bytes_of(request);
     friend bool operator==(const Pending&, const Pending&) = default;
+  };
+  struct OpenBatch {
+    Sequence sequence;
+    Instant proposed;
+    std::size_t bytes = 0;
+    friend bool operator==(const OpenBatch&, const OpenBatch&) = default;
+  };
+  // A peer's statuses that reported the same executed sequence number.
+  struct Stall {
+    Sequence executed;
+    std::uint32_t statuses = 0;
+    friend bool operator==(const Stall&, const Stall&) = default;
   };
   struct Held {
     RecordSeq until;
@@ -82,6 +98,7 @@ class Replica {
 
   // replica.cpp
   [[nodiscard]] bool is_redundant(const Message& message) const;
+  [[nodiscard]] Validator validator() const;
   void receive(const Received<Message>& received, Out& out);
   void fire(const TimerFired<Timer>& fired, Out& out);
   void set_timers(Instant now, Out& out);
@@ -93,12 +110,16 @@ class Replica {
   void ask(const Requested<Alphabet::Request>& asked, Out& out);
   void on(const Request& request, Out& out, std::optional<RequestId> asked = {});
   void submit_next(Out& out);
+  void enqueue(Pending pending, bool proposed);
   void answer_executed(Out& out);
+  void answer_executed(Place place, Out& out);
   void answer(RequestId id, const Request& request, Out& out) const;
-  [[nodiscard]] Pending* pending_of(NodeId client);
+  // Nothing unless exactly this request is pending.
+  [[nodiscard]] std::optional<Place> place_of(const Request& request) const;
 
   // ordering.cpp
-  void propose(Out& out);
+  void propose(Instant now, Out& out);
+  [[nodiscard]] std::optional<Request> take_batch(bool is_idle);
   void on(const PrePrepare& proposal, Out& out);
   void on(const Prepare& vote, Out& out);
   void on(const Commit& vote, Out& out);
@@ -130,7 +151,8 @@ class Replica {
   void send_status(NodeId to, bool is_answer);
   void help(NodeId peer, const Status& status);
   [[nodiscard]] bool resends_new_view_to(NodeId peer) const;
-  void resend_slot(const Status& status, Sequence sequence, const Slot& slot);
+  [[nodiscard]] bool has_waited_for_large_proposal(const Status& status);
+  void resend_slot(const Status& status, Sequence sequence, const Slot& slot, bool with_request);
   [[nodiscard]] bool has_unfinished_work() const;
 
   // records.cpp
@@ -155,7 +177,11 @@ class Replica {
   Sequence executed_;             // >= stable()
   Service service_;
 
-  std::vector<Pending> pending_;  // oldest first
+  std::map<Place, Pending> pending_;  // oldest first
+  std::map<quorum::Lane, Place> places_;
+  std::set<Place> unproposed_;          // in the current view
+  std::deque<OpenBatch> open_batches_;  // of this primary, in the current view
+  quorum::BatchLimit batch_limit_;
   std::deque<Requested<Submit>> submitted_;
   Timestamp own_timestamp_;
 
@@ -163,6 +189,7 @@ class Replica {
   Sequence checked_at_;                // executed_ at the last check_progress()
   bool was_unfinished_ = false;        // at that time
   std::set<NodeId> helped_;            // since then
+  FlatMap<NodeId, Stall> stalls_;      // only of peers that lack a large proposal
 
   RecordSeq written_, durable_, released_;
   std::deque<std::pair<RecordSeq, RecordSeq>> compactions_;  // first and last record; not durable

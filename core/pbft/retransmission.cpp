@@ -6,6 +6,19 @@
 
 namespace lockstep::pbft {
 inline namespace built_in {
+namespace {
+
+// A status is answered with this many bytes of requests, or with one larger proposal.
+constexpr std::size_t small_resend = std::size_t{32} * 1024;
+
+std::size_t request_bytes(const std::optional<CommitCertificate>& committed,
+                          const std::optional<PrePrepare>& accepted) {
+  if (!committed && !accepted) return 0;
+  const PrePrepare& proposal = committed ? committed->pre_prepare : *accepted;
+  return proposal.request ? bytes_of(*proposal.request) : 0;
+}
+
+}  // namespace
 
 void Replica::check_progress() {
   helped_.clear();
@@ -14,7 +27,7 @@ void Replica::check_progress() {
   if (std::exchange(was_unfinished_, unfinished) && unfinished && idle) {
     send_status(nobody, false);
     // The client may have reached only this replica.
-    if (!pending_.empty()) broadcast(pending_.front().request);
+    if (!pending_.empty()) broadcast(pending_.begin()->second.request);
   } else if (idle) {
     for (NodeId peer(1); peer <= NodeId(committee_.nodes); ++peer) {
       if (peer != self() && reached_[peer] < executed_) send_status(peer, false);
@@ -54,7 +67,22 @@ void Replica::help(NodeId peer, const Status& status) {
       send(peer, new_view_);
     }
   }
-  for (const auto& [sequence, slot] : log_) resend_slot(status, sequence, slot);
+  std::size_t bytes = 0;
+  for (const auto& [sequence, slot] : log_) {
+    const bool is_first = bytes == 0;
+    if (sequence > status.executed) bytes += request_bytes(slot.committed, slot.proposal);
+    resend_slot(status, sequence, slot,
+                bytes <= small_resend || (is_first && has_waited_for_large_proposal(status)));
+  }
+}
+
+// The proposal may still be on its way, and copies of it would only slow the link down further. It
+// is repeated for the second, fourth and eighth status, and then for every eighth.
+bool Replica::has_waited_for_large_proposal(const Status& status) {
+  Stall& stall = stalls_[status.signer];
+  if (stall.executed != status.executed) stall = {status.executed, 0};
+  ++stall.statuses;
+  return stall.statuses == 2 || stall.statuses == 4 || stall.statuses % 8 == 0;
 }
 
 // A NewView can hold megabytes, so only the primary and the peer's next neighbours repeat it. If
@@ -65,15 +93,16 @@ bool Replica::resends_new_view_to(NodeId peer) const {
   return is_primary() || (self().value() + nodes - peer.value()) % nodes <= neighbours;
 }
 
-void Replica::resend_slot(const Status& status, Sequence sequence, const Slot& slot) {
+void Replica::resend_slot(const Status& status, Sequence sequence, const Slot& slot,
+                          bool with_request) {
   const auto resend_own = [&](const auto& votes) {
     if (const auto* vote = votes.find(self())) send(status.signer, *vote);
   };
   if (sequence > status.stable) resend_own(slot.checkpoints);
   if (sequence <= status.executed) return;
-  if (slot.committed) return send(status.signer, *slot.committed);
+  if (slot.committed && with_request) return send(status.signer, *slot.committed);
   if (!slot.proposal || status.view > view_) return;
-  if (is_primary()) send(status.signer, *slot.proposal);
+  if (is_primary() && with_request) send(status.signer, *slot.proposal);
   resend_own(slot.prepares);
   resend_own(slot.commits);
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "core/base/sha256.hpp"
+#include "core/pbft/batch.hpp"
+#include "core/quorum/batch_limit.hpp"
 
 namespace lockstep::pbft {
 inline namespace built_in {
@@ -63,12 +65,23 @@ bool Validator::enough(const auto& votes, std::size_t needed, const auto& agrees
 }
 
 bool Validator::valid(const Request& request) const {
+  if (std::holds_alternative<Batch>(request.operation)) return false;
+  if (is_known_ && is_known_(request)) return true;
   return (is_client(request.signer) || config_.local_requests) && committee_.verify(request);
+}
+
+bool Validator::valid_content(const Request& content) const {
+  const auto* const batch = std::get_if<Batch>(&content.operation);
+  if (batch == nullptr) return valid(content);
+  if (batch->requests.size() > quorum::max_batch_size) return false;
+  const std::vector<Request> requests = requests_in(content);
+  return std::all_of(requests.begin(), requests.end(),
+                     [&](const Request& request) { return valid(request); });
 }
 
 bool Validator::valid(const PrePrepare& proposal) const {
   if (proposal.digest != digest_of(proposal.request)) return false;
-  if (proposal.request && !valid(*proposal.request)) return false;
+  if (proposal.request && !valid_content(*proposal.request)) return false;
   return signed_by_primary(proposal);
 }
 

@@ -2,7 +2,9 @@
 // whoever delivers it, so replicas can pass on the messages of others.
 #pragma once
 
+#include <functional>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "core/pbft/alphabet.hpp"
@@ -30,8 +32,10 @@ inline namespace built_in {
 
 class Validator {
  public:
-  Validator(const quorum::Committee& committee, const Config& config)
-      : committee_(committee), config_(config) {}
+  // `is_known` tells which requests have been found valid before, and so saves their verification.
+  Validator(const quorum::Committee& committee, const Config& config,
+            std::function<bool(const Request&)> is_known = {})
+      : committee_(committee), config_(config), is_known_(std::move(is_known)) {}
 
   [[nodiscard]] bool valid(const Request& request) const;
   [[nodiscard]] bool valid(const PrePrepare& proposal) const;
@@ -47,12 +51,14 @@ class Validator {
   [[nodiscard]] bool valid(const State& state) const;
 
  private:
+  [[nodiscard]] bool valid_content(const Request& content) const;
   [[nodiscard]] bool signed_by_replica(const auto& message) const;
   [[nodiscard]] bool signed_by_primary(const auto& message) const;
   [[nodiscard]] bool enough(const auto& votes, std::size_t needed, const auto& agrees) const;
 
   const quorum::Committee& committee_;
   const Config& config_;
+  std::function<bool(const Request&)> is_known_;
 };
 
 }  // namespace built_in

@@ -14,7 +14,8 @@ void Replica::move_to(View view) {
   view_alarm_.running = false;
   last_accepted_ = {};
   for (auto& [sequence, slot] : log_) slot.proposal.reset();
-  for (Pending& pending : pending_) pending.proposed = false;
+  for (const auto& [place, pending] : pending_) unproposed_.insert(place);
+  open_batches_.clear();
 }
 
 void Replica::start_view_change(View view, Out& out) {

@@ -1,5 +1,6 @@
 #include "sim/protocols/pbft/attacks.hpp"
 
+#include "core/quorum/request_schedule.hpp"
 #include "sim/protocols/pbft/format.hpp"
 
 namespace lockstep::sim {
@@ -45,6 +46,13 @@ void draw_pbft_workload(Sketch& sketch) {
   } else {
     sketch.scenario["until"]["recovered_for"] = to_text(beat * 2);
   }
+  if (sketch.dice.one_in(3)) load["pipeline"] = sketch.dice.between(2, 3);
+  if (sketch.dice.one_in(load.contains("pipeline") ? 2 : 3)) {
+    sketch.scenario["config"]["batch_size"] = sketch.dice.pick({2, 3, 100});
+    sketch.scenario["config"]["open_batches"] = sketch.dice.pick({1, 4});
+    // The run still needs as many sequence numbers.
+    if (sketch.still) load["operations"] = load["operations"].get<std::uint32_t>() * 2;
+  }
   sketch.scenario["workload"] = load;
 }
 
@@ -61,7 +69,10 @@ std::optional<Duration> owes_pbft(const Scenario& scenario, const Harms& harms) 
   if (hop * 8 > config.view_timeout) return std::nullopt;
   const Duration view = config.max_view_timeout + config.status_interval * 2;
   const Workload& load = scenario.workload;
-  const Duration replicas = view * (scenario.nodes + 2) + harms.late;
+  const std::int64_t backoff =
+      pbft_clients_back_off(scenario) ? quorum::RequestSchedule::max_backoff : 0;
+  const Duration replicas =
+      view * (scenario.nodes + 2) + harms.late + load.attempt_timeout * backoff;
   // A client that does not give up needs only one more attempt, because it asks every replica.
   const auto clients = !load.rate && load.script.empty() && load.timeout > scenario.duration
                            ? load.attempt_timeout + load.think

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/quorum/batch_limit.hpp"
 #include "sim/protocols/raft/clients.hpp"
 #include "sim/world/faults/described.hpp"
 
@@ -25,6 +26,10 @@ pbft::Config read_pbft_config(Reader& config) {
   read.requests_per_view =
       config.integer("requests_per_view", read.requests_per_view, 0, 1'000'000);
   read.local_requests = config.boolean("local_requests", read.local_requests);
+  read.batch_size = static_cast<std::uint32_t>(
+      config.integer("batch_size", read.batch_size, 1, quorum::max_batch_size));
+  read.open_batches =
+      static_cast<std::uint32_t>(config.integer("open_batches", read.open_batches, 1, 10'000));
   if (read.max_view_timeout < read.view_timeout)
     config.fail("max_view_timeout",
                 "is below the view_timeout of " + to_text(read.view_timeout) + "; make it longer");
@@ -58,6 +63,15 @@ pbft::Config pbft_settings(const Scenario& scenario) {
   return read_pbft_config(config);
 }
 
+// The steps of a script are sent one after another, unless the scenario gives a pipeline.
+std::uint32_t pbft_pipeline(const Workload& load) {
+  return load.pipeline == UINT32_MAX && !load.rate ? 1 : load.pipeline;
+}
+
+bool pbft_clients_back_off(const Scenario& scenario) {
+  return pbft_pipeline(scenario.workload) > 1 || pbft_settings(scenario).batch_size > 1;
+}
+
 pbft::Operation pbft_operation(const HistoryOperation& wish) {
   return pbft::narrow<pbft::Operation>(operation_of(wish));
 }
@@ -74,35 +88,38 @@ pbft::Submit pbft_submit(std::string_view verb) {
 
 ProtocolFormat pbft_format() {
   using enum FigureKind;
-  return {.name = "pbft",
-          .read_config = check_pbft_config,
-          .read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); },
-          .has_clients = true,
-          .has_records = true,
-          .roles = {"leader", "follower"},
-          .verbs = {"submit"},
-          .messages = messages_of<pbft::Message>(),
-          .operations = operation_names(),
-          .witnesses = with_those_of_the_world(
-              {"view_changed", "request_reproposed", "null_request", "checkpoint_stable",
-               "state_transferred", "message_rejected", "client_retried"},
-              true),
-          .rules = {"validity", "one vote", "quorum", "prepared request kept", "equal state",
-                    "linearizability", "recovery", "internal check"},
-          .other_roles = {"changing_view"},
-          .server_keys = {"view_timeout", "max_view_timeout", "status_interval"},
-          .state = {{"term"},
-                    {"commit"},
-                    {"checkpoint"},
-                    {"leader", StateField::Kind::nodes},
-                    {"store", StateField::Kind::table}},
-          .figures =
-              {{"entries_committed", count,
-                "Highest sequence number executed by an honest replica, including null requests"},
-               {"highest_view", number, "Highest view that an honest replica entered"},
-               {"messages_per_request", number,
-                "Pre-prepares, prepares and commits sent, divided by `entries_committed`"}},
-          .read_arguments = read_submit};
+  return {
+      .name = "pbft",
+      .read_config = check_pbft_config,
+      .read_setup = [](Reader& setup, std::uint32_t) { setup.finish(); },
+      .has_clients = true,
+      .has_records = true,
+      .roles = {"leader", "follower"},
+      .verbs = {"submit"},
+      .messages = messages_of<pbft::Message>(),
+      .operations = operation_names(),
+      .witnesses = with_those_of_the_world(
+          {"view_changed", "request_reproposed", "null_request", "checkpoint_stable",
+           "state_transferred", "message_rejected", "client_retried", "batch_executed"},
+          true),
+      .rules = {"validity", "one vote", "quorum", "prepared request kept", "equal state",
+                "linearizability", "recovery", "internal check"},
+      .other_roles = {"changing_view"},
+      .server_keys = {"view_timeout", "max_view_timeout", "status_interval"},
+      .state = {{"term"},
+                {"commit"},
+                {"checkpoint"},
+                {"leader", StateField::Kind::nodes},
+                {"store", StateField::Kind::table}},
+      .figures =
+          {{"entries_committed", count,
+            "Highest sequence number executed by an honest replica, including null requests"},
+           {"highest_view", number, "Highest view that an honest replica entered"},
+           {"messages_per_request", number,
+            "Pre-prepares, prepares and commits sent, divided by `entries_committed`"},
+           {"requests_per_batch", number,
+            "Mean number of requests under an executed sequence number, without null requests"}},
+      .read_arguments = read_submit};
 }
 
 }  // namespace built_in

@@ -96,7 +96,9 @@ struct PbftProtocol {
 
   static Client make_client(NodeId self, const std::vector<NodeId>&, const Scenario& scenario,
                             std::uint64_t) {
-    return {byzantine::committee_of(scenario, self), client_config(scenario.workload)};
+    kv::ClientConfig config = client_config(scenario.workload);
+    config.pipeline = pbft_pipeline(scenario.workload);
+    return {byzantine::committee_of(scenario, self), config, pbft_clients_back_off(scenario)};
   }
   static pbft::Operation operation(const HistoryOperation& wish) { return pbft_operation(wish); }
   static pbft::Alphabet::Request as_request(Client::Alphabet::Message&& message) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/overloaded.hpp"
+#include "core/pbft/batch.hpp"
 #include "core/pbft/validation.hpp"
 
 namespace lockstep::sim {
@@ -113,8 +114,10 @@ void PbftRules::decided(const pbft::Decided& decision) {
   Slot& slot = slots_[decision.slot];
   if (slot.committed && slot.verified == decision.value) return;
   slot.verified = decision.value;
-  if (decision.value && !committee_.verify(*decision.value))
-    report("validity", decision.slot, "executed a request that its client has not signed");
+  for (const pbft::Request& request : pbft::requests_in(decision.value)) {
+    if (!committee_.verify(request))
+      report("validity", decision.slot, "executed a request that its client has not signed");
+  }
   const Hash digest = pbft::digest_of(decision.value);
   // The latest such view is not below the one in which the request was really committed.
   slot.committed.reset();

@@ -44,7 +44,13 @@ TEST_CASE("pbft: each invariant fails on the step that violates it") {
     copy.entered(empty);
     CHECK(copy.violations.at(0).rule == (n < 3 ? "quorum" : "prepared request kept"));
   }
+  const pbft::Request genuine = request;
   ++request.timestamp;
+  PbftRules batched = rules;
+  batched.decided({Sequence(2), pbft::batch_of({genuine, genuine})});
+  CHECK(batched.violations.size() == 1);  // it lacks only the quorum
+  batched.decided({Sequence(3), pbft::batch_of({genuine, request})});
+  CHECK(batched.violations.at(1).rule == "validity");
   rules.decided({Sequence(2), request});
   CHECK(rules.violations.at(0).rule == "validity");
   CHECK(rules.violations.at(1).rule == "quorum");

@@ -39,6 +39,12 @@ void PbftWatch::stepped(Instant now, NodeId node, const pbft::Replica& replica,
 void PbftWatch::noticed(Instant now, const pbft::Replica& replica, const pbft::Notice& notice) {
   if (const auto* decision = std::get_if<pbft::Decided>(&notice)) {
     rules_.decided(*decision);
+    if (decision->value && decision->slot > executed_) {
+      const auto* const batch = std::get_if<pbft::Batch>(&decision->value->operation);
+      if (batch != nullptr) witnesses_.insert("batch_executed");
+      requests_ += batch == nullptr ? 1 : batch->requests.size();
+      ++batches_;
+    }
     executed_ = std::max(executed_, decision->slot);
     if (!decision->value) witnesses_.insert("null_request");
   } else if (const auto* entered = std::get_if<pbft::EnteredView>(&notice)) {
@@ -75,6 +81,9 @@ void PbftWatch::add_figures(std::vector<std::pair<std::string, double>>& figures
   figures.emplace_back("highest_view", static_cast<double>(view_.value()));
   figures.emplace_back("messages_per_request",
                        executed > 0 ? static_cast<double>(ordering_messages_) / executed : NAN);
+  figures.emplace_back(
+      "requests_per_batch",
+      batches_ > 0 ? static_cast<double>(requests_) / static_cast<double>(batches_) : NAN);
 }
 
 }  // namespace built_in

@@ -31,6 +31,7 @@ class PbftWatch : public PlainWatch {
   pbft::View view_;
   Instant view_entered_;
   std::uint64_t ordering_messages_ = 0;
+  std::uint64_t requests_ = 0, batches_ = 0;  // executed, each counted once
 };
 
 }  // namespace built_in
