@@ -14,6 +14,12 @@ BlockInfo info_of(const Block& block) {
   return {block.round, block.parent.round, block.parent.height + 1, sha256(bytes)};
 }
 
+std::size_t bytes_of(const Block& block) {
+  std::size_t bytes = 0;
+  for (const std::string& command : block.commands) bytes += command.size();
+  return bytes;
+}
+
 bool is_valid(const QuorumCertificate& qc, const quorum::Committee& committee,
               std::uint32_t quorum) {
   if (qc == QuorumCertificate{}) return true;

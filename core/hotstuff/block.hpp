@@ -36,6 +36,9 @@ struct Block {
 // The ID is the SHA-256 hash of the block, and so covers all of its ancestors.
 [[nodiscard]] BlockInfo info_of(const Block& block);
 
+// The total size of the commands.
+[[nodiscard]] std::size_t bytes_of(const Block& block);
+
 struct Vote {
   BlockInfo block;
   NodeId signer = {};

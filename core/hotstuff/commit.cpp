@@ -1,11 +1,17 @@
 // Commits blocks, and fetches those that the replica has missed.
+#include <algorithm>
+#include <utility>
+
 #include "core/hotstuff/replica.hpp"
 
 namespace lockstep::hotstuff {
 inline namespace built_in {
 
 void Replica::commit_blocks(Out& out) {
-  const BlockStore::Path path = blocks_.path_to(safety_.high_qc.block, commit_, config_);
+  // The store depends on every block, so only a checkpoint lets its replica skip any.
+  Config rules = config_;
+  if (serves_) rules.retained_blocks = UINT32_MAX;
+  const BlockStore::Path path = blocks_.path_to(safety_.high_qc.block, commit_, rules);
   for (const BlockInfo& info : path.committable) {
     if (info.height > commit_ + 1)
       out.push_back(Notify<Notice>{BlocksSkipped{commit_ + 1, info.height - 1}});
@@ -14,10 +20,17 @@ void Replica::commit_blocks(Out& out) {
     mempool_.committed(info, out);
     commit_ = info.height;
     rounds_without_commit_ = 0;
+    if (serves_) execute(block, out);
   }
-  blocks_.prune(commit_, config_.retained_blocks);
+  blocks_.prune(pruned_height(), 0);
   missing_ = path.missing;
   if (!fetching_) fetch(out);
+}
+
+// The blocks up to this height are no longer kept.
+Height Replica::pruned_height() const {
+  const Height old = commit_ - std::min<Height>(commit_, config_.retained_blocks);
+  return serves_ ? std::min(old, checkpoints_.stable().height) : old;
 }
 
 // Asks a random peer, so that a silent peer delays the replica only briefly.
@@ -31,8 +44,19 @@ void Replica::fetch(Out& out) {
 }
 
 void Replica::receive(NodeId from, const BlockRequest& request, Out& out) {
-  const BlockResponse response{request.round, blocks_.ancestry(request.block, request.above)};
-  if (!response.blocks.empty()) out.push_back(Send<Message>{from, response});
+  BlockResponse response{request.round, blocks_.ancestry(request.block, request.above)};
+  if (serves_) {
+    const StableCheckpoint& stable = checkpoints_.stable();
+    const bool lacks_blocks = response.blocks.empty() || request.above < pruned_height();
+    if (lacks_blocks && request.above < stable.height && !stable.votes.empty())
+      return send_state(from, request.round, out);
+    // The response must not hold up this replica's next proposal.
+    std::size_t count = 0;
+    for (std::size_t bytes = 0; count < response.blocks.size() && bytes < batch_limit_.bytes();)
+      bytes += bytes_of(response.blocks[count++]);
+    response.blocks.resize(count);
+  }
+  if (!response.blocks.empty()) out.push_back(Send<Message>{from, std::move(response)});
 }
 
 void Replica::receive(NodeId, const BlockResponse& response, Out& out) {

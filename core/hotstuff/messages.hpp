@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/base/machine.hpp"
+#include "core/hotstuff/checkpoints.hpp"
 #include "core/hotstuff/safety_rules.hpp"
 
 namespace lockstep::hotstuff {
@@ -50,7 +51,38 @@ struct BlockResponse {
   LOCKSTEP_FIELDS(BlockResponse, round, blocks);
 };
 
-using Message = std::variant<Proposal, Vote, Timeout, BlockRequest, BlockResponse>;
+// Answers a BlockRequest for blocks that a stable checkpoint has replaced.
+struct StateResponse {
+  Round round = 0;  // copied from the request
+  StableCheckpoint checkpoint;
+  LOCKSTEP_FIELDS(StateResponse, round, checkpoint);
+};
+
+// A proposal without its first commands. The signature is that of the whole proposal.
+struct CompactProposal {
+  Proposal proposal;
+  std::vector<Hash> digests;  // SHA-256 of each command that is left out
+  LOCKSTEP_FIELDS(CompactProposal, proposal, digests);
+};
+
+// Asks the leader for commands that its CompactProposal has left out.
+struct CommandRequest {
+  Round round = 0;
+  std::vector<std::uint32_t> positions;  // ascending, from 0
+  LOCKSTEP_FIELDS(CommandRequest, round, positions);
+};
+
+struct CommandResponse {
+  Round round = 0;
+  std::vector<std::string> commands;
+  LOCKSTEP_FIELDS(CommandResponse, round, commands);
+};
+
+using Message = std::variant<Proposal, Vote, Timeout, BlockRequest, BlockResponse, CheckpointVote,
+                             StateResponse, CompactProposal, CommandRequest, CommandResponse>;
+
+// Returns a CompactProposal, or the proposal itself if it does not begin with a client's request.
+[[nodiscard]] Message compact(Proposal proposal);
 
 // Asks a replica to propose a command when it next leads.
 struct Submit {
@@ -65,9 +97,24 @@ struct Rejected {
   std::string reason;
   LOCKSTEP_FIELDS(Rejected, reason);
 };
-using Reply = std::variant<Committed, Rejected>;
 
-// The latest record holds the state. The blocks of all records add up.
+// A client sends this to every replica. A request without a valid signature gets no answer.
+struct ClientRequest {
+  std::string command;          // see operation.hpp
+  std::int64_t wire_size = -1;  // see docs/reference/message_sizes.md
+  LOCKSTEP_FIELDS(ClientRequest, command, wire_size);
+};
+struct Executed {
+  std::uint64_t timestamp = 0;
+  std::optional<std::string> result;  // as in LatestResult
+  std::int64_t wire_size = -1;
+  LOCKSTEP_FIELDS(Executed, timestamp, result, wire_size);
+};
+
+using Reply = std::variant<Committed, Rejected, Executed>;
+
+// The latest record holds the state. The blocks of all records add up. A block of round 0 holds a
+// checkpoint of the store (checkpoints.hpp).
 struct Record {
   SafetyState safety;
   Height commit = 0;
@@ -106,7 +153,7 @@ LOCKSTEP_ENUM(Timer, round, propose, fetch);
 
 struct Alphabet {
   using Message = hotstuff::Message;
-  using Request = Submit;
+  using Request = std::variant<Submit, ClientRequest>;
   using Reply = hotstuff::Reply;
   using Record = hotstuff::Record;
   using Timer = hotstuff::Timer;

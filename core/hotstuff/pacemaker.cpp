@@ -1,5 +1,6 @@
 // The pacemaker keeps the replicas in the same round, and ends rounds that make no progress.
 #include <algorithm>
+#include <utility>
 
 #include "core/hotstuff/replica.hpp"
 
@@ -32,6 +33,11 @@ void Replica::advance(Out& out) {
   round_ = std::max(safety_.high_qc.block.round, round_of(safety_.high_tc)) + 1;
   commit_blocks(out);
   if (round_ == previous) return;
+  if (serves_) {
+    const Duration took = now_ - std::exchange(round_began_, now_);
+    if (const Block* const voted = vote_ ? blocks_.find(vote_->block) : nullptr)
+      batch_limit_.observe(bytes_of(*voted), took);
+  }
   ++rounds_without_commit_;
   timed_out_ = false;
   vote_.reset();

@@ -10,15 +10,36 @@ inline namespace built_in {
 namespace {
 
 bool within_limits(const std::vector<std::string>& commands) {
-  return commands.size() <= max_block_commands &&
-         std::all_of(commands.begin(), commands.end(),
-                     [](const std::string& one) { return one.size() <= max_command_bytes; });
+  std::size_t submitted = 0;
+  for (const std::string& command : commands) {
+    const bool is_request = is_client_command(command);
+    if (command.size() > (is_request ? max_request_bytes : max_command_bytes)) return false;
+    if (!is_request) ++submitted;
+  }
+  return submitted <= max_block_commands &&
+         commands.size() <= max_block_commands + quorum::max_batch_size;
+}
+
+// Moves the clients' public keys into a keyring of their own.
+quorum::Keyring take_client_keys(quorum::Keyring& all) {
+  quorum::Keyring clients{all.scheme, all.self, {}, {}};
+  const auto first = all.keys.lower_bound(NodeId(client_base));
+  for (auto next = first; next != all.keys.end(); ++next)
+    clients.keys.insert(next->first, next->second);
+  all.keys.erase(first, all.keys.end());
+  return clients;
 }
 
 }  // namespace
 
 Replica::Replica(quorum::Committee committee, Config config, Random random)
-    : committee_(std::move(committee)), config_(config), random_(random) {
+    : committee_(std::move(committee)),
+      config_(config),
+      random_(random),
+      client_keys_(take_client_keys(committee_.keys)),
+      serves_(!client_keys_.keys.empty()),
+      checkpoints_(config.checkpoint_interval, committee_.f() + 1),
+      batch_limit_(config.round_timeout) {
   if (config_.quorum == 0) config_.quorum = committee_.quorum();
 }
 
@@ -30,7 +51,11 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
         std::visit([&](const auto& message) { receive(in.from, message, out); }, in.message);
       },
       [&](const TimerFired<Timer>& fired) { fire(fired, out); },
-      [&](const Requested<Submit>& in) { mempool_.submit(in.id, in.request.command, out); },
+      [&](const Requested<Alphabet::Request>& in) {
+        const auto* const request = std::get_if<ClientRequest>(&in.request);
+        if (request != nullptr) return ask(in.id, *request, out);
+        mempool_.submit(in.id, std::get<Submit>(in.request).command, out);
+      },
       [&](const Persisted& done) { persisted(done.upto, out); },
       [](const Sampled&) {}};
   std::visit(handlers, event);
@@ -50,9 +75,11 @@ void Replica::propose(Out& out) {
   if (now_ < next_proposal_) return set(Timer::propose, next_proposal_ - now_, out);
   const auto nonce = static_cast<std::uint32_t>(random_.below(UINT32_MAX));
   Proposal proposal{round_, nonce, {}, safety_.high_qc, safety_.high_tc, committee_.self()};
+  if (serves_) proposal.commands = next_batch();
   mempool_.fill(proposal);
   const Block block = proposal.block();
   const BlockInfo info = info_of(block);
+  if (serves_) proposed_ = info;
   out.push_back(Notify<Notice>{Proposed{info.height, info.id}});
   // The record of the leader's own vote prevents a second proposal after a restart.
   held_.push_back({written_.next(), committee_.sign(std::move(proposal))});
@@ -65,6 +92,9 @@ void Replica::receive(NodeId, const Proposal& proposal, Out& out) {
   if (!accept_certificates(proposal.round, proposal.qc, proposal.tc)) return;
   const Block block = proposal.block();
   const BlockInfo info = info_of(block);
+  const bool is_late = proposal.round < round_ || (proposal.round == round_ && timed_out_);
+  if (serves_ && is_late && proposal.round > safety_.high_qc.block.round)
+    batch_limit_.observe(bytes_of(block), config_.round_timeout);
   if (info == missing_) blocks_.add(info, block);
   advance(out);
   if (proposal.round != round_ || proposal.round <= safety_.last_voted) return;

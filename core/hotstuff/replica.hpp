@@ -5,6 +5,9 @@
 //
 // With at most f Byzantine replicas among 3f + 1, honest replicas commit the same block at each
 // height, and they keep committing while messages arrive within the round timeout.
+//
+// If the committee has keys of clients, the replicas also serve a key-value store. A replica then
+// executes every block up to its committed height, or installs a stable checkpoint in their place.
 #pragma once
 
 #include <array>
@@ -15,6 +18,7 @@
 #include "core/base/random.hpp"
 #include "core/hotstuff/block_store.hpp"
 #include "core/hotstuff/mempool.hpp"
+#include "core/hotstuff/request_pool.hpp"
 
 namespace lockstep::hotstuff {
 inline namespace built_in {
@@ -30,6 +34,9 @@ class Replica {
   Replica(quorum::Committee committee, Config config, Random random);
 
   void step(Instant now, const Event<Alphabet>& event, Effects<Alphabet>& out);
+  void step(Instant now, const Requested<Submit>& asked, Effects<Alphabet>& out) {
+    step(now, Requested<Alphabet::Request>{asked.id, asked.request}, out);
+  }
 
   [[nodiscard]] Role role() const { return leads(round_) ? Role::leader : Role::follower; }
   [[nodiscard]] RecordSeq released() const { return released_; }
@@ -39,6 +46,7 @@ class Replica {
   [[nodiscard]] const BlockStore& blocks() const { return blocks_; }
   [[nodiscard]] const std::optional<Vote>& vote() const { return vote_; }
   [[nodiscard]] const Config& config() const { return config_; }
+  [[nodiscard]] const ReplicatedStore& store() const { return store_; }
 
   LOCKSTEP_FIELDS(Replica, round_, commit_);
 
@@ -50,6 +58,13 @@ class Replica {
     RecordSeq record;
     Message message;
     friend bool operator==(const Held&, const Held&) = default;
+  };
+
+  // A compact proposal whose commands have not all arrived.
+  struct Incomplete {
+    Proposal proposal;
+    std::multimap<Hash, std::uint32_t> missing;  // the positions of the commands, by digest
+    friend bool operator==(const Incomplete&, const Incomplete&) = default;
   };
 
   // Proposing and voting (replica.cpp).
@@ -71,18 +86,40 @@ class Replica {
 
   // Committing and fetching blocks (commit.cpp).
   void commit_blocks(Out& out);
+  [[nodiscard]] Height pruned_height() const;
   void fetch(Out& out);
   void receive(NodeId from, const BlockRequest& request, Out& out);
   void receive(NodeId from, const BlockResponse& response, Out& out);
+
+  // The key-value store (service.cpp).
+  void ask(RequestId id, const ClientRequest& request, Out& out);
+  [[nodiscard]] bool is_genuine(const ClientOperation& operation, const std::string& command,
+                                const RequestPool::Entry* known) const;
+  void answer(RequestId id, std::uint64_t timestamp, const LatestResult& latest, Out& out) const;
+  void answer_if_executed(quorum::Lane lane, Out& out);
+  [[nodiscard]] std::vector<std::string> next_batch() const;
+  void execute(const Block& block, Out& out);
+  void receive(NodeId from, const CheckpointVote& vote, Out& out);
+  void send_state(NodeId peer, Round round, Out& out);
+  void receive(NodeId from, const StateResponse& response, Out& out);
+  void install(StableCheckpoint checkpoint);
+
+  // Proposals with digests (compact_proposals.cpp).
+  void receive(NodeId from, const CompactProposal& message, Out& out);
+  void receive(NodeId from, const CommandRequest& request, Out& out);
+  void receive(NodeId from, const CommandResponse& response, Out& out);
+  void supply(const Hash& digest, const std::string& command, Out& out);
+  [[nodiscard]] bool is_stale(Round round) const { return round + 2 < round_; }
 
   // The disk (durability.cpp).
   void recover(const std::vector<Record>& records, Out& out);
   void persist(std::vector<Block> blocks, Out& out);
   void persisted(RecordSeq upto, Out& out);
   void send(const Message& message, Out& out);
+  void broadcast(const Message& message, Out& out) const;
 
-  quorum::Committee committee_;
-  Config config_;  // with the quorum filled in
+  quorum::Committee committee_;  // without the clients' keys, because clients do not vote
+  Config config_;                // with the quorum filled in
   Random random_;
   Instant now_;
   std::array<TimerEpoch, enumerator_count(Timer{})> epochs_{};
@@ -101,6 +138,18 @@ class Replica {
   std::optional<BlockInfo> missing_;
   bool fetching_ = false;
   Mempool mempool_;
+
+  quorum::Keyring client_keys_;
+  bool serves_ = false;
+  ReplicatedStore store_;  // after the block at the height commit_
+  RequestPool pool_;
+  Checkpoints checkpoints_;
+  bool has_checkpoint_on_disk_ = false;
+  std::map<NodeId, Instant> next_state_;     // the earliest time to send the store to each peer
+  std::map<NodeId, Incomplete> incomplete_;  // by leader
+  BlockInfo proposed_;                       // this replica's latest block
+  quorum::BatchLimit batch_limit_;
+  Instant round_began_;
 
   std::vector<Held> held_;                   // of this round, oldest first
   RecordSeq written_, snapshot_, released_;  // released_ <= snapshot_ <= written_

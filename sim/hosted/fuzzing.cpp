@@ -57,6 +57,8 @@ void draw_settings(sim::Sketch& sketch) {
   // Checking a history against the author's own model is slow.
   if (description.service && description.service->kind == Service::Kind::custom)
     sketch.stage.clients = std::min(sketch.stage.clients, 3U);
+  if (description.service && description.service->is_optional && sketch.dice.one_in(3))
+    sketch.stage.clients = 0;
   for (const Field& setting : description.settings) {
     if (!setting.examples.empty())
       sketch.scenario["config"][setting.name] = Json::parse(sketch.dice.pick(setting.examples));
@@ -289,6 +291,7 @@ void draw_clients(sim::Sketch& sketch, Duration think) {
   load["backoff"] = to_text(backoff / 8) + ".." + to_text(backoff / 2);
   for (const std::string& operation : sketch.stage.format->operations)
     load["mix"][operation] = dice.pick({1, 4}) * (service.is_read(operation) ? 2 : 1);
+  if (service.pipelines && dice.one_in(2)) load["pipeline"] = 2;
   sketch.scenario["workload"] = std::move(load);
 }
 

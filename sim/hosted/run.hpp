@@ -41,7 +41,8 @@ struct Run {
                 run_options.director ? std::nullopt : scenario.expect.recovers_within),
         in_world(is_run) {
     if (notices.has_liveness()) notices.ignore(sim::ignored_rules(scenario));
-    if (service && in_world) service_checker.emplace(*service, scenario, run_options);
+    const bool is_used = service && (!service->is_optional || scenario.workload.clients > 0);
+    if (is_used && in_world) service_checker.emplace(*service, scenario, run_options);
   }
 
   Session& session() {

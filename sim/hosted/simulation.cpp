@@ -43,6 +43,15 @@ static ClusterView view_of(const sim::Cluster<MachineValue>& cluster) {
   return view;
 }
 
+// With a rate and no pipeline, an operation is open until its timeout at the latest.
+static std::uint64_t most_open_operations(const sim::Workload& load) {
+  if (load.pipeline != UINT32_MAX) return std::uint64_t{load.clients} * load.pipeline;
+  if (!load.rate) return load.script.size();
+  const auto whole_seconds = static_cast<std::uint64_t>(load.timeout.ns() / seconds(1).ns()) + 1;
+  return std::min<std::uint64_t>(load.rate->numerator / load.rate->denominator * whole_seconds,
+                                 1U << 20);
+}
+
 // Passes the simulator's observations to the session, and reports each violated rule once.
 class SessionWatch : public sim::PlainWatch {
  public:
@@ -52,7 +61,7 @@ class SessionWatch : public sim::PlainWatch {
   SessionWatch(const sim::Scenario& scenario, const RunConfig& config)
       : run_(*config.run),
         description_(run_.definition.description()),
-        storm_(scenario.nodes),
+        storm_(scenario.nodes, most_open_operations(scenario.workload)),
         roles_(scenario.nodes) {
     run_.options.checks = true;
   }

@@ -7,8 +7,9 @@
 namespace lockstep::hosted {
 
 // A large cluster may exchange several rounds of messages between all pairs at once.
-StormDetector::StormDetector(std::uint32_t nodes)
-    : limit_(std::max<std::uint64_t>(100'000, std::uint64_t{200} * nodes * nodes)),
+StormDetector::StormDetector(std::uint32_t nodes, std::uint64_t open_operations)
+    : limit_(std::max({std::uint64_t{100'000}, std::uint64_t{200} * nodes * nodes,
+                       8 * open_operations * nodes})),
       timers_(nodes) {}
 
 std::uint64_t StormDetector::Window::add(Instant now, Duration length) {

@@ -16,7 +16,8 @@ class StormDetector {
  public:
   static constexpr const char* rule = "message storm";
 
-  explicit StormDetector(std::uint32_t nodes);
+  // Each of the clients' `open_operations` may be on its way to every node.
+  explicit StormDetector(std::uint32_t nodes, std::uint64_t open_operations = 0);
 
   // Both return an error message, or an empty string.
   [[nodiscard]] std::string stepped(Instant now, NodeId node, bool timer_fired);

@@ -78,6 +78,9 @@ struct Service {
 
   // If set, the machines of this session replace the standard client.
   std::function<std::unique_ptr<Session>(const SessionOptions&)> open_clients = {};
+  std::vector<std::string> client_requests = {};  // what those machines send; empty: any request
+  bool is_optional = false;  // the protocol is complete without clients, and a run needs none
+  bool pipelines = false;    // the fuzzer also gives a client several operations at once
 
   [[nodiscard]] const PayloadType* find(std::string_view name) const {
     for (const PayloadType& operation : operations) {
@@ -88,9 +91,10 @@ struct Service {
   [[nodiscard]] bool is_read(std::string_view name) const {
     return std::find(reads.begin(), reads.end(), name) != reads.end();
   }
-  // The protocol's own client may send any request.
   [[nodiscard]] bool sent_by_clients(std::string_view request) const {
-    return open_clients || find(request) != nullptr;
+    if (!open_clients) return find(request) != nullptr;
+    return client_requests.empty() || std::find(client_requests.begin(), client_requests.end(),
+                                                request) != client_requests.end();
   }
 };
 

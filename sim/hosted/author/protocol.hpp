@@ -89,6 +89,12 @@ class Protocol {
   void local_delivery() { declared_.description.local_delivery = true; }
   // Counts every message as its JSON, whatever bytes it holds or size it declares.
   void json_wire_sizes() { declared_.description.wire_layouts = nullptr; }
+  // The same, except for these types of message, request or reply.
+  template <class First, class... Others>
+  void json_wire_sizes() {
+    declared_.description.wire_layouts =
+        author::LayoutWriter::layouts_of_types<std::variant<First, Others...>>();
+  }
 
   // A coverage condition for `expect.sometimes`. It is met if it is true after some step.
   void sometimes(std::string name, auto condition) {

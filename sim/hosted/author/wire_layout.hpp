@@ -16,13 +16,16 @@ class LayoutWriter {
  public:
   template <class Alphabet>
   [[nodiscard, gnu::cold]] static std::shared_ptr<const hosted::WireLayouts> layouts_of() {
+    return layouts_of_types<typename Alphabet::Message, typename Alphabet::Request,
+                            typename Alphabet::Reply>();
+  }
+  template <class... Types>
+  [[nodiscard, gnu::cold]] static std::shared_ptr<const hosted::WireLayouts> layouts_of_types() {
     LayoutWriter writer;
     const auto add_type = [&]<class T>(const T&) {
       add(writer.types_, T::name, writer.layout<T>());
     };
-    for_each_type<typename Alphabet::Message>(add_type);
-    for_each_type<typename Alphabet::Request>(add_type);
-    for_each_type<typename Alphabet::Reply>(add_type);
+    (for_each_type<Types>(add_type), ...);
     return hosted::WireLayouts::read(parse_json("{" + writer.types_ + "}"));
   }
 

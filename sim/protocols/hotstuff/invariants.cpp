@@ -20,6 +20,8 @@ const T* sent_in(const Effect<Alphabet>& effect) {
 Round message_round(const Message& message) {
   return std::visit(Overloaded{[](const Vote& vote) { return vote.block.round; },
                                [](const Timeout& timeout) { return timeout.expired.round; },
+                               [](const CompactProposal& one) { return one.proposal.round; },
+                               [](const CheckpointVote&) { return Round{0}; },
                                [](const auto& other) { return other.round; }},
                     message);
 }
@@ -62,7 +64,8 @@ std::string DurableVotes::operator()(const Replicas& cluster) {
     if (const auto* write = std::get_if<Persist<Record>>(&effect)) {
       for (const Record& record : write->records) disk.written.push_back(record.safety.last_voted);
     }
-    if (!sent_in<Proposal>(effect) && !sent_in<Vote>(effect) && !sent_in<Timeout>(effect)) continue;
+    const bool proposes = sent_in<Proposal>(effect) || sent_in<CompactProposal>(effect);
+    if (!proposes && !sent_in<Vote>(effect) && !sent_in<Timeout>(effect)) continue;
     const Message& message = std::get<Send<Message>>(effect).message;
     if (message_round(message) > disk.durable)
       return concat(cluster.node, " sends a ", alternative_name(message), " of round ",
@@ -104,6 +107,18 @@ std::string CommittedChain::operator()(const Replicas& cluster) {
                     " that does not extend the committed chain");
   }
   while (committed_.size() > remembered) committed_.erase(committed_.begin());
+  return "";
+}
+
+std::string EqualState::operator()(const Replicas& cluster) {
+  for (const auto& effect : cluster.effects) {
+    const auto* vote = sent_in<CheckpointVote>(effect);
+    if (vote != nullptr &&
+        digests_.emplace(vote->height, vote->digest).first->second != vote->digest)
+      return concat(cluster.node, " has another store at height ", vote->height,
+                    " than an earlier checkpoint");
+  }
+  while (digests_.size() > remembered) digests_.erase(digests_.begin());
   return "";
 }
 

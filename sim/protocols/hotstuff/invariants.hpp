@@ -64,6 +64,15 @@ class CommittedChain {
   std::map<Height, Hash> committed_;  // the latest heights
 };
 
+// The checkpoints of all replicas at one height have the same digest.
+class EqualState {
+ public:
+  std::string operator()(const Replicas& cluster);
+
+ private:
+  std::map<Height, Hash> digests_;  // the latest checkpoints
+};
+
 // Under the two correct rules, the highest committed block begins a certified chain of consecutive
 // rounds.
 [[nodiscard]] std::string justified_commit(const Replicas& cluster);
@@ -71,7 +80,7 @@ class CommittedChain {
 // The voting rule never stops a replica from voting for an honest leader.
 [[nodiscard]] std::string responsiveness(const Replicas& cluster);
 
-// The round that a message belongs to.
+// The round that a message belongs to, or 0 for a CheckpointVote.
 [[nodiscard]] Round message_round(const Message& message);
 
 // Null unless the effect is a notice of this type.

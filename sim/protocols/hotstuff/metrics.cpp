@@ -107,6 +107,30 @@ struct CommandsCommitted {
   [[nodiscard]] double value(const Replicas&) const { return static_cast<double>(count); }
 };
 
+class RequestsPerBatch {
+ public:
+  void observe(const Replicas& cluster) {
+    for (const auto& effect : cluster.effects) {
+      const auto* proposed = notice_in<Proposed>(effect);
+      if (proposed == nullptr || cluster.faulty.contains(cluster.node)) continue;
+      const Block* const block =
+          cluster.running.at(cluster.node)->blocks().find({0, 0, proposed->slot, proposed->value});
+      if (block == nullptr) continue;
+      const auto count =
+          std::count_if(block->commands.begin(), block->commands.end(), is_client_command);
+      requests_ += static_cast<std::uint64_t>(count);
+      batches_ += count > 0;
+    }
+  }
+  [[nodiscard]] double value(const Replicas&) const {
+    return batches_ == 0 ? unmeasured
+                         : static_cast<double>(requests_) / static_cast<double>(batches_);
+  }
+
+ private:
+  std::uint64_t requests_ = 0, batches_ = 0;
+};
+
 }  // namespace
 
 void add_metrics(Protocol<Replica>& protocol) {
@@ -121,6 +145,9 @@ void add_metrics(Protocol<Replica>& protocol) {
   protocol.running_metric("commands_committed",
                           "submitted commands that were reported as committed",
                           CommandsCommitted());
+  protocol.running_metric("requests_per_batch",
+                          "mean number of clients' requests in a proposed block that has any",
+                          RequestsPerBatch());
 }
 
 }  // namespace built_in

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/protocols/hotstuff/client.hpp"
 #include "sim/protocols/hotstuff/invariants.hpp"
 #include "sim/protocols/hotstuff/metrics.hpp"
 
@@ -14,6 +15,7 @@ namespace {
 void resign_votes(Message& message, const byzantine::CorruptedKeys& keys) {
   QuorumCertificate* qc = nullptr;
   if (auto* proposal = std::get_if<Proposal>(&message)) qc = &proposal->qc;
+  if (auto* compact = std::get_if<CompactProposal>(&message)) qc = &compact->proposal.qc;
   if (auto* timeout = std::get_if<Timeout>(&message)) qc = &timeout->qc;
   if (qc == nullptr) return;
   for (Endorsement& vote : qc->votes) {
@@ -34,6 +36,7 @@ void add_invariants(Protocol<Replica>& protocol) {
   for_honest("commit rule", justified_commit);
   for_honest("committed chain", CommittedChain());
   for_honest("responsiveness", responsiveness);
+  for_honest("equal state", EqualState());
 }
 
 template <class T>
@@ -41,27 +44,48 @@ bool notified(const Replicas& cluster) {
   return std::any_of(cluster.effects.begin(), cluster.effects.end(), notice_in<T>);
 }
 
+template <class T>
+bool received(const Replicas& cluster) {
+  const auto* in = std::get_if<Received<Message>>(&cluster.event);
+  return in != nullptr && std::holds_alternative<T>(in->message);
+}
+
 void add_coverage(Protocol<Replica>& protocol) {
   protocol.sometimes("round_timed_out", [](const Replicas& cluster) {
     return !cluster.running.at(cluster.node)->safety().high_tc.empty();
   });
-  protocol.sometimes("blocks_fetched", [](const Replicas& cluster) {
-    const auto* in = std::get_if<Received<Message>>(&cluster.event);
-    return in != nullptr && std::holds_alternative<BlockResponse>(in->message);
-  });
+  protocol.sometimes("blocks_fetched", received<BlockResponse>);
   protocol.sometimes("blocks_skipped", notified<BlocksSkipped>);
   protocol.sometimes("vote_withheld", notified<VoteWithheld>);
+  protocol.sometimes("state_transferred", [](const Replicas& cluster) {
+    return received<StateResponse>(cluster) && notified<BlocksSkipped>(cluster);
+  });
+  protocol.sometimes("commands_fetched", received<CommandResponse>);
+}
+
+void add_store(Protocol<Replica>& protocol) {
+  hosted::Service& store = protocol.serves_key_value_store<service::Operation>();
+  store.deduplicates = true;
+  store.open_clients = open_clients;
+  store.client_requests = {std::string(ClientRequest::name)};
+  store.is_optional = true;
+  store.pipelines = true;
+}
+
+byzantine::Position position_of(const Message& message) {
+  if (std::holds_alternative<CheckpointVote>(message)) return {};
+  return {message_round(message)};
 }
 
 Protocol<Replica> define_protocol() {
   Protocol<Replica> protocol("hotstuff");
-  protocol.json_wire_sizes();  // saved runs with a bandwidth depend on these sizes
+  // Saved runs with a bandwidth depend on the sizes of the other types.
+  protocol.json_wire_sizes<ClientRequest, Executed, CompactProposal>();
   protocol.optional_members<author::Has::config, author::Has::role, author::Has::commit,
                             author::Has::released>();
   protocol.validate(refusal);
-  protocol.byzantine(
-      [](const Message& message) { return byzantine::Position{message_round(message)}; },
-      resign_votes);
+  protocol.byzantine(position_of, resign_votes);
+  add_store(protocol);
   add_invariants(protocol);
   add_coverage(protocol);
   add_metrics(protocol);
@@ -69,6 +93,9 @@ Protocol<Replica> define_protocol() {
   protocol.examples("commit_rule", {"three_chain", "two_chain"});
   protocol.examples("retained_blocks", {"2", "8", "64"});
   protocol.examples("block_interval", {"20 ms"});
+  protocol.examples("batch_size", {"1", "2", "400"});
+  protocol.examples("digests_only", {"false", "false", "true"});
+  protocol.examples("checkpoint_interval", {"2", "8"});
   protocol.fuzzing().min_nodes = 4;
   protocol.fuzzing().timescale = milliseconds(300);
   protocol.fuzzing().recovers_within = seconds(8);  // several rounds at the longest timeout

@@ -26,6 +26,7 @@ std::string missing_result(const Scenario& scenario, const Report& report) {
   if (service == nullptr || scenario.expect.linearizable == false ||
       report.witnesses.contains(hosted::result_checked))
     return {};
+  if (service->is_optional && scenario.workload.clients == 0) return {};
   if (service->open_clients)
     return "the protocol's own client takes no steps in a search, so linearizability was never "
            "tested; use the fuzzer, or set expect.linearizable to false";
