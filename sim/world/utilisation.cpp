@@ -26,8 +26,9 @@ std::string load_of(const ResourceUse& use) {
   return text + fmt::format(", mean wait {:.3f} ms", use.mean_wait_ms);
 }
 
-// Explains why a busy disk is not named.
-std::string remark_on_disk(const Utilisation& utilisation, const ResourceUse* named) {
+// Explains why the links or a busy disk are not named.
+std::string remark_on_others(const Utilisation& utilisation, const ResourceUse* named) {
+  if (utilisation.omits_links) return "; links are not measured, because network.queues is off";
   const ResourceUse* disk = utilisation.busiest(Resource::disk);
   if (disk == nullptr || disk == named || disk->utilisation < 0.9) return "";
   return fmt::format("; {} is {:.1f} % busy, but a sync takes all waiting records at once",
@@ -70,14 +71,15 @@ Bottleneck find_bottleneck(const Utilisation& utilisation) {
     if (nearest == nullptr || rank(use) > rank(*nearest)) nearest = &use;
   }
   if (nearest == nullptr) {
-    return {Bottleneck::State::unlimited, nullptr,
-            "none; nothing in the model limits throughput" + remark_on_disk(utilisation, nearest)};
+    const char* none =
+        utilisation.omits_links ? "none found" : "none; nothing in the model limits throughput";
+    return {Bottleneck::State::unlimited, nullptr, none + remark_on_others(utilisation, nearest)};
   }
   std::string text = fmt::format("{} ({})", title_of(*nearest), load_of(*nearest));
   if (saturated == 0) {
     return {Bottleneck::State::unsaturated, nearest,
             "none; no resource is saturated, and the nearest to its limit is " + text +
-                remark_on_disk(utilisation, nearest)};
+                remark_on_others(utilisation, nearest)};
   }
   if (saturated > 1) text += fmt::format("; {} resources are saturated", saturated);
   return {Bottleneck::State::saturated, nearest, text};

@@ -44,6 +44,7 @@ struct ResourceUse {
 struct Utilisation {
   TimeWindow window;
   std::vector<ResourceUse> resources;  // the busiest first
+  bool omits_links = false;            // they have a bandwidth, but no queues
 
   // Null if there is no resource of this kind.
   [[nodiscard]] const ResourceUse* busiest(Resource kind) const;

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Large messages over links whose latency is the same for all: a flow then ends at the very instant
 at which something else is due, and SimGrid's clock, in seconds, rounds otherwise than ours.
+The links have no queues, because only then are messages flows of SimGrid.
 
 constant.py PROGRAM
 
@@ -33,7 +34,7 @@ def scenario(latency, bandwidth, election_timeout, workload):
     # With some seeds, retries of the open-loop load congest the links, and each further second costs SimGrid more.
     duration = "12 s" if "rate" in workload else "20 s"
     return {"format": 1, "title": "Large values", "protocol": "raft", "nodes": 2, "duration": duration,
-            "network": {"latency": latency, "bandwidth": bandwidth},
+            "network": {"latency": latency, "bandwidth": bandwidth, "queues": False},
             "config": {"election_timeout": election_timeout, "heartbeat": "1 s"},
             "workload": {"value_bytes": 100_000, "timeout": "9 s", "attempt_timeout": "3 s",
                          **workload}}
@@ -42,7 +43,7 @@ def scenario(latency, bandwidth, election_timeout, workload):
 def weeks():
     """Two hundred values in 900 hours, where a double tells nanoseconds apart only just."""
     return {"format": 1, "title": "Weeks", "protocol": "raft", "nodes": 2, "duration": "900 h",
-            "network": {"latency": "1 ms", "bandwidth": "1 Gbps"},
+            "network": {"latency": "1 ms", "bandwidth": "1 Gbps", "queues": False},
             "config": {"election_timeout": "9..10 h", "heartbeat": "3 h"},
             "workload": {"clients": 1, "think": "4 h", "value_bytes": 100_000, "mix": {"put": 1}}}
 

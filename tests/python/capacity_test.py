@@ -182,6 +182,7 @@ class Capacity(Project):
 
         self.assertEqual(bottleneck("network.bandwidth=1 Gbps")["state"], "unsaturated")
         self.assertEqual(bottleneck("network={}")["text"], "none; nothing in the model limits throughput")
+        self.assertIn("links are not measured", bottleneck("network.queues=false")["text"])
         syncing = bottleneck("network={}", "disk.latency=10 ms")
         self.assertEqual(syncing["state"], "unlimited")
         self.assertIn("a sync takes all waiting records", syncing["text"])

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/text/to_text.hpp"
+#include "sim/scenario/capacities.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/evidence.hpp"
@@ -123,7 +124,9 @@ void RunState::finish_outcome(Outcome& outcome) {
   if (times_are_simulated(options)) {
     channels.add_meters(now, meters);
     disk_meters.finish(now);
-    outcome.utilisation = std::make_shared<const Utilisation>(meters.read(now));
+    const auto utilisation = std::make_shared<Utilisation>(meters.read(now));
+    utilisation->omits_links = limits_bandwidth(scenario) && !scenario.network.queues;
+    outcome.utilisation = utilisation;
   }
   add_utilisation_figures(scenario, outcome);
   name_instants(scenario, outcome);
