@@ -15,6 +15,7 @@
 #include "sim/program/replay/replay_journals.hpp"
 #include "sim/program/replay/state_at.hpp"
 #include "sim/program/results/tables/kept_scenario.hpp"
+#include "sim/program/results/utilisation_files.hpp"
 #include "sim/program/run/debugging.hpp"
 #include "sim/program/sweep/replay_runs.hpp"
 #include "sim/program/words.hpp"
@@ -160,7 +161,8 @@ int replay(const ReplayFlags& flags) {
                                 {"verdict", name_of(outcome.verdict)},
                                 {"steps", outcome.steps},
                                 {"until", nullptr},
-                                {"other_figures", others}};
+                                {"other_figures", others},
+                                {"bottleneck", bottleneck_json(outcome)}};
     if (standstill) told["until"] = standstill->json();
     fmt::print("{}\n", json_text(told));
     return same ? exit_pass : exit_not_deterministic;
