@@ -16,7 +16,7 @@ STEP = re.compile(rb'"t":(\d+),"node":"([^"]+)".*"role":"([a-z_]+)","term":(\d+)
 FROM = re.compile(rb'"t":(\d+),"node":"([^"]+)"')
 ARRIVAL = re.compile(rb'"to":"([^"]+)","name":"[^"]*","arrives":(\d+)')
 WEATHER = {"lose", "duplicate", "corrupt", "reorder", "delay", "slow_link", "throttle", "clog",
-           "slow_disk", "stall_disk", "full_disk"}
+           "slow_disk", "stall_disk", "full_disk", "slow_processor"}
 AT_ONCE = {"clock", "tell", "flip", "misdirect", "wipe", "fail_sync", "change_members"}
 
 

@@ -12,6 +12,7 @@
 #include "sim/scenario/format_lookup.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_twins_sweep.hpp"
+#include "sim/scenario/processors.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/scenario/shared_values.hpp"
@@ -113,11 +114,13 @@ Scenario read_resolved(const Document& document) {
   scenario.disk = read_disk(top.object("disk"));
   read_protocol_parts(top, format, scenario);
   scenario.servers = read_servers(top, context);
+  scenario.processors = read_processors(top, context);
   scenario.ties = static_cast<Ties>(top.choice("ties", {"planned", "reversed", "shuffled"}, 0));
   scenario.workload = read_workload(top.object("workload"), context);
   scenario.spare_majority = top.choice("budget", {"none", "majority"}, 0) == 1;
   scenario.byzantine = byzantine::read_schedule(top, context);
   if (const auto faults = top.take("faults")) scenario.faults = read_faults(*faults, context);
+  require_processors_for_faults(top, scenario);
   scenario.expect = read_expect(top.object("expect"), scenario, context);
   scenario.sweep = read_sweep(top.object("sweep"));
   scenario.sweep.twins = read_twins_sweep(top.object("sweep"), context);

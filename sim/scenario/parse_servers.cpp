@@ -45,6 +45,7 @@ std::map<NodeId, ServerSettings> read_servers(Reader& top, const ParseContext& c
     Reader disk = reader.object("disk");
     if (const auto latency = disk.take("latency")) server.disk = latency->latency();
     disk.finish();
+    (void)reader.take("processor");  // read_processors() reads it
     reader.finish();
   }
   return servers;

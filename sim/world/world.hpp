@@ -18,6 +18,7 @@
 #include "sim/world/drivers/simulated_driver.hpp"
 #include "sim/world/evidence.hpp"
 #include "sim/world/hooks.hpp"
+#include "sim/world/processor/trace_buffer.hpp"
 #include "sim/world/protocol.hpp"
 #include "sim/world/replayed.hpp"
 #include "sim/world/simulated.hpp"
@@ -29,7 +30,7 @@ template <class P>
 class World {
  public:
   World(const Scenario& scenario, Fabric& fabric, const RunOptions& options)
-      : env_(scenario, fabric, options) {}
+      : trace_(scenario, options), env_(scenario, fabric, trace_.options()) {}
 
   Outcome run() {
     const RunOptions& options = env_.run.options;
@@ -39,9 +40,10 @@ class World {
 
  private:
   Outcome simulate() {
-    SimulatedDriver<P> driver(env_);
+    SimulatedDriver<P> driver(env_, trace_);
     env_.begin();
     env_.run.fabric.run(driver);
+    trace_.flush();
     return env_.checks.finish(driver.account_for_messages());
   }
 
@@ -54,7 +56,7 @@ class World {
   }
 
   [[gnu::cold]] Outcome direct([[maybe_unused]] Director& director) {
-    SimulatedDriver<P> simulation(env_);
+    SimulatedDriver<P> simulation(env_, trace_);
     env_.begin();
     if constexpr (runs_on_real_nodes<P> &&
                   std::copy_constructible<typename DiskContentsOf<P>::type>) {
@@ -65,6 +67,7 @@ class World {
     return env_.checks.finish(std::nullopt);
   }
 
+  TraceBuffer trace_;
   Environment<P> env_;
 };
 

@@ -424,7 +424,8 @@ class ByzantineMachine(Machine):
         signed = dataclasses.replace(own, signature=signature)
         payload = _payload(signed)
         # A __post_init__ could have changed a field, which makes the signature invalid.
-        if signed.signature == signature and payload.replace(signature, "", 1) == unsigned:
+        if (session.call is not session.uncached_call and signed.signature == signature
+                and payload.replace(signature, "", 1) == unsigned):
             if len(session.signed) >= 4096:
                 session.signed.clear()
             session.signed.add(payload)
@@ -1288,7 +1289,7 @@ class _Session:
     def __init__(self, protocol: _Protocol, command: _Json, call: _Call, inspector: Any) -> None:
         self.protocol = protocol = _client_protocol(protocol) if command.get("clients") else protocol
         self.uncached_call = call
-        self.call = functools.lru_cache(maxsize=4096)(call)  # all nodes verify the same signatures
+        self.call: _Call = functools.lru_cache(maxsize=4096)(call)  # all nodes verify the same signatures
         self.signed: set[str] = set()  # recent results of sign(), which are known to be valid
         self.leaders: tuple[list[NodeId], list[NodeId]] = ([], [])
         self.faulty: frozenset[NodeId] = frozenset()
@@ -1313,6 +1314,18 @@ class _Session:
         machine.config = self.protocol.config and self.protocol.config.decode(command["config"])
         machine._lockstep = _Runtime(self, [], {}, [], command["seed"])
         self.machines[command["machine"]] = machine
+
+    def op_charge(self, command: _Json) -> None:
+        """Signatures cost time, so Lockstep must see each one that a step makes or verifies, but none of a check."""
+        result = self.result
+
+        def result_of_free_checks(machine: Any, with_liveness: bool) -> str:
+            self.call = lambda name, payload: self.uncached_call("check" if name == "verify" else name, payload)
+            answer = result(machine, with_liveness)
+            self.call = self.uncached_call
+            return answer
+        self.call = self.uncached_call
+        setattr(self, "result", result_of_free_checks)
 
     def op_leaders(self, command: _Json) -> None:
         self.leaders = (command["listed"], command["later"])

@@ -23,6 +23,7 @@
 #include "sim/scenario/suggest.hpp"
 #include "sim/world/byzantine/keys.hpp"
 #include "sim/world/outcome.hpp"
+#include "sim/world/processor/signatures.hpp"
 
 namespace lockstep::child {
 
@@ -43,6 +44,8 @@ class ChildSession final : public hosted::Session {
                       options.clients ? R"(,"clients":true)"
                       : directed_     ? R"(,"search":true)"
                                       : ""));
+    if (client_.is_library() && scenario_ != nullptr && scenario_->processors && !options.clients)
+      defer(R"({"op":"charge"})");
     if (!ignored_.empty()) defer(sim::Json{{"op", "ignore"}, {"rules", ignored_}}.dump());
   }
 
@@ -153,16 +156,20 @@ class ChildSession final : public hosted::Session {
   }
   [[nodiscard]] std::string result_of(const JsonTree& call, NodeId stepping) const {
     const std::string& name = need_text(call, "call");
-    if (name != "sign" && name != "verify")
+    // Only the library makes the call "check", when an invariant verifies a signature.
+    const bool is_free = name == "check" && client_.is_library();
+    if (name != "sign" && name != "verify" && !is_free)
       bad_answer("unknown call " + sim::in_quotes(name) + "; use choose, sign or verify");
     allow_keys(call, {"call", "type", "body"});
     if (keyrings_.empty()) bad_answer("a call needs the key 'byzantine' in the description");
     const std::string& type = need_text(call, "type");
     const JsonTree* body = member(call, "body", JsonTree::Kind::object);
     if (body == nullptr) bad_answer("a call needs a 'body'");
-    if (name == "verify") {
-      return fmt::format(R"({{"result":{}}})",
-                         has_valid_signature(keyrings_.begin()->second, type, *body));
+    if (name != "sign") {
+      const sim::SignatureCounts before = sim::signature_counts;
+      const bool valid = has_valid_signature(keyrings_.begin()->second, type, *body);
+      if (is_free) sim::signature_counts = before;
+      return fmt::format(R"({{"result":{}}})", valid);
     }
     if (need_integer(*body, "signer", 1) != stepping.value())
       bad_answer("a machine can sign only during its own step, with its node as 'signer'");

@@ -27,6 +27,9 @@ class WatchedFabric final : public Fabric, private Stepper {
   std::vector<const PlatformLink*> links_between(std::uint32_t from, std::uint32_t to) override {
     return fabric_.links_between(from, to);
   }
+  [[nodiscard]] std::optional<PlatformHost> host_of(std::uint32_t endpoint) override {
+    return fabric_.host_of(endpoint);
+  }
 
  private:
   [[nodiscard]] bool finished() const override { return testbed_.is_over() || world_->finished(); }

@@ -13,6 +13,7 @@
 #include "sim/protocols/advanced_bully/leases.hpp"
 #include "sim/protocols/advanced_bully/rules.hpp"
 #include "sim/world/no_client.hpp"
+#include "sim/world/processor/signatures.hpp"
 #include "sim/world/protocol.hpp"
 #include "sim/world/roster_operator.hpp"
 #include "sim/world/world.hpp"
@@ -262,7 +263,7 @@ struct AdvancedBullyProtocol : WithoutClients {
   }
   static Machine make(NodeId node, const Scenario& scenario, const Config& config,
                       std::uint64_t seed, std::uint32_t wiped = 0) {
-    auto keyring = quorum::ideal_keyring(scenario.seed, node, scenario.nodes);
+    auto keyring = simulated_keyring(scenario, node);
     if (config.rosters.members == 0)
       return Machine(std::move(keyring), scenario.nodes, config, seed);
     return Machine(std::move(keyring), seat_of(node, wiped, scenario.nodes).folder, config, seed);

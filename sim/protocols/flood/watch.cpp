@@ -36,7 +36,7 @@ bool is_calm(const Scenario& scenario, const FloodSettings& settings) {
          settings.machine.directory.start_linked &&
          farthest_hit(scenario, settings) < settings.machine.search.seen_for &&
          network.loss.never() && network.duplicate.never() && network.reorder.never() &&
-         !network.bandwidth && network.platform.empty() && !network.regions;
+         !network.bandwidth && network.platform.empty() && !network.regions && !scenario.processors;
 }
 
 Duration longest_search(const FloodPlan& plan) {

@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "core/base/overloaded.hpp"
-#include "core/quorum/ideal_scheme.hpp"
 #include "sim/protocols/raft/format.hpp"
+#include "sim/world/processor/signatures.hpp"
 
 namespace lockstep::sim::one_leader {
 namespace {
@@ -33,7 +33,7 @@ Member::Member(NodeId self, const Scenario& scenario, const Plan& plan, std::uin
     : settings_(plan.joint),
       three_({kv::Replica(raft_member(self, 0, scenario.nodes), plan.store, seed)},
              Guests({advanced_bully::AdvancedBully(
-                        quorum::ideal_keyring(scenario.seed, self, scenario.nodes), scenario.nodes,
+                        simulated_keyring(scenario, self), scenario.nodes,
                         plan.election, mix_seed(seed, 1))},
                     {lamport::Lamport(self, scenario.nodes, plan.messages, mix_seed(seed, 2))})),
       client_(self, all_nodes(scenario.nodes),

@@ -55,6 +55,9 @@ void require_explorable(const Scenario& scenario) {
   if (scenario.nodes > Exploration::max_nodes)
     refuse(scenario, "nodes",
            "too many for a search; use at most " + std::to_string(Exploration::max_nodes));
+  if (scenario.processors)
+    refuse(scenario, "processors",
+           "a search chooses the order of steps and has no costs for them; leave the key out");
   if (scenario.disk.lies)
     refuse(scenario, "disk.lies", "a search has no lying disks; use explore.wipes instead");
   if (const auto& rounds = scenario.byzantine; rounds && !rounds->faulty().empty())

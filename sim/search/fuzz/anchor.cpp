@@ -14,6 +14,7 @@ namespace {
 // Where scenarios that run on the loop name files.
 const Json::json_pointer places_of_files[] = {Json::json_pointer("/protocol"),
                                               Json::json_pointer("/network/regions"),
+                                              Json::json_pointer("/processors/costs"),
                                               Json::json_pointer("/config/bin"),
                                               Json::json_pointer("/config/topology/path"),
                                               Json::json_pointer("/config/flood/topology/path")};

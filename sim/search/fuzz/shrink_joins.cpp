@@ -25,7 +25,8 @@ bool undoes(const Json& remedy, const Json& fault) {
   if (remedy.contains("restart")) return is_one({"crash", "wipe", "fail_sync"});
   if (remedy.contains("resume")) return is_one({"pause"});
   return is_one({"partition", "cut", "isolate", "clog", "lose", "duplicate", "corrupt", "reorder",
-                 "delay", "slow_link", "throttle", "slow_disk", "stall_disk", "full_disk"});
+                 "delay", "slow_link", "throttle", "slow_disk", "stall_disk", "full_disk",
+                 "slow_processor"});
 }
 
 // Without what undoes faults; those before it last until then.

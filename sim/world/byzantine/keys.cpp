@@ -8,6 +8,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/byzantine/signing_keys.hpp"
+#include "sim/world/processor/signatures.hpp"
 
 namespace lockstep::byzantine {
 namespace {
@@ -35,7 +36,7 @@ quorum::LeaderSchedule leaders_of(const sim::Scenario& scenario) {
 
 quorum::Keyring keyring_of(const sim::Scenario& scenario, NodeId self) {
   if (scenario.keys) return scenario.keys->keyring_of(self);
-  quorum::Keyring keyring = quorum::ideal_keyring(scenario.seed, self, scenario.nodes);
+  quorum::Keyring keyring = sim::simulated_keyring(scenario, self);
   for (std::uint32_t c = 1; c <= scenario.workload.clients; ++c) {
     const NodeId client(client_base + c);
     keyring.keys.insert(client, quorum::ideal_public(quorum::ideal_secret(scenario.seed, client)));

@@ -20,6 +20,7 @@
 #include "sim/world/drivers/simulated_clients.hpp"
 #include "sim/world/faults/conditions.hpp"
 #include "sim/world/faults/processes.hpp"
+#include "sim/world/processor/scheduler.hpp"
 #include "sim/world/real_nodes.hpp"
 #include "sim/world/step/checked_step.hpp"
 #include "sim/world/step/cluster_checks.hpp"
@@ -120,23 +121,25 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     Node& node = step.nodes[n];
     step.watch.crashed(run.now, run.id(n), *node.machine);
     const bool lost = node.crash(torn, run.disk_fault_random);
-    for (const Slot slot : node.pause.end_with_crash()) {
-      if (const auto message = events.message_in(slot))
-        run.lose(n, message, &LostMessages::receiver_down);
-      events.items[slot].template emplace<std::monostate>();
-      events.items.release(slot);
-    }
+    if (processors) processors->crash(n);
+    for (const Slot slot : node.pause.end_with_crash()) discard(n, slot);
     for (const auto [to, slot] : run.channels.drop_unsent(n)) {
       if (const auto message = events.message_in(slot)) {
         run.channels.withdraw(run.now, n, to, message);
         run.lose(to, message, &LostMessages::cut);
       }
-      events.items[slot].template emplace<std::monostate>();
-      events.items.release(slot);
+      events.free(slot);
     }
     run.disk_meters.crashed(n, run.now);
     step.finish_crash(n);
     return lost;
+  }
+
+  // Drops an event that waited at a node which has crashed.
+  [[gnu::cold]] void discard(std::uint32_t n, Slot slot) {
+    if (const auto message = events.message_in(slot))
+      run.lose(step.nodes.endpoint_of(n), message, &LostMessages::receiver_down);
+    events.free(slot);
   }
 
   Instant now() const override { return run.now; }
@@ -160,6 +163,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
   ClusterChecks<P> checks{run, step};
   Queue events{run.agenda};
   MessageRouter<P> router{run, events, step};
+  std::unique_ptr<ProcessorScheduler> processors;  // null if computing is free
 
  private:
   template <class What>
@@ -265,8 +269,9 @@ class Environment final : public FaultableSimulation, public Console<typename P:
   }
 
   [[gnu::cold]] bool crash(std::uint32_t n, bool torn) override {
-    if (step.nodes.is_copy(n)) return step.nodes[n].crash(torn, run.disk_fault_random);
-    return driver_->crash(n, torn);
+    if (!step.nodes.is_copy(n)) return driver_->crash(n, torn);
+    if (processors) processors->crash(n);
+    return step.nodes[n].crash(torn, run.disk_fault_random);
   }
 
   bool is_up(std::uint32_t n) const override { return step.nodes[n].machine.has_value(); }
@@ -274,11 +279,17 @@ class Environment final : public FaultableSimulation, public Console<typename P:
   void skip_start(std::uint32_t n) override { ++step.nodes[n].incarnation; }
   void pause(std::uint32_t n) override {
     step.nodes[n].pause.begin();
+    if (processors) processors->set_paused(n, true);
     listener_->set_paused(n, true);
   }
   void resume(std::uint32_t n) override {
     step.nodes[n].pause.end(run.now, run.agenda);
+    if (processors) processors->set_paused(n, false);
     listener_->set_paused(n, false);
+  }
+  void slow_processor(std::uint32_t n, Ratio speed) override {
+    check(processors != nullptr, "only a scenario with processors slows one");
+    processors->slow_down(n, speed);
   }
   void slow_disk(std::uint32_t n, std::optional<Duration> latency) override {
     step.nodes[n].disk.faults.latency = latency;
@@ -299,8 +310,12 @@ class Environment final : public FaultableSimulation, public Console<typename P:
   [[gnu::cold]] void add_copy(std::uint32_t n, const EndpointSet& talks_to) override {
     corrupt(n);
     events.add(run.now, NodeStart{step.nodes.add_copy(n, talks_to)});
+    if (processors) processors->add_copy(n);
   }
-  [[gnu::cold]] void end_copy(std::uint32_t n) override { step.nodes.end_copy(n); }
+  [[gnu::cold]] void end_copy(std::uint32_t n) override {
+    if (processors) processors->crash(step.nodes[n].copy);
+    step.nodes.end_copy(n);
+  }
   std::optional<std::uint32_t> copy_of(std::uint32_t n) const override {
     return step.nodes[n].copy == 0 ? std::nullopt : std::optional(step.nodes[n].copy);
   }

@@ -63,7 +63,7 @@ class EventQueue {
     Incarnation incarnation;
     RecordSeq upto;
   };
-  struct SyncClaimed {  // by a disk that lies
+  struct SyncClaimed {  // a sync has ended for the state machine, or a disk lies that it has
     std::uint32_t node;
     Incarnation incarnation;
     RecordSeq upto;
@@ -97,6 +97,11 @@ class EventQueue {
   [[gnu::always_inline]] What& fill(Slot slot, Arguments&&... arguments) {
     return *std::get_if<What>(std::construct_at(&items[slot], std::in_place_type<What>,
                                                 std::forward<Arguments>(arguments)...));
+  }
+
+  [[gnu::noinline]] void free(Slot slot) {
+    items[slot].template emplace<std::monostate>();
+    items.release(slot);
   }
 
   // Returns true if the current event has to wait for a paused node.

@@ -3,19 +3,24 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <memory>
 #include <utility>
+#include <variant>
 
 #include "core/base/overloaded.hpp"
 #include "core/base/visit.hpp"
 #include "sim/world/drivers/environment.hpp"
+#include "sim/world/drivers/step_work.hpp"
 #include "sim/world/faults/draw.hpp"
 #include "sim/world/message_account.hpp"
+#include "sim/world/processor/scheduler.hpp"
 
 namespace lockstep::sim {
 
 template <class P>
 class SimulatedDriver final : public RunStepper,
-                              private NodeDriver<typename CheckedStep<P>::Records> {
+                              private NodeDriver<typename CheckedStep<P>::Records>,
+                              private ProcessorScheduler::Driver {
   using Node = SimulatedNode<typename P::Machine>;
   using Alphabet = typename EventQueue<P>::Alphabet;
   using NodeEvent = typename EventQueue<P>::NodeEvent;
@@ -25,8 +30,11 @@ class SimulatedDriver final : public RunStepper,
   using SyncClaimed = typename EventQueue<P>::SyncClaimed;
 
  public:
-  explicit SimulatedDriver(Environment<P>& env) : RunStepper(env.run), env_(env) {
+  SimulatedDriver(Environment<P>& env, TraceBuffer& trace) : RunStepper(env.run), env_(env) {
     env.set_driver(*this);
+    if (!env.run.scenario.processors) return;
+    // A checker that follows causality needs the sender as it was when it made the message.
+    env.processors = make_processor_scheduler(env.run, env, *this, trace, !provides::sent<P>);
   }
 
   void perform() override { env_.perform(*this); }
@@ -35,18 +43,14 @@ class SimulatedDriver final : public RunStepper,
   }
 
   [[gnu::always_inline]] void handle(const ForNode& item) {
-    if (item.message != 0) ++env_.run.channels.counts.delivered;
-    step_node(item.node, item.event, item.message);
+    if (!waits_for_processor(item.node)) deliver(item);
   }
 
   void handle(const NodeAlarm& alarm) {
-    const auto [n, timer, incarnation, planned] = alarm;
-    Node& node = env_.step.nodes[n];
-    if (node.incarnation != incarnation || !node.machine || env_.events.waits_for(node.pause))
+    Node& node = env_.step.nodes[alarm.node];
+    if (node.incarnation != alarm.incarnation || !node.machine || env_.events.waits_for(node.pause))
       return;
-    const auto woken = node.alarms.wake(timer, planned, env_.run.now);
-    if (woken.again) env_.events.add(*woken.again, NodeAlarm{n, timer, incarnation, *woken.again});
-    if (woken.fires) step_node(n, TimerFired<typename Alphabet::Timer>{timer, *woken.fires}, 0);
+    if (!waits_for_processor(alarm.node)) deliver(alarm);
   }
 
   void handle(const SyncEnds& sync) {
@@ -73,8 +77,8 @@ class SimulatedDriver final : public RunStepper,
     }
     if (another) begin_sync(n);
     if (env_.run.scenario.disk.lies) return;
-    disk_contents_.durable(n, upto);
-    step_node(n, Persisted{upto}, 0);
+    if (env_.processors) return env_.events.add(env_.run.now, SyncClaimed{n, incarnation, upto});
+    deliver(SyncClaimed{n, incarnation, upto});
   }
 
   void handle(const SyncClaimed& sync) {
@@ -82,8 +86,7 @@ class SimulatedDriver final : public RunStepper,
     if (env_.step.nodes[n].incarnation != incarnation || !env_.step.nodes[n].machine ||
         env_.events.waits_for(env_.step.nodes[n].pause))
       return;
-    disk_contents_.durable(n, upto);
-    step_node(n, Persisted{upto}, 0);
+    if (!waits_for_processor(n)) deliver(sync);
   }
 
   // Looks for the pending messages where they wait, independently of the counters.
@@ -103,6 +106,10 @@ class SimulatedDriver final : public RunStepper,
         if (is_message(slot)) ++account.pending.receiver_paused;
       }
     }
+    if (!env_.processors) return account;
+    for (const Slot slot : env_.processors->waiting()) {
+      if (is_message(slot)) ++account.pending.not_due;
+    }
     return account;
   }
 
@@ -118,12 +125,51 @@ class SimulatedDriver final : public RunStepper,
   }
   bool crash(std::uint32_t n, bool torn) override { return env_.take_down(n, torn); }
 
+  // Returns true if the current event has gone into the inbox of a busy node.
+  [[gnu::always_inline]] bool waits_for_processor(std::uint32_t n) {
+    if (!env_.processors) [[likely]]
+      return false;
+    return env_.events.deferred = env_.processors->defers(n, env_.events.current.slot);
+  }
+
+  [[gnu::cold]] void serve(Slot slot) override {
+    const auto& item = env_.events.items[slot];
+    if (const auto* event = std::get_if<ForNode>(&item)) deliver(*event);
+    if (const auto* alarm = std::get_if<NodeAlarm>(&item)) deliver(*alarm);
+    if (const auto* sync = std::get_if<SyncClaimed>(&item)) deliver(*sync);
+    env_.events.free(slot);
+  }
+  [[gnu::cold]] void discard(std::uint32_t n, Slot slot) override { env_.discard(n, slot); }
+
+  [[gnu::always_inline]] void deliver(const ForNode& item) {
+    if (item.message != 0) ++env_.run.channels.counts.delivered;
+    step_node(item.node, item.event, item.message);
+  }
+
+  [[gnu::always_inline]] void deliver(const NodeAlarm& alarm) {
+    const auto [n, timer, incarnation, planned] = alarm;
+    const auto woken = env_.step.nodes[n].alarms.wake(timer, planned, env_.run.now);
+    if (woken.again) env_.events.add(*woken.again, NodeAlarm{n, timer, incarnation, *woken.again});
+    if (woken.fires) step_node(n, TimerFired<typename Alphabet::Timer>{timer, *woken.fires}, 0);
+  }
+
+  [[gnu::always_inline]] void deliver(const SyncClaimed& sync) {
+    disk_contents_.durable(sync.node, sync.upto);
+    step_node(sync.node, Persisted{sync.upto}, 0);
+  }
+
   void step_node(std::uint32_t n, const NodeEvent& event, std::uint64_t message) {
     CheckedStep<P>& step = env_.step;
     Node& node = step.nodes[n];
     const Instant clock = node.clock.plain() ? env_.run.now : node.clock.tell(env_.run.now);
+    if (env_.processors) [[unlikely]]
+      env_.processors->begin_step();
     if (!step.apply(n, *node.machine, clock, event)) return;
+    if (env_.processors) [[unlikely]]
+      env_.processors->end_step();
     step.verify(n, *node.machine, clock, event, message);
+    if (env_.processors) [[unlikely]]
+      StepOutput<P>::charge(env_, n, event, message, disk_contents_);
     perform_effects(n, node);
     step.finish(n);
   }
@@ -184,9 +230,9 @@ class SimulatedDriver final : public RunStepper,
     const std::uint64_t bandwidth = env_.run.scenario.disk.bandwidth;
     const Duration writing =
         bandwidth == 0 ? Duration() : transmission_time(node.disk.bytes_in_sync(), bandwidth);
-    env_.run.disk_meters.sync_begins(n, env_.run.now, writing);
-    env_.events.add(env_.run.now + latency + writing,
-                    SyncEnds{n, node.incarnation, node.disk.issued()});
+    const Instant start = env_.processors ? env_.processors->writes_ready(n) : env_.run.now;
+    env_.run.disk_meters.sync_begins(n, start, writing);
+    env_.events.add(start + latency + writing, SyncEnds{n, node.incarnation, node.disk.issued()});
   }
 
   Environment<P>& env_;

@@ -60,6 +60,13 @@ struct Endpoints {
   }
 };
 
+// The host of a platform file on which an endpoint runs.
+struct PlatformHost {
+  std::uint32_t first_endpoint = 0;  // for which this host was returned; identifies the host
+  std::uint32_t cores = 1;
+  double flops = 0;  // of each core, at present
+};
+
 // What the fabric calls: the next due instant, and "that instant has come".
 class Stepper {
  public:
@@ -99,6 +106,10 @@ class Fabric {
   [[nodiscard]] virtual std::vector<const PlatformLink*> links_between(std::uint32_t /*from*/,
                                                                        std::uint32_t /*to*/) {
     return {};
+  }
+  // Nothing unless the scenario names a platform file.
+  [[nodiscard]] virtual std::optional<PlatformHost> host_of(std::uint32_t /*endpoint*/) {
+    return std::nullopt;
   }
 };
 

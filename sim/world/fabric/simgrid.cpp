@@ -70,6 +70,16 @@ class SimGridFabric final : public Fabric {
     return links;
   }
 
+  std::optional<PlatformHost> host_of(std::uint32_t endpoint) override {
+    if (!from_file_) return std::nullopt;
+    const sg::Host* host = hosts_[endpoint];
+    // A step keeps the speed with which it began, so a profile must not stop the host entirely.
+    const double available = std::max(host->get_available_speed(), 0.001);
+    return PlatformHost{first_endpoints_.try_emplace(host, endpoint).first->second,
+                        static_cast<std::uint32_t>(host->get_core_count()),
+                        host->get_speed() * available};
+  }
+
   void throttle(std::uint32_t endpoint, std::uint64_t bandwidth) override {
     check(!from_file_, "a platform file keeps its bandwidths");
     start_engine();
@@ -201,6 +211,7 @@ class SimGridFabric final : public Fabric {
   std::map<const sg::Link*, PlatformLink> links_;                     // never iterated
   std::pair<std::uint64_t, std::uint64_t> last_key_{~0ull, ~0ull};
   Route last_route_;
+  std::map<const sg::Host*, std::uint32_t> first_endpoints_;  // never iterated
   Stepper* stepper_ = nullptr;
   sg::SemaphorePtr wake_;
   std::set<Slot> flows_;  // under way

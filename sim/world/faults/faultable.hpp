@@ -73,6 +73,8 @@ class FaultableSimulation : public Faultable {
   [[nodiscard]] virtual std::optional<std::uint32_t> copy_of(std::uint32_t node) const = 0;
   // The node counts as Byzantine for the rest of the run.
   virtual void corrupt(std::uint32_t node) = 0;
+  // `speed` is a fraction of the normal speed. REQUIRES: the scenario has processors.
+  virtual void slow_processor(std::uint32_t node, Ratio speed) = 0;
 
  protected:
   ~FaultableSimulation() = default;

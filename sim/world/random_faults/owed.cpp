@@ -4,6 +4,7 @@
 
 #include "sim/scenario/fault_estimates.hpp"
 #include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/processors.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/fabric/fabric.hpp"
@@ -27,6 +28,8 @@ Duration longest_message(const Scenario& scenario, bool calm) {
   if (!network.reorder.never() && !calm) message = message + network.reorder_by;
   // A batch of small entries.
   if (network.bandwidth) message = message + transmission_time(16 * 1024, *network.bandwidth);
+  if (scenario.processors)
+    message = message + time_for_a_round(*scenario.processors, scenario.nodes);
   return message;
 }
 
