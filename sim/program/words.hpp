@@ -30,5 +30,6 @@ Word stats_word();
 Word report_word();
 Word bundle_word();
 Word maelstrom_word();
+Word calibrate_word();
 
 }  // namespace lockstep::sim

@@ -37,8 +37,9 @@ struct Configure {
   std::string data;
   std::uint32_t wiped = 0;
   std::string journal, journal_setup;  // the setup includes the node's keys (keys.hpp)
+  bool times_steps = false;            // see Step::cpu_time and ProcessTimes
   LOCKSTEP_FIELDS(Configure, scenario_file, scenario_text, node, cluster, listen, data, wiped,
-                  journal, journal_setup);
+                  journal, journal_setup, times_steps);
 };
 
 // The node reports Connected once it has reached all the others.
@@ -159,12 +160,29 @@ struct Step {
   std::optional<std::uint64_t> digest;  // of the effects; none if the state machine threw
   std::vector<Fate> sent;
   bool unsynced = false;  // a crash after this step loses records
-  LOCKSTEP_FIELDS(Step, at, clock, event, cause, message, digest, sent, unsynced);
+  Duration cpu_time;      // of the state machine, without signatures; zero unless `times_steps`
+  LOCKSTEP_FIELDS(Step, at, clock, event, cause, message, digest, sent, unsynced, cpu_time);
+};
+
+struct Timed {
+  std::uint64_t count = 0;
+  Duration time;
+  void operator+=(const Timed& more) { *this = {count + more.count, time + more.time}; }
+  LOCKSTEP_FIELDS(Timed, count, time);
+};
+
+// The CPU time of a node since Start. Only `total` is set without Configure::times_steps.
+struct ProcessTimes {
+  Duration total;                     // of the process, including the kernel's work for it
+  Duration children;                  // of its child processes; not part of the total
+  Timed signing, verifying, syncing;  // parts of the total
+  LOCKSTEP_FIELDS(ProcessTimes, total, children, signing, verifying, syncing);
 };
 
 // The reply to Exit. All of the node's steps have been reported.
 struct Exiting {
-  LOCKSTEP_FIELDS(Exiting);
+  ProcessTimes times;
+  LOCKSTEP_FIELDS(Exiting, times);
 };
 
 using Report = std::variant<Listening, Connected, ClockReading, Step, Exiting>;

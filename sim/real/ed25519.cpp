@@ -2,7 +2,9 @@
 
 #include <dlfcn.h>
 
+#include <map>
 #include <memory>
+#include <set>
 #include <stdexcept>
 #include <string>
 
@@ -62,9 +64,49 @@ bool ed25519_verify(const quorum::PublicKey& key, std::string_view bytes,
                 bytes.size()) == 1;
 }
 
+// Valid combinations of a key, a signature and the signed bytes.
+class ValidSignatures {
+ public:
+  static std::string entry(const quorum::PublicKey& key, std::string_view bytes,
+                           const quorum::Signature& signature) {
+    std::string text(signature.bytes.begin(), signature.bytes.end());
+    return text.append(key.bytes.begin(), key.bytes.end()).append(bytes);
+  }
+  [[nodiscard]] bool contains(const std::string& entry) const { return entries_.contains(entry); }
+  void add(std::string entry) {
+    constexpr std::size_t max_bytes = 32 << 20;
+    bytes_ += entry.size();
+    if (bytes_ > max_bytes) *this = {};
+    entries_.insert(std::move(entry));
+  }
+
+ private:
+  std::set<std::string> entries_;
+  std::size_t bytes_ = 0;
+};
+thread_local ValidSignatures valid_signatures;
+
+quorum::Signature sign_and_remember(const quorum::SecretKey& secret, std::string_view bytes) {
+  thread_local std::map<decltype(secret.bytes), quorum::PublicKey> public_keys;
+  if (!public_keys.contains(secret.bytes)) public_keys[secret.bytes] = ed25519_public(secret);
+  const quorum::Signature made = ed25519_sign(secret, bytes);
+  valid_signatures.add(ValidSignatures::entry(public_keys[secret.bytes], bytes, made));
+  return made;
+}
+
+bool verify_once(const quorum::PublicKey& key, std::string_view bytes,
+                 const quorum::Signature& signature) {
+  std::string entry = ValidSignatures::entry(key, bytes, signature);
+  if (valid_signatures.contains(entry)) return true;
+  if (!ed25519_verify(key, bytes, signature)) return false;
+  valid_signatures.add(std::move(entry));
+  return true;
+}
+
 }  // namespace
 
 quorum::Scheme ed25519_scheme() { return {ed25519_sign, ed25519_verify}; }
+quorum::Scheme remembering_ed25519_scheme() { return {sign_and_remember, verify_once}; }
 
 quorum::PublicKey ed25519_public(const quorum::SecretKey& secret) {
   const Owned pair = import_key("EVP_PKEY_new_raw_private_key", secret.bytes);

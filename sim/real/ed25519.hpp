@@ -9,6 +9,9 @@
 namespace lockstep::real {
 
 [[nodiscard]] quorum::Scheme ed25519_scheme();
+// The same, but it does not verify a signature again that this thread has recently made or
+// accepted. The runner repeats the steps of all nodes, and would otherwise fall behind them.
+[[nodiscard]] quorum::Scheme remembering_ed25519_scheme();
 [[nodiscard]] quorum::PublicKey ed25519_public(const quorum::SecretKey& secret);
 
 }  // namespace lockstep::real

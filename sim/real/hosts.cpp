@@ -66,6 +66,9 @@ Hosts::Hosts(const sim::Scenario& scenario, Placement placement,
     site.log = nodes_folder_ / name / "log.txt";
     if (entries.empty()) {
       site.command = {local_node_program(placement_), "--controlled"};
+      if (placement_.core)
+        site.command.insert(site.command.begin(),
+                            {"taskset", "-c", std::to_string(*placement_.core)});
       site.address = site.listen.host = "127.0.0.1";
       site.scenario_file = scenario.file;
       site.directory = nodes_folder_ / name;

@@ -40,7 +40,7 @@ bool needs_keys(const sim::Scenario& scenario) {
 }
 
 std::shared_ptr<const sim::SigningKeys> generate_keys(const sim::Scenario& scenario) {
-  sim::SigningKeys keys{ed25519_scheme()};
+  sim::SigningKeys keys{remembering_ed25519_scheme()};
   const auto add = [&](NodeId owner) {
     quorum::SecretKey& secret = keys.secret_keys[owner];
     check(getentropy(secret.bytes.data(), secret.bytes.size()) == 0, "the kernel has randomness");

@@ -23,6 +23,21 @@ TEST_CASE("real nodes sign as in test 1 of RFC 8032") {
   CHECK_FALSE(ed25519_scheme().verify(key, "x", signature));
 }
 
+TEST_CASE("a remembered signature is valid only for its key and its bytes") {
+  const quorum::SecretKey secret{{1}}, other{{2}};
+  const quorum::Scheme scheme = remembering_ed25519_scheme();
+  quorum::Signature signature = scheme.sign(secret, "vote");
+  CHECK(signature == ed25519_scheme().sign(secret, "vote"));
+  CHECK(scheme.verify(ed25519_public(secret), "vote", signature));
+  CHECK(scheme.verify(ed25519_public(other), "vote", ed25519_scheme().sign(other, "vote")));
+  for (int again = 0; again < 2; ++again) {
+    CHECK_FALSE(scheme.verify(ed25519_public(other), "vote", signature));
+    CHECK_FALSE(scheme.verify(ed25519_public(secret), "veto", signature));
+  }
+  signature.bytes[0] ^= 1;
+  CHECK_FALSE(scheme.verify(ed25519_public(secret), "vote", signature));
+}
+
 TEST_CASE("a real node can sign only in its own name") {
   const NodeId n1(1), n2(2);
   sim::Scenario run, node, other_run;

@@ -34,7 +34,7 @@ bool is_loader_error(const std::string& text) {
 
 }  // namespace
 
-NodeProcesses::NodeProcesses(const sim::Scenario& scenario, const Hosts& hosts)
+NodeProcesses::NodeProcesses(const sim::Scenario& scenario, const Hosts& hosts, bool times_steps)
     : hosts_(hosts), nodes_(scenario.nodes) {
   const std::string cluster = unique_cluster_name();
   for (std::uint32_t n = 0; n < scenario.nodes; ++n) {
@@ -47,7 +47,8 @@ NodeProcesses::NodeProcesses(const sim::Scenario& scenario, const Hosts& hosts)
                           .data = {},
                           .wiped = 0,
                           .journal = site.directory + "/journal",
-                          .journal_setup = setup_for(scenario, NodeId(n + 1))};
+                          .journal_setup = setup_for(scenario, NodeId(n + 1)),
+                          .times_steps = times_steps};
     respawn(n, false);
   }
   if (const auto failed = await_logins())
@@ -171,7 +172,10 @@ void NodeProcesses::read_reports(std::uint32_t n) {
                               node.listening = true;
                               node.settings.listen.port = listening.port;
                             },
-                            [&](Exiting&) { node.exiting = true; },
+                            [&](Exiting& exiting) {
+                              node.exiting = true;
+                              node.times = exiting.times;
+                            },
                             [&](Connected&) { node.connected = true; },
                             [&](ClockReading& reading) { node.clock_reading = reading.host_time; },
                             [&](Step& step) { node.steps.push_back(std::move(step)); }},

@@ -17,7 +17,7 @@ namespace lockstep::real {
 class NodeProcesses {
  public:
   // Returns when all nodes are connected to one another. Throws RunFailed.
-  NodeProcesses(const sim::Scenario& scenario, const Hosts& hosts);
+  NodeProcesses(const sim::Scenario& scenario, const Hosts& hosts, bool times_steps = false);
 
   // Ends the node's process and queues the start of a fresh one.
   void respawn(std::uint32_t node, bool wipe);
@@ -40,6 +40,8 @@ class NodeProcesses {
 
   [[nodiscard]] std::deque<Step>& steps(std::uint32_t node) { return nodes_[node].steps; }
   [[nodiscard]] bool has_ended(std::uint32_t node) const;
+  // Known once the node has ended.
+  [[nodiscard]] const ProcessTimes& times(std::uint32_t node) const { return nodes_[node].times; }
   // The node's host_clock() minus ours.
   [[nodiscard]] Duration clock_offset(std::uint32_t node) const { return nodes_[node].offset; }
   // Describes a node that has ended or stays silent.
@@ -54,6 +56,7 @@ class NodeProcesses {
     std::optional<Instant> clock_reading;
     Duration offset;
     std::deque<Step> steps;
+    ProcessTimes times;
 
     [[nodiscard]] bool is_logging_in() const { return process && !listening; }
   };

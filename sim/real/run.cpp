@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/real/cost_profile.hpp"
 #include "sim/real/keys.hpp"
 #include "sim/real/limits.hpp"
 #include "sim/real/runner.hpp"
@@ -20,13 +21,18 @@ Result run(const sim::Scenario& scenario, const Placement& placement,
 
   Hosts hosts(scenario, placement, entries);
   {
-    NodeProcesses processes(adapted, hosts);
+    NodeProcesses processes(adapted, hosts, placement.times_steps);
     Runner runner(adapted, processes);
+    std::optional<ProfileRecorder> recorder;
+    if (placement.profile != nullptr)
+      runner.record_to(recorder.emplace(*placement.profile, scenario.format->messages));
     sim::RunOptions options;
     options.listener = listener;
     options.digest = false;
     options.real = &runner;
     result.outcome = sim::runner_of(scenario.protocol)(adapted, runner, options);
+    for (std::uint32_t n = 0; recorder && n < scenario.nodes; ++n)
+      recorder->ended(processes.times(n));
     if (runner.time_stopped() >= seconds(1))
       result.differences.push_back(
           fmt::format("time: the run stood still for {:.1f} s while nodes started or ended, or "

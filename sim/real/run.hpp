@@ -2,6 +2,7 @@
 // over ssh. docs/how-to/run_on_real_nodes.md describes what is real and what is emulated.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <optional>
@@ -19,11 +20,17 @@ struct RunFailed : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+struct CostProfile;
+
 struct Placement {
   std::filesystem::path folder;           // the run's results, with its inputs already in it
   std::optional<std::string> hosts_file;  // none: this machine
   std::string ssh;                        // a shell command
   std::string program = {};  // path of lockstep-serve or lockstepd; empty: beside this program
+  // These three apply to generic nodes on this machine.
+  std::optional<std::uint64_t> core = {};  // on which all nodes run
+  CostProfile* profile = nullptr;          // receives their CPU time
+  bool times_steps = false;                // ... in detail, which slows them a little
 };
 
 struct Result {

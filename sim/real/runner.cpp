@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/journal/describe.hpp"
+#include "sim/real/cost_profile.hpp"
 #include "sim/real/limits.hpp"
 #include "sim/world/channels.hpp"
 #include "sim/world/purpose.hpp"
@@ -110,6 +111,7 @@ void Runner::take_step(std::uint32_t n) {
   step_ = std::move(processes_.steps(n).front());
   processes_.steps(n).pop_front();
   next_fate_ = 0;
+  if (recorder_ != nullptr) recorder_->stepped(step_);
   if (!step_.event.empty() && !step_.digest) failed_ = true;  // the state machine threw
   nodes_[n].unsynced = step_.unsynced;
 }
@@ -119,7 +121,14 @@ void Runner::repeat_step(std::uint32_t n) {
   const std::uint64_t message =
       step_.cause == 0 ? step_.message : in_flight_.extract(step_.cause).mapped().message;
   if (step_.event.empty()) return world_->drop(n, message);
+  const auto& counts = world_->channels().counts;
+  const std::uint64_t sent = counts.sent + step_.sent.size();
+  std::uint64_t bytes = counts.bytes;
+  for (const Fate& fate : step_.sent) bytes += fate.bytes;
   world_->repeat(n, step_.event, message);
+  // What the World has sent besides the node's messages are its replies to clients.
+  if (recorder_ != nullptr && counts.sent > sent)
+    recorder_->replied(counts.sent - sent, counts.bytes - bytes);
 }
 
 bool Runner::confirm(std::uint64_t digest) {
@@ -135,6 +144,7 @@ std::span<const sim::TracedSend> Runner::sent(std::uint32_t to, std::string_view
                                               std::uint64_t& last_message) {
   check(to < nodes_.size(), "a message goes to a node of the scenario");
   const Fate& fate = step_.sent.at(next_fate_++);
+  if (recorder_ != nullptr) recorder_->sent(fate, name, to == stepping_);
   auto& counts = world_->channels().counts;
   ++counts.sent;
   counts.bytes += fate.bytes;

@@ -18,6 +18,8 @@
 
 namespace lockstep::real {
 
+class ProfileRecorder;
+
 class Runner final : public sim::Fabric, public sim::RealNodes {
  public:
   Runner(const sim::Scenario& scenario, NodeProcesses& processes);
@@ -43,6 +45,9 @@ class Runner final : public sim::Fabric, public sim::RealNodes {
   void change_clock(std::uint32_t node, Duration jump, std::optional<std::int32_t> ppm) override;
   void network_changed(bool calm) override;
   void refuse(const char* what) const override;
+
+  // The recorder hears of every step and message, and must outlive the run.
+  void record_to(ProfileRecorder& recorder) { recorder_ = &recorder; }
 
   // The real time for which the time of the run has stood still.
   [[nodiscard]] Duration time_stopped() const { return time_stopped_; }
@@ -84,6 +89,7 @@ class Runner final : public sim::Fabric, public sim::RealNodes {
   const std::unique_ptr<sim::Fabric> routes_;  // between the clients and the nodes
   sim::StepChecker* world_ = nullptr;
   sim::Stepper* stepper_ = nullptr;
+  ProfileRecorder* recorder_ = nullptr;
   Instant zero_;
   std::int64_t origin_ns_ = 0;            // as in Start
   std::optional<Instant> stopped_since_;  // by host_clock()

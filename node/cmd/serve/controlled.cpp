@@ -47,6 +47,12 @@ class ControlledNode final : private StepObserver {
     options.emulates = true;
     sim::Scenario scenario = sim::parse_scenario(settings.scenario_file, settings.scenario_text);
     scenario.keys = real::keys_in({settings.journal_setup});
+    if (meter_.emplace(settings.times_steps).in_detail()) options.meter = &*meter_;
+    if (scenario.keys) {
+      sim::SigningKeys keys = *scenario.keys;
+      keys.scheme = meter_->timed(keys.scheme);
+      scenario.keys = std::make_shared<const sim::SigningKeys>(std::move(keys));
+    }
     node_.emplace(io_, scenario, options, static_cast<StepObserver&>(*this), log_);
     report(real::Listening{node_->port()});
   }
@@ -54,9 +60,13 @@ class ControlledNode final : private StepObserver {
     node_.value().apply(connect);
     report_when_connected();
   }
+  void obey(const real::Start& start) {
+    node_.value().apply(start);
+    meter_->start();
+  }
   void obey(const real::ReadClock&) { report(real::ClockReading{real::host_clock()}); }
   void obey(const real::Exit& exit) {
-    report(real::Exiting{});
+    report(real::Exiting{meter_ ? meter_->totals() : real::ProcessTimes()});
     if (exit.crash) std::raise(SIGKILL);
     io_.stop();
   }
@@ -88,6 +98,7 @@ class ControlledNode final : private StepObserver {
   const int output_;
   net::asio::io_context io_;
   net::Alarm connection_check_{io_, [this](TimerEpoch) { report_when_connected(); }};
+  std::optional<CpuMeter> meter_;
   std::optional<GenericNode> node_;
   std::string commands_, reports_;
 };

@@ -240,13 +240,16 @@ void GenericNode::write_records() {
   sync_due_.reset();
   net::asio::post(disk_thread_, [this] {
     std::exception_ptr failure;
+    const Duration began = options_.meter != nullptr ? thread_cpu_time() : Duration();
     try {
       records_.write();
     } catch (...) {
       failure = std::current_exception();
     }
-    net::asio::post(io_, [this, failure] {
+    const Duration taken = options_.meter != nullptr ? thread_cpu_time() - began : Duration();
+    net::asio::post(io_, [this, failure, taken] {
       if (failure) std::rethrow_exception(failure);
+      if (options_.meter != nullptr) options_.meter->add_sync(taken);
       inbox_.emplace(now(), Input{sim::persisted_event(records_.finish_sync())});
       work();
     });
@@ -262,7 +265,9 @@ void GenericNode::step(Input input) {
   taken.message = input.message;
   effects_.clear();
   try {
+    if (options_.meter != nullptr) options_.meter->begin_step();
     taken.digest = machine_->step(taken.clock, taken.event, effects_);
+    if (options_.meter != nullptr) taken.cpu_time = options_.meter->end_step();
   } catch (const std::exception&) {
     effects_.clear();
     record(std::move(taken), input.from);

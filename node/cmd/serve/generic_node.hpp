@@ -15,6 +15,7 @@
 #include "net/driver/alarm.hpp"
 #include "net/journal/journal_writer.hpp"
 #include "net/transport/transport.hpp"
+#include "node/cmd/serve/cpu_meter.hpp"
 #include "node/cmd/serve/emulation.hpp"
 #include "node/cmd/serve/record_store.hpp"
 #include "sim/world/faults/clock.hpp"
@@ -34,7 +35,8 @@ struct NodeOptions {
   real::Configure settings;  // without a journal if settings.journal is empty
   std::uint64_t journal_bytes = net::JournalOptions().max_bytes;
   std::optional<net::TlsFiles> tls;
-  bool emulates = false;  // apply the scenario's network and disk
+  bool emulates = false;      // apply the scenario's network and disk
+  CpuMeter* meter = nullptr;  // times the steps and syncs
 };
 
 class GenericNode {
