@@ -51,15 +51,16 @@ sim_part(sim_faults FOLDERS world/faults world/random_faults)
 sim_part(sim_trace COLD FOLDERS world/trace)
 sim_part(sim_world FOLDERS world USES sim_check sim_faults sim_trace)
 
+sim_part(sim_scratch COLD FOLDERS hosted/maelstrom/scratch_directory.cpp hosted/supervisor/launch.cpp)
 sim_part(sim_maelstrom COLD FOLDERS hosted/maelstrom hosted/supervisor USES sim_hosted sim_check_external)
 sim_part(sim_service FOLDERS hosted/service USES sim_byzantine core_kv)
-sim_part(sim_hosted FOLDERS hosted USES sim_byzantine sim_service)
+sim_part(sim_hosted FOLDERS hosted USES sim_byzantine sim_service sim_scratch)
 set(python_library ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/lockstep_machine.py)
 set(python_example ${PROJECT_SOURCE_DIR}/tools/new/python/ring_election.py)
 set(python_sources ${CMAKE_CURRENT_BINARY_DIR}/python_sources.cpp)
 add_custom_command(
   OUTPUT ${python_sources}
-  DEPENDS hosted/child/lockstep_mailbox.py hosted/child/lockstep_reuse.py
+  DEPENDS hosted/child/lockstep_mailbox.py hosted/child/lockstep_reuse.py hosted/child/lockstep_determinism.py
   COMMAND ${CMAKE_COMMAND} -DLIBRARY=${python_library} -DEXAMPLE=${python_example} -DOUTPUT=${python_sources}
           -P ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
   DEPENDS ${python_library} hosted/child/lockstep_inspector.py ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake

@@ -12,6 +12,10 @@ using text::JsonPart;
 void show(text::Line& line, const JsonTree& tree) {
   const auto put = [&](std::string_view word) { line.put(text::Line::Word{word}); };
   const bool object = tree.kind == JsonPart::object;
+  if (tree.kind == JsonPart::text && tree.key == "base64") {
+    const std::size_t digits = tree.scalar.find_last_not_of('=') + 1;
+    return put("<" + std::to_string(digits * 3 / 4) + " bytes>");
+  }
   if (tree.kind == JsonPart::text) return line.put(tree.scalar);
   if (tree.kind == JsonPart::null) return put("none");
   if (!object && tree.kind != JsonPart::list) return put(tree.scalar);

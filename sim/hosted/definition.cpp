@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "sim/base/json_tree.hpp"
+#include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/hosted/service/checker.hpp"
@@ -121,7 +122,7 @@ sim::ProtocolFormat format_of(const Description& description) {
   sim::ProtocolFormat format;
   format.name = description.name;
   format.read_setup = [](sim::Reader& setup, std::uint32_t) { setup.finish(); };
-  format.has_records = description.durable;
+  format.has_records = description.durable || description.folders;
   for (const std::string& role : description.roles)
     (is_target(role) ? format.roles : format.other_roles).push_back(role);
   for (const PayloadType& request : description.requests) format.verbs.push_back(request.name);
@@ -135,17 +136,19 @@ sim::ProtocolFormat format_of(const Description& description) {
     for (const Field& field : message.fields) paths.insert(field.name);
     format.messages.push_back({message.name, {paths.begin(), paths.end()}});
   }
-  format.witnesses = sim::with_those_of_the_world(description.coverage, description.durable);
+  format.witnesses = sim::with_those_of_the_world(description.coverage, format.has_records);
   format.rules = description.invariants;
   format.rules.insert(format.rules.end(), description.liveness.begin(), description.liveness.end());
   format.rules.insert(format.rules.end(),
                       {"recovery", "internal check", machine_failure, StormDetector::rule});
+  if (!description.library.empty()) format.rules.emplace_back(library_failure);
   format.liveness_rules = description.liveness;
   for (const Field& setting : description.settings) format.server_keys.push_back(setting.name);
   for (const Field& field : description.state) format.state.push_back(state_field(field));
   for (const auto& [name, meaning] : description.metrics)
     format.figures.push_back({name, figure_kind(name), meaning});
   if (description.service) add_service(*description.service, format);
+  add_administration(description, format);
   if (description.byzantine) byzantine::attach(format, *description.byzantine);
   if (description.checks) description.checks->add_rules(format);
   return format;
@@ -156,6 +159,11 @@ sim::ProtocolFormat format_of(const Description& description) {
 std::string Definition::read_config(sim::Reader& config, std::uint32_t nodes) const {
   std::string json = read_fields(config, description_.settings, nodes);
   config.finish();
+  if (has_initial_voters(description_)) {
+    const auto count = sim::Json::parse(json)[initial_voters];
+    if (count < 0 || count > nodes)
+      config.fail("'initial_voters' must be from 1 to the number of nodes, or 0 for all of them");
+  }
   if (const std::string error = config_error(json, nodes); !error.empty()) config.fail(error);
   return json;
 }

@@ -36,6 +36,7 @@ struct MachineOptions {
   NodeId node;
   std::uint64_t seed = 0;     // differs for each node and each start
   std::string config = "{}";  // the session's, unless the node has settings of its own
+  std::string folder = {};    // if Description::folders is set
 };
 
 struct ClusterView {

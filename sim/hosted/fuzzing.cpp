@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "sim/hosted/administration/generator.hpp"
 #include "sim/scenario/fault_spec.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/suggest.hpp"
@@ -23,6 +24,9 @@ std::vector<std::string> faults_of(const Description& description) {
                                   "lose",      "duplicate", "corrupt", "reorder", "delay",
                                   "slow_link", "throttle",  "pause",   "clock",   "restart",
                                   "crash",     "slow_disk"};
+  if (description.connections) {
+    for (const char* hidden : {"duplicate", "reorder"}) std::erase(faults, hidden);
+  }
   if (!description.byzantine) return faults;
   faults.insert(faults.end(), {"traitor", "twins", forged_senders});
   // A node that forgets its votes, or misses messages on reliable links, would be one more faulty
@@ -63,6 +67,7 @@ void draw_settings(sim::Sketch& sketch) {
     if (!setting.examples.empty())
       sketch.scenario["config"][setting.name] = Json::parse(sketch.dice.pick(setting.examples));
   }
+  draw_initial_voters(sketch);
 
   // Reordering may add as much again.
   const Duration longest = sketch.owes ? fuzzing.latency / 2 : fuzzing.timescale;
@@ -73,7 +78,7 @@ void draw_settings(sim::Sketch& sketch) {
   Json& network = sketch.scenario["network"];
   if (!allows(description, "lose")) network.erase("loss");
   if (!allows(description, "duplicate")) network.erase("duplicate");
-  if (allows(description, "reorder")) return;
+  if (allows(description, "reorder") && !description.connections) return;
   network.erase("reorder");
   network.erase("reorder_by");
   network["ordering"] = "fifo";
@@ -135,6 +140,8 @@ void draw_workload(sim::Sketch& sketch) {
     const Duration think = sketch.calm / sketch.dice.between(4, 32);
     draw_clients(sketch, std::max(think, sketch.stage.beat / 8));
   }
+  draw_administration(sketch, Duration(0), sketch.calm);
+  end_administration(sketch);
   const std::vector<PayloadType> types = generated_requests(*sketch.stage.format);
   if (types.empty()) return;
   sim::Dice& dice = sketch.dice;
@@ -186,7 +193,13 @@ std::optional<Duration> owes(const sim::Scenario& scenario, const sim::Harms& ha
   if (!fuzzing.recovers_within || sim::longest_message(scenario, false) > fuzzing.latency ||
       harms.one_way || scenario.network.duplicate_by > Duration(0))
     return std::nullopt;
-  const Duration owed = *fuzzing.recovers_within + harms.late;
+  if (!voters_can_recover(scenario, harms.nodes.size() + harms.somebody + harms.spoilt > 0))
+    return std::nullopt;
+  Duration owed = *fuzzing.recovers_within + harms.late;
+  if (const auto& connections = definition_of(scenario)->description().connections) {
+    if (!scenario.network.loss.never() && !harms.calm) return std::nullopt;  // resets never end
+    owed = owed + connections->detect_within + connections->reopen_within;
+  }
   return scenario.workload.clients > 0 ? owed_to_clients(scenario, harms, owed) : owed;
 }
 
@@ -194,7 +207,8 @@ sim::FaultKind fault_kind(const std::string& name, const Description& descriptio
   std::vector<std::string> known;
   for (const sim::FaultSpec* spec : sim::fault_specs()) {
     if (sim::usual({spec->key}).front().draw != nullptr &&
-        (description.durable || !spec->needs_disk))
+        (description.durable || !spec->needs_disk ||
+         (description.folders && spec->key == std::string_view("wipe"))))
       known.emplace_back(spec->key);
   }
   if (std::find(known.begin(), known.end(), name) == known.end()) {
@@ -309,7 +323,8 @@ sim::Attacks attacks_of(const Description& description) {
       attacks.survives.push_back(fault_kind(name, description));
   }
   if (!allows(description, "heal")) attacks.survives.push_back(fault_kind("heal", description));
-  const auto possible = sim::with_those_of_the_world({}, description.durable);
+  const auto possible =
+      sim::with_those_of_the_world({}, description.durable || description.folders);
   for (const auto& [witness, fault] : causes) {
     if (!allows(description, fault) && std::count(possible.begin(), possible.end(), witness) > 0)
       attacks.unreachable.push_back({witness, "the protocol does not list the fault"});

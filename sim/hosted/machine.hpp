@@ -52,6 +52,8 @@ struct MachineFailed : std::runtime_error {
 
 // The usual rule for MachineFailed.
 inline constexpr const char* machine_failure = "machine failure";
+// The rule for a failure within Description::library, as opposed to its adapter.
+inline constexpr const char* library_failure = "library failure";
 
 struct Status {
   std::string_view role = "node";  // must stay valid as long as the protocol's Definition

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -12,8 +13,12 @@
 
 #include "core/base/check.hpp"
 #include "core/text/to_text.hpp"
+#include "sim/hosted/administration/removed_nodes.hpp"
+#include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
+#include "sim/hosted/connections.hpp"
 #include "sim/hosted/definition.hpp"
+#include "sim/hosted/node_folders.hpp"
 #include "sim/hosted/service/checker.hpp"
 #include "sim/hosted/service/simulated.hpp"
 #include "sim/scenario/ignored_rules.hpp"
@@ -43,6 +48,7 @@ struct Run {
     if (notices.has_liveness()) notices.ignore(sim::ignored_rules(scenario));
     const bool is_used = service && (!service->is_optional || scenario.workload.clients > 0);
     if (is_used && in_world) service_checker.emplace(*service, scenario, run_options);
+    if (changes_voters(definition.description())) removed_nodes.emplace();
   }
 
   Session& session() {
@@ -83,6 +89,11 @@ struct Run {
   std::optional<ServiceChecker> service_checker;
   std::unique_ptr<Session> opened_clients;
   bool liveness_postponed = false;  // the latest check of liveness gave way to the workload
+
+  NodeFolders folders;
+  std::optional<Connections> connections;
+  std::optional<RemovedNodes> removed_nodes;  // if the protocol changes its voters
+  std::function<void()> members_changed;      // set once removed nodes are being stopped
 };
 
 // Keeps the run alive, also for a real node or a replay, whose objects outlive their factory.
@@ -139,7 +150,9 @@ class MachineValue {
           fmt::format("{}{} (step {}: {})", what.starts_with(node) ? "" : node + " ", what,
                       run_->steps, to_text(event));
       if (!run_->in_world) throw std::runtime_error(message + "\n" + failed.details);
-      run_->failure.emplace(failed.rule, message, failed.details);
+      const bool lacks_rule =
+          failed.rule == library_failure && run_->definition.description().library.empty();
+      run_->failure.emplace(lacks_rule ? machine_failure : failed.rule, message, failed.details);
     }
   }
 

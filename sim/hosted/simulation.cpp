@@ -13,6 +13,7 @@
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/choices.hpp"
 #include "sim/hosted/definition.hpp"
+#include "sim/hosted/operator.hpp"
 #include "sim/hosted/run.hpp"
 #include "sim/hosted/seen_events.hpp"
 #include "sim/hosted/service/checker.hpp"
@@ -21,6 +22,7 @@
 #include "sim/hosted/step_observer.hpp"
 #include "sim/hosted/storm.hpp"
 #include "sim/hosted/wire_size.hpp"
+#include "sim/scenario/document.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 #include "sim/world/byzantine/payload_fields.hpp"
@@ -66,7 +68,9 @@ class SessionWatch : public sim::PlainWatch {
     run_.options.checks = true;
   }
 
-  void started(Instant now, NodeId node, const std::vector<Payload>& records) {
+  void started(Instant now, NodeId node, const std::vector<Payload>& records,
+               std::uint32_t /*wipes*/ = 0) {
+    if (run_.connections) run_.connections->started(node.value() - 1);
     notify(now, node, [&] { run_.session().started(now, node, records); });
   }
   void stepped(Instant now, NodeId node, const MachineValue& machine, const Event& event,
@@ -75,6 +79,9 @@ class SessionWatch : public sim::PlainWatch {
       run_.session().stepped(now, node, machine.get(), event, effects);
       run_.notices.stepped(now, node, effects, run_.session().violations);
       if (run_.service_checker) run_.service_checker->stepped(now, node, event, effects);
+      if (run_.removed_nodes && run_.removed_nodes->stepped(node, run_.options.nodes, effects) &&
+          run_.members_changed)
+        run_.members_changed();
       end_storm(storm_.stepped(now, node, std::holds_alternative<TimerFired<Timer>>(event)));
     });
     SeenEvents::record(event);
@@ -82,6 +89,7 @@ class SessionWatch : public sim::PlainWatch {
     StepObserver::notify(now, node, machine.get(), event, effects);
   }
   void crashed(Instant now, NodeId node, const MachineValue& machine) {
+    if (run_.connections) run_.connections->crashed(node.value() - 1);
     run_.notices.crashed(node);
     notify(now, node, [&] { run_.session().crashed(now, node, machine.get()); });
     note_role(node, {});
@@ -115,7 +123,34 @@ class SessionWatch : public sim::PlainWatch {
         report(*std::move(found));
     });
   }
-  void disturbed() { run_.notices.disturbed(); }
+  void disturbed() {
+    run_.notices.disturbed();
+    if (run_.connections) run_.connections->links_change();
+  }
+  // A connection hides duplicates and damage, and turns any loss into a reset.
+  void transmits(std::uint32_t from, std::uint32_t to, std::uint64_t message,
+                 sim::Channels::Fate& fate) {
+    auto& connections = run_.connections;
+    if (!connections || !connections->carries(from, to)) return;
+    fate.duplicate.reset();
+    if (std::exchange(fate.damage, 0) != 0) fate.lost = "corrupt";
+    if (!connections->can_send(from, to)) {
+      fate.lost = "cut";
+    } else if (fate.lost.empty()) {
+      connections->sent(from, to, message);
+    } else {
+      connections->reset(from, to);
+    }
+  }
+  // Asked just before a node takes a message or a request.
+  bool admits(std::uint32_t from, std::uint32_t to, std::uint64_t message, const Event& event) {
+    auto& connections = run_.connections;
+    if (!connections) return true;
+    if (connections->carries(from, to)) return connections->receives(from, to, message);
+    const auto* asked = std::get_if<Requested<Payload>>(&event);
+    if (asked == nullptr || message != 0 || !is_connection_event(asked->request)) return true;
+    return connections->learns(to, asked->request);
+  }
   bool ends_run(std::size_t pending) {
     notify(now_, node_, [&] { end_storm(storm_.scheduled(pending)); });
     return run_.failure.has_value();
@@ -232,7 +267,8 @@ class ForkedWatch {
     return service_ ? sim::state_key(own, service_->history()) : own;
   }
 
-  void started(Instant now, NodeId node, const std::vector<Payload>& records) {
+  void started(Instant now, NodeId node, const std::vector<Payload>& records,
+               std::uint32_t /*wipes*/ = 0) {
     session_->started(now, node, records);
   }
   void stepped(Instant now, NodeId node, const MachineValue& machine, const Event& event,
@@ -269,9 +305,12 @@ struct Simulated : WithServiceClients<Run> {
   using Machine = MachineValue;
   using Config = RunConfig;
   using Watch = SessionWatch;
+  using Operator = hosted::Operator;
   using Hook = sim::Hook;
   static constexpr std::size_t released_records_kept = 512;
   static constexpr sim::HookSet hooks = {Hook::released_records_kept,
+                                         Hook::wiped,
+                                         Hook::cluster_operator,
                                          Hook::field,
                                          Hook::has_registers,
                                          Hook::client_connections,
@@ -313,8 +352,12 @@ struct Simulated : WithServiceClients<Run> {
   static Config config(const sim::Scenario& scenario) {
     return {Run::current(), config_of(scenario)};
   }
-  static Machine make(NodeId node, const sim::Scenario&, const Config& config, std::uint64_t seed) {
-    return Machine(config.run, {node, seed, config.json});
+  static Machine make(NodeId node, const sim::Scenario&, const Config& config, std::uint64_t seed,
+                      std::uint32_t wipes = 0) {
+    Run& run = *config.run;
+    const bool has_folder = run.definition.description().folders;
+    return Machine(config.run,
+                   {node, seed, config.json, has_folder ? run.folders.folder_of(node, wipes) : ""});
   }
   static std::vector<std::vector<Payload>> initial_records(const sim::Scenario&) { return {}; }
   static std::optional<Payload> tell(std::string_view verb) { return request_of(verb); }
@@ -350,13 +393,44 @@ struct Simulated : WithServiceClients<Run> {
 };
 static_assert(sim::is_simulated<Simulated>() && sim::hooks_match<Simulated>());
 
+static void require_only_messages(const sim::Scenario& scenario) {
+  const Description& description = definition_of(scenario)->description();
+  if (!description.connections && !description.folders) return;
+  throw sim::ScenarioError(
+      scenario.file, {}, "protocol",
+      fmt::format("{} declares {}, which real nodes and the exhaustive search do not provide; use "
+                  "a simulated run or the fuzzer",
+                  description.name, description.connections ? "connections" : "folders"));
+}
+
+// A broken rule of Raft may be harmless, so the result says what it has led to.
+static void report_harm(const Description& description, const sim::Scenario& scenario,
+                        sim::Outcome& outcome) {
+  const auto is_internal = [&](const sim::Violation& violation) {
+    return description.checks && description.checks->is_internal(violation.rule);
+  };
+  if (std::ranges::none_of(outcome.violations, is_internal)) return;
+  const auto harm = std::ranges::find_if(outcome.violations, [](const sim::Violation& violation) {
+    return violation.rule == linearizability_rule || violation.rule == "recovery" ||
+           violation.rule == library_failure;
+  });
+  const bool judges_clients = description.service && scenario.expect.linearizable.value_or(true);
+  outcome.reasons.push_back("note: the rules of Raft are internal; " +
+                            (harm != outcome.violations.end()
+                                 ? "this run also shows harm, as a violation of " + harm->rule
+                             : judges_clients ? "no harm to clients was found in this run"
+                                              : "this run did not check what clients see"));
+}
+
 std::unique_ptr<sim::EncodedMachine> make_encoded_machine(const sim::Scenario& scenario) {
+  require_only_messages(scenario);
   const auto run = std::make_shared<Run>(scenario, sim::RunOptions(), false);
   Run::latest = run;
   return sim::make_encoded_machine<Simulated>(scenario);
 }
 
 std::unique_ptr<sim::ReplayedCluster> make_replayed_cluster(const sim::Scenario& scenario) {
+  require_only_messages(scenario);
   const auto run = std::make_shared<Run>(scenario, sim::RunOptions(), false);
   run->options.traced = true;  // a child process reports its states only when traced
   Run::latest = run;
@@ -367,12 +441,14 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
                       const sim::RunOptions& options) {
   if (sim::serve_factory_options(scenario, options, make_encoded_machine, make_replayed_cluster))
     return {};
+  if (options.director != nullptr || options.real != nullptr) require_only_messages(scenario);
   const auto run = std::make_shared<Run>(scenario, options, true);
   Run::latest = run;
   sim::Outcome outcome = sim::World<Simulated>(scenario, fabric, options).run();
   run->session().amend(outcome);
   if (options.director == nullptr) run->notices.add_evidence(scenario, outcome);
   if (run->service_checker) run->service_checker->amend(outcome);
+  report_harm(run->definition.description(), scenario, outcome);
   if (run->liveness_postponed && !run->definition.description().liveness.empty()) {
     outcome.reasons.emplace_back(
         "warning: clients were active within 'recovers_within' of the end, so the liveness "

@@ -9,7 +9,24 @@
 
 namespace lockstep::sim {
 
+namespace {
+
+// "raft *" stands for all rules whose names begin with "raft ".
+std::vector<std::string> rules_matching(const ProtocolFormat& format, const std::string& pattern) {
+  std::vector<std::string> rules;
+  if (!pattern.ends_with(" *")) return rules;
+  for (const std::string& rule : format.rules) {
+    if (rule.starts_with(pattern.substr(0, pattern.size() - 1)) && !rule.ends_with(" *") &&
+        why_not_ignorable(format, rule).empty())
+      rules.push_back(rule);
+  }
+  return rules;
+}
+
+}  // namespace
+
 std::string why_not_ignorable(const ProtocolFormat& format, const std::string& rule) {
+  if (!rules_matching(format, rule).empty()) return {};
   if (std::find(format.rules.begin(), format.rules.end(), rule) == format.rules.end())
     return format.name + " has no rule " + in_quotes(rule) + "; " + suggestion(rule, format.rules);
   const bool ends_run = rule == "internal check" || rule == "machine failure" ||
@@ -23,7 +40,12 @@ std::vector<std::string> ignored_rules(const Scenario& scenario) {
   std::vector<std::string> rules;
   if (scenario.resolved.find("ignore\"") == std::string::npos) return rules;
   Json json = Json::parse(scenario.resolved);
-  for (const Json& rule : json["expect"]["ignore"]) rules.push_back(rule.get<std::string>());
+  for (const Json& item : json["expect"]["ignore"]) {
+    const auto rule = item.get<std::string>();
+    auto matches = scenario.format ? rules_matching(*scenario.format, rule) : decltype(rules)();
+    if (matches.empty()) matches.push_back(rule);
+    rules.insert(rules.end(), matches.begin(), matches.end());
+  }
   return rules;
 }
 

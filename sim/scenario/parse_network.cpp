@@ -1,4 +1,5 @@
 #include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/read_files.hpp"
 #include "sim/scenario/regions.hpp"
 
@@ -79,6 +80,12 @@ Network read_network(Reader reader, const ParseContext& context) {
     reader.fail("ordering",
                 "fifo ordering never reorders messages, but a late duplicate would arrive out of "
                 "order; keep one of them");
+  const auto& definition = context.format.definition;
+  network.connections = definition && definition->description().connections;
+  if (network.connections && !network.fifo && reader.has("ordering"))
+    reader.fail("ordering",
+                "the protocol's connections keep messages in order; leave this key out");
+  network.fifo = network.fifo || network.connections;
   network.wire = reader.boolean("wire", network.wire);
   network.checksum = reader.boolean("checksum", network.checksum);
   network.bulk_from = reader.size("bulk_from", network.bulk_from);

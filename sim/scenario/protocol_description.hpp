@@ -98,6 +98,12 @@ struct Service {
   }
 };
 
+// See docs/reference/libraries.md. Each delay is random, up to this bound.
+struct ConnectionSettings {
+  Duration detect_within = milliseconds(20);  // until an end learns of a reset
+  Duration reopen_within = milliseconds(20);  // from when both ends know and reach each other
+};
+
 struct Description {
   std::string name;
   std::vector<Field> settings = {};  // the keys of `config`
@@ -118,6 +124,10 @@ struct Description {
   bool local_delivery = false;  // a node's messages to itself bypass the network
   std::optional<Service> service = {};
   std::vector<std::string> timers = {};  // names, without arguments
+  std::optional<ConnectionSettings> connections = {};  // none: messages travel one by one
+  bool folders = false;                          // each node has a folder that survives a crash
+  std::string library = {};                      // the name of the library that the machines wrap
+  std::vector<std::string> administration = {};  // standard requests, which `requests` omits
 };
 
 class Definition {

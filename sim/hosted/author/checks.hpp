@@ -117,6 +117,15 @@ struct ElectionCheck {
   }
 };
 
+// Its notices are in the namespace `standard`.
+struct RaftCheck {
+  std::string name = {};
+
+  static constexpr bool liveness = false;
+  static constexpr std::string_view kind = "raft";
+  void keys(const auto& /*add*/) const {}
+};
+
 template <Described Delivered, Described Sent>
 struct BroadcastCheck {
   author::FieldName value = "", origin = "", id = "";

@@ -12,6 +12,7 @@
 #include "core/quorum/ideal_scheme.hpp"
 #include "sim/base/process/child.hpp"
 #include "sim/check/state_key.hpp"
+#include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/author/json.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/scenario/ignored_rules.hpp"
@@ -120,6 +121,7 @@ hosted::Description complete_description(const Declaration& declaration) {
   require_unique(description.coverage, "coverage conditions of " + name);
   for (const auto& types : declaration.type_names) require_unique(types, "types of " + name);
   if (description.byzantine) require_notices(declaration);
+  hosted::complete_administration(description);
   // Without a bound the fuzzer would never check liveness.
   auto& bound = description.fuzzing.recovers_within;
   const bool has_liveness =

@@ -13,6 +13,7 @@
 #include "sim/hosted/author/optional_members.hpp"
 #include "sim/hosted/author/resign.hpp"
 #include "sim/hosted/author/service.hpp"
+#include "sim/hosted/author/standard_types.hpp"
 #include "sim/hosted/author/wire_layout.hpp"
 #include "sim/hosted/service/declaration.hpp"
 
@@ -81,12 +82,24 @@ class Protocol {
     declared_.checks.at_end.emplace_back(std::move(name), erase<std::string>(invariant));
   }
 
-  // Adds a ConsensusCheck, LogCheck, ElectionCheck or BroadcastCheck.
+  // Adds a ConsensusCheck, LogCheck, ElectionCheck, BroadcastCheck or RaftCheck.
   void check(const auto& ready_made) {
     author::add_check<typename M::Alphabet::Notice>(declared_.description, ready_made);
   }
   // A node's messages to itself arrive at once, and meet no fault of the network.
   void local_delivery() { declared_.description.local_delivery = true; }
+  // Nodes talk over connections (docs/reference/libraries.md). Returns the settings.
+  hosted::ConnectionSettings& connections() {
+    require_request<standard::Connected>();
+    require_request<standard::Disconnected>();
+    return declared_.description.connections.emplace();
+  }
+  // The fuzzer generates these requests, from the namespace `standard`, as an operator would.
+  template <class... Requests>
+  void administration() {
+    (require_request<Requests>(), ...);
+    declared_.description.administration = {std::string(Requests::name)...};
+  }
   // Counts every message as its JSON, whatever bytes it holds or size it declares.
   void json_wire_sizes() { declared_.description.wire_layouts = nullptr; }
   // The same, except for these types of message, request or reply.
@@ -200,6 +213,12 @@ class Protocol {
   }
 
  private:
+  template <class Request>
+  static void require_request() {
+    static_assert(std::constructible_from<typename M::Alphabet::Request, Request>,
+                  "add the standard request to Alphabet::Request");
+  }
+
   hosted::Service& serve(hosted::Service declared) {
     if (declared_.description.service)
       throw std::invalid_argument("the protocol declares two services; keep one");

@@ -52,6 +52,19 @@ NodeId SeenNotice::node_in(const std::string& path) const {
   return NodeId(static_cast<std::uint32_t>(number));
 }
 
+std::set<NodeId> SeenNotice::nodes_in(const std::string& path) const {
+  const JsonTree& field = field_of_notice(*this, path);
+  if (field.kind != JsonTree::Kind::list && field.kind != JsonTree::Kind::null)
+    reject_notice(*this, path, "a list of nodes");
+  std::set<NodeId> listed;
+  for (const JsonTree& item : field.items) {
+    const std::int64_t number = item.integer().value_or(0);
+    if (number < 1 || number > nodes) reject_notice(*this, path, "the numbers of existing nodes");
+    listed.emplace(static_cast<std::uint32_t>(number));
+  }
+  return listed;
+}
+
 std::string abridged(const std::string& value) {
   std::size_t length = 200;
   if (value.size() <= length) return value;

@@ -32,6 +32,8 @@ struct SeenNotice {
   [[nodiscard]] std::int64_t integer(const std::string& path) const;
   // Null and 0 give `nobody`. The node need not exist.
   [[nodiscard]] NodeId node_in(const std::string& path) const;
+  // A list of existing nodes. Null is the empty list.
+  [[nodiscard]] std::set<NodeId> nodes_in(const std::string& path) const;
   void violates(const char* rule, std::string text) {
     violations.emplace_back(rule, std::move(text));
   }
@@ -66,6 +68,10 @@ class NoticeMonitor {
 [[nodiscard]] std::unique_ptr<NoticeMonitor> log_monitor(CheckDeclaration&, bool liveness);
 [[nodiscard]] std::unique_ptr<NoticeMonitor> election_monitor(CheckDeclaration&, bool liveness);
 [[nodiscard]] std::unique_ptr<NoticeMonitor> broadcast_monitor(CheckDeclaration&, bool liveness);
+[[nodiscard]] std::unique_ptr<NoticeMonitor> raft_monitor(CheckDeclaration&, bool liveness);
+
+// All voters in Raft's notice `members_changed`, including the outgoing ones.
+[[nodiscard]] std::set<NodeId> voters_in(const SeenNotice& notice);
 
 // Shortens a long value for a violation's text.
 [[nodiscard]] std::string abridged(const std::string& value);

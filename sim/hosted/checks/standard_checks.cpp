@@ -24,7 +24,8 @@ std::unique_ptr<NoticeMonitor> declared_monitor(CheckDeclaration& declared, bool
   if (declared.kind() == "log") return log_monitor(declared, liveness);
   if (declared.kind() == "election") return election_monitor(declared, liveness);
   if (declared.kind() == "broadcast") return broadcast_monitor(declared, liveness);
-  declared.fail("does not exist; use consensus, log, election or broadcast");
+  if (declared.kind() == "raft") return raft_monitor(declared, liveness);
+  declared.fail("does not exist; use consensus, log, election, broadcast or raft");
 }
 
 }  // namespace
@@ -36,6 +37,12 @@ std::string StandardCheck::gap() const {
 
 bool StandardChecks::has_liveness() const {
   return std::any_of(all.begin(), all.end(), [](const auto& one) { return !one.liveness.empty(); });
+}
+
+bool StandardChecks::is_internal(std::string_view rule) const {
+  return std::ranges::any_of(all, [&](const StandardCheck& one) {
+    return one.is_raft && std::ranges::count(one.safety, rule) > 0;
+  });
 }
 
 void StandardChecks::add_rules(sim::ProtocolFormat& format) const {
@@ -58,6 +65,7 @@ void add_standard_check(Description& description, const JsonTree& declaration,
   added.name = declared.text("name", declared.kind());
   if (declared.flag("liveness")) added.liveness = added.name + " liveness";
   added.initial = declared_monitor(declared, !added.liveness.empty());
+  added.is_raft = declared.kind() == "raft";
   declared.finish();
   added.notices = added.initial->notices();
   std::erase(added.notices, "");

@@ -27,6 +27,7 @@ struct StandardCheck {
   std::vector<std::string> safety;         // rules
   std::string liveness;                    // a rule, or ""
   std::shared_ptr<NoticeMonitor> initial;  // never changed
+  bool is_raft = false;
 
   // The coverage condition by which a search learns that the check has judged a notice.
   [[nodiscard]] std::string witness() const { return name + " check judged"; }
@@ -47,6 +48,8 @@ struct StandardChecks {
     }
     return false;
   }
+  // Whether the rule concerns how a protocol works, and not what its users see.
+  [[nodiscard]] bool is_internal(std::string_view rule) const;
   // Throws std::invalid_argument if the format has a rule of the same name.
   void add_rules(sim::ProtocolFormat& format) const;
 };

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/child/signatures.hpp"
 #include "sim/hosted/wire_size.hpp"
@@ -34,6 +35,20 @@ const JsonTree& need(const JsonTree& object, std::string_view key, JsonPart kind
   return *value;
 }
 
+// A program receives nodes and durations as numbers, even if it writes them as a scenario does.
+std::string default_of(const hosted::Field& field, const JsonTree& value) {
+  using Kind = hosted::Field::Kind;
+  if (value.kind != JsonPart::text || (field.kind != Kind::node && field.kind != Kind::duration))
+    return value.dump();
+  const std::string& text = value.scalar;
+  if (field.kind == Kind::duration) {
+    if (const auto duration = parse_duration(text)) return std::to_string(duration->ns());
+  } else if (const auto number = JsonTree::parse(text.starts_with('n') ? text.substr(1) : "")) {
+    if (number->integer() > 0) return number->dump();
+  }
+  return value.dump();
+}
+
 std::vector<hosted::Field> fields_at(const JsonTree& object, std::string_view key) {
   const std::vector<std::string> kinds{"integer", "boolean", "text", "duration", "node", "any"};
   std::vector<hosted::Field> fields;
@@ -45,7 +60,8 @@ std::vector<hosted::Field> fields_at(const JsonTree& object, std::string_view ke
       bad_answer("unknown kind " + sim::in_quotes(kind) + "; " + sim::suggestion(kind, kinds));
     hosted::Field field{need_text(item, "name"),
                         static_cast<hosted::Field::Kind>(found - kinds.begin())};
-    if (const JsonTree* otherwise = item.find("default")) field.otherwise = otherwise->dump();
+    if (const JsonTree* otherwise = item.find("default"))
+      field.otherwise = default_of(field, *otherwise);
     for (const JsonTree& example : list_at(item, "examples"))
       field.examples.push_back(example.dump());
     fields.push_back(std::move(field));
@@ -78,6 +94,19 @@ hosted::Fuzzing read_fuzzing(const JsonTree& object) {
   fuzzing.max_nodes =
       static_cast<std::uint32_t>(integer_at(object, "max_nodes", fuzzing.max_nodes, UINT32_MAX));
   return fuzzing;
+}
+
+std::optional<hosted::ConnectionSettings> read_connections(const JsonTree& description) {
+  hosted::ConnectionSettings settings;
+  const JsonTree* value = description.find("connections");
+  if (value == nullptr || value->kind != JsonPart::object)
+    return boolean_at(description, "connections", false) ? std::optional(settings) : std::nullopt;
+  allow_keys(*value, {"detect_within", "reopen_within"});
+  settings.detect_within =
+      Duration(integer_at(*value, "detect_within", settings.detect_within.ns()));
+  settings.reopen_within =
+      Duration(integer_at(*value, "reopen_within", settings.reopen_within.ns()));
+  return settings;
 }
 
 byzantine::Progress read_progress(const JsonTree& object) {
@@ -217,10 +246,11 @@ std::vector<hosted::PayloadType> payload_types_at(const JsonTree& object, std::s
 }
 
 hosted::Description read_description(std::string name, const JsonTree& answer) {
-  allow_keys(answer, {"version", "settings",     "messages",       "requests",  "state",
-                      "roles",   "invariants",   "liveness",       "coverage",  "metrics",
-                      "durable", "fuzzing",      "imports",        "byzantine", "notices",
-                      "checks",  "wire_layouts", "local_delivery", "service",   "timers"});
+  allow_keys(answer,
+             {"version",    "settings",  "messages", "requests", "state",        "roles",
+              "invariants", "liveness",  "coverage", "metrics",  "durable",      "fuzzing",
+              "imports",    "byzantine", "notices",  "checks",   "wire_layouts", "local_delivery",
+              "service",    "timers",    "library",  "folders",  "connections",  "administration"});
   if (const auto version = need_integer(answer, "version"); version != 1)
     bad_answer(fmt::format("version {} of the step protocol is not supported; use 1", version));
   hosted::Description description{.name = std::move(name)};
@@ -250,6 +280,11 @@ hosted::Description read_description(std::string name, const JsonTree& answer) {
     description.byzantine =
         std::make_shared<byzantine::Declaration>(read_declaration(*declared, description.messages));
   }
+  description.connections = read_connections(answer);
+  description.folders = boolean_at(answer, "folders", false);
+  description.library = text_at(answer, "library");
+  description.administration = texts_at(answer, "administration");
+  hosted::complete_administration(description);
   return description;
 }
 

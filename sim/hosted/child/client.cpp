@@ -56,6 +56,7 @@ std::vector<std::string> command_for(const std::string& program) {
   return {"env",
           std::string("LOCKSTEP_MAILBOX=") + python_mailbox,
           std::string("LOCKSTEP_REUSE=") + python_reuse,
+          std::string("LOCKSTEP_DETERMINISM=") + python_determinism,
           "PYTHONHASHSEED=0",
           std::string("LOCKSTEP_LIBRARY=") + python_library,
           std::string("LOCKSTEP_INSPECTOR=") + python_inspector,
@@ -109,8 +110,11 @@ JsonTree Client::ask(std::string command, const CallHandler& handle, const LineR
   }
   ready_ = true;
   if (answer.kind == JsonTree::Kind::null) return answer;
-  if (const std::string error = text_at(answer, "error"); !error.empty())
-    throw hosted::MachineFailed(hosted::machine_failure, error, text_at(answer, "details"));
+  if (const std::string error = text_at(answer, "error"); !error.empty()) {
+    const bool is_in_library = text_at(answer, "origin") == "library";
+    throw hosted::MachineFailed(is_in_library ? hosted::library_failure : hosted::machine_failure,
+                                error, text_at(answer, "details"));
+  }
   return answer;
 }
 

@@ -9,6 +9,7 @@
 #include "core/base/overloaded.hpp"
 #include "core/text/json_escaper.hpp"
 #include "sim/hosted/choices.hpp"
+#include "sim/hosted/connections.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/suggest.hpp"
 
@@ -51,6 +52,13 @@ std::string event_members(const hosted::Event& event) {
                  },
                  [](const Sampled&) { return std::string(); }},
       event);
+}
+
+std::string event_members(const hosted::Event& event, const hosted::Description& description) {
+  const auto* asked = description.connections ? std::get_if<Requested<Payload>>(&event) : nullptr;
+  if (asked == nullptr || !hosted::is_connection_event(asked->request)) return event_members(event);
+  const auto& [type, body] = asked->request;
+  return R"("event":)" + json_string(type) + "," + body.substr(1, body.size() - 2);
 }
 
 std::string short_step(std::uint64_t machine, Instant now, bool with_liveness,

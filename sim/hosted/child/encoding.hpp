@@ -11,6 +11,9 @@ using Groups = std::vector<std::vector<std::uint32_t>>;
 
 // Empty for an event that programs do not receive.
 [[nodiscard]] std::string event_members(const hosted::Event& event);
+// With connections, two types of request stand for the events `connected` and `disconnected`.
+[[nodiscard]] std::string event_members(const hosted::Event& event,
+                                        const hosted::Description& description);
 // A step as the arguments of the Python library's `short_step`. Empty for the rarer events.
 [[nodiscard]] std::string short_step(std::uint64_t machine, Instant now, bool with_liveness,
                                      const hosted::Event& event);

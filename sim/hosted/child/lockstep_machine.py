@@ -19,6 +19,7 @@ and starts the interpreter itself. See docs/reference/python_machines.md.
 from __future__ import annotations
 
 import ast
+import binascii
 import copy
 import dataclasses
 import enum
@@ -30,6 +31,7 @@ import json
 import linecache
 import operator
 import os
+import pathlib
 import random
 import re
 import signal
@@ -55,6 +57,7 @@ _Convert = Callable[[Any], Any]
 _Call = Callable[[str, str], Any]  # asks Lockstep to sign, verify or choose
 _MAILBOX_SOURCE = os.environ.pop("LOCKSTEP_MAILBOX", "")
 _REUSE_SOURCE = os.environ.pop("LOCKSTEP_REUSE", "")
+_DETERMINISM_SOURCE = os.environ.pop("LOCKSTEP_DETERMINISM", "")
 _MAX_EFFECTS = 100_000  # of one step
 _RULES = ("invariant", "eventually", "at_end")
 _CHECKS = (*_RULES, "sometimes", "metric")
@@ -647,6 +650,11 @@ class BroadcastCheck(_ReadyMadeCheck):
     uniform: bool = False  # liveness also covers the messages that only crashed nodes delivered
 
 
+@dataclasses.dataclass(frozen=True)
+class RaftCheck(_ReadyMadeCheck):
+    """The invariants of Raft, for the notices in `raft`."""
+
+
 _ready_made: list[_ReadyMadeCheck] = []  # created since loading began
 
 
@@ -672,6 +680,153 @@ def _describe_ready_made(machine: type) -> _Json:
             raise TypeError(f"the check of {kind.__name__} would ignore its subclass {derived[0]}; use one class")
     return {"checks": [check.describe() for check in checks],
             "notices": [{"name": codec.name, "fields": list(codec.paths())} for codec in notices.values()]}
+
+
+# Adapters for existing libraries (docs/reference/libraries.md).
+
+__all__ += ["AddVoter", "Binary", "ChangeVoters", "Compact", "Connections", "Library", "RaftCheck", "RemoveVoter",
+            "TransferLeadership", "replace_clocks_and_randomness"]
+_replacements: Any = None  # of lockstep_determinism.py, once they are installed
+
+
+def replace_clocks_and_randomness() -> None:
+    """Makes `time`, `random` and `os.urandom` follow the node that takes a step. Import the library afterwards."""
+    global _replacements
+    if _replacements is None and _DETERMINISM_SOURCE:
+        _replacements = _embedded("lockstep_determinism", _DETERMINISM_SOURCE)["Replacements"]()
+
+
+class Library:
+    """The imported package that a Machine wraps. An exception that it raises violates `library failure`."""
+
+    def __init__(self, module: types.ModuleType, version: str = "") -> None:
+        self.name = f"{module.__name__} {version}".strip()
+        file = module.__file__ or module.__name__
+        self.prefix = os.path.join(os.path.dirname(file), "") if hasattr(module, "__path__") else file
+
+
+class Connections(NamedTuple):
+    """Nodes talk over connections, as with TCP. The Machine may define connected(peer) and disconnected(peer)."""
+
+    detect_within: int = ms(20)  # each end learns of a reset within this time
+    reopen_within: int = ms(20)
+
+
+@dataclasses.dataclass(frozen=True)
+class Binary:
+    """Bytes in a message or record, of which traces show only the size."""
+
+    base64: str
+
+    @staticmethod
+    def of(data: bytes) -> Binary:
+        return Binary(binascii.b2a_base64(data, newline=False).decode())
+
+    @property
+    def bytes(self) -> Any:
+        return binascii.a2b_base64(self.base64)
+
+
+@dataclasses.dataclass(frozen=True)
+class AddVoter:
+    node: NodeId
+
+
+@dataclasses.dataclass(frozen=True)
+class RemoveVoter:
+    node: NodeId
+
+
+@dataclasses.dataclass(frozen=True)
+class ChangeVoters:
+    """One change through a joint configuration."""
+
+    add: list[NodeId]
+    remove: list[NodeId]
+
+
+@dataclasses.dataclass(frozen=True)
+class TransferLeadership:
+    to: NodeId
+
+
+@dataclasses.dataclass(frozen=True)
+class Compact:
+    """Asks the node to take a snapshot, and to drop the log before it."""
+
+
+class raft:
+    """The notices for RaftCheck, and a Reporter that derives them from a node's state."""
+
+    Voted = dataclasses.make_dataclass("Voted", [("term", int), ("candidate", int)])
+    Elected = dataclasses.make_dataclass("Elected", [("term", int)])
+    Appended = dataclasses.make_dataclass("Appended", [("index", int), ("term", int),
+                                                       ("value", object, dataclasses.field(default=None))])
+    Truncated = dataclasses.make_dataclass("Truncated", [("index", int)])
+    Committed = dataclasses.make_dataclass("Committed", [("index", int), ("term", int)])
+    Applied = dataclasses.make_dataclass("Applied", [("index", int)])
+    SnapshotInstalled = dataclasses.make_dataclass("SnapshotInstalled", [("index", int), ("term", int)])
+    MembersChanged = dataclasses.make_dataclass("MembersChanged", [("index", int), ("voters", object),
+                                                                   ("outgoing", object, dataclasses.field(default=()))])
+    Progress = dataclasses.make_dataclass("Progress", [("term", int), ("follower", int), ("next", int), ("match", int)])
+
+    class Reporter:
+        """Create one at each start of a node, and call report() at the end of each step."""
+
+        def __init__(self, machine: Machine) -> None:
+            self.machine = machine
+            self.log: dict[int, tuple[int, Any]] = {}
+            self.latest: dict[Any, Any] = {}  # by subject: the latest notice
+
+        def report(self, *, term: int, is_leader: bool, log: Iterable[tuple[int, int, Any]], commit: int, applied: int,
+                   vote: int | None = None, progress: dict[Any, tuple[int, int]] | None = None,
+                   voters: Iterable[int] | None = None, voters_index: int = 0, outgoing: Iterable[int] = (),
+                   snapshot: tuple[int, int] | None = None) -> None:
+            """Emits what has changed. `log` has (index, term, value); `snapshot` is the (index, term) before it."""
+            self.report_log({index: (its_term, value) for index, its_term, value in log}, snapshot)
+            if voters is not None:
+                self.emit("members", raft.MembersChanged(voters_index, sorted(voters), sorted(outgoing)))
+            self.emit("commit", raft.Committed(commit, term))
+            self.emit("applied", raft.Applied(applied))
+            if vote:
+                self.emit("vote", raft.Voted(term, vote))
+            if is_leader:
+                self.emit("leader", raft.Elected(term))
+                for follower, (following, match) in (progress or {}).items():
+                    self.emit(follower, raft.Progress(term, follower, following, match))
+
+        def emit(self, subject: Any, notice: object) -> None:
+            if self.latest.get(subject) != notice:
+                self.latest[subject] = notice
+                self.machine.notify(notice)
+
+        def report_log(self, log: dict[int, tuple[int, Any]], snapshot: tuple[int, int] | None) -> None:
+            known, notify = self.log, self.machine.notify
+            if snapshot is None and (first := min(log, default=0)) > 1:
+                snapshot = (first, log[first][0])
+            base = snapshot[0] if snapshot else 0
+            if snapshot and base > 0 and known.get(base, (None,))[0] != snapshot[1]:
+                notify(raft.SnapshotInstalled(*snapshot))
+                known = {}
+            changed = next((index for index in log if known.get(index) != log[index]), None)
+            if changed is not None:
+                for index in range(changed, max(log) + 1):
+                    notify(raft.Appended(index, *log[index]))
+            elif max(known, default=0) > (last := max(log, default=base)):
+                notify(raft.Truncated(last + 1))
+            self.log = {snapshot[0]: (snapshot[1], None)} | log if snapshot else log
+
+
+def _describe_adapter(protocol: _Protocol) -> _Json:
+    """Older protocols may use these attributes for something else."""
+    library, connections = (getattr(protocol.machine, name, None) for name in ("library", "connections"))
+    standard = (AddVoter, RemoveVoter, ChangeVoters, TransferLeadership, Compact)
+    described = {"library": isinstance(library, Library) and library.name,
+                 "connections": connections._asdict() if isinstance(connections, Connections) else connections is True,
+                 "folders": getattr(protocol.machine, "folders", None) is True,
+                 "administration": [name for name, (codec, _) in protocol.handlers["on_request"].items()
+                                    if codec.kind in standard]}
+    return {key: value for key, value in described.items() if value}
 
 
 class _WireLayouts:
@@ -1111,7 +1266,8 @@ class _Protocol:
             "requests": [{"name": name, "fields": codec.describe()}
                          for name, (codec, _) in self.handlers["on_request"].items()],
             "state": [{"name": name, "kind": "node" if _optional_of(hint) is NodeId else _KINDS.get(hint, "any")}
-                      for name, hint in self.hints.items() if name not in (*Machine.__annotations__, "role")],
+                      for name, hint in self.hints.items() if name not in (*Machine.__annotations__, "role")
+                      and hint is not pathlib.Path],
             "roles": self.machine.roles,
             "timers": sorted(self.timers),
             "invariants": [_rule(name) for name in (*self.checks["invariant"], *self.checks["at_end"])],
@@ -1121,6 +1277,7 @@ class _Protocol:
                         for name, measure in self.checks["metric"].items()],
             "durable": bool(self.handlers["on_record"]),
             **_describe_ready_made(self.machine),
+            **_describe_adapter(self),
             "wire_layouts": _WireLayouts([*handled, *vars(self.module).values()]).by_name,  # replies have no handler
             "local_delivery": not callable(local := getattr(self.machine, "local_delivery", False)) and local,
             "fuzzing": fuzzing._asdict(),
@@ -1313,6 +1470,9 @@ class _Session:
         machine.random = random.Random(command["seed"])
         machine.config = self.protocol.config and self.protocol.config.decode(command["config"])
         machine._lockstep = _Runtime(self, [], {}, [], command["seed"])
+        if "folder" in command:
+            gc.collect()  # the objects of a crashed machine must not write to its files later
+            setattr(machine, "folder", pathlib.Path(command["folder"]))
         self.machines[command["machine"]] = machine
 
     def op_charge(self, command: _Json) -> None:
@@ -1363,6 +1523,8 @@ class _Session:
     def deliver(self, machine: Machine, command: _Json) -> None:
         event = command["event"]
         machine.now = command["now"]
+        if _replacements:
+            _replacements.follow(machine)
         if event == "received" and (not self.faulty or self.is_readable(command)):
             self.protocol.dispatch(machine, "on_message", command, command["from"])
         elif event == "timer_fired":
@@ -1374,6 +1536,8 @@ class _Session:
                 machine.reply(command["id"], reply)
         elif event == "persisted":
             self.make_durable(machine, command["upto"])
+        elif event in ("connected", "disconnected") and hasattr(machine, event):
+            getattr(machine, event)(command["peer"])
         elif event == "started":
             type(machine).__init__(machine)
             for record in command["records"]:
@@ -1407,6 +1571,8 @@ class _Session:
         """
         machine = self.machines[number]
         machine.now = now
+        if _replacements:
+            _replacements.follow(machine)
         if sender is not None and subject in self.message_handlers:
             codec, method = self.message_handlers[subject]
             if sender not in self.faulty or codec.accepts(body):
@@ -1436,7 +1602,7 @@ class _Session:
         if runtime.noticed is not None:  # op_judge checks the copies
             return answer + "}"
         if self.traced:
-            hidden = Machine.__annotations__
+            hidden = {*Machine.__annotations__, *(["folder"] if getattr(machine, "folders", None) is True else [])}
             answer += ',"state":' + _quote(" ".join([f"{name}={_brief(value)}" for name, value in vars(machine).items()
                                                      if name not in hidden and name[0] != "_"]))
         if self.unviolated and (violations := self.violations(self.unviolated)):
@@ -1675,6 +1841,8 @@ class _Program:
                 config.decode(command["config"])
             return None
         if op == "open":
+            if _replacements:
+                _replacements.follow(None)
             inspector = _new_inspector() if command.get("search") else None
             protocol = inspector.load(self.load) if inspector else self.fresh_protocol()
             self.session = _Session(protocol, command, self.call, inspector)
@@ -1693,7 +1861,15 @@ class _Program:
         place = f" at {own[-1].filename[len(self.folder):]}:{own[-1].lineno}" if own else ""
         message = f"raised {type(error).__name__}{place}" + (f": {error}" if str(error) else "")
         details = "".join(described.format()).rstrip() if described.stack or isinstance(error, SyntaxError) else ""
-        return {"error": message, "details": details}
+        return {"error": message, "details": details} | ({"origin": "library"} if self.is_in_library(described) else {})
+
+    def is_in_library(self, error: traceback.TracebackException) -> bool:
+        """Whether the innermost frame that belongs to the library or to its adapter is the library's."""
+        library = getattr(self.session.protocol.machine, "library", None) if self.session else None
+        if not isinstance(library, Library):
+            return False
+        files = [frame.filename for frame in error.stack if frame.filename.startswith((library.prefix, self.folder))]
+        return bool(files) and files[-1].startswith(library.prefix)
 
 
 def serve(path: str) -> None:

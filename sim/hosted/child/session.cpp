@@ -183,7 +183,8 @@ class ChildSession final : public hosted::Session {
         return line;
     }
     return fmt::format(R"({{"op":"step","machine":{},"now":{},{}{}}})", machine, now.ns(),
-                       event_members(event), with_liveness ? "," + liveness_.member : "");
+                       event_members(event, description_),
+                       with_liveness ? "," + liveness_.member : "");
   }
 
   // The effects of a PlainStep are appended to `effects`.
@@ -482,8 +483,10 @@ std::unique_ptr<hosted::Machine> ChildSession::make(const hosted::MachineOptions
   auto machine =
       std::make_unique<ChildMachine>(*this, options.node, Random(mix_seed(options.seed, 1)));
   const std::uint64_t seed = options.seed >> 11;  // 53 bits are exact in every language
-  defer(fmt::format(R"({{"op":"create","machine":{},"node":{},"seed":{},"config":{}}})", machines_,
-                    options.node.value(), seed, options.config));
+  const std::string folder =
+      options.folder.empty() ? "" : R"(,"folder":)" + json_string(options.folder);
+  defer(fmt::format(R"({{"op":"create","machine":{},"node":{},"seed":{},"config":{}{}}})",
+                    machines_, options.node.value(), seed, options.config, folder));
   return machine;
 }
 

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "core/base/random.hpp"
+#include "sim/hosted/administration/generator.hpp"
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/worker_pool.hpp"
 #include "sim/program/run/execute.hpp"
@@ -239,10 +240,19 @@ Json generated_scenario(const CampaignPlan& plan, std::uint64_t seed) {
                    : draw_by_any_method(protocol, seed, plan.budget);
 }
 
+Json without_unwanted_requests(Json scenario, const CampaignPlan& plan) {
+  const auto& definition = protocol_named(plan.protocol).format.definition;
+  for (const std::string& kind : plan.strategies.without)
+    hosted::remove_administration(scenario, definition->description(), kind);
+  return scenario;
+}
+
 }  // namespace
 
 Json drawn_scenario(const CampaignPlan& plan, std::uint64_t seed) {
-  return plan.settings.draw(seed, [&](std::uint64_t one) { return generated_scenario(plan, one); });
+  return plan.settings.draw(seed, [&](std::uint64_t one) {
+    return without_unwanted_requests(generated_scenario(plan, one), plan);
+  });
 }
 
 bool is_guided(const CampaignPlan& plan) {
@@ -259,8 +269,9 @@ Json scenario_of(const CampaignPlan& plan, const guided::Recipe& recipe) {
     // The values of --set may fit no continuation of this parent.
     if (seed != recipe.seed && !recipe.parent.empty())
       attempt.method = guided::Recipe::Method::dense;
-    return guided::draw_dense(protocol_named(plan.protocol), attempt, strategies_of(plan),
-                              plan.budget);
+    return without_unwanted_requests(guided::draw_dense(protocol_named(plan.protocol), attempt,
+                                                        strategies_of(plan), plan.budget),
+                                     plan);
   });
 }
 

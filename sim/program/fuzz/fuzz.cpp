@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "core/base/random.hpp"
+#include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/own_command.hpp"
@@ -88,7 +89,8 @@ ByzzFuzz read_byzzfuzz(const std::string& text, const ProtocolFormat& format) {
 }
 
 void read_strategies(const std::vector<std::string>& without, CampaignPlan& plan) {
-  const auto& known = guided::strategy_names;
+  std::vector<std::string_view> known(guided::strategy_names.begin(), guided::strategy_names.end());
+  known.insert(known.end(), {hosted::membership, hosted::transfers, hosted::compaction});
   for (const std::string& name : without) {
     if (std::find(known.begin(), known.end(), name) == known.end())
       throw BadUsage(fmt::format("--without: expected one of {}, not {}", fmt::join(known, ", "),

@@ -142,7 +142,8 @@ std::optional<MarkedStep> first_commit(const TraceIndex& trace, const ExplainedV
 }
 
 bool is_exception(const Violation& violation) {
-  return violation.rule == "machine failure" || violation.rule == "internal check";
+  return violation.rule == "machine failure" || violation.rule == "library failure" ||
+         violation.rule == "internal check";
 }
 
 // Whether two observations of one kind may conflict, although the message names no other node.

@@ -43,8 +43,9 @@ bool is_byzantine_check(std::string_view rule, const ProtocolFormat* format) {
 RunEnd violated_end(std::string rule, std::string text, const ProtocolFormat* format = nullptr) {
   std::string fingerprint = rule;
   if (!has_one_shape(rule) && !is_hosted_check(rule, format) && !is_byzantine_check(rule, format))
-    fingerprint +=
-        ": " + (rule == hosted::machine_failure ? shape_of_failure(text) : shape_of(text));
+    fingerprint += ": " + (rule == hosted::machine_failure || rule == hosted::library_failure
+                               ? shape_of_failure(text)
+                               : shape_of(text));
   return {RunEnd::Kind::violated, std::move(rule), std::move(text), std::move(fingerprint)};
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/hosted/administration/generator.hpp"
 #include "sim/hosted/fuzzing.hpp"
 #include "sim/scenario/byzantine_declaration.hpp"
 #include "sim/search/guided/dense_faults.hpp"
@@ -30,7 +31,7 @@ class DenseScenario {
       : protocol_(protocol), recipe_(recipe), strategies_(strategies) {
     draw_cluster(sketch_, protocol, recipe.seed);
     stage_.beat = recipe.pace;
-    stage_.fifo = !allows("reorder");
+    stage_.fifo = !allows("reorder") || description_.connections;
     sketch_.owes = dice_.one_in(2);
   }
 
@@ -38,6 +39,7 @@ class DenseScenario {
     scenario_["title"] = "Dense faults, from seed " + std::to_string(recipe_.seed);
     scenario_["nodes"] = stage_.nodes = draw_size();
     scenario_["faults"] = Json::array();
+    hosted::draw_initial_voters(sketch_);
     draw_latencies();
     if (!recipe_.traits.phases.empty() && tolerates_round_drops(protocol_) &&
         strategies_.has(Strategy::rounds) && dice_.below(5) < 3)
@@ -85,11 +87,13 @@ class DenseScenario {
   }
 
   Json finish(Budget budget) {
+    hosted::draw_administration(sketch_, window_.from, window_.until);
     sketch_.calm = window_.until + fuzzing_.latency * 2;  // after the last delayed trigger
     for (Json& fault : faults()) cut_short(fault, sketch_.calm);
     std::stable_sort(faults().begin(), faults().end(),
                      [](const Json& a, const Json& b) { return start_of(a) < start_of(b); });
     faults().push_back({{"at", to_text(sketch_.calm)}, {"heal", "all"}});
+    hosted::end_administration(sketch_);
     stage_.beat = fuzzing_.timescale;
     sketch_.owes = sketch_.owes && budget == Budget::majority && can_check_liveness();
     add_expectations(sketch_, attacks_);

@@ -213,6 +213,12 @@ class Environment final : public FaultableSimulation, public Console<typename P:
       return false;
     }
     if (events.waits_for(node.pause)) return false;
+    if constexpr (requires { step.watch.admits(item.from, to, item.message, item.event); }) {
+      if (!step.watch.admits(item.from, to, item.message, item.event)) {  // its connection is gone
+        if (item.message != 0) run.lose(to, item.message, &LostMessages::cut);
+        return false;
+      }
+    }
     if constexpr (provides::needs_room<P>)
       return !node.disk.faults.full || !rejects_for_full_disk(item);
     return true;

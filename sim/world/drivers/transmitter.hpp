@@ -46,6 +46,8 @@ class Transmitter {
       run.channels.choose_connection(uses_second_connection(message));
     Channels::Fate fate =
         run.channels.dispatch(run.now, from, to, run.channels.measures_bytes() ? size : 0);
+    if constexpr (requires { watch_.transmits(from, to, size, fate); })
+      watch_.transmits(from, to, run.last_message + 1, fate);
     if constexpr (provides::byzantine<P>) {
       const Duration delay = std::exchange(round_delay, {});
       const auto hold = [&](Channels::Copy& copy) {
