@@ -442,6 +442,11 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
   if (sim::serve_factory_options(scenario, options, make_encoded_machine, make_replayed_cluster))
     return {};
   if (options.director != nullptr || options.real != nullptr) require_only_messages(scenario);
+  // A step that waits for a processor could send on a connection of which it has yet to learn.
+  if (scenario.network.connections && scenario.processors) {
+    throw sim::ScenarioError(scenario.file, {}, "processors",
+                             "a protocol with connections cannot use them; leave this key out");
+  }
   const auto run = std::make_shared<Run>(scenario, options, true);
   Run::latest = run;
   sim::Outcome outcome = sim::World<Simulated>(scenario, fabric, options).run();
