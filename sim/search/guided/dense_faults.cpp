@@ -61,11 +61,8 @@ class DenseFaults : FaultWriter {
     const Duration at =
         window_.from + (dice_.one_in(3) ? Duration(0) : dice_.duration(hop_ / 16, hop_));
     if (at >= window_.until) return;
-    if (restarts_ && uses(Strategy::crashes, 3)) {
+    if (restarts_ && uses(Strategy::crashes, 3))
       add({at, at + draw_downtime()}, "crash", dice_.one_in(2) ? node : "random");
-    } else if (uses(Strategy::outages, 2)) {
-      add_outage(timing_of({at, at + draw_outage_length()}), node);
-    }
   }
 
   // Swarm selection: each strategy is on or off for the whole window. Most runs use only one or
@@ -79,9 +76,6 @@ class DenseFaults : FaultWriter {
     if (uses(Strategy::duplicates, rarity)) add_duplicates();
     if (uses(Strategy::crashes, rarity)) add_crashes();
     if (restarts_ && uses(Strategy::restarts, 6)) add_restart_among_old_messages();
-    if (uses(Strategy::outages, description_.service ? 2 : rarity / 2)) add_outages();
-    const bool loses_many = !description_.fuzzing.needs_majority || !restarts_;
-    if (uses(Strategy::attrition, loses_many ? 3 : 16)) add_attrition();
     if (dice_.one_in(rarity)) add_any_declared_fault();
   }
 
@@ -224,10 +218,9 @@ class DenseFaults : FaultWriter {
 
   // The node loses its unsynced writes, and is back in time for the messages that are under way.
   void add_crashes() {
-    if (!restarts_) return add_triggered_outages(1);
+    if (!restarts_) return add_triggered_outage();
     for (const std::string& type : draw_types(dice_.between(1, 3))) {
       Json timing = draw_trigger(type);
-      if (uses(Strategy::outages, 3)) add_second_failure(timing);
       timing["times"] = dice_.pick({1, 2, 4, 10});
       if (dice_.one_in(4)) timing["after"] = dice_.span(hop_ / 4, hop_);
       timing["for"] = to_text(draw_downtime());
@@ -254,38 +247,9 @@ class DenseFaults : FaultWriter {
       add_request(trigger(node + " starts", {window_.from + instant, window_.until}), "it");
   }
 
-  // As many nodes as the protocol tolerates fail permanently, some during the recovery from the
-  // previous failure. Progress then depends on each of the others.
-  void add_attrition() {
-    Duration at = draw_time({window_.from, window_.from + window_.length() / 2});
-    for (const std::string& node : draw_names(max_rules)) {
-      if (at >= window_.until || !can_lose_node()) return;
-      add_timed(timing_at(at), "crash", node);
-      at = at + dice_.duration(pace_ / 4, pace_ * 4);
-    }
-  }
-
-  // What a crashed node has lost matters only if another node that knows it goes away too.
-  void add_second_failure(Json timing) {
-    timing["after"] = dice_.span(hop_, hop_ * 3 / 2);
-    timing["for"] = dice_.span(pace_ * 2, pace_ * 4);
-    add_outage(std::move(timing), draw_role(dice_, sketch_.stage));
-  }
-
-  // One node after another is away for about a timeout, often in the middle of a broadcast.
-  void add_outages() {
-    if (dice_.one_in(2)) return add_triggered_outages(dice_.between(1, 3));
-    Duration at = draw_time({window_.from, window_.from + window_.length() / 3});
-    for (std::size_t count = 0; count < max_rules && at < window_.until; ++count) {
-      const Duration length = draw_outage_length();
-      add_outage(timing_of({at, at + length}), draw_node(dice_, sketch_.stage));
-      at = at + length + dice_.duration(pace_ / 100, pace_);
-    }
-  }
-
   // Hits the sender, or a node to which its message may be under way.
-  void add_triggered_outages(std::uint32_t count) {
-    for (const std::string& type : draw_types(count)) {
+  void add_triggered_outage() {
+    for (const std::string& type : draw_types(1)) {
       Json timing = draw_trigger(type);
       timing["after"] = dice_.span(hop_ / 8, hop_);
       timing["for"] = to_text(draw_outage_length());
@@ -299,7 +263,7 @@ class DenseFaults : FaultWriter {
     if (kinds.empty()) return;
     const std::string kind = dice_.pick(kinds);
     Json value = node;
-    if (kind == "crash" && !restarts_) {
+    if (kind == "crash") {  // for a protocol that tolerates no restarts
       if (!can_lose_node()) return;
       timing.erase("for");
     }

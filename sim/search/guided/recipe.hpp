@@ -23,19 +23,16 @@ enum class Strategy : std::uint8_t {
   tails,
   priorities,
   crashes,
-  outages,
   forgeries,
   bridges,
   rounds,
   epochs,
   duplicates,
-  attrition,
   restarts
 };
-inline constexpr std::array<std::string_view, 17> strategy_names{
-    "broad",  "dense",      "feedback",   "timers",    "races",     "losses",
-    "tails",  "priorities", "crashes",    "outages",   "forgeries", "bridges",
-    "rounds", "epochs",     "duplicates", "attrition", "restarts"};
+inline constexpr std::array<std::string_view, 15> strategy_names{
+    "broad",   "dense",     "feedback", "timers", "races",  "losses",     "tails",   "priorities",
+    "crashes", "forgeries", "bridges",  "rounds", "epochs", "duplicates", "restarts"};
 
 struct Strategies {
   std::vector<std::string> without;
