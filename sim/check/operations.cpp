@@ -6,6 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/base/member_name.hpp"
+#include "sim/check/operation_label.hpp"
 
 namespace lockstep::sim {
 
@@ -78,7 +79,7 @@ std::string in_words(const HistoryOperation& operation) {
 }
 
 std::string named(const HistoryOperation& operation) {
-  return "#" + std::to_string(operation.id) + " " + name_of_endpoint(operation.client) + " " +
+  return operation_label(operation.id) + " " + name_of_endpoint(operation.client) + " " +
          in_words(operation);
 }
 

@@ -8,6 +8,7 @@
 #include "sim/report/columns.hpp"
 #include "sim/report/data_diagnosis.hpp"
 #include "sim/report/data_parts.hpp"
+#include "sim/report/diagnosis/trace_text.hpp"
 #include "sim/report/rows.hpp"
 #include "sim/report/select.hpp"
 #include "sim/world/trace/leadership.hpp"
@@ -23,8 +24,10 @@ struct Message {
   std::int64_t arrives = absent;
   std::int64_t sent_step = absent;  // places among the steps the page carries
   std::int64_t got_step = absent;
-  bool dropped = false;  // on arrival
+  std::int64_t dropped = 0;  // 1: on arrival; 2: by an edit
   const TracedSend* send = nullptr;
+  std::size_t order = 0;  // of sending
+  bool has_arrived = false;
 };
 
 class Writer {
@@ -80,13 +83,18 @@ class Writer {
     for (const auto& one : explained_) {
       for (const auto& mark : one.marks) limits.focus.push_back(mark.step->traced.at);
     }
-    selected_ = select_steps(lines_, leadership_, limits);
+    selected_ = input_.latest_steps == 0 ? select_steps(lines_, leadership_, limits)
+                                         : select_latest_steps(lines_, input_.latest_steps);
     for (const auto& one : explained_) {
       for (const auto* step : one.chain) selected_[step->line] = true;
     }
   }
 
   std::int64_t text(std::string_view value) { return strings_.at(value); }
+  std::int64_t numbered_text(const TracedStep& step, std::string_view value) {
+    const auto changed = diagnosis::with_operation_number(value, is_client(step.node));
+    return changed ? text(*changed) : text(value);
+  }
   void write_json(Members& page, std::string_view name, const nlohmann::json& value) {
     const std::string dumped = value.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
     fmt::memory_buffer& out = page.raw(name);
@@ -139,9 +147,9 @@ class Writer {
       event.push_back(text(step->event));
       name.push_back(text(step->name));
       from.push_back(rows_.row(step->from));
-      what.push_back(text(step->text));
+      what.push_back(numbered_text(*step, step->text));
       Column& list = effects.emplace_back();
-      for (const std::string& effect : step->effects) list.push_back(text(effect));
+      for (const std::string& effect : step->effects) list.push_back(numbered_text(*step, effect));
       role.push_back(text(step->role));
       term.push_back(static_cast<std::int64_t>(step->term));
       commit.push_back(static_cast<std::int64_t>(step->commit));
@@ -178,14 +186,25 @@ class Writer {
     const auto arrived = [&](std::uint64_t id, Instant at) -> Message* {
       const auto found = places.find(id);
       if (id == 0 || found == places.end()) return nullptr;
+      // An edit's duplicate has the number of its original.
+      if (Message copy = all[found->second]; copy.has_arrived) {
+        copy.arrives = copy.got_step = absent;
+        copy.dropped = 0;
+        found->second = all.size();
+        all.push_back(copy);
+      }
       Message& message = all[found->second];
+      message.has_arrived = true;
       if (message.arrives == absent) message.arrives = at.ns();
       return &message;
     };
     std::int64_t place = 0;
     for (std::size_t i = 0; i < lines_.size(); ++i) {
       if (const auto* drop = std::get_if<TracedDrop>(&lines_[i])) {
-        if (Message* message = arrived(drop->message, drop->at)) message->dropped = true;
+        const auto* next =
+            i + 1 < lines_.size() ? std::get_if<TracedFault>(&lines_[i + 1]) : nullptr;
+        if (Message* message = arrived(drop->message, drop->at))
+          message->dropped = next != nullptr && next->kind == "edit" ? 2 : 1;
       }
       const auto* step = std::get_if<TracedStep>(&lines_[i]);
       if (step == nullptr) continue;
@@ -194,12 +213,15 @@ class Writer {
       for (const TracedSend& send : step->sent) {
         places.emplace(send.id, all.size());
         all.push_back({static_cast<std::uint32_t>(rows_.row(step->node)), rows_.row(send.to),
-                       step->at.ns(), ns_or_absent(send.arrives), here, absent, false, &send});
+                       step->at.ns(), ns_or_absent(send.arrives), here, absent, 0, &send,
+                       all.size()});
       }
     }
     std::erase_if(all, [](const Message& message) {
       return message.sent_step == absent && message.got_step == absent;
     });
+    std::stable_sort(all.begin(), all.end(),
+                     [](const Message& a, const Message& b) { return a.order < b.order; });
     return all;
   }
 
@@ -217,7 +239,7 @@ class Writer {
       lost.push_back(message.arrives != absent ? absent : text(message.send->lost));
       sent_step.push_back(message.sent_step);
       got_step.push_back(message.got_step);
-      dropped.push_back(message.dropped ? 1 : 0);
+      dropped.push_back(message.dropped);
     }
     Members columns(page.raw("messages"));
     columns.column("from", from);

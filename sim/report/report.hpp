@@ -35,6 +35,7 @@ struct ReportInput {
   std::size_t max_steps = 60'000;
   std::size_t max_text = 16u << 20;
   std::size_t max_operations = 6'000;
+  std::size_t latest_steps = 0;  // if set, the page carries these and the causes of violations
 };
 
 [[nodiscard]] std::string render_report(const ReportInput& input);

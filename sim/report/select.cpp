@@ -95,6 +95,15 @@ std::vector<bool> select_steps(const std::vector<TraceLine>& lines, const Leader
   return selected;
 }
 
+std::vector<bool> select_latest_steps(const std::vector<TraceLine>& lines, std::size_t count) {
+  std::vector<bool> selected(lines.size());
+  for (std::size_t i = lines.size(); i-- > 0 && count > 0;) {
+    selected[i] = std::holds_alternative<TracedStep>(lines[i]);
+    if (selected[i]) --count;
+  }
+  return selected;
+}
+
 std::vector<Span> complete_spans(const std::vector<TraceLine>& lines,
                                  const std::vector<bool>& selected) {
   std::vector<Span> spans;

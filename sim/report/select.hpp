@@ -21,6 +21,9 @@ struct SelectionLimits {
                                              const Leadership& leadership,
                                              const SelectionLimits& limits);
 
+[[nodiscard]] std::vector<bool> select_latest_steps(const std::vector<TraceLine>& lines,
+                                                    std::size_t count);
+
 // A stretch of the run of which the page carries every step.
 struct Span {
   Instant from;

@@ -51,7 +51,6 @@ std::optional<sim::Violation> ServiceChecker::judge(
   if (!merged.empty() && !directed_ && !of_clients.empty()) {
     // The two histories have no common order within an instant.
     for (sim::HistoryOperation& operation : merged) {
-      operation.id += of_clients.size();
       operation.invoked_order = 0;
       operation.returned_order = UINT64_MAX;
     }

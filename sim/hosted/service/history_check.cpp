@@ -11,6 +11,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/base/canonical_json.hpp"
 #include "sim/base/json_tree.hpp"
+#include "sim/check/operation_label.hpp"
 #include "sim/check/operations.hpp"
 #include "sim/check/search.hpp"
 #include "sim/hosted/machine.hpp"
@@ -117,11 +118,11 @@ std::map<std::string, std::vector<std::uint32_t>> by_instance(
 
 std::string explain_violation(const sim::HistoryOperation& stuck, const sim::SearchResult& result) {
   return fmt::format(
-      "#{} {} {} returned {} ({} to {}), which cannot be linearized: the longest valid order "
+      "{} {} {} returned {} ({} to {}), which cannot be linearized: the longest valid order "
       "covers {} of the {} responses, and the model's state is then {}",
-      stuck.id, display_name(stuck.client), to_text(Payload{stuck.verb, stuck.value}),
-      stuck.found.value_or(""), to_text(stuck.invoked), to_text(stuck.returned), result.placed,
-      result.returned, result.state);
+      sim::operation_label(stuck.id), display_name(stuck.client),
+      to_text(Payload{stuck.verb, stuck.value}), stuck.found.value_or(""), to_text(stuck.invoked),
+      to_text(stuck.returned), result.placed, result.returned, result.state);
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/text/to_text.hpp"
+#include "sim/check/operation_label.hpp"
 #include "sim/world/step/run_state.hpp"
 
 namespace lockstep::hosted {
@@ -21,7 +22,7 @@ void NodeHistory::requested(Instant now, NodeId node, const Requested<Payload>& 
   by_request_.try_emplace(request.id, index);
   if (index < operations_.size()) return;  // a retry
   auto& operation = operations_.emplace_back(history_entry(*service_, request.request));
-  operation.id = operations_.size();
+  operation.id = is_from_client(request.id) ? operations_.size() : request.id.value();
   operation.client = node;
   operation.invoked = now;
   operation.invoked_order = ++order_;
@@ -53,10 +54,10 @@ bool NodeHistory::answered(Instant now, NodeId node, const Answer<Payload>& answ
   if (is_from_client(answer.id) || (ended.found == known.found && ended.swapped == known.swapped))
     return false;
   if (!service_->is_read(known.verb)) {
-    throw MachineFailed(
-        linearizability_rule,
-        fmt::format("{} answered #{} {} with {}, but it already has another result",
-                    display_name(node), known.id, known.verb, to_text(answer.reply)));
+    throw MachineFailed(linearizability_rule,
+                        fmt::format("{} answered {} {} with {}, but it already has another result",
+                                    display_name(node), sim::operation_label(known.id), known.verb,
+                                    to_text(answer.reply)));
   }
   operations_.push_back(std::move(ended));
   return true;

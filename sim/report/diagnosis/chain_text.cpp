@@ -30,7 +30,8 @@ std::string chain_line(char mark, const std::string& number, Instant at, NodeId 
 }
 
 std::string step_summary(const TracedStep& step) {
-  std::string summary = (step.second_copy ? "(second copy) " : "") + fitted(step.text, 80);
+  const auto event = with_operation_number(step.text, is_client(step.node)).value_or(step.text);
+  std::string summary = (step.second_copy ? "(second copy) " : "") + fitted(event, 80);
   const auto lost = std::count_if(step.sent.begin(), step.sent.end(),
                                   [](const TracedSend& send) { return !send.lost.empty(); });
   if (lost > 0) summary += fmt::format(" (sent {}, {} lost)", step.sent.size(), lost);

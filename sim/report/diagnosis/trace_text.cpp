@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <system_error>
 
+#include "sim/check/operation_label.hpp"
+
 namespace lockstep::sim::diagnosis {
 namespace {
 
@@ -112,7 +114,7 @@ std::vector<FieldChange> changed_fields(std::string_view before, std::string_vie
 }
 
 std::string with_short_request_ids(std::string_view text) {
-  constexpr std::uint64_t base = std::uint64_t{0xFFFFFF} << 40;  // see RunState::request_id
+  constexpr std::uint64_t base = scenario_request_base;
   constexpr std::uint64_t most_requests = 1'000'000;
   std::string result;
   while (!text.empty()) {
@@ -127,6 +129,17 @@ std::string with_short_request_ids(std::string_view text) {
     text.remove_prefix(part.size());
   }
   return result;
+}
+
+std::optional<std::string> with_operation_number(std::string_view text, bool at_client) {
+  if (!text.starts_with("requested #") && !text.starts_with("answer #")) return std::nullopt;
+  const std::size_t mark = text.find('#');
+  const auto id = leading_number(text.substr(mark + 1));
+  if (!id || *id >= scenario_request_base) return std::nullopt;
+  const std::string_view rest = text.substr(std::min(text.find(' ', mark), text.size()));
+  return std::string(text.substr(0, mark))
+      .append(at_client ? "#" + std::to_string(*id + 1) : "id=" + std::to_string(*id))
+      .append(rest);
 }
 
 }  // namespace lockstep::sim::diagnosis

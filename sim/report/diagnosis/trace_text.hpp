@@ -36,4 +36,10 @@ struct FieldChange {
 // Writes the 20-digit IDs of a scenario's own requests as r1, r2 and so on.
 [[nodiscard]] std::string with_short_request_ids(std::string_view text);
 
+// Rewrites "requested #N …" and "answer #N …" so that "#" marks only the numbers by which a
+// violation names operations. A client counts its operations from 0, but the history counts from 1.
+// At a node, the ID of a client's attempt becomes "id=N". Returns nothing for any other text.
+[[nodiscard]] std::optional<std::string> with_operation_number(std::string_view text,
+                                                               bool at_client);
+
 }  // namespace lockstep::sim::diagnosis

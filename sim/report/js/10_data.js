@@ -22,7 +22,7 @@ const campaignResults = ['won', 'lost', 'crashed', 'still running at the end'];
 
 // The effects of a step that begin with `verb`, without it.
 const effectsOf = (s, verb) => steps.effects[s].map(text).filter((effect) => effect.startsWith(verb + ' ')).map((effect) => effect.slice(verb.length + 1));
-const withoutId = (words) => words.replace(/^(requested )?#r?\d+ /, '');
+const withoutId = (words) => words.replace(/^(requested )?(#r?|id=)\d+ /, '');
 
 // Writes the 20-digit IDs of a scenario's own requests as r1, r2 and so on.
 function shortRequestIds(words) {

@@ -40,6 +40,13 @@ function causesOf(targets) {
   return causes;
 }
 
+// A restart shows what the node has read from its disk.
+function chainWithRestarts() {
+  const precedesChain = (s) => s >= 0 && explained.chain.some((other) => other > s && steps.who[other] === steps.who[s]);
+  const restarts = crashes.map(({restart}) => placeOfNumber(restart)).filter(precedesChain);
+  return new Set([...explained.chain, ...restarts.slice(-5)]);
+}
+
 function canFilter(mode) {
   if (mode === 'causes' || mode === 'chain') return explained?.marks.length > 0;
   return mode === 'all' || (mode === 'selected' && chosen.step >= 0);
@@ -59,7 +66,7 @@ function applyFilter(mode) {
   filter.mode = byId('filter').value = mode;
   if (mode === 'all') [filter.steps, filter.end] = [null, Infinity];
   else if (mode === 'selected') [filter.steps, filter.end] = [causesOf([chosen.step]), steps.number[chosen.step]];
-  else [filter.steps, filter.end] = [mode === 'chain' ? new Set(explained.chain) : causesOf(explained.marks.map(({step}) => step)), explained.order];
+  else [filter.steps, filter.end] = [mode === 'chain' ? chainWithRestarts() : causesOf(explained.marks.map(({step}) => step)), explained.order];
   hideEmptyRows();
   axis.rebuild();
   for (const listener of filter.listeners) listener();
@@ -87,7 +94,7 @@ function frameUpTo(order) {
 function filterNote() {
   if (!filter.steps) return '';
   const what = {
-    chain: 'the marked steps and the latest steps that triggered them',
+    chain: 'the marked steps, the latest steps that triggered them and recent restarts of their nodes',
     causes: 'the marked steps and the steps that causally precede them',
     selected: `step ${count(filter.end)} and the steps that causally precede it`,
   }[filter.mode];

@@ -12,16 +12,21 @@ const scheme = () => (darkScheme.matches && !printing ? 'dark' : 'light');
 // Each kind has a colour and a dash of its own; kinds beyond the seventh repeat a colour with another dash.
 let kinds = [];
 let kindOf;
+const styleOfKind = new Map();  // by name, so that a type keeps its colour when a page loads another run
 function loadKinds() {
   const hidden = new Set(kinds.filter((kind) => !kind.shown).map((kind) => kind.name));
   const counts = new Map();
   for (const kind of messages.kind) counts.set(kind, (counts.get(kind) || 0) + 1);
   const names = [...counts.keys()].sort((a, b) => (text(a) < text(b) ? -1 : 1));
-  kinds = names.map((place, i) => ({
-    place, name: text(place), count: counts.get(place), shown: !hidden.has(text(place)),
-    get colour() { return palette[scheme()][i % 7]; },
-    dash: dashes[(i + Math.floor(i / 7)) % 5],
-  }));
+  kinds = names.map((place) => {
+    const i = styleOfKind.get(text(place)) ?? styleOfKind.size;
+    styleOfKind.set(text(place), i);
+    return {
+      place, name: text(place), count: counts.get(place), shown: !hidden.has(text(place)),
+      get colour() { return palette[scheme()][i % 7]; },
+      dash: dashes[(i + Math.floor(i / 7)) % 5],
+    };
+  });
   kindOf = new Map(kinds.map((kind) => [kind.place, kind]));
 }
 

@@ -8,14 +8,17 @@ function eachTick(context, draw) {
     drawTicks(context, (at) => layout.x(at), view.from, view.to, layout.gutter, layout.width, layout.axis / 2, draw);
     return;
   }
+  const ticks = [];
   let last = {x: -Infinity, at: -1};
+  let resolution = 1e6;
   for (let i = Math.max(0, Math.ceil(view.from / columnWidth) - 1); i < axis.times.length; ++i) {
     const tick = {x: layout.x(columnPosition(i)), at: axis.times[i]};
     if (tick.x > layout.width) break;
     if (tick.x - last.x < 80 || tick.at === last.at || (last.at >= 0 && tick.at === axis.times[i - 1])) continue;
-    draw(tick.at, tick.x, last.at < 0 ? 1e6 : tick.at - last.at, layout.axis / 2);
-    last = tick;
+    if (last.at >= 0) resolution = Math.min(resolution, tick.at - last.at);
+    ticks.push(last = tick);
   }
+  for (const {at, x} of ticks) draw(at, x, Math.max(resolution, 1e3), layout.axis / 2);
 }
 
 function drawGrid(context) {

@@ -109,6 +109,7 @@ function fate(m) {
   if (neverArrives(m) && !isLost(m)) return 'not delivered by the end of the trace';
   if (neverArrives(m)) return {loss: 'lost in transit', cut: 'lost: the link is cut', omitted: 'omitted by its faulty sender'}[text(messages.lost[m])] || `lost: ${text(messages.lost[m])}`;
   const took = inWords(messages.flight[m]);
+  if (messages.dropped[m] === 2) return `dropped by an edit after ${took}`;
   if (messages.dropped[m]) return `dropped on arrival after ${took}: the receiver was down or the link had been cut`;
   const arrives = messages.sent[m] + messages.flight[m];
   if (arrives > duration) return 'still in flight at the end';
@@ -125,7 +126,7 @@ function describe(hit) {
   }
   if (hit.operation !== undefined) {
     const o = hit.operation;
-    return `${rowName(operations.client[o])} ${text(operations.verb[o])} ${text(operations.key[o])} ${text(operations.value[o])}\n${outcomeNames[operations.outcome[o]]} after ${inWords(operations.took[o])}: ${text(operations.answer[o])}`;
+    return `#${operations.id[o]} ${rowName(operations.client[o])} ${text(operations.verb[o])} ${text(operations.key[o])} ${text(operations.value[o])}\n${outcomeNames[operations.outcome[o]]} after ${inWords(operations.took[o])}: ${text(operations.answer[o])}`;
   }
   return '';
 }

@@ -39,7 +39,7 @@ function buildHelp() {
     element('p', {}, 'Each line is a node or a client, time runs to the right, an arrow is a message from its sending to its arrival.'),
     element('ul', {},
       item('A letter in a circle: a step that belongs to the violation. The circle is hollow if the step was inferred.'),
-      item('r1, r2 and so on abbreviate the IDs of the scenario’s requests. An arc is a message from a node to itself.'),
+      item('#1, #2 and so on are the clients’ operations, #r1, #r2 the scenario’s own requests. id=7 is the ID of one attempt of a client. An arc is a message from a node to itself.'),
       item('Tall blue band: leader or coordinator; striped amber: candidate; thin grey: follower, lighter and darker as terms change.'),
       item('Green dot: a commit, with its index; a small dot stands for one or several. Tick: a step.'),
       item('✕ on an arrow: a lost message. Between the lines, the message was lost in transit (drawn close to its sender). On a line, it arrived, but the receiver was down or the link had been cut.'),
@@ -136,6 +136,6 @@ function showRun(data) {
 
 function showLatest() {
   if (steps.count === 0) return;
-  view.frame(momentOf(Math.max(0, steps.count - 40)), {at: duration});
+  view.frame(momentOf(Math.max(0, steps.count - 25)), {at: duration});
   choose(steps.count - 1);
 }

@@ -96,6 +96,7 @@ function buildOperations() {
   const all = Array.from({length: operations.count}, (_, o) => o);
   const note = operations.count < operations.total ? ` This page lists ${count(operations.count)} of ${count(operations.total)}; history.ndjson has all of them.` : '';
   const update = buildTable('operations', [
+    ['number', '', (o) => `#${operations.id[o]}`],
     ['began', '', operationJump],
     ['client', '', (o) => rowName(operations.client[o])],
     ['operation', '', (o) => text(operations.verb[o])],

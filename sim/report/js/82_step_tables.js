@@ -55,7 +55,10 @@ function buildSteps() {
   const refill = () => {
     const events = shownEvents();
     const target = Math.min(filter.end, explained?.order ?? steps.number[chosen.step] ?? 0);
-    update(events, Math.max(0, lowerBound(events.map(({order}) => order), target) + 3 - size));
+    const placeOf = (order) => lowerBound(events.map((event) => event.order), order);
+    // A check that blames no step may fail long after the marked one.
+    const lastMark = explained?.step < 0 && explained.marks.length ? steps.number[explained.marks.at(-1).step] : Infinity;
+    update(events, Math.max(0, Math.min(placeOf(target) + 3 - size, placeOf(lastMark) - 20)));
     byId('steps-note').textContent = filterNote();
     buildStates();
   };
@@ -75,6 +78,16 @@ function buildStates() {
   ], nodes, 25, '');
 }
 
+// The number of the operation for which a client sent a request, if it had only one open.
+function operationBehind(s) {
+  const m = receivedBy.get(s);
+  if (m === undefined || messages.sentStep[m] < 0) return '';
+  const [, number] = text(steps.text[messages.sentStep[m]]).match(/^requested (#\d+) /) ?? [];
+  const open = operationsOfRow[messages.from[m]].filter((o) =>
+    operations.invoked[o] <= messages.sent[m] && (operations.took[o] < 0 || operations.invoked[o] + operations.took[o] > messages.sent[m]));
+  return number ?? (open.length === 1 && operations.count === operations.total ? `#${operations.id[open[0]]}` : '');
+}
+
 function buildRequests() {
   const unanswered = steps.count < run.stepsTotal ? 'no reply in the trace' : 'no reply';
   const requests = run.requests.map(([number, replyNumber, replyAt, reply]) => {
@@ -85,7 +98,8 @@ function buildRequests() {
   byId('requests').hidden = all.length === 0;
   buildTable('requests', [
     ['at', 'time', (r) => jump(clock(r.at), r.step ?? -1, r.at)],
-    ['from', '', (r) => (receivedBy.has(r.step) ? rowName(messages.from[receivedBy.get(r.step)]) : /^#\d/.test(r.text) ? 'client' : 'scenario')],
+    ['from', '', (r) => (receivedBy.has(r.step) ? rowName(messages.from[receivedBy.get(r.step)]) : r.text.startsWith('id=') ? 'client' : 'scenario')],
+    ...(operations.count ? [['operation', '', (r) => operationBehind(r.step)]] : []),
     ['to', '', (r) => r.nodes.map(rowName).join(' ')],
     ['request', 'wide', (r) => codeView(r.text)],
     ['reply', 'wide', (r) => (r.replyNumber ? codeView(text(r.reply)) : noteView('step' in r ? unanswered : 'no step on this page at that time'))],
