@@ -73,9 +73,10 @@ if(LOCKSTEP_NODE)
   add_subdirectory(node)
   add_subdirectory(node/harness)
   add_subdirectory(node/cmd/serve)
+  add_subdirectory(node/cmd/debug)
   add_subdirectory(tools/bench/node)
   add_custom_target(programs DEPENDS lockstep lockstepd lockstepctl lockstep-processes lockstep-bench-node lockstep-serve
-                                     lockstep_author_main)
+                                     lockstep-debug lockstep_author_main)
 endif()
 
 # The same names for who takes this by FetchContent and by find_package.

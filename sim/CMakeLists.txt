@@ -146,9 +146,20 @@ set_source_files_properties(program/common/version.cpp PROPERTIES SKIP_PRECOMPIL
 # The program as a library, for programs with further protocols in them, and ours.
 sim_part(program_run COLD FOLDERS program/run USES results_run arguments)
 sim_part(program_fuzz COLD FOLDERS program/fuzz USES program_run results_tables sim_guided)
+sim_part(program_debug COLD FOLDERS program/debug)
+file(GLOB debug_parts CONFIGURE_DEPENDS program/debug/page/*)
+set(debug_page ${CMAKE_CURRENT_BINARY_DIR}/debug_page.cpp)
+add_custom_command(
+  OUTPUT ${debug_page}
+  COMMAND ${CMAKE_COMMAND} -DFOLDER=${CMAKE_CURRENT_SOURCE_DIR}/program/debug/page -DOUTPUT=${debug_page}
+          -P ${CMAKE_CURRENT_SOURCE_DIR}/program/debug/embed.cmake
+  DEPENDS ${debug_parts} ${CMAKE_CURRENT_SOURCE_DIR}/program/debug/embed.cmake
+  VERBATIM)
+target_sources(lockstep_program_debug PRIVATE ${debug_page})
+set_source_files_properties(${debug_page} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 sim_part(program_rest COLD FOLDERS program)
 add_library(lockstep_program STATIC)
-add_objects(lockstep_program program_run program_fuzz program_rest)
+add_objects(lockstep_program program_run program_fuzz program_debug program_rest)
 target_link_libraries(lockstep_program PUBLIC lockstep_results lockstep_command_line)
 # What others are measured against is compiled as they are.
 set_source_files_properties(program/bench/bare_loop.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>

@@ -216,6 +216,9 @@ if(NOT LOCKSTEP_NODE)
   return()
 endif()
 
+simulator_test(debug default python/debug_test.py WITH Edits Server BUILDS lockstep-debug)
+simulator_test(debug.browser full python/debug_test.py WITH Browser BUILDS lockstep-debug PACKAGES browser)
+
 # Real nodes from outside: SCRIPT BUILD_FOLDER. Most of these tests wait for elections more than they compute.
 
 function(cluster_test name tier script)

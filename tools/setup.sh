@@ -308,7 +308,8 @@ set_up() {
   local target targets=()
   for target in "$@"; do
     if [[ $target == programs ]]; then
-      targets+=(lockstep lockstepd lockstepctl lockstep-processes lockstep-bench-node lockstep-serve lockstep_author_main)
+      targets+=(lockstep lockstepd lockstepctl lockstep-processes lockstep-bench-node lockstep-serve lockstep-debug
+        lockstep_author_main)
     else
       targets+=("$target")
     fi

@@ -11,10 +11,10 @@ namespace lockstep::sim {
 namespace {
 
 std::vector<Word> all_subcommands() {
-  return {run_word(real::run), validate_word(),  list_word(),  show_word(),     sweep_word(),
-          merge_word(),        compare_word(),   fuzz_word(),  shrink_word(),   explore_word(),
-          replay_word(),       bench_word(),     lin_word(),   stats_word(),    report_word(),
-          bundle_word(),       maelstrom_word(), twins_word(), calibrate_word()};
+  return {run_word(real::run), validate_word(),  list_word(),  show_word(),      sweep_word(),
+          merge_word(),        compare_word(),   fuzz_word(),  shrink_word(),    explore_word(),
+          replay_word(),       bench_word(),     lin_word(),   stats_word(),     report_word(),
+          bundle_word(),       maelstrom_word(), twins_word(), calibrate_word(), debug_word()};
 }
 
 }  // namespace

@@ -24,6 +24,7 @@ Word fuzz_word();
 Word shrink_word();
 Word explore_word();
 Word replay_word();
+Word debug_word();
 Word bench_word();
 Word lin_word();
 Word stats_word();

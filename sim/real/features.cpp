@@ -4,6 +4,7 @@
 #include <string>
 #include <variant>
 
+#include "sim/scenario/edits.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/world/registry.hpp"
@@ -62,6 +63,10 @@ std::vector<Feature> cluster_features() {
       {.setting = "schedule",
        .applies =
            [](auto& c) { return c.scenario.exploration && c.scenario.exploration->schedule; },
+       .generic = simulator_only,
+       .lockstepd = simulator_only},
+      {.setting = "edits",
+       .applies = [](auto& c) { return sim::edits_of(c.scenario) != nullptr; },
        .generic = simulator_only,
        .lockstepd = simulator_only},
       {.setting = "expect.steady",

@@ -7,6 +7,7 @@
 
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/claims/parse.hpp"
+#include "sim/scenario/edits.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/extends.hpp"
 #include "sim/scenario/format_lookup.hpp"
@@ -125,6 +126,7 @@ Scenario read_resolved(const Document& document) {
   scenario.sweep = read_sweep(top.object("sweep"));
   scenario.sweep.twins = read_twins_sweep(top.object("sweep"), context);
   scenario.exploration = read_exploration(top, scenario, context);
+  read_edits(top, context, scenario);
   (void)top.take("values");  // they are put in by now, but suggested for a misspelt key
   for (const char* key : {"extends", "without"}) {
     if (const auto left = top.take(key))

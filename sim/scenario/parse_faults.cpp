@@ -134,14 +134,15 @@ void read_when(Reader& reader, const ParseContext& context, Fault& fault) {
   }
 }
 
-Fault read_fault(Reader reader, ParseContext context) {
-  context.has_event = reader.take("when") || reader.take("after");
+Fault read_fault(Reader reader, ParseContext context, bool timed = true) {
+  context.has_event = timed && (reader.take("when") || reader.take("after"));
   Fault fault;
-  read_when(reader, context, fault);
+  if (timed) read_when(reader, context, fault);
   const auto lasts = reader.take("for");
   const std::string action = read_action(reader, context, fault);
   reader.finish();
-  if (!reader.has("at") && !reader.has("every") && !reader.has("random") && !context.has_event)
+  if (timed && !reader.has("at") && !reader.has("every") && !reader.has("random") &&
+      !context.has_event)
     reader.fail("the fault has no time; add 'at', 'every', 'random' or 'when'");
   if (!can_hit_copies(fault.action) && !copies_named(fault.action).empty())
     reader.fail(action,
@@ -163,6 +164,10 @@ Fault read_fault(Reader reader, ParseContext context) {
 }
 
 }  // namespace
+
+Fault read_untimed_fault(Reader reader, const ParseContext& context) {
+  return read_fault(std::move(reader), context, false);
+}
 
 Tell read_tell(const std::string& verb, const Value& value, const ParseContext& context) {
   if (context.format.read_arguments) return read_request(verb, value, context);

@@ -27,6 +27,9 @@ void check_config(const ProtocolFormat& format, Reader& config, std::uint32_t no
                                                             const ParseContext& context);
 [[nodiscard]] Workload read_workload(Reader workload, const ParseContext& context);
 [[nodiscard]] std::vector<Fault> read_faults(const Value& faults, const ParseContext& context);
+// A fault and a step of a script as edits have them: without the keys for their time.
+[[nodiscard]] Fault read_untimed_fault(Reader reader, const ParseContext& context);
+[[nodiscard]] Operation read_untimed_operation(Reader reader, const ParseContext& context);
 [[nodiscard]] Tell read_tell(const std::string& verb, const Value& value,
                              const ParseContext& context);
 [[nodiscard]] Expect read_expect(Reader expect, const Scenario& scenario,

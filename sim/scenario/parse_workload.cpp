@@ -62,34 +62,13 @@ void read_arguments(const Value& value, Operation& operation) {
 }
 
 Operation read_operation(Reader reader, const ParseContext& context) {
-  Operation operation;
   const Value at = reader.need("at");
-  operation.at = Instant(at.duration().ns());
   if (at.duration() >= context.duration) {
     at.fail("not before the end of the scenario, " + to_text(context.duration) +
             "; make it earlier or the duration longer");
   }
-  operation.client = read_client(reader.need("client"), context);
-  for (const std::string& verb : context.format.operations) {
-    const auto value = reader.take(verb);
-    if (!value) continue;
-    if (!operation.verb.empty()) {
-      value->fail_at_key("two operations in one step, '" + operation.verb + "' and '" + verb +
-                         "'; split it into two steps");
-    }
-    operation.verb = verb;
-    const hosted::Service* const service = hosted::service_of(context.format);
-    if (service != nullptr && service->kind == hosted::Service::Kind::custom) {
-      Reader arguments = value->object();
-      operation.value = context.format.read_arguments(verb, arguments, context.nodes);
-      arguments.finish();
-    } else {
-      read_arguments(*value, operation);
-    }
-  }
-  reader.finish();
-  if (operation.verb.empty())
-    reader.fail("the step has no operation; add one, " + suggestion("", context.format.operations));
+  Operation operation = read_untimed_operation(std::move(reader), context);
+  operation.at = Instant(at.duration().ns());
   return operation;
 }
 
@@ -233,6 +212,32 @@ std::string how_to_declare_a_service(const ProtocolFormat& format) {
 }
 
 }  // namespace
+
+Operation read_untimed_operation(Reader reader, const ParseContext& context) {
+  Operation operation;
+  operation.client = read_client(reader.need("client"), context);
+  for (const std::string& verb : context.format.operations) {
+    const auto value = reader.take(verb);
+    if (!value) continue;
+    if (!operation.verb.empty()) {
+      value->fail_at_key("two operations in one step, '" + operation.verb + "' and '" + verb +
+                         "'; split it into two steps");
+    }
+    operation.verb = verb;
+    const hosted::Service* const service = hosted::service_of(context.format);
+    if (service != nullptr && service->kind == hosted::Service::Kind::custom) {
+      Reader arguments = value->object();
+      operation.value = context.format.read_arguments(verb, arguments, context.nodes);
+      arguments.finish();
+    } else {
+      read_arguments(*value, operation);
+    }
+  }
+  reader.finish();
+  if (operation.verb.empty())
+    reader.fail("the step has no operation; add one, " + suggestion("", context.format.operations));
+  return operation;
+}
 
 Workload read_workload(Reader reader, const ParseContext& context) {
   Workload workload;

@@ -9,9 +9,12 @@
 #include <concepts>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/world/drivers/directed_driver.hpp"
+#include "sim/world/drivers/editable_world_of.hpp"
 #include "sim/world/drivers/encoded_machine_of.hpp"
 #include "sim/world/drivers/environment.hpp"
 #include "sim/world/drivers/following_driver.hpp"
@@ -42,9 +45,17 @@ class World {
   Outcome simulate() {
     SimulatedDriver<P> driver(env_, trace_);
     env_.begin();
-    env_.run.fabric.run(driver);
+    std::vector<std::string> skipped_edits;
+    if (edits_of(env_.run.scenario) == nullptr) {
+      env_.run.fabric.run(driver);
+    } else {
+      EditableWorldOf<P> world(env_);
+      skipped_edits = run_with_edits(env_.run, driver, world);
+    }
     trace_.flush();
-    return env_.checks.finish(driver.account_for_messages());
+    Outcome outcome = env_.checks.finish(driver.account_for_messages());
+    note_skipped_edits(std::move(skipped_edits), outcome);
+    return outcome;
   }
 
   [[gnu::cold]] Outcome follow(RealNodes& nodes) {

@@ -45,6 +45,7 @@ LOCKSTEP = [
         "--seed": One("5", "x"), "--set": Many("a=1"), "--seconds": One("5", "0"), "--memory": One("5", "0"),
         "--jobs": JOBS, "--all": SWITCH, "--depth-first": SWITCH, "--recompute": SWITCH, "--out": One("x"),
         "--json": SWITCH}),
+    ("debug", "x", {**SCENARIO, "--port": One("8080", "65536", "-1"), "--out": One("x")}),
     ("replay", "x", {
         "--until": One("5 s"), "--fabric": One("simgrid", "pigeons"), "--run": One("5", "-1"),
         "--jobs": JOBS, "--out": One("x"), "--diff": SWITCH, "--json": SWITCH, "--scenario": One("x"),
@@ -197,7 +198,7 @@ def check_odd_words(context):
 
 def check_completion(context):
     check_completions(context.checks, context.program.path, OFFERED)
-    check_completions(context.checks, context.program.path, {"lockstep de": "demo"}, "demo test")
+    check_completions(context.checks, context.program.path, {"lockstep dem": "demo"}, "demo test")
 
 
 def check_siblings(context):

@@ -6,6 +6,7 @@ import json
 import pathlib
 import re
 import shutil
+import subprocess
 import sys
 import tempfile
 
@@ -36,6 +37,10 @@ def check_packages(folder):
     check(lockstep("validate", story).returncode == 0, "a story is called as the list has it", story)
     (home / "mine.json").write_text((ROOT / "scenarios/lamport/paper_regions.json").read_text())
     check(lockstep("validate", "mine.json").returncode == 0, "one's own finds the platforms")
+    with subprocess.Popen([root / "usr/bin/lockstep", "debug", story], cwd=home, stdout=subprocess.PIPE) as debugger:
+        printed = debugger.stdout.readline()
+        debugger.terminate()
+    check(printed.startswith(b"Open http://127.0.0.1:"), "the debugger finds its server", printed)
     check("failover" in lockstep("study").stdout, "the studies are there")
     check("lockstep-node" in lockstep("run", story, "--on", "processes").stderr, "lockstepd is another package")
     check("lockstep-dev" in lockstep("new", "my_ring").stderr, "so are the headers")

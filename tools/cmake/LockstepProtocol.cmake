@@ -21,6 +21,12 @@ function(lockstep_protocol)
     endif()
   endforeach()
 
+  # `lockstep debug` looks for its server in its own folder.
+  if(TARGET Lockstep::debug)
+    add_custom_command(TARGET ${prefix}lockstep POST_BUILD VERBATIM
+      COMMAND ${CMAKE_COMMAND} -E copy_if_different $<TARGET_FILE:Lockstep::debug> $<TARGET_FILE_DIR:${prefix}lockstep>)
+  endif()
+
   # Lets `lockstep explore` see calls of the system's randomness and clocks (sim/search/explore/inspection.cpp).
   foreach(symbol rand random lrand48 drand48 getentropy getrandom _ZNSt13random_device9_M_getvalEv
                  time clock clock_gettime gettimeofday

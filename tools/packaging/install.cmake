@@ -26,6 +26,7 @@ endif()
 
 if(LOCKSTEP_NODE)
   install(TARGETS lockstep-processes lockstep-serve RUNTIME DESTINATION lib/lockstep COMPONENT lockstep)
+  install(TARGETS lockstep-debug EXPORT Lockstep RUNTIME DESTINATION lib/lockstep COMPONENT lockstep)
   install(TARGETS lockstepd lockstepctl RUNTIME DESTINATION bin COMPONENT lockstep-node)
   # lockstep-processes starts what lies beside it.
   install_link(lib/lockstep/lockstepd ../../bin/lockstepd lockstep-node)

@@ -2,6 +2,7 @@
 
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/exploration.hpp"
+#include "sim/world/edited_run.hpp"
 #include "sim/world/fabric/fabric.hpp"
 #include "sim/world/registry.hpp"
 
@@ -41,7 +42,10 @@ Outcome execute(const Scenario& scenario, [[maybe_unused]] FabricKind kind,
     }
     fabric = make_loop_fabric(scenario);
   }
-  return runner_of(scenario.protocol)(scenario, *fabric, options);
+  RunOptions own = options;
+  if (const Edits* edits = edits_of(scenario); edits != nullptr && options.listener)
+    own.listener = without_edited_arrivals(*edits, options.listener);
+  return runner_of(scenario.protocol)(scenario, *fabric, own);
 }
 
 }  // namespace lockstep::sim

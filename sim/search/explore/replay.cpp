@@ -12,9 +12,6 @@
 namespace lockstep::sim::explore {
 namespace {
 
-// A schedule has an order but no times. This distance keeps the steps apart in a report.
-constexpr Duration step_distance = milliseconds(1);
-
 // Plays the part of real nodes, whose steps the World repeats and checks.
 class ScheduledNodes final : private RealNodes {
  public:

@@ -5,6 +5,9 @@
 
 namespace lockstep::sim::explore {
 
+// A schedule has an order but no times. This distance keeps the steps apart in a report.
+inline constexpr Duration step_distance = milliseconds(1);
+
 // The last line of a schedule whose final state is checked as the end of a run.
 inline constexpr const char* end_of_schedule = "end";
 

@@ -111,7 +111,7 @@ void renew_progress(Json& scenario, Budget budget) {
 Json draw_around(const Json& base, std::uint64_t seed, Budget budget) {
   Dice dice(mix_seed(seed, 0x61726F75));
   Json scenario = base;
-  for (const char* key : {"sweep", "until"}) scenario.erase(key);
+  for (const char* key : {"sweep", "until", "edits"}) scenario.erase(key);
   if (scenario.contains("expect")) scenario["expect"].erase("sweep");
   const Scenario before = parse_scenario(around, scenario.dump());
   scenario["title"] = "Drawn from seed " + std::to_string(seed) + " around: " + before.title;

@@ -39,6 +39,8 @@ class FaultInjector {
   [[nodiscard]] bool none_ahead() const { return ahead_ == 0 && !triggers_.may_fire(world_.now()); }
   [[nodiscard]] const Triggers& triggers() const { return triggers_; }
   void changed(const NodeChange& change);  // plans the strikes that wait for it
+  // Injects the fault now. `it` is the node whose step has triggered it.
+  void strike(const Fault& fault, NodeId it = nobody);
 
   // What the world tells of a node: it is about to start, which comes to nothing where this is
   // true; it did start; its disk was to fail a sync, which ends now.
@@ -102,7 +104,6 @@ class FaultInjector {
   };
 
   void set_off(const Fault& fault, NodeId it);
-  void strike(const Fault& fault, NodeId it = nobody);
   void note(const std::string& kind, const std::vector<NodeView>& before,
             const std::vector<EndpointSet>& who);
   [[nodiscard]] bool is_lost(std::uint32_t node) const;

@@ -70,7 +70,7 @@ struct Phase {
 };
 
 bool changes_the_weather(const TracedFault& fault) {
-  return fault.kind != "tell" && fault.kind != "skipped";
+  return fault.kind != "tell" && fault.kind != "skipped" && fault.kind != "edit";
 }
 
 std::vector<Phase> phases_of(const std::vector<TraceLine>& lines) {

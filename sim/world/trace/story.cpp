@@ -32,6 +32,7 @@ std::string clock(Instant at) {
 }
 
 std::string_view noun(std::string_view kind) {
+  if (kind == "edit") return "the edit";
   if (kind == "second_copy") return "the second copy's fault";
   const FaultSpec* spec = find_fault_spec(kind);
   return spec == nullptr ? "the order" : std::string_view(spec->story.noun);

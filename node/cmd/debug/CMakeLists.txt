@@ -1,0 +1,10 @@
+# The server of `lockstep debug`. It contains no simulator, so an author's project uses it unchanged.
+find_package(fmt REQUIRED)
+add_executable(lockstep-debug main.cpp server.cpp)
+link_parts(lockstep-debug sim_base)
+target_link_libraries(lockstep-debug PRIVATE lockstep_net_http lockstep_json fmt::fmt)
+target_precompile_headers(lockstep-debug REUSE_FROM node_headers)
+compile_together(lockstep-debug)
+compile_lightly(lockstep-debug)
+set_target_properties(lockstep-debug PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR} EXPORT_NAME debug)
+add_executable(Lockstep::debug ALIAS lockstep-debug)

@@ -1,0 +1,133 @@
+#include "sim/scenario/edits.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "sim/scenario/exploration.hpp"
+#include "sim/scenario/parse_parts.hpp"
+#include "sim/scenario/protocol_description.hpp"
+#include "sim/scenario/suggest.hpp"
+
+namespace lockstep::sim {
+namespace {
+
+constexpr Instant unreachable_time = Instant() + longest_duration * 2;
+constexpr std::uint64_t largest_edit_number = std::numeric_limits<std::int64_t>::max();
+
+// In the order of Edit::Kind.
+const std::vector<std::string>& edit_actions() {
+  static const std::vector<std::string> actions{"deliver", "delay", "drop",   "duplicate",
+                                                "fire",    "fault", "request"};
+  return actions;
+}
+
+std::size_t add_dormant_fault(Scenario& scenario, Fault fault) {
+  fault.from = fault.until = unreachable_time;
+  scenario.faults.push_back(std::move(fault));
+  return scenario.faults.size() - 1;
+}
+
+void read_message_edit(Reader& reader, const Value& number, Edit& edit, Scenario& scenario) {
+  edit.message = number.integer(1, largest_edit_number);
+  edit.name = reader.string("message", "");
+  if (edit.kind == Edit::Kind::delay) edit.delay = reader.need("by").positive_duration();
+  Burst burst;
+  burst.kind = edit.kind == Edit::Kind::drop        ? Burst::Kind::lose
+               : edit.kind == Edit::Kind::duplicate ? Burst::Kind::duplicate
+                                                    : Burst::Kind::reorder;
+  Fault fault;
+  fault.action = burst;
+  add_dormant_fault(scenario, std::move(fault));
+}
+
+void read_timer_edit(Reader& reader, const Value& timer, Edit& edit, Scenario& scenario) {
+  edit.name = timer.string();
+  edit.node = read_node(reader.need("node"), scenario.nodes);
+  Fault fault;
+  fault.action = ClockFault{{Target{Target::Kind::node, edit.node}}, milliseconds(1), {}};
+  add_dormant_fault(scenario, std::move(fault));
+}
+
+// Other faults, such as traitors, change how a run is set up, and so possibly its earlier steps.
+void read_fault_edit(const Value& value, const ParseContext& context, Edit& edit,
+                     Scenario& scenario) {
+  Fault fault = read_untimed_fault(value.object(), context);
+  const std::vector<std::string> allowed{"crash",     "restart", "pause",   "resume",
+                                         "partition", "cut",     "isolate", "heal"};
+  const auto* const tell = std::get_if<Tell>(&fault.action);
+  if (tell != nullptr ? !is_editable_request(context.format, tell->verb)
+                      : std::count(allowed.begin(), allowed.end(), key_of(fault.action)) == 0)
+    value.fail("an edit cannot have this action; move it to 'faults'");
+  edit.index = add_dormant_fault(scenario, std::move(fault));
+}
+
+void read_operation_edit(const Value& value, const ParseContext& context, Edit& edit,
+                         Scenario& scenario) {
+  Operation operation = read_untimed_operation(value.object(), context);
+  operation.at = unreachable_time;
+  const hosted::Service* const service = hosted::service_of(context.format);
+  if (service != nullptr && service->kind == hosted::Service::Kind::single_register)
+    operation.key = hosted::Service::register_key;
+  edit.index = scenario.workload.script.size();
+  scenario.workload.script.push_back(std::move(operation));
+}
+
+Edit read_edit(Reader reader, const ParseContext& context, Scenario& scenario) {
+  Edit edit;
+  edit.step = reader.need("step").integer(0, largest_edit_number);
+  std::optional<Value> action;
+  for (std::size_t i = 0; i < edit_actions().size(); ++i) {
+    const auto value = reader.take(edit_actions()[i]);
+    if (!value) continue;
+    if (action) value->fail_at_key("two actions in one edit; split it into two edits");
+    action = value;
+    edit.kind = static_cast<Edit::Kind>(i);
+  }
+  if (!action) reader.fail("the edit has no action; add one, " + suggestion("", edit_actions()));
+  switch (edit.kind) {
+    case Edit::Kind::fire: read_timer_edit(reader, *action, edit, scenario); break;
+    case Edit::Kind::fault: read_fault_edit(*action, context, edit, scenario); break;
+    case Edit::Kind::operation: read_operation_edit(*action, context, edit, scenario); break;
+    default: read_message_edit(reader, *action, edit, scenario);
+  }
+  reader.finish();
+  return edit;
+}
+
+}  // namespace
+
+const Edits* edits_of(const Scenario& scenario) {
+  return scenario.exploration ? scenario.exploration->edits.get() : nullptr;
+}
+
+void set_edits(Scenario& scenario, Edits edits) {
+  auto plan = scenario.exploration ? *scenario.exploration : Exploration();
+  plan.edits = std::make_shared<const Edits>(std::move(edits));
+  scenario.exploration = std::make_shared<const Exploration>(std::move(plan));
+}
+
+bool is_editable_request(const ProtocolFormat& format, std::string_view verb) {
+  return format.definition || (verb != "restore" && verb != "recover");
+}
+
+void read_edits(Reader& top, const ParseContext& context, Scenario& scenario) {
+  const auto value = top.take("edits");
+  if (!value) return;
+  const std::vector<Value> items = value->items();
+  if (items.empty()) return;
+  if (scenario.exploration && scenario.exploration->schedule)
+    value->fail_at_key("a schedule already lists every step; change 'schedule' instead");
+  if (items.size() > Edits::max_count)
+    value->fail("more than " + std::to_string(Edits::max_count) + " edits; use faults instead");
+  Edits edits;
+  for (const Value& item : items) {
+    Edit edit = read_edit(item.object(), context, scenario);
+    if (!edits.list.empty() && edit.step < edits.list.back().step)
+      item.fail("the step is earlier than that of the previous edit; sort the edits by step");
+    edits.list.push_back(std::move(edit));
+  }
+  set_edits(scenario, std::move(edits));
+}
+
+}  // namespace lockstep::sim
