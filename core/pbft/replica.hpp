@@ -73,11 +73,17 @@ class Replica {
     std::size_t bytes = 0;
     friend bool operator==(const OpenBatch&, const OpenBatch&) = default;
   };
-  // A peer's statuses that reported the same executed sequence number.
+  // A peer's statuses that reported the same view and executed sequence number.
   struct Stall {
+    View view;
     Sequence executed;
     std::uint32_t statuses = 0;
     friend bool operator==(const Stall&, const Stall&) = default;
+  };
+  // What may still be sent in answer to a status.
+  struct Allowance {
+    std::size_t bytes = 0;
+    bool one_larger = false;
   };
   struct Held {
     RecordSeq until;
@@ -151,8 +157,9 @@ class Replica {
   void send_status(NodeId to, bool is_answer);
   void help(NodeId peer, const Status& status);
   [[nodiscard]] bool resends_new_view_to(NodeId peer) const;
-  [[nodiscard]] bool has_waited_for_large_proposal(const Status& status);
-  void resend_slot(const Status& status, Sequence sequence, const Slot& slot, bool with_request);
+  [[nodiscard]] Allowance allowance_for(const Status& status);
+  void resend(NodeId peer, Message message, Allowance& allowance);
+  void resend_slot(const Status& status, Sequence sequence, const Slot& slot, Allowance& allowance);
   [[nodiscard]] bool has_unfinished_work() const;
 
   // records.cpp
@@ -189,7 +196,7 @@ class Replica {
   Sequence checked_at_;                // executed_ at the last check_progress()
   bool was_unfinished_ = false;        // at that time
   std::set<NodeId> helped_;            // since then
-  FlatMap<NodeId, Stall> stalls_;      // only of peers that lack a large proposal
+  FlatMap<NodeId, Stall> stalls_;
 
   RecordSeq written_, durable_, released_;
   std::deque<std::pair<RecordSeq, RecordSeq>> compactions_;  // first and last record; not durable

@@ -8,14 +8,28 @@ namespace lockstep::pbft {
 inline namespace built_in {
 namespace {
 
-// A status is answered with this many bytes of requests, or with one larger proposal.
-constexpr std::size_t small_resend = std::size_t{32} * 1024;
+// The bytes of requests and values that may answer a status, unless the peer has waited for more.
+constexpr std::size_t small_answer = std::size_t{12} * 1024;
 
-std::size_t request_bytes(const std::optional<CommitCertificate>& committed,
-                          const std::optional<PrePrepare>& accepted) {
-  if (!committed && !accepted) return 0;
-  const PrePrepare& proposal = committed ? committed->pre_prepare : *accepted;
+std::size_t payload_of(const PrePrepare& proposal) {
   return proposal.request ? bytes_of(*proposal.request) : 0;
+}
+
+// A NewView holds several copies of each request, which count once.
+std::size_t payload_of(const Message& message) {
+  std::size_t bytes = 0;
+  if (const auto* proposal = std::get_if<PrePrepare>(&message)) {
+    bytes = payload_of(*proposal);
+  } else if (const auto* certificate = std::get_if<CommitCertificate>(&message)) {
+    bytes = payload_of(certificate->pre_prepare);
+  } else if (const auto* change = std::get_if<ViewChange>(&message)) {
+    for (const PreparedCertificate& one : change->prepared) bytes += payload_of(one.pre_prepare);
+  } else if (const auto* new_view = std::get_if<NewView>(&message)) {
+    for (const PrePrepare& one : new_view->pre_prepares) bytes += payload_of(one);
+  } else if (const auto* state = std::get_if<State>(&message)) {
+    for (const kv::Put& put : state->snapshot.values) bytes += put.key.size() + put.value.size();
+  }
+  return bytes;
 }
 
 }  // namespace
@@ -55,34 +69,37 @@ void Replica::help(NodeId peer, const Status& status) {
   if (!helped_.insert(peer).second) return;
   if (!status.is_answer) send_status(peer, true);
 
+  Allowance allowance = allowance_for(status);
   if (status.executed < stable()) {
-    send(peer, stable_);
+    resend(peer, stable_, allowance);
   } else if (status.stable < stable()) {
     for (const Checkpoint& vote : stable_.checkpoint.votes) send(peer, vote);
   }
   if (status.view < view_ || (status.view == view_ && status.changing_view)) {
     if (changing_view()) {
-      send(peer, view_changes_[self()]);
+      resend(peer, view_changes_[self()], allowance);
     } else if (view_ != View() && resends_new_view_to(peer)) {
-      send(peer, new_view_);
+      resend(peer, new_view_, allowance);
     }
   }
-  std::size_t bytes = 0;
-  for (const auto& [sequence, slot] : log_) {
-    const bool is_first = bytes == 0;
-    if (sequence > status.executed) bytes += request_bytes(slot.committed, slot.proposal);
-    resend_slot(status, sequence, slot,
-                bytes <= small_resend || (is_first && has_waited_for_large_proposal(status)));
-  }
+  for (const auto& [sequence, slot] : log_) resend_slot(status, sequence, slot, allowance);
 }
 
-// The proposal may still be on its way, and copies of it would only slow the link down further. It
-// is repeated for the second, fourth and eighth status, and then for every eighth.
-bool Replica::has_waited_for_large_proposal(const Status& status) {
+// A large message may still be on its way, and copies of it would only slow the link down further.
+// One is repeated for the second, the fourth and every eighth status that reports no progress.
+Replica::Allowance Replica::allowance_for(const Status& status) {
   Stall& stall = stalls_[status.signer];
-  if (stall.executed != status.executed) stall = {status.executed, 0};
+  if (stall.view != status.view || stall.executed != status.executed)
+    stall = {status.view, status.executed, 0};
   ++stall.statuses;
-  return stall.statuses == 2 || stall.statuses == 4 || stall.statuses % 8 == 0;
+  return {small_answer, stall.statuses == 2 || stall.statuses == 4 || stall.statuses % 8 == 0};
+}
+
+void Replica::resend(NodeId peer, Message message, Allowance& allowance) {
+  const std::size_t bytes = payload_of(message);
+  const bool fits = bytes <= allowance.bytes;
+  allowance.bytes = fits ? allowance.bytes - bytes : 0;
+  if (fits || std::exchange(allowance.one_larger, false)) send(peer, std::move(message));
 }
 
 // A NewView can hold megabytes, so only the primary and the peer's next neighbours repeat it. If
@@ -94,15 +111,15 @@ bool Replica::resends_new_view_to(NodeId peer) const {
 }
 
 void Replica::resend_slot(const Status& status, Sequence sequence, const Slot& slot,
-                          bool with_request) {
+                          Allowance& allowance) {
   const auto resend_own = [&](const auto& votes) {
     if (const auto* vote = votes.find(self())) send(status.signer, *vote);
   };
   if (sequence > status.stable) resend_own(slot.checkpoints);
   if (sequence <= status.executed) return;
-  if (slot.committed && with_request) return send(status.signer, *slot.committed);
+  if (slot.committed) return resend(status.signer, *slot.committed, allowance);
   if (!slot.proposal || status.view > view_) return;
-  if (is_primary() && with_request) send(status.signer, *slot.proposal);
+  if (is_primary()) resend(status.signer, *slot.proposal, allowance);
   resend_own(slot.prepares);
   resend_own(slot.commits);
 }
