@@ -52,13 +52,12 @@ std::optional<AppendEntries> EarlyAppends::take(LogIndex last) {
   return message;
 }
 
-// A retransmission usually runs past the gap, or has a later commit index. A kept heartbeat proves
-// nothing, because the retransmission of the log's last entries ends exactly where it begins.
+// A retransmission usually runs past the gap, or has a later commit index.
 void EarlyAppends::learn_from(Instant now, const AppendEntries& message, Duration widest) {
   if (empty()) return;
   const AppendEntries& next = first();
   const bool was_overtaken =
-      !next.entries.empty() && message.commit <= next.commit &&
+      message.commit <= next.commit &&
       message.prev_index.value() + message.entries.size() == next.prev_index.value();
   if (!was_overtaken) return;
   const Duration waited = now - (deadline() - window_);

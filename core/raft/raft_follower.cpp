@@ -24,6 +24,12 @@ LogIndex last_index_of(const AppendEntries& message) {
   return LogIndex(message.prev_index.value() + message.entries.size());
 }
 
+// On a busy link, only heartbeats are short enough to overtake an append, and a needless rejection
+// makes the leader repeat its whole queue. The gap before a heartbeat therefore gets extra time.
+Instant gap_deadline(const EarlyAppends& early, const Config& config) {
+  return early.deadline() + (early.first().entries.empty() ? config.heartbeat / 8 : Duration());
+}
+
 }  // namespace
 
 void Raft::on(Turn& turn, NodeId leader, const AppendEntries& message) {
@@ -98,7 +104,9 @@ LogIndex Raft::take_early(Turn& turn, const AppendEntries& message) {
   LogIndex verified = last_index_of(message);
   EarlyAppends& early = std::get<Follower>(role_).early;
   if (early.empty()) return verified;
-  early.learn_from(turn.now, message, config_.heartbeat);
+  // Once the gap before a heartbeat is reported, its repair looks exactly like a late original.
+  if (!early.first().entries.empty() || turn.now < gap_deadline(early, config_))
+    early.learn_from(turn.now, message, config_.heartbeat);
   while (const auto next = early.take(log_.last_index())) {
     if (log_.matches(next->prev_index, next->prev_term) && take_entries(turn, *next))
       verified = std::max(verified, last_index_of(*next));
@@ -113,9 +121,9 @@ void Raft::on_mismatch(Turn& turn, NodeId leader, const AppendEntries& message) 
   const bool opens_gap = early.empty();
   const bool is_early = log_.last_term() == term_ && !log_.holds(message.prev_index);
   if (!is_early || !early.keep(turn.now, message, config_.max_bytes_in_flight) ||
-      early.deadline() <= turn.now)
+      gap_deadline(early, config_) <= turn.now)
     return reject(turn, leader, message);
-  if (opens_gap) set_heartbeat_timer(turn, early.window());
+  if (opens_gap) set_heartbeat_timer(turn, gap_deadline(early, config_) - turn.now);
   if (message.entries.empty()) accept(turn, leader, message, log_.last_index());
 }
 
@@ -123,7 +131,7 @@ void Raft::on_mismatch(Turn& turn, NodeId leader, const AppendEntries& message) 
 void Raft::on_gap_timer(Turn& turn) {
   Follower& follower = std::get<Follower>(role_);
   if (follower.early.empty()) return;
-  const Instant deadline = follower.early.deadline();
+  const Instant deadline = gap_deadline(follower.early, config_);
   if (turn.now < deadline) return set_heartbeat_timer(turn, deadline - turn.now);
   follower.early.narrow();
   reject(turn, follower.leader, follower.early.first());
