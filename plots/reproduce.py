@@ -45,6 +45,7 @@ table gives the origin for each comparison. No publication can be cited for the 
 | `twins_violations` | 22 | Published in the Twins paper (11), counting (11) | None |
 | `twins_survival` | 4 | Counting | None |
 | `byzantine_costs` | 20 | Published in the Jolteon paper (2, each at four sizes), formulas (12) | None |
+| `processor_limits` | 9 | Measured on real processes by the command | None; the costs are measured at the smallest size |
 
 Where parameters were fitted, agreement shows that the model can produce the reference values. It is not an independent
 confirmation of the model.

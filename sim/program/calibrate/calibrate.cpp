@@ -141,14 +141,14 @@ int check_prediction(const CalibrateFlags& flags) {
   const double measured = throughput(scenario, found.result.outcome);
   const double simulated =
       throughput(scenario, runner_of(scenario.protocol)(scenario, *make_loop_fabric(scenario), {}));
-  const double cores = found.profile.processes.total.seconds() / seconds_of_load(scenario);
+  const double cores = found.profile.processes.total.seconds() / scenario.duration.seconds();
   if (flags.json) {
     const Json answer = {
         {"measured_per_s", measured}, {"simulated_per_s", simulated}, {"busy_cores", cores}};
     fmt::print("{}\n", answer.dump());
   } else {
-    fmt::print("measured:  {:.0f} operations/s; the nodes kept {:.2f} cores busy\n", measured,
-               cores);
+    fmt::print("measured:  {:.0f} operations/s; the nodes kept {:.2f} cores busy over the run\n",
+               measured, cores);
     fmt::print("simulated: {:.0f} operations/s ({:+.1f} %)\n", simulated,
                100 * (simulated / measured - 1));
   }
