@@ -329,6 +329,12 @@ sim::Attacks attacks_of(const Description& description) {
     if (!allows(description, fault) && std::count(possible.begin(), possible.end(), witness) > 0)
       attacks.unreachable.push_back({witness, "the protocol does not list the fault"});
   }
+  if (description.folders && !description.durable) {
+    for (const char* witness : {"records_lost", "torn_tail"}) {
+      if (std::ranges::count(attacks.unreachable, witness, &sim::Unreachable::witness) == 0)
+        attacks.unreachable.push_back({witness, "a folder survives a crash whole"});
+    }
+  }
   if (description.byzantine == nullptr)
     attacks.unreachable.push_back({"forged", "the transport authenticates senders"});
   for (const std::string& role : description.roles) {
