@@ -41,6 +41,7 @@ struct Pair {
     if (!stays) queue.erase(queue.begin() + static_cast<std::ptrdiff_t>(at));
     if (rough && random.below(5) == 0) return;
     ++deliveries;
+    follower.now = leader.now;
     collect(to.receive(&to == &leader ? n2 : n1, message), answers);
     collect(to.all_persisted(), answers);
   }

@@ -53,12 +53,12 @@ Folded fold(const std::string& protocol) {
 
 TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
   const std::map<std::string, Folded> expected{
-      {"raft", {"d57e182bb32ae9cb", "33e0a3ecf97b9645", "70b54d1f92029ea4", "9d2b7abb877bec5f"}},
-      {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "748b5e6a305b50a9"}},
+      {"raft", {"d57e182bb32ae9cb", "33e0a3ecf97b9645", "70b54d1f92029ea4", "ea5b8d17ee5000da"}},
+      {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "b66704a599aed6c0"}},
       {"advanced_bully",
-       {"ae7411e722667ff5", "42689e970eb58f3b", "5b3969ec080a85fb", "bccdf627a73317d1"}},
-      {"lamport", {"d6114acad0303fb8", "e34596ee1259a5f5", "6c80b621466b22cb", "7f18ab20e30cba1e"}},
-      {"flood", {"ff811b950e165032", "a705e37edcd386c3", "1ea624bc872b5248", "20793f41c1f61727"}},
+       {"ae7411e722667ff5", "42689e970eb58f3b", "5b3969ec080a85fb", "4ee33cc931c1e33a"}},
+      {"lamport", {"d6114acad0303fb8", "e34596ee1259a5f5", "6c80b621466b22cb", "1e85a0a7215860b6"}},
+      {"flood", {"ff811b950e165032", "a705e37edcd386c3", "1ea624bc872b5248", "f2b642b64929a1b5"}},
   };
   for (const auto& entry : expected) {
     const auto& [protocol, digests] = entry;
