@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
-#include <ranges>
+#include <utility>
+#include <vector>
 
 #include "core/text/to_text.hpp"
 #include "sim/check/state_key.hpp"
@@ -91,8 +91,8 @@ class RaftMonitor final : public NoticeMonitor {
     std::map<NodeId, std::pair<Term, Index>> matches;
     bool is_only_voter = false;
 
-    [[nodiscard]] auto entries(Index after, Index upto) const {
-      return std::ranges::subrange(log.upper_bound(after), log.upper_bound(std::max(after, upto)));
+    [[nodiscard]] std::vector<std::pair<Index, Entry>> entries(Index after, Index upto) const {
+      return {log.upper_bound(after), log.upper_bound(std::max(after, upto))};
     }
     // A snapshot stands for the entries before the log.
     [[nodiscard]] bool holds(Index index, const Entry& entry) const {
