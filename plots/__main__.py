@@ -1,4 +1,4 @@
-"""python3 -m plots plot|reproduce WORD…: what ./lockstep calls."""
+"""python3 -m plots plot|saturate|reproduce WORD…: what ./lockstep calls."""
 
 import sys
 

@@ -6,6 +6,7 @@ import pandas as pd
 
 from . import labels, places, results, rules, spec, tables, units
 from .errors import BadSpec, UserError
+from .kinds import saturation
 
 # What a sweep is usually about: the first that varies. With faults, what they cost comes before instants.
 COSTS = ("availability", "failover_ms", "most_reached_by_a_query")
@@ -23,6 +24,8 @@ def of(paths: Sequence[results.Place], asked: dict[str, Any]) -> tuple[str, dict
         if not file.of_sweep:
             raise BadSpec(f"{file.path}: no runs.csv; write a plot spec for it (docs/how-to/plot.md)")
     reader = spec.Reader(files[0].path, asked)
+    if asked.get("kind") == "saturation":
+        return f"{files[0].name or 'runs'}-saturation", of_saturation(paths, files[0], asked)
     if reader.text("kind", "lines", among=tuple(spec.KEYS)) not in ROLES:
         raise BadSpec(f"{files[0].path}: a sweep is drawn as {', '.join(ROLES)}; name a run for {asked['kind']}")
     candidates = candidates_of(files, asked)
@@ -38,6 +41,23 @@ def of(paths: Sequence[results.Place], asked: dict[str, Any]) -> tuple[str, dict
     name = (files[0].name or "runs") if len({file.name for file in files}) == 1 else "sweeps"
     return f"{name}-{column}", {"title": titles.pop() if len(titles) == 1 else "",
                                 "size": "page" if "panels" in made else "column"} | made
+
+
+def of_saturation(paths: Sequence[results.Place], first: results.TableFile, asked: dict[str, Any]) -> dict[str, Any]:
+    """The sweep's own axes become lines and panels, in their order."""
+    if "x" in asked:
+        raise UserError("--x: does not apply to a plot of kind saturation; leave it out")
+    reader = spec.Reader(first.path, asked)
+    given = [own.column for key in ("by", "panels") if (own := spec.series(reader, key))]
+    where = reader.object("where")
+    table = tables.where(tables.read(paths, [*given, *where]), where, first.path)
+    apart, made = [saturation.load_axis(first), *given], dict(asked)
+    for axis in [*table.axes[1:], tables.SWEEP]:
+        free = [key for key in ("by", "panels") if key not in made]
+        if free and axis not in apart and tables.varies_within(table.frame, axis, apart):
+            made[free[0]] = axis
+            apart.append(axis)
+    return {"title": first.scenario.get("title", ""), "size": "page" if "panels" in made else "column"} | made
 
 
 def candidates_of(files: list[results.TableFile], asked: dict[str, Any]) -> list[str]:

@@ -66,7 +66,8 @@ class Spec:
 
     def axes(self) -> list[str]:
         """The columns by which it tells rows apart."""
-        return [self[key].column for key in ("x", "by", "panels", "rows", "columns") if self.fields.get(key)]
+        return [self[key].column for key in ("x", "load", "by", "panels", "rows", "columns")
+                if self.fields.get(key)]
 
 
 class Reader:
@@ -308,8 +309,17 @@ def lines_keys(reader):
             "curves": curves(reader), "statistic": statistic}
 
 
+def saturation_keys(reader: Reader) -> dict[str, Any]:
+    reader.left.setdefault("throughput", {"column": "window_throughput_per_s", "label": "throughput",
+                                          "unit": "operations per s", "from": 0})
+    reader.left.setdefault("value", {"column": "window_latency_p50_ms", "label": "median latency", "log": True})
+    return {"load": quantity(reader, "load", required=False), "throughput": quantity(reader, "throughput"),
+            "value": quantity(reader, "value"), "by": series(reader, "by"), "panels": series(reader, "panels")}
+
+
 KEYS = {"ecdf": ecdf_keys, "bands": bands_keys, "box": box_keys, "over_time": over_time_keys,
-        "roles": roles_keys, "heat": heat_keys, "lines": lines_keys, "messages": window_keys}
+        "roles": roles_keys, "heat": heat_keys, "lines": lines_keys, "messages": window_keys,
+        "saturation": saturation_keys}
 
 
 def data_of(reader: Reader) -> list[tuple[str, str]]:

@@ -81,11 +81,13 @@ def said_of_intervals(low: pd.Series) -> str:
     return "; bars: its 95 % interval" + (", where runs are enough" if low.isna().any() else "")
 
 
-def bars(axes: Axes, at: Any, low: Any, high: Any, **look: Any) -> None:
-    """One line with gaps; its markers are the caps."""
+def bars(axes: Axes, at: Any, low: Any, high: Any, across: bool = False, **look: Any) -> None:
+    """One line with gaps; its markers are the caps. With `across`, the bars are horizontal."""
     ends = np.column_stack([low, high, np.full(len(at), np.nan)])
     ends[ends[:, 0] == ends[:, 1]] = np.nan
-    axes.plot(np.repeat(np.asarray(at), 3), ends.ravel(), marker="_", linewidth=0.8, markeredgewidth=0.8, **look)
+    line = (np.repeat(np.asarray(at), 3), ends.ravel())
+    axes.plot(*(line[::-1] if across else line), marker="|" if across else "_", linewidth=0.8, markeredgewidth=0.8,
+              **look)
 
 
 def grid_of(spec: Spec, drawn: Drawn) -> tuple[int, int]:

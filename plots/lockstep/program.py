@@ -25,10 +25,12 @@ def run(scenario: Place, /, *, out: Place = "results/runs", fabric: str | None =
 
 
 def sweep(scenario: Place, axes: Mapping[str, Any] | None = None, /, *, repeat: int | None = None,
-          out: Place = "results/sweeps", fabric: str | None = None, jobs: int | None = None, **changes: Any) -> Sweep:
-    """`lockstep sweep`. `axes` take the place of the file's whole sweep; changes are those of run()."""
+          out: Place = "results/sweeps", fabric: str | None = None, jobs: int | None = None,
+          overrides: Iterable[str] = (), **changes: Any) -> Sweep:
+    """`lockstep sweep`. `axes` take the place of the file's whole sweep; changes are those of run(). They follow
+    `overrides`, which are written as for --set."""
     own = {path: value for path, value in (("sweep", axes), ("sweep.repeat", repeat)) if value is not None}
-    said = call("sweep", scenario, changes | own, "--quiet", out=out, fabric=fabric, jobs=jobs)
+    said = call("sweep", scenario, changes | own, "--quiet", out=out, fabric=fabric, jobs=jobs, set=list(overrides))
     table = re.search(r"not passed.*?: (.*runs\.csv)$", said, re.MULTILINE)
     if not table:
         raise UserError(f"{os.fspath(scenario)}: the sweep left no table: {said.strip()}; try {COMMAND} sweep")
@@ -57,11 +59,11 @@ def flag_words(name: str, value: Any) -> list[str]:
     return [f"{flag}={one}" for one in (value if isinstance(value, list) else [value])]
 
 
-def call(word: str, scenario: Place, changes: Mapping[str, Any], output: str, **flags: Any) -> str:
+def call(word: str, scenario: Place, changes: Mapping[str, Any], *switches: str, **flags: Any) -> str:
     installed = None if PROGRAM.exists() else shutil.which("lockstep")
     program = os.environ.get("LOCKSTEP_PROGRAM") or installed or str(PROGRAM)
     file = scenario_path(scenario)
-    words = [program, word, file, output]
+    words = [program, word, file, *switches]
     words += [part for name, value in flags.items() for part in flag_words(name, value)]
     for name, value in changes.items():
         path = re.sub(r"__(\d+)(?=__|$)", r"[\1]", name).replace("__", ".")

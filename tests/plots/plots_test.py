@@ -15,7 +15,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 sys.path[:0] = [str(ROOT / "tests/cli"), str(ROOT)]
 
-PARTS = ("twins", "kinds", "saved", "refusals", "files", "choices", "comparisons", "package", "papers", "speed")
+PARTS = ("twins", "kinds", "saved", "refusals", "files", "choices", "comparisons", "package", "papers", "speed",
+         "saturation")
 
 
 def main():
