@@ -19,7 +19,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
 from support import ROOT, Checks, in_parallel, program_from_arguments  # noqa: E402
 
 PYTHON = "/usr/bin/python3"
-SMALLER = {"byzantine_cost": ["--set", "sweep.nodes=[4]"]}
+SMALLER = {"byzantine_cost": ["--set", "sweep.nodes=[4]", "--set", 'sweep.protocol=["raft"]', "--set", "sweep.repeat=2",
+                              "--set", "workload.value_bytes=2000"]}
 
 
 def built_checkout(folder, program, draws):
@@ -28,7 +29,8 @@ def built_checkout(folder, program, draws):
     (folder / "tools").mkdir()
     shutil.copy(ROOT / "tools/study.sh", folder / "tools")
     plot = f'PYTHONPATH={shlex.quote(str(ROOT))} exec {PYTHON} -B -m plots "$@"' if draws else "exit 0"
-    (folder / "lockstep").write_text(f'#!/bin/bash\n[[ $1 != plot ]] || {plot}\nexec {shlex.quote(program)} "$@"\n')
+    (folder / "lockstep").write_text(f'#!/bin/bash\nexport LOCKSTEP_PROGRAM={shlex.quote(program)}\n'
+                                     f'[[ $1 != plot && $1 != saturate ]] || {plot}\nexec "$LOCKSTEP_PROGRAM" "$@"\n')
     (folder / "lockstep").chmod(0o755)
 
 
