@@ -76,6 +76,7 @@ class DenseFaults : FaultWriter {
     if (uses(Strategy::duplicates, rarity)) add_duplicates();
     if (uses(Strategy::crashes, rarity)) add_crashes();
     if (restarts_ && uses(Strategy::restarts, 6)) add_restart_among_old_messages();
+    if (!description_.fuzzing.needs_majority && uses(Strategy::attrition, 3)) add_attrition();
     if (dice_.one_in(rarity)) add_any_declared_fault();
   }
 
@@ -245,6 +246,17 @@ class DenseFaults : FaultWriter {
   void add_requests_after_restarts() {
     for (const std::string& node : draw_names(3))
       add_request(trigger(node + " starts", {window_.from + instant, window_.until}), "it");
+  }
+
+  // As many nodes as the protocol tolerates fail permanently, some during the recovery from the
+  // previous failure. Progress then depends on each of the others.
+  void add_attrition() {
+    Duration at = draw_time({window_.from, window_.from + window_.length() / 2});
+    for (const std::string& node : draw_names(max_rules)) {
+      if (at >= window_.until || !can_lose_node()) return;
+      add_timed(timing_at(at), "crash", node);
+      at = at + dice_.duration(pace_ / 4, pace_ * 4);
+    }
   }
 
   // Hits the sender, or a node to which its message may be under way.

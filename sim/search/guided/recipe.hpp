@@ -28,11 +28,12 @@ enum class Strategy : std::uint8_t {
   rounds,
   epochs,
   duplicates,
+  attrition,
   restarts
 };
-inline constexpr std::array<std::string_view, 15> strategy_names{
-    "broad",   "dense",     "feedback", "timers", "races",  "losses",     "tails",   "priorities",
-    "crashes", "forgeries", "bridges",  "rounds", "epochs", "duplicates", "restarts"};
+inline constexpr std::array<std::string_view, 16> strategy_names{
+    "broad",   "dense",     "feedback", "timers", "races",  "losses",     "tails",     "priorities",
+    "crashes", "forgeries", "bridges",  "rounds", "epochs", "duplicates", "attrition", "restarts"};
 
 struct Strategies {
   std::vector<std::string> without;
