@@ -91,13 +91,13 @@ TEST_CASE("pbft: a view change and a restart keep a batch that only the primary 
 }
 
 TEST_CASE("pbft: a large proposal is not repeated for every status") {
-  Cluster cluster({.view_timeout = seconds(10)});
+  Cluster cluster({.view_timeout = seconds(2)});
   cluster.drops = [](std::uint32_t to, const Message& message) {
     return to != 1 && !std::holds_alternative<Status>(message);
   };
-  cluster.ask(on_lane(0, std::string(40'000, 'x')));
-  cluster.wait(milliseconds(1250));
-  CHECK(proposed_batches(cluster).size() == 4);  // once, and for the statuses 2, 4 and 8
+  cluster.ask(on_lane(0, std::string(70'000, 'x')));
+  cluster.wait(milliseconds(1950));
+  CHECK(proposed_batches(cluster).size() == 3);  // once, and for the statuses 5 and 10
 }
 
 TEST_CASE("pbft: a client with a pipeline has several requests open, and takes any order") {

@@ -8,8 +8,11 @@ namespace lockstep::pbft {
 inline namespace built_in {
 namespace {
 
-// The bytes of requests and values that may answer a status, unless the peer has waited for more.
-constexpr std::size_t small_answer = std::size_t{12} * 1024;
+// The bytes of requests and values that may answer a status. Batches can keep the primary's link
+// full, so they leave less room for copies, unless the peer has waited for a long time.
+constexpr std::size_t usual_allowance = std::size_t{12} * 1024;
+constexpr std::size_t allowance_with_batches = std::size_t{2} * 1024;
+constexpr std::size_t allowance_after_waiting = std::size_t{64} * 1024;
 
 std::size_t payload_of(const PrePrepare& proposal) {
   return proposal.request ? bytes_of(*proposal.request) : 0;
@@ -40,8 +43,13 @@ void Replica::check_progress() {
   const bool idle = std::exchange(checked_at_, executed_) == executed_;
   if (std::exchange(was_unfinished_, unfinished) && unfinished && idle) {
     send_status(nobody, false);
+    if (pending_.empty()) return;
     // The client may have reached only this replica.
-    if (!pending_.empty()) broadcast(pending_.begin()->second.request);
+    const Pending& oldest = pending_.begin()->second;
+    const Allowance allowance =
+        allowance_for({.view = view_, .executed = executed_, .stable = stable(), .signer = self()});
+    if (allowance.one_larger || oldest.bytes * (committee_.nodes - 1) <= allowance.bytes)
+      broadcast(oldest.request);
   } else if (idle) {
     for (NodeId peer(1); peer <= NodeId(committee_.nodes); ++peer) {
       if (peer != self() && reached_[peer] < executed_) send_status(peer, false);
@@ -86,13 +94,18 @@ void Replica::help(NodeId peer, const Status& status) {
 }
 
 // A large message may still be on its way, and copies of it would only slow the link down further.
-// One is repeated for the second, the fourth and every eighth status that reports no progress.
+// It is repeated after a quarter of the view timeout without progress, after half, and then once in
+// each view timeout.
 Replica::Allowance Replica::allowance_for(const Status& status) {
   Stall& stall = stalls_[status.signer];
   if (stall.view != status.view || stall.executed != status.executed)
     stall = {status.view, status.executed, 0};
-  ++stall.statuses;
-  return {small_answer, stall.statuses == 2 || stall.statuses == 4 || stall.statuses % 8 == 0};
+  const std::int64_t count = ++stall.statuses;
+  const std::int64_t quarter =
+      std::max<std::int64_t>(2, config_.view_timeout.ns() / config_.status_interval.ns() / 4);
+  if (count == quarter || count == 2 * quarter || count % (4 * quarter) == 0)
+    return {allowance_after_waiting, true};
+  return {config_.batch_size > 1 ? allowance_with_batches : usual_allowance, false};
 }
 
 void Replica::resend(NodeId peer, Message message, Allowance& allowance) {

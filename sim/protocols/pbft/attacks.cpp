@@ -67,7 +67,9 @@ std::optional<Duration> owes_pbft(const Scenario& scenario, const Harms& harms) 
   const pbft::Config config = pbft_settings(scenario);
   const Duration hop = longest_message(scenario, harms.calm) + longest_of(scenario.disk.latency);
   if (hop * 8 > config.view_timeout) return std::nullopt;
-  const Duration view = config.max_view_timeout + config.status_interval * 2;
+  // With batches, a large message is repeated for every eighth status at the least.
+  const Duration view =
+      config.max_view_timeout + config.status_interval * (config.batch_size > 1 ? 10 : 2);
   const Workload& load = scenario.workload;
   const std::int64_t backoff =
       pbft_clients_back_off(scenario) ? quorum::RequestSchedule::max_backoff : 0;
