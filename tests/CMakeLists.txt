@@ -194,6 +194,7 @@ target_precompile_headers(python_ring_tests REUSE_FROM sim_test_headers)
 set_target_properties(python_ring_tests PROPERTIES LOCKSTEP_COMPUTES ON UNITY_BUILD ${LOCKSTEP_UNITY})
 lockstep_test(python.ring default BUILDS python_ring_tests RUN python_ring_tests --test-case-exclude=fuzzed*)
 lockstep_test(python.ring_fuzzed full BUILDS python_ring_tests RUN python_ring_tests --test-case=fuzzed*)
+simulator_test(go default python/go_test.py PACKAGES go)
 simulator_test(mutants.examples default python/examples_test.py)
 simulator_test(studies default studies/studies_test.py)
 # A time limit is part of this test.

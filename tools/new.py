@@ -4,6 +4,7 @@
   ./lockstep new NAME                   in C++, as part of this checkout; without a checkout, in the folder NAME
   ./lockstep new NAME --outside FOLDER  in C++, as a separate project that uses an installed Lockstep
   ./lockstep new NAME --python          in Python, in the folder NAME or in that of --outside
+  ./lockstep new NAME --go              in Go, in the folder NAME or in that of --outside
 
 NAME consists of lower-case letters, digits and underscores. docs/tutorials/add_a_protocol.md has the next steps.
 """
@@ -28,6 +29,7 @@ HEADERS = PREFIX / "include" / "lockstep" if INSTALLED else ROOT
 MANUAL = PREFIX / "share" / "doc" / "lockstep" / "docs" if INSTALLED else ROOT / "docs"
 PYTHON_LIBRARY = ROOT / ("python" if INSTALLED else "sim/hosted/child") / "lockstep_machine.py"
 PYTHON_TESTING = PYTHON_LIBRARY.with_name("lockstep_testing.py")
+GO_LIBRARY = ROOT / ("go" if INSTALLED else "sim/hosted/go") / "src" / "lockstep"
 TEMPLATES = ROOT / "tools" / "new"
 REGISTRY = ROOT / "sim" / "protocols" / "built_in.cpp"
 SCHEMA = ROOT / "scenarios" / "scenario.schema.json"
@@ -173,9 +175,9 @@ Protocol ring_election_protocol() {
 
 
 def templates() -> list[Path]:
-    """The files that are copied, by their places in the tree."""
-    return sorted(path.relative_to(TEMPLATES) for path in TEMPLATES.rglob("*")
-                  if path.is_file() and path != SCHEMA_RULE and TEMPLATES / "python" not in path.parents)
+    """The files that are copied for a protocol in C++, by their places in the tree."""
+    places = (path.relative_to(TEMPLATES) for path in TEMPLATES.rglob("*") if path.is_file() and path != SCHEMA_RULE)
+    return sorted(place for place in places if place.parts[0] not in ("python", "go"))
 
 
 # Where protocols are listed, and how one more gets in.
@@ -256,20 +258,41 @@ def make_python(name: str, folder: Path) -> str:
             f"test it: pytest {shlex.quote(os.path.relpath(folder))}\nrun it: {COMMAND} run {scenario}")
 
 
+def make_go(name: str, folder: Path) -> str:
+    refuse_bad_spelling(name, set(), "Go")
+    if name in (GO_LIBRARY.name, "vendor") or re.fullmatch(r"v\d+", name):  # Go reads v2 as a module's version
+        raise Refused(f"'{name}' means something else in Go or in the template: choose another name")
+    refuse_used_folder(folder)
+    files = {folder / path.name: renamed(path.read_text(encoding="utf-8"), name)
+             for path in sorted((TEMPLATES / "go").iterdir())}
+    files |= {folder / GO_LIBRARY.name / path.name: path.read_text(encoding="utf-8")
+              for path in sorted(GO_LIBRARY.iterdir()) if not path.name.endswith("_test.go")}
+    write_all(files)
+    place = Path(os.path.relpath(folder))
+    missing = "" if shutil.which("go") else "\ninstall Go 1.19 or later first, such as Debian's package golang-go"
+    return (f"made {folder}, with the protocol in main.go{missing}\n"
+            f"build it: (cd {shlex.quote(str(place))} && go build)\n"
+            f"run it: {COMMAND} run {shlex.quote(str(place / 'first.json'))}")
+
+
 class Parser(argparse.ArgumentParser):
     def error(self, message: str) -> NoReturn:
-        raise Refused(f"usage: {COMMAND} new NAME [--python] [--outside FOLDER]")
+        raise Refused(f"usage: {COMMAND} new NAME [--python | --go] [--outside FOLDER]")
 
 
 def make(arguments: list[str]) -> str:
     parser = Parser(add_help=False, allow_abbrev=False)
     parser.add_argument("name")
-    parser.add_argument("--python", action="store_true")
+    language = parser.add_mutually_exclusive_group()
+    language.add_argument("--python", action="store_true")
+    language.add_argument("--go", action="store_true")
     parser.add_argument("--outside")
     flags = parser.parse_args(arguments)
     folder = Path(os.path.abspath(flags.outside or flags.name))
     if flags.python:
         return make_python(flags.name, folder)
+    if flags.go:
+        return make_go(flags.name, folder)
     if INSTALLED or flags.outside is not None:
         return make_outside(flags.name, folder)
     return make_inside(flags.name)

@@ -17,6 +17,7 @@ install(DIRECTORY tools/new DESTINATION share/lockstep/tools COMPONENT lockstep 
 install(FILES sim/hosted/child/lockstep_machine.py DESTINATION share/lockstep/python COMPONENT lockstep)
 install(DIRECTORY scenarios plots DESTINATION share/lockstep COMPONENT lockstep PATTERN __pycache__ EXCLUDE PATTERN .gitignore EXCLUDE)
 install(FILES sim/hosted/child/lockstep_testing.py DESTINATION share/lockstep/python COMPONENT lockstep)
+install(DIRECTORY sim/hosted/go DESTINATION share/lockstep COMPONENT lockstep PATTERN *_test.go EXCLUDE)
 install(FILES README.md CITATION.cff DESTINATION share/doc/lockstep COMPONENT lockstep)
 install(DIRECTORY docs DESTINATION share/doc/lockstep COMPONENT lockstep)
 install_link(share/doc/lockstep/scenarios ../../lockstep/scenarios lockstep)

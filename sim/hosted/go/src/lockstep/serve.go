@@ -1,0 +1,218 @@
+package lockstep
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"math/rand"
+	"os"
+	"runtime"
+	"sort"
+	"time"
+)
+
+// Serve answers Lockstep's commands until stdin ends. Whatever the program prints goes to stderr.
+func Serve[M Machine](protocol Protocol[M]) {
+	output := os.Stdout
+	os.Stdout = os.Stderr
+	runtime.GOMAXPROCS(1) // steps are sequential, and further threads would only spin between them
+	go reportInterrupt(output)
+	if err := serve(protocol, os.Stdin, output); err != nil {
+		fmt.Fprintln(os.Stderr, "lockstep:", err)
+		os.Exit(1)
+	}
+}
+
+func serve[M Machine](protocol Protocol[M], input io.Reader, output io.Writer) error {
+	s := session[M]{Protocol: protocol}
+	reader, encoder := bufio.NewReaderSize(input, 1<<16), json.NewEncoder(output)
+	for {
+		line, err := reader.ReadBytes('\n')
+		if err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		if err := encoder.Encode(s.answerOrFail(line)); err != nil {
+			return err
+		}
+	}
+}
+
+type command struct {
+	Op string
+	Event
+	Machine uint64
+	Node    NodeID
+	Nodes   uint64
+	Now     time.Duration
+	Seed    int64
+	Folder  string
+	Config  json.RawMessage
+	Checks  bool
+	Traced  bool
+	Crashed bool
+	Rules   []string
+	Groups  [][]NodeID
+}
+
+type violation struct {
+	Rule string `json:"rule"`
+	Text string `json:"text"`
+}
+
+type instance[M Machine] struct {
+	node    *Node
+	machine M
+}
+
+// A session holds the machines of one run.
+type session[M Machine] struct {
+	Protocol[M]
+	open     command
+	ignored  map[string]bool
+	machines map[uint64]*instance[M]
+	observed map[NodeID]*instance[M]
+}
+
+func (s *session[M]) answerOrFail(line []byte) (answer any) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			answer = failureOf(cause, s.LibraryPackage)
+		}
+	}()
+	var c command
+	Must(json.Unmarshal(line, &c))
+	return s.answer(c)
+}
+
+func (s *session[M]) answer(c command) any {
+	switch c.Op {
+	case "describe":
+		return struct {
+			Version int `json:"version"`
+			Description
+			Invariants []string `json:"invariants"`
+			Liveness   []string `json:"liveness"`
+		}{1, s.Description, names(s.Invariants), names(s.Liveness)}
+	case "configure":
+		if s.Validate != nil {
+			if err := s.Validate(c.Config); err != nil {
+				return failure{Error: err.Error()}
+			}
+		}
+	case "open":
+		for number := range s.machines {
+			s.destroy(number)
+		}
+		s.open, s.ignored = c, map[string]bool{}
+		s.machines, s.observed = map[uint64]*instance[M]{}, map[NodeID]*instance[M]{}
+	case "ignore":
+		for _, rule := range c.Rules {
+			s.ignored[rule] = true
+		}
+	case "create":
+		random := rand.New(rand.NewSource(c.Seed))
+		node := &Node{ID: c.Node, Nodes: s.open.Nodes, Random: random, Folder: c.Folder, config: c.Config}
+		s.machines[c.Machine] = &instance[M]{node, s.New(node)}
+	case "observe":
+		s.observed[s.machines[c.Machine].node.ID] = s.machines[c.Machine]
+	case "step":
+		return s.step(c)
+	case "destroy":
+		s.destroy(c.Machine)
+		if c.Crashed {
+			return map[string]any{"violations": s.violatedInvariants()}
+		}
+	case "check":
+		return map[string]any{"unsettled": s.unsettled(c.Groups)}
+	}
+	return struct{}{}
+}
+
+func (s *session[M]) destroy(number uint64) {
+	gone := s.machines[number]
+	if gone == nil { // its creation has failed
+		return
+	}
+	delete(s.machines, number)
+	if s.observed[gone.node.ID] == gone {
+		delete(s.observed, gone.node.ID)
+	}
+	if closer, ok := any(gone.machine).(Closer); ok {
+		closer.Close()
+	}
+}
+
+func (s *session[M]) step(c command) any {
+	node, machine := s.machines[c.Machine].node, s.machines[c.Machine].machine
+	node.Now = c.Now
+	machine.Step(c.Event)
+	result := struct {
+		Effects []effect `json:"effects,omitempty"`
+		Status
+		State      string          `json:"state,omitempty"`
+		Violations []violation     `json:"violations,omitempty"`
+		Unsettled  json.RawMessage `json:"unsettled,omitempty"`
+	}{Effects: node.effects, Violations: s.violatedInvariants()}
+	node.effects = nil
+	if reporter, ok := any(machine).(StatusReporter); ok {
+		result.Status = reporter.Status()
+	}
+	if stringer, ok := any(machine).(fmt.Stringer); ok && s.open.Traced {
+		result.State = stringer.String()
+	}
+	if c.Groups != nil {
+		result.Unsettled = Value(json.Marshal(s.unsettled(c.Groups)))
+	}
+	return result
+}
+
+func (s *session[M]) violatedInvariants() []violation {
+	if !s.open.Checks || len(s.Invariants) == 0 {
+		return []violation{}
+	}
+	var all []NodeID
+	for id := range s.observed {
+		all = append(all, id)
+	}
+	return s.violated(s.Invariants, all)
+}
+
+func (s *session[M]) unsettled(groups [][]NodeID) *violation {
+	for _, group := range groups {
+		if violations := s.violated(s.Liveness, group); len(violations) > 0 {
+			return &violations[0]
+		}
+	}
+	return nil
+}
+
+func (s *session[M]) violated(checks map[string]Check[M], nodes []NodeID) []violation {
+	var machines []M
+	for _, id := range sorted(nodes) {
+		if running := s.observed[id]; running != nil {
+			machines = append(machines, running.machine)
+		}
+	}
+	violations := []violation{}
+	for _, rule := range names(checks) {
+		if s.ignored[rule] {
+			continue
+		}
+		if err := checks[rule](machines); err != nil {
+			violations = append(violations, violation{rule, err.Error()})
+		}
+	}
+	return violations
+}
+
+func names[M Machine](checks map[string]Check[M]) []string {
+	result := []string{}
+	for name := range checks {
+		result = append(result, name)
+	}
+	sort.Strings(result)
+	return result
+}

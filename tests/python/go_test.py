@@ -1,0 +1,137 @@
+"""The Go library and `lockstep new --go`: the template passes, and each mistake in it is reported as what it is."""
+
+import os
+import subprocess
+import sys
+import unittest
+
+from project import ROOT, Project
+
+STORE = """\
+package main
+
+import (
+    "encoding/json"
+    "example/my_ring/brittle"
+    . "lockstep"
+)
+
+type server struct {
+    node    *Node
+    store   Store
+    config  struct{ Mistake string }
+    waiting []func()
+}
+
+func (s *server) Step(event Event) {
+    switch event.Kind {
+    case Started:
+        for _, record := range event.Records {
+            var operation Operation
+            if record.Decode(&operation); s.config.Mistake != "forgets" {
+                s.store.Apply(operation)
+            }
+        }
+    case Requested:
+        if s.node.ID != 1 {
+            s.node.Redirect(event.ID, 1)
+            return
+        }
+        if s.config.Mistake == "library" {
+            brittle.First(nil)
+        } else if s.config.Mistake == "adapter" {
+            Must(json.Unmarshal(nil, nil))
+        }
+        operation := OperationOf(event.Payload)
+        s.node.Persist("operation", operation)
+        s.waiting = append(s.waiting, func() { s.node.Execute(s.store, operation, event.ID) })
+    case Persisted:
+        for i, reply := range s.waiting[:event.Upto] {
+            if reply != nil {
+                reply()
+                s.waiting[i] = nil
+            }
+        }
+    }
+}
+
+func main() {
+    Serve(Protocol[*server]{
+        Description: Description{Durable: true, Library: "brittle",
+            Service:  KeyValueStore("get", "put", "cas", "append", "delete"),
+            Settings: []Field{{Name: "mistake", Kind: "text", Default: "none"}}},
+        LibraryPackage: "example/my_ring/brittle",
+        New: func(node *Node) *server {
+            s := &server{node: node, store: Store{}}
+            node.Config(&s.config)
+            return s
+        },
+    })
+}
+"""
+
+
+class Go(Project):
+    def setUp(self):
+        super().setUp()
+        self.project = self.folder / "my_ring"
+        self.assertIn("go build", self.new("my_ring", "--go").stdout)
+
+    def new(self, *words):
+        return subprocess.run([sys.executable, "-B", ROOT / "tools/new.py", *words], cwd=self.folder,
+                              capture_output=True, text=True)
+
+    def build(self, old="", new=""):
+        source = self.project / "main.go"
+        self.assertIn(old, source.read_text())
+        source.write_text(source.read_text().replace(old, new, 1))
+        subprocess.run(["go", "build"], cwd=self.project, check=True,
+                       env=os.environ | {"GOPROXY": "off", "GOFLAGS": "-buildvcs=false", "GO111MODULE": "on"})
+
+    def run_first(self, *flags, code=0):
+        return self.lockstep("run", "my_ring/first.json", "--fabric", "loop", "--no-write", *flags, code=code)
+
+    def test_the_template_passes_and_repeats(self):
+        self.build()
+        self.assertIn("verdict: pass", self.run_first("--twice"))
+        self.assertIn("heartbeat must be above 0", self.run_first("--set", "config.heartbeat=1 s", code=65))
+        self.lockstep("fuzz", "my_ring/my_ring", "--seeds", "1..5", "--no-write")
+
+    def test_an_invariant_is_checked(self):
+        self.build("if t.ID > m.node.ID {", "if t.ID != m.node.ID {\n m.leader = t.ID")
+        self.assertIn("no lower leader", self.run_first(code=1))
+
+    def test_liveness_is_checked_unless_it_is_ignored(self):
+        self.build("\t\t\tm.leader = t.ID\n")
+        self.assertIn("greatest leads", self.run_first(code=1))
+        self.assertNotIn("does not follow", self.run_first("--set", 'expect.ignore=["greatest leads"]'))
+
+    def test_a_store_is_judged_and_failures_have_an_origin(self):
+        (self.project / "main.go").write_text(STORE)
+        (self.project / "brittle").mkdir()
+        (self.project / "brittle/brittle.go").write_text(
+            "package brittle\n//go:noinline\nfunc First(all []int) int { return all[0] }\n")
+        self.build()
+        mix = dict.fromkeys(("get", "put", "cas", "append", "delete"), 1)
+        keys = {"protocol": "my_ring/my_ring", "nodes": 2, "duration": "2 s",
+                "workload": {"clients": 2, "keys": 5, "think": "10 ms", "mix": mix},
+                "faults": [{"at": "500 ms", "crash": "n1", "for": "100 ms"}]}
+        self.simulate(**keys)
+        for mistake, rule in {"forgets": "linearizability", "library": "library failure",
+                              "adapter": "machine failure"}.items():
+            with self.subTest(mistake):
+                self.simulate(**keys, config={"mistake": mistake}, expect={"violates": rule})
+
+    def test_wrong_arguments_are_refused(self):
+        for words in (["lockstep", "--go"], ["v2", "--go"], ["Ring", "--go"], ["my_ring", "--go"],
+                      ["other", "--go", "--python"]):
+            self.assertEqual(self.new(*words).returncode, 64, words)
+        self.assertEqual([path.name for path in self.folder.iterdir()], ["my_ring"])
+
+    def test_the_sources_are_formatted(self):
+        folders = [ROOT / name for name in ("sim/hosted/go", "tools/new/go", "docs/examples/libraries")]
+        self.assertEqual(subprocess.check_output(["gofmt", "-l", *folders], text=True), "")
+
+
+if __name__ == "__main__":
+    unittest.main()
