@@ -22,7 +22,7 @@ type failure struct {
 // failureOf describes a panic. It must be called by the deferred function that recovered. The stack trace has no
 // addresses, so that two runs give the same answer.
 func failureOf(cause any, library string) failure {
-	result := failure{Error: "panic: " + strings.Join(strings.Fields(fmt.Sprint(cause)), " ")}
+	result := failure{Error: "panicked with " + oneLine(cause)}
 	counters := make([]uintptr, 64)
 	frames := runtime.CallersFrames(counters[:runtime.Callers(3, counters)])
 	frame, more := frames.Next()
@@ -35,12 +35,17 @@ func failureOf(cause any, library string) failure {
 			culprit = frame.Function
 		}
 	}
-	if text, ok := cause.(LibraryFailure); ok {
-		result.Error, result.Origin = string(text), "library"
+	if _, ok := cause.(LibraryFailure); ok {
+		result.Error, result.Origin = oneLine(cause), "library"
 	} else if library != "" && (strings.HasPrefix(culprit, library+".") || strings.HasPrefix(culprit, library+"/")) {
 		result.Origin = "library"
 	}
 	return result
+}
+
+// The fuzzer tells failures apart by their text up to the first colon, so the text must not have one.
+func oneLine(cause any) string {
+	return strings.ReplaceAll(strings.Join(strings.Fields(fmt.Sprint(cause)), " "), ": ", ", ")
 }
 
 // The standard library's folder is empty in a program that was built with -trimpath. Nothing is skipped then.

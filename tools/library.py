@@ -1,0 +1,113 @@
+#!/usr/bin/env python3
+"""Find a bug in a Raft library from Debian, shrink its scenario, and write a report.
+
+  ./lockstep library NAME [--seeds A..B] [--set PATH=VALUE]… [--jobs N] [--out FOLDER]
+  ./lockstep library NAME --build
+
+NAME is pysyncobj, etcd or libraft. The command installs the library's package and builds its adapter. It then fuzzes
+the library with Raft's internal rules switched off, so that only harm counts. It shrinks the first wrong result that
+a client got or, if there was none, the first other finding.
+
+  --seeds A..B      seeds of the campaign (default: 1..200)
+  --set PATH=VALUE  fix a value in every scenario, as in --set nodes=3; may be repeated
+  --jobs N          number of worker processes (default: 1)
+  --out FOLDER      write the finding to FOLDER/fuzz and the report to FOLDER/runs (default: results)
+  --build           only build the adapter, and print its path for use with `lockstep fuzz`
+
+Exit code: 0 if a bug was found and reported, 2 if none was found, 64 for invalid arguments, 70 if a step fails.
+"""
+
+import argparse
+import json
+import os
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+from typing import NoReturn
+
+ROOT = Path(__file__).resolve().parent.parent
+ADAPTERS = ROOT / "docs" / "examples" / "libraries"
+SIMULATOR = ROOT / "build" / "lockstep"
+NAMES = ("pysyncobj", "etcd", "libraft")
+
+
+class Failed(Exception):
+    def __init__(self, message: str, code: int = 70) -> None:
+        super().__init__(message)
+        self.code = code
+
+
+def compile_adapter(source: Path, program: Path) -> None:
+    """Builds against Debian's Go packages, without the network."""
+    environment = os.environ | {"GO111MODULE": "off", "GOFLAGS": "-buildvcs=false", "CGO_ENABLED": "1",
+                                "GOPATH": f"{ROOT / 'sim/hosted/go'}:/usr/share/gocode"}
+    if subprocess.run(["go", "build", "-ldflags=-w", "-o", program], cwd=source, env=environment).returncode != 0:
+        raise Failed(f"cannot build the adapter in {source}; see the compiler's messages above")
+
+
+def build(name: str) -> Path:
+    """Returns the program that scenarios name."""
+    if name == "pysyncobj":
+        return ADAPTERS / name / f"{name}_adapter.py"
+    program = ROOT / "build" / "libraries" / f"{name}_adapter"
+    compile_adapter(ADAPTERS / name, program)
+    return program
+
+
+def lockstep(*words: str, codes: tuple[int, ...] = (0,)) -> str:
+    """Shows a command, runs it and returns its stdout."""
+    print("+ ./lockstep", shlex.join(words), flush=True)
+    done = subprocess.run([SIMULATOR, *words], stdout=subprocess.PIPE, text=True)
+    if done.returncode not in codes:
+        raise Failed(f"{done.stdout}lockstep {words[0]} ended with exit code {done.returncode}",
+                     64 if done.returncode in (64, 65) else 70)
+    return done.stdout
+
+
+def find_bug(program: Path, flags: argparse.Namespace) -> None:
+    options = ["--ignore=raft *"] + [f"--set={setting}" for setting in flags.set]
+    campaign = json.loads(lockstep("fuzz", os.path.relpath(program), "--seeds", flags.seeds, "--jobs", flags.jobs,
+                                   "--out", str(flags.out / "fuzz"), "--json", *options, codes=(0, 1, 2)))
+    if not campaign["firsts"]:
+        raise Failed(f"{campaign['runs']} runs found nothing (verdict: {campaign['verdict']}); try other --seeds", 2)
+    for first in campaign["firsts"]:
+        print(f"seed {first['seed']} violates {first['rule']}: {first['text']}")
+    print()
+    finding = min(campaign["firsts"], key=lambda first: (first["rule"] != "linearizability", first["seed"]))
+    shrunk = json.loads(lockstep("shrink", finding["file"], "--jobs", flags.jobs, "--json"))
+    print(f"{shrunk['file']}: nodes: {shrunk['nodes']}, faults and requests: {shrunk['faults']}\n")
+    print(lockstep("run", shrunk["file"], "--fabric", "loop", "--out", str(flags.out / "runs")), end="")
+
+
+class Parser(argparse.ArgumentParser):
+    def error(self, message: str) -> NoReturn:
+        raise Failed(f"{message}; see ./lockstep library --help", 64)
+
+
+def main(arguments: list[str]) -> int:
+    if "-h" in arguments or "--help" in arguments:
+        print((__doc__ or "").strip())
+        return 0
+    parser = Parser(add_help=False, allow_abbrev=False)
+    parser.add_argument("name", metavar="NAME", choices=NAMES)
+    parser.add_argument("--seeds", default="1..200")
+    parser.add_argument("--set", action="append", default=[])
+    parser.add_argument("--jobs", default="1")
+    parser.add_argument("--out", type=Path, default=Path("results"))
+    parser.add_argument("--build", action="store_true")
+    try:
+        flags = parser.parse_args(arguments)
+        program = build(flags.name)
+        if flags.build:
+            print(os.path.relpath(program))
+        else:
+            find_bug(program, flags)
+    except (Failed, OSError) as error:
+        print(f"lockstep library: {error}", file=sys.stderr)
+        return error.code if isinstance(error, Failed) else 70
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
