@@ -105,7 +105,7 @@ class Etcd(Adapter, Project):
 
 class Libraft(Adapter, Project):
     name, package, affected = "libraft", "libraft-dev", "0.15.0"
-    later = {"old_term_committed": False}
+    later = {"old_term_committed": False, "only_voter_keeps_term": False, "obsolete_entry_acknowledged": False}
 
 
 if __name__ == "__main__":
