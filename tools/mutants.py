@@ -50,7 +50,6 @@ def files_with_rules(protocol: str) -> list[pathlib.Path]:
         files += (ROOT / "sim/world/byzantine").glob("*.?pp")
     if any("sim/hosted/author/" in text or "author::" in text for text in own):
         files += (ROOT / "sim/hosted").glob("*.?pp")
-        files += (ROOT / "sim/hosted/service").glob("*.?pp")
     return [*files, ROOT / "sim/check/state_check.cpp"]
 
 
