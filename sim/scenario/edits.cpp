@@ -65,6 +65,8 @@ void read_fault_edit(const Value& value, const ParseContext& context, Edit& edit
 void read_operation_edit(const Value& value, const ParseContext& context, Edit& edit,
                          Scenario& scenario) {
   Operation operation = read_untimed_operation(value.object(), context);
+  if (!is_editable_request(context.format, operation.verb))
+    value.fail("this operation would change earlier steps; move it to 'workload.script'");
   operation.at = unreachable_time;
   const hosted::Service* const service = hosted::service_of(context.format);
   if (service != nullptr && service->kind == hosted::Service::Kind::single_register)
@@ -108,7 +110,8 @@ void set_edits(Scenario& scenario, Edits edits) {
 }
 
 bool is_editable_request(const ProtocolFormat& format, std::string_view verb) {
-  return format.definition || (verb != "restore" && verb != "recover");
+  // With a single "revoke" in its workload, the store's clients use tokens from the start.
+  return format.definition || (verb != "restore" && verb != "recover" && verb != "revoke");
 }
 
 void read_edits(Reader& top, const ParseContext& context, Scenario& scenario) {

@@ -5,8 +5,9 @@ import json
 import re
 import shlex
 import subprocess
+import urllib.request
 
-from common import LOST_WRITE, Case, add, main
+from common import LOST_WRITE, PROGRAMS, Case, add, main
 
 
 class Simulator(Case):
@@ -16,6 +17,17 @@ class Simulator(Case):
     def test_safety(self):
         self.assertEqual(self.violation(LOST_WRITE), "durability: n1 has lost added{value=42}")
         self.summary({**LOST_WRITE, "config": {}})
+
+    def test_debugger(self):
+        with subprocess.Popen([PROGRAMS / "lockstep", "debug", self.write(LOST_WRITE)], stdout=subprocess.PIPE,
+                              text=True) as server:
+            try:
+                address = server.stdout.readline().split()[1].replace("/?", "/ask?")
+                without_proxy = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+                with without_proxy.open(address, b'{"ask": "outcome"}') as answer:
+                    self.assertEqual(json.load(answer)["violated"], "durability")
+            finally:
+                server.terminate()
 
     def test_liveness(self):
         slow = {"config": {"interval": "1 h"}, "faults": [add("1 s", "n1", 1)], "expect": {"recovers_within": "1 s"}}

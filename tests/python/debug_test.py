@@ -118,6 +118,12 @@ class Edits(Debugger):
             self.received(edit, code=2)
             self.assertIn(reason, self.printed)
 
+    def test_an_edit_that_would_change_the_set_up_is_refused(self):
+        for protocol, action in (("store", {"request": {"client": "c1", "revoke": {"k1": "v"}}}),
+                                 ("raft", {"fault": {"restore": "n1"}})):
+            printed = self.simulate(code=65, protocol=protocol, workload={"clients": 1}, edits=[{"step": 9} | action])
+            self.assertRegex(printed, r"edits\[0\].*move it to")
+
     def test_edits_keep_the_past_and_repeat(self):
         """Makes random edits of every kind, on links that also delay, lose and queue messages."""
         network = '--set=network={"latency": "uniform 1..5 ms", "loss": "1/50", "bandwidth": "1 Mbps"}'

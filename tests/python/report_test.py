@@ -54,6 +54,17 @@ class Marks(Reports):
             ("n3", 'get{key="k1"} returns found{value=none}', False)])
         self.assertIn("invariant violated: linearizability: key", self.printed)  # without the run's last step
 
+    def test_an_operation_has_one_number(self):
+        for explain in (lambda: self.example("abd_no_write_back"),
+                        lambda: self.explain(ROOT / "scenarios/raft/dynamic_quorum.json", code=0)):
+            explain()
+            summary = json.loads(self.report.with_name("summary.json").read_text())
+            number = re.search(r"#r?\d+", summary["violations"][-1]["text"])[0]
+            page = json.loads(re.search(r'type="application/json">(.*?)</script>', self.report.read_text())[1])
+            rejected = page["steps"]["effects"][max(step for owner, step, *_ in page["marks"] if owner == 0) - 1]
+            raw = f"#{(0xFFFFFF << 40) + int(number[2:])}" if "r" in number else number  # the page's script shortens it
+            self.assertIn(f"answer {raw} ", " ".join(page["strings"][effect] for effect in rejected))
+
     def test_stale_read_in_raft(self):
         self.assertEqual(self.explain(ROOT / "scenarios/raft/dynamic_quorum.json", code=0)[1:], [
             ("c1", 'put{key="order" value="paid"} returns finished{result=done}', True),

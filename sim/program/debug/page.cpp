@@ -93,8 +93,10 @@ Json page_choices(const Scenario& scenario) {
   const Endpoints endpoints{scenario.nodes, scenario.workload.clients};
   for (std::uint32_t c = endpoints.nodes; c < endpoints.size(); ++c)
     choices["clients"].push_back(display_name(endpoints.id(c)));
-  for (const std::string& name : format.operations)
+  for (const std::string& name : format.operations) {
+    if (!is_editable_request(format, name)) continue;
     choices["operations"].push_back({{"name", name}, {"example", example_operation(format, name)}});
+  }
   for (const std::string& name : format.verbs) {
     if (is_editable_request(format, name))
       choices["requests"].push_back({{"name", name}, {"example", example_request(format, name)}});
