@@ -27,10 +27,17 @@ def bully_best(nodes):
     return bully_messages(nodes, nodes - 1)
 
 
+def md1_wait(per_second: float) -> float:
+    """Mean wait in ms of Poisson arrivals at a server that needs 1 ms for each (Pollaczek-Khinchine)."""
+    load = per_second / 1000
+    return load / (2 * (1 - load)) if load < 1 else math.nan
+
+
 # What a plot spec may name: a function of x, and how its formula reads in a legend.
 CURVES = {
     "bully_worst": (bully_worst, "$(n-1)^2+n-2$"),
     "bully_best": (bully_best, "$n-1$"),
+    "md1_wait": (md1_wait, "M/D/1"),
 }
 
 

@@ -45,6 +45,8 @@ table gives the origin for each comparison. No publication can be cited for the 
 | `twins_violations` | 22 | Published in the Twins paper (11), counting (11) | None |
 | `twins_survival` | 4 | Counting | None |
 | `byzantine_costs` | 20 | Published in the Jolteon paper (2, each at four sizes), formulas (12) | None |
+| `leader_link` | 12 | Arithmetic | None |
+| `md1_queue` | 12 | Formula | None |
 | `processor_limits` | 9 | Measured on real processes by the command | None; the costs are measured at the smallest size |
 | `shaped_links` | 12 | Real processes in network namespaces, measured by the command | None |
 | `hotstuff_throughput` | 13 | Published in the HotStuff paper (12), and their mean error | Processor time for a vote, a proposal and a request |

@@ -26,7 +26,8 @@ import dataclasses
 
 NAMES = ("raft_wan_elections", "raft_figure_16", "raft_split_votes", "bully_messages", "flood_reach",
          "flood_strategies", "lamport_hundred_messages", "lamport_leader_failure", "lamport_regions",
-         "twins_violations", "twins_survival", "byzantine_costs", "processor_limits", "shaped_links",
+         "twins_violations", "twins_survival", "byzantine_costs", "leader_link", "md1_queue",
+         "processor_limits", "shaped_links",
          "hotstuff_throughput")
 
 

@@ -1,0 +1,1 @@
+./lockstep reproduce md1_queue
