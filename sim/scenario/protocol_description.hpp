@@ -123,7 +123,7 @@ struct Description {
   std::shared_ptr<const WireLayouts> wire_layouts = {};  // null if every message counts as its JSON
   bool local_delivery = false;  // a node's messages to itself bypass the network
   std::optional<Service> service = {};
-  std::vector<std::string> timers = {};  // names, without arguments
+  std::vector<std::string> timers = {};                // names, without arguments
   std::optional<ConnectionSettings> connections = {};  // none: messages travel one by one
   bool folders = false;                          // each node has a folder that survives a crash
   std::string library = {};                      // the name of the library that the machines wrap

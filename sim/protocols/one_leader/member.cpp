@@ -31,11 +31,11 @@ std::vector<NodeId> all_nodes(std::uint32_t count) {
 
 Member::Member(NodeId self, const Scenario& scenario, const Plan& plan, std::uint64_t seed)
     : settings_(plan.joint),
-      three_({kv::Replica(raft_member(self, 0, scenario.nodes), plan.store, seed)},
-             Guests({advanced_bully::AdvancedBully(
-                        simulated_keyring(scenario, self), scenario.nodes,
-                        plan.election, mix_seed(seed, 1))},
-                    {lamport::Lamport(self, scenario.nodes, plan.messages, mix_seed(seed, 2))})),
+      three_(
+          {kv::Replica(raft_member(self, 0, scenario.nodes), plan.store, seed)},
+          Guests({advanced_bully::AdvancedBully(simulated_keyring(scenario, self), scenario.nodes,
+                                                plan.election, mix_seed(seed, 1))},
+                 {lamport::Lamport(self, scenario.nodes, plan.messages, mix_seed(seed, 2))})),
       client_(self, all_nodes(scenario.nodes),
               {.backoff_high = milliseconds(100),
                .pipeline = 64,
