@@ -161,8 +161,8 @@ class Interface:
         return (ROOT / name).is_file()
 
     def cmake_target(self, name):
-        exported = re.search(r"install\(TARGETS ([^)]*)EXPORT Lockstep", source("tools/packaging/install.cmake"))[1]
-        return name.replace("Lockstep::", "lockstep_") in exported.split()
+        exported = re.findall(r"install\(TARGETS ([^)]*)EXPORT Lockstep", source("tools/packaging/install.cmake"))
+        return name.replace("Lockstep::", "lockstep_") in " ".join(exported).split()
 
 
 def full_cluster(build, folder, agenda, collector):
