@@ -64,28 +64,38 @@ TEST_CASE("an early heartbeat confirms its round, and acknowledges only durable 
   Server server = follower_that_saw_reordering();
   server.receive(n2, append(1, 3, 1, {command(1)}));
   check_effects(server.receive(n2, append(1, 9, 1, {}, 9, 7)),
-                {set(Timer::heartbeat, 1, microseconds(12'250)), send(n2, accepted(1, 3, 7))});
+                {set(Timer::heartbeat, 1, milliseconds(6)), send(n2, accepted(1, 3, 7))});
   CHECK(server.raft.commit() == LogIndex(0));
 }
 
-TEST_CASE("a heartbeat that overtakes an append widens the window, and is never rejected") {
+TEST_CASE("a busy leader's heartbeat that overtakes an append widens the window") {
   Server server = follower_with_one_entry();
-  check_effects(server.receive(n2, append(1, 2, 1)),
+  check_effects(server.receive(n2, append(1, 5, 1)),
                 {set(Timer::heartbeat, 1, microseconds(6250)), send(n2, accepted(1, 1))});
   server.now = server.now + milliseconds(5);
-  server.receive(n2, append(1, 1, 1, {command(1)}));
-  check_effects(server.receive(n2, append(1, 3, 1, {command(1)})),
+  server.receive(n2, append(1, 1, 1, entries_of({1, 1, 1, 1})));
+  check_effects(server.receive(n2, append(1, 6, 1, {command(1)})),
                 {set(Timer::heartbeat, 2, milliseconds(15))});
+}
+
+TEST_CASE("the gap before a heartbeat is reported at once if little is in flight") {
+  Server server = follower_with_one_entry();
+  check_effects(server.receive(n2, append(1, 4, 1)), {send(n2, rejected(1, 4, 1, 1))});
+
+  Server large = follower_with_one_entry();
+  large.receive(n2, append(1, 1, 1, {command(1, std::string(1000, 'x'))}));
+  check_effects(large.receive(n2, append(1, 3, 1)),
+                {set(Timer::heartbeat, 1, microseconds(6250)), send(n2, accepted(1, 1))});
 }
 
 TEST_CASE("the repair of a lost last append does not widen the window") {
   Server server = follower_with_one_entry();
-  server.receive(n2, append(1, 2, 1));
-  check_effects(server.ring(server.heartbeat), {send(n2, rejected(1, 2, 1, 1))});
+  server.receive(n2, append(1, 5, 1));
+  check_effects(server.ring(server.heartbeat), {send(n2, rejected(1, 5, 1, 1))});
   server.now = server.now + milliseconds(2);
-  server.receive(n2, append(1, 1, 1, {command(1)}));
-  check_effects(server.receive(n2, append(1, 3, 1, {command(1)})),
-                {send(n2, rejected(1, 3, 2, 1))});
+  server.receive(n2, append(1, 1, 1, entries_of({1, 1, 1, 1})));
+  check_effects(server.receive(n2, append(1, 6, 1, {command(1)})),
+                {send(n2, rejected(1, 6, 5, 1))});
 }
 
 TEST_CASE("a retransmission does not widen the reordering window") {

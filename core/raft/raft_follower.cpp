@@ -24,10 +24,20 @@ LogIndex last_index_of(const AppendEntries& message) {
   return LogIndex(message.prev_index.value() + message.entries.size());
 }
 
+// Whether the leader has more than a few small entries in flight. The follower's last entry stands
+// for the size of those that it has not seen.
+bool has_long_queue(const AppendEntries& message, const Log& log) {
+  constexpr std::uint64_t few_entries = 4, small_entry_bytes = 256;
+  return message.prev_index.value() > message.commit.value() + few_entries ||
+         (log.base() < log.last_index() &&
+          size_in_bytes(log.entry(log.last_index())) > small_entry_bytes);
+}
+
 // On a busy link, only heartbeats are short enough to overtake an append, and a needless rejection
 // makes the leader repeat its whole queue. The gap before a heartbeat therefore gets extra time.
-Instant gap_deadline(const EarlyAppends& early, const Config& config) {
-  return early.deadline() + (early.first().entries.empty() ? config.heartbeat / 8 : Duration());
+Instant gap_deadline(const EarlyAppends& early, const Log& log, const Config& config) {
+  const bool waits_longer = early.first().entries.empty() && has_long_queue(early.first(), log);
+  return early.deadline() + (waits_longer ? config.heartbeat / 8 : Duration());
 }
 
 }  // namespace
@@ -105,7 +115,7 @@ LogIndex Raft::take_early(Turn& turn, const AppendEntries& message) {
   EarlyAppends& early = std::get<Follower>(role_).early;
   if (early.empty()) return verified;
   // Once the gap before a heartbeat is reported, its repair looks exactly like a late original.
-  if (!early.first().entries.empty() || turn.now < gap_deadline(early, config_))
+  if (!early.first().entries.empty() || turn.now < gap_deadline(early, log_, config_))
     early.learn_from(turn.now, message, config_.heartbeat);
   while (const auto next = early.take(log_.last_index())) {
     if (log_.matches(next->prev_index, next->prev_term) && take_entries(turn, *next))
@@ -121,9 +131,9 @@ void Raft::on_mismatch(Turn& turn, NodeId leader, const AppendEntries& message) 
   const bool opens_gap = early.empty();
   const bool is_early = log_.last_term() == term_ && !log_.holds(message.prev_index);
   if (!is_early || !early.keep(turn.now, message, config_.max_bytes_in_flight) ||
-      gap_deadline(early, config_) <= turn.now)
+      gap_deadline(early, log_, config_) <= turn.now)
     return reject(turn, leader, message);
-  if (opens_gap) set_heartbeat_timer(turn, gap_deadline(early, config_) - turn.now);
+  if (opens_gap) set_heartbeat_timer(turn, gap_deadline(early, log_, config_) - turn.now);
   if (message.entries.empty()) accept(turn, leader, message, log_.last_index());
 }
 
@@ -131,7 +141,7 @@ void Raft::on_mismatch(Turn& turn, NodeId leader, const AppendEntries& message) 
 void Raft::on_gap_timer(Turn& turn) {
   Follower& follower = std::get<Follower>(role_);
   if (follower.early.empty()) return;
-  const Instant deadline = gap_deadline(follower.early, config_);
+  const Instant deadline = gap_deadline(follower.early, log_, config_);
   if (turn.now < deadline) return set_heartbeat_timer(turn, deadline - turn.now);
   follower.early.narrow();
   reject(turn, follower.leader, follower.early.first());

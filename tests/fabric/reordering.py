@@ -15,18 +15,19 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
 from support import Checks, program_from_arguments  # noqa: E402
 
 SECONDS = 6
-# Bandwidth, latency, clients, and the fewest writes a second. 10 Mbps carry about 300 writes to four followers.
-CASES = [("10 Gbps", "uniform 9..11 ms", 32, 700),
-         ("10 Mbps", "uniform 9..11 ms", 32, 270),
-         ("10 Mbps", "uniform 9..11 ms", 512, 270),
-         ("10 Mbps", "uniform 90..110 ms", 256, 220)]
+# Bandwidth, latency, clients, value size and the fewest writes a second. 10 Mbps carry 300 kB to each of four followers.
+CASES = [("10 Gbps", "uniform 9..11 ms", 32, 1000, 700),
+         ("10 Mbps", "uniform 9..11 ms", 32, 1000, 270),
+         ("10 Mbps", "uniform 9..11 ms", 512, 1000, 270),
+         ("10 Mbps", "uniform 9..11 ms", 2, 20000, 13),
+         ("10 Mbps", "uniform 90..110 ms", 256, 1000, 220)]
 
 
-def figures(program, bandwidth, latency, clients, ordering):
+def figures(program, bandwidth, latency, clients, size, ordering):
     scenario = {"format": 1, "title": "Writes", "protocol": "raft", "nodes": 5, "duration": f"{SECONDS + 2} s",
                 "network": {"latency": latency, "bandwidth": bandwidth, "ordering": ordering},
                 "config": {"election_timeout": "600..900 ms"},
-                "workload": {"clients": clients, "keys": 1000, "mix": {"put": 1}, "value_bytes": 1000, "start": "2 s"}}
+                "workload": {"clients": clients, "keys": 1000, "mix": {"put": 1}, "value_bytes": size, "start": "2 s"}}
     with tempfile.TemporaryDirectory() as folder:
         file = pathlib.Path(folder) / "reordering.json"
         file.write_text(json.dumps(scenario), encoding="utf-8")
