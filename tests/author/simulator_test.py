@@ -19,8 +19,8 @@ class Simulator(Case):
         self.summary({**LOST_WRITE, "config": {}})
 
     def test_debugger(self):
-        with subprocess.Popen([PROGRAMS / "lockstep", "debug", self.write(LOST_WRITE)], stdout=subprocess.PIPE,
-                              text=True) as server:
+        command = [PROGRAMS / "lockstep", "debug", self.write(LOST_WRITE), "--fabric", "loop"]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
             try:
                 address = server.stdout.readline().split()[1].replace("/?", "/ask?")
                 without_proxy = urllib.request.build_opener(urllib.request.ProxyHandler({}))
