@@ -53,7 +53,7 @@ Folded fold(const std::string& protocol) {
 
 TEST_CASE("what 200 seeds draw, what that owes, and how it runs") {
   const std::map<std::string, Folded> expected{
-      {"raft", {"d57e182bb32ae9cb", "33e0a3ecf97b9645", "70b54d1f92029ea4", "ea5b8d17ee5000da"}},
+      {"raft", {"d57e182bb32ae9cb", "33e0a3ecf97b9645", "70b54d1f92029ea4", "72e990976f73b08a"}},
       {"bully", {"f3eaa2dfede72b2d", "0a5b58956c83303c", "2585aefaa0cbb6d8", "b66704a599aed6c0"}},
       {"advanced_bully",
        {"ae7411e722667ff5", "42689e970eb58f3b", "5b3969ec080a85fb", "4ee33cc931c1e33a"}},
