@@ -15,7 +15,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
 from support import Checks, program_from_arguments  # noqa: E402
 
 SECONDS = 6
-# Bandwidth, latency, clients, value size and the fewest writes a second. 10 Mbps carry 300 kB to each of four followers.
+# Bandwidth, latency, clients, value size and the fewest writes a second.
+# A link of 10 Mbps carries 300 kB a second to each of four followers.
 CASES = [("10 Gbps", "uniform 9..11 ms", 32, 1000, 700),
          ("10 Mbps", "uniform 9..11 ms", 32, 1000, 270),
          ("10 Mbps", "uniform 9..11 ms", 512, 1000, 270),
