@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -98,11 +99,14 @@ struct Rejected {
   LOCKSTEP_FIELDS(Rejected, reason);
 };
 
-// A client sends this to every replica. A request without a valid signature gets no answer.
+// A client sends this to every replica, which takes it as a Submit. A request without a valid
+// signature gets no answer.
 struct ClientRequest {
   std::string command;          // see operation.hpp
   std::int64_t wire_size = -1;  // see docs/reference/message_sizes.md
   LOCKSTEP_FIELDS(ClientRequest, command, wire_size);
+
+  [[nodiscard]] Submit request() && { return {std::move(command)}; }
 };
 struct Executed {
   std::uint64_t timestamp = 0;
@@ -153,7 +157,8 @@ LOCKSTEP_ENUM(Timer, round, propose, fetch);
 
 struct Alphabet {
   using Message = hotstuff::Message;
-  using Request = std::variant<Submit, ClientRequest>;
+  using Request = Submit;
+  using ClientRequest = hotstuff::ClientRequest;
   using Reply = hotstuff::Reply;
   using Record = hotstuff::Record;
   using Timer = hotstuff::Timer;

@@ -51,10 +51,10 @@ void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
         std::visit([&](const auto& message) { receive(in.from, message, out); }, in.message);
       },
       [&](const TimerFired<Timer>& fired) { fire(fired, out); },
-      [&](const Requested<Alphabet::Request>& in) {
-        const auto* const request = std::get_if<ClientRequest>(&in.request);
-        if (request != nullptr) return ask(in.id, *request, out);
-        mempool_.submit(in.id, std::get<Submit>(in.request).command, out);
+      [&](const Requested<Submit>& in) {
+        const std::string& command = in.request.command;
+        if (serves_ && is_client_command(command)) return ask(in.id, command, out);
+        mempool_.submit(in.id, command, out);
       },
       [&](const Persisted& done) { persisted(done.upto, out); },
       [](const Sampled&) {}};

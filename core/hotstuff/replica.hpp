@@ -34,9 +34,6 @@ class Replica {
   Replica(quorum::Committee committee, Config config, Random random);
 
   void step(Instant now, const Event<Alphabet>& event, Effects<Alphabet>& out);
-  void step(Instant now, const Requested<Submit>& asked, Effects<Alphabet>& out) {
-    step(now, Requested<Alphabet::Request>{asked.id, asked.request}, out);
-  }
 
   [[nodiscard]] Role role() const { return leads(round_) ? Role::leader : Role::follower; }
   [[nodiscard]] RecordSeq released() const { return released_; }
@@ -92,7 +89,7 @@ class Replica {
   void receive(NodeId from, const BlockResponse& response, Out& out);
 
   // The key-value store (service.cpp).
-  void ask(RequestId id, const ClientRequest& request, Out& out);
+  void ask(RequestId id, const std::string& command, Out& out);
   [[nodiscard]] bool is_genuine(const ClientOperation& operation, const std::string& command,
                                 const RequestPool::Entry* known) const;
   void answer(RequestId id, std::uint64_t timestamp, const LatestResult& latest, Out& out) const;

@@ -9,8 +9,7 @@
 namespace lockstep::hotstuff {
 inline namespace built_in {
 
-void Replica::ask(RequestId id, const ClientRequest& request, Out& out) {
-  const std::string& command = request.command;
+void Replica::ask(RequestId id, const std::string& command, Out& out) {
   const auto operation = parse_command(command);
   if (!operation || command.size() > max_request_bytes) return;
   const RequestPool::Entry* const known = pool_.find(operation->lane());

@@ -50,8 +50,7 @@ struct StoreCluster {
     deliver(n, Started<Record>{node.disk});
   }
   void ask(const std::string& command, const std::vector<std::uint32_t>& to = {1, 2, 3, 4}) {
-    for (const std::uint32_t n : to)
-      deliver(n, Requested<Alphabet::Request>{RequestId(7), ClientRequest{command}});
+    for (const std::uint32_t n : to) deliver(n, Requested<Submit>{RequestId(7), {command}});
   }
   void run(int rounds) {
     for (int round = 0; round < rounds; ++round) {
@@ -168,7 +167,7 @@ TEST_CASE("a leader can neither forge nor repeat an operation") {
   forged.replace(forged.find("1:b"), 3, "1:x");
   cluster.ask(forged);
   for (const std::string& command : {appending(0, "a"), forged, appending(0, "a")})
-    cluster.deliver(1, Requested<Alphabet::Request>{RequestId(1), Submit{command}});
+    cluster.deliver(1, Requested<Submit>{RequestId(1), {command}});
   cluster.run(5);
   CHECK(cluster.nodes[1].answers.size() == 3);  // all are in the log
   CHECK(cluster.value(2) == "a");

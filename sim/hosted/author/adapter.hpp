@@ -265,6 +265,11 @@ class Adapter final : public hosted::Machine {
     return result;
   }
   static Requested<typename A::Request> typed(const Requested<Payload>& requested) {
+    // A protocol's own clients may wrap their requests in a type that scenarios cannot name.
+    if constexpr (requires(typename A::ClientRequest sent) { std::move(sent).request(); }) {
+      if (requested.request.type == A::ClientRequest::name)
+        return {requested.id, value_of<typename A::ClientRequest>(requested.request).request()};
+    }
     return {requested.id, value_of<typename A::Request>(requested.request)};
   }
   static TimerFired<Timer> typed(const TimerFired<hosted::Timer>& fired) {
