@@ -4,7 +4,6 @@
 #include <string>
 #include <variant>
 
-#include "sim/scenario/edits.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/world/registry.hpp"
@@ -66,7 +65,7 @@ std::vector<Feature> cluster_features() {
        .generic = simulator_only,
        .lockstepd = simulator_only},
       {.setting = "edits",
-       .applies = [](auto& c) { return sim::edits_of(c.scenario) != nullptr; },
+       .applies = [](auto& c) { return c.scenario.edits != nullptr; },
        .generic = simulator_only,
        .lockstepd = simulator_only},
       {.setting = "expect.steady",

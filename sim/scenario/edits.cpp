@@ -99,16 +99,6 @@ Edit read_edit(Reader reader, const ParseContext& context, Scenario& scenario) {
 
 }  // namespace
 
-const Edits* edits_of(const Scenario& scenario) {
-  return scenario.exploration ? scenario.exploration->edits.get() : nullptr;
-}
-
-void set_edits(Scenario& scenario, Edits edits) {
-  auto plan = scenario.exploration ? *scenario.exploration : Exploration();
-  plan.edits = std::make_shared<const Edits>(std::move(edits));
-  scenario.exploration = std::make_shared<const Exploration>(std::move(plan));
-}
-
 bool is_editable_request(const ProtocolFormat& format, std::string_view verb) {
   // With a single "revoke" in its workload, the store's clients use tokens from the start.
   return format.definition || (verb != "restore" && verb != "recover" && verb != "revoke");
@@ -130,7 +120,7 @@ void read_edits(Reader& top, const ParseContext& context, Scenario& scenario) {
       item.fail("the step is earlier than that of the previous edit; sort the edits by step");
     edits.list.push_back(std::move(edit));
   }
-  set_edits(scenario, std::move(edits));
+  scenario.edits = std::make_shared<const Edits>(std::move(edits));
 }
 
 }  // namespace lockstep::sim

@@ -39,10 +39,6 @@ struct Edits {
   RunObserver* observer = nullptr;  // set only by the debugger (sim/world/edited_run.hpp)
 };
 
-// Null if the scenario has no edits.
-[[nodiscard]] const Edits* edits_of(const Scenario& scenario);
-void set_edits(Scenario& scenario, Edits edits);
-
 // False for the requests that rebuild a cluster, because their presence in a scenario changes how
 // the nodes are set up.
 [[nodiscard]] bool is_editable_request(const ProtocolFormat& format, std::string_view verb);

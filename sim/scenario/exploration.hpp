@@ -14,8 +14,6 @@
 
 namespace lockstep::sim {
 
-struct Edits;
-
 struct Exploration {
   static constexpr std::uint32_t unlimited = std::numeric_limits<std::uint32_t>::max();
   static constexpr std::uint32_t max_requests = 32, max_count = 255, max_nodes = 64;
@@ -53,8 +51,6 @@ struct Exploration {
   bool check_end = false;
   std::vector<Goal> goals;
   std::vector<std::string> sometimes;
-
-  std::shared_ptr<const Edits> edits = {};  // the key `edits`; use edits_of() in edits.hpp
 
   [[nodiscard]] std::uint32_t firings_of(const std::string& timer) const {
     const auto listed = timers.find(timer);

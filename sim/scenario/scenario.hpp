@@ -55,7 +55,7 @@ struct Network {
   bool wire = true;      // every message goes through encode and decode
   bool checksum = true;  // a frame that was damaged on its way is known for it and dropped
   std::uint64_t bulk_from =
-      65536;  // encoded bytes from which a message is a flow that shares bandwidth
+      65536;                 // encoded bytes from which a message is a flow that shares bandwidth
   bool queues = true;        // messages wait for the links that they share
   bool connections = false;  // nodes talk over connections, which a lost message resets
   friend bool operator==(const Network&, const Network&) = default;
@@ -103,9 +103,9 @@ struct Workload {
 struct Expect {
   std::optional<bool> linearizable;  // protocols with a history: checked unless false
   std::optional<Duration> recovers_within;
-  bool steady = false;                 // … and from there on the leader stays
-  std::vector<std::string> sometimes;  // witnesses that must have been seen
-  std::string violates;                // rule that must be broken; empty: none may be
+  bool steady = false;                        // … and from there on the leader stays
+  std::vector<std::string> sometimes;         // witnesses that must have been seen
+  std::string violates;                       // rule that must be broken; empty: none may be
   std::vector<std::string> may_violate = {};  // rules whose breaking is a result, and no failure
   RunClaims claims = {};
 };
@@ -131,9 +131,9 @@ struct TwinsSweep;  // sim/scenario/twins_sweep.hpp
 
 struct Sweep {
   std::vector<SweepAxis>
-      axes;  // the points: the product of those that follow none, the last fastest
-  std::uint32_t repeat = 1;     // runs a point, with seeds seed, seed+1, …
-  std::vector<SweepClaim> claims = {};  // "expect.sweep"
+      axes;                  // the points: the product of those that follow none, the last fastest
+  std::uint32_t repeat = 1;  // runs a point, with seeds seed, seed+1, …
+  std::vector<SweepClaim> claims = {};           // "expect.sweep"
   std::shared_ptr<const TwinsSweep> twins = {};  // if set, each point runs all of its scenarios
 };
 
@@ -146,6 +146,7 @@ struct ServerSettings {
 // The order of messages, timers and syncs that are due at one instant.
 enum class Ties : std::uint8_t { planned, reversed, shuffled };
 
+struct Edits;
 struct Exploration;
 struct Processors;
 struct ProtocolFormat;
@@ -155,8 +156,8 @@ struct Scenario {
   std::string file;
   std::string title, why, source, protocol;
   const ProtocolFormat* format = nullptr;  // of the protocol; none where it was read from no text
-  std::uint32_t nodes = 3;   // 1..1'000'000
-  std::vector<NodeId> down;  // not started at time 0
+  std::uint32_t nodes = 3;                 // 1..1'000'000
+  std::vector<NodeId> down;                // not started at time 0
   std::uint64_t seed = 1;
   Duration duration = seconds(10);
   Until until;
@@ -176,8 +177,9 @@ struct Scenario {
   std::string effective;  // JSON text of the whole scenario after overrides, defaults left out
   std::string resolved;   // the same with its shared values put in
   std::shared_ptr<const byzantine::Schedule> byzantine = {};  // rounds.hpp; may be null
-  std::shared_ptr<const SigningKeys> keys = {};  // of real nodes; null: simulated signatures
+  std::shared_ptr<const SigningKeys> keys = {};       // of real nodes; null: simulated signatures
   std::shared_ptr<const Processors> processors = {};  // null: computing takes no time
+  std::shared_ptr<const Edits> edits = {};            // edits.hpp; may be null
 };
 
 // The scenario as a node sees it that has a config of its own.

@@ -20,7 +20,7 @@ namespace {
 class EditingStepper final : public Stepper {
  public:
   EditingStepper(RunState& run, Stepper& driver, EditableWorld& world)
-      : run_(run), driver_(driver), world_(world), edits_(*edits_of(run.scenario)) {}
+      : run_(run), driver_(driver), world_(world), edits_(*run.scenario.edits) {}
 
   std::vector<std::string> run() {
     between_events();

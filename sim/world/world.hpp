@@ -46,7 +46,7 @@ class World {
     SimulatedDriver<P> driver(env_, trace_);
     env_.begin();
     std::vector<std::string> skipped_edits;
-    if (edits_of(env_.run.scenario) == nullptr) {
+    if (!env_.run.scenario.edits) {
       env_.run.fabric.run(driver);
     } else {
       EditableWorldOf<P> world(env_);

@@ -142,9 +142,9 @@ class Breakpoint final : public RunObserver {
 
 View view_of_run(Scenario scenario, FabricKind fabric, const Destination& destination) {
   Breakpoint breakpoint(scenario, destination);
-  Edits edits = edits_of(scenario) != nullptr ? *edits_of(scenario) : Edits();
+  Edits edits = scenario.edits ? *scenario.edits : Edits();
   edits.observer = &breakpoint;
-  set_edits(scenario, std::move(edits));
+  scenario.edits = std::make_shared<const Edits>(std::move(edits));
   RunOptions options;
   options.listener = [&](TraceLine&& line) { breakpoint.record(std::move(line)); };
   Outcome outcome = execute(scenario, fabric, options);

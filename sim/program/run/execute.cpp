@@ -43,8 +43,8 @@ Outcome execute(const Scenario& scenario, [[maybe_unused]] FabricKind kind,
     fabric = make_loop_fabric(scenario);
   }
   RunOptions own = options;
-  if (const Edits* edits = edits_of(scenario); edits != nullptr && options.listener)
-    own.listener = without_edited_arrivals(*edits, options.listener);
+  if (scenario.edits && options.listener)
+    own.listener = without_edited_arrivals(*scenario.edits, options.listener);
   return runner_of(scenario.protocol)(scenario, *fabric, own);
 }
 

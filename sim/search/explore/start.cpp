@@ -58,7 +58,7 @@ void require_explorable(const Scenario& scenario) {
   if (scenario.processors)
     refuse(scenario, "processors",
            "a search chooses the order of steps and has no costs for them; leave the key out");
-  if (plan_of(scenario).edits)
+  if (scenario.edits)
     refuse(scenario, "edits", "a search cannot apply edits; leave them out, or use faults");
   if (scenario.disk.lies)
     refuse(scenario, "disk.lies", "a search has no lying disks; use explore.wipes instead");
