@@ -1,5 +1,6 @@
 """A faulty program ends its run with a line that names the node, and leaves no process: failures_test.py PROGRAM"""
 
+import json
 import unittest
 
 from project import Project
@@ -17,6 +18,12 @@ done
 
 
 class Failures(Project):
+    def test_a_program_that_reported_an_error_serves_no_further_run(self):
+        self.write("p.sh", SHELL % """echo '{"error": "gives up"}'; exit 1""")
+        campaign = json.loads(self.lockstep("fuzz", "./p.sh", "--seeds", "1..4", "--set", "nodes=3", "--twice", "100",
+                                            "--no-write", "--json", code=1))
+        self.assertEqual(campaign["by_fingerprint"], {"machine failure: # gives up": 4})
+
     def on_ping(self, statement, **keys):
         """The lines before the verdict, if n1 pings n2 and pings are handled with this statement."""
         self.protocol(f"""

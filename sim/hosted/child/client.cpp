@@ -83,8 +83,10 @@ Client::Client(std::string program, bool busy)
   if (busy && core_->can_separate() && getpid() == main_process) spin_.emplace();
 }
 
+// A program that has reported an error may have ended, or have damaged its memory.
 Client::~Client() {
-  if (ready_) idle.push_back({std::move(program_), std::move(connection_)});
+  const bool is_sound = !has_failed_ || is_library_;
+  if (ready_ && is_sound) idle.push_back({std::move(program_), std::move(connection_)});
 }
 
 void Client::offer_mailbox() {
@@ -111,6 +113,7 @@ JsonTree Client::ask(std::string command, const CallHandler& handle, const LineR
   ready_ = true;
   if (answer.kind == JsonTree::Kind::null) return answer;
   if (const std::string error = text_at(answer, "error"); !error.empty()) {
+    has_failed_ = true;
     const bool is_in_library = text_at(answer, "origin") == "library";
     throw hosted::MachineFailed(is_in_library ? hosted::library_failure : hosted::machine_failure,
                                 error, text_at(answer, "details"));

@@ -51,6 +51,7 @@ class Client {
   std::unique_ptr<Connection> connection_;
   std::optional<SharedCore> core_;
   bool ready_ = false;  // the process has answered its last command
+  bool has_failed_ = false;
   bool is_library_ = program_.ends_with(".py");
   std::optional<SpinPolicy> spin_;
   std::chrono::steady_clock::time_point turn_start_ = std::chrono::steady_clock::now();
