@@ -234,6 +234,8 @@ class Aids(Project):
                         wrapped.call(lambda: {callback})
                 """)
             self.simulate(expect={"violates": rule})
+            place = "wrapped.py:2" if rule == "library failure" else "p.py:"
+            self.assertIn(f"Error at {place}", self.simulate(code=1))
 
 
 if __name__ == "__main__":

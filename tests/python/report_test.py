@@ -54,6 +54,21 @@ class Marks(Reports):
             ("n3", 'get{key="k1"} returns found{value=none}', False)])
         self.assertIn("invariant violated: linearizability: key", self.printed)  # without the run's last step
 
+    def test_a_long_list_in_a_dataclass_is_counted_instead_of_printed(self):
+        self.protocol("""
+            @dataclass
+            class Report:
+                view: int
+                log: list[int]
+
+            class Node(Machine):
+                def __init__(self):
+                    self.reports = [Report(1, [7, 8]), Report(2, list(range(100)))]
+            """)
+        self.scenario()
+        printed = self.lockstep("run", "s.json", "--fabric", "loop", "--no-write", "--trace", code=2)
+        self.assertIn("reports=[Report(view=1, log=[7, 8]) Report(view=2, log=[100 items])]", printed)
+
     def test_an_operation_has_one_number(self):
         for explain in (lambda: self.example("abd_no_write_back"),
                         lambda: self.explain(ROOT / "scenarios/raft/dynamic_quorum.json", code=0)):

@@ -890,6 +890,7 @@ if _make_encoder := getattr(json.encoder, "c_make_encoder", None):  # JSONEncode
     _encode_chunks = _make_encoder(None, _ENCODER.default, _quote, None, ":", ",", False, False, False)
 _scan: Callable[[str, int], tuple[Any, int]] = getattr(json.JSONDecoder(), "scan_once")
 _SCALARS = frozenset([int, bool, str, float, bytes, type(None)])
+_COLLECTIONS = (list, tuple, set, frozenset, dict)
 _KINDS: dict[Any, str] = {int: "integer", bool: "boolean", str: "text", Duration: "duration", NodeId: "node"}
 
 
@@ -1362,14 +1363,27 @@ def _is_flat(items: Any) -> bool:
     return type(next(iter(items.values() if isinstance(items, dict) else items), None)) in _SCALARS
 
 
+@functools.lru_cache(maxsize=256)
+def _printed_fields(kind: type) -> tuple[str, ...]:
+    """The fields that a dataclass's generated repr() shows. Empty for other types."""
+    if not dataclasses.is_dataclass(kind) or not hasattr(kind.__repr__, "__wrapped__"):
+        return ()
+    return tuple(field.name for field in dataclasses.fields(kind) if field.repr)
+
+
 def _brief(value: Any, depth: int = 3) -> str:
     """Shows a value in a trace, in time that does not grow with the size of its collections."""
-    if type(value) not in _SCALARS and isinstance(value, (list, tuple, set, frozenset, dict)):
+    if type(value) not in _SCALARS and isinstance(value, _COLLECTIONS):
         if len(value) > (32 if depth == 3 and _is_flat(value) else 8) or depth == 0:
             return f"[{len(value)} items]"
         if isinstance(value, dict):
             return "{" + " ".join(f"{_brief(key)}:{_brief(item, depth - 1)}" for key, item in value.items()) + "}"
         return "[" + " ".join(_brief(item, depth - 1) for item in value) + "]"
+    if type(value) not in _SCALARS and (names := _printed_fields(type(value))):
+        fields = {name: getattr(value, name) for name in names}
+        if any(isinstance(field, _COLLECTIONS) and len(field) > 8 for field in fields.values()):
+            shown = (f"{name}={_brief(field, min(depth, 2))}" for name, field in fields.items())
+            return f"{type(value).__qualname__}({', '.join(shown)})"
     text = repr(value)
     if " at 0x" in text:  # an address differs between runs
         return type(value).__name__
@@ -1857,19 +1871,22 @@ class _Program:
         """Describes an exception, without the frames of this library."""
         described = traceback.TracebackException.from_exception(error)
         described.stack[:] = [frame for frame in described.stack if frame.filename != serve.__code__.co_filename]
-        own = [frame for frame in described.stack if frame.filename.startswith(self.folder)]
-        place = f" at {own[-1].filename[len(self.folder):]}:{own[-1].lineno}" if own else ""
+        library = self.failed_library(described)
+        prefix = library.prefix if library else self.folder
+        folder = os.path.join(os.path.dirname(prefix.rstrip("/")), "") if library else self.folder
+        own = [frame for frame in described.stack if frame.filename.startswith(prefix)]
+        place = f" at {own[-1].filename[len(folder):]}:{own[-1].lineno}" if own else ""
         message = f"raised {type(error).__name__}{place}" + (f": {error}" if str(error) else "")
         details = "".join(described.format()).rstrip() if described.stack or isinstance(error, SyntaxError) else ""
-        return {"error": message, "details": details} | ({"origin": "library"} if self.is_in_library(described) else {})
+        return {"error": message, "details": details} | ({"origin": "library"} if library else {})
 
-    def is_in_library(self, error: traceback.TracebackException) -> bool:
-        """Whether the innermost frame that belongs to the library or to its adapter is the library's."""
+    def failed_library(self, error: traceback.TracebackException) -> Library | None:
+        """The library, if it has the innermost frame that belongs to the library or to its adapter."""
         library = getattr(self.session.protocol.machine, "library", None) if self.session else None
         if not isinstance(library, Library):
-            return False
+            return None
         files = [frame.filename for frame in error.stack if frame.filename.startswith((library.prefix, self.folder))]
-        return bool(files) and files[-1].startswith(library.prefix)
+        return library if files and files[-1].startswith(library.prefix) else None
 
 
 def serve(path: str) -> None:
