@@ -34,7 +34,7 @@ open() {
 
 open small.html
 check "the verdict shows" 'class="verdict pass"[^>]*>pass<'
-check "everything is carried" 'All [0-9]+ steps of the run'
+check "everything is carried" 'holds all [0-9]+ steps of the run'
 check "the first view is the election after the cut" 'id="status"[^>]*>In view: [1-9][0-9]* messages'
 check "an election is listed" '<td[^>]*>n3</td><td[^>]*>won</td>'
 check "a fault is listed" 'cut n1 n2 \| n3 n4 n5'
@@ -52,7 +52,7 @@ check "every control does what it says" '<title>every control does what it says'
 grep -o '<title>wrong[^<]*' "$folder/document" || true
 
 open large.html
-check "what is left out is said" 'Showing [0-9]+.[0-9]{3} of [0-9]+.[0-9]{3} steps, complete'
+check "what is left out is said" 'holds [0-9]+.[0-9]{3} of [0-9]+.[0-9]{3} steps, complete'
 check "listed operations are said to be some" 'every 3rd of the rest'
 open 'large.html#0-120'
 check "too many arrows are said to be too many" 'messages in view are too many for arrows'

@@ -61,7 +61,7 @@ function crashView({row, restart, before, after, writes}) {
   const parts = writes.map((records) => line('Write not yet confirmed by the disk: ', element('code', {}, text(records))));
   if (restart < 0) return [...parts, line(`The trace has no restart of ${rowName(row)}. Its last state:`), stateView(text(before))];
   if (before === after) return [...parts, line(`${rowName(row)} restarts with the same visible state.`)];
-  return [...parts, line(`Lost or reset at ${rowName(row)} (before the crash → after the restart):`), stateView(text(after), text(before), true)];
+  return [...parts, line(`Fields of ${rowName(row)} that differ (before the crash → after the restart):`), stateView(text(after), text(before), true)];
 }
 
 function lossesOf(fault) {

@@ -23,7 +23,7 @@ function showWindow() {
 
 function buildExtent() {
   const total = run.stepsTotal;
-  let words = steps.count >= total ? `All ${count(total)} steps of the run.` : `Showing ${count(steps.count)} of ${count(total)} steps`;
+  let words = steps.count >= total ? `The page holds all ${count(total)} steps of the run.` : `The page holds ${count(steps.count)} of ${count(total)} steps`;
   if (steps.count < total) {
     const parts = run.spans.filter(([from, to]) => to - from > duration / 1e5).map(([from, to]) => `${clock(from)} to ${clock(to)}`);
     words += parts.length > 3 ? `, complete in ${parts.length} stretches from ${clock(run.spans[0][0])} to ${clock(run.spans.at(-1)[1])}` : parts.length ? `, complete from ${parts.join(', ')}` : '';
