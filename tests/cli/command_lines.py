@@ -37,7 +37,7 @@ LOCKSTEP = [
         "--byzzfuzz": One("1,0,8"), "--budget": One("none", "more"), "--out": One("x"),
         "--twice": One("5", "101", "-1"), "--stop-at": One("3", "-1"), "--patience": PATIENCE, "--print": One("5", "x"),
         "--no-write": SWITCH, "--json": SWITCH, "--set": Many("a=1"), "--ignore": Many("x"), "--junit": One("x"),
-        "--without": Many("tails")}),
+        "--without": Many("losses")}),
     ("shrink", "x", {
         "--out": One("x"), "--rule": One("log matching"), "--seconds": PATIENCE, "--jobs": JOBS,
         "--patience": PATIENCE, "--json": SWITCH}),

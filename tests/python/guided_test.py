@@ -141,6 +141,16 @@ class Campaigns(Project):
         self.fuzz("1..240", "--set", "nodes=2")
         self.fuzz("1..40", "--ignore", "two")
 
+    def test_a_fixed_number_of_clients_keeps_the_epochs(self):
+        self.write("p.py", (ROOT / "docs/examples/abd.py").read_text())
+
+        def has_direct_reads(*flags):
+            scenarios = [self.fuzz("1..30", "--print", str(seed), "--without", "broad", *flags) for seed in (20, 25, 30)]
+            self.assertTrue(all("workload" in scenario for scenario in scenarios))
+            return any("get" in fault for scenario in scenarios for fault in scenario["faults"])
+        self.assertTrue(has_direct_reads("--set", "workload.clients=3"))
+        self.assertFalse(has_direct_reads("--set", 'workload.mix={"put": 1}'))
+
     def test_wrong_strategies_are_rejected(self):
         self.protocol(CHATTER % ["delay"])
         for words, message in (("p.py --without luck", "expected one of"), ("raft --without feedback", "omit"),

@@ -66,7 +66,7 @@ class Marks(Reports):
                     self.reports = [Report(1, [7, 8]), Report(2, list(range(100)))]
             """)
         self.scenario()
-        printed = self.lockstep("run", "s.json", "--fabric", "loop", "--no-write", "--trace", code=2)
+        printed = self.lockstep("run", "s.json", "--fabric", "loop", "--no-write", "--trace")
         self.assertIn("reports=[Report(view=1, log=[7, 8]) Report(view=2, log=[100 items])]", printed)
 
     def test_an_operation_has_one_number(self):

@@ -84,11 +84,14 @@ RunEnd end_from(const WorkerAnswer& answer, const Json& told) {
   return end;
 }
 
-// Epochs send operations without a workload, so they would ignore a workload that --set fixes.
+// Epochs send operations of their own, which would ignore the operations that --set has chosen.
 guided::Strategies strategies_of(const CampaignPlan& plan) {
   guided::Strategies strategies = plan.strategies;
   for (const auto& [path, value] : plan.settings.overrides) {
-    if (path.starts_with("workload")) strategies.without.emplace_back("epochs");
+    if (!path.starts_with("workload")) continue;
+    strategies.needs_clients = true;
+    if (path == "workload" || path.starts_with("workload.mix") || path == "workload.preset")
+      strategies.without.emplace_back("epochs");
   }
   return strategies;
 }

@@ -88,7 +88,6 @@ class DenseFaults : FaultWriter {
       for (const Window part : draw_parts()) add_priorities(part);
     }
     if (allows("delay") && uses(Strategy::priorities, rarity)) add_phase_priorities();
-    if (uses(Strategy::tails, rarity)) add_heavy_tail(dice_.duration(pace_ / 2, pace_ * 8));
   }
 
   // Much happens in the first round trips after a start, a request or a branch.
@@ -175,14 +174,6 @@ class DenseFaults : FaultWriter {
     add(window, "lose", std::move(messages));
   }
 
-  // Each message gets a random priority, as in partial order sampling (Yuan et al., CAV 2018). The
-  // tail is a mixture of bounded delays, so that the deadline for liveness can allow for it.
-  void add_heavy_tail(Duration longest) {
-    const char* ratio = dice_.pick({"1/8", "1/4", "1/2", "3/4", "1/1"});
-    hold(window_, Json::object(), ratio, longest);
-    hold(window_, Json::object(), "1/2", longest / 8);
-  }
-
   // As in PCT (Burckhardt et al., ASPLOS 2010), priorities stay fixed between a few change points.
   // A low priority is a long delay, and belongs to a link or to all links from or to one node.
   void add_priorities(Window window) {
@@ -238,10 +229,8 @@ class DenseFaults : FaultWriter {
       Json timing = trigger("any sends " + type, window_);
       timing["for"] = to_text(instant * 10);
       add_timed(std::move(timing), "crash", "it");
-      if (strategies_.has(Strategy::tails)) hold(window_, {{"messages", type}}, "2/3", hop_ * 16);
     }
     add_requests_after_restarts();
-    if (uses(Strategy::tails, 2)) add_heavy_tail(hop_ * 8);
   }
   void add_requests_after_restarts() {
     for (const std::string& node : draw_names(3))

@@ -49,7 +49,7 @@ class DenseScenario {
     const bool by_epochs = recipe_.method == Recipe::Method::epochs;
     if (dice_.one_in(by_epochs ? 4 : 8)) add_late_duplicates();
     if (by_epochs) {
-      if (accepts_probes(description_)) stage_.clients = 0;
+      if (accepts_probes(description_) && !strategies_.needs_clients) stage_.clients = 0;
       stage_.beat = recipe_.timeout;
       window_.until = add_epochs(writer(), window_.from, {});
       if (stage_.clients > 0) draw_load();

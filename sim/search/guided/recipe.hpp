@@ -20,7 +20,6 @@ enum class Strategy : std::uint8_t {
   timers,
   races,
   losses,
-  tails,
   priorities,
   crashes,
   forgeries,
@@ -31,12 +30,14 @@ enum class Strategy : std::uint8_t {
   attrition,
   restarts
 };
-inline constexpr std::array<std::string_view, 16> strategy_names{
-    "broad",   "dense",     "feedback", "timers", "races",  "losses",     "tails",     "priorities",
-    "crashes", "forgeries", "bridges",  "rounds", "epochs", "duplicates", "attrition", "restarts"};
+inline constexpr std::array<std::string_view, 15> strategy_names{
+    "broad",  "dense",      "feedback",   "timers",    "races",
+    "losses", "priorities", "crashes",    "forgeries", "bridges",
+    "rounds", "epochs",     "duplicates", "attrition", "restarts"};
 
 struct Strategies {
   std::vector<std::string> without;
+  bool needs_clients = false;  // a part of the workload is fixed, so epochs must have one too
 
   [[nodiscard]] bool has(Strategy strategy) const {
     const std::string_view name = strategy_names[static_cast<std::size_t>(strategy)];
