@@ -66,8 +66,9 @@ class Marks(Reports):
                     self.reports = [Report(1, [7, 8]), Report(2, list(range(100)))]
             """)
         self.scenario()
-        printed = self.lockstep("run", "s.json", "--fabric", "loop", "--no-write", "--trace")
-        self.assertIn("reports=[Report(view=1, log=[7, 8]) Report(view=2, log=[100 items])]", printed)
+        self.lockstep("run", "s.json", "--fabric", "loop")
+        self.assertIn("reports=[Report(view=1, log=[7, 8]) Report(view=2, log=[100 items])]",
+                      next(self.folder.glob("**/trace.ndjson")).read_text())
 
     def test_an_operation_has_one_number(self):
         for explain in (lambda: self.example("abd_no_write_back"),
