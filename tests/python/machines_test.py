@@ -99,6 +99,30 @@ class Machines(Project):
                               {"at": "0 s", "corrupt": "1/1"}], config={"delay": "1 ms"},
                       network={"checksum": False}, expect={"sometimes": ["message_corrupted"]})
 
+    def test_a_notice_keeps_the_nested_values_that_it_had(self):
+        self.protocol("""
+            @dataclass
+            class Batch:
+                values: list[int]
+
+            @dataclass
+            class Seen:
+                ping: Ping
+                other: Ping | Batch
+
+            class Node(Machine):
+                def start(self):
+                    seen = Seen(Ping(1), Batch([2]))
+                    self.notify(seen)
+                    seen.ping.value = 3
+                    seen.other.values.append(4)
+
+            @at_end
+            def unchanged(cluster):
+                assert [notice.value for notice in cluster.notices(Seen)] == [Seen(Ping(1), Batch([2]))]
+            """)
+        self.assertIn("verdict: pass", self.simulate(nodes=1))
+
     def test_values_arrive_with_their_types_and_as_copies(self):
         self.protocol("""
             import enum

@@ -1016,6 +1016,8 @@ class _Codec:
         self.decoders = {field.name: _converter(hint, False) for field, hint in self.fields}
         self.converted = [name for name, convert in self.decoders.items() if convert is not _same]
         self.is_plain = not self.converted
+        self.nested = {field.name: tuple(filter(dataclasses.is_dataclass, (hint, *typing.get_args(hint))))
+                       for field, hint in self.fields}
         self.copies_plainly = all(getattr(kind, hook, None) is getattr(object, hook, None) for hook in (
             "__deepcopy__", "__getstate__", "__new__", "__reduce__", "__reduce_ex__", "__setstate__", "__slots__"))
         # Returns the keys `type` and `body` as JSON.
@@ -1082,11 +1084,19 @@ def _payload(value: Any) -> str:
 
 
 def _copy_of(value: Any) -> Any:
-    """As copy.deepcopy, but faster for a dataclass that holds only scalars."""
-    if not (_codec(value.__class__).copies_plainly and _SCALARS.issuperset(map(type, vars(value).values()))):
+    """As copy.deepcopy, but faster for a dataclass that holds only scalars and other dataclasses.
+
+    The value must have been encoded before, which shows that its fields form no cycle.
+    """
+    codec = _codec(value.__class__)
+    if not codec.copies_plainly:
         return copy.deepcopy(value)
     copied = object.__new__(value.__class__)
     for name, field in vars(value).items():
+        if type(field) not in _SCALARS:
+            if type(field) not in codec.nested.get(name, ()):
+                return copy.deepcopy(value)
+            field = _copy_of(field)
         object.__setattr__(copied, name, field)
     return copied
 
@@ -1373,13 +1383,16 @@ def _printed_fields(kind: type) -> tuple[str, ...]:
 
 def _brief(value: Any, depth: int = 3) -> str:
     """Shows a value in a trace, in time that does not grow with the size of its collections."""
-    if type(value) not in _SCALARS and isinstance(value, _COLLECTIONS):
-        if len(value) > (32 if depth == 3 and _is_flat(value) else 8) or depth == 0:
+    kind = type(value)
+    if kind is int and value.bit_length() <= 64 or kind is str and len(value) <= 32:
+        return repr(value)
+    if isinstance(value, _COLLECTIONS):
+        if depth == 0 or len(value) > 8 and (len(value) > 32 or depth < 3 or not _is_flat(value)):
             return f"[{len(value)} items]"
         if isinstance(value, dict):
-            return "{" + " ".join(f"{_brief(key)}:{_brief(item, depth - 1)}" for key, item in value.items()) + "}"
-        return "[" + " ".join(_brief(item, depth - 1) for item in value) + "]"
-    if type(value) not in _SCALARS and (names := _printed_fields(type(value))):
+            return "{" + " ".join([f"{_brief(key)}:{_brief(item, depth - 1)}" for key, item in value.items()]) + "}"
+        return "[" + " ".join([_brief(item, depth - 1) for item in value]) + "]"
+    if kind not in _SCALARS and (names := _printed_fields(kind)):
         fields = {name: getattr(value, name) for name in names}
         if any(isinstance(field, _COLLECTIONS) and len(field) > 8 for field in fields.values()):
             shown = (f"{name}={_brief(field, min(depth, 2))}" for name, field in fields.items())
