@@ -5,8 +5,8 @@
   ./lockstep library NAME --build
 
 NAME is pysyncobj, etcd or libraft. The command installs the library's package and builds its adapter. It then fuzzes
-the library with Raft's internal rules switched off, so that only harm counts. It shrinks the first wrong result that
-a client got or, if there was none, the first other finding.
+the library with Raft's internal rules switched off, so that only harm counts. It shrinks the worst finding: a write
+that stays lost after the faults have ended, or else another wrong result that a client got, or else any other finding.
 
   --seeds A..B      seeds of the campaign (default: 1..200)
   --set PATH=VALUE  fix a value in every scenario, as in --set nodes=3; may be repeated
@@ -19,17 +19,19 @@ Exit code: 0 if a bug was found and reported, 2 if none was found, 64 for invali
 
 import argparse
 import json
+import math
 import os
 import shlex
 import subprocess
 import sys
 from pathlib import Path
-from typing import NoReturn
+from typing import Any, NoReturn
 
 ROOT = Path(__file__).resolve().parent.parent
 ADAPTERS = ROOT / "docs" / "examples" / "libraries"
 SIMULATOR = ROOT / "build" / "lockstep"
 NAMES = ("pysyncobj", "etcd", "libraft")
+RECOVERY_SECONDS = 3
 
 
 class Failed(Exception):
@@ -65,7 +67,41 @@ def lockstep(*words: str, codes: tuple[int, ...] = (0,)) -> str:
     return done.stdout
 
 
+def with_one_final_read(finding: Path) -> Path | None:
+    """Postpones a finding's reads until the cluster has recovered. Returns that scenario if its read is still wrong."""
+    scenario = json.loads(finding.read_text(encoding="utf-8"))
+    if not scenario["why"].startswith("linearizability") or "workload" in scenario:
+        return None
+    end = math.ceil(scenario_run(finding)["ended_ns"] / 1e9) + RECOVERY_SECONDS
+    reads = [fault["get"] for fault in scenario["faults"] if "get" in fault]
+    if not reads:
+        return None
+    scenario["faults"] = [fault for fault in scenario["faults"] if "get" not in fault]
+    scenario["faults"].append({"at": f"{end} s", "get": {"who": "leader", "key": reads[-1]["key"]}})
+    scenario["duration"] = f"{end + 1} s"
+    scenario["expect"] = {"linearizable": True, "ignore": ["raft *"]}
+    scenario.pop("until", None)
+    file = finding.with_name(f"{finding.stem}-final-read.json")
+    file.write_text(json.dumps(scenario, indent=2) + "\n", encoding="utf-8")
+    if any(one["rule"] == "linearizability" and " get " in one["text"] for one in scenario_run(file)["violations"]):
+        return file
+    file.unlink()
+    return None
+
+
+def scenario_run(file: Path) -> Any:
+    return json.loads(lockstep("run", str(file), "--fabric", "loop", "--no-write", "--json", codes=(0, 1, 2)))
+
+
+def findings_in(folder: Path) -> set[tuple[int, int, Path]]:
+    """The seed, modification time and path of each scenario that a campaign has saved."""
+    return {(int(seed), file.stat().st_mtime_ns, file) for file in folder.glob("seed-*.json")
+            if (seed := file.stem.removeprefix("seed-")).isdecimal()}
+
+
 def find_bug(program: Path, flags: argparse.Namespace) -> None:
+    folder = flags.out / "fuzz" / program.name
+    earlier = findings_in(folder)
     options = ["--ignore=raft *"] + [f"--set={setting}" for setting in flags.set]
     campaign = json.loads(lockstep("fuzz", os.path.relpath(program), "--seeds", flags.seeds, "--jobs", flags.jobs,
                                    "--out", str(flags.out / "fuzz"), "--json", *options, codes=(0, 1, 2)))
@@ -75,7 +111,11 @@ def find_bug(program: Path, flags: argparse.Namespace) -> None:
         print(f"seed {first['seed']} violates {first['rule']}: {first['text']}")
     print()
     finding = min(campaign["firsts"], key=lambda first: (first["rule"] != "linearizability", first["seed"]))
-    shrunk = json.loads(lockstep("shrink", finding["file"], "--jobs", flags.jobs, "--json"))
+    saved = [file for _, _, file in sorted(findings_in(folder) - earlier)]
+    lost_write = next(filter(None, map(with_one_final_read, saved)), None)
+    if lost_write:
+        print(f"{lost_write}: a write stays lost after the faults have ended\n")
+    shrunk = json.loads(lockstep("shrink", str(lost_write or finding["file"]), "--jobs", flags.jobs, "--json"))
     print(f"{shrunk['file']}: nodes: {shrunk['nodes']}, faults and requests: {shrunk['faults']}\n")
     print(lockstep("run", shrunk["file"], "--fabric", "loop", "--out", str(flags.out / "runs")), end="")
 

@@ -72,18 +72,24 @@ class PySyncObj(Adapter, Project):
     name, package, affected = "pysyncobj", "python3-pysyncobj", "0.3.11"
     later = {"commit_index_falls": False, "next_index_not_above_match": False, "old_term_committed": False,
              "vote_forgotten": True, "lost_write_by_hand": True, "obsolete_entry_applied": True,
-             "forwarded_command_asserts": True, "committed_entry_removed": True}
+             "forwarded_command_asserts": True, "committed_entry_removed": True, "lost_write": True,
+             "journal_cleared": True}
 
     def test_the_adapter_is_short(self):
         self.assert_shorter_than("pysyncobj_adapter.py", 120)
 
-    def test_one_command_reports_a_wrong_result(self):
+    def test_one_command_reports_a_lost_write(self):
         library.SIMULATOR = PROGRAM
+        (self.folder / "fuzz/pysyncobj_adapter.py").mkdir(parents=True)
+        self.write("fuzz/pysyncobj_adapter.py/seed-0.json", "from an earlier campaign, and not to be read")
         with contextlib.redirect_stdout(io.StringIO()) as printed:
-            code = library.main(["pysyncobj", "--seeds", "1..80", "--out", str(self.folder)])
+            code = library.main(["pysyncobj", "--seeds", "1..50", "--out", str(self.folder)])
         self.assertEqual(code, 0)
+        self.assertIn("a write stays lost", printed.getvalue())
         self.assertIn("violated as expected: linearizability", printed.getvalue())
         self.assertTrue(list(self.folder.glob("runs/**/*.html")))
+        shrunk = json.loads(next(self.folder.glob("fuzz/*/*.shrunk.json")).read_text())
+        self.assertLessEqual(sum(not {"get", "put", "cas", "append"} & set(fault) for fault in shrunk["faults"]), 3)
 
 
 class Etcd(Adapter, Project):

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 from zlib import crc32
 
-from lockstep_machine import (Binary, Cas, Compact, Fuzzing, Get, KeyValueStore, Library, Machine, NodeId, Put,
-                              RaftCheck, Result, ms, on_message, on_request, on_timer, raft,
+from lockstep_machine import (Append, Binary, Cas, Compact, Fuzzing, Get, KeyValueStore, Library, Machine, NodeId,
+                              Put, RaftCheck, Result, ms, on_message, on_request, on_timer, raft,
                               replace_clocks_and_randomness, seconds)
 
 warnings.simplefilter("ignore", FutureWarning)  # about the library's use of gzip
@@ -37,7 +37,7 @@ class Store(pysyncobj.SyncObj):  # type: ignore[misc]
         self.values: dict[str, str] = {}
 
     @pysyncobj.replicated  # type: ignore[misc]
-    def execute(self, operation: Get | Put | Cas) -> Result:
+    def execute(self, operation: Get | Put | Cas | Append) -> Result:
         return operation.apply(self.values)
 
 
@@ -58,7 +58,7 @@ class PySyncObj(Machine):
     library = Library(pysyncobj, version=VERSION)
     connections = True
     folders = True
-    service = KeyValueStore(Get, Put, Cas)
+    service = KeyValueStore(Get, Put, Cas, Append)
     checks = [RaftCheck()]
     roles = ("follower", "candidate", "leader")  # in the order of the library's numbers
     fuzzing = Fuzzing(timescale=ms(1400), latency=ms(50), recovers_within=seconds(10), min_nodes=2, max_nodes=5)
@@ -85,7 +85,7 @@ class PySyncObj(Machine):
         self.tick()
 
     @on_request
-    def serve(self, operation: Get | Put | Cas) -> None:
+    def serve(self, operation: Get | Put | Cas | Append) -> None:
         request_id = self.request_id
 
         def finish(result: Result, error: int) -> None:
