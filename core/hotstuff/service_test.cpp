@@ -36,17 +36,20 @@ struct StoreCluster {
     std::vector<Answer<Reply>> answers;
   };
 
-  explicit StoreCluster(Config settings = {}) : config(settings) {
-    for (std::uint32_t n = 4; n >= 1; --n) restart(n);
+  explicit StoreCluster(Config settings = {}, bool has_faulty_leader = false) : config(settings) {
+    for (std::uint32_t n = 4; n >= 1; --n) restart(n, has_faulty_leader && n == 1);
   }
-  void restart(std::uint32_t n) {
+  // A faulty replica knows no clients, so it proposes every command unchecked.
+  void restart(std::uint32_t n, bool is_faulty = false) {
     Node& node = nodes[n];
     if (node.replica && node.replica->released() != RecordSeq()) {
       const auto obsolete = node.recovered + node.replica->released().value() - 1;
       node.disk.erase(node.disk.begin(), node.disk.begin() + static_cast<std::ptrdiff_t>(obsolete));
     }
     node.recovered = node.disk.size();
-    node.replica.emplace(with_client(NodeId(n)), config, Random(n));
+    quorum::Committee committee = with_client(NodeId(n));
+    if (is_faulty) committee.keys.keys.erase(the_client);
+    node.replica.emplace(committee, config, Random(n));
     deliver(n, Started<Record>{node.disk});
   }
   void ask(const std::string& command, const std::vector<std::uint32_t>& to = {1, 2, 3, 4}) {
@@ -162,10 +165,10 @@ TEST_CASE("requests are proposed once, in batches, and answered when their block
 }
 
 TEST_CASE("a leader can neither forge nor repeat an operation") {
-  StoreCluster cluster;
+  StoreCluster cluster({}, true);
   std::string forged = appending(1, "b");
   forged.replace(forged.find("1:b"), 3, "1:x");
-  cluster.ask(forged);
+  cluster.ask(forged, {2, 3, 4});
   for (const std::string& command : {appending(0, "a"), forged, appending(0, "a")})
     cluster.deliver(1, Requested<Submit>{RequestId(1), {command}});
   cluster.run(5);

@@ -1,6 +1,7 @@
 // A protocol's own client machine. This adapter adds the identities and the operations' deadline.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -85,7 +86,9 @@ class CustomClient final : public ServiceClient {
                           fmt::format("sent {} to node {}, but the nodes are numbered 1 to {}",
                                       send.message.type, send.to.value(), options_.scenario.nodes));
     }
-    if (find_type(options_.description.requests, send.message.type) == nullptr) {
+    const std::vector<std::string>& own = service_.client_requests;
+    if (std::find(own.begin(), own.end(), send.message.type) == own.end() &&
+        find_type(options_.description.requests, send.message.type) == nullptr) {
       throw MachineFailed(machine_failure, "sent '" + send.message.type +
                                                "', but the nodes have no such request; add it");
     }
