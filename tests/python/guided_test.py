@@ -145,7 +145,8 @@ class Campaigns(Project):
         self.write("p.py", (ROOT / "docs/examples/abd.py").read_text())
 
         def has_direct_reads(*flags):
-            scenarios = [self.fuzz("1..30", "--print", str(seed), "--without", "broad", *flags) for seed in (20, 25, 30)]
+            scenarios = [self.fuzz("1..30", "--print", str(seed), "--without", "broad", *flags)
+                         for seed in (20, 25, 30)]
             self.assertTrue(all("workload" in scenario for scenario in scenarios))
             return any("get" in fault for scenario in scenarios for fault in scenario["faults"])
         self.assertTrue(has_direct_reads("--set", "workload.clients=3"))

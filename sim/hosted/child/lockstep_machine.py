@@ -1383,7 +1383,7 @@ def _printed_fields(kind: type) -> tuple[str, ...]:
 
 def _brief(value: Any, depth: int = 3) -> str:
     """Shows a value in a trace, in time that does not grow with the size of its collections."""
-    kind = type(value)
+    kind: Any = type(value)
     if kind is int and value.bit_length() <= 64 or kind is str and len(value) <= 32:
         return repr(value)
     if isinstance(value, _COLLECTIONS):
