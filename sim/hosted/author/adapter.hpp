@@ -266,7 +266,7 @@ class Adapter final : public hosted::Machine {
   }
   static Requested<typename A::Request> typed(const Requested<Payload>& requested) {
     // A protocol's own clients may wrap their requests in a type that scenarios cannot name.
-    if constexpr (requires(typename A::ClientRequest sent) { std::move(sent).request(); }) {
+    if constexpr (requires { std::declval<typename A::ClientRequest>().request(); }) {
       if (requested.request.type == A::ClientRequest::name)
         return {requested.id, value_of<typename A::ClientRequest>(requested.request).request()};
     }
