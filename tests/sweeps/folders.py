@@ -94,7 +94,21 @@ def check_killed_anywhere(checks, program):
             expected = expected or files(newest(home))
             checks.that(files(newest(home)) == expected, "to the same bytes", sorted(files(newest(home))))
         checks.that(before in [files(folder) for folder in home.glob("2*")], "the first sweep is still there")
-        checks.that(not list(home.glob("*/shards")), "and nothing is left unfinished")
+        checks.equal(list(home.glob("*/shards*")), [], "and nothing is left unfinished")
+
+
+def check_abandoned(checks, program):
+    """A sweep removes the folders that a kill leaves just before or after a rename, and no other folders."""
+    with scratch() as place:
+        home = place / NAME
+        program.run("sweep", *TINY, *runs(2), "--out", place)
+        abandoned = [home / "20260101T000000Z-seed1.partial/shards", newest(home) / "shards.old"]
+        others = [home / "20260101T000001Z-seed1.partial", home / "notes.partial/shards"]
+        for folder in abandoned + others:
+            folder.mkdir(parents=True)
+            (folder / "plan.json").write_text("{")
+        checks.equal(program.run("sweep", *TINY, *runs(3), "--out", place).code, 0, "the next sweep")
+        checks.equal([folder for folder in abandoned + others if folder.exists()], others, "the remaining folders")
 
 
 def check_unstamped(checks, program):
@@ -221,7 +235,7 @@ def main():
     program, checks = program_from_arguments(__doc__), Checks()
     for check in (check_nothing_overwritten, check_at_once, check_readers, check_killed_anywhere, check_unstamped,
                   check_released, check_every_name, check_followed_links, check_rubbish,
-                  check_first_look, check_merged):
+                  check_first_look, check_merged, check_abandoned):
         check(checks, program)
     return checks.finish()
 

@@ -205,6 +205,7 @@ void begin_sweep(OpenedSweep& sweep, const SweepFlags& flags) {
   const SweepHome home(sweep.home);
   require_writable(home.path());
   const SweepHome::Turn turn(home);
+  if (turn.locked()) home.remove_abandoned();
   flags.afresh ? forget_unfinished(sweep) : find_unfinished(sweep, flags.shards);
   if (sweep.under_way) return sweep.require_alike();
   for (const UnfinishedSweep& other : unfinished_in(home.path())) {

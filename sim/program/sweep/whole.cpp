@@ -151,9 +151,9 @@ int finish(const SweepFlags& flags, const OpenedSweep& sweep, std::uint64_t not_
   const std::string findings = twins ? twins->save_findings(runs, sweep.folder) : "";
   describe_results(sweep.folder, sweep.plan.manifest);
   show_finished(sweep.folder);
-  shards.remove();
   std::error_code ignored;  // it was not there
   fs::remove(sweep.folder / incomplete_table, ignored);
+  shards.remove();
   if (!flags.quiet) print_points(points);
   if (!flags.quiet) fmt::print("{}", findings);
   if (!flags.quiet && not_passed > 0) tell_first_not_passed(runs, sweep.folder);

@@ -69,8 +69,10 @@ fs::path absolute_target(const fs::path& link) {
 
 SweepHome::Turn::Turn(const SweepHome& home)
     : file_(open(home.path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)) {
-  while (file_ >= 0 && flock(file_, LOCK_EX) != 0 && errno == EINTR) {
-  }
+  if (file_ < 0) return;
+  do {
+    locked_ = flock(file_, LOCK_EX) == 0;
+  } while (!locked_ && errno == EINTR);
 }
 SweepHome::Turn::~Turn() {
   if (file_ >= 0) close(file_);
@@ -121,6 +123,18 @@ fs::path SweepHome::begin(const SweepPlan& plan) const {
   settle(sweep);
   if (!fs::exists(home_ / newest_name)) point_latest(sweep);
   return sweep;
+}
+
+void SweepHome::remove_abandoned() const {
+  std::error_code retried_later;  // the next sweep tries again
+  for (const fs::path& folder : sweeps()) fs::remove_all(discarded_shards(folder), retried_later);
+  for (const auto& entry : fs::directory_iterator(home_, retried_later)) {
+    const fs::path& folder = entry.path();
+    // Single runs and merges also have partial folders, but take no turn and have no shards.
+    if (begun_from(folder.stem().string()) && folder == partial_of(home_ / folder.stem()) &&
+        fs::exists(plan_file(folder).parent_path(), retried_later))
+      fs::remove_all(folder, retried_later);
+  }
 }
 
 fs::path SweepHome::add(const std::map<std::string, std::string>& tables) const {

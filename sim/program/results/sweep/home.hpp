@@ -33,9 +33,11 @@ class SweepHome {
     ~Turn();
     Turn(const Turn&) = delete;
     Turn& operator=(const Turn&) = delete;
+    [[nodiscard]] bool locked() const { return locked_; }
 
    private:
     int file_;
+    bool locked_ = false;
   };
 
   [[nodiscard]] const std::filesystem::path& path() const { return home_; }
@@ -43,6 +45,9 @@ class SweepHome {
   [[nodiscard]] std::vector<std::filesystem::path> sweeps() const;
   // A folder with this plan. REQUIRES: the caller has its turn. Throws OutputError.
   [[nodiscard]] std::filesystem::path begin(const SweepPlan& plan) const;
+  // Removes the temporary folders of sweeps that were killed while starting or finishing. These
+  // folders hold no results. REQUIRES: the caller has a locked turn.
+  void remove_abandoned() const;
   // A finished sweep, of these files with their names. Throws OutputError.
   [[nodiscard]] std::filesystem::path add(const std::map<std::string, std::string>& tables) const;
   // Its tables are whole: `latest` and the links to tables lead there. Throws OutputError.

@@ -54,6 +54,8 @@ bool row_passed(std::string_view row) { return row.find(",pass,") != std::string
 
 fs::path plan_file(const fs::path& sweep) { return sweep / shards_name / plan_name; }
 
+fs::path discarded_shards(const fs::path& sweep) { return (sweep / shards_name).concat(".old"); }
+
 SweepShards::SweepShards(const fs::path& folder, SweepPlan plan)
     : folder_(folder / shards_name), plan_(std::move(plan)) {}
 
@@ -174,7 +176,7 @@ std::string SweepShards::merged() const {
 
 void SweepShards::remove() const {
   // First by its name, so that half of it is never taken for a sweep that was interrupted.
-  const fs::path old = folder_.string() + ".old";
+  const fs::path old = discarded_shards(folder_.parent_path());
   std::error_code ignored;  // what stays costs its place on the disk alone
   fs::remove_all(old, ignored);
   fs::rename(folder_, old, ignored);

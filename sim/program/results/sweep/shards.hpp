@@ -26,6 +26,8 @@ inline constexpr const char* incomplete_table = "runs.incomplete.csv";
 
 // Is there while the sweep in this folder is not finished.
 [[nodiscard]] std::filesystem::path plan_file(const std::filesystem::path& sweep);
+// The name of a sweep's folder of shards while that folder is being removed.
+[[nodiscard]] std::filesystem::path discarded_shards(const std::filesystem::path& sweep);
 
 class SweepShards {
  public:
