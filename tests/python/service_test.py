@@ -272,6 +272,18 @@ class Searches(ServiceCase):
         self.changed(ONE_SERVER, "[0] < request", "[0] <= request")
         self.assertIn("another result", self.explore(code=1, explore={"requests": [cas, cas]}))
 
+    def test_an_identity_that_no_client_could_use_is_refused(self):
+        self.protocol(ONE_SERVER)
+        put = {"who": "n1", "key": "x", "value": "a", "client": 1, "serial": 1}
+        for change, keys, reason in (({"value": "b"}, {}, "a different operation (#r1 put)"),
+                                     ({"key": "y"}, {}, "a different operation"),
+                                     ({"serial": 0}, {}, "give both or none"), ({}, SHORT, "the workload may use")):
+            with self.subTest(reason):
+                faults = [{"at": "10 ms", "put": put}, {"at": "20 ms", "put": put | change}]
+                self.assertIn(reason, self.simulate(code=65, faults=faults, **keys))
+        requests = [{"put": put}, {"put": put | {"value": "b"}}]
+        self.assertIn("a different operation", self.explore(code=65, explore={"requests": requests}))
+
     def test_the_fuzzer_generates_a_workload(self):
         self.changed(ONE_SERVER, "self.persist(request)", "pass")
         found = self.lockstep("fuzz", "p.py", "--seeds", "1..100", "--stop-at", "1", "--no-write", code=1)

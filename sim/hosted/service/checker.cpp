@@ -18,7 +18,7 @@ ServiceChecker::ServiceChecker(const Service& service, const sim::Scenario& scen
       scenario_(scenario),
       search_steps_(options.search_steps),
       directed_(options.director != nullptr),
-      at_nodes_(service, scenario.nodes, directed_) {}
+      at_nodes_(service, scenario, directed_) {}
 
 bool ServiceChecker::stepped(Instant now, NodeId node, const Event& event, const Effects& effects) {
   if (const auto* request = std::get_if<Requested<Payload>>(&event))

@@ -4,6 +4,7 @@
 
 #include "core/text/to_text.hpp"
 #include "sim/check/operation_label.hpp"
+#include "sim/scenario/document.hpp"
 #include "sim/world/step/run_state.hpp"
 
 namespace lockstep::hosted {
@@ -12,9 +13,39 @@ bool is_from_client(RequestId id) {
   return sim::RunState::client_of(id) != sim::RunState::no_client;
 }
 
+// With a wrong identity, a correct node takes a new operation for a retry, and the history would
+// show a violation that is not the protocol's fault.
+std::string NodeHistory::identity_error(const Payload& request) const {
+  const OperationId identity = identity_of(request);
+  if (identity.client == 0) return {};
+  if (scenario_->workload.clients > 0 && identity.client < first_scenario_client)
+    return fmt::format("has a 'client' that the workload may use; choose {} or more",
+                       first_scenario_client);
+  // An operation of a custom service may have only one of the two fields.
+  if (identity.serial == 0 && identity_of(with_identity(request, {1, 1})).serial != 0)
+    return "has a 'client' but no 'serial'; give both or none";
+  const auto known = by_identity_.find(identity);
+  if (known == by_identity_.end()) return {};
+  const sim::HistoryOperation& first = operations_[known->second];
+  const sim::HistoryOperation retry = history_entry(*service_, request);
+  if (retry.verb == first.verb && retry.key == first.key && retry.value == first.value &&
+      retry.expected == first.expected)
+    return {};
+  return fmt::format(
+      "has the 'client' and 'serial' of a different operation ({} {}); repeat that operation "
+      "exactly, or choose another 'client'",
+      sim::operation_label(first.id), first.verb);
+}
+
 void NodeHistory::requested(Instant now, NodeId node, const Requested<Payload>& request) {
   if (service_->open_clients || service_->find(request.request.type) == nullptr) return;
   if (!with_clients_ && is_from_client(request.id)) return;
+  if (service_->deduplicates && !is_from_client(request.id)) {
+    if (const std::string error = identity_error(request.request); !error.empty())
+      throw sim::ScenarioError(scenario_->file, {}, request.request.type,
+                               fmt::format("the request {} to {} {}", to_text(request.request),
+                                           display_name(node), error));
+  }
   std::size_t index = operations_.size();
   const OperationId identity = identity_of(request.request);
   if (service_->deduplicates && identity.client != 0 && identity.serial != 0)
@@ -33,7 +64,8 @@ bool NodeHistory::answered(Instant now, NodeId node, const Answer<Payload>& answ
   const auto found = by_request_.find(answer.id);
   if (found == by_request_.end()) return false;
   sim::HistoryOperation& known = operations_[found->second];
-  if (const auto error = reply_error(*service_, known.verb, answer.reply, nodes_); !error.empty())
+  if (const auto error = reply_error(*service_, known.verb, answer.reply, scenario_->nodes);
+      !error.empty())
     throw MachineFailed(malformed_reply, display_name(node) + " " + error);
   if (redirect_of(answer.reply)) {
     // A client would try again, which is safe only if this attempt has no effect.

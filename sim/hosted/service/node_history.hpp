@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <string>
 #include <vector>
 
 #include "sim/check/history.hpp"
@@ -16,9 +17,10 @@ namespace lockstep::hosted {
 class NodeHistory {
  public:
   // `with_clients`: the requests of the workload's clients are recorded too.
-  NodeHistory(const Service& service, std::uint32_t nodes, bool with_clients)
-      : service_(&service), nodes_(nodes), with_clients_(with_clients) {}
+  NodeHistory(const Service& service, const sim::Scenario& scenario, bool with_clients)
+      : service_(&service), scenario_(&scenario), with_clients_(with_clients) {}
 
+  // Throws ScenarioError if the scenario gives the request an identity that no client could use.
   void requested(Instant now, NodeId node, const Requested<Payload>& request);
   // Returns whether the history has a new outcome. Throws MachineFailed for an invalid reply.
   bool answered(Instant now, NodeId node, const Answer<Payload>& answer);
@@ -26,8 +28,10 @@ class NodeHistory {
   [[nodiscard]] const std::vector<sim::HistoryOperation>& operations() const { return operations_; }
 
  private:
+  [[nodiscard]] std::string identity_error(const Payload& request) const;
+
   const Service* service_;
-  std::uint32_t nodes_;
+  const sim::Scenario* scenario_;
   bool with_clients_;
   std::vector<sim::HistoryOperation> operations_;
   std::map<RequestId, std::size_t> by_request_;

@@ -23,6 +23,8 @@ struct OperationId {
   std::uint64_t client = 0, serial = 0;
   friend auto operator<=>(const OperationId&, const OperationId&) = default;
 };
+// Lower client numbers are reserved for a workload, if the scenario has one.
+inline constexpr std::uint64_t first_scenario_client = 1'000'000;
 [[nodiscard]] OperationId identity_of(const Payload& request);
 // Sets those of the two fields that the request has.
 [[nodiscard]] Payload with_identity(const Payload& request, OperationId id);

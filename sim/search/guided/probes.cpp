@@ -4,13 +4,14 @@
 #include <cstdint>
 
 #include "sim/hosted/fuzzing.hpp"
+#include "sim/hosted/service/operations.hpp"
 
 namespace lockstep::sim::guided {
 namespace {
 
 // Above the numbers of a workload's clients, and of all earlier probes.
 std::uint64_t unused_client(const Json& faults) {
-  std::uint64_t client = 1'000'000;
+  std::uint64_t client = hosted::first_scenario_client;
   for (const Json& fault : faults) {
     for (const Json& request : fault) {
       if (request.contains("client") && request["client"].is_number_unsigned())
