@@ -47,6 +47,12 @@ class Reports(Project):
 
 
 class Marks(Reports):
+    def test_a_round_names_the_messages_that_it_drops(self):
+        self.write("p.py", (EXAMPLES / "tendermint.py").read_text())
+        self.scenario(nodes=4, duration="20 s",
+                      rounds=[{"drop": [{"to": ["n3"], "phase": "proposal"}, {"from": ["n4"]}]}])
+        self.assertIn("drop proposal to n3, drop messages from n4", self.lockstep("run", "s.json", "--no-write"))
+
     def test_reads_of_an_unfinished_write(self):
         self.assertEqual(self.example("abd_no_write_back"), [
             ("n1", 'put{key="k1" value="a"} begins', True),

@@ -20,6 +20,7 @@ async function readRegister(page) {
   assert.deepEqual(await listedSteps(page), all.filter((number) => number !== 20));
   await page.selectOption('#filter', 'chain');
   assert.deepEqual(await listedSteps(page), [4, 14, 17, 19, 21, 24, 25]);
+  assert.match(await page.innerText('#step-list'), /after 1 hidden step of n\d\s+requested #r1 put/);
 
   const [download] = await Promise.all([page.waitForEvent('download'), page.click('#save-svg')]);
   const figure = fs.readFileSync(await download.path(), 'utf8');
@@ -43,6 +44,8 @@ async function readPaxos(page) {
   assert.ok((await page.locator('#inspector .changed').allInnerTexts()).includes('decision: None → 1'));
   await page.selectOption('#notice-choice', 'decided');
   assert.equal(await page.locator('#notices tbody tr').count(), 4);
+  await page.selectOption('#filter', 'chain');
+  assert.match(await page.innerText('#step-list'), /persist \[prepare\{ballot=\[1 1\].*crashed/s);
   // Another page fills the diagram repeatedly.
   await page.evaluate("showRun(JSON.parse(byId('data').textContent)); showLatest(); drawAll()");
   assert.equal(await page.locator('#kinds label').count(), 4);

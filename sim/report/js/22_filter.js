@@ -40,11 +40,15 @@ function causesOf(targets) {
   return causes;
 }
 
-// A restart shows what the node has read from its disk.
+// The latest step before `s` in which the same node wrote to its disk, or -1.
+const latestWrite = (s) => stepsOfRow[steps.who[s]].findLast((other) => other < s && effectsOf(other, 'persist').length > 0) ?? -1;
+
+// A restart shows what the node has read from its disk. If the state changed, the latest write may explain why.
 function chainWithRestarts() {
   const precedesChain = (s) => s >= 0 && explained.chain.some((other) => other > s && steps.who[other] === steps.who[s]);
-  const restarts = crashes.map(({restart}) => placeOfNumber(restart)).filter(precedesChain);
-  return new Set([...explained.chain, ...restarts.slice(-5)]);
+  const restarts = crashes.map(({restart}) => placeOfNumber(restart)).filter(precedesChain).slice(-5);
+  const writes = restarts.filter((s) => crashBefore(s).before !== crashBefore(s).after).map(latestWrite);
+  return new Set([...explained.chain, ...restarts, ...writes.filter((s) => s >= 0)]);
 }
 
 function canFilter(mode) {
@@ -94,7 +98,7 @@ function frameUpTo(order) {
 function filterNote() {
   if (!filter.steps) return '';
   const what = {
-    chain: 'the marked steps, the latest steps that triggered them and recent restarts of their nodes',
+    chain: 'the marked steps, the latest steps that triggered them, and recent restarts of their nodes with the preceding writes',
     causes: 'the marked steps and the steps that causally precede them',
     selected: `step ${count(filter.end)} and the steps that causally precede it`,
   }[filter.mode];

@@ -107,6 +107,9 @@ function operationAt(row, at) {
 
 function fate(m) {
   if (neverArrives(m) && !isLost(m)) return 'not delivered by the end of the trace';
+  // The trace gives the same reason for a cut link and for the rules of a round.
+  if (text(messages.lost[m]) === 'cut' && faults.some(({kind}) => kind === 'round'))
+    return 'lost: blocked by the rules of its round' + (faults.every(({kind}) => kind === 'round') ? '' : ' or by a cut link');
   if (neverArrives(m)) return {loss: 'lost in transit', cut: 'lost: the link is cut', omitted: 'omitted by its faulty sender'}[text(messages.lost[m])] || `lost: ${text(messages.lost[m])}`;
   const took = inWords(messages.flight[m]);
   if (messages.dropped[m] === 2) return `dropped by an edit after ${took}`;

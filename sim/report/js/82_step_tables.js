@@ -10,11 +10,21 @@ function isRepeated(m) {
   return (sentBy.get(messages.sentStep[m]) ?? []).map((other) => messages.gotStep[other]).some((s) => s >= 0 && s < got && content(s) === content(got));
 }
 
+// Without this note, a change of state in a hidden step would seem to have no cause.
+function hiddenStepsView(s) {
+  const own = stepsOfRow[steps.who[s]];
+  const place = lowerBound(own, s);
+  let hidden = 0;
+  while (hidden < place && !showsStep(own[place - hidden - 1])) ++hidden;
+  if (hidden === 0) return '';
+  return element('div', {className: 'note'}, `after ${count(hidden)} hidden ${hidden === 1 ? 'step' : 'steps'} of ${rowName(steps.who[s])}`);
+}
+
 function eventCell(s) {
   const m = receivedBy.get(s);
   const words = text(steps.text[s]).replace(/^received (\S+) /, 'from $1: ');
   const again = m !== undefined && isRepeated(m) ? noteView('(duplicate) ') : '';
-  return [codeView(words), ' ', again, triggerOf(s) < 0 ? '' : noteView(...triggerView(s)), ...alterationLines(m)];
+  return [hiddenStepsView(s), codeView(words), ' ', again, triggerOf(s) < 0 ? '' : noteView(...triggerView(s)), ...alterationLines(m)];
 }
 
 // Equal messages to several nodes share a line.

@@ -35,11 +35,19 @@ std::string groups_text(const Groups& groups) {
   return text.empty() ? " connected" : text;
 }
 
+std::string drop_text(const Drop& drop) {
+  std::string text = "drop " + (drop.phase.empty() ? "messages" : drop.phase);
+  if (!drop.from.empty()) text += " from" + groups_text({drop.from});
+  if (!drop.to.empty()) text += " to" + groups_text({drop.to});
+  return text;
+}
+
 std::string round_text(std::uint64_t number, const Round& round) {
   std::string text = "round " + std::to_string(number) + " begins";
   if (round.leader != nobody) text += ", leader " + name_of(Instance{round.leader});
   if (!round.partition.empty()) text += ", partition" + groups_text(round.partition);
   for (const auto& [phase, groups] : round.phases) text += ", " + phase + ":" + groups_text(groups);
+  for (const Drop& drop : round.drops) text += ", " + drop_text(drop);
   return text;
 }
 
