@@ -15,6 +15,12 @@
 namespace lockstep::node {
 namespace {
 
+bool ends_with_noop(const raft::Message& message) {
+  const auto* const append = std::get_if<raft::AppendEntries>(&message);
+  return append != nullptr && !append->entries.empty() &&
+         append->entries.back().kind == raft::EntryKind::noop;
+}
+
 // What is configured for one log is shared by the groups.
 groups::Config machine_config(const Config& config, const Founding& founding, std::uint32_t level) {
   const auto share_of = [&](std::uint64_t bytes) {
@@ -110,8 +116,14 @@ void GroupsService::end_of_burst(Duration sync) {
 
 bool GroupsService::deliver(NodeId from, std::string_view bytes) {
   auto message = wire::decode<groups::Message>(bytes);
-  if (message) dispatch(from, std::move(*message));
-  return message.has_value();
+  if (!message) return false;
+  // A leader with a full disk hands over to members that accept its no-op. The machine learns of a
+  // full disk only after the burst, too late to refuse, and could then answer no read as leader.
+  if (auto* const parcel = std::get_if<groups::Parcel>(&*message))
+    std::erase_if(parcel->messages,
+                  [&](const auto& one) { return ends_with_noop(one.message) && !has_room(); });
+  dispatch(from, std::move(*message));
+  return true;
 }
 
 void GroupsService::dispatch(NodeId from, groups::Message&& message) {
