@@ -158,6 +158,15 @@ class Edits(Debugger):
 
 
 class Server(Debugger):
+    def test_every_suggested_request_is_accepted(self):
+        self.serve(str(ROOT / "docs/examples/viewstamped.json"))
+        requests = self.ask("open")["requests"]
+        self.assertIn("cas", [request["name"] for request in requests])
+        for request in requests:
+            arguments = json.loads(request["example"].replace("$n", "1")) | {"who": "n1"}
+            edits = [{"step": 6, "fault": {request["name"]: arguments}}]
+            self.assertEqual(self.view(8, edits=edits)["warnings"], [])
+
     def test_only_the_page_may_ask(self):
         self.serve(RAFT)
         page = f"/?token={self.token}"

@@ -124,6 +124,12 @@ Json save(const Scenario& scenario, const DebugFlags& flags) {
   return answer;
 }
 
+// Loading SimGrid is most of the time of an early action. Without a platform and without flows,
+// both backends give the same trace.
+FabricKind fastest_fabric(const Scenario& scenario, FabricKind chosen) {
+  return scenario.network.platform.empty() && scenario.network.queues ? FabricKind::loop : chosen;
+}
+
 std::string answer_to(const Document& document, const DebugFlags& flags) {
   Reader request(document);
   const std::vector<std::string> questions{"open", "view", "outcome", "save"};
@@ -131,7 +137,7 @@ std::string answer_to(const Document& document, const DebugFlags& flags) {
   const Scenario scenario = load_edited(flags.scenario, request);
   const Destination destination = read_destination(request, scenario);
   request.finish();
-  const FabricKind fabric = flags.scenario.kind();
+  const FabricKind fabric = fastest_fabric(scenario, flags.scenario.kind());
   if (question == "open") return json_text(opening(scenario));
   if (question == "outcome") return json_text(outcome_of(scenario, fabric));
   if (question == "save") return json_text(save(scenario, flags));

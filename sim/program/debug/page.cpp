@@ -22,7 +22,7 @@ std::string example_value(const hosted::Field& field) {
     case Kind::text: return field.name == "key" ? R"("k1")" : R"("v$n")";
     case Kind::duration: return R"("100 ms")";
     case Kind::node: return R"("n1")";
-    default: return "$n";
+    default: return field.kind == Kind::any && field.name == "expected" ? "null" : "$n";
   }
 }
 

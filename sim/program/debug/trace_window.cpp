@@ -32,6 +32,8 @@ std::vector<HistoryOperation> recent_operations(const std::vector<TraceLine>& li
 
 }  // namespace
 
+TraceWindow::TraceWindow() { lines_.reserve(2 * kept_lines); }
+
 void TraceWindow::add(TraceLine&& line) {
   lines_.push_back(std::move(line));
   if (lines_.size() >= thinned_ + 2 * kept_lines) thin_out();

@@ -14,6 +14,8 @@ namespace lockstep::sim::debugger {
 // role and the last step of each node.
 class TraceWindow {
  public:
+  TraceWindow();
+
   void add(TraceLine&& line);
   [[nodiscard]] const std::vector<TraceLine>& lines() const { return lines_; }
 
