@@ -19,16 +19,16 @@ SETUP = """\
 All nodes run as real processes on one core, which the simulation models as one host with one core. The clients and the
 checks run on another core, and the logs are in `/dev/shm`. Messages and syncs take 1 ms in both. PBFT and HotStuff sign
 with Ed25519. The workload is a closed loop of writes that keeps the core busy, and the throughput is that of 3 seconds
-after a warm-up of 1 second.
+after a warm-up of 1 second. PBFT and HotStuff complete far fewer operations than Raft, so their window is 15 seconds.
 
 `lockstep calibrate` measures the costs at the smallest size of each protocol. The simulation then predicts two larger
 sizes with the same costs, and `lockstep calibrate --check` runs them for real. No parameter was fitted to a throughput.
 The rows of the calibrated sizes are no predictions: they show how well the model reproduces its own source."""
 SCENARIO = "scenarios/pbft/signature_costs.json"
-ON_REQUEST = "runs real processes on two cores for about two minutes"
+ON_REQUEST = "runs real processes on two cores for about four minutes"
 FIGURES = ()
 LIMIT = 25
-MISSES = ("Raft, 3 nodes, calibrated", "Raft, 7 nodes, predicted")
+MISSES = ("PBFT, 7 nodes, predicted",)
 SIZES = {"raft": (3, 5, 7), "pbft": (4, 7, 10), "hotstuff": (4, 7, 10)}
 LABELS = {"raft": "Raft", "pbft": "PBFT", "hotstuff": "HotStuff"}
 COMMON = {"duration": "5 s", "disk": {"latency": "1 ms"}, "network": {"latency": "1 ms", "ordering": "fifo"}}
@@ -36,8 +36,9 @@ WORKLOAD = {"keys": 1000, "mix": {"put": 1}, "value_bytes": 64, "start": "1 s", 
             "timeout": "5 s", "attempt_timeout": "5 s"}
 OWN: dict[str, dict[str, Any]] = {
     "raft": {"config": {"election_timeout": "500..800 ms"}, "workload": WORKLOAD | {"clients": 256}},
-    "pbft": {"config": {"view_timeout": "4 s"}, "workload": WORKLOAD | {"clients": 8}},
-    "hotstuff": {"config": {"block_interval": "0 ms", "round_timeout": "2 s"}, "workload": WORKLOAD | {"clients": 32}}}
+    "pbft": {"duration": "17 s", "config": {"view_timeout": "4 s"}, "workload": WORKLOAD | {"clients": 8}},
+    "hotstuff": {"duration": "17 s", "config": {"block_interval": "0 ms", "round_timeout": "2 s"},
+                 "workload": WORKLOAD | {"clients": 32}}}
 
 
 def obstacle() -> str:
@@ -80,6 +81,6 @@ def rows(found: dict[str, Any]) -> list[Row]:
 def remark(found: dict[str, Any]) -> str:
     busy = "; ".join(", ".join(f"{100 * check['busy_cores']:.0f}" for check in found[protocol]) + f" % for {label}"
                      for protocol, label in LABELS.items())
-    return (f"Over the whole run, the real nodes kept their core this busy: {busy}. The load begins after a fifth of "
-            "the run, so a protocol that idles until then reaches at most 80 %. Each reference value is one run, and "
-            "depends on the machine. HotStuff answers all clients at once, so its values move in steps of about 11 /s.")
+    return (f"Over the whole run, the real nodes kept their core this busy: {busy}. The load begins after one "
+            "second, so Raft reaches at most 80 %. Each reference value is one run, and "
+            "depends on the machine. HotStuff answers all clients at once, so its values move in steps of about 2 /s.")
