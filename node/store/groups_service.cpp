@@ -117,8 +117,8 @@ void GroupsService::end_of_burst(Duration sync) {
 bool GroupsService::deliver(NodeId from, std::string_view bytes) {
   auto message = wire::decode<groups::Message>(bytes);
   if (!message) return false;
-  // A leader with a full disk hands over to members that accept its no-op. The machine learns of a
-  // full disk only after the burst, too late to refuse, and could then answer no read as leader.
+  // A leader with a full disk hands over to members that accept its no-op. The state machine
+  // learns of its own full disk too late to refuse that entry, so the entry is dropped here.
   if (auto* const parcel = std::get_if<groups::Parcel>(&*message))
     std::erase_if(parcel->messages,
                   [&](const auto& one) { return ends_with_noop(one.message) && !has_room(); });
