@@ -35,6 +35,7 @@ Client::Client(NodeId self, std::vector<NodeId> servers, ClientConfig config, st
   check(Duration(0) <= config.backoff_low && config.backoff_low <= config.backoff_high,
         "the backoff is a range");
   target_ = random_.below(servers_.size());
+  if (config.congestion_control) congestion_.emplace(config.timeout, config.pipeline);
 }
 
 void Client::step(Instant now, const Event<Alphabet>& event, Out& out) {
@@ -94,7 +95,11 @@ void Client::hear(Turn turn, NodeId from, const kv::Reply& reply) {
 
 void Client::completed(Turn turn, Serial serial, Result&& result) {
   Slot* const slot = slot_of(serial);
-  if (slot == nullptr) return;
+  if (slot == nullptr) {
+    if (congestion_) congestion_->replied_late(turn.now);
+    return;
+  }
+  if (congestion_) congestion_->replied(turn.now, slot->start, slot->attempts.asked);
   if (!is_read(slot->operation)) used_ = turn.now;
   const auto finish = [&] { return Finished{std::move(result)}; };
   close(turn, *slot, ClientReply(std::in_place_type<Finished>, InPlace(finish)));
@@ -261,14 +266,16 @@ void Client::leave_idle_session(Instant now) {
 }
 
 bool Client::may_start() const {
-  return started_ < config_.pipeline && window_.size() < widest_window;
+  return started_ < config_.pipeline && window_.size() < widest_window &&
+         (!congestion_ || congestion_->may_start());
 }
 
 template <class Given>
 void Client::start(Turn turn, RequestId id, Given&& operation, Instant deadline) {
   leave_idle_session(turn.now);
-  window_.emplace_back(id, std::forward<Given>(operation), deadline);
+  window_.emplace_back(id, std::forward<Given>(operation), deadline).start = turn.now;
   ++started_;
+  if (congestion_) congestion_->started();
   attempt(turn, serial_at(window_.size() - 1));
 }
 
@@ -282,7 +289,10 @@ void Client::accept(Turn turn, RequestId id, const Operation& operation) {
 void Client::start_queued(Turn turn) {
   for (; !queue_.empty() && may_start(); queue_.pop_front()) {
     Queued& next = queue_.front();
-    start(turn, next.id, std::move(next.operation), next.deadline);
+    if (congestion_ && congestion_->is_too_late(turn.now, next.deadline))
+      answer(turn.out, next.id, Failed{Reason::never_sent});
+    else
+      start(turn, next.id, std::move(next.operation), next.deadline);
   }
 }
 
@@ -302,7 +312,8 @@ void Client::send(Turn turn, Attempts& attempts, Wish wish) {
   attempts.idle = false;
   attempts.at = servers_[target_];
   attempts.asked = turn.now;
-  attempts.due = turn.now + config_.attempt_timeout;
+  const Duration timeout = config_.attempt_timeout;
+  attempts.due = turn.now + (congestion_ ? congestion_->attempt_timeout(timeout) : timeout);
   if constexpr (std::is_same_v<Wish, ClientRequest>) attempts.due = attempts.due + allowance(wish);
   emit(turn.out, [&] {
     return Send<Alphabet::Message>{
@@ -315,6 +326,7 @@ void Client::close(Turn turn, Slot& slot, ClientReply&& reply) {
   check(!slot.closed, "an operation is answered once");
   slot.closed = true;
   --started_;
+  if (congestion_) congestion_->ended(turn.now, slot.start);
   answer(turn.out, slot.id, std::move(reply));
 }
 

@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "core/base/compiled_once.hpp"
+#include "core/base/congestion_control.hpp"
 #include "core/base/machine.hpp"
 #include "core/base/random.hpp"
 #include "core/kv/client_types.hpp"
@@ -89,6 +90,7 @@ class Client {
     std::uint32_t rejected = 0;     // of those
     std::uint32_t turned_away = 0;  // of those, by a server that did not propose it
     bool closed = false;            // answered; stays until it is the oldest
+    Instant start;
     friend bool operator==(const Slot&, const Slot&) = default;
   };
   struct Turn {
@@ -146,6 +148,7 @@ class Client {
   std::deque<Queued> queue_;
   TimerEpoch epoch_;
   std::optional<Instant> alarm_;  // never later than what is due first
+  std::optional<CongestionControl> congestion_;
 };
 
 }  // namespace lockstep::kv

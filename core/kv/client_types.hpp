@@ -21,6 +21,9 @@ struct ClientConfig {
   bool learns_servers = false;  // asks the leader that it is told of, whether it was listed or not
   // The servers' limit; after half of it without a write the next one opens a session. 0: none.
   Duration session_idle = usual_session_idle;
+  // While replies are slow, start fewer operations and retry later. An operation that has waited in
+  // the client for half of its timeout then fails as never_sent.
+  bool congestion_control = false;
   friend bool operator==(const ClientConfig&, const ClientConfig&) = default;
 };
 

@@ -13,7 +13,7 @@ void Client::step(Instant now, const Event<Alphabet>& event, Effects<Alphabet>& 
   }
   for (const std::uint64_t timestamp : schedule_.take_expired(now))
     finish(Timestamp(timestamp), kv::Unknown{kv::Reason::timed_out}, out);
-  for (; !queue_.empty() && queue_.front().deadline <= now; queue_.pop_front())
+  for (; !queue_.empty() && schedule_.is_too_late(now, queue_.front().deadline); queue_.pop_front())
     out.emplace_back(
         Answer<kv::ClientReply>{queue_.front().id, kv::Failed{kv::Reason::never_sent}});
 
@@ -37,7 +37,8 @@ void Client::step(Instant now, const Event<Alphabet>& event, Effects<Alphabet>& 
 
 void Client::receive(Instant now, const Reply& reply, Effects<Alphabet>& out) {
   const auto sent = sent_.find(reply.timestamp);
-  if (sent == sent_.end() || reply.client != committee_.self()) return;
+  if (reply.client != committee_.self()) return;
+  if (sent == sent_.end()) return schedule_.answered_late(now);
   if (is_client(reply.signer) || !committee_.verify(reply)) return;
   FlatMap<NodeId, Result>& results = sent->second.results;
   results[reply.signer] = reply.result;

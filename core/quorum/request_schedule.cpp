@@ -6,8 +6,17 @@
 
 namespace lockstep::quorum {
 
+RequestSchedule::RequestSchedule(const Settings& settings) : settings_(settings) {
+  if (settings.congestion_control) congestion_.emplace(settings.timeout, settings.pipeline);
+}
+
 bool RequestSchedule::has_room() const {
-  return open_.size() < std::min(settings_.pipeline, max_lanes);
+  return open_.size() < std::min(settings_.pipeline, max_lanes) &&
+         (!congestion_ || congestion_->may_start());
+}
+
+bool RequestSchedule::is_too_late(Instant now, Instant deadline) const {
+  return deadline <= now || (congestion_ && congestion_->is_too_late(now, deadline));
 }
 
 std::uint64_t RequestSchedule::open(Instant now, Instant deadline) {
@@ -16,6 +25,7 @@ std::uint64_t RequestSchedule::open(Instant now, Instant deadline) {
       free_.empty() ? open_.size() * timestamps_per_lane + 1 : free_.extract(free_.begin()).value();
   const Open& request = open_[timestamp] = {++opened_, now, deadline};
   plan(timestamp, now + wait_of(request));
+  if (congestion_) congestion_->started();
   return timestamp;
 }
 
@@ -24,13 +34,18 @@ void RequestSchedule::answered(std::uint64_t timestamp, Instant now) {
   newest_answered_ = std::max(newest_answered_, request.number);
   answered_at_ = now;
   latency_ = now - request.opened;
-  close(timestamp);
+  if (congestion_) congestion_->replied(now, request.opened, request.opened);
+  close(timestamp, now);
+}
+
+void RequestSchedule::answered_late(Instant now) {
+  if (congestion_) congestion_->replied_late(now);
 }
 
 std::vector<std::uint64_t> RequestSchedule::take_expired(Instant now) {
   std::vector<std::uint64_t> expired = due_by(now);
   std::erase_if(expired, [&](std::uint64_t one) { return open_.at(one).deadline > now; });
-  for (const std::uint64_t timestamp : expired) close(timestamp);
+  for (const std::uint64_t timestamp : expired) close(timestamp, now);
   return expired;
 }
 
@@ -69,7 +84,8 @@ void RequestSchedule::plan(std::uint64_t timestamp, Instant at) {
   due_.emplace(request.due, timestamp);
 }
 
-void RequestSchedule::close(std::uint64_t timestamp) {
+void RequestSchedule::close(std::uint64_t timestamp, Instant now) {
+  if (congestion_) congestion_->ended(now, open_.at(timestamp).opened);
   due_.erase({open_.at(timestamp).due, timestamp});
   open_.erase(timestamp);
   free_.insert(timestamp + 1);

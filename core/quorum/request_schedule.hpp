@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/congestion_control.hpp"
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
 
@@ -38,16 +39,22 @@ class RequestSchedule {
     // wait doubles with each attempt, is at least twice the latest latency, and starts again as
     // long as only earlier requests are being answered.
     bool backs_off = true;
+    bool congestion_control = false;
+    Duration timeout = {};  // of a request; only for congestion control
     friend bool operator==(const Settings&, const Settings&) = default;
   };
 
-  explicit RequestSchedule(const Settings& settings) : settings_(settings) {}
+  explicit RequestSchedule(const Settings& settings);
 
   [[nodiscard]] bool has_room() const;
+  // A request with this deadline has waited too long to be opened.
+  [[nodiscard]] bool is_too_late(Instant now, Instant deadline) const;
   // Returns the timestamp of a request that is sent now. REQUIRES: has_room().
   [[nodiscard]] std::uint64_t open(Instant now, Instant deadline);
   // REQUIRES: the request is open.
   void answered(std::uint64_t timestamp, Instant now);
+  // A replica has answered a request that is no longer open.
+  void answered_late(Instant now);
 
   // Closes and returns the requests whose deadline has come.
   [[nodiscard]] std::vector<std::uint64_t> take_expired(Instant now);
@@ -69,7 +76,7 @@ class RequestSchedule {
 
   [[nodiscard]] Duration wait_of(const Open& request) const;
   void plan(std::uint64_t timestamp, Instant at);
-  void close(std::uint64_t timestamp);
+  void close(std::uint64_t timestamp, Instant now);
   [[nodiscard]] std::vector<std::uint64_t> due_by(Instant now) const;
 
   Settings settings_;
@@ -79,6 +86,7 @@ class RequestSchedule {
   std::uint64_t opened_ = 0, newest_answered_ = 0;
   Instant answered_at_;
   Duration latency_;
+  std::optional<CongestionControl> congestion_;
 };
 
 }  // namespace lockstep::quorum

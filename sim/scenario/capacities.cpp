@@ -24,6 +24,15 @@ bool measures_disks(const Scenario& scenario) {
           std::any_of(scenario.servers.begin(), scenario.servers.end(), has_own_disk));
 }
 
+bool uses_congestion_control(const Scenario& scenario) {
+  const Workload& load = scenario.workload;
+  // Other scenarios study faults, and a slow start would only delay their first operations.
+  const bool measures_throughput = scenario.faults.empty() || load.window;
+  return load.congestion_control.value_or(measures_throughput &&
+                                          load.operations != std::uint64_t{0} &&
+                                          (measures_links(scenario) || scenario.processors));
+}
+
 const FigureSpecs& utilisation_figures() {
   using enum FigureKind;
   static const FigureSpecs figures{

@@ -13,6 +13,9 @@ struct Scenario;
 [[nodiscard]] bool measures_links(const Scenario& scenario);
 // A sync can take time, and the scenario has clients or a disk bandwidth.
 [[nodiscard]] bool measures_disks(const Scenario& scenario);
+// The clients slow down under overload. That is the default where a generated load measures the
+// throughput of links or processors that have a limit.
+[[nodiscard]] bool uses_congestion_control(const Scenario& scenario);
 
 // The utilisation and the waiting time of the busiest link, processor and disk.
 [[nodiscard]] const FigureSpecs& utilisation_figures();

@@ -129,6 +129,8 @@ void read_patience(Reader& reader, Workload& workload) {
                                        to_text(workload.timeout) + "; make it shorter");
   }
   workload.backoff = reader.range("backoff", workload.backoff);
+  const bool congestion_control = reader.boolean("congestion_control", false);
+  if (reader.has("congestion_control")) workload.congestion_control = congestion_control;
 }
 
 void read_span(Reader& reader, const ParseContext& context, Workload& workload) {

@@ -98,6 +98,7 @@ struct Workload {
   Duration warm_up = {};                // from `start` to the measured window
   std::optional<Duration> window = {};  // length of the measured window; none: until `stop`
   std::optional<Ratio> zipf = {};       // exponent of the keys' popularity; none: uniform
+  std::optional<bool> congestion_control = {};  // none: see uses_congestion_control()
 };
 
 struct Expect {

@@ -175,6 +175,30 @@ class Capacity(Project):
         self.assertIn(bottleneck["text"], (folder / "report.html").read_text())
         self.assertIn(f"\nbottleneck: {bottleneck['text']}\n", self.lockstep("run", *self.slow_links(), "--no-write"))
 
+    def test_overload_keeps_the_peak_throughput_unless_congestion_control_is_off(self) -> None:
+        def throughput(*settings: str) -> float:
+            words = self.slow_links("nodes=4", "duration=21 s", "network.bandwidth=1 Mbps", "workload.clients=4",
+                                    "workload.warm_up=10 s", *settings)
+            summary = json.loads(self.lockstep("run", *words, "--json", "--no-write"))
+            return float(summary["figures"]["window_throughput_per_s"])
+
+        configs = {"raft": {}, "pbft": {"view_timeout": "5 s", "status_interval": "5 s"},
+                   "hotstuff": {"round_timeout": "5 s", "batch_size": 4}, ROOT / "docs/examples/viewstamped.py": {}}
+        for protocol, config in configs.items():
+            with self.subTest(protocol):
+                closed_loop = [f"protocol={protocol}", f"config={json.dumps(config)}"]
+                overload = [*closed_loop, "workload.rate=150 /s"]
+                peak = throughput(*closed_loop)
+                self.assertGreater(throughput(*overload), 0.85 * peak)
+                self.assertLess(throughput(*overload, "workload.congestion_control=false"), 0.1 * peak)
+
+    def test_raft_keeps_its_peak_throughput_with_many_clients_and_with_large_values(self) -> None:
+        for size, load in ((1000, ["workload.clients=1000"]), (1000, ["workload.clients=500", "workload.rate=3000 /s"]),
+                           (20_000, ["workload.rate=100 /s"])):
+            words = self.slow_links("duration=21 s", "workload.warm_up=10 s", f"workload.value_bytes={size}", *load)
+            figures = json.loads(self.lockstep("run", *words, "--json", "--no-write"))["figures"]
+            self.assertAlmostEqual(figures["window_throughput_per_s"] * size / 312_500, 1, delta=0.1, msg=load)
+
     def test_other_bottlenecks(self) -> None:
         def bottleneck(*settings: str) -> dict[str, Any]:
             words = self.slow_links("workload.clients=4", "workload.window=300 ms", *settings)

@@ -11,6 +11,7 @@
 #include "core/text/to_text.hpp"
 #include "sim/hosted/service/client.hpp"
 #include "sim/scenario/byzantine_declaration.hpp"
+#include "sim/scenario/capacities.hpp"
 
 namespace lockstep::hosted {
 namespace {
@@ -19,12 +20,14 @@ kv::Client make_retrier(const ClientOptions& options) {
   std::vector<NodeId> servers;
   for (std::uint32_t n = 1; n <= options.scenario.nodes; ++n) servers.emplace_back(n);
   const sim::Workload& load = options.scenario.workload;
-  const kv::ClientConfig config{.attempt_timeout = load.attempt_timeout,
-                                .timeout = load.timeout,
-                                .backoff_low = load.backoff.low,
-                                .backoff_high = load.backoff.high,
-                                .pipeline = load.pipeline,
-                                .session_idle = {}};
+  const kv::ClientConfig config{
+      .attempt_timeout = load.attempt_timeout,
+      .timeout = load.timeout,
+      .backoff_low = load.backoff.low,
+      .backoff_high = load.backoff.high,
+      .pipeline = load.pipeline,
+      .session_idle = {},
+      .congestion_control = sim::uses_congestion_control(options.scenario)};
   return {options.self, std::move(servers), config, options.seed};
 }
 
@@ -101,9 +104,15 @@ class StandardClient final : public ServiceClient {
     }
   }
 
+  // A late result tells the retrier that the node is slow. No operation has the serial 0.
+  void receive_late(NodeId from, const Payload& reply) {
+    if (!options_.faulty.contains(from) && reply.type != "redirect")
+      tell_retrier(from, kv::Completed{kv::Serial(), kv::Done{}});
+  }
+
   void receive(NodeId from, const ClientMessage& message) {
     const auto found = operation_of_attempt_.find(message.attempt);
-    if (found == operation_of_attempt_.end()) return;
+    if (found == operation_of_attempt_.end()) return receive_late(from, message.payload);
     OpenOperation& operation = open_.at(found->second);
     const Payload& reply = message.payload;
     const std::uint32_t nodes = options_.scenario.nodes;

@@ -107,7 +107,7 @@ struct SimulatedGroups {
     std::vector<NodeId> asked = sharded::coordinators_of(scenario);
     const auto first = static_cast<std::ptrdiff_t>(self.value() % asked.size());
     std::rotate(asked.begin(), asked.begin() + first, asked.end());
-    kv::ClientConfig calls = client_config(scenario.workload);
+    kv::ClientConfig calls = client_config(scenario);
     calls.session_idle = Duration();
     return {kv::Client(self, asked, calls, seed), scenario.workload.keys,
             sharded::rooms_of(scenario)};

@@ -7,6 +7,7 @@
 
 #include "core/hotstuff/messages.hpp"
 #include "sim/hosted/author/lockstep.hpp"
+#include "sim/scenario/capacities.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/byzantine/keys.hpp"
 
@@ -51,7 +52,10 @@ class StoreClient final : public hosted::Machine {
       : committee_(byzantine::committee_of(scenario, self)),
         timeout_(scenario.workload.timeout),
         request_size_(declared_size(config.request_bytes)),
-        schedule_({scenario.workload.attempt_timeout, scenario.workload.pipeline}) {}
+        schedule_({.attempt_timeout = scenario.workload.attempt_timeout,
+                   .pipeline = scenario.workload.pipeline,
+                   .congestion_control = sim::uses_congestion_control(scenario),
+                   .timeout = timeout_}) {}
 
   void step(Instant now, const hosted::Event& event, hosted::Effects& out) override {
     for (const std::uint64_t timestamp : schedule_.take_expired(now)) sent_.erase(timestamp);
@@ -65,7 +69,7 @@ class StoreClient final : public hosted::Machine {
         transmit(sent_.at(timestamp), out);
     }
     for (; !queue_.empty() && schedule_.has_room(); queue_.pop_front()) {
-      if (queue_.front().deadline > now) begin(now, queue_.front(), out);
+      if (!schedule_.is_too_late(now, queue_.front().deadline)) begin(now, queue_.front(), out);
     }
     if (const auto at = schedule_.next_wake_up(); at && (!wakes_at_ || *at < *wakes_at_)) {
       wakes_at_ = at;
@@ -107,7 +111,7 @@ class StoreClient final : public hosted::Machine {
     if (in.message.type != Executed::name) return;
     const auto reply = author::value_of<Executed>(in.message);
     const auto found = sent_.find(reply.timestamp);
-    if (found == sent_.end()) return;
+    if (found == sent_.end()) return schedule_.answered_late(now);
     Sent& sent = found->second;
     if (!sent.replied.insert(in.from).second) return;
     if (++sent.votes[reply.result] <= committee_.f()) return;

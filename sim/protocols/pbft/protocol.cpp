@@ -96,7 +96,7 @@ struct PbftProtocol {
 
   static Client make_client(NodeId self, const std::vector<NodeId>&, const Scenario& scenario,
                             std::uint64_t) {
-    kv::ClientConfig config = client_config(scenario.workload);
+    kv::ClientConfig config = client_config(scenario);
     config.pipeline = pbft_pipeline(scenario.workload);
     return {byzantine::committee_of(scenario, self), config, pbft_clients_back_off(scenario)};
   }

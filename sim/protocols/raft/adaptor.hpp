@@ -100,7 +100,7 @@ struct RaftProtocol {
 
   static Client make_client(NodeId self, const std::vector<NodeId>& servers,
                             const Scenario& scenario, std::uint64_t seed) {
-    kv::ClientConfig config = client_config(scenario.workload);
+    kv::ClientConfig config = client_config(scenario);
     const RaftSettings settings = raft_settings(scenario);
     config.session_idle = settings.members > 0 ? settings.session_idle : Duration();
     return Client(self, servers, config, seed);

@@ -5,6 +5,7 @@
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
 #include "sim/protocols/raft/format.hpp"
+#include "sim/scenario/capacities.hpp"
 #include "sim/world/rosters.hpp"
 
 namespace lockstep::sim {
@@ -43,6 +44,12 @@ kv::ClientConfig client_config(const Workload& load) {
           .backoff_low = load.backoff.low,
           .backoff_high = load.backoff.high,
           .pipeline = load.pipeline};
+}
+
+kv::ClientConfig client_config(const Scenario& scenario) {
+  kv::ClientConfig config = client_config(scenario.workload);
+  config.congestion_control = uses_congestion_control(scenario);
+  return config;
 }
 
 kv::ChangeMembers change_in(std::string_view verb) {

@@ -22,6 +22,8 @@ struct StoreConfig : kv::Config {
 // REQUIRES: a scenario of the protocol raft.
 [[nodiscard]] StoreConfig server_config(const Scenario& scenario);
 [[nodiscard]] kv::ClientConfig client_config(const Workload& load);
+// Also decides on congestion control, whose default depends on the whole scenario.
+[[nodiscard]] kv::ClientConfig client_config(const Scenario& scenario);
 
 // "change_members +4 -2 learners cancel"
 [[nodiscard]] kv::ChangeMembers change_in(std::string_view verb);

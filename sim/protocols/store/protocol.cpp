@@ -31,7 +31,7 @@ struct SimulatedStore : RaftProtocol {
 
   static Client make_client(NodeId self, const std::vector<NodeId>& servers,
                             const Scenario& scenario, std::uint64_t seed) {
-    kv::ClientConfig calls = client_config(scenario.workload);
+    kv::ClientConfig calls = client_config(scenario);
     calls.session_idle = config(scenario).session_idle;
     return {kv::Client(self, servers, calls, seed),
             store::Worker(store::habits_of(scenario), self.value() - client_base)};

@@ -9,7 +9,7 @@ RaftClient::RaftClient(const sim::Scenario& scenario, const ClientSetting& setti
     : network_(setting.network),
       seen_(seen),
       endpoint_(scenario.nodes + setting.number - 1),
-      remote_(setting.io, setting.servers, sim::client_config(scenario.workload), setting.number,
+      remote_(setting.io, setting.servers, sim::client_config(scenario), setting.number,
               setting.seed, this) {}
 
 void RaftClient::start(const sim::HistoryOperation& operation, Answered answered) {
