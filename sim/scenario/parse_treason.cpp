@@ -166,6 +166,7 @@ class TreasonReader {
     if (const auto add = reader_.take("add")) treason_.amount = read_amount(*add);
     if (const auto heard = take_declared("heard")) treason_.heard = heard->integer(1, 64);
     if (const auto keep = take_declared("keep")) treason_.keep = keep->integer(0, 1'000'000);
+    if (const auto item = take_declared("item")) treason_.item = read_amount(*item);
   }
 
   void read_set(const Value& value) {

@@ -59,9 +59,10 @@ struct Treason {
   bool sign = true;
   std::string phase = {};
   std::vector<std::vector<NodeId>> camps = {};
-  std::vector<std::string> values = {};  // JSON: one for a lie, or one for each camp
-  std::size_t heard = 0;                 // use the nth latest other value of this field; from 1
-  std::optional<std::size_t> keep = {};  // shorten a list to this length
+  std::vector<std::string> values = {};   // JSON: one for a lie, or one for each camp
+  std::size_t heard = 0;                  // use the nth latest other value of this field; from 1
+  std::optional<std::size_t> keep = {};   // shorten a list to this length
+  std::optional<std::int64_t> item = {};  // change one occurrence: 0 is the first, -1 the last
 };
 constexpr std::string_view name_of(Treason::Kind kind) {
   switch (kind) {

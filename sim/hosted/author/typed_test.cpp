@@ -112,6 +112,21 @@ TEST_CASE_FIXTURE(TwoTraitors, "in a changed certificate only the traitors' vote
   CHECK(arrives(proof, deed(Deed::lie, "hash", -1)).hash != proof.hash);
 }
 
+TEST_CASE_FIXTURE(TwoTraitors, "a lie about one item leaves the other votes valid") {
+  const SignedProof proof = replica(1).sign(SignedProof{{vote_of(1), vote_of(4), vote_of(2)}});
+  for (const char* field : {"votes.block", "votes"}) {
+    Treason lie = deed(Deed::lie, field, 1);
+    lie.item = 0;
+    CHECK(arrives(proof, lie).votes == std::vector{vote_of(1, 11), vote_of(4), vote_of(2)});
+    lie.item = -1;
+    CHECK(arrives(proof, lie).votes == std::vector{vote_of(1), vote_of(4), vote_of(2, 11)});
+    for (const int absent : {3, -4}) {
+      lie.item = absent;
+      CHECK(send(proof, lie).front().kind == Outgoing::Kind::untouched);
+    }
+  }
+}
+
 TEST_CASE_FIXTURE(TwoTraitors, "each camp gets its own value") {
   Treason split = deed(Deed::equivocate, "block", 5);
   split.camps = {{NodeId(3)}, {NodeId(4), NodeId(5)}};

@@ -20,6 +20,24 @@ sim::MessageHeader header_of(const Envelope& envelope) {
   return {envelope.from.node, envelope.to, envelope.name, envelope.position.phase};
 }
 
+// The values that a lie changes. With `item`, a list stands for its items, unless the list is to be
+// shortened or replaced by one that was heard.
+std::vector<JsonTree*> lie_targets(const Treason& treason, JsonTree& body) {
+  std::vector<JsonTree*> fields = fields_at(body, treason.field);
+  if (!treason.item) return fields;
+  std::vector<JsonTree*> values;
+  for (JsonTree* field : fields) {
+    if (field->kind != JsonTree::Kind::list || treason.keep || treason.heard != 0) {
+      values.push_back(field);
+    } else {
+      for (JsonTree& item : field->items) values.push_back(&item);
+    }
+  }
+  const std::int64_t index = *treason.item + (*treason.item < 0 ? std::ssize(values) : 0);
+  if (index < 0 || index >= std::ssize(values)) return {};
+  return {values[static_cast<std::size_t>(index)]};
+}
+
 }  // namespace
 
 bool selects(const Treason& treason, const Envelope& envelope) {
@@ -108,7 +126,7 @@ bool Coalition::rewrite(const Treason& treason, NodeId to, Outgoing& outgoing) {
     keep_fields_of(body, type);
     message.type = type.name;
   }
-  for (JsonTree* field : fields_at(body, treason.field)) change(treason, to, *field);
+  for (JsonTree* field : lie_targets(treason, body)) change(treason, to, *field);
   message.body = body.dump();
   if (message == outgoing.message) return false;
   if (!sign(treason, to, message)) {
