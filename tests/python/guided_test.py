@@ -130,6 +130,32 @@ class Campaigns(Project):
         self.example("tendermint.py", "self.locked_round <= since", "self.locked_value is None")
         self.assertEqual(self.fuzz("1..1000", "--stop-at", "1", code=1)["firsts"][0]["rule"], "progress")
 
+    def test_an_incomplete_validation_of_certificates_is_found(self):
+        enough = "len({vote.signer for vote in certificate.votes}) >= self.quorum"
+        for wrong in ("sum(vote.signer in signers for vote in certificate.votes) >= self.quorum",
+                      "len(signers) == len(certificate.votes)",
+                      f"{enough} and certificate.votes[-1].signer in signers",
+                      f"{enough} and signers and all(map(self.verify, certificate.votes))"):
+            with self.subTest(wrong):
+                self.example("signed_echo.py", "len(signers) >= self.quorum", wrong)
+                found = self.fuzz("1..1000", "--stop-at", "1", code=1)
+                self.assertIn(found["firsts"][0]["rule"], ("agreement", "validity"))
+
+    def test_a_certificate_may_be_a_dict_or_hold_only_signatures(self):
+        for hint, sent, received, wrong in (
+                ("dict[NodeId, Vote]", "dict(votes)", "certificate.votes.values()", (" and self.verify(vote)}", "}")),
+                ("dict[NodeId, str]", "{node: vote.signature for node, vote in votes.items()}",
+                 "[Vote(round, value, signer=node, signature=text) for node, text in certificate.votes.items()]",
+                 (">= self.quorum", "== len(certificate.votes)"))):
+            source = (ROOT / "docs/examples/signed_echo.py").read_text().replace("list[Vote]", hint)
+            source = source.replace("list(votes.values())", sent).replace("certificate.votes", received)
+            with self.subTest(hint):
+                self.write("p.py", source)
+                self.fuzz("1..60")
+                self.write("p.py", source.replace(*wrong))
+                found = self.fuzz("1..1000", "--stop-at", "1", code=1)
+                self.assertIn(found["firsts"][0]["rule"], ("agreement", "validity"))
+
     def test_senders_are_forged_only_if_that_is_declared(self):
         self.protocol(SIGNED % ["traitor"])
         self.fuzz("1..60")

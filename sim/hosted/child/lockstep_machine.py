@@ -1066,12 +1066,22 @@ class _Codec:
         for field, hint in self.fields:
             inner = _optional_of(hint)
             if typing.get_origin(inner) in (list, tuple, set, frozenset) and typing.get_args(inner):
-                inner = typing.get_args(inner)[0]
                 yield {"name": prefix + field.name, "kind": "any", "default": []}
             else:
                 yield {"name": prefix + field.name, "kind": _KINDS.get(hint, "any")}
-            if dataclasses.is_dataclass(inner) and inner not in outer:
-                yield from _codec(inner).paths(f"{prefix}{field.name}.", (*outer, inner))
+            kinds = [kind for kind in _dataclasses_in(hint) if kind not in outer]
+            yield from {path["name"]: path for kind in kinds
+                        for path in _codec(kind).paths(f"{prefix}{field.name}.", (*outer, *kinds))}.values()
+
+
+def _dataclasses_in(hint: Any) -> list[Any]:
+    """Looks into the unions and collections that are encoded as lists, because a path passes only through those."""
+    origin, arguments = typing.get_origin(hint), typing.get_args(hint)
+    if dataclasses.is_dataclass(hint):
+        return [hint]
+    if origin not in (*_COLLECTIONS, typing.Union, types.UnionType) or (origin is dict and arguments[:1] == (str,)):
+        return []
+    return [kind for argument in arguments for kind in _dataclasses_in(argument)]
 
 
 @functools.cache

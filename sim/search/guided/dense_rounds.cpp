@@ -75,7 +75,9 @@ class SplitRounds : FaultWriter {
     Json round = Json::object();
     const bool leads = description_.byzantine->has_leaders && !dice_.one_in(8);
     if (leads) round["leader"] = dice_.pick(faulty_);
-    if (dice_.one_in(4)) {
+    if (may_have_certificates(*sketch_.stage.format) && dice_.one_in(4)) {
+      round["changes"] = draw_false_certificates(dice_, sketch_.stage);
+    } else if (dice_.one_in(4)) {
       round["changes"] = draw_small_changes(dice_, sketch_.stage);
     } else {
       const std::string& phase = leads && dice_.one_in(2) ? phases_.front() : dice_.pick(phases_);

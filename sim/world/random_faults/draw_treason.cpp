@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "sim/scenario/fault_spec.hpp"
+#include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/rounds.hpp"
 #include "sim/world/byzantine/declaration.hpp"
 
@@ -42,6 +44,29 @@ bool has_signer(const MessageFormat& message) {
                      [](const std::string& field) { return leaf_name(field) == "signer"; });
 }
 
+// No message of a hosted protocol describes a field of this name as a number, text or enum.
+bool has_unknown_type(const ProtocolFormat& format, const std::string& name) {
+  if (format.definition == nullptr) return false;
+  for (const hosted::PayloadType& message : format.definition->description().messages) {
+    for (const hosted::Field& field : message.fields) {
+      const bool is_scalar = field.kind != hosted::Field::Kind::any || !field.examples.empty();
+      if (field.name == name && is_scalar) return false;
+    }
+  }
+  return true;
+}
+
+// A description does not tell a list from a nested struct or another value of unknown type.
+std::vector<std::string> possible_lists(const ProtocolFormat& format,
+                                        const MessageFormat& message) {
+  std::set<std::string> paths;
+  for (const std::string& field : message.fields) {
+    if (leaf_name(field) != field || has_unknown_type(format, field))
+      paths.insert(field.substr(0, field.rfind('.')));
+  }
+  return {paths.begin(), paths.end()};
+}
+
 // A lie can turn an answer into a question, or make a peer ask again. Without a limit, that
 // exchange would never end, and a network that duplicates messages would make it grow
 // exponentially.
@@ -51,6 +76,15 @@ Json limited(Json behaviours) {
     if (!behaviour.contains("silent")) behaviour.front()["times"] = max_messages;
   }
   return behaviours;
+}
+
+Json round_changes(const Json& from, const Json& behaviours) {
+  Json changes = Json::array();
+  for (const Json& behaviour : limited(behaviours)) {
+    changes.push_back({{"from", from}});
+    changes.back().update(behaviour);
+  }
+  return changes;
 }
 
 // Generates the behaviours of one faulty node.
@@ -85,6 +119,7 @@ class Liar {
   }
 
   Json behaviours() {
+    if (may_have_certificates(*stage_.format) && dice_.one_in(4)) return false_certificates();
     const bool signs = std::any_of(messages_.begin(), messages_.end(), has_signer);
     if (declared_ != nullptr && signs && dice_.one_in(4)) return forgeries();
     const bool reliable = declared_ != nullptr && declared_->reliable_links;
@@ -124,6 +159,23 @@ class Liar {
     return does;
   }
 
+  Json false_certificates() {
+    const Json to = receivers();
+    Json does = Json::array();
+    while (does.empty()) {
+      for (const MessageFormat& message : messages_) {
+        const std::vector<std::string> lists = possible_lists(*stage_.format, message);
+        if (lists.empty() || dice_.one_in(2)) continue;
+        for (Json& lie : false_certificate(message, dice_.pick(lists))) {
+          lie["message"] = message.name;
+          lie["to"] = to;
+          does.push_back({{"lie", lie}});
+        }
+      }
+    }
+    return does;
+  }
+
  private:
   // One lie, told alike in every statement and in the name of every node. Only the verification of
   // signatures can expose it.
@@ -141,6 +193,55 @@ class Liar {
     for (std::uint32_t node = 1; node <= stage_.nodes; ++node)
       does.push_back({{"forge", {{"signer", node_name(node)}, {"to", to}}}});
     return does;
+  }
+
+  // A lie, with a list of votes or requests that passes all but a complete validation.
+  Json false_certificate(const MessageFormat& message, const std::string& list) {
+    enum class Flaw : std::uint8_t { too_few, repeated_signer, one_changed, one_valid };
+    using enum Flaw;
+    const std::string signer = list + ".signer";
+    const bool is_signed = std::count(message.fields.begin(), message.fields.end(), signer) > 0;
+    const Flaw flaw = is_signed ? dice_.pick({too_few, repeated_signer, one_changed, one_valid})
+                                : dice_.pick({too_few, one_changed});
+    const int item = dice_.pick({0, -1});
+    Json lies = Json::array();
+    for (const std::string& field : draw_certified_fields(message, list)) {
+      lies.push_back({{"field", field}, {"add", 1}});
+      if (flaw == one_changed && field.starts_with(list + ".")) lies.back()["item"] = item;
+    }
+    if (flaw == too_few) add_shortenings(message, list, lies);
+    // The traitor's own vote may be at the other end, where it would count as a repetition.
+    if (flaw == one_valid)
+      lies.push_back({{"field", signer}, {"set", receivers().back()}, {"item", -1 - item}});
+    if (!is_signed || (flaw == one_changed && dice_.one_in(2))) return lies;
+    lies.push_back({{"field", signer}, {"set", name()}});
+    if (flaw == one_changed || flaw == one_valid) lies.back()["item"] = item;
+    return lies;
+  }
+
+  // If the path names a struct, the list may be one of its fields.
+  void add_shortenings(const MessageFormat& message, const std::string& path, Json& lies) {
+    const std::uint32_t length = dice_.below(2);
+    lies.push_back({{"field", path}, {"keep", length}});
+    for (const std::string& field : message.fields) {
+      if (field == path + "." + leaf_name(field))
+        lies.push_back({{"field", field}, {"keep", length}});
+    }
+  }
+
+  // A field in or beside the list, and all other fields of that name.
+  std::vector<std::string> draw_certified_fields(const MessageFormat& message,
+                                                 const std::string& list) {
+    const std::string parent = list.substr(0, list.rfind('.') + 1);
+    std::vector<std::string> near = message.fields;
+    std::erase_if(near, [&](const std::string& field) {
+      const std::string leaf = leaf_name(field);
+      return !field.starts_with(parent) || leaf == "signer" || leaf == "signature";
+    });
+    const std::string leaf = leaf_name(dice_.pick(near.empty() ? message.fields : near));
+    std::vector<std::string> alike = message.fields;
+    std::erase_if(alike, [&](const std::string& field) { return leaf_name(field) != leaf; });
+    return alike;
   }
 
   // If links are reliable, only a traitor can leave each node with different messages.
@@ -319,12 +420,19 @@ Json draw_twins(Dice& dice, const Stage& stage) {
 Json draw_small_changes(Dice& dice, const Stage& stage) {
   Liar liar(dice, stage);
   const Json from = liar.actors();
-  Json changes = Json::array();
-  for (const Json& behaviour : limited(liar.small_changes())) {
-    changes.push_back({{"from", from}});
-    changes.back().update(behaviour);
-  }
-  return changes;
+  return round_changes(from, liar.small_changes());
+}
+
+bool may_have_certificates(const ProtocolFormat& format) {
+  return format.byzantine != nullptr &&
+         std::any_of(format.byzantine->messages.begin(), format.byzantine->messages.end(),
+                     [&](const auto& message) { return !possible_lists(format, message).empty(); });
+}
+
+Json draw_false_certificates(Dice& dice, const Stage& stage) {
+  Liar liar(dice, stage);
+  const Json from = liar.actors();
+  return round_changes(from, liar.false_certificates());
 }
 
 }  // namespace lockstep::sim

@@ -36,4 +36,10 @@ void draw_culprits_for(const Scenario& scenario, Dice& dice, Stage& stage);
 // REQUIRES: has_culprits(stage), and a protocol with a Byzantine declaration.
 [[nodiscard]] Json draw_small_changes(Dice& dice, const Stage& stage);
 
+// The protocol has a Byzantine declaration, and a message that may hold a list.
+[[nodiscard]] bool may_have_certificates(const ProtocolFormat& format);
+// The `changes` of a round in which lies come with flawed lists of votes or requests.
+// REQUIRES: may_have_certificates().
+[[nodiscard]] Json draw_false_certificates(Dice& dice, const Stage& stage);
+
 }  // namespace lockstep::sim
