@@ -23,14 +23,15 @@ its `network.bandwidth`, so only the kernel limits them. A value is the higher t
 write without pauses, in a window of 7.5 s. Batches hold up to 8 requests, and all timeouts are longer than the wait
 for a link. No parameter was fitted.
 
-The two set-ups differ in three ways. The clients run in the `lockstep` program and reach the real nodes through pipes,
+The two set-ups differ in four ways. The clients run in the `lockstep` program and reach the real nodes through pipes,
 so requests and replies cross only the simulated links. Real messages also carry the headers of the transport, TCP, IP
-and Ethernet, and cause acknowledgements. Real signatures are longer than simulated ones."""
+and Ethernet, and cause acknowledgements. Real signatures are longer than simulated ones. The filter has one FIFO queue,
+whereas simulated flows take turns."""
 SCENARIO = "scenarios/mixed/paper_shaped_links.json"
-SWEEPS = {"simulated": ()}
+SWEEPS = {"simulated": (), "large_quantum": ("network.quantum=64 KiB",)}
 FIGURES = ()
 ON_REQUEST = "needs root and takes five minutes"
-MISSES = ("HotStuff, 4 nodes, 4000 bytes",)
+MISSES = ("HotStuff, 4 nodes, 1000 bytes", "HotStuff, 4 nodes, 4000 bytes")
 NAMES = {"raft": "Raft", "pbft": "PBFT", "hotstuff": "HotStuff"}
 AXES = ("nodes", "workload.value_bytes", "workload.clients")
 BITS_PER_SECOND = 8_000_000
@@ -73,6 +74,7 @@ def throughputs(found: dict[str, Any]) -> dict[tuple[str, int, int], pd.DataFram
     real = pd.DataFrame(found["real"])
     both = simulated.groupby(["protocol", *AXES], sort=False)[THROUGHPUT].mean().to_frame("simulated")
     both["real"] = real.groupby(["protocol", *AXES])[THROUGHPUT].mean()
+    both["large_quantum"] = found["large_quantum"].groupby(["protocol", *AXES])[THROUGHPUT].mean()
     return dict(iter(both.groupby(level=[0, 1, 2], sort=False)))
 
 
@@ -87,10 +89,14 @@ def rows(found: dict[str, Any]) -> list[Row]:
 
 
 def remark(found: dict[str, Any]) -> str:
-    lines = ["Operations per second at both loads:", "",
-             "| Case | Real, 24 clients | Real, 48 clients | Simulated, 24 clients | Simulated, 48 clients |",
-             "|---|---|---|---|---|"]
+    lines = ["The next table has the operations per second at both loads. Its last column is the simulated peak with a",
+             "`network.quantum` of 64 KiB, which resembles the FIFO queue of `tc tbf`. That setting was chosen with",
+             "knowledge of these cases, so the column is not an independent prediction.", "",
+             "| Case | Real, 24 clients | Real, 48 clients | Simulated, 24 clients | Simulated, 48 clients "
+             "| Large quantum |", "|---|---|---|---|---|---|"]
     for case, own in throughputs(found).items():
         cells = [f"{value:.1f}" for value in (*own["real"], *own["simulated"])]
+        peak = own["large_quantum"].max()
+        cells.append(f"{peak:.1f} ({100 * (peak / own['real'].max() - 1):+.1f} %)")
         lines.append(f"| {label(*case)} | {' | '.join(cells)} |")
     return "\n".join(lines)

@@ -90,6 +90,11 @@ Network read_network(Reader reader, const ParseContext& context) {
   network.checksum = reader.boolean("checksum", network.checksum);
   network.bulk_from = reader.size("bulk_from", network.bulk_from);
   network.queues = reader.boolean("queues", network.queues);
+  if (const auto quantum = reader.take("quantum")) {
+    network.quantum = quantum->size();
+    if (*network.quantum < 1500 || *network.quantum > 65'536)
+      reader.fail("quantum", "is out of range; use a size from \"1500 B\" to \"64 KiB\"");
+  }
   reader.finish();
   return network;
 }

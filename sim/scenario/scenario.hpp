@@ -58,6 +58,8 @@ struct Network {
       65536;                 // encoded bytes from which a message is a flow that shares bandwidth
   bool queues = true;        // messages wait for the links that they share
   bool connections = false;  // nodes talk over connections, which a lost message resets
+  // The bytes that a flow sends in one turn on a link. By default they follow the bandwidth.
+  std::optional<std::uint64_t> quantum = std::nullopt;
   friend bool operator==(const Network&, const Network&) = default;
 };
 

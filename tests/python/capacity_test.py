@@ -1,6 +1,7 @@
 """Checks the capacity of links on both network backends and on platform files, and what a run reports about it."""
 
 import csv
+import itertools
 import json
 import os
 import pathlib
@@ -105,12 +106,12 @@ class Capacity(Project):
     def test_no_link_of_a_node_exceeds_its_bandwidth_and_no_message_overtakes(self) -> None:
         pairs = [(sender, to) for sender in range(1, 5) for to in range(1, 5) if sender != to]
         throttle = {"at": "0 s", "throttle": {"who": "n1", "bandwidth": "4 Mbps"}}
-        for seed in SEEDS:
+        for seed, turns in itertools.product(SEEDS, ({}, {"quantum": "64 KiB"})):
             plan = random_plan(random.Random(seed), pairs)
             found = [self.deliver(fabric, plan, faults=[throttle],
-                                  network={"bandwidth": "8 Mbps", "bulk_from": bulk_from})
+                                  network={"bandwidth": "8 Mbps", "bulk_from": bulk_from, **turns})
                      for fabric, bulk_from in zip(self.fabrics, ("1 B", "64 KiB"))]
-            with self.subTest(seed=seed):
+            with self.subTest(seed=seed, **turns):
                 self.assertEqual(found[0], found[-1])
                 self.assertEqual(len(found[0]), len(plan))
                 for node in range(1, 5):
@@ -120,6 +121,18 @@ class Capacity(Project):
                 for pair in pairs:
                     arrivals = [one.arrived for one in found[0] if (one.sender, one.to) == pair]
                     self.assertEqual(arrivals, sorted(arrivals))
+
+    def test_a_large_quantum_sends_the_copies_of_a_broadcast_one_after_another(self) -> None:
+        plan = [[to, 1, to, 60_000] for to in (2, 3, 4)]
+        for turns, lengths in (({}, [3, 3, 3]), ({"quantum": "1500 B"}, [3, 3, 3]), ({"quantum": "64 KiB"}, [1, 2, 3])):
+            with self.subTest(**turns):
+                messages = self.deliver("loop", plan, network={"bandwidth": "8 Mbps", **turns})
+                self.assertEqual([round(one.arrived / (60 * MS)) for one in messages], lengths)
+
+    def test_a_quantum_out_of_range_is_refused(self) -> None:
+        for quantum in ("0 B", "1499 B", "65537 B"):
+            self.scenario(network={"bandwidth": "8 Mbps", "quantum": quantum})
+            self.assertIn("network.quantum: is out of range", self.lockstep("validate", "s.json", code=65))
 
     def test_the_check_fails_without_queues(self) -> None:
         plan = [[at, 1, 2, 9000] for at in (1, 2, 3)]

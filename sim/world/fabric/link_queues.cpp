@@ -37,6 +37,7 @@ LinkQueues::LinkQueues(const Scenario& scenario, Fabric& fabric, Agenda& agenda,
       endpoints_{scenario.nodes, scenario.workload.clients},
       window_(measured_window(scenario)),
       bandwidth_(scenario.network.bandwidth.value_or(0)),
+      quantum_(scenario.network.quantum),
       fifo_(scenario.network.fifo) {
   const std::size_t size = endpoints_.size();
   if (scenario.network.platform.empty()) access_.assign(size, {bandwidth_, bandwidth_ != 0});
@@ -95,7 +96,7 @@ void LinkQueues::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
   const Route route = fabric_->route(flow.from, flow.to);
   if (route.bandwidth != flow.narrowest) [[unlikely]] {
     flow.narrowest = route.bandwidth;
-    flow.packet = packet_size(route.bandwidth);
+    flow.packet = quantum_ && route.bandwidth != 0 ? *quantum_ : packet_size(route.bandwidth);
     flow.credit = std::min(flow.credit, flow.packet);
   }
   return route.latency;

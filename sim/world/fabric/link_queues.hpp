@@ -117,6 +117,7 @@ class LinkQueues {
   Endpoints endpoints_;
   TimeWindow window_;
   std::uint64_t bandwidth_;
+  std::optional<std::uint64_t> quantum_;  // replaces packet_size() on routes that have a limit
   bool fifo_;
   std::vector<Access> access_;  // by endpoint; empty on a platform file
   std::deque<Link> links_;
