@@ -29,7 +29,8 @@ class MessageRouter {
   MessageRouter(RunState& run, EventQueue<P>& events, CheckedStep<P>& step)
       : run_(run), events_(events), step_(step), transmitter_(run, events, step.watch) {}
 
-  void send_message(std::uint32_t n, std::uint32_t to, typename Alphabet::Message&& message) {
+  [[gnu::always_inline]] void send_message(std::uint32_t n, std::uint32_t to,
+                                           typename Alphabet::Message&& message) {
     if constexpr (provides::local_delivery<P>) {
       if (step_.watch.local_delivery() && to == step_.nodes.endpoint_of(n))
         return send_locally(n, to, message);
@@ -174,7 +175,8 @@ class MessageRouter {
 
   // Calls post(sender, message) for each message that leaves in place of this one.
   template <class Message, class Post>
-  void intercept(byzantine::Envelope envelope, Message message, const Post& post) {
+  [[gnu::noinline]] void intercept(byzantine::Envelope envelope, Message message,
+                                   const Post& post) {
     using Kind = byzantine::Outgoing::Kind;
     const MessageKind kind = kind_of_message(message);
     envelope.name = kind.name;

@@ -18,8 +18,8 @@
 
 namespace lockstep::sim {
 
-[[gnu::flatten]] Digest with_step(Digest digest, Instant now, std::uint32_t endpoint,
-                                  const auto& event, const auto& effects) {
+[[gnu::always_inline]] inline Digest with_step(Digest digest, Instant now, std::uint32_t endpoint,
+                                               const auto& event, const auto& effects) {
   fold(digest, now);
   digest.word(endpoint);
   fold(digest, event);
