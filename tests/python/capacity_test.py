@@ -77,7 +77,7 @@ class Capacity(Project):
         return dict(json.loads(self.lockstep("run", *words, "--json", "--out", "out")))
 
     def deliver(self, fabric: str, plan: list[list[int]], **keys: Any) -> list[Message]:
-        """The messages that arrive, in the order of the plan. No two of them may be sent at the same time."""
+        """The messages that arrive, in the order of the plan. Of those sent at one time, only the last counts."""
         self.scenario(nodes=4, duration="20 s", config={"plan": plan}, **keys)
         self.summary = self.run_scenario("s.json", "--fabric", fabric)
         lines = (self.folder / self.summary["path"] / "trace.ndjson").read_text().splitlines()
@@ -128,6 +128,16 @@ class Capacity(Project):
             with self.subTest(**turns):
                 messages = self.deliver("loop", plan, network={"bandwidth": "8 Mbps", **turns})
                 self.assertEqual([round(one.arrived / (60 * MS)) for one in messages], lengths)
+
+    def test_a_long_turn_carries_all_messages_of_a_step_to_one_receiver(self) -> None:
+        self.protocol(PLANNED.replace('self.send(to, Blob("x" * size))', """for peer in (2, 3, 4):
+                self.send(peer, Blob("x" * size))
+            self.send(to, Blob("vote"))"""))
+        network = {"bandwidth": "8 Mbps", "quantum": "64 KiB"}
+        for fabric, to in itertools.product(self.fabrics, (2, 3, 4)):
+            with self.subTest(fabric=fabric, to=to):
+                [vote] = self.deliver(fabric, [[1, 1, to, 60_000]], network=network)
+                self.assertEqual(round(vote.arrived / (60 * MS)), to - 1)
 
     def test_a_quantum_out_of_range_is_refused(self) -> None:
         for quantum in ("0 B", "1499 B", "65537 B"):

@@ -10,6 +10,7 @@ namespace lockstep::sim {
 namespace {
 
 constexpr std::uint32_t most_endpoints_in_table = 1024;
+constexpr std::uint64_t ethernet_mtu = 1'500;
 
 // Rounds so that the parts of a message add up to the time of the whole message.
 [[gnu::always_inline]] inline Duration time_of_part(std::uint64_t offset, std::uint64_t bytes,
@@ -26,7 +27,7 @@ std::uint64_t packet_size(std::uint64_t bandwidth) {
   if (bandwidth == 0) return UINT64_MAX;
   const std::uint64_t in_one_ms = bandwidth / 8'000;
   const std::uint64_t in_twenty_ms = std::max<std::uint64_t>(bandwidth / 400, 1);
-  return std::min(std::clamp<std::uint64_t>(in_one_ms, 1'500, 65'536), in_twenty_ms);
+  return std::min(std::clamp<std::uint64_t>(in_one_ms, ethernet_mtu, 65'536), in_twenty_ms);
 }
 
 LinkQueues::LinkQueues(const Scenario& scenario, Fabric& fabric, Agenda& agenda,
@@ -142,11 +143,17 @@ void LinkQueues::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
   return fifo_ ? flow.last_arrival = std::max(flow.last_arrival, arrives) : arrives;
 }
 
+// A long turn begins after the step, so that it carries the step's further messages to the same
+// receiver. They would otherwise wait for the long turns of all flows in between.
+[[gnu::always_inline]] inline bool LinkQueues::waits_for_end_of_step(std::uint64_t bytes) const {
+  return quantum_ && bytes > ethernet_mtu;
+}
+
 std::optional<Instant> LinkQueues::send_at_once(Instant now, FlowId id, std::uint64_t bytes,
                                                 Duration late) {
   const std::uint32_t number = find_flow(id);
   Flow& flow = flows_[number];
-  if (flow.sleeps) return std::nullopt;
+  if (flow.sleeps || waits_for_end_of_step(bytes)) return std::nullopt;
   const Duration latency = update_route(flow);
   if (bytes > flow.credit) {
     if (bytes > flow.packet || flow.next_turn > now) return std::nullopt;
@@ -169,7 +176,10 @@ void LinkQueues::send(Instant now, FlowId id, std::uint64_t bytes, Duration late
   queued_[entry] = {bytes, 0, now, late, slot, none};
   (flow.first == none ? flow.first : queued_[flow.last].next) = entry;
   flow.last = entry;
-  if (!flow.sleeps) take_turn(now, number);
+  if (flow.sleeps) return;
+  if (!waits_for_end_of_step(bytes)) return take_turn(now, number);
+  flow.sleeps = true;
+  scheduler_(now, [this, now, number] { take_turn(now, number); });
 }
 
 void LinkQueues::take_turn(Instant now, std::uint32_t number) {

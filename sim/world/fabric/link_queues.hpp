@@ -106,6 +106,7 @@ class LinkQueues {
   void count_message(Instant now, const Flow& flow, std::uint32_t hops, const Link* slowest,
                      Duration wait);
   [[nodiscard]] Instant in_order(Flow& flow, Instant arrives) const;
+  [[nodiscard]] bool waits_for_end_of_step(std::uint64_t bytes) const;
   // Sends queued messages until the flow has to wait for its next turn.
   void take_turn(Instant now, std::uint32_t number);
   void remove_first(Flow& flow);
