@@ -31,12 +31,13 @@ SCENARIO = "scenarios/mixed/paper_shaped_links.json"
 SWEEPS = {"simulated": (), "large_quantum": ("network.quantum=64 KiB",)}
 FIGURES = ()
 ON_REQUEST = "needs root and takes five minutes"
-MISSES = ("HotStuff, 4 nodes, 1000 bytes", "HotStuff, 4 nodes, 4000 bytes")
+MISSES = ("HotStuff, 4 nodes, 1000 bytes", "HotStuff, 4 nodes, 4000 bytes", "HotStuff, 7 nodes, 4000 bytes")
 NAMES = {"raft": "Raft", "pbft": "PBFT", "hotstuff": "HotStuff"}
 AXES = ("nodes", "workload.value_bytes", "workload.clients")
 BITS_PER_SECOND = 8_000_000
 LIMIT = 15  # per cent
 THROUGHPUT = "window_throughput_per_s"
+CONGESTION_CONTROL = pathlib.Path("/proc/sys/net/ipv4/tcp_congestion_control")  # new namespaces inherit it
 obstacle = namespaces.obstacle
 
 
@@ -65,7 +66,7 @@ def measure(folder: pathlib.Path, options: argparse.Namespace) -> dict[str, Any]
         for seed in range(1, (options.repeat or sweep["repeat"]) + 1):
             settings = {"sweep": {}, "network": unlimited, "seed": seed, **sweep["protocol"][protocol], **point}
             runs.append(point | {THROUGHPUT: run_real(options.program, out, settings)})
-    return {"real": runs}
+    return {"real": runs, "congestion_control": CONGESTION_CONTROL.read_text().strip()}
 
 
 def throughputs(found: dict[str, Any]) -> dict[tuple[str, int, int], pd.DataFrame]:
@@ -89,7 +90,8 @@ def rows(found: dict[str, Any]) -> list[Row]:
 
 
 def remark(found: dict[str, Any]) -> str:
-    lines = ["The next table has the operations per second at both loads. Its last column is the simulated peak with a",
+    lines = [f"TCP used the congestion control `{found['congestion_control']}`, which affects HotStuff's throughput.",
+             "The next table has the operations per second at both loads. Its last column is the simulated peak with a",
              "`network.quantum` of 64 KiB, which resembles the FIFO queue of `tc tbf`. That setting was chosen with",
              "knowledge of these cases, so the column is not an independent prediction.", "",
              "| Case | Real, 24 clients | Real, 48 clients | Simulated, 24 clients | Simulated, 48 clients "
