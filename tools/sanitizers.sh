@@ -5,7 +5,7 @@
 #                        mutated requests and 20 000 damaged files of each kind that is read; real
 #                        nodes from outside: a plain cluster, one with groups, the agenda and the generic
 #                        node; the exhaustive search
-#   thread               the unit tests of what has threads, the same nodes and the search
+#   thread               the unit tests of what has threads, the same nodes, the search and a run on SimGrid
 #
 # A report of a sanitizer is kept in build/log and printed; so is a test that fails. Exit code 1 then.
 # Called by `./lockstep test sanitizers`.
@@ -59,7 +59,7 @@ if setarch "$(uname -m)" -R true 2>/dev/null; then fixed_addresses=(setarch "$(u
 LOCKSTEP_FUZZ_FRAMES=$texts tests build-asan "$alone"
 LOCKSTEP_FUZZ_FRAMES=$frames tests build-asan "$fuzzed" --timeout 7200
 tests build-asan "$from_outside|$hosted"
-tests build-tsan "$threaded"
+tests build-tsan "$threaded|fabric[.]ping"
 tests build-tsan "$from_outside|$hosted"
 
 for report in "$reports".*; do

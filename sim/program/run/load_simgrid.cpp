@@ -1,4 +1,9 @@
 #include <dlfcn.h>
+#include <unistd.h>
+
+#include <span>
+#include <string>
+#include <vector>
 
 #include "sim/scenario/document.hpp"
 #include "sim/world/fabric/simgrid.hpp"
@@ -6,10 +11,27 @@
 namespace lockstep::sim {
 namespace {
 
+// Searches the program's library path. dlopen() would search the RUNPATH of its caller, and in a
+// sanitized program the caller is the sanitizer's library.
+std::string module_path() {
+#ifdef __GLIBC__
+  void* const program = dlopen(nullptr, RTLD_LAZY);
+  Dl_serinfo header{};
+  if (dlinfo(program, RTLD_DI_SERINFOSIZE, &header) != 0) return simgrid_module;
+  std::vector<Dl_serinfo> buffer(header.dls_size / sizeof(header) + 1, header);
+  if (dlinfo(program, RTLD_DI_SERINFO, buffer.data()) != 0) return simgrid_module;
+  for (const Dl_serpath& folder : std::span(+buffer.front().dls_serpath, header.dls_cnt)) {
+    std::string path = std::string(folder.dls_name) + '/' + simgrid_module;
+    if (access(path.c_str(), R_OK) == 0) return path;
+  }
+#endif
+  return simgrid_module;
+}
+
 const SimGridModule& loaded_simgrid(const Scenario& scenario) {
   static const SimGridModule* module = nullptr;
   if (module != nullptr) return *module;
-  void* const library = dlopen(simgrid_module, RTLD_NOW | RTLD_LOCAL);
+  void* const library = dlopen(module_path().c_str(), RTLD_NOW | RTLD_LOCAL);
   void* const entry = library == nullptr ? nullptr : dlsym(library, "lockstep_simgrid");
   if (entry == nullptr) {
     const char* const why = dlerror();
