@@ -84,12 +84,13 @@ std::size_t Raft::batch_for(const Progress& progress) const {
   const LogIndex sent = progress.next.previous();
   std::uint64_t count = std::min<std::uint64_t>(log_.last_index().value() - sent.value(),
                                                 config_.max_entries_per_message);
+  std::uint64_t room = config_.max_bytes_per_message;
   if (progress.sending == Sending::replicate) {
     const std::uint64_t flying = progress.entries_in_flight();
     if (flying >= config_.max_entries_in_flight) return 0;
-    if (log_.bytes_between(std::max(progress.match, log_.base()), sent) >=
-        config_.max_bytes_in_flight)
-      return 0;
+    const std::uint64_t bytes = log_.bytes_between(std::max(progress.match, log_.base()), sent);
+    if (bytes >= config_.max_bytes_in_flight) return 0;
+    room = config_.max_bytes_in_flight - bytes;
     count = std::min(count, config_.max_entries_in_flight - flying);
     // Under load an append waits until it carries a fair share of what is in flight: messages grow
     // in size, not in number, and an acknowledgement is never more than a round trip away.
@@ -97,7 +98,12 @@ std::size_t Raft::batch_for(const Progress& progress) const {
         log_.bytes_between(sent, LogIndex(sent.value() + count)) < full_batch_bytes)
       return 0;
   }
-  return count == 0 ? 0 : log_.count_within(sent, count, config_.max_bytes_per_message);
+  if (count == 0) return 0;
+  // A backlog for a majority leaves in short appends: after an election, and at the limit in
+  // flight. Long appends would cause another election, whose winner has the same backlog.
+  if (commit_ < std::get<Leader>(role_).term_start) room = 0;
+  return log_.count_within(
+      sent, count, std::min(std::max(room, full_batch_bytes), config_.max_bytes_per_message));
 }
 
 void Raft::replicate_to(Turn& turn, std::size_t to) {

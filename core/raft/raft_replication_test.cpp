@@ -324,6 +324,25 @@ TEST_CASE("a batch ends at its limit in bytes; one larger entry still travels, a
                 {send(n2, append(1, 2, 1, {command(1, std::string(100, 'b'))}, 1))});
 }
 
+TEST_CASE("a backlog leaves in appends of 16 KiB after an election and at the limit in flight") {
+  const auto longest_append_after = [](Server& server, std::uint64_t match) {
+    for (std::uint64_t i = 1; i <= 100; ++i) server.request(i, Propose{std::string(4000, 'x')});
+    std::size_t longest = 0;
+    for (const auto& effect : server.receive(n2, accepted(1, match))) {
+      if (const auto* sent = std::get_if<Send<Message>>(&effect))
+        longest = std::max(longest, std::get<AppendEntries>(sent->message).entries.size());
+    }
+    return longest;
+  };
+  Config config = plain();
+  Server elected(config);
+  elected.lead();
+  CHECK(longest_append_after(elected, 1) == 4);
+  config.max_bytes_in_flight = 20'000;
+  Server limited = settled_leader(config);
+  CHECK(longest_append_after(limited, 2) == 4);
+}
+
 TEST_CASE("proposals beyond the bound on uncommitted bytes find the leader busy") {
   Config config = plain();
   config.max_uncommitted_bytes = 2 * 17;
