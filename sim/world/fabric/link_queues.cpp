@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::uint32_t most_endpoints_in_table = 1024;
 constexpr std::uint64_t ethernet_mtu = 1'500;
+constexpr std::uint64_t packet_header_bytes = 66;  // Ethernet, IP and TCP
 
 // Rounds so that the parts of a message add up to the time of the whole message.
 [[gnu::always_inline]] inline Duration time_of_part(std::uint64_t offset, std::uint64_t bytes,
@@ -144,9 +145,10 @@ void LinkQueues::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
 }
 
 // A long turn begins after the step, so that it carries the step's further messages to the same
-// receiver. They would otherwise wait for the long turns of all flows in between.
+// receiver. They would otherwise wait for the long turns of all flows in between. Tiny messages
+// skip the cost of this wait: they delay others by less than the headers that the model leaves out.
 [[gnu::always_inline]] inline bool LinkQueues::waits_for_end_of_step(std::uint64_t bytes) const {
-  return quantum_ && bytes > ethernet_mtu;
+  return quantum_ && bytes > packet_header_bytes;
 }
 
 std::optional<Instant> LinkQueues::send_at_once(Instant now, FlowId id, std::uint64_t bytes,
