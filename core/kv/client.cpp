@@ -35,7 +35,8 @@ Client::Client(NodeId self, std::vector<NodeId> servers, ClientConfig config, st
   check(Duration(0) <= config.backoff_low && config.backoff_low <= config.backoff_high,
         "the backoff is a range");
   target_ = random_.below(servers_.size());
-  if (config.congestion_control) congestion_.emplace(config.timeout, config.pipeline);
+  if (config.congestion_control)
+    congestion_.emplace(config.timeout, config.pipeline, config.max_pause, mix_seed(seed, 1));
 }
 
 void Client::step(Instant now, const Event<Alphabet>& event, Out& out) {
@@ -194,6 +195,7 @@ void Client::fire(Turn turn) {
       continue;
     }
     give_up(turn, slot.attempts);
+    if (congestion_) congestion_->timed_out(turn.now);
     if (is_read(slot.operation)) {
       close(turn, slot, Failed{Reason::timed_out});
     } else if (slot.sent == 0) {
@@ -265,9 +267,9 @@ void Client::leave_idle_session(Instant now) {
     expired_ = std::exchange(session_, SessionId{});
 }
 
-bool Client::may_start() const {
+bool Client::may_start(Instant now) const {
   return started_ < config_.pipeline && window_.size() < widest_window &&
-         (!congestion_ || congestion_->may_start());
+         (!congestion_ || congestion_->may_start(now));
 }
 
 template <class Given>
@@ -275,25 +277,27 @@ void Client::start(Turn turn, RequestId id, Given&& operation, Instant deadline)
   leave_idle_session(turn.now);
   window_.emplace_back(id, std::forward<Given>(operation), deadline).start = turn.now;
   ++started_;
-  if (congestion_) congestion_->started();
+  if (congestion_) congestion_->started(turn.now);
   attempt(turn, serial_at(window_.size() - 1));
 }
 
 void Client::accept(Turn turn, RequestId id, const Operation& operation) {
   const Instant deadline = turn.now + config_.timeout;
   wake_by(turn, deadline);
-  if (queue_.empty() && may_start()) return start(turn, id, operation, deadline);
+  if (queue_.empty() && may_start(turn.now)) return start(turn, id, operation, deadline);
   queue_.emplace_back(InPlace([&] { return Queued{id, operation, deadline}; }));
 }
 
 void Client::start_queued(Turn turn) {
-  for (; !queue_.empty() && may_start(); queue_.pop_front()) {
+  for (; !queue_.empty() && may_start(turn.now); queue_.pop_front()) {
     Queued& next = queue_.front();
     if (congestion_ && congestion_->is_too_late(turn.now, next.deadline))
       answer(turn.out, next.id, Failed{Reason::never_sent});
     else
       start(turn, next.id, std::move(next.operation), next.deadline);
   }
+  if (!congestion_ || queue_.empty()) return;
+  if (const auto until = congestion_->paused_until(turn.now)) wake_by(turn, *until);
 }
 
 void Client::attempt(Turn turn, Serial serial) {
@@ -312,8 +316,10 @@ void Client::send(Turn turn, Attempts& attempts, Wish wish) {
   attempts.idle = false;
   attempts.at = servers_[target_];
   attempts.asked = turn.now;
-  const Duration timeout = config_.attempt_timeout;
-  attempts.due = turn.now + (congestion_ ? congestion_->attempt_timeout(timeout) : timeout);
+  Duration timeout = config_.attempt_timeout;
+  if (congestion_)
+    timeout = std::max(congestion_->attempt_timeout(timeout), congestion_->backoff(turn.now));
+  attempts.due = turn.now + timeout;
   if constexpr (std::is_same_v<Wish, ClientRequest>) attempts.due = attempts.due + allowance(wish);
   emit(turn.out, [&] {
     return Send<Alphabet::Message>{

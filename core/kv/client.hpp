@@ -109,7 +109,7 @@ class Client {
   void fire(Turn turn);
   void wake_for_first_due(Turn turn);
   void accept(Turn turn, RequestId id, const Operation& operation);
-  [[nodiscard]] bool may_start() const;
+  [[nodiscard]] bool may_start(Instant now) const;
   template <class Given>
   void start(Turn turn, RequestId id, Given&& operation, Instant deadline);
   void start_queued(Turn turn);

@@ -59,7 +59,7 @@ TEST_CASE("a long distance does not shrink the window") {
   CHECK(client.read(8) == 8);
 }
 
-TEST_CASE("an outage changes neither the window nor the time between attempts") {
+TEST_CASE("without pauses, an outage changes neither the window nor the time between attempts") {
   ControlledClient client(milliseconds(100), milliseconds(10));
   client.read(8);
   client.reply_after(milliseconds(910), 8);

@@ -24,6 +24,7 @@ struct ClientConfig {
   // While replies are slow, start fewer operations and retry later. An operation that has waited in
   // the client for half of its timeout then fails as never_sent.
   bool congestion_control = false;
+  Duration max_pause = {};  // that congestion control may put between attempts or operations
   friend bool operator==(const ClientConfig&, const ClientConfig&) = default;
 };
 

@@ -23,7 +23,7 @@ void Client::step(Instant now, const Event<Alphabet>& event, Effects<Alphabet>& 
     for (const std::uint64_t timestamp : schedule_.take_retries(now))
       transmit(sent_.at(Timestamp(timestamp)).request, out);
   }
-  for (; !queue_.empty() && schedule_.has_room(); queue_.pop_front()) {
+  for (; !queue_.empty() && schedule_.has_room(now); queue_.pop_front()) {
     Queued& next = queue_.front();
     const Timestamp timestamp(schedule_.open(now, next.deadline));
     const Sent& sent = sent_[timestamp] = {
@@ -31,7 +31,12 @@ void Client::step(Instant now, const Event<Alphabet>& event, Effects<Alphabet>& 
     transmit(sent.request, out);
     needs_timer = true;
   }
-  if (const auto at = schedule_.next_wake_up(); at && needs_timer)
+  std::optional<Instant> at = schedule_.next_wake_up();
+  if (const auto until = schedule_.paused_until(now); until && !queue_.empty()) {
+    at = std::min({at.value_or(*until), *until, queue_.front().deadline});
+    needs_timer = true;
+  }
+  if (at && needs_timer)
     out.emplace_back(SetTimer<kv::ClientTimer>{kv::ClientTimer::deadline, ++epoch_, *at});
 }
 

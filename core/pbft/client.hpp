@@ -27,12 +27,13 @@ class Client {
   };
 
   // The committee has the client's own key. Of the config, only the two timeouts, the pipeline
-  // and congestion_control are used. `backs_off` is described in quorum::RequestSchedule::Settings.
+  // and the settings of congestion control are used. `backs_off` is described in
+  // quorum::RequestSchedule::Settings.
   Client(quorum::Committee committee, const kv::ClientConfig& config, bool backs_off = false)
       : committee_(std::move(committee)),
         timeout_(config.timeout),
         schedule_({config.attempt_timeout, config.pipeline, backs_off, config.congestion_control,
-                   config.timeout}) {}
+                   config.timeout, config.max_pause, committee_.self().value()}) {}
   void step(Instant now, const Event<Alphabet>& event, Effects<Alphabet>& out);
 
   friend bool operator==(const Client&, const Client&) = default;

@@ -46,6 +46,17 @@ TEST_CASE_FIXTURE(WaitingClient, "pbft: a client repeats its request until the t
             Answer<kv::ClientReply>{RequestId(8), kv::Failed{kv::Reason::never_sent}}});
 }
 
+TEST_CASE_FIXTURE(WaitingClient, "pbft: a pausing client sets a timer for its next request") {
+  machine = Client(member(client), {.congestion_control = true, .max_pause = seconds(1)});
+  step(Requested<Operation>{RequestId(7), kv::Get{"k"}});
+  step(TimerFired<kv::ClientTimer>{{}, TimerEpoch(1)}, seconds(5));
+  const Out paused = step(Requested<Operation>{RequestId(8), kv::Get{"k"}}, seconds(5));
+  REQUIRE(paused.size() == 1);
+  const auto timer = std::get<SetTimer<kv::ClientTimer>>(paused[0]);
+  CHECK(step(TimerFired<kv::ClientTimer>{{}, timer.epoch}, timer.at.since_start()).size() ==
+        first.size());
+}
+
 }  // namespace
 }  // namespace testing
 }  // namespace built_in

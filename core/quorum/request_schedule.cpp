@@ -7,12 +7,17 @@
 namespace lockstep::quorum {
 
 RequestSchedule::RequestSchedule(const Settings& settings) : settings_(settings) {
-  if (settings.congestion_control) congestion_.emplace(settings.timeout, settings.pipeline);
+  if (settings.congestion_control)
+    congestion_.emplace(settings.timeout, settings.pipeline, settings.max_pause, settings.seed);
 }
 
-bool RequestSchedule::has_room() const {
+bool RequestSchedule::has_room(Instant now) const {
   return open_.size() < std::min(settings_.pipeline, max_lanes) &&
-         (!congestion_ || congestion_->may_start());
+         (!congestion_ || congestion_->may_start(now));
+}
+
+std::optional<Instant> RequestSchedule::paused_until(Instant now) const {
+  return congestion_ ? congestion_->paused_until(now) : std::nullopt;
 }
 
 bool RequestSchedule::is_too_late(Instant now, Instant deadline) const {
@@ -20,12 +25,12 @@ bool RequestSchedule::is_too_late(Instant now, Instant deadline) const {
 }
 
 std::uint64_t RequestSchedule::open(Instant now, Instant deadline) {
-  check(has_room(), "a request is opened only if a lane is free");
+  check(has_room(now), "a request is opened only if a lane is free");
   const std::uint64_t timestamp =
       free_.empty() ? open_.size() * timestamps_per_lane + 1 : free_.extract(free_.begin()).value();
   const Open& request = open_[timestamp] = {++opened_, now, deadline};
-  plan(timestamp, now + wait_of(request));
-  if (congestion_) congestion_->started();
+  plan(timestamp, next_attempt(request, now));
+  if (congestion_) congestion_->started(now);
   return timestamp;
 }
 
@@ -45,6 +50,7 @@ void RequestSchedule::answered_late(Instant now) {
 std::vector<std::uint64_t> RequestSchedule::take_expired(Instant now) {
   std::vector<std::uint64_t> expired = due_by(now);
   std::erase_if(expired, [&](std::uint64_t one) { return open_.at(one).deadline > now; });
+  if (congestion_ && !expired.empty()) congestion_->timed_out(now);
   for (const std::uint64_t timestamp : expired) close(timestamp, now);
   return expired;
 }
@@ -60,7 +66,7 @@ std::vector<std::uint64_t> RequestSchedule::take_retries(Instant now) {
       continue;
     }
     ++request.retries;
-    plan(timestamp, now + wait_of(request));
+    plan(timestamp, next_attempt(request, now));
     retries.push_back(timestamp);
   }
   return retries;
@@ -75,6 +81,10 @@ Duration RequestSchedule::wait_of(const Open& request) const {
   if (!settings_.backs_off) return base;
   const Duration doubled = base * (std::int64_t{1} << std::min(request.retries, 3U));
   return std::min(std::max(doubled, latency_ * 2), base * max_backoff);
+}
+
+Instant RequestSchedule::next_attempt(const Open& request, Instant now) const {
+  return now + std::max(wait_of(request), congestion_ ? congestion_->backoff(now) : Duration());
 }
 
 void RequestSchedule::plan(std::uint64_t timestamp, Instant at) {

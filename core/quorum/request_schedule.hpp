@@ -40,16 +40,21 @@ class RequestSchedule {
     // long as only earlier requests are being answered.
     bool backs_off = true;
     bool congestion_control = false;
-    Duration timeout = {};  // of a request; only for congestion control
+    // The rest is only for congestion control.
+    Duration timeout = {};  // of a request
+    Duration max_pause = {};
+    std::uint64_t seed = 0;
     friend bool operator==(const Settings&, const Settings&) = default;
   };
 
   explicit RequestSchedule(const Settings& settings);
 
-  [[nodiscard]] bool has_room() const;
+  [[nodiscard]] bool has_room(Instant now) const;
+  // The end of a pause that congestion control requires before the next request.
+  [[nodiscard]] std::optional<Instant> paused_until(Instant now) const;
   // A request with this deadline has waited too long to be opened.
   [[nodiscard]] bool is_too_late(Instant now, Instant deadline) const;
-  // Returns the timestamp of a request that is sent now. REQUIRES: has_room().
+  // Returns the timestamp of a request that is sent now. REQUIRES: has_room(now).
   [[nodiscard]] std::uint64_t open(Instant now, Instant deadline);
   // REQUIRES: the request is open.
   void answered(std::uint64_t timestamp, Instant now);
@@ -75,6 +80,7 @@ class RequestSchedule {
   };
 
   [[nodiscard]] Duration wait_of(const Open& request) const;
+  [[nodiscard]] Instant next_attempt(const Open& request, Instant now) const;
   void plan(std::uint64_t timestamp, Instant at);
   void close(std::uint64_t timestamp, Instant now);
   [[nodiscard]] std::vector<std::uint64_t> due_by(Instant now) const;

@@ -13,7 +13,7 @@ TEST_CASE("open requests have different lanes, and a free lane counts on") {
   RequestSchedule schedule({milliseconds(100), 2});
   CHECK(schedule.open(at_ms(0), at_ms(50)) == 1);
   CHECK(schedule.open(at_ms(0), at_ms(900)) == timestamps_per_lane + 1);
-  CHECK_FALSE(schedule.has_room());
+  CHECK_FALSE(schedule.has_room(Instant()));
   CHECK(schedule.take_expired(at_ms(49)).empty());
   CHECK(schedule.take_expired(at_ms(50)) == Timestamps{1});
   CHECK(schedule.open(at_ms(50), at_ms(900)) == 2);

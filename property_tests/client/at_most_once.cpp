@@ -98,7 +98,8 @@ void live(Choices& choices, Seen& seen) {
                             .backoff_low = milliseconds(choices.between(0, 20)),
                             .backoff_high = milliseconds(20 + choices.between(0, 300)),
                             .pipeline = static_cast<std::uint32_t>(1 + choices.below(4)),
-                            .congestion_control = choices.below(2) == 1};
+                            .congestion_control = choices.below(2) == 1,
+                            .max_pause = milliseconds(choices.between(0, 3000))};
   UnkindService service(choices, config);
   AskedById asked;
   for (std::uint64_t number = 1, last = 1 + choices.below(12); number <= last; ++number) {

@@ -33,6 +33,19 @@ bool uses_congestion_control(const Scenario& scenario) {
                                           (measures_links(scenario) || scenario.processors));
 }
 
+// If the cluster finishes k operations within a timeout, it serves every client once in
+// clients / k timeouts. No pause needs to be longer.
+Duration max_client_pause(const Scenario& scenario) {
+  const Workload& load = scenario.workload;
+  if (load.max_pause) return *load.max_pause;
+  const bool has_outages = !scenario.faults.empty() || !scenario.down.empty() ||
+                           !scenario.network.loss.never() || scenario.byzantine;
+  const std::int64_t operations_per_timeout = has_outages ? 256 : 1;
+  const std::int64_t others = std::max<std::int64_t>(load.clients, 1) - 1;
+  constexpr Duration day = seconds(86'400);  // keeps the product in range
+  return std::min(load.timeout, day) / operations_per_timeout * others;
+}
+
 const FigureSpecs& utilisation_figures() {
   using enum FigureKind;
   static const FigureSpecs figures{

@@ -1,6 +1,7 @@
 // Which kinds of resources have a limit in a scenario, so that a run measures their utilisation.
 #pragma once
 
+#include "core/base/time.hpp"
 #include "sim/scenario/figures.hpp"
 
 namespace lockstep::sim {
@@ -16,6 +17,9 @@ struct Scenario;
 // The clients slow down under overload. That is the default where a generated load measures the
 // throughput of links or processors that have a limit.
 [[nodiscard]] bool uses_congestion_control(const Scenario& scenario);
+// The longest time for which congestion control makes a client wait. The default is shorter if the
+// cluster can be silent for other reasons than overload.
+[[nodiscard]] Duration max_client_pause(const Scenario& scenario);
 
 // The utilisation and the waiting time of the busiest link, processor and disk.
 [[nodiscard]] const FigureSpecs& utilisation_figures();

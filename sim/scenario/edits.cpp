@@ -114,8 +114,9 @@ void read_edits(Reader& top, const ParseContext& context, Scenario& scenario) {
     value->fail_at_key("a schedule already lists every step; change 'schedule' instead");
   if (items.size() > Edits::max_count)
     value->fail("more than " + std::to_string(Edits::max_count) + " edits; use faults instead");
-  // This default depends on the faults, so the edits' dormant faults would change earlier steps.
+  // These defaults depend on the faults, so the edits' dormant faults would change earlier steps.
   scenario.workload.congestion_control = uses_congestion_control(scenario);
+  scenario.workload.max_pause = max_client_pause(scenario);
   Edits edits;
   for (const Value& item : items) {
     Edit edit = read_edit(item.object(), context, scenario);

@@ -131,6 +131,7 @@ void read_patience(Reader& reader, Workload& workload) {
   workload.backoff = reader.range("backoff", workload.backoff);
   const bool congestion_control = reader.boolean("congestion_control", false);
   if (reader.has("congestion_control")) workload.congestion_control = congestion_control;
+  if (const auto pause = reader.take("max_pause")) workload.max_pause = pause->duration();
 }
 
 void read_span(Reader& reader, const ParseContext& context, Workload& workload) {
@@ -167,8 +168,9 @@ void read_window(Reader& reader, const ParseContext& context, Workload& workload
 // absent keys would have short replies and overstate the throughput.
 void add_preload(const Reader& reader, Workload& workload) {
   if (std::uint64_t{workload.keys} * workload.value_bytes > most_preloaded_bytes) {
-    reader.fail("keys", "preloading takes at most 256 MiB; lower 'keys' or 'value_bytes', or set "
-                        "'preload' to false");
+    reader.fail("keys",
+                "preloading takes at most 256 MiB; lower 'keys' or 'value_bytes', or set "
+                "'preload' to false");
   }
   const std::int64_t interval = workload.warm_up.ns() / 2 / workload.keys;
   for (std::uint32_t i = 0; i < workload.keys && workload.clients > 0; ++i) {

@@ -97,10 +97,11 @@ struct Workload {
   std::optional<Instant> stop;              // none: the scenario's end
   std::optional<std::uint64_t> operations;  // at most this many altogether
   std::vector<Operation> script;
-  Duration warm_up = {};                // from `start` to the measured window
-  std::optional<Duration> window = {};  // length of the measured window; none: until `stop`
-  std::optional<Ratio> zipf = {};       // exponent of the keys' popularity; none: uniform
+  Duration warm_up = {};                        // from `start` to the measured window
+  std::optional<Duration> window = {};          // length of the measured window; none: until `stop`
+  std::optional<Ratio> zipf = {};               // exponent of the keys' popularity; none: uniform
   std::optional<bool> congestion_control = {};  // none: see uses_congestion_control()
+  std::optional<Duration> max_pause = {};       // none: see max_client_pause()
 };
 
 struct Expect {

@@ -44,6 +44,23 @@ void apply_gap(const Scenario& scenario, const std::string& gap, Outcome& outcom
   outcome.reasons.insert(outcome.reasons.begin(), gap);
 }
 
+// Overload violates no invariant, but the metrics of such a window are easy to misread.
+void warn_about_window(Outcome& outcome) {
+  const auto ok = outcome.find_figure("window_operations_ok");
+  if (!ok || outcome.verdict != RunVerdict::pass) return;
+  const double not_ok = outcome.figure("window_operations_not_ok");
+  if (*ok == 0) {
+    outcome.reasons.emplace_back(
+        "warning: no operation succeeded in the measured window; lower the load, or raise "
+        "workload.timeout, workload.warm_up or the duration");
+  } else if (not_ok * 100 > *ok + not_ok) {
+    outcome.reasons.push_back(fmt::format(
+        "warning: {:.0f} of {:.0f} operations in the measured window did not succeed, and the "
+        "latencies leave them out; lower the load or raise workload.timeout",
+        not_ok, *ok + not_ok));
+  }
+}
+
 }  // namespace
 
 CheckEvidence& CheckEvidence::operator+=(const CheckEvidence& more) {
@@ -111,6 +128,7 @@ bool excuses_lack_of_progress(const Scenario& scenario) {
 
 void judge_evidence(const Scenario& scenario, Outcome& outcome) {
   apply_gap(scenario, evidence_of(outcome).gap(scenario), outcome);
+  warn_about_window(outcome);
 }
 
 void judge_missing_decisions(const Scenario& scenario, const std::string& gap, Outcome& outcome) {

@@ -134,10 +134,10 @@ class Capacity(Project):
                 self.send(peer, Blob("x" * size))
             self.send(to, Blob("vote"))"""))
         network = {"bandwidth": "8 Mbps", "quantum": "64 KiB"}
-        for fabric, to in itertools.product(self.fabrics, (2, 3, 4)):
-            with self.subTest(fabric=fabric, to=to):
-                [vote] = self.deliver(fabric, [[1, 1, to, 60_000]], network=network)
-                self.assertEqual(round(vote.arrived / (60 * MS)), to - 1)
+        for fabric, to, size in itertools.product(self.fabrics, (2, 3, 4), (500, 60_000)):
+            with self.subTest(fabric=fabric, to=to, size=size):
+                [vote] = self.deliver(fabric, [[1, 1, to, size]], network=network | {"latency": "1 us"})
+                self.assertEqual(round((vote.arrived - vote.sent) / (size * MS / 1000)), to - 1)
 
     def test_a_quantum_out_of_range_is_refused(self) -> None:
         for quantum in ("0 B", "1499 B", "65537 B"):
@@ -198,15 +198,19 @@ class Capacity(Project):
         self.assertIn(bottleneck["text"], (folder / "report.html").read_text())
         self.assertIn(f"\nbottleneck: {bottleneck['text']}\n", self.lockstep("run", *self.slow_links(), "--no-write"))
 
+    def throughput(self, *settings: str) -> float:
+        summary = json.loads(self.lockstep("run", *self.slow_links(*settings), "--json", "--no-write"))
+        return float(summary["figures"]["window_throughput_per_s"])
+
     def test_overload_keeps_the_peak_throughput_unless_congestion_control_is_off(self) -> None:
         def throughput(*settings: str) -> float:
-            words = self.slow_links("nodes=4", "duration=21 s", "network.bandwidth=1 Mbps", "workload.clients=4",
-                                    "workload.warm_up=10 s", *settings)
-            summary = json.loads(self.lockstep("run", *words, "--json", "--no-write"))
-            return float(summary["figures"]["window_throughput_per_s"])
+            return self.throughput("nodes=4", "duration=21 s", "network.bandwidth=1 Mbps", "workload.clients=4",
+                                   "workload.warm_up=10 s", *settings)
 
-        configs = {"raft": {}, "pbft": {"view_timeout": "5 s", "status_interval": "5 s"},
-                   "hotstuff": {"round_timeout": "5 s", "batch_size": 4}, ROOT / "docs/examples/viewstamped.py": {}}
+        # A crowd of clients delays the heartbeats, so every protocol gets long timeouts.
+        self.write("p.py", (ROOT / "docs/examples/viewstamped.py").read_text().replace("ms(500)", "ms(20_000)"))
+        configs = {"raft": {"election_timeout": "600..900 ms"}, "pbft": {"view_timeout": "5 s", "status_interval": "5 s"},
+                   "hotstuff": {"round_timeout": "5 s", "batch_size": 4}, self.folder / "p.py": {}}
         for protocol, config in configs.items():
             with self.subTest(protocol):
                 closed_loop = [f"protocol={protocol}", f"config={json.dumps(config)}"]
@@ -214,13 +218,34 @@ class Capacity(Project):
                 peak = throughput(*closed_loop)
                 self.assertGreater(throughput(*overload), 0.85 * peak)
                 self.assertLess(throughput(*overload, "workload.congestion_control=false"), 0.1 * peak)
+                crowd = [*overload, "workload.clients=250", "duration=161 s", "workload.warm_up=120 s"]
+                self.assertGreater(throughput(*crowd), 0.85 * peak)
 
     def test_raft_keeps_its_peak_throughput_with_many_clients_and_with_large_values(self) -> None:
         for size, load in ((1000, ["workload.clients=1000"]), (1000, ["workload.clients=500", "workload.rate=3000 /s"]),
+                           (1000, ["workload.clients=2000", "workload.rate=3000 /s"]),
                            (20_000, ["workload.rate=100 /s"])):
-            words = self.slow_links("duration=21 s", "workload.warm_up=10 s", f"workload.value_bytes={size}", *load)
-            figures = json.loads(self.lockstep("run", *words, "--json", "--no-write"))["figures"]
-            self.assertAlmostEqual(figures["window_throughput_per_s"] * size / 312_500, 1, delta=0.1, msg=load)
+            rate = self.throughput("duration=21 s", "workload.warm_up=10 s", f"workload.value_bytes={size}", *load)
+            self.assertAlmostEqual(rate * size / 312_500, 1, delta=0.1, msg=load)
+
+    def test_raft_recovers_from_an_overload_that_deposes_the_leader(self) -> None:
+        crowd = ("config={}", "network.ordering=any", "network.latency=uniform 9..11 ms", "workload.clients=4000",
+                 "workload.rate=600 /s", "duration=101 s", "workload.warm_up=80 s")
+        self.assertGreater(self.throughput(*crowd), 290)
+        self.assertLess(self.throughput(*crowd, "workload.max_pause=0 s"), 30)
+
+    def test_clients_resume_soon_after_an_outage(self) -> None:
+        outage = {"at": "2 s", "partition": [["n1"], ["n2"], ["n3"], ["rest"]], "for": "30 s"}
+        self.assertGreater(self.throughput(f"faults={json.dumps([outage])}", "duration=36 s", "workload.warm_up=33 s"), 290)
+
+    def test_a_window_with_failed_operations_gets_a_warning(self) -> None:
+        def output(*settings: str) -> str:
+            return self.lockstep("run", *self.slow_links("duration=12 s", "workload.warm_up=9 s", *settings), "--no-write")
+
+        self.assertNotIn("warning", output())
+        self.assertRegex(output("workload.rate=1000 /s"), r"warning: \d+ of \d+ operations in the measured window did not")
+        self.assertIn("warning: no operation succeeded in the measured window",
+                      output("workload.rate=3000 /s", "workload.congestion_control=false"))
 
     def test_other_bottlenecks(self) -> None:
         def bottleneck(*settings: str) -> dict[str, Any]:

@@ -27,7 +27,8 @@ kv::Client make_retrier(const ClientOptions& options) {
       .backoff_high = load.backoff.high,
       .pipeline = load.pipeline,
       .session_idle = {},
-      .congestion_control = sim::uses_congestion_control(options.scenario)};
+      .congestion_control = sim::uses_congestion_control(options.scenario),
+      .max_pause = sim::max_client_pause(options.scenario)};
   return {options.self, std::move(servers), config, options.seed};
 }
 

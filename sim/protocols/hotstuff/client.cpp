@@ -55,7 +55,9 @@ class StoreClient final : public hosted::Machine {
         schedule_({.attempt_timeout = scenario.workload.attempt_timeout,
                    .pipeline = scenario.workload.pipeline,
                    .congestion_control = sim::uses_congestion_control(scenario),
-                   .timeout = timeout_}) {}
+                   .timeout = timeout_,
+                   .max_pause = sim::max_client_pause(scenario),
+                   .seed = self.value()}) {}
 
   void step(Instant now, const hosted::Event& event, hosted::Effects& out) override {
     for (const std::uint64_t timestamp : schedule_.take_expired(now)) sent_.erase(timestamp);
@@ -68,13 +70,11 @@ class StoreClient final : public hosted::Machine {
       for (const std::uint64_t timestamp : schedule_.take_retries(now))
         transmit(sent_.at(timestamp), out);
     }
-    for (; !queue_.empty() && schedule_.has_room(); queue_.pop_front()) {
+    for (; !queue_.empty() && schedule_.has_room(now); queue_.pop_front()) {
       if (!schedule_.is_too_late(now, queue_.front().deadline)) begin(now, queue_.front(), out);
     }
-    if (const auto at = schedule_.next_wake_up(); at && (!wakes_at_ || *at < *wakes_at_)) {
-      wakes_at_ = at;
-      out.emplace_back(SetTimer<hosted::Timer>{{"retry"}, {}, *at});
-    }
+    wake_by(schedule_.next_wake_up(), out);
+    if (!queue_.empty()) wake_by(schedule_.paused_until(now), out);
   }
 
  private:
@@ -89,6 +89,12 @@ class StoreClient final : public hosted::Machine {
     std::set<NodeId> replied = {};  // only a replica's first reply counts
     std::map<std::optional<std::string>, std::uint32_t> votes = {};
   };
+
+  void wake_by(std::optional<Instant> at, hosted::Effects& out) {
+    if (!at || (wakes_at_ && *wakes_at_ <= *at)) return;
+    wakes_at_ = at;
+    out.emplace_back(SetTimer<hosted::Timer>{{"retry"}, {}, *at});
+  }
 
   void begin(Instant now, const Queued& queued, hosted::Effects& out) {
     const auto asked = author::value_of<service::Operation>(queued.asked.request);

@@ -49,6 +49,7 @@ kv::ClientConfig client_config(const Workload& load) {
 kv::ClientConfig client_config(const Scenario& scenario) {
   kv::ClientConfig config = client_config(scenario.workload);
   config.congestion_control = uses_congestion_control(scenario);
+  config.max_pause = max_client_pause(scenario);
   return config;
 }
 
