@@ -28,6 +28,7 @@ SCENARIO = "scenarios/pbft/signature_costs.json"
 ON_REQUEST = "runs real processes on two cores for about four minutes"
 FIGURES = ()
 LIMIT = 25
+MISSES = ("PBFT, 7 nodes, predicted",)
 SIZES = {"raft": (3, 5, 7), "pbft": (4, 7, 10), "hotstuff": (4, 7, 10)}
 LABELS = {"raft": "Raft", "pbft": "PBFT", "hotstuff": "HotStuff"}
 COMMON = {"duration": "5 s", "disk": {"latency": "1 ms"}, "network": {"latency": "1 ms", "ordering": "fifo"}}

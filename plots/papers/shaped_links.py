@@ -31,7 +31,7 @@ SCENARIO = "scenarios/mixed/paper_shaped_links.json"
 SWEEPS = {"simulated": (), "large_quantum": ("network.quantum=64 KiB",)}
 FIGURES = ()
 ON_REQUEST = "needs root and takes five minutes"
-MISSES = ("HotStuff, 4 nodes, 1000 bytes", "HotStuff, 4 nodes, 4000 bytes", "HotStuff, 7 nodes, 4000 bytes")
+MISSES = ("HotStuff, 4 nodes, 1000 bytes", "HotStuff, 4 nodes, 4000 bytes")
 NAMES = {"raft": "Raft", "pbft": "PBFT", "hotstuff": "HotStuff"}
 AXES = ("nodes", "workload.value_bytes", "workload.clients")
 BITS_PER_SECOND = 8_000_000
