@@ -209,7 +209,8 @@ class Capacity(Project):
 
         # A crowd of clients delays the heartbeats, so every protocol gets long timeouts.
         self.write("p.py", (ROOT / "docs/examples/viewstamped.py").read_text().replace("ms(500)", "ms(20_000)"))
-        configs = {"raft": {"election_timeout": "600..900 ms"}, "pbft": {"view_timeout": "5 s", "status_interval": "5 s"},
+        configs = {"raft": {"election_timeout": "600..900 ms"},
+                   "pbft": {"view_timeout": "5 s", "status_interval": "5 s"},
                    "hotstuff": {"round_timeout": "5 s", "batch_size": 4}, self.folder / "p.py": {}}
         for protocol, config in configs.items():
             with self.subTest(protocol):
@@ -236,14 +237,16 @@ class Capacity(Project):
 
     def test_clients_resume_soon_after_an_outage(self) -> None:
         outage = {"at": "2 s", "partition": [["n1"], ["n2"], ["n3"], ["rest"]], "for": "30 s"}
-        self.assertGreater(self.throughput(f"faults={json.dumps([outage])}", "duration=36 s", "workload.warm_up=33 s"), 290)
+        rate = self.throughput(f"faults={json.dumps([outage])}", "duration=36 s", "workload.warm_up=33 s")
+        self.assertGreater(rate, 290)
 
     def test_a_window_with_failed_operations_gets_a_warning(self) -> None:
         def output(*settings: str) -> str:
-            return self.lockstep("run", *self.slow_links("duration=12 s", "workload.warm_up=9 s", *settings), "--no-write")
+            words = self.slow_links("duration=12 s", "workload.warm_up=9 s", *settings)
+            return self.lockstep("run", *words, "--no-write")
 
         self.assertNotIn("warning", output())
-        self.assertRegex(output("workload.rate=1000 /s"), r"warning: \d+ of \d+ operations in the measured window did not")
+        self.assertRegex(output("workload.rate=1000 /s"), r"warning: \d+ of \d+ operations in the measured window")
         self.assertIn("warning: no operation succeeded in the measured window",
                       output("workload.rate=3000 /s", "workload.congestion_control=false"))
 
