@@ -18,6 +18,7 @@ Replica::Replica(quorum::Committee committee, const Config& config)
 }
 
 void Replica::step(Instant now, const Event<Alphabet>& event, Out& out) {
+  backlog_.step_begins(now);
   std::visit(
       Overloaded{[&](const Started<Record>& started) { recover(started.records, out); },
                  [&](const Received<Message>& received) { receive(received, out); },
@@ -63,6 +64,8 @@ void Replica::receive(const Received<Message>& received, Out& out) {
         } else if constexpr (std::same_as<T, Status>) {
           this->help(received.from, message);
         } else {
+          if constexpr (std::same_as<T, Prepare> || std::same_as<T, Commit>)
+            backlog_.vote_arrived();
           this->on(message, out);
         }
       },
@@ -87,6 +90,7 @@ void Replica::set_timers(Instant now, Out& out) {
   const bool waits =
       changing_view() ? view_reached_by(committee_.quorum()) >= view_ : !pending_.empty();
   run_if(waits, Timer::view, view_alarm_, view_timeout_);
+  if (!status_alarm_.running) backlog_.timer_set(now + config_.status_interval);
   run_if(true, Timer::status, status_alarm_, config_.status_interval);
 }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/pbft/alphabet.hpp"
+#include "core/pbft/backlog.hpp"
 #include "core/pbft/batch.hpp"
 #include "core/pbft/service.hpp"
 #include "core/pbft/validation.hpp"
@@ -161,6 +162,7 @@ class Replica {
   void resend(NodeId peer, Message message, Allowance& allowance);
   void resend_slot(const Status& status, Sequence sequence, const Slot& slot, Allowance& allowance);
   [[nodiscard]] bool has_unfinished_work() const;
+  [[nodiscard]] bool has_gap() const;
 
   // records.cpp
   void persist(Record record, Out& out);
@@ -197,6 +199,7 @@ class Replica {
   bool was_unfinished_ = false;        // at that time
   std::set<NodeId> helped_;            // since then
   FlatMap<NodeId, Stall> stalls_;
+  Backlog backlog_{config_.view_timeout};
 
   RecordSeq written_, durable_, released_;
   std::deque<std::pair<RecordSeq, RecordSeq>> compactions_;  // first and last record; not durable

@@ -40,7 +40,9 @@ std::size_t payload_of(const Message& message) {
 void Replica::check_progress() {
   helped_.clear();
   const bool unfinished = has_unfinished_work();
-  const bool idle = std::exchange(checked_at_, executed_) == executed_;
+  const bool is_stalled = std::exchange(checked_at_, executed_) == executed_;
+  const bool is_delayed = backlog_.explains_stall(is_stalled, config_.status_interval);
+  const bool idle = is_stalled && (!is_delayed || has_gap());
   if (std::exchange(was_unfinished_, unfinished) && unfinished && idle) {
     send_status(nobody, false);
     if (pending_.empty()) return;
@@ -64,6 +66,17 @@ bool Replica::has_unfinished_work() const {
   return std::any_of(log_.upper_bound(executed_), log_.end(), [](const auto& entry) {
     return entry.second.prepared || entry.second.committed;
   });
+}
+
+// A backlog keeps the requests in order. If a later one is further along, a message was lost.
+bool Replica::has_gap() const {
+  const auto phase = [](const Slot& slot) {
+    return slot.committed ? 3 : slot.prepared ? 2 : slot.proposal ? 1 : 0;
+  };
+  const auto next = log_.find(executed_.next());
+  const int reached = next == log_.end() ? 0 : phase(next->second);
+  return std::any_of(log_.upper_bound(executed_), log_.end(),
+                     [&](const auto& entry) { return phase(entry.second) > reached; });
 }
 
 void Replica::send_status(NodeId to, bool is_answer) {
