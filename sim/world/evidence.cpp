@@ -53,7 +53,7 @@ void warn_about_window(Outcome& outcome) {
     outcome.reasons.emplace_back(
         "warning: no operation succeeded in the measured window; lower the load, or raise "
         "workload.timeout, workload.warm_up or the duration");
-  } else if (not_ok * 100 > *ok + not_ok) {
+  } else if (is_incomplete_window(*ok, not_ok)) {
     outcome.reasons.push_back(fmt::format(
         "warning: {:.0f} of {:.0f} operations in the measured window did not succeed, and the "
         "latencies leave them out; lower the load or raise workload.timeout",

@@ -35,6 +35,11 @@ void judge_evidence(const Scenario& scenario, Outcome& outcome);
 // The same for a check that reports its own gap after the run.
 void judge_missing_decisions(const Scenario& scenario, const std::string& gap, Outcome& outcome);
 
+// Whether a measured window with these numbers of operations deserves a warning.
+[[nodiscard]] constexpr bool is_incomplete_window(auto ok, auto not_ok) {
+  return ok == 0 || not_ok * 100 > ok + not_ok;
+}
+
 // Whether the scenario has faults that may prevent all progress, or assertions of its own.
 [[nodiscard]] bool excuses_lack_of_progress(const Scenario& scenario);
 

@@ -18,7 +18,7 @@ constexpr const char* steps_column = "judged_steps";
 constexpr const char* decisions_column = "judged_decisions";
 
 struct SweepTally {
-  std::uint64_t runs = 0, passed = 0, undecided = 0;
+  std::uint64_t runs = 0, passed = 0, undecided = 0, incomplete_windows = 0;
   std::map<std::uint64_t, CheckEvidence> by_point;
 };
 
@@ -42,6 +42,8 @@ SweepTally tally_runs(const std::string& runs, std::size_t points) {
   const std::size_t point = column("point"), verdict = column("verdict");
   const std::size_t steps = column(steps_column), decisions = column(decisions_column);
   const std::size_t operations = column("operations_ok");
+  const std::size_t window_ok = column("window_operations_ok");
+  const std::size_t window_not_ok = column("window_operations_not_ok");
   SweepTally tally;
   for (std::size_t i = 1; i < lines.size(); ++i) {
     const auto cells = csv_fields(lines[i]);
@@ -52,6 +54,8 @@ SweepTally tally_runs(const std::string& runs, std::size_t points) {
     ++tally.runs;
     if (cells[verdict] == name_of(RunVerdict::pass)) ++tally.passed;
     if (cells[verdict] == name_of(RunVerdict::undecided)) ++tally.undecided;
+    const auto ok = count_in_cell(cells, window_ok), not_ok = count_in_cell(cells, window_not_ok);
+    if (ok && not_ok && is_incomplete_window(*ok, *not_ok)) ++tally.incomplete_windows;
     if (const auto count = count_in_cell(cells, steps))
       tally.by_point[place] +=
           {*count, count_in_cell(cells, operations), count_in_cell(cells, decisions)};
@@ -88,6 +92,7 @@ SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
   CheckEvidence total;
   for (const auto& [point, evidence] : tally.by_point) total += evidence;
   SweepVerdict result;
+  result.incomplete_windows = tally.incomplete_windows;
   for (const Scenario& point : work.at_point) {
     for (const std::string& rule : ignored_rules(point)) result.ignored.insert(rule);
   }
@@ -108,6 +113,13 @@ SweepVerdict sweep_verdict(const SweepWork& work, const std::string& runs,
 void SweepVerdict::print(bool quiet) const {
   if (judged && !quiet) fmt::print("judged: {}\n", judged->text());
   for (const std::string& rule : ignored) fmt::print("not checked: {} (expect.ignore)\n", rule);
+  if (incomplete_windows > 0 && !quiet) {
+    fmt::print(
+        "warning: in {} of the runs, the measured window has no successful operation or over 1 % "
+        "of unsuccessful ones, which the latencies leave out; see window_operations_not_ok in "
+        "runs.csv\n",
+        incomplete_windows);
+  }
   if (!reason.empty()) fmt::print("undecided: {}\n", reason);
 }
 
@@ -115,6 +127,7 @@ Json SweepVerdict::json() const {
   Json members{{"verdict", name_of(verdict)}, {"judged", judged ? judged->json() : Json()}};
   if (!reason.empty()) members["reason"] = reason;
   if (!ignored.empty()) members["ignored"] = ignored;
+  if (incomplete_windows > 0) members["incomplete_windows"] = incomplete_windows;
   return members;
 }
 

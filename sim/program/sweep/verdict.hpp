@@ -21,7 +21,8 @@ struct SweepVerdict {
   std::string reason = {};                   // if undecided
   std::optional<CheckEvidence> judged = {};  // none for a table of an older version
   int exit_code = exit_violated;
-  std::set<std::string> ignored = {};  // rules, at any point
+  std::set<std::string> ignored = {};    // rules, at any point
+  std::uint64_t incomplete_windows = 0;  // runs that `run` would warn about
 
   void print(bool quiet) const;
   [[nodiscard]] Json json() const;
