@@ -90,6 +90,8 @@ Network read_network(Reader reader, const ParseContext& context) {
   network.checksum = reader.boolean("checksum", network.checksum);
   network.bulk_from = reader.size("bulk_from", network.bulk_from);
   network.queues = reader.boolean("queues", network.queues);
+  network.headers = reader.boolean("headers", network.headers);
+  network.full_signatures = reader.boolean("full_signatures", network.full_signatures);
   if (const auto quantum = reader.take("quantum")) {
     network.quantum = quantum->size();
     if (*network.quantum < 1500 || *network.quantum > 65'536)

@@ -60,6 +60,8 @@ struct Network {
   bool connections = false;  // nodes talk over connections, which a lost message resets
   // The bytes that a flow sends in one turn on a link. By default they follow the bandwidth.
   std::optional<std::uint64_t> quantum = std::nullopt;
+  bool headers = false;          // links also carry the headers of Ethernet, IP and TCP
+  bool full_signatures = false;  // simulated signatures are as long as those of Ed25519
   friend bool operator==(const Network&, const Network&) = default;
 };
 

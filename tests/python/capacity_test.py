@@ -139,6 +139,16 @@ class Capacity(Project):
                 [vote] = self.deliver(fabric, [[1, 1, to, size]], network=network | {"latency": "1 us"})
                 self.assertEqual(round((vote.arrived - vote.sent) / (size * MS / 1000)), to - 1)
 
+    def test_full_signatures_are_valid_and_as_long_as_real_ones(self) -> None:
+        def figures(is_full: bool) -> dict[str, Any]:
+            self.scenario(protocol="hotstuff", nodes=4, duration="100 us", network={"full_signatures": is_full})
+            first = self.run_scenario("s.json", "--set", 'expect={"messages": {"proposal": 3}}')["figures"]
+            self.assertGreater(self.run_scenario("s.json", "--set", "duration=100 ms")["judged"]["decisions"], 20)
+            return dict(first)
+
+        short, full = figures(False), figures(True)
+        self.assertEqual(full["bytes_sent"] - short["bytes_sent"], full["messages_sent"] * 2 * (64 - 8))
+
     def test_a_quantum_out_of_range_is_refused(self) -> None:
         for quantum in ("0 B", "1499 B", "65537 B"):
             self.scenario(network={"bandwidth": "8 Mbps", "quantum": quantum})
@@ -249,6 +259,15 @@ class Capacity(Project):
         self.assertRegex(output("workload.rate=1000 /s"), r"warning: \d+ of \d+ operations in the measured window")
         self.assertIn("warning: no operation succeeded in the measured window",
                       output("workload.rate=3000 /s", "workload.congestion_control=false"))
+
+    def test_a_sweep_counts_the_windows_with_failed_operations(self) -> None:
+        def output(*rates: str) -> str:
+            sweep = json.dumps({"workload.rate": rates, "repeat": 1})
+            words = self.slow_links("duration=12 s", "workload.warm_up=9 s", f"sweep={sweep}")
+            return self.lockstep("sweep", *words, "--out", f"out{len(rates)}")
+
+        self.assertNotIn("warning", output("10 /s"))
+        self.assertIn("warning: in 1 of the runs", output("10 /s", "1000 /s"))
 
     def test_other_bottlenecks(self) -> None:
         def bottleneck(*settings: str) -> dict[str, Any]:

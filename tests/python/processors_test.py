@@ -72,6 +72,19 @@ class Costs(Project):
         self.assertEqual(self.computing_ms(processors=COSTS), 2 * 3 + 4 * 10)
         self.assertEqual(self.computing_ms(processors=COSTS | {"cores": 2}), 2 * 3 + 2 * 10)
 
+    def test_full_signatures_cost_the_same(self) -> None:
+        self.assertEqual(self.computing_ms(processors=COSTS, network={"full_signatures": True}), 2 * 3 + 4 * 10)
+
+    def test_busy_pbft_replicas_lose_no_throughput_to_retransmissions(self) -> None:
+        def throughput(status_interval: str) -> float:
+            self.scenario(protocol="pbft", nodes=10, duration="8 s",
+                          config={"view_timeout": "4 s", "status_interval": status_interval},
+                          processors={"signature": "150 us", "verification": "200 us", "hosts": 1},
+                          workload={"clients": 8, "warm_up": "1 s", "attempt_timeout": "5 s"})
+            return float(json.loads(self.lockstep("run", "s.json", "--json"))["figures"]["window_throughput_per_s"])
+
+        self.assertGreater(throughput("100 ms"), 0.9 * throughput("2 s"))
+
     @unittest.skipUnless(pathlib.Path(PROGRAM).with_name("lockstep-simgrid.so").exists(), "needs SimGrid")
     def test_a_platform_gives_speeds_cores_and_shared_hosts(self) -> None:
         self.write("p.xml", PLATFORM)

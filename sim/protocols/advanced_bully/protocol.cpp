@@ -30,7 +30,7 @@ class ElectionWatch {
   explicit ElectionWatch(const Scenario& scenario)
       : rules_(scenario.nodes),
         deeds_(advanced_bully_settings(scenario), promised_table(scenario),
-               quorum::ideal_keyring(scenario.seed, NodeId(1), scenario.nodes), scenario.nodes),
+               simulated_keyring(scenario, NodeId(1)), scenario.nodes),
         lists_(scenario),
         leases_(scenario),
         promised_(promised_table(scenario)),

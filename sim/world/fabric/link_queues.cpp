@@ -12,12 +12,19 @@ namespace {
 constexpr std::uint32_t most_endpoints_in_table = 1024;
 constexpr std::uint64_t ethernet_mtu = 1'500;
 constexpr std::uint64_t packet_header_bytes = 66;  // Ethernet, IP and TCP
+constexpr std::uint64_t tcp_segment_bytes = 1'448;
 
 // Rounds so that the parts of a message add up to the time of the whole message.
 [[gnu::always_inline]] inline Duration time_of_part(std::uint64_t offset, std::uint64_t bytes,
                                                     std::uint64_t bandwidth) {
   const Duration until_end = transmission_time(offset + bytes, bandwidth);
   return offset == 0 ? until_end : until_end - transmission_time(offset, bandwidth);
+}
+
+// Profiles change links, and a recovery or the debugger stops a run, without an event on the
+// agenda.
+bool agenda_shows_all_changes(const Scenario& scenario) {
+  return scenario.network.platform.empty() && !scenario.until.recovered_for && !scenario.edits;
 }
 
 }  // namespace
@@ -40,7 +47,11 @@ LinkQueues::LinkQueues(const Scenario& scenario, Fabric& fabric, Agenda& agenda,
       window_(measured_window(scenario)),
       bandwidth_(scenario.network.bandwidth.value_or(0)),
       quantum_(scenario.network.quantum),
-      fifo_(scenario.network.fifo) {
+      fifo_(scenario.network.fifo),
+      headers_(scenario.network.headers),
+      has_fixed_routes_(scenario.network.platform.empty()),
+      last_horizon_(agenda_shows_all_changes(scenario) ? Instant() + scenario.duration
+                                                       : Instant()) {
   const std::size_t size = endpoints_.size();
   if (scenario.network.platform.empty()) access_.assign(size, {bandwidth_, bandwidth_ != 0});
   if (size <= most_endpoints_in_table) flow_table_.resize(size * size);
@@ -88,6 +99,9 @@ LinkQueues::Link* LinkQueues::add_link(const std::uint64_t* bandwidth, const Pla
 }
 
 void LinkQueues::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
+  if (std::exchange(has_fixed_routes_, false)) {
+    for (Flow& flow : flows_) flow.is_route_current = false;
+  }
   Access& access = access_.at(endpoint);
   const bool narrows = bandwidth != 0 && (bandwidth_ == 0 || bandwidth < bandwidth_);
   access.bandwidth = narrows ? bandwidth : bandwidth_;
@@ -101,17 +115,19 @@ void LinkQueues::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
     flow.packet = quantum_ && route.bandwidth != 0 ? *quantum_ : packet_size(route.bandwidth);
     flow.credit = std::min(flow.credit, flow.packet);
   }
-  return route.latency;
+  flow.is_route_current = has_fixed_routes_;
+  return flow.latency = route.latency;
 }
 
 [[gnu::always_inline]] inline LinkQueues::Passage LinkQueues::pass(Instant now, Flow& flow,
                                                                    std::uint32_t hops,
                                                                    std::uint64_t offset,
                                                                    std::uint64_t bytes) {
-  Passage passage{now, {}, nullptr};
+  Passage passage{now, {}, nullptr, now};
   Duration length, longest_stay(-1);
   std::uint64_t bandwidth = 0;
   Link* const* const route = hops_.data() + flow.first_hop;
+#pragma GCC unroll 2
   for (std::uint32_t hop = 0; hop < hops; ++hop) {
     Link& link = *route[hop];
     if (*link.bandwidth != bandwidth) {
@@ -121,6 +137,7 @@ void LinkQueues::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
     // A link cannot begin before the first bit has reached it, nor end before the last bit has.
     const Instant earliest = passage.ends - std::min(length, passage.alone);
     passage.ends = link.schedule.reserve(now, earliest, length);
+    if (hop == 0) passage.leaves = passage.ends;
     passage.alone = std::max(passage.alone, length);
     if (passage.ends - earliest > longest_stay) {
       longest_stay = passage.ends - earliest;
@@ -136,8 +153,17 @@ void LinkQueues::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
                                                              std::uint32_t hops,
                                                              const Link* slowest, Duration wait) {
   Link* const* const route = hops_.data() + flow.first_hop;
+#pragma GCC unroll 2
   for (std::uint32_t hop = 0; hop < hops; ++hop)
     route[hop]->schedule.meter.count(now, route[hop] == slowest ? wait : Duration());
+}
+
+[[gnu::always_inline]] inline Instant LinkQueues::pass_whole(Instant now, Flow& flow,
+                                                             std::uint32_t hops,
+                                                             std::uint64_t bytes) {
+  const Passage passage = pass(now, flow, hops, 0, bytes);
+  count_message(now, flow, hops, passage.slowest, passage.ends - now - passage.alone);
+  return passage.ends;
 }
 
 [[gnu::always_inline]] inline Instant LinkQueues::in_order(Flow& flow, Instant arrives) const {
@@ -146,25 +172,35 @@ void LinkQueues::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
 
 // A long turn begins after the step, so that it carries the step's further messages to the same
 // receiver. They would otherwise wait for the long turns of all flows in between. Tiny messages
-// skip the cost of this wait: they delay others by less than the headers that the model leaves out.
-[[gnu::always_inline]] inline bool LinkQueues::waits_for_end_of_step(std::uint64_t bytes) const {
-  return quantum_ && bytes > packet_header_bytes;
+// skip the cost of this wait: they delay others by no more than a packet's headers.
+[[gnu::always_inline]] inline bool LinkQueues::needs_long_turn(const Flow& flow,
+                                                               std::uint64_t bytes) const {
+  return quantum_ && flow.hops > 0 &&
+         (bytes > packet_header_bytes || hops_[flow.first_hop]->first_in_line != none);
+}
+
+[[gnu::always_inline]] inline std::uint64_t LinkQueues::with_headers(std::uint64_t bytes) const {
+  if (!headers_) return bytes;
+  const std::uint64_t packets = bytes == 0 ? 1 : (bytes - 1) / tcp_segment_bytes + 1;
+  return bytes + packets * packet_header_bytes;
 }
 
 std::optional<Instant> LinkQueues::send_at_once(Instant now, FlowId id, std::uint64_t bytes,
                                                 Duration late) {
   const std::uint32_t number = find_flow(id);
   Flow& flow = flows_[number];
-  if (flow.sleeps || waits_for_end_of_step(bytes)) return std::nullopt;
-  const Duration latency = update_route(flow);
+  if (flow.sleeps || needs_long_turn(flow, bytes)) return std::nullopt;
+  bytes = with_headers(bytes);
+  const Duration latency = flow.is_route_current ? flow.latency : update_route(flow);
   if (bytes > flow.credit) {
     if (bytes > flow.packet || flow.next_turn > now) return std::nullopt;
     flow.credit = flow.packet;
     flow.next_turn = flow.drained;
   }
-  const Passage passage = pass(now, flow, flow.hops, 0, bytes);
-  count_message(now, flow, flow.hops, passage.slowest, passage.ends - now - passage.alone);
-  return in_order(flow, passage.ends + latency + late);
+  // The constant lets the compiler unroll the loops for the usual route.
+  const Instant ends =
+      flow.hops == 2 ? pass_whole(now, flow, 2, bytes) : pass_whole(now, flow, flow.hops, bytes);
+  return in_order(flow, ends + latency + late);
 }
 
 void LinkQueues::send(Instant now, FlowId id, std::uint64_t bytes, Duration late, Slot slot) {
@@ -175,13 +211,30 @@ void LinkQueues::send(Instant now, FlowId id, std::uint64_t bytes, Duration late
     queued_.emplace_back().next = none;
   }
   const std::uint32_t entry = std::exchange(free_, queued_[free_].next);
-  queued_[entry] = {bytes, 0, now, late, slot, none};
+  queued_[entry] = {with_headers(bytes), 0, now, late, slot, none};
   (flow.first == none ? flow.first : queued_[flow.last].next) = entry;
   flow.last = entry;
   if (flow.sleeps) return;
-  if (!waits_for_end_of_step(bytes)) return take_turn(now, number);
-  flow.sleeps = true;
-  scheduler_(now, [this, now, number] { take_turn(now, number); });
+  quantum_&& flow.hops > 0 ? join_line(now, number) : take_turn(now, number);
+  schedule_wake_up();
+}
+
+[[gnu::always_inline]] inline Instant LinkQueues::send_part(Instant now, Flow& flow,
+                                                            std::uint64_t most, Duration latency) {
+  Queued& message = queued_[flow.first];
+  const auto hops = static_cast<std::uint32_t>(links_of_first(flow).size());
+  const std::uint64_t part = std::min(message.bytes - message.sent, most);
+  const Passage passage = pass(now, flow, hops, message.sent, part);
+  message.sent += part;
+  if (message.sent < message.bytes) return passage.leaves;
+  const Duration alone =
+      part == message.bytes ? passage.alone : transmission_time(message.bytes, flow.narrowest);
+  count_message(now, flow, hops, passage.slowest,
+                std::max(Duration(), passage.ends - message.since - alone));
+  if (message.slot != no_slot)
+    agenda_->add(in_order(flow, passage.ends + latency + message.late), message.slot);
+  remove_first(flow);
+  return passage.leaves;
 }
 
 void LinkQueues::take_turn(Instant now, std::uint32_t number) {
@@ -189,29 +242,105 @@ void LinkQueues::take_turn(Instant now, std::uint32_t number) {
   const Duration latency = update_route(flow);
   flow.sleeps = false;
   while (flow.first != none) {
-    if (flow.credit == 0 && flow.next_turn > now) {
-      flow.sleeps = true;
-      return scheduler_(flow.next_turn,
-                        [this, number] { take_turn(flows_[number].next_turn, number); });
-    }
+    if (flow.credit == 0 && flow.next_turn > now) return sleep_until(flow.next_turn, number);
     if (flow.credit == 0) {
       flow.credit = flow.packet;
       flow.next_turn = flow.drained;
     }
-    Queued& message = queued_[flow.first];
-    const bool is_lost = message.slot == no_slot;
-    const std::uint32_t hops = is_lost ? std::min(flow.hops, 1U) : flow.hops;
-    const std::uint64_t part = std::min(message.bytes - message.sent, flow.credit);
-    const Passage passage = pass(now, flow, hops, message.sent, part);
-    message.sent += part;
-    if (message.sent < message.bytes) continue;
-    const Duration alone =
-        part == message.bytes ? passage.alone : transmission_time(message.bytes, flow.narrowest);
-    count_message(now, flow, hops, passage.slowest,
-                  std::max(Duration(), passage.ends - message.since - alone));
-    if (!is_lost) agenda_->add(in_order(flow, passage.ends + latency + message.late), message.slot);
-    remove_first(flow);
+    send_part(now, flow, flow.credit, latency);
   }
+}
+
+void LinkQueues::join_line(Instant now, std::uint32_t number) {
+  Flow& flow = flows_[number];
+  if (flow.next_turn <= now) {
+    flow.credit = flow.packet;
+    flow.next_turn = flow.drained;
+  }
+  if (flow.credit == 0) return sleep_until(flow.next_turn, number);
+  Link& link = *hops_[flow.first_hop];
+  const bool is_first = link.first_in_line == none;
+  (is_first ? link.first_in_line : flows_[link.last_in_line].next_in_line) = number;
+  link.last_in_line = number;
+  flow.sleeps = flow.is_in_line = true;
+  if (is_first) sleep_until(now, number);
+}
+
+// Reserves the later links only for packets that are about to leave, so that the packets of other
+// senders can get in between.
+void LinkQueues::serve_line(Instant now, Link& link) {
+  for (bool is_last = false; !is_last;) {
+    const std::uint32_t number = link.first_in_line;
+    Flow& flow = flows_[number];
+    const Duration latency = update_route(flow);
+    const std::uint64_t packet = packet_size(flow.narrowest);
+    while (flow.first != none && flow.credit > 0) {
+      if (link.ready > now && link.ready > now + transmission_time(packet / 2, *link.bandwidth))
+        return sleep_until(link.ready, number);
+      link.ready = send_part(now, flow, undisturbed_bytes(now, flow, packet), latency);
+    }
+    link.first_in_line = std::exchange(flow.next_in_line, none);
+    is_last = link.first_in_line == none;
+    flow.sleeps = flow.is_in_line = false;
+    if (flow.first != none) join_line(now, number);
+  }
+}
+
+// One packet, or several if sending them together has the same result.
+std::uint64_t LinkQueues::undisturbed_bytes(Instant now, const Flow& flow,
+                                            std::uint64_t packet) const {
+  const Queued& message = queued_[flow.first];
+  const std::uint64_t rest = std::min(message.bytes - message.sent, flow.credit);
+  if (rest <= packet) return rest;
+  const Instant until = turns_.empty() ? horizon() : std::min(horizon(), turns_.front().at);
+  const auto links = links_of_first(flow);
+  const auto is_faster = [&](const Link* link) { return *link->bandwidth != flow.narrowest; };
+  if (until <= now || !links.front()->schedule.is_free_from(now) ||
+      std::ranges::any_of(links, is_faster))
+    return packet;
+  const auto packets = static_cast<std::uint64_t>((until - now).ns() /
+                                                  transmission_time(packet, flow.narrowest).ns());
+  return packet * std::clamp<std::uint64_t>(packets, 1, (rest - 1) / packet);
+}
+
+void LinkQueues::sleep_until(Instant at, std::uint32_t number) {
+  flows_[number].sleeps = true;
+  turns_.push_back({at, number});
+  std::push_heap(turns_.begin(), turns_.end(), std::greater());
+}
+
+void LinkQueues::schedule_wake_up() {
+  if (turns_.empty() || (wakes_at_ && *wakes_at_ <= turns_.front().at)) return;
+  const Instant at = turns_.front().at;
+  wakes_at_ = at;
+  scheduler_(at, [this, at] { wake_up(at); });
+}
+
+void LinkQueues::wake_up(Instant now) {
+  if (wakes_at_ != now) return;  // an earlier wake-up has replaced this one
+  wakes_at_.reset();
+  std::uint64_t rounds = 0, turns_in_round = 0;  // since a message last ended
+  while (!turns_.empty() && (turns_.front().at == now || turns_.front().at < horizon())) {
+    if (turns_in_round++ == turns_.size() && !quantum_ && turns_.front().at < horizon()) {
+      look_for_cycle(rounds++);
+      turns_in_round = 1;
+    }
+    std::pop_heap(turns_.begin(), turns_.end(), std::greater());
+    const std::uint32_t number = turns_.back().flow;
+    now = turns_.back().at;
+    turns_.pop_back();
+    const Flow& flow = flows_[number];
+    const std::uint32_t message = flow.first;
+    if (!quantum_ || flow.hops == 0) {
+      take_turn(now, number);
+    } else if (flow.is_in_line) {
+      serve_line(now, *hops_[flow.first_hop]);
+    } else {
+      join_line(now, number);
+    }
+    if (flow.first != message || message == none) rounds = turns_in_round = 0;
+  }
+  schedule_wake_up();
 }
 
 void LinkQueues::remove_first(Flow& flow) {

@@ -5,13 +5,18 @@
 // therefore take turns on a busy link, as in round-robin scheduling. A packet passes a free link
 // without being stored, so a lone message takes its size over the smallest bandwidth of its route.
 // The route's latency is added after the last link. Buffers are unbounded.
+//
+// With a quantum, flows line up at their first link, and each keeps that link for a long turn. The
+// packets of different senders still mix on the later links.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -63,6 +68,9 @@ class LinkQueues {
     LinkSchedule schedule;
     const PlatformLink* platform;  // null for an endpoint's own link
     std::uint32_t from, to;        // the only endpoint that sends or receives on it, or none
+    std::uint32_t first_in_line = none, last_in_line = none;  // flows that wait for a long turn
+    Instant ready = {};  // when the latest packet of a long turn has left
+    bool is_marked = false;
   };
   struct Access {  // an endpoint's own link, if there is no platform file
     std::uint64_t bandwidth = 0;
@@ -81,17 +89,39 @@ class LinkQueues {
     std::uint32_t from = 0, to = 0;
     std::uint32_t first_hop = 0, hops = 0;    // its links in hops_
     std::uint32_t first = none, last = none;  // its messages in queued_
-    bool sleeps = false;                      // until next_turn, when the scheduler wakes it
+    bool sleeps = false;                      // it is in turns_ or in a line
     std::uint64_t narrowest = 0, packet = UINT64_MAX;
     std::uint64_t credit = 0;  // the bytes that are left of this turn
     Instant next_turn = {};    // when the bytes of the previous turn have passed all links
     Instant drained = {};      // when all reserved bytes have passed
     Instant last_arrival = {};
+    Duration latency = {};
+    bool is_route_current = false;
+    bool is_in_line = false;
+    std::uint32_t next_in_line = none;
   };
   struct Passage {
     Instant ends;
     Duration alone;  // the time that the packet would take on idle links
     Link* slowest;   // where it stayed longest
+    Instant leaves;  // the first link
+  };
+  struct Turn {
+    Instant at;
+    std::uint32_t flow;
+    friend bool operator>(const Turn& a, const Turn& b) {
+      return a.at != b.at ? a.at > b.at : a.flow > b.flow;
+    }
+  };
+  struct MarkedFlow {
+    std::uint32_t number;
+    Instant next_turn, drained;
+    std::uint64_t sent;  // of its first message
+  };
+  struct Mark {  // an earlier state, which a cycle of turns repeats
+    Instant at;
+    std::vector<MarkedFlow> flows;  // empty if there is no mark
+    std::vector<Link*> links;
   };
 
   std::uint32_t find_flow(FlowId id);
@@ -105,12 +135,39 @@ class LinkQueues {
                std::uint64_t bytes);
   void count_message(Instant now, const Flow& flow, std::uint32_t hops, const Link* slowest,
                      Duration wait);
+  Instant pass_whole(Instant now, Flow& flow, std::uint32_t hops, std::uint64_t bytes);
   [[nodiscard]] Instant in_order(Flow& flow, Instant arrives) const;
-  [[nodiscard]] bool waits_for_end_of_step(std::uint64_t bytes) const;
+  [[nodiscard]] std::uint64_t with_headers(std::uint64_t bytes) const;
+  [[nodiscard]] bool needs_long_turn(const Flow& flow, std::uint64_t bytes) const;
+  // The links of the flow's first message.
+  [[nodiscard]] std::span<Link* const> links_of_first(const Flow& flow) const {
+    const bool is_lost = queued_[flow.first].slot == no_slot;
+    return {hops_.data() + flow.first_hop, is_lost ? std::min(flow.hops, 1U) : flow.hops};
+  }
+  // Sends up to `most` bytes of the flow's first message. Returns when they leave the first link.
+  Instant send_part(Instant now, Flow& flow, std::uint64_t most, Duration latency);
   // Sends queued messages until the flow has to wait for its next turn.
   void take_turn(Instant now, std::uint32_t number);
+  void join_line(Instant now, std::uint32_t number);
+  void serve_line(Instant now, Link& link);
+  [[nodiscard]] std::uint64_t undisturbed_bytes(Instant now, const Flow& flow,
+                                                std::uint64_t packet) const;
   void remove_first(Flow& flow);
+  void sleep_until(Instant at, std::uint32_t number);
+  void schedule_wake_up();
+  // Takes the turns that are due, and all later turns before the horizon.
+  void wake_up(Instant now);
+  // Nothing outside the queues happens before this instant.
+  [[nodiscard]] Instant horizon() const {
+    return agenda_->empty() ? last_horizon_ : std::min(agenda_->next().at, last_horizon_);
+  }
   [[nodiscard]] std::string name_of_link(const Link& link) const;
+
+  // link_cycles.cpp. `round` counts the calls since the flows were last disturbed.
+  void look_for_cycle(std::uint64_t round);
+  void set_mark(Instant now);
+  [[nodiscard]] bool repeats_mark(Instant now);
+  void skip_cycles(Instant now);
 
   Fabric* fabric_;
   Agenda* agenda_;
@@ -119,7 +176,9 @@ class LinkQueues {
   TimeWindow window_;
   std::uint64_t bandwidth_;
   std::optional<std::uint64_t> quantum_;  // replaces packet_size() on routes that have a limit
-  bool fifo_;
+  bool fifo_, headers_;
+  bool has_fixed_routes_;  // there is no platform file, and there has been no throttle
+  Instant last_horizon_;
   std::vector<Access> access_;  // by endpoint; empty on a platform file
   std::deque<Link> links_;
   std::map<const PlatformLink*, Link*> shared_links_;  // never iterated
@@ -130,6 +189,9 @@ class LinkQueues {
   std::unordered_map<std::uint64_t, std::uint32_t> flow_map_;  // never iterated
   std::vector<Queued> queued_;
   std::uint32_t free_ = none;
+  std::vector<Turn> turns_;  // a heap with the earliest turn in front
+  std::optional<Instant> wakes_at_;
+  Mark mark_;
 };
 
 }  // namespace lockstep::sim

@@ -3,7 +3,9 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
+#include <tuple>
 #include <utility>
 
 #include "core/base/random.hpp"
@@ -14,6 +16,29 @@ namespace {
 
 constexpr std::uint64_t byte_per_us = 8'000'000;  // bits per second
 constexpr Duration one_way = milliseconds(1);
+
+// The queues ask for a route once in each turn.
+class TurnCountingFabric final : public Fabric {
+ public:
+  explicit TurnCountingFabric(const Scenario& scenario) : loop_(make_loop_fabric(scenario)) {}
+
+  Route route(std::uint32_t from, std::uint32_t to) override {
+    ++turns;
+    return loop_->route(from, to);
+  }
+  void throttle(std::uint32_t endpoint, std::uint64_t bandwidth) override {
+    loop_->throttle(endpoint, bandwidth);
+  }
+  void start_flow(Instant, std::uint32_t, std::uint32_t, std::uint64_t, Duration, Slot) override {
+    FAIL("queues start no flow in the fabric");
+  }
+  void run(Stepper& stepper) override { loop_->run(stepper); }
+
+  std::uint64_t turns = 0;
+
+ private:
+  std::unique_ptr<Fabric> loop_;
+};
 
 // Queues on the loop fabric, with an event loop of their own.
 class QueueBench {
@@ -26,8 +51,10 @@ class QueueBench {
   };
 
   explicit QueueBench(std::uint32_t nodes, std::uint64_t bandwidth = byte_per_us)
-      : scenario_(scenario_of(nodes, bandwidth)),
-        fabric_(make_loop_fabric(scenario_)),
+      : QueueBench(scenario_of(nodes, bandwidth)) {}
+  explicit QueueBench(Scenario scenario)
+      : scenario_(std::move(scenario)),
+        fabric_(std::make_unique<TurnCountingFabric>(scenario_)),
         queues(scenario_, *fabric_, agenda_,
                [this](Instant when, std::function<void()> call) { at(when, std::move(call)); }) {}
 
@@ -64,22 +91,24 @@ class QueueBench {
     queues.finish(until, meters);
     return meters.read(until);
   }
+  [[nodiscard]] std::uint64_t turns() const { return fabric_->turns; }
 
- private:
-  static Scenario scenario_of(std::uint32_t nodes, std::uint64_t bandwidth) {
+  static Scenario scenario_of(std::uint32_t nodes, std::uint64_t bandwidth = byte_per_us) {
     Scenario scenario;
     scenario.nodes = nodes;
     scenario.duration = seconds(1000);
     scenario.network.bandwidth = bandwidth;
     return scenario;
   }
+
+ private:
   Slot keep(std::function<void()> call) {
     calls_.push_back(std::move(call));
     return static_cast<Slot>(calls_.size() - 1);
   }
 
   Scenario scenario_;
-  std::unique_ptr<Fabric> fabric_;
+  std::unique_ptr<TurnCountingFabric> fabric_;
   Agenda agenda_;
   std::vector<std::function<void()>> calls_;
   Instant now_;
@@ -158,7 +187,9 @@ TEST_CASE("no link carries more than its bandwidth, and a flow keeps its order")
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     Random random(seed);
     const auto nodes = static_cast<std::uint32_t>(2 + random.below(5));
-    QueueBench bench(nodes);
+    Scenario scenario = QueueBench::scenario_of(nodes);
+    if (seed % 2 == 0) scenario.network.quantum = 1500 + random.below(64'000);
+    QueueBench bench(scenario);
     send_randomly(bench, random, [&] {
       const auto from = static_cast<std::uint32_t>(random.below(nodes));
       return FlowId{from, static_cast<std::uint32_t>((from + 1 + random.below(nodes - 1)) % nodes)};
@@ -260,6 +291,101 @@ TEST_CASE("a crashed sender's unsent messages are dropped and free its link") {
   CHECK(bench.took(3) <= milliseconds(4));
   CHECK(bench.messages[3].arrived);
   CHECK(bench.queues.waiting().empty());
+}
+
+TEST_CASE("with headers, each packet of up to 1448 bytes takes 66 bytes more") {
+  Scenario scenario = QueueBench::scenario_of(2);
+  scenario.network.headers = true;
+  for (const auto& [bytes, carried] :
+       {std::pair(0U, 66), {1U, 67}, {1448U, 1514}, {1449U, 1581}, {144'800U, 151'400}}) {
+    QueueBench bench(scenario);
+    bench.send(Instant(), {0, 1}, bytes);
+    bench.run();
+    CHECK(bench.took(0) == microseconds(carried));
+  }
+}
+
+TEST_CASE("a long turn keeps the sender's link, but shares the receiver's link") {
+  Scenario scenario = QueueBench::scenario_of(4);
+  scenario.network.quantum = 65'536;
+  QueueBench bench(scenario);
+  bench.send(Instant(), {0, 1}, 60'000);
+  bench.send(at_us(10'000), {2, 1}, 200);
+  bench.send(at_us(10'000), {0, 3}, 20);
+  bench.run();
+  CHECK(bench.took(0) == microseconds(60'200));
+  CHECK(bench.took(1) <= microseconds(1'700));
+  CHECK(bench.took(2) == microseconds(50'020));
+}
+
+TEST_CASE("with long turns, a slow receiver does not block the sender's other flows") {
+  Scenario scenario = QueueBench::scenario_of(3);
+  scenario.network.quantum = 65'536;
+  QueueBench bench(scenario);
+  bench.throttle(Instant(), 1, byte_per_us / 10);
+  bench.send(Instant(), {0, 1}, 2'000'000);
+  bench.send(Instant(), {0, 2}, 9'000'000);
+  bench.run();
+  CHECK(bench.took(0).seconds() == doctest::Approx(20).epsilon(0.02));
+  CHECK(bench.took(1).seconds() == doctest::Approx(10).epsilon(0.02));
+}
+
+void run_long_messages_with_faults(QueueBench& bench, Random random) {
+  const auto node = [&] { return static_cast<std::uint32_t>(random.below(4)); };
+  const auto time = [&] { return at_us(random.below(20) * 150'000); };
+  for (std::uint64_t count = 1 + random.below(16); count > 0; --count) {
+    const FlowId flow{node(), node()};
+    const Instant when = time();
+    const std::uint64_t kind = random.below(12), bytes = random.below(kind < 6 ? 2'000 : 900'000);
+    if (kind == 0) {
+      bench.throttle(when, flow.from, byte_per_us / 4 * random.below(4));
+    } else if (kind == 1) {
+      bench.at(when, [&bench, flow] { (void)bench.queues.drop_unsent(flow.from); });
+    } else if (kind == 6) {
+      bench.at(when, [=, &bench] { bench.queues.send_lost(when, flow, bytes); });
+    } else {
+      bench.send(when, flow, bytes);
+    }
+  }
+  bench.run();
+}
+
+TEST_CASE("skipping turns changes no arrival and no utilisation") {
+  std::uint64_t taken = 0, all = 0;
+  for (std::uint64_t seed = 1; seed <= 600; ++seed) {
+    CAPTURE(seed);
+    Scenario scenario = QueueBench::scenario_of(
+        4, std::array<std::uint64_t, 4>{8'000'000, 7'000'000, 20'000'000, 7'000'003}.at(seed % 4));
+    if (seed % 3 == 0) scenario.network.quantum = 1500 + seed * 997 % 64'000;
+    scenario.workload.warm_up = milliseconds(700);
+    scenario.workload.window = seconds(2);
+    QueueBench fast(scenario);
+    scenario.until.recovered_for = seconds(1);  // such a run takes every turn in its own event
+    QueueBench plain(scenario);
+    run_long_messages_with_faults(fast, Random(seed));
+    run_long_messages_with_faults(plain, Random(seed));
+    const auto arrived = &QueueBench::Message::arrived;
+    CHECK(std::ranges::equal(fast.messages, plain.messages, {}, arrived, arrived));
+    const auto use = [](const ResourceUse& one) {
+      return std::tie(one.name, one.utilisation, one.jobs, one.mean_wait_ms);
+    };
+    const Instant end = Instant() + scenario.duration;
+    CHECK(std::ranges::equal(fast.utilisation(end).resources, plain.utilisation(end).resources, {},
+                             use, use));
+    taken += fast.turns();
+    all += plain.turns();
+  }
+  CHECK(taken * 2 < all);
+}
+
+TEST_CASE("an undisturbed broadcast needs few turns, whatever its size") {
+  for (const std::uint32_t peers : {1U, 2U, 7U}) {
+    QueueBench bench(peers + 1);
+    for (std::uint32_t to = 1; to <= peers; ++to) bench.send(Instant(), {0, to}, 100'000'000);
+    bench.run();
+    CHECK(bench.took(peers - 1) == seconds(100) * peers);
+    CHECK(bench.turns() <= 12 * peers);
+  }
 }
 
 TEST_CASE("the utilisation of a link is its bytes over its bandwidth, and waits are counted") {

@@ -19,6 +19,39 @@ void LinkSchedule::forget_past(Instant now) {
   first_ = 0;
 }
 
+void LinkSchedule::cut_at(Instant now) {
+  if (first_ < earlier_.size()) forget_past(now);
+  Busy& current = first_ < earlier_.size() ? earlier_[first_] : last_;
+  if (current.begins >= now) return;
+  meter.work(current.begins, std::min(current.ends, now));
+  current = {now, std::max(current.ends, now)};
+}
+
+void LinkSchedule::remember(Instant now) {
+  cut_at(now);
+  remembered_.clear();
+  for (std::size_t i = first_; i < earlier_.size(); ++i) remembered_.push_back(earlier_[i]);
+  remembered_.push_back(last_);
+  remembered_at_ = now;
+}
+
+bool LinkSchedule::repeats(Instant now) {
+  cut_at(now);
+  const auto is_shifted = [by = now - remembered_at_](const Busy& was, const Busy& busy) {
+    return busy.begins == was.begins + by && busy.ends == was.ends + by;
+  };
+  return is_shifted(remembered_.back(), last_) &&
+         std::equal(remembered_.begin(), remembered_.end() - 1,
+                    earlier_.begin() + static_cast<std::ptrdiff_t>(first_), earlier_.end(),
+                    is_shifted);
+}
+
+void LinkSchedule::postpone(Duration by) {
+  for (std::size_t i = first_; i < earlier_.size(); ++i)
+    earlier_[i] = {earlier_[i].begins + by, earlier_[i].ends + by};
+  last_ = {last_.begins + by, last_.ends + by};
+}
+
 Instant LinkSchedule::reserve_gaps(Instant now, Instant earliest, Duration length) {
   forget_past(now);
   earlier_.push_back(last_);

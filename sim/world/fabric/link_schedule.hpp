@@ -27,6 +27,14 @@ class LinkSchedule {
   }
   // Gives the meter all busy time up to the end of the run.
   void finish(Instant now);
+  [[nodiscard]] bool is_free_from(Instant now) const { return last_.ends <= now; }
+
+  // Keeps a copy of the reservations from `now` on.
+  void remember(Instant now);
+  // Whether the reservations from `now` on equal the copy, apart from a shift in time.
+  [[nodiscard]] bool repeats(Instant now);
+  // Moves all reservations. REQUIRES: repeats() was the previous call.
+  void postpone(Duration by);
 
   Meter meter;
 
@@ -36,10 +44,14 @@ class LinkSchedule {
   };
   Instant reserve_gaps(Instant now, Instant earliest, Duration length);
   void forget_past(Instant now);
+  // Gives the meter all busy time up to `now`, including the start of the current interval.
+  void cut_at(Instant now);
 
   Busy last_;
   std::vector<Busy> earlier_;  // in order, without overlaps; in use from first_ on
   std::size_t first_ = 0;
+  std::vector<Busy> remembered_;  // last_ is at the end
+  Instant remembered_at_;
 };
 
 }  // namespace lockstep::sim
