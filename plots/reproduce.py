@@ -48,7 +48,7 @@ table gives the origin for each comparison. No publication can be cited for the 
 | `leader_link` | 12 | Arithmetic | None |
 | `md1_queue` | 12 | Formula | None |
 | `processor_limits` | 9 | Measured on real processes by the command | None; the costs are measured at the smallest size |
-| `shaped_links` | 12 | Real processes in network namespaces, measured by the command | None |
+| `shaped_links` | 20 | Real processes in network namespaces, measured by the command | None |
 | `hotstuff_throughput` | 13 | Published in the HotStuff paper (12), and their mean error | Processor time for a vote, a proposal and a request |
 
 Where parameters were fitted, agreement shows that the model can produce the reference values. It is not an independent

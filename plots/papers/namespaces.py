@@ -4,6 +4,7 @@
 through ISOLATED: the namespaces then reach no other network, and they disappear with all their processes at the end.
 """
 
+import itertools
 import os
 import pathlib
 import shlex
@@ -48,6 +49,24 @@ def obstacle() -> str:
 
 def command(bits_per_second: int, nodes: int, run: list[str]) -> list[str]:
     return [*ISOLATED, sys.executable, "-B", "-I", __file__, str(bits_per_second), str(nodes), *run]
+
+
+def platform(bits_per_second: int, nodes: int) -> str:
+    """The same hosts and links as a SimGrid platform, with 1 ms on every route. The host "clients" uses pipes."""
+    numbers = range(1, nodes + 1)
+    return "\n".join([
+        "<?xml version='1.0'?>",
+        '<!DOCTYPE platform SYSTEM "https://simgrid.org/simgrid.dtd">',
+        '<platform version="4.1"><zone id="testbed" routing="Full">',
+        '<host id="clients" speed="1Gf"/>',
+        *(f'<host id="host{n}" speed="1Gf"/>' for n in numbers),
+        '<link id="pipe" bandwidth="100Gbps" latency="1ms" sharing_policy="FATPIPE"/>',
+        *(f'<link id="port{n}" bandwidth="{bits_per_second}bps" latency="500us" sharing_policy="SPLITDUPLEX"/>'
+          for n in numbers),
+        *(f'<route src="clients" dst="host{n}"><link_ctn id="pipe"/></route>' for n in numbers),
+        *(f'<route src="host{a}" dst="host{b}"><link_ctn id="port{a}" direction="UP"/>'
+          f'<link_ctn id="port{b}" direction="DOWN"/></route>' for a, b in itertools.combinations(numbers, 2)),
+        "</zone></platform>\n"])
 
 
 def raise_priority() -> None:

@@ -1,10 +1,12 @@
 """The throughput of real processes that share one core, predicted from costs that were measured at another size."""
 
 import argparse
+import itertools
 import json
 import os
 import pathlib
 import shutil
+import statistics
 import subprocess
 import tempfile
 from typing import Any
@@ -23,12 +25,15 @@ after a warm-up of 1 second. PBFT and HotStuff complete far fewer operations tha
 
 `lockstep calibrate` measures the costs at the smallest size of each protocol. The simulation then predicts two larger
 sizes with the same costs, and `lockstep calibrate --check` runs them for real. No parameter was fitted to a throughput.
-The rows of the calibrated sizes are no predictions: they show how well the model reproduces its own source."""
+The rows of the calibrated sizes are no predictions: they show how well the model reproduces its own source.
+
+The speed of a virtual machine changes from minute to minute. The command therefore repeats the calibration and the
+checks, three times by default, and compares the means."""
 SCENARIO = "scenarios/pbft/signature_costs.json"
-ON_REQUEST = "runs real processes on two cores for about four minutes"
+ON_REQUEST = "runs real processes on two cores for about eleven minutes"
 FIGURES = ()
 LIMIT = 25
-MISSES = ("PBFT, 7 nodes, predicted",)
+ROUNDS = 3
 SIZES = {"raft": (3, 5, 7), "pbft": (4, 7, 10), "hotstuff": (4, 7, 10)}
 LABELS = {"raft": "Raft", "pbft": "PBFT", "hotstuff": "HotStuff"}
 COMMON = {"duration": "5 s", "disk": {"latency": "1 ms"}, "network": {"latency": "1 ms", "ordering": "fifo"}}
@@ -63,24 +68,34 @@ def calibrate(options: argparse.Namespace, keys: dict[str, Any], *flags: str) ->
 def measure(folder: pathlib.Path, options: argparse.Namespace) -> dict[str, Any]:
     folder.mkdir(parents=True, exist_ok=True)
     found: dict[str, Any] = {}
-    for protocol, sizes in SIZES.items():
+    for number, (protocol, sizes) in itertools.product(range(options.repeat or ROUNDS), SIZES.items()):
         keys = COMMON | OWN[protocol] | {"protocol": protocol}
-        costs = str((folder / f"{protocol}_costs.json").resolve())
+        costs = str((folder / f"{protocol}_costs_{number + 1}.json").resolve())
         calibrate(options, keys | {"nodes": sizes[0]}, "--out", costs)
-        found[protocol] = [calibrate(options, keys | {"nodes": n, "processors": {"costs": costs}}, "--check")
-                           for n in sizes]
+        for n in sizes:
+            case = f"{LABELS[protocol]}, {n} nodes, {'calibrated' if n == sizes[0] else 'predicted'}"
+            check = calibrate(options, keys | {"nodes": n, "processors": {"costs": costs}}, "--check")
+            found.setdefault(case, []).append(check)
     return found
 
 
+def mean(checks: list[dict[str, float]], key: str) -> float:
+    return statistics.fmean(check[key] for check in checks)
+
+
 def rows(found: dict[str, Any]) -> list[Row]:
-    return [by_share(f"{LABELS[protocol]}, {n} nodes, {'calibrated' if n == sizes[0] else 'predicted'}", "/s",
-                     check["measured_per_s"], check["simulated_per_s"], LIMIT, 1)
-            for protocol, sizes in SIZES.items() for n, check in zip(sizes, found[protocol])]
+    return [by_share(case, "/s", mean(checks, "measured_per_s"), mean(checks, "simulated_per_s"), LIMIT, len(checks))
+            for case, checks in found.items()]
 
 
 def remark(found: dict[str, Any]) -> str:
-    busy = "; ".join(", ".join(f"{100 * check['busy_cores']:.0f}" for check in found[protocol]) + f" % for {label}"
-                     for protocol, label in LABELS.items())
-    return (f"Over the whole run, the real nodes kept their core this busy: {busy}. The load begins after one "
-            "second, so Raft reaches at most 80 %. Each reference value is one run, and "
-            "depends on the machine. HotStuff answers all clients at once, so its values move in steps of about 2 /s.")
+    lines = ["The next table has each round, with errors above the limit in bold. Its last column says how busy the",
+             "real nodes kept their core. The load begins after one second, so Raft reaches at most 80 %. HotStuff",
+             "answers all clients at once, so its values move in steps of about 2 /s.", "",
+             "| Case | Real operations per second | Errors of the simulation | Core busy |", "|---|---|---|---|"]
+    for case, checks in found.items():
+        real = ", ".join(f"{check['measured_per_s']:.0f}" for check in checks)
+        errors = [100 * (check["simulated_per_s"] / check["measured_per_s"] - 1) for check in checks]
+        cells = [f"**{error:+.0f} %**" if abs(error) > LIMIT else f"{error:+.0f} %" for error in errors]
+        lines.append(f"| {case} | {real} | {', '.join(cells)} | {100 * mean(checks, 'busy_cores'):.0f} % |")
+    return "\n".join(lines)
