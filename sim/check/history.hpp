@@ -11,6 +11,7 @@
 
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "sim/check/named_notice.hpp"
 
 namespace lockstep::sim {
 
@@ -63,6 +64,7 @@ struct Violation {
   std::string text;  // what exactly, with nodes, terms and indices
   NodeId node;
   Instant at;
+  NamedNotices notices = {};
 };
 
 }  // namespace lockstep::sim

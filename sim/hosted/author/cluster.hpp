@@ -1,8 +1,10 @@
 // What an author's invariants can examine, and the session that keeps it up to date.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -18,6 +20,31 @@ struct Observed {
   RequestId id;  // of a request and of its reply
   T value;
 };
+
+namespace author {
+
+// `notice` is an element of `all`, or a copy of one. Adds nothing if `all` no longer holds it.
+template <class T>
+void add_named_notice(const std::vector<Observed<T>>& all, const Observed<T>& notice,
+                      std::vector<sim::NamedNotice>& named) {
+  const hosted::Payload payload = author::payload_of(notice.value);
+  auto found = std::find_if(all.rbegin(), all.rend(), [&](auto& one) { return &one == &notice; });
+  if (found == all.rend()) {
+    found = std::find_if(all.rbegin(), all.rend(), [&](const Observed<T>& one) {
+      return one.node == notice.node && one.at == notice.at &&
+             author::payload_of(one.value) == payload;
+    });
+  }
+  if (found == all.rend()) return;
+  named.push_back({notice.node, payload.type});
+  for (auto later = all.rbegin(); later != found; ++later) {
+    if (later->node != notice.node) continue;
+    author::with_struct(later->value,
+                        [&](const auto& held) { named.back().later += held.name == payload.type; });
+  }
+}
+
+}  // namespace author
 
 template <class M>
 struct Cluster {
@@ -46,6 +73,15 @@ struct Cluster {
   // The node that has just crashed, or nobody. After a crash, `always` checks see an idle step of a
   // node that still runs, if there is one: the event is Sampled, and there are no effects.
   NodeId crashed = {};
+
+  // Returns `message` for a check to return, and has the report mark the steps that emitted the
+  // given elements of `notices`.
+  template <std::same_as<Observed<typename Alphabet::Notice>>... Notices>
+  [[nodiscard]] std::string conflict(std::string message, const Notices&... conflicting) const {
+    std::vector<sim::NamedNotice> named;
+    (author::add_named_notice(notices, conflicting, named), ...);
+    return author::name_notices(std::move(message), std::move(named));
+  }
 };
 
 namespace author {

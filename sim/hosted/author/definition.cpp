@@ -25,7 +25,23 @@
 namespace lockstep::author {
 namespace {
 
+// What the running check has passed to Cluster::conflict. A check returns only a text.
+thread_local std::vector<std::pair<std::string, std::vector<sim::NamedNotice>>> named_conflicts;
+
+// A check may return one of several conflicts, and may add to the message.
+sim::Violation failed_check(const std::string& rule, const std::string& problem, NodeId node,
+                            Instant now) {
+  auto found = std::ranges::find_if(named_conflicts,
+                                    [&](const auto& named) { return named.first == problem; });
+  if (found == named_conflicts.end() && named_conflicts.size() == 1 &&
+      problem.find(named_conflicts.front().first) != std::string::npos)
+    found = named_conflicts.begin();
+  return {rule, problem, node, now,
+          found == named_conflicts.end() ? std::vector<sim::NamedNotice>() : found->second};
+}
+
 auto evaluate(const auto& check, const void* cluster, auto... more) {
+  named_conflicts.clear();
   try {
     return check.second(cluster, more...);
   } catch (const std::exception& error) {
@@ -37,6 +53,7 @@ using Invariant = Checks::Named<std::string>::value_type;
 
 // An invariant such as `running.at(node)->is_valid()` says nothing about an empty cluster.
 std::string evaluate_without_nodes(const Invariant& invariant, const void* cluster) {
+  named_conflicts.clear();
   try {
     return invariant.second(cluster);
   } catch (const std::out_of_range&) {
@@ -132,6 +149,12 @@ hosted::Description complete_description(const Declaration& declaration) {
 
 }  // namespace
 
+std::string name_notices(std::string message, std::vector<sim::NamedNotice> notices) {
+  if (message.empty()) message = "the notices conflict";  // "" would mean that the check holds
+  named_conflicts.emplace_back(message, std::move(notices));
+  return message;
+}
+
 CheckingSession::CheckingSession(const Checks& checks)
     : checks_(checks), need_a_node_(std::make_shared<decltype(need_a_node_)::element_type>()) {}
 CheckingSession::CheckingSession(const CheckingSession& original)
@@ -170,7 +193,7 @@ std::string CheckingSession::history() const {
 void CheckingSession::check_step(const void* cluster, Instant now, NodeId node) {
   const auto fails = [&](const auto& check) {
     const std::string problem = evaluate(check, cluster);
-    if (!problem.empty()) violations.push_back({check.first, problem, node, now});
+    if (!problem.empty()) violations.push_back(failed_check(check.first, problem, node, now));
     return !problem.empty();
   };
   std::erase_if(checks_.always, fails);
@@ -191,7 +214,7 @@ void CheckingSession::check_crash(const void* cluster, Instant now, NodeId node,
     if (all_down && std::count(skipped->begin(), skipped->end(), copy.first) > 0) return false;
     const std::string problem =
         all_down ? evaluate_without_nodes(copy, cluster) : evaluate(copy, cluster);
-    if (!problem.empty()) violations.push_back({copy.first, problem, node, now});
+    if (!problem.empty()) violations.push_back(failed_check(copy.first, problem, node, now));
     return !problem.empty();
   });
 }
@@ -199,7 +222,7 @@ void CheckingSession::check_crash(const void* cluster, Instant now, NodeId node,
 std::optional<sim::Violation> CheckingSession::check_liveness(const void* cluster, Instant now) {
   for (const auto& check : checks_.eventually) {
     if (const std::string problem = evaluate(check, cluster); !problem.empty())
-      return sim::Violation{check.first, problem, nobody, now};
+      return failed_check(check.first, problem, nobody, now);
   }
   return std::nullopt;
 }
@@ -207,7 +230,7 @@ std::optional<sim::Violation> CheckingSession::check_liveness(const void* cluste
 void CheckingSession::check_end(const void* cluster, Instant now) {
   for (const auto& check : checks_.at_end) {
     if (const std::string problem = evaluate(check, cluster); !problem.empty())
-      violations.push_back({check.first, problem, nobody, now});
+      violations.push_back(failed_check(check.first, problem, nobody, now));
   }
   for (const auto& metric : checks_.metrics)
     metrics.emplace_back(metric.first, evaluate(metric, cluster));

@@ -31,6 +31,9 @@ struct Checks {
   }
 };
 
+// For Cluster::conflict. Keeps the notices for the check that is running, and returns its message.
+[[nodiscard]] std::string name_notices(std::string message, std::vector<sim::NamedNotice> notices);
+
 // Runs the checks of one run.
 class CheckingSession : public hosted::Session {
  public:

@@ -223,14 +223,25 @@ class ChildSession final : public hosted::Session {
     answers_check_ = liveness_.known = true;
     if (!step.unsettled_rule) return liveness_.result.reset();
     liveness_.result->text = step.unsettled_text;
+    liveness_.result->notices.emplace();
   }
 
   void note_violations(const JsonTree& answer, NodeId node, Instant now) {
     for (const JsonTree& item : list_at(answer, "violations")) {
       violations.push_back(
           {declared(need_text(item, "rule"), description_.invariants, "invariants"),
-           need_text(item, "text"), node, now});
+           need_text(item, "text"), node, now, named_notices(item)});
     }
+  }
+  static std::vector<sim::NamedNotice> named_notices(const JsonTree& violation) {
+    std::vector<sim::NamedNotice> named;
+    for (const JsonTree& item : list_at(violation, "notices")) {
+      allow_keys(item, {"node", "type", "later"});
+      named.push_back(
+          {NodeId(static_cast<std::uint32_t>(need_integer(item, "node", 1, UINT32_MAX))),
+           need_text(item, "type"), static_cast<std::uint64_t>(integer_at(item, "later", 0))});
+    }
+    return named;
   }
   void note_liveness(const JsonTree& answer) {
     answers_check_ = answers_check_.value_or(false) || answer.find("unsettled") != nullptr;
@@ -238,7 +249,7 @@ class ChildSession final : public hosted::Session {
     liveness_.result.reset();
     if (const JsonTree* item = member(answer, "unsettled", JsonTree::Kind::object)) {
       liveness_.result = {declared(need_text(*item, "rule"), description_.liveness, "liveness"),
-                          need_text(*item, "text"), nobody, Instant()};
+                          need_text(*item, "text"), nobody, Instant(), named_notices(*item)};
       if (std::count(ignored_.begin(), ignored_.end(), liveness_.result->rule) > 0)
         bad_answer("an ignored rule in 'unsettled' hides the others; handle the command 'ignore'");
     }

@@ -81,6 +81,37 @@ TEST_CASE("the other decision is the one of the named node and slot") {
   CHECK_FALSE(marks[1].inferred);
 }
 
+TEST_CASE("an author's check marks the notices that it names, and nothing else") {
+  std::vector<TraceLine> lines{
+      made_step(1, 1, "", {"notify decided{value=7}", "notify decided{value=8}"}),
+      made_step(2, 1, "", {"notify decided_again{value=7}"}),
+      made_step(3, 3, "", {"notify decided{value=7}"}),
+      made_step(4, 1, "", {"notify decided{value=7}"}),
+      made_step(5, 1, "", {"notify decided{value=7}"}),
+      made_step(6, 2, "", {"notify decided{value=5}"}),
+      TracedViolation{Instant(), 6, NodeId(2), "agreement", "n2 decided 5, but n1 decided 7"}};
+  std::get<TracedStep>(lines[4]).second_copy = true;
+  const auto marks_for = [&](std::vector<NamedNotice> named) {
+    std::get<TracedViolation>(lines.back()).notices = std::move(named);
+    const TraceIndex trace(lines, 6);
+    const auto explained = explain_violations(trace, {}, "");
+    std::string marks;
+    for (const MarkedStep& mark : explained.at(0).marks) {
+      CHECK_FALSE(mark.inferred);
+      marks += std::to_string(mark.step->traced.number) + " " + mark.text + " ";
+    }
+    return marks + explained.at(0).note;
+  };
+  CHECK(marks_for({}) == "6 The check fails after this step. ");
+  CHECK(marks_for({{NodeId(2), "decided", 0}, {NodeId(1), "decided", 2}}) ==
+        "1 Emits decided{value=7}. 6 Emits decided{value=5}. The check fails after this step. ");
+  const std::string lacks =
+      "6 The check fails after this step. The trace lacks a notice that the check names.";
+  CHECK(marks_for({{NodeId(1), "decided", 3}}) == lacks);
+  lines.erase(lines.begin() + 3);
+  CHECK(marks_for({{NodeId(1), "decided", 0}}) == lacks);
+}
+
 TEST_CASE("a check of the whole cluster does not blame the latest step") {
   const std::vector<TraceLine> lines{made_step(1, 1, "started []"),
                                      TracedViolation{Instant(), 1, nobody, "first", "failed"}};

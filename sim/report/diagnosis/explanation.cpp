@@ -6,7 +6,9 @@
 #include <variant>
 
 #include "sim/report/diagnosis/conflicting_operations.hpp"
+#include "sim/report/diagnosis/named_notices.hpp"
 #include "sim/report/diagnosis/related_steps.hpp"
+#include "sim/scenario/claims/claims.hpp"
 
 namespace lockstep::sim::diagnosis {
 namespace {
@@ -37,7 +39,7 @@ std::vector<ExplainedViolation> first_of_each_rule(const TraceIndex& trace,
   for (std::size_t line = 0; line < trace.lines.size(); ++line) {
     const auto* found = std::get_if<TracedViolation>(&trace.lines[line]);
     if (found == nullptr || !is_new(found->rule)) continue;
-    all.push_back({{found->rule, found->text, found->node, found->at},
+    all.push_back({{found->rule, found->text, found->node, found->at, found->notices},
                    found->step,
                    failing_step(trace, *found, line)});
   }
@@ -82,6 +84,8 @@ void order_marks(std::vector<MarkedStep>& marks) {
 }
 
 void mark_steps(const TraceIndex& trace, ExplainedViolation& one) {
+  if (one.violation.notices || is_of_claim(one.violation.rule))
+    return mark_named_notices(trace, one);
   one.marks = conflicting_operations(trace, one.violation.text);
   if (!one.marks.empty()) return;
   if (one.detected != nullptr) {

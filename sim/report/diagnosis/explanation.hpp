@@ -1,6 +1,6 @@
-// Finds the steps that explain a violation. A check reports only a sentence, so some steps are
-// inferred from that sentence and are flagged as such. Only the trace is needed, which makes this
-// work for every protocol and for stored runs. No verdict depends on it.
+// Finds the steps that explain a violation. An author's check may name notices. Lockstep's own
+// checks report only a sentence, so some steps are inferred from it and are flagged as such. Only
+// the trace is needed, so this also works for stored runs. No verdict depends on it.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ struct ExplainedViolation {
   const LinkedStep* detected = nullptr;       // the step that failed the check, if a step did
   std::vector<MarkedStep> marks = {};         // in the order of the run
   std::vector<const LinkedStep*> chain = {};  // the marks and their latest triggers, in order
-  std::string note = {};                      // what is not known
+  std::string note = {};                      // what is not known; empty if a step is blamed
 };
 
 // Explains the first violation of each of up to five rules, beginning with the rule `expected`.

@@ -1,5 +1,5 @@
-// Marks the steps that a violation's message refers to, by matching its words with the notices and
-// state changes in the trace. Without a match, nothing is marked.
+// Marks the steps that the message of a built-in check refers to, by matching its words with the
+// notices and state changes in the trace. Without a match, nothing is marked.
 #pragma once
 
 #include <vector>

@@ -46,8 +46,8 @@ RunState::~RunState() = default;
 void RunState::report(Violation violation) {
   if (is_ignored(scenario, violation.rule)) return;
   if (options.listener) {
-    options.listener(
-        TracedViolation{violation.at, steps, violation.node, violation.rule, violation.text});
+    options.listener(TracedViolation{violation.at, steps, violation.node, violation.rule,
+                                     violation.text, violation.notices});
   }
   violations.push_back(std::move(violation));
 }

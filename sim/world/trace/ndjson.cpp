@@ -140,6 +140,15 @@ void append(Buffer& out, const TracedViolation& violation) {
   object.node_if("node", violation.node);
   object.text("rule", violation.rule);
   object.text_if("text", violation.text);
+  if (violation.notices) {
+    array(object.key("notices"), *violation.notices, [&](const NamedNotice& notice) {
+      Object named(out);
+      named.node("node", notice.node);
+      named.text("type", notice.type);
+      named.number("later", notice.later);
+      named.close();
+    });
+  }
   object.close();
 }
 

@@ -11,6 +11,7 @@
 
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "sim/check/named_notice.hpp"
 
 namespace lockstep::sim {
 
@@ -73,6 +74,7 @@ struct TracedViolation {
   NodeId node;
   std::string rule;  // "election safety"
   std::string text;
+  NamedNotices notices = {};
 };
 
 using TraceLine = std::variant<TracedStep, TracedDrop, TracedFault, TracedViolation>;

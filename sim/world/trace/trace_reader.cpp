@@ -65,6 +65,19 @@ TracedFault fault_of(const json& line) {
   return fault;
 }
 
+TracedViolation traced_violation_of(const json& line) {
+  TracedViolation violation{time_in(line), line.value("step", std::uint64_t{0}),
+                            process_in(line, "node"), line.at("rule").get<std::string>(),
+                            line.value("text", "")};
+  if (!line.contains("notices")) return violation;
+  auto& notices = violation.notices.emplace();
+  for (const json& named : line["notices"]) {
+    notices.push_back({process_in(named, "node"), named.at("type").get<std::string>(),
+                       named.at("later").get<std::uint64_t>()});
+  }
+  return violation;
+}
+
 TraceLine trace_line_of(const json& line) {
   const auto type = line.at("type").get<std::string>();
   if (type == "step") return step_of(line);
@@ -72,10 +85,7 @@ TraceLine trace_line_of(const json& line) {
   if (type == "drop")
     return TracedDrop{time_in(line), process_in(line, "node"),
                       line.at("message").get<std::uint64_t>()};
-  if (type == "violation")
-    return TracedViolation{time_in(line), line.value("step", std::uint64_t{0}),
-                           process_in(line, "node"), line.at("rule").get<std::string>(),
-                           line.value("text", "")};
+  if (type == "violation") return traced_violation_of(line);
   throw TraceRefused("'" + type + "' is not a known line type");
 }
 

@@ -37,10 +37,16 @@ TEST_CASE("a trace that is read back writes the same lines") {
   bare.node = c1;
   bare.event = "started";
   const std::vector<TraceLine> lines{
-      step, bare, TracedDrop{Instant(7), n2, 12},
+      step,
+      bare,
+      TracedDrop{Instant(7), n2, 12},
       TracedFault{Instant(8), "partition", "cut n1 | n2", {n1}, {{n1, n2}, {n2, n1}}},
-      TracedViolation{Instant(9), 17, n1, "election safety", "two leaders"}};
+      TracedViolation{Instant(9), 17, n1, "election safety", "two leaders"},
+      TracedViolation{Instant(9), 17, n1, "names none", "", std::vector<NamedNotice>()},
+      TracedViolation{Instant(9), 17, n1, "names one", "", std::vector{NamedNotice{n2, "won", 3}}}};
   const std::string text = text_of(lines);
+  CHECK(text.ends_with(R"("notices":[{"node":"n2","type":"won","later":3}]})"
+                       "\n"));
   CHECK(text_of(read_trace_ndjson(text)) == text);
   CHECK(read_trace_ndjson("").empty());
 }
