@@ -80,6 +80,9 @@ class Session {
     crashed(now, node, machine);
   }
 
+  // Appends the probable mistakes that the run has revealed. They do not change its verdict.
+  virtual void add_warnings(std::vector<std::string>& /*warnings*/) const {}
+
   // The session's results. The driver removes the violations that it has reported.
   std::vector<sim::Violation> violations;
   std::vector<std::string> covered;                     // of Description::coverage

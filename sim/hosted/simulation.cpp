@@ -437,6 +437,15 @@ std::unique_ptr<sim::ReplayedCluster> make_replayed_cluster(const sim::Scenario&
   return sim::make_replayed_cluster<Simulated>(scenario);
 }
 
+std::vector<std::string> current_warnings() {
+  const auto run = Run::latest.lock();
+  if (!run) return {};
+  std::vector<std::string> warnings = run->definition.description().warnings;
+  if (run->opened) run->opened->add_warnings(warnings);
+  if (run->opened_clients) run->opened_clients->add_warnings(warnings);
+  return warnings;
+}
+
 sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
                       const sim::RunOptions& options) {
   if (sim::serve_factory_options(scenario, options, make_encoded_machine, make_replayed_cluster))
@@ -471,6 +480,9 @@ sim::Outcome simulate(const sim::Scenario& scenario, sim::Fabric& fabric,
     for (std::string line; std::getline(details, line);)
       outcome.reasons.push_back(text::one_line(line));
   }
+  outcome.protocol_warnings = current_warnings();
+  for (const std::string& warning : outcome.protocol_warnings)
+    outcome.reasons.push_back("warning: " + warning);
   return outcome;
 }
 

@@ -128,6 +128,7 @@ struct Description {
   bool folders = false;                          // each node has a folder that survives a crash
   std::string library = {};                      // the name of the library that the machines wrap
   std::vector<std::string> administration = {};  // standard requests, which `requests` omits
+  std::vector<std::string> warnings = {};        // probable mistakes, which every run reports
 };
 
 class Definition {

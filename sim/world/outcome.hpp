@@ -11,6 +11,7 @@
 
 #include "sim/check/history.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/check_list.hpp"
 #include "sim/world/message_account.hpp"
 #include "sim/world/trace/step.hpp"
 
@@ -60,6 +61,9 @@ struct Outcome {
   std::uint64_t client_steps = 0;               // included in `steps`
   std::optional<std::uint64_t> decisions = {};  // of honest nodes; none unless they are checked
   std::shared_ptr<const Utilisation> utilisation = {};  // of links, processors and disks
+  CheckList checks = {};
+  // Probable mistakes in a user's protocol. Each is also among the reasons, after "warning: ".
+  std::vector<std::string> protocol_warnings = {};
 
   [[nodiscard]] std::optional<double> find_figure(std::string_view name) const;
   [[nodiscard]] double figure(std::string_view name) const;  // asserts that there is one

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "core/text/one_line.hpp"
 #include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
+#include "sim/hosted/child/short_durations.hpp"
 #include "sim/hosted/child/signatures.hpp"
 #include "sim/hosted/wire_size.hpp"
 #include "sim/scenario/document.hpp"
@@ -187,6 +189,15 @@ void allow_keys(const JsonTree& object, std::initializer_list<std::string_view> 
   }
 }
 
+void refuse_misspelt_keys(const JsonTree& object, const std::vector<std::string>& keys) {
+  for (const JsonTree& item : object.items) {
+    if (std::ranges::count(keys, item.key) > 0) continue;
+    const std::string meant = sim::nearest(item.key, keys);
+    if (!meant.empty() && object.find(meant) == nullptr)
+      bad_answer("unknown key " + sim::in_quotes(item.key) + "; did you mean '" + meant + "'?");
+  }
+}
+
 const JsonTree* member(const JsonTree& object, std::string_view key, JsonPart kind) {
   require_kind(object, JsonPart::object);
   const JsonTree* value = object.find(key);
@@ -246,11 +257,11 @@ std::vector<hosted::PayloadType> payload_types_at(const JsonTree& object, std::s
 }
 
 hosted::Description read_description(std::string name, const JsonTree& answer) {
-  allow_keys(answer,
-             {"version",    "settings",  "messages", "requests", "state",        "roles",
-              "invariants", "liveness",  "coverage", "metrics",  "durable",      "fuzzing",
-              "imports",    "byzantine", "notices",  "checks",   "wire_layouts", "local_delivery",
-              "service",    "timers",    "library",  "folders",  "connections",  "administration"});
+  allow_keys(answer, {"version", "settings",     "messages",       "requests",       "state",
+                      "roles",   "invariants",   "liveness",       "coverage",       "metrics",
+                      "durable", "fuzzing",      "imports",        "byzantine",      "notices",
+                      "checks",  "wire_layouts", "local_delivery", "service",        "timers",
+                      "library", "folders",      "connections",    "administration", "warnings"});
   if (const auto version = need_integer(answer, "version"); version != 1)
     bad_answer(fmt::format("version {} of the step protocol is not supported; use 1", version));
   hosted::Description description{.name = std::move(name)};
@@ -285,6 +296,9 @@ hosted::Description read_description(std::string name, const JsonTree& answer) {
   description.library = text_at(answer, "library");
   description.administration = texts_at(answer, "administration");
   hosted::complete_administration(description);
+  description.warnings = short_durations_in(description);
+  for (const std::string& warning : texts_at(answer, "warnings"))
+    description.warnings.push_back(text::one_line(warning));
   return description;
 }
 

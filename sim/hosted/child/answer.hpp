@@ -19,6 +19,8 @@ using hosted::JsonTree;
 
 // Requires an object, and reports a misspelt key.
 void allow_keys(const JsonTree& object, std::initializer_list<std::string_view> keys);
+// For an answer that may have other keys. Reports only a key that resembles one of these.
+void refuse_misspelt_keys(const JsonTree& object, const std::vector<std::string>& keys);
 // Returns null if the member is absent or null.
 [[nodiscard]] const JsonTree* member(const JsonTree& object, std::string_view key,
                                      JsonTree::Kind kind);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <set>
 #include <span>
 #include <variant>
 
@@ -15,6 +16,8 @@
 #include "sim/hosted/child/client.hpp"
 #include "sim/hosted/child/encoding.hpp"
 #include "sim/hosted/child/plain_step.hpp"
+#include "sim/hosted/child/sent_messages.hpp"
+#include "sim/hosted/child/short_durations.hpp"
 #include "sim/hosted/child/signatures.hpp"
 #include "sim/hosted/choices.hpp"
 #include "sim/scenario/document.hpp"
@@ -59,6 +62,7 @@ class ChildSession final : public hosted::Session {
   void crashed(Instant now, NodeId node, const hosted::Machine& machine) override;
   void stopped(Instant, NodeId, const hosted::Machine&) override {}
   void corrupted(NodeId node) override {
+    faulty_.insert(node);
     defer(fmt::format(R"({{"op":"corrupted","node":{}}})", node.value()));
   }
   void stepped(Instant now, NodeId, const hosted::Machine&, const hosted::Event&,
@@ -88,6 +92,7 @@ class ChildSession final : public hosted::Session {
     for (const std::string& name : texts_at(answer, "covered"))
       covered.push_back(declared(name, description_.coverage, "coverage"));
     const JsonTree* values = member(answer, "metrics", JsonTree::Kind::object);
+    if (values != nullptr) warn_of_undeclared_metrics(*values);
     for (const auto& [name, meaning] : description_.metrics) {
       const JsonTree* value = values ? member(*values, name, JsonTree::Kind::number) : nullptr;
       metrics.emplace_back(name, value ? std::strtod(value->scalar.c_str(), nullptr) : NAN);
@@ -102,6 +107,11 @@ class ChildSession final : public hosted::Session {
     outcome.reasons.emplace_back(
         "the program declares liveness conditions, but no answer to 'check' had the key "
         "'unsettled'; set it to null if the conditions hold");
+  }
+
+  void add_warnings(std::vector<std::string>& warnings) const override {
+    warnings.insert(warnings.end(), warnings_.begin(), warnings_.end());
+    timer_delays_.add_warnings(description_.name, warnings);
   }
 
  private:
@@ -135,7 +145,39 @@ class ChildSession final : public hosted::Session {
       return text_at(call, "call") == "choose" ? result_of_choice(call, choices)
                                                : result_of(call, stepping);
     };
-    return client_.ask(std::move(command), std::cref(handle), read);
+    JsonTree answer = client_.ask(std::move(command), std::cref(handle), read);
+    if (answer.find("warnings") != nullptr) take_warnings(answer);
+    return answer;
+  }
+  void take_warnings(JsonTree& answer) {
+    constexpr std::size_t max_warnings = 20;
+    for (const std::string& warning : texts_at(answer, "warnings")) {
+      if (warnings_.size() < max_warnings) warnings_.insert(text::one_line(warning));
+    }
+    std::erase_if(answer.items, [](const JsonTree& item) { return item.key == "warnings"; });
+  }
+
+  void note_sent(NodeId node, const hosted::Effect& effect) {
+    if (const auto* reply = std::get_if<Answer<Payload>>(&effect)) note_sent(node, reply->reply);
+    if (const auto* send = std::get_if<Send<Payload>>(&effect)) note_sent(node, send->message);
+  }
+  void note_sent(NodeId node, const Payload& message) {
+    sent_->add(node, message);
+    if (checks_forms()) sent_->add_form(message);
+  }
+  [[nodiscard]] bool is_altered(const hosted::Event& event) const {
+    const auto* received = sent_ ? std::get_if<Received<Payload>>(&event) : nullptr;
+    return received != nullptr && !sent_->contains(received->from, received->message);
+  }
+  // A Byzantine program has to tolerate any body only from a faulty node. The library knows the
+  // types of its messages, and so decides for itself.
+  [[nodiscard]] bool checks_forms() const {
+    return description_.byzantine && !client_.is_library();
+  }
+  [[nodiscard]] bool is_unreadable(const hosted::Event& event) const {
+    if (!checks_forms() || !is_altered(event)) return false;
+    const auto& received = std::get<Received<Payload>>(event);
+    return !faulty_.contains(received.from) && !sent_->knows_form(received.message);
   }
 
   // For the commands of a search, which a program refuses if its state cannot be saved.
@@ -178,12 +220,13 @@ class ChildSession final : public hosted::Session {
 
   [[nodiscard]] std::string step_command(std::uint64_t machine, Instant now, bool with_liveness,
                                          const hosted::Event& event) const {
-    if (client_.is_library() && !directed_) {
+    const bool altered = is_altered(event);
+    if (client_.is_library() && !directed_ && !altered) {
       if (std::string line = short_step(machine, now, with_liveness, event); !line.empty())
         return line;
     }
-    return fmt::format(R"({{"op":"step","machine":{},"now":{},{}{}}})", machine, now.ns(),
-                       event_members(event, description_),
+    return fmt::format(R"({{"op":"step","machine":{},"now":{},{}{}{}}})", machine, now.ns(),
+                       event_members(event, description_), altered ? R"(,"altered":true)" : "",
                        with_liveness ? "," + liveness_.member : "");
   }
 
@@ -217,6 +260,16 @@ class ChildSession final : public hosted::Session {
     note_violations(answer, node, now);
     if (with_liveness && answer.find("unsettled") != nullptr) note_liveness(answer);
     return answer;
+  }
+
+  void warn_of_undeclared_metrics(const JsonTree& values) {
+    std::vector<std::string> names;
+    for (const auto& metric : description_.metrics) names.push_back(metric.first);
+    for (const JsonTree& value : values.items) {
+      if (std::ranges::count(names, value.key) > 0) continue;
+      warnings_.insert(fmt::format("the metric {} is not declared, and so is dropped; {}",
+                                   sim::in_quotes(value.key), sim::suggestion(value.key, names)));
+    }
   }
 
   void note_plain_liveness(const PlainStep& step) {
@@ -271,6 +324,10 @@ class ChildSession final : public hosted::Session {
   std::optional<bool> answers_check_;  // nothing until the program has been asked
   // In a search or a schedule no timer fires late, so epochs would only keep equal states apart.
   bool counts_epochs_ = true;
+  std::shared_ptr<SentMessages> sent_ = SentMessages::of(scenario_);
+  std::set<NodeId> faulty_;
+  std::set<std::string> warnings_;
+  TimerDelays timer_delays_;
 };
 
 class ChildMachine final : public hosted::Machine {
@@ -285,18 +342,20 @@ class ChildMachine final : public hosted::Machine {
   ChildMachine& operator=(const ChildMachine&) = delete;
 
   void step(Instant now, const hosted::Event& event, hosted::Effects& effects) override {
-    if (std::holds_alternative<Sampled>(event) || is_outdated(event)) return;
+    if (std::holds_alternative<Sampled>(event) || is_outdated(event) ||
+        session_.is_unreadable(event))
+      return;
     saved_.reset();
     const std::size_t first = effects.size();
     const auto result = session_.step(number_, node_, now, event, choices_,
                                       static_cast<std::uint64_t>(state_.records), effects);
     if (const auto* plain = std::get_if<PlainStep>(&result)) {
-      for (hosted::Effect& effect : std::span(effects).subspan(first)) track(effect);
+      for (hosted::Effect& effect : std::span(effects).subspan(first)) track(now, effect);
       return take_state(*plain);
     }
     const JsonTree& answer = std::get<JsonTree>(result);
     for (const JsonTree& effect : list_at(answer, "effects"))
-      track(effects.emplace_back(read_effect(effect, session_.nodes_)));
+      track(now, effects.emplace_back(read_effect(effect, session_.nodes_)));
     state_.status = {.term = static_cast<std::uint64_t>(integer_at(answer, "term", 0)),
                      .commit = static_cast<std::uint64_t>(integer_at(answer, "commit", 0))};
     if (const std::string role = text_at(answer, "role"); !role.empty())
@@ -372,12 +431,14 @@ class ChildMachine final : public hosted::Machine {
     if (step.released) state_.released = static_cast<std::int64_t>(*step.released);
   }
 
-  // Counts a record or notes a timer. A timer that is set gets its epoch.
-  void track(hosted::Effect& effect) {
+  // Counts a record, or notes a message or a timer. A timer that is set gets its epoch.
+  void track(Instant now, hosted::Effect& effect) {
+    if (session_.sent_) session_.note_sent(node_, effect);
     if (std::holds_alternative<Persist<Payload>>(effect)) ++state_.records;
     if (const auto* cancel = std::get_if<CancelTimer<Timer>>(&effect))
       state_.timers[cancel->timer.label].pending = false;
     if (auto* set = std::get_if<SetTimer<Timer>>(&effect)) {
+      session_.timer_delays_.add(set->timer.label, set->at - now);
       TimerState& timer = state_.timers[set->timer.label];
       set->epoch = session_.counts_epochs_ ? timer.epoch.next() : TimerEpoch(1);
       timer = {.epoch = set->epoch, .pending = true};
@@ -453,6 +514,7 @@ class ForkedSession final : public hosted::Session {
                                             fmt::join(machines_, ","), noticed_, more));
     if (answer.find("violations") == nullptr)
       bad_answer("the answer to 'judge' needs 'violations'");
+    refuse_misspelt_keys(answer, {"violations", "unsettled", "covered"});
     for (const JsonTree& item : list_at(answer, "violations"))
       violations.push_back({need_text(item, "rule"), need_text(item, "text"), node, now});
     if (const JsonTree* item = member(answer, "unsettled", JsonTree::Kind::object))

@@ -1,0 +1,73 @@
+#include "sim/hosted/child/short_durations.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+
+namespace lockstep::child {
+namespace {
+
+// 1 ns is a usual way to write "at once", and a fast network may need timers of a few microseconds.
+bool is_suspiciously_short(double nanoseconds) {
+  return nanoseconds > 0 && nanoseconds != 1 && nanoseconds <= 1000;
+}
+
+std::string short_duration_warning(std::string_view program, std::string_view subject) {
+  return fmt::format(
+      "{} is at most a microsecond, because durations count nanoseconds; {}", subject,
+      program.ends_with(".py") ? "write it with ms() or seconds()"
+                               : "multiply it by its unit, such as time.Millisecond in Go");
+}
+
+}  // namespace
+
+std::vector<std::string> short_durations_in(const hosted::Description& description) {
+  std::vector<std::string> warnings;
+  const auto examine = [&](const std::string& subject, double nanoseconds) {
+    if (is_suspiciously_short(nanoseconds))
+      warnings.push_back(short_duration_warning(description.name, subject));
+  };
+  const auto examine_key = [&](const char* key, Duration duration) {
+    examine(fmt::format("'{}'", key), static_cast<double>(duration.ns()));
+  };
+  const auto examine_defaults = [&](const std::vector<hosted::Field>& fields) {
+    for (const hosted::Field& field : fields) {
+      if (field.kind != hosted::Field::Kind::duration) continue;
+      examine("the default of '" + field.name + "'", std::strtod(field.otherwise.c_str(), nullptr));
+    }
+  };
+  examine_defaults(description.settings);
+  for (const hosted::PayloadType& request : description.requests) examine_defaults(request.fields);
+  examine_key("timescale", description.fuzzing.timescale);
+  examine_key("latency", description.fuzzing.latency);
+  examine_key("recovers_within", description.fuzzing.recovers_within.value_or(Duration(0)));
+  if (const auto& connections = description.connections) {
+    examine_key("detect_within", connections->detect_within);
+    examine_key("reopen_within", connections->reopen_within);
+  }
+  return warnings;
+}
+
+void TimerDelays::add(std::string_view label, Duration delay) {
+  const std::string_view name = label.substr(0, label.find_first_of("({"));
+  const auto known = longest_.find(name);
+  if (known == longest_.end()) {
+    longest_.emplace(name, delay);
+  } else {
+    known->second = std::max(known->second, delay);
+  }
+}
+
+void TimerDelays::add_warnings(std::string_view program, std::vector<std::string>& warnings) const {
+  for (const auto& [name, delay] : longest_) {
+    const std::string timer = "the timer '" + name + "'";
+    const auto names_it = [&](const std::string& text) { return text.find(timer) != text.npos; };
+    if (!is_suspiciously_short(static_cast<double>(delay.ns())) ||
+        std::ranges::any_of(warnings, names_it))
+      continue;
+    warnings.push_back(short_duration_warning(program, "every delay of " + timer));
+  }
+}
+
+}  // namespace lockstep::child
