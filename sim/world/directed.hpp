@@ -39,6 +39,9 @@ class FrozenMachine {
   // The notices of the step that the engine checks.
   virtual void add_notices(const byzantine::Engine& engine,
                            std::vector<hosted::Payload>& notices) const = 0;
+  // As after(), but without a copy. Only for the test that copies behave like their originals.
+  virtual void advance(Instant now, std::string_view event,
+                       std::vector<EncodedEffect>& effects) = 0;
 };
 
 // A protocol's invariants. The machines that a checker is shown must outlive it and its copies.

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <variant>
 
@@ -129,6 +130,12 @@ template <class Model, class... Operations>
       };
       (for_each_type<Operations>(apply), ...);
       state = author::json_of(model);
+      if constexpr (std::equality_comparable<Model>) {
+        if (model != value_of<Model>({std::string(Model::name), state}))
+          throw std::logic_error(
+              "a member would be lost between operations; list all members of "
+              "the model and of its parts in LOCKSTEP_FIELDS");
+      }
       return reply;
     } catch (const std::exception& error) {
       fail("threw an exception", error);

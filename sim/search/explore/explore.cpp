@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "sim/hosted/machine.hpp"
+#include "sim/hosted/simulation.hpp"
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/scenario/ignored_rules.hpp"
@@ -23,14 +24,21 @@ namespace {
 struct Effort {
   std::uint32_t steps, processes, moves;
   bool in_a_later_second = false;  // reveals a clock that counts whole seconds
+  std::uint32_t uncopied_steps = 0;
 };
 
 // Python's steps are slow, but its library inspects them closely. Other programs are opaque.
 Effort effort_for(const Scenario& scenario) {
   const std::string program = scenario.format->program;
-  if (program.empty()) return {.steps = 2000, .processes = 4, .moves = 200};
-  if (program.ends_with(".py")) return {.steps = 100, .processes = 1, .moves = 100};
-  return {.steps = 2000, .processes = 8, .moves = 200, .in_a_later_second = true};
+  if (program.empty())
+    return {.steps = 2000, .processes = 4, .moves = 200, .uncopied_steps = 20'000};
+  if (program.ends_with(".py"))
+    return {.steps = 100, .processes = 1, .moves = 100, .uncopied_steps = 200};
+  return {.steps = 2000,
+          .processes = 8,
+          .moves = 200,
+          .in_a_later_second = true,
+          .uncopied_steps = 2000};
 }
 
 Counts sum_of(const Counts& a, const Counts& b) {
@@ -91,6 +99,7 @@ class Searches {
              !is_stopped());
     return std::move(report_);
   }
+  [[nodiscard]] const std::set<std::string>& warnings() const { return warnings_; }
 
  private:
   bool is_stopped() {
@@ -112,6 +121,7 @@ class Searches {
     model.checkers.emplace(scenario_, world, model.nodes, model.initial.nodes);
     add(search_after_schedule(model), at_start);
     describe_model(model, report_);
+    for (std::string& warning : hosted::current_warnings()) warnings_.insert(std::move(warning));
     if (report_.verdict() != Report::Verdict::complete) return;
     report_.decided = report_.decided || saw_decision(scenario_, world, model.nodes);
     if (effort_.in_a_later_second && starts_ == 1)
@@ -158,6 +168,8 @@ class Searches {
     if (starts_ > 1) return;
     report_.random_use = std::max(report_.random_use, repeat_starts(model, world));
     for (; !fresh_.empty(); fresh_.pop_front()) fresh_.front().compare(world, stopped);
+    if (scenario_.format->definition)
+      repeat_without_copies(model, world, effort_.uncopied_steps, stopped);
   }
 
   const Scenario& scenario_;
@@ -167,6 +179,7 @@ class Searches {
   std::deque<FreshProcess> fresh_;
   std::size_t starts_ = 0;
   Report report_;
+  std::set<std::string> warnings_;
 };
 
 // Takes the text of the violation from the replay.
@@ -220,10 +233,14 @@ Report explore(const Scenario& given, const Options& options) {
   scenario.expect = {};  // it describes a whole run
   scenario.expect.may_violate = given.expect.may_violate;
   for (const std::string& rule : ignored_rules(given)) scenario.expect.may_violate.push_back(rule);
-  Report report = Searches(scenario, options).run();
+  Searches searches(scenario, options);
+  Report report = searches.run();
   confirm_violations(scenario, report);
   list_unreached(plan_of(scenario), report);
   if (report.verdict() == Report::Verdict::complete) qualify_verdict(scenario, report);
+  if (report.verdict() == Report::Verdict::complete)
+    report.caveats.insert(report.caveats.end(), searches.warnings().begin(),
+                          searches.warnings().end());
   return report;
 }
 

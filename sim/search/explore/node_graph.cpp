@@ -194,10 +194,21 @@ void NodeGraph::repeat(const Step& first) {
     throw_two_results(inputs_[first.input].text, "from the same state");
 }
 
+bool NodeGraph::repeat_in_place(const Step& known, std::shared_ptr<FrozenMachine>& machine) {
+  Step again;
+  again.before = again.after = known.before;
+  again.input = known.input;
+  hosted::ChoiceScope scope(known.choices);
+  if (failure_of([&] { compute(again, machine); })) return false;
+  return again.sent == known.sent && again.outputs == known.outputs &&
+         (again.after == known.after || !compares_machines_);
+}
+
 std::optional<hosted::Choices> NodeGraph::compute_with(const hosted::Choices& script, Step& step) {
   hosted::ChoiceScope scope(script);
   run_inspected(scenario_, inputs_[step.input].text, [&] {
-    if (auto failure = failure_of([&] { compute(step); }))
+    std::shared_ptr<FrozenMachine> copy;
+    if (auto failure = failure_of([&] { compute(step, copy); }))
       step.failure = std::make_unique<Violation>(*std::move(failure));
   });
   step.choices = scope.taken();
@@ -206,7 +217,7 @@ std::optional<hosted::Choices> NodeGraph::compute_with(const hosted::Choices& sc
   return scope.next();
 }
 
-void NodeGraph::compute(Step& step) {
+void NodeGraph::compute(Step& step, std::shared_ptr<FrozenMachine>& machine) {
   using Kind = Input::Kind;
   const Input& input = inputs_[step.input];
   NodeState state = states_[step.before];
@@ -219,7 +230,12 @@ void NodeGraph::compute(Step& step) {
     prepare(state, step.input);
     step.clock = state.clock;
     const std::string event = input.kind == Kind::restart ? started_event_of(state) : input.event;
-    step.machine = state.machine = state.machine->after(state.clock, event, effects);
+    if (machine) {
+      machine->advance(state.clock, event, effects);
+    } else {
+      machine = state.machine->after(state.clock, event, effects);
+    }
+    step.machine = state.machine = machine;
     if (input.kind == Kind::request) append_key(step.outputs, event);
     perform(effects, state, step);
   }

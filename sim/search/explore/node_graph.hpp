@@ -112,6 +112,10 @@ class NodeGraph {
   const Step& step(Id state, Id input, bool recompute = false);
   // Computes the step again, and throws NotDeterministic if the result differs.
   void repeat(const Step& first);
+  // Takes the known step on `machine` itself, which must equal the machine of the step's state.
+  // With null, `machine` begins as a copy of that one. Returns whether the result is the known one.
+  // REQUIRES: the step is no crash, and did not fail.
+  [[nodiscard]] bool repeat_in_place(const Step& known, std::shared_ptr<FrozenMachine>& machine);
 
   // False for a program that does not even find two copies of one machine equal.
   [[nodiscard]] bool compares_machines() const { return compares_machines_; }
@@ -124,7 +128,7 @@ class NodeGraph {
   void add_choices(NodeState& state);
   // Returns the script for the step's next alternative, if it has one.
   std::optional<hosted::Choices> compute_with(const hosted::Choices& script, Step& step);
-  void compute(Step& step);
+  void compute(Step& step, std::shared_ptr<FrozenMachine>& machine);
   void prepare(NodeState& state, Id input);
   void perform(const std::vector<EncodedEffect>& effects, NodeState& state, StepResult& step);
 

@@ -1,13 +1,19 @@
 #include "sim/search/explore/repetition.hpp"
 
+#include <algorithm>
+#include <map>
+
+#include "core/base/random.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/check/state_key.hpp"
 #include "sim/search/explore/inspection.hpp"
+#include "sim/world/purpose.hpp"
 
 namespace lockstep::sim::explore {
 namespace {
 
 constexpr std::uint64_t seeds_per_start = 4;
+constexpr std::uint64_t max_series_steps = 16;
 
 struct StartedMachine {
   std::unique_ptr<FrozenMachine> machine;  // null if the start failed
@@ -29,6 +35,24 @@ StartedMachine start_again(const Model& model, DirectedWorld& world, const NodeS
   for (const EncodedEffect& effect : effects)
     append_key(started.effects, effect.kind, effect.bytes, effect.to, effect.at);
   return started;
+}
+
+// The machine of an initial state, if starting the node again yields it. The state's own is a copy.
+std::shared_ptr<FrozenMachine> original_machine(const Model& model, DirectedWorld& world, Id id) {
+  const NodeState& state = model.nodes.state(id);
+  if (!state.machine || std::ranges::count(model.initial.nodes, id) == 0) return nullptr;
+  const auto seed = mix_seed(model.scenario.seed, static_cast<std::uint64_t>(Purpose::machine),
+                             state.node + 1, state.incarnation);
+  hosted::ChoiceScope scope(hosted::Choices{});
+  std::shared_ptr<FrozenMachine> machine = start_again(model, world, state, seed).machine;
+  return machine && machine->equals(*state.machine) ? machine : nullptr;
+}
+
+[[noreturn]] void throw_lost_state(const std::string& series) {
+  throw NotDeterministic(
+      "the steps " + series +
+      " have another result on one state machine than on its copies; look for a member that the "
+      "copy or the comparison of the machine leaves out");
 }
 
 }  // namespace
@@ -63,6 +87,35 @@ void repeat_steps(NodeGraph& nodes, std::uint64_t at_least, const std::function<
   if (count == 0) return;
   for (std::uint64_t i = 0; (i < count || i < at_least) && !stopped(); ++i)
     nodes.repeat(nodes.step(Id(count - 1 - i % count)));
+}
+
+void repeat_without_copies(Model& model, DirectedWorld& world, std::uint64_t moves,
+                           const std::function<bool()>& stopped) {
+  NodeGraph& nodes = model.nodes;
+  std::vector<const Step*> steps;
+  std::map<Id, std::vector<const Step*>> steps_from;
+  for (Id id = 0; id < nodes.step_count(); ++id) {
+    const Step& step = nodes.step(id);
+    if (step.failure || !nodes.state(step.after).machine) continue;
+    steps.push_back(&step);
+    steps_from[step.before].push_back(&step);
+  }
+  Random random(model.scenario.seed);
+  random.shuffle(steps);
+  moves = std::min(moves, steps.size() * max_series_steps * max_series_steps);
+  for (std::uint64_t series = 0, taken = 0; taken < moves && !stopped(); ++series) {
+    const Step* step = steps[series % steps.size()];
+    std::shared_ptr<FrozenMachine> machine = original_machine(model, world, step->before);
+    std::string shown;
+    for (std::uint64_t length = 0; length < max_series_steps; ++length) {
+      ++taken;
+      shown += (length == 0 ? "'" : ", '") + nodes.input(step->input).text + "'";
+      if (!nodes.repeat_in_place(*step, machine)) throw_lost_state(shown);
+      const auto next = steps_from.find(step->after);
+      if (next == steps_from.end()) break;
+      step = random.pick(next->second);
+    }
+  }
 }
 
 }  // namespace lockstep::sim::explore

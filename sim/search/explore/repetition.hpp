@@ -14,4 +14,10 @@ namespace lockstep::sim::explore {
 // Returns early once `stopped()` is true.
 void repeat_steps(NodeGraph& nodes, std::uint64_t at_least, const std::function<bool()>& stopped);
 
+// Lets single machines take series of known steps, as in a run: without a copy between the steps,
+// and without being replaced by an equal machine. This reveals state that a copy loses or that a
+// comparison overlooks. Each known step begins a series, until about `moves` steps are taken.
+void repeat_without_copies(Model& model, DirectedWorld& world, std::uint64_t moves,
+                           const std::function<bool()>& stopped);
+
 }  // namespace lockstep::sim::explore

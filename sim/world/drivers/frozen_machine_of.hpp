@@ -32,21 +32,25 @@ struct FrozenMachineOf final : FrozenMachine {
 
   [[gnu::cold]] std::unique_ptr<FrozenMachine> after(
       Instant now, std::string_view bytes, std::vector<EncodedEffect>& out) const override {
-    auto* const next = new FrozenMachineOf(machine, contents, node, wiped);
-    std::unique_ptr<FrozenMachine> owner(next);
-    check(wire::decode_into(bytes, next->event), "what was encoded is decoded");
-    if (const auto* started = std::get_if<0>(&next->event))
-      next->contents.started(node, started->records);
-    if (const auto* persisted = std::get_if<Persisted>(&next->event))
-      next->contents.durable(node, persisted->upto);
-    next->clock = now;
-    next->machine.step(now, next->event, next->effects);
-    for (auto& effect : next->effects) {
-      EncodedMachineOf<P>::encode(effect, next->contents, node, out);
+    std::unique_ptr<FrozenMachine> next(new FrozenMachineOf(machine, contents, node, wiped));
+    next->advance(now, bytes, out);
+    return next;
+  }
+  [[gnu::cold, gnu::noinline]] void advance(Instant now, std::string_view bytes,
+                                            std::vector<EncodedEffect>& out) override {
+    event = {};
+    effects.clear();
+    check(wire::decode_into(bytes, event), "what was encoded is decoded");
+    if (const auto* started = std::get_if<0>(&event)) contents.started(node, started->records);
+    if (const auto* persisted = std::get_if<Persisted>(&event))
+      contents.durable(node, persisted->upto);
+    clock = now;
+    machine.step(now, event, effects);
+    for (auto& effect : effects) {
+      EncodedMachineOf<P>::encode(effect, contents, node, out);
       // The usual text of a reply or notice abbreviates long values.
       if constexpr (provides::spell_out<P>) P::spell_out(effect, out.back());
     }
-    return owner;
   }
   [[gnu::cold]] bool equals(const FrozenMachine& other) const override {
     return machine == of(other).machine;
