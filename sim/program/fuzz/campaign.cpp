@@ -33,6 +33,7 @@ Json answer_of(const Scenario& scenario, const Outcome& outcome) {
               {"delivered", outcome.delivered},
               {"ended_ns", outcome.ended.ns()},
               {"struck", struck},
+              {"warnings", outcome.protocol_warnings},
               {"witnesses", outcome.witnesses}};
   if (end.kind != RunEnd::Kind::passed) {
     answer["rule"] = end.rule;
@@ -212,6 +213,10 @@ class Campaign {
     result_.steps += told.at("steps").get<double>();
     result_.judged += CheckEvidence::from_json(told.at("judged"));
     result_.never_seen.add(told.at("seen"));
+    for (const Json& warning : told.at("warnings")) {
+      if (result_.warnings.size() < campaign_warnings)
+        result_.warnings.insert(warning.get<std::string>());
+    }
     std::vector<Struck> struck;
     for (const Json& s : told.at("struck")) {
       struck.push_back({s[0].get<std::string>(), s[1].get<std::string>(), s[2].get<std::string>(),

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,7 @@ namespace lockstep::sim {
 constexpr std::uint64_t campaign_search_steps = 300'000;
 // A run that makes progress may take this many times --patience.
 constexpr int slow_run_factor = 10;
+constexpr std::size_t campaign_warnings = 20;  // the most that a campaign keeps
 
 struct CampaignPlan {
   std::string protocol;
@@ -62,6 +64,7 @@ struct CampaignResult {
   std::uint64_t timed_out = 0;  // runs that were too slow to finish; the campaign cannot pass
   CheckEvidence judged = {};
   NeverSeen never_seen = {};
+  std::set<std::string> warnings = {};  // the distinct Outcome::protocol_warnings
 };
 
 // Whether the scenario of a seed depends on the campaign's earlier runs (sim/search/guided).

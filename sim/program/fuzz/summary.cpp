@@ -60,6 +60,7 @@ Json CampaignSummary::json() const {
            {"messages_per_s", result.messages / result.wall_seconds},
            {"coverage", result.coverage.json()},
            {"never_seen", result.never_seen.json(protocol_named(plan.protocol))},
+           {"warnings", result.warnings},
            {"settings", settings},
            {"ignored", plan.settings.ignored},
            {"interrupted", result.interrupted}};
@@ -82,6 +83,7 @@ std::string CampaignSummary::text() const {
       "{} run twice\n",
       plan.protocol, result.runs, wall, static_cast<double>(result.runs) / wall,
       result.simulated_seconds / wall, result.messages / wall, result.twice);
+  for (const std::string& warning : result.warnings) out += "warning: " + warning + "\n";
   if (!settings.empty()) out += fmt::format("settings: {}\n", fmt::join(settings, ", "));
   if (result.findings == 0) out += result.never_seen.text(protocol_named(plan.protocol));
   out += "judged: " + result.judged.text() + "\n";
