@@ -6,7 +6,9 @@
 #include "core/base/random.hpp"
 #include "core/text/to_text.hpp"
 #include "sim/check/state_key.hpp"
+#include "sim/scenario/formats.hpp"
 #include "sim/search/explore/inspection.hpp"
+#include "sim/world/encoded_events.hpp"
 #include "sim/world/purpose.hpp"
 
 namespace lockstep::sim::explore {
@@ -41,6 +43,11 @@ StartedMachine start_again(const Model& model, DirectedWorld& world, const NodeS
 std::shared_ptr<FrozenMachine> original_machine(const Model& model, DirectedWorld& world, Id id) {
   const NodeState& state = model.nodes.state(id);
   if (!state.machine || std::ranges::count(model.initial.nodes, id) == 0) return nullptr;
+  // The timers of a program's new machine all have the first epoch.
+  for (const auto& [name, timer] : state.timers) {
+    const bool is_first = model.nodes.input(timer.input).event == timer_event(name, TimerEpoch(1));
+    if (!is_first && !model.scenario.format->program.empty()) return nullptr;
+  }
   const auto seed = mix_seed(model.scenario.seed, static_cast<std::uint64_t>(Purpose::machine),
                              state.node + 1, state.incarnation);
   hosted::ChoiceScope scope(hosted::Choices{});

@@ -38,7 +38,6 @@ struct FrozenMachineOf final : FrozenMachine {
   }
   [[gnu::cold, gnu::noinline]] void advance(Instant now, std::string_view bytes,
                                             std::vector<EncodedEffect>& out) override {
-    event = {};
     effects.clear();
     check(wire::decode_into(bytes, event), "what was encoded is decoded");
     if (const auto* started = std::get_if<0>(&event)) contents.started(node, started->records);
