@@ -20,6 +20,7 @@ from __future__ import annotations
 
 import ast
 import binascii
+import collections
 import copy
 import dataclasses
 import enum
@@ -27,6 +28,7 @@ import functools
 import gc
 import hashlib
 import inspect
+import itertools
 import json
 import linecache
 import operator
@@ -59,6 +61,7 @@ _MAILBOX_SOURCE = os.environ.pop("LOCKSTEP_MAILBOX", "")
 _REUSE_SOURCE = os.environ.pop("LOCKSTEP_REUSE", "")
 _DETERMINISM_SOURCE = os.environ.pop("LOCKSTEP_DETERMINISM", "")
 _MAX_EFFECTS = 100_000  # of one step
+_MAX_SHOWN_VALUES = 100  # of one attribute in a trace; later collections are only counted
 _RULES = ("invariant", "eventually", "at_end")
 _CHECKS = (*_RULES, "sometimes", "metric")
 _INSPECTOR_SOURCE = os.environ.pop("LOCKSTEP_INSPECTOR", "")
@@ -489,6 +492,28 @@ class Cluster(Generic[_M]):
         if found is None and not (isinstance(kind, type) and hasattr(kind, "__dataclass_fields__")):
             raise TypeError(f"no notice can have the type {kind!r}; pass one dataclass to notices()")
         return found or ()
+
+    def conflict(self, message: str, *notices: Notice[Any]) -> str:
+        """Returns `message` for a check to assert or return, and has the report mark the steps of these notices."""
+        if not isinstance(message, str) or not all(isinstance(notice, Notice) for notice in notices):
+            raise TypeError("conflict() takes a message and then elements of cluster.notices(), without their .value")
+        conflict = _Conflict(message or "the notices conflict")  # "" would mean that the check holds
+        conflict.notices = notices
+        return conflict
+
+
+class _Conflict(str):
+    notices: tuple[Notice[Any], ...]
+
+    def located(self, cluster: Cluster[Any]) -> Iterator[_Json]:
+        """Counts, for each notice, the later ones of its node and type."""
+        for notice in self.notices:
+            kind = type(notice.value)
+            for is_same in (operator.is_, operator.eq):  # the check may have made a copy
+                own = (one for one in reversed(cluster.notices(kind)) if one.node == notice.node)
+                if (later := next((i for i, one in enumerate(own) if is_same(one, notice)), None)) is not None:
+                    yield {"node": notice.node, "type": _codec(kind).name, "later": later}
+                    break
 
 
 class _Check(NamedTuple):
@@ -1364,9 +1389,11 @@ def _violation(name: str, check: _Convert, cluster: Cluster[Any]) -> _Json | Non
         if result is None or result is True or not (text := _problem(result)):
             return None
     except AssertionError as error:
-        if not (text := str(error)):
+        if not (text := error.args[0] if error.args and type(error.args[0]) is _Conflict else str(error)):
             *_, (frame, line) = traceback.walk_tb(error.__traceback__)
             text = f"{linecache.getline(frame.f_code.co_filename, line, frame.f_globals).strip()} failed"
+    if isinstance(text, _Conflict) and cluster._session.traced:
+        return {"rule": _rule(name), "text": text, "notices": list(text.located(cluster))}
     return {"rule": _rule(name), "text": text}
 
 
@@ -1385,32 +1412,61 @@ def _is_flat(items: Any) -> bool:
 
 @functools.lru_cache(maxsize=256)
 def _printed_fields(kind: type) -> tuple[str, ...]:
-    """The fields that a dataclass's generated repr() shows. Empty for other types."""
+    """The fields that the generated repr() of a dataclass or a named tuple shows. Empty for other types."""
+    if issubclass(kind, tuple):
+        return getattr(kind, "_fields", ())
     if not dataclasses.is_dataclass(kind) or not hasattr(kind.__repr__, "__wrapped__"):
         return ()
     return tuple(field.name for field in dataclasses.fields(kind) if field.repr)
 
 
-def _brief(value: Any, depth: int = 3) -> str:
-    """Shows a value in a trace, in time that does not grow with the size of its collections."""
-    kind: Any = type(value)
-    if kind is int and value.bit_length() <= 64 or kind is str and len(value) <= 32:
+def _brief(value: Any) -> str:
+    """Shows a value in a trace, in time that does not grow with its size. Reports read the text as a tree."""
+    if type(value) is int and value.bit_length() <= 64 or value is None:
         return repr(value)
-    if isinstance(value, _COLLECTIONS):
-        if depth == 0 or len(value) > 8 and (len(value) > 32 or depth < 3 or not _is_flat(value)):
-            return f"[{len(value)} items]"
-        if isinstance(value, dict):
-            return "{" + " ".join([f"{_brief(key)}:{_brief(item, depth - 1)}" for key, item in value.items()]) + "}"
-        return "[" + " ".join([_brief(item, depth - 1) for item in value]) + "]"
-    if kind not in _SCALARS and (names := _printed_fields(kind)):
-        fields = {name: getattr(value, name) for name in names}
-        if any(isinstance(field, _COLLECTIONS) and len(field) > 8 for field in fields.values()):
-            shown = (f"{name}={_brief(field, min(depth, 2))}" for name, field in fields.items())
-            return f"{type(value).__qualname__}({', '.join(shown)})"
-    text = repr(value)
-    if " at 0x" in text:  # an address differs between runs
-        return type(value).__name__
-    return text if len(text) <= 400 else text[:397] + "..."
+    return _outline(value, (), [_MAX_SHOWN_VALUES])
+
+
+def _outline(value: Any, parents: tuple[int, ...], room: list[int]) -> str:
+    """`room[0]` is how many more values may be shown. The latest items of a collection use it first."""
+    kind: Any = type(value)
+    if kind is int and value.bit_length() <= 64 or kind is str and len(value) <= 200 or kind is bool or value is None:
+        return repr(value)
+    if kind is str or kind is bytes:
+        return repr(value[:200] + ("..." if kind is str else b"...") if len(value) > 200 else value)
+    names = _printed_fields(kind)
+    if not names and kind.__repr__ is object.__repr__ and not isinstance(value, Machine):
+        names = tuple(name for name in itertools.islice(getattr(value, "__dict__", ()), 32) if name[0] != "_")
+    if not names and not isinstance(value, (*_COLLECTIONS, collections.deque)):
+        if " at 0x" in (text := repr(value)):  # an address differs between runs
+            return kind.__name__
+        return text if len(text) <= 400 else repr(text[:397] + "...")
+    is_folded = room[0] <= 0 or len(parents) == 6 or id(value) in parents
+    parents += (id(value),)
+    if names:
+        if is_folded:
+            return kind.__name__ + "(...)"
+        room[0] -= len(names)
+        fields = [f"{name}={_outline(getattr(value, name), parents, room)}" for name in names]
+        return f"{kind.__name__}({', '.join(fields)})"
+    size = len(value)
+    if is_folded and size:
+        return f"[{size} items]"
+    shown = size if size <= 8 or size <= 32 and _is_flat(value) else 8
+    room[0] -= shown
+    if isinstance(value, dict):
+        items = [f"{_outline(key, parents, room)}:{_outline(item, parents, room)}"
+                 for key, item in itertools.islice(reversed(value.items()), shown)]
+    elif isinstance(value, (set, frozenset)):
+        if shown < size:  # it has no latest items
+            return f"[{size} items]"
+        items = [_outline(item, parents, room) for item in value][::-1]
+    else:
+        items = [_outline(item, parents, room) for item in itertools.islice(reversed(value), shown)]
+        if shown < size:
+            items = [f"{size - 1 - back}:{item}" for back, item in enumerate(items)]
+    text = (f"... {size} items " if shown < size else "") + " ".join(reversed(items))
+    return "{" + text + "}" if isinstance(value, dict) else f"[{text}]"
 
 
 class _Refused(Exception):
@@ -1651,6 +1707,8 @@ class _Session:
             return answer + "}"
         if not (found := self.unsettled()):
             return answer + ',"unsettled":null}'
+        if "notices" in found:
+            return f'{answer},"unsettled":{_dumps(found)}}}'
         return f'{answer},"unsettled":{{"rule":{_quote(found["rule"])},"text":{_quote(found["text"])}}}}}'
 
     def violations(self, checks: _Json) -> list[_Json]:
