@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/base/debugger.hpp"
+#include "sim/base/file_extension.hpp"
 #include "sim/base/process/programs.hpp"
 #include "sim/hosted/child/answer.hpp"
 #include "sim/hosted/child/embedded.hpp"
@@ -42,7 +43,7 @@ Duration step_timeout() {
 // The library travels in the environment, so that a protocol runs wherever this program does.
 // A fixed hash seed makes the order of Python's sets repeatable.
 std::vector<std::string> command_for(const std::string& program) {
-  if (!program.ends_with(".py")) {
+  if (!sim::has_extension(program, ".py")) {
     if (access(program.c_str(), X_OK) != 0)
       throw std::runtime_error("is neither a .py file nor executable; try chmod +x");
     return {program};
