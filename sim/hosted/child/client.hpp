@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/base/json_tree.hpp"
 #include "sim/hosted/child/connection.hpp"
 #include "sim/hosted/child/shared_core.hpp"
@@ -52,7 +53,7 @@ class Client {
   std::optional<SharedCore> core_;
   bool ready_ = false;  // the process has answered its last command
   bool has_failed_ = false;
-  bool is_library_ = program_.ends_with(".py");
+  bool is_library_ = sim::has_extension(program_, ".py");
   std::optional<SpinPolicy> spin_;
   std::chrono::steady_clock::time_point turn_start_ = std::chrono::steady_clock::now();
 };
