@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/program/bundle/archive.hpp"
 #include "sim/program/bundle/contents.hpp"
 #include "sim/program/bundle/readme.hpp"
@@ -67,7 +68,8 @@ class PackingList {
   // A figure comes with its numbers and its command, as lockstep plot leaves them.
   void add_file(fs::path file) {
     add("files" / file.filename(), file);
-    if (file.extension() != ".svg" && file.extension() != ".pdf" && file.extension() != ".png")
+    if (!has_extension(file.string(), ".svg") && !has_extension(file.string(), ".pdf") &&
+        !has_extension(file.string(), ".png"))
       return;
     for (const char* ending : {".csv", ".cmd"})
       if (fs::exists(file.replace_extension(ending))) add("files" / file.filename(), file);
@@ -127,7 +129,7 @@ void lay_out(const fs::path& root, const PackingList& list, Crate crate) {
 }
 
 int write_bundle(const BundleFlags& flags) try {
-  if (!flags.out.ends_with(archive_ending))
+  if (!has_extension(flags.out, archive_ending))
     throw BadUsage(
         fmt::format("--out: expected a name that ends in {}, not '{}'", archive_ending, flags.out));
   std::set<fs::path> meant;
