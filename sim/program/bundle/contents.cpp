@@ -8,6 +8,7 @@
 #include "core/base/sha256.hpp"
 #include "core/text/json_reader.hpp"
 #include "core/text/saved_text.hpp"
+#include "sim/base/file_extension.hpp"
 #include "sim/program/bundle/archive.hpp"
 #include "sim/program/common/files_below.hpp"
 #include "sim/program/common/progress_log.hpp"
@@ -99,7 +100,7 @@ std::vector<std::string> read_results(const fs::path& file, const Checksums& sum
 
 bool is_bundle(const fs::path& place) {
   std::error_code unreadable;  // whoever reads it as something else says so
-  if (!fs::is_directory(place, unreadable)) return place.extension() == ".zst";
+  if (!fs::is_directory(place, unreadable)) return has_extension(place.string(), ".zst");
   return !fs::exists(place / "manifest.json", unreadable) &&
          (fs::exists(place / index_name, unreadable) ||
           fs::exists(place / checksums_name, unreadable));
@@ -131,7 +132,7 @@ BundleContents checked_contents(const fs::path& root) {
   require_checksums(root, sums);
   const auto names = files_below(root);
   for (const std::string& name : names) {
-    if (name.ends_with(".json")) require_shallow(root / name);
+    if (has_extension(name, ".json")) require_shallow(root / name);
   }
   BundleContents contents{read_results(root / index_name, sums), sums.size(), {}};
   for (const std::string& name : names) {
