@@ -5,6 +5,7 @@
 
 #include <cstdio>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/base/process/programs.hpp"
 #include "sim/program/bundle/archive.hpp"
 #include "sim/program/bundle/contents.hpp"
@@ -52,7 +53,7 @@ std::string obstacle_to(const fs::path& folder, const Json& manifest) {
              "replay this folder directly";
     for (const NamedFile& file : files_named_by(scenario)) {
       if (file.key == "network.platform" &&
-          (file.path.ends_with(".so") || file.path.ends_with(".dylib")))
+          (has_extension(file.path, ".so") || has_extension(file.path, ".dylib")))
         return "its platform file is a program that SimGrid would execute; if you trust the "
                "sender, replay this folder directly";
     }
