@@ -11,6 +11,7 @@
 #include <set>
 #include <sstream>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/base/stats/table.hpp"
 #include "sim/program/report/chosen_columns.hpp"
 #include "sim/program/results/stamps.hpp"
@@ -167,7 +168,7 @@ class Collector {
   }
 
   void add(const fs::path& result) {
-    if (result.extension() == ".svg") return add_figure(result);
+    if (has_extension(result.string(), ".svg")) return add_figure(result);
     if (fs::exists(result / "experiment.json")) return add_experiment(result);
     if (fs::exists(result / "summary.json"))
       add_run(result);
@@ -365,7 +366,7 @@ class Collector {
     if (!fs::is_directory(folder)) return;
     std::vector<fs::path> files;
     for (const auto& entry : fs::directory_iterator(folder))
-      if (entry.path().extension() == ".svg") files.push_back(entry.path());
+      if (has_extension(entry.path().string(), ".svg")) files.push_back(entry.path());
     std::sort(files.begin(), files.end());
     for (const fs::path& file : files) add_figure(file);
   }
