@@ -4,6 +4,7 @@
 #include <optional>
 #include <string_view>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/report/forms.hpp"
 #include "sim/program/report/overview_of.hpp"
@@ -22,7 +23,7 @@ struct PageFlags {
 };
 
 bool ends_with_format(std::string_view out) {
-  return out.ends_with(".html") || out.ends_with(".pdf") || out.ends_with(".tex");
+  return has_extension(out, ".html") || has_extension(out, ".pdf") || has_extension(out, ".tex");
 }
 
 int write_overview(const PageFlags& flags) {
@@ -32,7 +33,7 @@ int write_overview(const PageFlags& flags) {
     throw BadUsage(fmt::format("--template {} writes a folder; name one with --out", flags.form));
   Overview overview = overview_of(flags.results, {flags.columns, !flags.form.empty(), flags.how});
   if (!flags.form.empty()) return write_ieee(overview, out);
-  if (out.ends_with(".pdf")) return write_pdf(std::move(overview), out);
+  if (has_extension(out, ".pdf")) return write_pdf(std::move(overview), out);
   return write_html(overview, out);
 }
 
