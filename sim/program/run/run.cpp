@@ -10,6 +10,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/base/process/programs.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/interrupts.hpp"
@@ -72,7 +73,8 @@ void check_placement(RunFlags& flags) {
   if (flags.on == "hosts" && flags.node == "lockstepd")
     throw BadUsage("--on hosts starts only generic nodes; omit --node, or use --on processes");
   // `run --on hosts HOSTS FILE` names the files in the other order.
-  if (flags.hosts && flags.hosts->ends_with(".json") && !flags.scenario.file.ends_with(".json"))
+  if (flags.hosts && has_extension(*flags.hosts, ".json") &&
+      !has_extension(flags.scenario.file, ".json"))
     std::swap(*flags.hosts, flags.scenario.file);
   if (flags.on == "simulator") return;
   const std::pair<bool, const char*> simulator_only[] = {
