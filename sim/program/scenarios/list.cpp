@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/words.hpp"
 #include "sim/scenario/document.hpp"
@@ -17,8 +18,8 @@ std::vector<fs::path> scenarios_below(const std::string& folder) {
   std::vector<fs::path> files;
   for (const auto& entry : fs::recursive_directory_iterator(folder)) {
     const std::string name = entry.path().filename().string();
-    if (entry.is_regular_file() && entry.path().extension() == ".json" &&
-        !name.ends_with(".schema.json") && name != "figure.json" &&
+    if (entry.is_regular_file() && has_extension(entry.path().string(), ".json") &&
+        !has_extension(name, ".schema.json") && name != "figure.json" &&
         !name.starts_with("figure_of_") && entry.path().parent_path().filename() != "platforms")
       files.push_back(entry.path());
   }
