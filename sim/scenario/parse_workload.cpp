@@ -3,6 +3,7 @@
 #include <limits>
 #include <utility>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/protocol_description.hpp"
 #include "sim/scenario/suggest.hpp"
@@ -209,7 +210,7 @@ std::string how_to_declare_a_service(const ProtocolFormat& format) {
   if (!format.definition || format.name == "maelstrom") return {};
   const char* const declaration =
       format.program.empty()            ? "protocol.serves_register<service::Get, service::Put>()"
-      : format.program.ends_with(".py") ? "'service = Register(Get, Put)' in the Machine"
+      : has_extension(format.program, ".py") ? "'service = Register(Get, Put)' in the Machine"
                                         : "the key 'service' in the description";
   return std::string(", or declare what the protocol serves, for example with ") + declaration +
          " (see docs/reference/services.md)";
