@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "core/base/digest.hpp"
+#include "sim/base/file_extension.hpp"
 #include "sim/scenario/format_lookup.hpp"
 #include "sim/scenario/markup.hpp"
 #include "sim/scenario/packed_text.hpp"
@@ -103,7 +104,7 @@ void keep_platform(std::vector<ReadFile>& files, std::string name, const std::st
 // With the files that it imports, at the same relative paths.
 void keep_program(std::vector<ReadFile>& files, const std::string& name, std::string content,
                   const fs::path& path) {
-  keep(files, {name, std::move(content), !name.ends_with(".py")});
+  keep(files, {name, std::move(content), !has_extension(name, ".py")});
   for (const std::string& import : format_of_program(path).imports) {
     auto imported = content_of(path.parent_path() / import);
     if (!imported)
