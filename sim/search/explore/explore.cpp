@@ -4,6 +4,7 @@
 #include <chrono>
 #include <thread>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/hosted/machine.hpp"
 #include "sim/hosted/simulation.hpp"
 #include "sim/scenario/document.hpp"
@@ -32,7 +33,7 @@ Effort effort_for(const Scenario& scenario) {
   const std::string program = scenario.format->program;
   if (program.empty())
     return {.steps = 2000, .processes = 4, .moves = 200, .uncopied_steps = 20'000};
-  if (program.ends_with(".py"))
+  if (has_extension(program, ".py"))
     return {.steps = 100, .processes = 1, .moves = 100, .uncopied_steps = 200};
   return {.steps = 2000,
           .processes = 8,
