@@ -8,6 +8,7 @@
 #include <span>
 #include <string_view>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/program/common/files_below.hpp"
 #include "sim/program/common/utc_text.hpp"
 #include "sim/program/common/whole_files.hpp"
@@ -69,8 +70,9 @@ Entity entity(const std::string& id, const char* type, const std::string& name) 
 Entity file_entity(const fs::path& root, const fs::path& file) {
   Entity one = entity(uri_of(file), "File", file.filename());
   one["contentSize"] = std::to_string(fs::file_size(root / file));
-  if (const auto type = meaning_of(media_types, file.extension()); !type.empty())
-    one["encodingFormat"] = type;
+  for (const auto& [extension, type] : media_types) {
+    if (has_extension(file.string(), extension)) one["encodingFormat"] = type;
+  }
   if (const auto meaning = meaning_of(files_of_results, file.filename()); !meaning.empty())
     one["description"] = meaning;
   return one;
