@@ -5,6 +5,7 @@
 #include <iterator>
 #include <string_view>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/report/comparison/put.hpp"
 #include "sim/report/html_text.hpp"
 #include "sim/report/page.hpp"
@@ -132,7 +133,9 @@ std::string caption_of(const Overview::Figure& figure) {
   // The program that drew it has a title as well.
   const auto own = std::string_view(figure.svg).substr(0, figure.svg.find("<dc:creator>"));
   std::string title = xml_text(own, "<dc:title>", "</dc:title>");
-  if (title.empty()) title = figure.name.substr(0, figure.name.rfind(".svg"));
+  if (title.empty())
+    title = figure.name.substr(
+        0, has_extension(figure.name, ".svg") ? figure.name.rfind('.') : std::string::npos);
   const std::string more = xml_text(figure.svg, "<dc:description>", "</dc:description>");
   return more.empty() ? title
                       : fmt::format("{}. {}", title, more.substr(0, more.find(" Made by:")));
