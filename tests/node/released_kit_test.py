@@ -9,8 +9,11 @@ ports are fixed. released_test.py opens the older kit, which has another layout.
 
 import base64
 import contextlib
+import csv
 import hashlib
+import importlib.util
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -22,6 +25,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "ctl"))
 from cluster import Ctl, environment, free_ports, until  # noqa: E402
 from node_test import ask, check, report  # noqa: E402
 from released_programs import can_run  # noqa: E402
+from streams import Events  # noqa: E402
 
 RELEASED = pathlib.Path(__file__).resolve().parents[3] / "shared" / "released"  # the programs
 DATA = pathlib.Path(__file__).resolve().parents[1] / "released" / "data"
@@ -114,6 +118,24 @@ def check_session_and_lease(members, expected):
                   {"ttl_seconds": lease["ttl_seconds"], "keys": [{"key": key} for key in lease["keys"]]})
 
 
+def check_level_6(members, expected):
+    """Leases that a write created, and the deletions that let a watch resume from before a snapshot."""
+    for key, lease in expected.get("bound_leases", {}).items():
+        members.shows(f"/v1/leases/{lease}?forward=1", {"keys": [{"key": key}]})
+    if "watch" not in expected:
+        return
+    for kind, resumes in (("idle", True), ("deleted", False)):
+        key, after = expected["watch"][kind], expected["watch"]["after"]
+        with Events(members.api[max(members.api)], f"/v1/kv/{key}?watch&after={after}",
+                    {"Authorization": f"Bearer {members.token}"}) as events:
+            members.key("PUT", key, b"changed")
+            while (event := events.next() if events.status == 200 else {}).get("event") == "watching":
+                pass
+            sees_only_put = event.get("changes", [{}])[0].get("put") == key
+            check(sees_only_put == resumes and events.status in (200, 410),
+                  f"{members.folder.name}: a watch of the {kind} key misses no change", (events.status, event))
+
+
 def check_secrets(members, secrets):
     found = {name: members.key("GET", "key/absent", token=secret).status for name, secret in secrets.items()}
     check(found == {"ops": 404, "shop": 404, "late": 403, "revoked": 401}, "each token has its rights", found)
@@ -155,6 +177,8 @@ def check_agenda(members, agenda):
 
 def check_groups(members, expected):
     members.shows("/v1/groups", {"shards": expected["shards"]})
+    if "replicas" in expected:
+        members.shows("/v1/status", {"health": {"desired_replicas": expected["replicas"]}})
     check_keys(members, expected["keys"])
     listed = [bytes_of(item, "key") for prefix in expected["prefixes"]
               for item in members.ask("GET", f"/v1/kv?prefix={prefix}&forward=1").json().get("keys", [])]
@@ -207,6 +231,24 @@ def check_results(build, folder):
     for file, rule in expected.get("violations", {}).items():
         done = subprocess.run([build / "lockstep", "run", file], cwd=folder, capture_output=True, text=True)
         check(done.returncode in (0, 1) and rule in done.stdout, f"{file} still violates '{rule}'", done)
+    for path in expected.get("replays", []):
+        lockstep("replay", path)
+    for file, part in expected.get("passes", {}).items():
+        check(part in lockstep("run", file), f"{file} still passes, and prints '{part}'")
+    for spec, table in expected.get("plots", {}).items():
+        check_plot(folder, spec, folder / table)
+
+
+def check_plot(folder, spec, table):
+    if not all(map(importlib.util.find_spec, ("matplotlib", "pandas", "scipy"))):
+        print(f"skipped: {spec} needs the packages for plots")
+        return
+    released = list(csv.DictReader(table.read_text().splitlines()))
+    table.unlink()
+    done = subprocess.run([sys.executable, "-B", "-m", "plots", "plot", spec, "-o", table.with_suffix(".svg")],
+                          cwd=folder, env=os.environ | {"PYTHONPATH": str(DATA.parents[2])}, capture_output=True)
+    check(done.returncode == 0 and includes(list(csv.DictReader(table.read_text().splitlines())), released),
+          f"{spec} plots the released numbers", done)
 
 
 def check_journals(build, folder, release):
@@ -235,6 +277,7 @@ def check_clusters(build, kit, first_program):
             check_folders(ctl, folder / name, expected)
             with released_members(folder / name, expected, [first_program, build / "lockstepd"]) as members:
                 check_cluster(members, expected)
+                check_level_6(members, expected)
 
 
 def main():

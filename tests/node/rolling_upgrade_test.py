@@ -79,13 +79,31 @@ def check_five_members(build, released):
         check(until(lambda: voters_of(place).get("map") == [1, 2, 3, 4, 5]), "the map grows", voters_of(place))
 
 
+def check_same_level(build, released):
+    """Without a new level there is nothing to finish, and a member can return to the released program."""
+    with started(released, released, "--groups.shards", "=a,m=b", "--raft.snapshot_bytes", "20000") as (cluster, old), \
+            Appends(list(cluster.api.values())) as load:
+        ctl, place = new_ctl(build, cluster), cluster.api[1]
+        fill(place, 200)
+        keys = listed(place)
+        for node, target, client in zip(cluster.api, "bab", (old, ctl, old)):
+            upgrade(build, cluster, node)
+            change(client, "move", "k", target)
+            check(load.go_on(), "members of both versions serve clients")
+        upgrade(released, cluster, 1)
+        check(load.go_on(), "the released program serves clients from the data of this version")
+        check(len(keys) == 200 and listed(place) == keys, "all keys keep their ETags")
+
+
 def main():
     build = pathlib.Path(sys.argv[1]).resolve()
-    level_4, level_5 = (RELEASED / release / "programs.tar.xz" for release in ("18bf908", "c045483"))
-    if not level_4.exists() or not level_5.exists() or not can_run():
+    archives = [RELEASED / release / "programs.tar.xz" for release in ("18bf908", "c045483", "d64806e")]
+    if not all(archive.exists() for archive in archives) or not can_run():
         print(f"skipped: no released programs for this machine in {RELEASED}")
         return SKIPPED
-    for one, archive in ((check_sharded, level_4), (check_plain, level_4), (check_five_members, level_5)):
+    level_4, level_5, level_6 = archives
+    for one, archive in ((check_sharded, level_4), (check_plain, level_4), (check_five_members, level_5),
+                         (check_same_level, level_6)):
         with unpacked(archive) as released:
             one(build, released)
     return report()

@@ -17,19 +17,23 @@ import socket
 import subprocess
 import sys
 import tempfile
+import zipfile
 
 sys.dont_write_bytecode = True
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / folder) for folder in ("tests/cli", "tests/ctl", "tests/node", "clients/python", ".")]
+sys.path[:0] = [str(ROOT / folder)
+                for folder in ("tests/cli", "tests/ctl", "tests/node", "clients/python", "tools/packaging", ".")]
 
+import go_names  # noqa: E402
 import headers  # noqa: E402
+import python_wheel  # noqa: E402
 from cluster import Cluster, Ctl, environment, free_ports, until  # noqa: E402
 from node_test import ask  # noqa: E402
 from support import Checks  # noqa: E402
 
 # Only a node with certificates has these metrics, so they are looked up in the source.
 NEEDS_CERTIFICATES = ("lockstep_certificate_end_time_seconds", "lockstep_https_certificate_end_time_seconds")
-NEEDS_PLOT_PACKAGES = ("plots.", "lockstep plot ", "lockstep reproduce ")
+NEEDS_PLOT_PACKAGES = ("plots.", "lockstep.", "lockstep plot ", "lockstep reproduce ", "lockstep saturate")
 # Each check must be able to fail.
 NEVER_RELEASED = {
     "agenda_http": "PUT /rooms", "choice": "lockstep lin --model jepsen", "cmake_target": "Lockstep::none",
@@ -37,6 +41,7 @@ NEVER_RELEASED = {
     "flag": "lockstep run --see", "header": "core/none.hpp", "http": "PUT /v1/status",
     "http_parameter": "GET /v1/log ttl", "metric": "lockstep_build_info counter",
     "metric_label": "lockstep_build_info peer", "python": "lockstep_client.Client.put(key) at 1",
+    "go": "Node.ID string", "pip": "lockstep_machine.none",
     "scenario_file": "scenarios/none.json", "scenario_key": "faults[].cut.none"}
 
 
@@ -68,12 +73,15 @@ def keys_in(schema, node, path="", followed=()):
 
 
 class Interface:
-    def __init__(self, build, cluster, agenda):
+    def __init__(self, build, cluster, agenda, folder, missing_in_go):
         self.build, self.cluster, self.agenda = build, cluster, agenda
         schema = json.loads(source("scenarios/scenario.schema.json"))
         self.keys = set(keys_in(schema, schema))
         self.calls = {f"{call['method']} {call['path']}" for call in ask(cluster.api[1], "GET", "/v1").json()["calls"]}
         self.metrics = ""
+        self.missing_in_go = missing_in_go
+        self.wheel = folder / python_wheel.build_wheel(folder)
+        sys.path.append(str(self.wheel))
 
     def scrape(self):
         self.metrics += "".join(ask(place, "GET", "/metrics").body.decode() for place in self.cluster.api.values())
@@ -149,6 +157,16 @@ class Interface:
         positional = [key for key, one in parameters.items() if key != "self" and one.kind <= one.POSITIONAL_OR_KEYWORD]
         return (int(position), parameter) in enumerate(positional) if position else parameter in parameters
 
+    def pip(self, name):
+        if name.startswith("distribution "):
+            return self.wheel.name.startswith(name.split()[1] + "-")
+        module = name.partition(".")[0]
+        is_packed = {f"{module}.py", f"{module}/__init__.py"} & set(zipfile.ZipFile(self.wheel).namelist())
+        return is_packed and (name == module or self.python(name))
+
+    def go(self, name):
+        return name not in self.missing_in_go
+
     def scenario_key(self, name):
         """The test scenario_schema keeps the schema equal to what the program accepts."""
         return name in self.keys
@@ -188,13 +206,17 @@ def main():
     names = sorted({tuple(line.split("\t")) for file in lists for line in source(file).splitlines()})
     can_plot = all(map(importlib.util.find_spec, ("matplotlib", "numpy", "pandas", "scipy")))
     names = [(kind, name) for kind, name in names if can_plot or not name.startswith(NEEDS_PLOT_PACKAGES)]
+    has_go = shutil.which("go")
+    names = [(kind, name) for kind, name in names if has_go or kind != "go"]
+    in_go = [name for kind, name in (*names, *NEVER_RELEASED.items()) if kind == "go"]
+    missing_in_go = go_names.missing(in_go) if has_go else in_go
     agenda = f"127.0.0.1:{free_ports(1)[0]}"
     with tempfile.TemporaryDirectory(prefix="lockstep-") as folder, socket.create_server(("127.0.0.1", 0)) as sink, \
             full_cluster(build, pathlib.Path(folder), agenda, sink) as cluster:
         ready = until(lambda: all(ask(place, "GET", "/readyz").status == 200 for place in cluster.api.values()))
         if not checks.that(ready, "the members are ready", cluster.log(1)):
             return checks.finish()
-        interface = Interface(build, cluster, agenda)
+        interface = Interface(build, cluster, agenda, pathlib.Path(folder), missing_in_go)
 
         def has_all_metrics():
             interface.scrape()
@@ -205,9 +227,9 @@ def main():
             checks.that(getattr(interface, kind)(name), f"{kind} {name} was released and must still exist")
         for kind, name in NEVER_RELEASED.items():
             checks.that(not getattr(interface, kind)(name), f"{kind} {name} is reported as missing")
-    if not can_plot:
-        print("skipped: the names for plots need Python packages; ./lockstep test released.interface installs them")
-    return checks.finish() or (0 if can_plot else 77)
+    if not (can_plot and has_go):
+        print("skipped: the names for plots and Go need packages; ./lockstep test released.interface installs them")
+    return checks.finish() or (0 if can_plot and has_go else 77)
 
 
 if __name__ == "__main__":

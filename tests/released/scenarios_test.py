@@ -17,7 +17,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "cli"))
 
 from support import ROOT, Checks, in_parallel, program_from_arguments, stories  # noqa: E402
 
-RELEASES = {"f885ff7": 106, "18bf908": 217, "c045483": 259}  # with the number of their scenarios
+RELEASES = {"f885ff7": 106, "18bf908": 217, "c045483": 259, "d64806e": 269}  # with the number of their scenarios
 PROSE = ("title", "why", "source")
 STRING_OR_COMMENT = re.compile(r'("(?:\\.|[^"\\])*")|//[^\n]*|/\*.*?\*/', re.S)
 

@@ -14,8 +14,7 @@ import tarfile
 import headers
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-RELEASES = ("18bf908", "c045483")  # f885ff7 installed no headers
-FOLDERS = ("core", "sim", "command_line")
+RELEASES = ("18bf908", "c045483", "d64806e")  # f885ff7 installed no headers
 UPGRADE_PAGE = "docs/reference/compatibility.md"
 NOT_CODE = re.compile(r'//[^\n]*|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\])\'|^#(?:[^\n]*\\\n)*[^\n]*',
                       re.S | re.M)
@@ -65,10 +64,11 @@ def structs_in(header):
 
 
 def released_structs(release):
-    archive = subprocess.check_output(["git", "-C", ROOT, "archive", release, *FOLDERS])
+    archive = subprocess.check_output(["git", "-C", ROOT, "archive", release, "*.hpp"])
+    installed = headers.installed_by(release)
     with tarfile.open(fileobj=io.BytesIO(archive)) as files:
         return {(file.name, name): members
-                for file in files if file.name.endswith(".hpp") and "_for_tests" not in file.name
+                for file in files if file.name in installed
                 for name, members in structs_in(files.extractfile(file).read().decode()).items()}
 
 
@@ -103,7 +103,7 @@ def main():
             if now is not None and now[:len(members)] == members:
                 continue
             # Where two releases disagree, the newer form stays and the manual has the upgrade step.
-            if release == RELEASES[-1] or not re.search(rf"[`:]{name}`", documented):
+            if release != RELEASES[0] or not re.search(rf"[`:]{name}`", documented):
                 print(f"{path}: {name} had the members {members} in {release}, and now has {now}")
                 failed = True
         print(f"{release}: compared {len(structs)} structs")
