@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "sim/base/file_extension.hpp"
+
 namespace lockstep::child {
 namespace {
 
@@ -14,10 +16,11 @@ bool is_suspiciously_short(double nanoseconds) {
 }
 
 std::string short_duration_warning(std::string_view program, std::string_view subject) {
-  return fmt::format(
-      "{} is at most a microsecond, because durations count nanoseconds; {}", subject,
-      program.ends_with(".py") ? "write it with ms() or seconds()"
-                               : "multiply it by its unit, such as time.Millisecond in Go");
+  return fmt::format("{} is at most a microsecond, because durations count nanoseconds; {}",
+                     subject,
+                     sim::has_extension(program, ".py")
+                         ? "write it with ms() or seconds()"
+                         : "multiply it by its unit, such as time.Millisecond in Go");
 }
 
 }  // namespace
