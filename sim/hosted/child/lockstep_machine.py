@@ -1895,7 +1895,7 @@ class _Program:
         files = {self.path, *(self.folder + name for name in imports), *(check.file for check in self.decorated)}
         if sys.flags.optimize and len(files) > 1:
             raise RuntimeError("python3 runs with -O, which removes the asserts of imported modules; drop that flag")
-        for file in sorted(file for file in files if file.endswith(".py") and os.path.isfile(file)):
+        for file in sorted(file for file in files if file.lower().endswith(".py") and os.path.isfile(file)):
             with open(file, "rb") as source:
                 tree = ast.parse(source.read(), file)
             _require_effective_asserts(tree, file)
