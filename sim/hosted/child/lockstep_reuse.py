@@ -41,7 +41,7 @@ class _Opaque(Exception):
 @functools.cache
 def _imports_of(file: str) -> set[str]:
     """The top-level packages that any part of the file imports."""
-    if not file.endswith(".py"):
+    if not file.lower().endswith(".py"):
         raise _Opaque(file)
     with open(file, "rb") as source:
         nodes = list(ast.walk(ast.parse(source.read())))
