@@ -77,6 +77,9 @@ class Assembler {
     if (event == "unknown") return;
     if (event != "ok" && event != "fail")
       throw HistoryRefused("the event is '" + event + "', not invoke, ok, fail or unknown");
+    if (operation.outcome != Status::unknown)
+      throw HistoryRefused("operation " + std::to_string(operation.id) +
+                           " ends twice; give each operation its own id");
     operation.outcome = event == "ok" ? Status::ok : Status::failed;
     operation.returned = Instant(line.at("t").get<std::int64_t>());
     operation.returned_order = line.value("order", std::uint64_t{0});
