@@ -61,10 +61,11 @@ set(python_sources ${CMAKE_CURRENT_BINARY_DIR}/python_sources.cpp)
 add_custom_command(
   OUTPUT ${python_sources}
   DEPENDS hosted/child/lockstep_mailbox.py hosted/child/lockstep_reuse.py hosted/child/lockstep_determinism.py
+          hosted/child/lockstep_isolation.py
   COMMAND ${CMAKE_COMMAND} -DLIBRARY=${python_library} -DEXAMPLE=${python_example} -DOUTPUT=${python_sources}
           -P ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
   DEPENDS ${python_library} hosted/child/lockstep_inspector.py ${python_example} ${CMAKE_CURRENT_SOURCE_DIR}/hosted/child/embed.cmake
-          hosted/child/lockstep_debugger.py
+          hosted/child/lockstep_debugger.py hosted/child/lockstep_declarations.py
   VERBATIM)
 target_sources(lockstep_sim_hosted PRIVATE ${python_sources})
 set_source_files_properties(${python_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)

@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <utility>
 #include <vector>
@@ -27,8 +28,10 @@ const pid_t main_process = getpid();
 struct IdleProcess {
   std::string program;
   std::unique_ptr<Connection> connection;
+  Client::Process kind;
 };
-// All of one program. A run needs up to three: for the nodes, the clients and the model.
+// All of one program. A run needs up to three, for the nodes, the clients and the model, and its
+// replays need up to two.
 thread_local std::vector<IdleProcess> idle;
 
 Duration step_timeout() {
@@ -58,6 +61,8 @@ std::vector<std::string> command_for(const std::string& program) {
           std::string("LOCKSTEP_MAILBOX=") + python_mailbox,
           std::string("LOCKSTEP_REUSE=") + python_reuse,
           std::string("LOCKSTEP_DETERMINISM=") + python_determinism,
+          std::string("LOCKSTEP_ISOLATION=") + python_isolation,
+          std::string("LOCKSTEP_DECLARATIONS=") + python_declarations,
           "PYTHONHASHSEED=0",
           std::string("LOCKSTEP_LIBRARY=") + python_library,
           std::string("LOCKSTEP_INSPECTOR=") + python_inspector,
@@ -71,23 +76,28 @@ std::vector<std::string> command_for(const std::string& program) {
 
 }  // namespace
 
-Client::Client(std::string program, bool busy)
-    : program_(std::move(program)), timeout_(step_timeout()) {
+Client::Client(std::string program, bool busy, Process process)
+    : program_(std::move(program)), timeout_(step_timeout()), process_(process) {
   std::erase_if(idle, [&](const IdleProcess& one) {
     return one.program != program_ || !one.connection->is_ours();
   });
-  ready_ = !idle.empty();
-  connection_ = ready_ ? std::move(idle.back().connection)
-                       : std::make_unique<Connection>(command_for(program_));
-  if (ready_) idle.pop_back();
-  if (busy) core_.emplace(connection_->process());
+  const auto found = std::find_if(idle.rbegin(), idle.rend(),
+                                  [&](const IdleProcess& one) { return one.kind == process; });
+  ready_ = found != idle.rend();
+  connection_ =
+      ready_ ? std::move(found->connection) : std::make_unique<Connection>(command_for(program_));
+  if (ready_) idle.erase(std::next(found).base());
+  pid_t answering = connection_->process();
+  if (is_library_ && process == Process::unused)
+    answering = static_cast<pid_t>(need_integer(ask(R"({"op":"branch"})"), "process"));
+  if (busy) core_.emplace(answering);
   if (busy && core_->can_separate() && getpid() == main_process) spin_.emplace();
 }
 
 // A program that has reported an error may have ended, or have damaged its memory.
 Client::~Client() {
-  const bool is_sound = !has_failed_ || is_library_;
-  if (ready_ && is_sound) idle.push_back({std::move(program_), std::move(connection_)});
+  const bool is_sound = is_library_ || (!has_failed_ && process_ == Process::reused);
+  if (ready_ && is_sound) idle.push_back({std::move(program_), std::move(connection_), process_});
 }
 
 void Client::offer_mailbox() {
@@ -101,7 +111,9 @@ JsonTree Client::ask(std::string command, const CallHandler& handle) {
 }
 
 JsonTree Client::ask(std::string command, const CallHandler& handle, const LineReader& read) {
-  if (is_library_ && connection_->count_command() == commands_before_mailbox) offer_mailbox();
+  if (is_library_ && process_ == Process::reused &&
+      connection_->count_command() == commands_before_mailbox)
+    offer_mailbox();
   const Duration timeout = std::exchange(ready_, false) ? timeout_ : timeout_ + startup_allowance;
   JsonTree answer = exchange_lines(std::move(command), timeout, read);
   for (int calls = 0; answer.find("call") != nullptr; ++calls) {

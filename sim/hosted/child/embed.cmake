@@ -9,7 +9,7 @@ const char lockstep::child::python_inspector[] = R\"python(${inspector})python\"
 const char lockstep::child::python_debugger[] = R\"python(${debugger})python\";
 const char lockstep::child::python_example[] = R\"python(${example})python\";
 ")
-foreach(name mailbox reuse determinism)
+foreach(name mailbox reuse determinism declarations isolation)
   file(READ ${CMAKE_CURRENT_LIST_DIR}/lockstep_${name}.py source)
   file(APPEND ${OUTPUT} "const char lockstep::child::python_${name}[] = R\"python(${source})python\";\n")
 endforeach()
