@@ -35,6 +35,10 @@ class SizeScanner {
     if (const auto fixed = layout->integer()) return {*fixed, true};
     if (layout->scalar == "bytes" && value.starts_with('"'))
       return {(std::ssize(value) + quotes) / 2};
+    if (layout->scalar == "base64" && value.starts_with('"')) {
+      const auto digits = std::ssize(value) - quotes - std::count(value.begin(), value.end(), '=');
+      return {digits * 3 / 4 + quotes};
+    }
     if (layout->scalar != "text") return {std::ssize(value)};
     if (value.starts_with('[')) return {std::count(value.begin(), value.end(), ',') + 1 + quotes};
     const auto unescaped = value.find('\\') == value.npos ? std::nullopt : JsonTree::parse(value);
@@ -124,12 +128,12 @@ void WireLayouts::validate(const JsonTree& layout, const JsonTree& type) {
     throw std::invalid_argument(
         fmt::format("a wire size in '{}' must be an integer from 0 to {}, not {}", type.key,
                     max_size, layout.scalar));
-  } else if (word == "text" || word == "bytes" || word == "size") {
+  } else if (word == "text" || word == "bytes" || word == "base64" || word == "size") {
     (word == "text" ? has_text_ : has_others_) = true;
   } else if (!word.starts_with('@') || layouts_.find(word.substr(1)) == nullptr) {
     throw std::invalid_argument(fmt::format(
         "the wire layout of '{}' has {}; use a number or an object, and within an object also "
-        "bytes, text, size, or @ with the name of a layout",
+        "bytes, base64, text, size, or @ with the name of a layout",
         type.key, layout.dump()));
   }
 }

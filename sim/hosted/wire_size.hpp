@@ -1,6 +1,6 @@
-// The size of a payload on the simulated wire. Payloads travel as JSON, which inflates binary data,
-// so a protocol describes where its messages hold bytes or declare a size. The layouts are defined
-// in docs/reference/message_sizes.md.
+// The size of a payload on simulated links and disks. Payloads are JSON, which inflates binary
+// data, so a protocol describes where its messages and records hold bytes or declare a size. The
+// layouts are defined in docs/reference/message_sizes.md.
 #pragma once
 
 #include <cstdint>

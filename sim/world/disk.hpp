@@ -14,6 +14,7 @@
 
 #include "core/base/strong.hpp"
 #include "core/base/time.hpp"
+#include "sim/world/modelled_size.hpp"
 #include "sim/world/record_log.hpp"
 
 namespace lockstep::sim {
@@ -45,11 +46,17 @@ class NodeDisk {
     return true;
   }
   [[nodiscard]] RecordSeq issued() const { return issued_; }
-  // Of the records that the running sync takes, as they are encoded.
-  [[nodiscard]] std::uint64_t bytes_in_sync() const {
+  // The size of the records that the running sync takes. Without a checker, that of their encoding.
+  template <class Watch = std::nullptr_t>
+  [[nodiscard]] std::uint64_t bytes_in_sync(Watch&& watch = nullptr) const {
+    std::uint64_t bytes = 0;
     std::string encoded;
-    for (std::size_t i = 0; i < in_sync_; ++i) wire::encode(waiting_[i], encoded);
-    return encoded.size();
+    for (std::size_t i = 0; i < in_sync_; ++i) {
+      encoded.clear();
+      wire::encode(waiting_[i], encoded);
+      bytes += modelled_size(watch, waiting_[i], encoded.size());
+    }
+    return bytes;
   }
   [[nodiscard]] const std::vector<Record>& unsynced() const { return waiting_; }
   [[nodiscard]] bool busy() const { return in_sync_ > 0; }

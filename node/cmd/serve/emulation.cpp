@@ -1,5 +1,7 @@
 #include "node/cmd/serve/emulation.hpp"
 
+#include <utility>
+
 #include "core/wire/codec.hpp"
 #include "sim/hosted/definition.hpp"
 #include "sim/hosted/wire_size.hpp"
@@ -78,12 +80,16 @@ real::Fate Emulation::fate_of(Instant now, const sim::EncodedEffect& send) {
   return fate;
 }
 
-Duration Emulation::sync_time(std::uint64_t bytes, std::optional<Duration> slow) {
+void Emulation::write(const std::string& record) {
+  if (scenario_.disk.bandwidth != 0) unsynced_bytes_ += simulated_size(scenario_, record);
+}
+
+Duration Emulation::begin_sync(std::optional<Duration> slow) {
   const auto own = scenario_.servers.find(self_);
   const bool differs = own != scenario_.servers.end() && own->second.disk;
   const sim::Latency& usual = differs ? *own->second.disk : scenario_.disk.latency;
   return (slow ? *slow : sim::draw_latency(usual, disk_random_)) +
-         sim::transmission_time(bytes, scenario_.disk.bandwidth);
+         sim::transmission_time(std::exchange(unsynced_bytes_, 0), scenario_.disk.bandwidth);
 }
 
 }  // namespace lockstep::serve

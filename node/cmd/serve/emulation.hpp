@@ -19,8 +19,10 @@ class Emulation {
   [[nodiscard]] bool is_local(NodeId peer) const;
   // Fills in all but the tag.
   [[nodiscard]] real::Fate fate_of(Instant now, const sim::EncodedEffect& send);
-  // The least time that a sync takes. `slow` replaces the scenario's disk latency.
-  [[nodiscard]] Duration sync_time(std::uint64_t bytes, std::optional<Duration> slow);
+  // Adds an encoded record to the next sync.
+  void write(const std::string& record);
+  // Returns the least time that the sync takes. `slow` replaces the scenario's disk latency.
+  [[nodiscard]] Duration begin_sync(std::optional<Duration> slow);
 
  private:
   const sim::Scenario scenario_;
@@ -29,6 +31,7 @@ class Emulation {
   sim::Agenda unused_agenda_;
   sim::Channels channels_;
   Random disk_random_;
+  std::uint64_t unsynced_bytes_ = 0;
 };
 
 }  // namespace lockstep::serve

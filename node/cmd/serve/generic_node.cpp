@@ -202,9 +202,8 @@ void GenericNode::work() {
   }
   flush();
   // One sync covers all records of these steps.
-  if (const auto bytes = records_.begin_sync())
-    sync_due_ =
-        now() + (emulation_ ? emulation_->sync_time(*bytes, state_.disk_latency) : Duration());
+  if (records_.begin_sync())
+    sync_due_ = now() + (emulation_ ? emulation_->begin_sync(state_.disk_latency) : Duration());
   schedule();
 }
 
@@ -289,7 +288,9 @@ void GenericNode::step(Input input) {
 void GenericNode::perform(const sim::EncodedEffect& effect, real::Step& taken) {
   switch (effect.kind) {
     case EffectKind::send: return taken.sent.push_back(send(taken.at, effect));
-    case EffectKind::persist: return records_.append(effect.bytes);
+    case EffectKind::persist:
+      if (emulation_) emulation_->write(effect.bytes);
+      return records_.append(effect.bytes);
     case EffectKind::output: return;
     case EffectKind::set_timer:
     case EffectKind::cancel_timer:

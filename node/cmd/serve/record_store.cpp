@@ -40,10 +40,10 @@ void RecordStore::release(std::uint64_t count) {
   if (count > 0) store_.release_number(first_number_ + count);
 }
 
-std::optional<std::uint64_t> RecordStore::begin_sync() {
-  if (batch_ || !store_.has_waiting()) return std::nullopt;
+bool RecordStore::begin_sync() {
+  if (batch_ || !store_.has_waiting()) return false;
   batch_ = store_.take();
-  return batch_->bytes.size();
+  return true;
 }
 
 RecordSeq RecordStore::finish_sync() {

@@ -21,9 +21,9 @@ class RecordStore {
   void release(std::uint64_t count);
 
   [[nodiscard]] bool has_unsynced() const { return batch_ || store_.has_waiting(); }
-  // Takes the waiting records for one sync and returns their size. Returns nothing if there are
-  // none, or if a sync has already begun.
-  [[nodiscard]] std::optional<std::uint64_t> begin_sync();
+  // Takes the waiting records for one sync. Returns false if there are none, or if a sync has
+  // already begun.
+  [[nodiscard]] bool begin_sync();
   // Writes and syncs those records. Only this function may run on another thread.
   void write() { store_.write(*batch_); }
   // Returns the last record that is now durable.

@@ -1,4 +1,4 @@
-// Derives the wire layouts (sim/hosted/wire_size.hpp) from the types of an author's messages.
+// Derives the wire layouts (sim/hosted/wire_size.hpp) from the types of messages and records.
 #pragma once
 
 #include <map>
@@ -17,7 +17,7 @@ class LayoutWriter {
   template <class Alphabet>
   [[nodiscard, gnu::cold]] static std::shared_ptr<const hosted::WireLayouts> layouts_of() {
     return layouts_of_types<typename Alphabet::Message, typename Alphabet::Request,
-                            typename Alphabet::Reply>();
+                            typename Alphabet::Reply, typename Alphabet::Record>();
   }
   template <class... Types>
   [[nodiscard, gnu::cold]] static std::shared_ptr<const hosted::WireLayouts> layouts_of_types() {

@@ -9,6 +9,7 @@
 
 #include "core/wire/codec.hpp"
 #include "sim/world/drivers/environment.hpp"
+#include "sim/world/modelled_size.hpp"
 #include "sim/world/processor/scheduler.hpp"
 
 namespace lockstep::sim {
@@ -87,11 +88,7 @@ class StepOutput final : public HeldOutput {
     if (!env_.processors->charges_bytes()) return;
     std::string bytes;
     wire::encode(content, bytes);
-    if constexpr (requires { env_.step.watch.wire_size(content, bytes.size()); }) {
-      work_.bytes += env_.step.watch.wire_size(content, bytes.size());
-    } else {
-      work_.bytes += bytes.size();
-    }
+    work_.bytes += modelled_size(env_.step.watch, content, bytes.size());
   }
 
   Environment<P>& env_;

@@ -12,6 +12,7 @@
 #include "core/wire/codec.hpp"
 #include "sim/world/drivers/event_queue.hpp"
 #include "sim/world/hooks.hpp"
+#include "sim/world/modelled_size.hpp"
 #include "sim/world/step/run_state.hpp"
 #include "sim/world/traced_event.hpp"
 
@@ -98,10 +99,8 @@ class Transmitter {
     return false;
   }
 
-  std::uint64_t size_of([[maybe_unused]] const auto& message, std::string_view bytes) {
-    if constexpr (requires { watch_.wire_size(message, bytes.size()); })
-      return watch_.wire_size(message, bytes.size());
-    return bytes.size();
+  std::uint64_t size_of(const auto& message, std::string_view bytes) {
+    return modelled_size(watch_, message, bytes.size());
   }
 
   // For a message that is traced, lost, damaged, duplicated, held back or sent as a flow.
