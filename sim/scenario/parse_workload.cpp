@@ -91,7 +91,7 @@ void apply_preset(const Value& preset, const ProtocolFormat& format, Workload& w
   workload.mix = {{"put", 100 - reads}, {"get", reads}};
   workload.keys = 1000;
   workload.value_bytes = 1000;
-  workload.zipf = Ratio{990'000, 1'000'000};
+  workload.ycsb_keys = true;
 }
 
 Ratio read_zipf_exponent(const Value& value) {
@@ -115,7 +115,10 @@ void read_load(Reader& reader, Workload& workload) {
   workload.keys = static_cast<std::uint32_t>(reader.integer("keys", workload.keys, 1, most_keys));
   workload.value_bytes = static_cast<std::uint32_t>(
       reader.integer("value_bytes", workload.value_bytes, 1, most_value_bytes));
-  if (const auto zipf = reader.take("zipf")) workload.zipf = read_zipf_exponent(*zipf);
+  if (const auto zipf = reader.take("zipf")) {
+    workload.zipf = read_zipf_exponent(*zipf);
+    workload.ycsb_keys = false;
+  }
   if (const auto operations = reader.take("operations"))
     workload.operations = operations->integer(0, std::uint64_t{1} << 40);
 }

@@ -104,6 +104,7 @@ struct Workload {
   std::optional<Ratio> zipf = {};               // exponent of the keys' popularity; none: uniform
   std::optional<bool> congestion_control = {};  // none: see uses_congestion_control()
   std::optional<Duration> max_pause = {};       // none: see max_client_pause()
+  bool ycsb_keys = false;                       // keys are chosen as in YCSB, and not by `zipf`
 };
 
 struct Expect {
@@ -186,6 +187,7 @@ struct Scenario {
   std::shared_ptr<const SigningKeys> keys = {};       // of real nodes; null: simulated signatures
   std::shared_ptr<const Processors> processors = {};  // null: computing takes no time
   std::shared_ptr<const Edits> edits = {};            // edits.hpp; may be null
+  std::vector<std::string> doubled = {};  // resources with twice their capacity: "link n1 out"
 };
 
 // The scenario as a node sees it that has a config of its own.

@@ -111,7 +111,7 @@ TEST_CASE("the YCSB presets read keys that exist, and other keys override a pres
        {std::pair{"ycsb-a", 0.5}, std::pair{"ycsb-b", 0.95}, std::pair{"ycsb-c", 1.0}}) {
     CAPTURE(preset);
     const Outcome outcome = outcome_of_story(
-        R"("workload": {"clients": 4, "keys": 50, "start": "1 s", "warm_up": "1 s"})",
+        R"("workload": {"clients": 4, "keys": 50, "zipf": 0.99, "start": "1 s", "warm_up": "1 s"})",
         {{"workload.preset", preset}});
     CHECK(outcome.verdict == RunVerdict::pass);
     double reads = 0;

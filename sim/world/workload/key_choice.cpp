@@ -47,9 +47,45 @@ std::uint32_t choose_zipfian(std::uint32_t keys, Ratio s, Random& random) {
   }
 }
 
+// A rank below 10^10 with the exponent 0.99, by the approximation that YCSB uses (Gray et al.,
+// "Quickly generating billion-record synthetic databases", 1994). Fractions are in units of 2^-63.
+std::uint64_t choose_ycsb_rank(Random& random) {
+  __extension__ using Wide = unsigned __int128;
+  constexpr std::uint64_t ranks = 10'000'000'000, one = std::uint64_t{1} << 63U;
+  constexpr std::uint64_t first = 348'459'035'463'699'648;      // 1 / zeta(ranks)
+  constexpr std::uint64_t first_two = 523'900'415'327'491'392;  // zeta(2) / zeta(ranks)
+  constexpr std::uint64_t eta =
+      1'957'199'858'051'963'392;  // (1 - (2 / ranks)^0.01) / (1 - first_two)
+  const auto times = [](std::uint64_t a, std::uint64_t b) {
+    return static_cast<std::uint64_t>(Wide{a} * b >> 63U);
+  };
+  const std::uint64_t uniform = random.below(one);
+  if (uniform < first_two) return uniform < first ? 0 : 1;
+  std::uint64_t base = one - times(eta, one - uniform), power = one;
+  for (unsigned exponent = 100; exponent != 0; exponent >>= 1U) {  // 1 / (1 - 0.99)
+    if ((exponent & 1U) != 0) power = times(power, base);
+    base = times(base, base);
+  }
+  return times(power, ranks);
+}
+
+// YCSB hashes the rank with FNV-1a onto one key more than there are, and rejects that key.
+std::uint32_t choose_as_ycsb(std::uint32_t keys, Random& random) {
+  for (;;) {
+    const std::uint64_t rank = choose_ycsb_rank(random);
+    std::uint64_t hash = 0xCBF29CE484222325;
+    for (unsigned shift = 0; shift < 64; shift += 8)
+      hash = (hash ^ (rank >> shift & 0xFFU)) * 0x100000001B3;
+    const std::uint64_t magnitude = hash >> 63U == 0 ? hash : 0 - hash;
+    const auto key = static_cast<std::uint32_t>(magnitude % (keys + 1));
+    if (key < keys) return key + 1;
+  }
+}
+
 }  // namespace
 
 std::uint32_t choose_key(const Workload& workload, Random& random) {
+  if (workload.ycsb_keys) return choose_as_ycsb(workload.keys, random);
   if (workload.zipf) return choose_zipfian(workload.keys, *workload.zipf, random);
   return 1 + static_cast<std::uint32_t>(random.below(workload.keys));
 }

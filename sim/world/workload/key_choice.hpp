@@ -1,4 +1,4 @@
-// Chooses the key of a generated operation, uniformly or by Zipf's law.
+// Chooses the key of a generated operation, uniformly, by Zipf's law, or as YCSB does.
 #pragma once
 
 #include <cstdint>

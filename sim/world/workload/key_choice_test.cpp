@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstddef>
+#include <numeric>
 #include <vector>
 
 namespace lockstep::sim {
@@ -55,6 +56,23 @@ TEST_CASE("Zipfian keys have the frequencies of the formula, up to the largest n
 
 TEST_CASE("the test of Zipfian frequencies notices an exponent that is wrong by 0.04") {
   CHECK(deviation_from_zipf(zipfian_workload(1000, {99, 100}), 0.95) > 10);
+}
+
+TEST_CASE("YCSB's hottest key of 1000 gets 3.9 % of the operations, and its ten hottest 12.5 %") {
+  constexpr int choices = 400'000;
+  Workload workload;
+  workload.keys = 1000;
+  workload.ycsb_keys = true;
+  Random random(7);
+  std::vector<double> shares(workload.keys);
+  for (int i = 0; i < choices; ++i) shares.at(choose_key(workload, random) - 1) += 1.0 / choices;
+  std::sort(shares.rbegin(), shares.rend());
+  // Rank r has the share r^-0.99 / zeta(10^10), and the unpopular ranks add 0.08 % to each key.
+  constexpr double zeta = 26.469, background = 0.0008;
+  CHECK(std::abs(shares[0] - (1 / zeta + background)) < 0.001);
+  CHECK(std::abs(shares[1] - (std::pow(2, -0.99) / zeta + background)) < 0.001);
+  CHECK(std::abs(std::accumulate(shares.begin(), shares.begin() + 10, 0.0) - 0.125) < 0.005);
+  CHECK(shares.back() > 0.0004);
 }
 
 TEST_CASE("every build chooses the same Zipfian keys") {
