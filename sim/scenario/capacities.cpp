@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/document.hpp"
+#include "sim/scenario/reader.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace lockstep::sim {
@@ -71,6 +72,28 @@ FigureSpecs utilisation_figures_of(const Scenario& scenario) {
     if (measured) figures.push_back(figure);
   }
   return figures;
+}
+
+std::vector<std::string> read_doubled(Reader& top, const Scenario& scenario) {
+  std::vector<std::string> names;
+  const auto list = top.take("doubled");
+  if (!list) return names;
+  for (const Value& item : list->items()) {
+    const std::string& name = names.emplace_back(item.string());
+    const auto require = [&](const char* kind, bool is_limited, const char* remedy) {
+      if (!name.starts_with(kind)) return false;
+      if (!is_limited) item.fail(std::string("has no limit that could be doubled; ") + remedy);
+      return true;
+    };
+    if (!require("link ", measures_links(scenario), "set network.bandwidth, and keep its queues") &&
+        !require("processor ", scenario.processors != nullptr, "add 'processors'") &&
+        !require("disk ", scenario.disk.bandwidth != 0, "set disk.bandwidth")) {
+      item.fail(
+          "is no resource; write its kind and its name from utilisation.csv, such as "
+          "\"link n1 out\", \"processor n1\" or \"disk n1\"");
+    }
+  }
+  return names;
 }
 
 bool predates_queues(const Scenario& scenario) {

@@ -1,11 +1,15 @@
 // Which kinds of resources have a limit in a scenario, so that a run measures their utilisation.
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "core/base/time.hpp"
 #include "sim/scenario/figures.hpp"
 
 namespace lockstep::sim {
 
+class Reader;
 struct Scenario;
 
 // The scenario has a bandwidth, a platform or a throttle.
@@ -29,5 +33,8 @@ struct Scenario;
 // The scenario comes from the results of a release without link queues: its queues are off although
 // its text does not say so. Scenarios that are made from this text must turn them off too.
 [[nodiscard]] bool predates_queues(const Scenario& scenario);
+
+// Reads the key `doubled`. REQUIRES: the scenario has its network, disk, processors and faults.
+[[nodiscard]] std::vector<std::string> read_doubled(Reader& top, const Scenario& scenario);
 
 }  // namespace lockstep::sim

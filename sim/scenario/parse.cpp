@@ -7,6 +7,7 @@
 
 #include "sim/scenario/capacities.hpp"
 #include "sim/scenario/claims/parse.hpp"
+#include "sim/scenario/capacities.hpp"
 #include "sim/scenario/edits.hpp"
 #include "sim/scenario/exploration.hpp"
 #include "sim/scenario/extends.hpp"
@@ -18,6 +19,7 @@
 #include "sim/scenario/rounds.hpp"
 #include "sim/scenario/shared_values.hpp"
 #include "sim/scenario/suggest.hpp"
+#include "sim/scenario/workload_size.hpp"
 
 namespace lockstep::sim {
 namespace {
@@ -118,10 +120,12 @@ Scenario read_resolved(const Document& document) {
   scenario.processors = read_processors(top, context);
   scenario.ties = static_cast<Ties>(top.choice("ties", {"planned", "reversed", "shuffled"}, 0));
   scenario.workload = read_workload(top.object("workload"), context);
+  refuse_oversized_workload(top, scenario);
   scenario.spare_majority = top.choice("budget", {"none", "majority"}, 0) == 1;
   scenario.byzantine = byzantine::read_schedule(top, context);
   if (const auto faults = top.take("faults")) scenario.faults = read_faults(*faults, context);
   require_processors_for_faults(top, scenario);
+  scenario.doubled = read_doubled(top, scenario);
   scenario.expect = read_expect(top.object("expect"), scenario, context);
   scenario.sweep = read_sweep(top.object("sweep"));
   scenario.sweep.twins = read_twins_sweep(top.object("sweep"), context);

@@ -54,9 +54,12 @@ void keep(std::vector<ReadFile>& files, ReadFile file) {
 }
 
 // SimGrid looks beside the platform and then from the working folder.
-std::optional<std::string> companion(const std::string& written, const fs::path& platform) {
-  auto content = content_of(platform.parent_path() / written);
-  return content ? content : content_of(written);
+std::optional<fs::path> companion(const std::string& written, const fs::path& platform) {
+  for (const fs::path& place : {platform.parent_path() / written, fs::path(written)}) {
+    std::error_code error;
+    if (fs::is_regular_file(place, error)) return place;
+  }
+  return std::nullopt;
 }
 
 bool names_a_file(std::string_view tag, std::string_view attribute) {
@@ -78,25 +81,16 @@ std::optional<std::string> name_at(const Json& scenario, const std::string& key)
 // where that went.
 void keep_platform(std::vector<ReadFile>& files, std::string name, const std::string& text,
                    const fs::path& path) {
-  std::string kept;
-  std::size_t done = 0;
   std::vector<ReadFile> companions;
-  Markup markup(text);
-  while (const auto tag = markup.next()) {
-    for (const auto& [attribute, value] : tag->attributes) {
-      if (!names_a_file(tag->name, attribute)) continue;
-      const std::string written(value);
-      auto content = companion(written, path);
-      if (!content) continue;  // SimGrid says so, where it needs it
-      const std::string copy = name_of_copy(written);
-      const auto at = static_cast<std::size_t>(value.data() - text.data());
-      kept.append(text, done, at - done).append(copy);
-      done = at + value.size();
-      companions.push_back(
-          {(fs::path(name).parent_path() / copy).generic_string(), std::move(*content)});
-    }
-  }
-  kept.append(text, done);
+  std::string kept =
+      with_renamed_companions(text, path, [&](const std::string& written, const std::string& found) {
+        std::string copy = name_of_copy(written);
+        if (auto content = content_of(found)) {
+          companions.push_back(
+              {(fs::path(name).parent_path() / copy).generic_string(), std::move(*content)});
+        }
+        return copy;
+      });
   keep(files, {std::move(name), std::move(kept)});
   for (ReadFile& file : companions) keep(files, std::move(file));
 }
@@ -118,6 +112,25 @@ void keep_program(std::vector<ReadFile>& files, const std::string& name, std::st
 Json::json_pointer pointer_to(std::string dotted) {
   std::replace(dotted.begin(), dotted.end(), '.', '/');
   return Json::json_pointer("/" + dotted);
+}
+
+std::string with_renamed_companions(const std::string& text, const std::string& platform,
+                                    const RenameCompanion& rename) {
+  std::string renamed;
+  std::size_t done = 0;
+  Markup markup(text);
+  while (const auto tag = markup.next()) {
+    for (const auto& [attribute, value] : tag->attributes) {
+      if (!names_a_file(tag->name, attribute)) continue;
+      const std::string written(value);
+      const auto found = companion(written, platform);
+      if (!found) continue;  // SimGrid says so, where it needs it
+      const auto at = static_cast<std::size_t>(value.data() - text.data());
+      renamed.append(text, done, at - done).append(rename(written, *found));
+      done = at + value.size();
+    }
+  }
+  return renamed.append(text, done);
 }
 
 std::optional<std::string> found_from(const std::string& wanted, const std::string& file) {

@@ -5,6 +5,7 @@
 // folder, from the working folder itself, and two folders above the scenario.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,6 +26,13 @@ inline constexpr const char* keys_of_files[] = {
 // The same for the scenario in `file`; nothing when it is in none of them.
 [[nodiscard]] std::optional<std::string> found_from(const std::string& wanted,
                                                     const std::string& file);
+
+// Gets the name of a file as a platform has it, and the path at which that file was found.
+using RenameCompanion = std::function<std::string(const std::string&, const std::string&)>;
+// The text of the file `platform`, with other names for its profiles and included files.
+[[nodiscard]] std::string with_renamed_companions(const std::string& text,
+                                                  const std::string& platform,
+                                                  const RenameCompanion& rename);
 
 // A file that the scenario names.
 struct NamedFile {

@@ -39,7 +39,8 @@ Channels::Channels(const Scenario& scenario, Fabric& fabric, Agenda& agenda, std
                       !scenario.network.platform.empty() || faults_measure_bytes(scenario)),
       has_one_route_(!measures_bytes_ && !scenario.network.regions) {
   // On a platform of SimGrid the file says all about latency.
-  if (!scenario.network.platform.empty()) latency_ = Latency{};
+  on_platform_ = !scenario.network.platform.empty();
+  if (on_platform_) latency_ = Latency{};
 }
 
 void Channels::start_queues(const Scenario& scenario, Scheduler scheduler) {
@@ -145,7 +146,9 @@ Channels::Fate Channels::draw_fate(Instant now, std::uint32_t from, std::uint32_
     one_route_ = route;
     is_lossless_ = !fifo_ && loss_.never() && duplicate_.never() && reorder_.never();
   }
-  fate.flow = bytes >= bulk_from_ && route.bandwidth != 0;
+  // A flow waits until an outage of its route has ended.
+  fate.flow = (bytes >= bulk_from_ && route.bandwidth != 0) ||
+              (on_platform_ && route.bandwidth == outage_bandwidth);
   const auto copy = [&] {
     return fate.flow ? Copy{{}, lateness(from, to)}
                      : Copy{arrival(now, from, to, route, bytes), {}};

@@ -173,6 +173,7 @@ class Channels {
   std::optional<Route> one_route_;  // once the fabric has been asked
   bool is_lossless_ = false;        // on that route, a message needs no draw but its latency
   bool held_back_ = false;
+  bool on_platform_ = false;
   bool on_second_connection_ = false;
   std::vector<Clogged> clogged_;             // in the order they were sent
   std::map<std::uint64_t, Stream> streams_;  // by pair; empty unless fifo

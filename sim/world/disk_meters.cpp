@@ -8,11 +8,17 @@
 
 namespace lockstep::sim {
 
+std::uint64_t disk_bandwidth(const Scenario& scenario, std::uint32_t node) {
+  const bool doubled = !scenario.doubled.empty() &&
+                       is_doubled(scenario, Resource::disk, "n" + std::to_string(node + 1));
+  return scenario.disk.bandwidth * (doubled ? 2 : 1);
+}
+
 DiskMeters::DiskMeters(const Scenario& scenario, Meters& meters) {
   if (!measures_disks(scenario)) return;
   disks_.reserve(scenario.nodes);
   for (std::uint32_t node = 1; node <= scenario.nodes; ++node)
-    disks_.push_back({&meters.add(Resource::disk, "n" + std::to_string(node))});
+    disks_.push_back({&meters.add(Resource::disk, "n" + std::to_string(node), 1, node - 1)});
 }
 
 void DiskMeters::crashed(std::uint32_t node, Instant now) {

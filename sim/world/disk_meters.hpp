@@ -9,6 +9,9 @@
 
 namespace lockstep::sim {
 
+// In bits per second, after `doubled`; 0: unlimited.
+[[nodiscard]] std::uint64_t disk_bandwidth(const Scenario& scenario, std::uint32_t node);
+
 class DiskMeters {
  public:
   // Measures nothing unless measures_disks(scenario).

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,8 @@ struct TimeWindow {
 
 enum class Resource : std::uint8_t { link, processor, disk };
 [[nodiscard]] std::string_view name_of(Resource kind);
+// Whether the scenario's key `doubled` names this resource.
+[[nodiscard]] bool is_doubled(const Scenario& scenario, Resource kind, std::string_view name);
 
 // One link direction, processor or disk within the measured window. A job is a message, an event or
 // a write.
@@ -39,12 +42,26 @@ struct ResourceUse {
   double mean_wait_ms = 0;
   double max_wait_ms = 0;
   double mean_queue = 0;  // the number of waiting jobs, by Little's law
+  double mean_service_ms = 0;
+  // The share of the successful operations that the resource's node completed, or its client made.
+  double share_of_operations = 0;
+};
+// As in "link n1 out".
+[[nodiscard]] std::string title_of(const ResourceUse& use);
+
+// The clients' operations within the measured window.
+struct MeasuredLoad {
+  std::uint64_t offered = 0, succeeded = 0;
+  double mean_latency_ms = 0;
+  double think_ms = 0;
+  bool is_open_loop = false;
 };
 
 struct Utilisation {
   TimeWindow window;
   std::vector<ResourceUse> resources;  // the busiest first
   bool omits_links = false;            // they have a bandwidth, but no queues
+  MeasuredLoad load = {};
 
   // Null if there is no resource of this kind.
   [[nodiscard]] const ResourceUse* busiest(Resource kind) const;
@@ -53,8 +70,11 @@ struct Utilisation {
 struct Bottleneck {
   enum class State : std::uint8_t { saturated, unsaturated, unlimited };
   State state = State::unlimited;
-  const ResourceUse* resource = nullptr;  // the nearest to its limit; null if unlimited
-  std::string text;                       // one line for the user
+  // If saturated, the resource on which throughput depends, or null if the run shows no such
+  // resource. If unsaturated, the nearest to its limit.
+  const ResourceUse* resource = nullptr;
+  std::string text;                                // one line for the user
+  std::vector<const ResourceUse*> saturated = {};  // the busiest first
 };
 [[nodiscard]] std::string_view name_of(Bottleneck::State state);
 // The result points into `utilisation`.
@@ -105,8 +125,14 @@ class Meters {
  public:
   explicit Meters(TimeWindow window) : window_(window) {}
 
-  // The reference stays valid.
-  Meter& add(Resource kind, std::string name, std::uint32_t cores = 1);
+  // The reference stays valid. `owner` is the endpoint that has the resource, if there is one.
+  Meter& add(Resource kind, std::string name, std::uint32_t cores = 1,
+             std::optional<std::uint32_t> owner = std::nullopt);
+  void count_offer(Instant now) {
+    if (window_.from <= now && now <= window_.to) ++offered_;
+  }
+  // A message from the endpoint `node` has completed an operation of the endpoint `client`.
+  void count_success(Instant invoked, Instant now, std::uint32_t client, std::uint32_t node);
   [[nodiscard]] TimeWindow window() const { return window_; }
   // A run that ends early shortens the window.
   [[nodiscard]] Utilisation read(Instant ended) const;
@@ -117,10 +143,14 @@ class Meters {
     std::string name;
     std::uint32_t cores;
     Meter meter;
+    std::optional<std::uint32_t> owner;
   };
 
   TimeWindow window_;
   std::deque<Entry> entries_;
+  std::uint64_t offered_ = 0, succeeded_ = 0;
+  double total_latency_ms_ = 0;
+  std::vector<std::uint64_t> successes_;  // by endpoint
 };
 
 }  // namespace lockstep::sim

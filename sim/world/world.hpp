@@ -25,6 +25,7 @@
 #include "sim/world/protocol.hpp"
 #include "sim/world/replayed.hpp"
 #include "sim/world/simulated.hpp"
+#include "sim/world/unused_settings.hpp"
 
 namespace lockstep::sim {
 
@@ -55,6 +56,7 @@ class World {
     trace_.flush();
     Outcome outcome = env_.checks.finish(driver.account_for_messages());
     note_skipped_edits(std::move(skipped_edits), outcome);
+    warn_of_unused_settings(env_.run.scenario, outcome);
     return outcome;
   }
 

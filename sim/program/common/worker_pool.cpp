@@ -14,12 +14,14 @@
 #include <cstring>
 #include <stdexcept>
 
+#include "sim/base/process/socket_io.hpp"
 #include "sim/program/common/interrupts.hpp"
 
 namespace lockstep::sim {
 namespace {
 
 constexpr std::chrono::milliseconds between_looks{200};  // at how long tasks take
+constexpr std::chrono::milliseconds time_to_end{500};    // for a worker that ends its children
 
 // A worker has the next task when it answers the last one, and of short ones so many that it need
 // not wait for this process to get a processor. Of long ones few, so that none is left with many.
@@ -43,27 +45,10 @@ std::uint64_t address_space() {
   return pages * static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
 }
 
-// False when the other end is gone.
-bool write_all(int file, const std::string& bytes) {
-  std::size_t done = 0;
-  while (done < bytes.size()) {
-    const ssize_t wrote = send(file, bytes.data() + done, bytes.size() - done, MSG_NOSIGNAL);
-    if (wrote < 0 && errno == EINTR) continue;
-    if (wrote <= 0) return false;
-    done += static_cast<std::size_t>(wrote);
-  }
-  return true;
-}
-
-bool read_all(int file, char* data, std::size_t size) {
-  while (size > 0) {
-    const ssize_t got = read(file, data, size);
-    if (got < 0 && errno == EINTR) continue;
-    if (got <= 0) return false;
-    data += got;
-    size -= static_cast<std::size_t>(got);
-  }
-  return true;
+// The time of a process counts for its ancestors only if its parent waits for it.
+void end_worker_and_children(int /*signal*/) {
+  Child::kill_all();
+  raise(SIGKILL);
 }
 
 std::string packed(std::uint64_t number, const std::string& text, bool failed) {
@@ -103,6 +88,9 @@ void WorkerPool::start(Worker& worker) {
 // What it had to do is forgotten.
 End WorkerPool::stop(Worker& worker) {
   if (!worker.process) return {};
+  worker.process->send(SIGUSR2);
+  pollfd hang_up{worker.file, 0, 0};
+  poll(&hang_up, 1, static_cast<int>(time_to_end.count()));
   const End end = worker.process->kill();
   close(worker.file);
   worker = Worker{};
@@ -112,6 +100,7 @@ End WorkerPool::stop(Worker& worker) {
 void WorkerPool::serve(int file) const {
   signal(SIGINT, SIG_IGN);  // the parent decides; it ends us
   signal(SIGTERM, SIG_DFL);
+  signal(SIGUSR2, end_worker_and_children);
   if (limits_.memory) {
     const std::uint64_t most = address_space() + *limits_.memory;
     const rlimit memory{most, most};
@@ -121,9 +110,9 @@ void WorkerPool::serve(int file) const {
   setrlimit(RLIMIT_CORE, &no_core);
   TaskHeader header{};
   std::string task;
-  while (read_all(file, reinterpret_cast<char*>(&header), sizeof header)) {
+  while (receive_whole(file, reinterpret_cast<char*>(&header), sizeof header)) {
     task.resize(header.length);
-    if (!read_all(file, task.data(), task.size())) break;
+    if (!receive_whole(file, task.data(), task.size())) break;
     std::string answer;
     try {
       answer = packed(header.number, work_(task), false);
@@ -131,12 +120,14 @@ void WorkerPool::serve(int file) const {
       const std::string limit = limits_.memory ? " (a run may use up to " +
                                                      std::to_string(*limits_.memory >> 20) + " MiB)"
                                                : "";
-      answer = packed(header.number,
-                      "out of memory" + limit + "; use fewer nodes or a shorter duration", true);
+      answer = packed(
+          header.number,
+          "out of memory" + limit + "; use fewer nodes, a shorter duration or a smaller workload",
+          true);
     } catch (const std::exception& error) {
       answer = packed(header.number, error.what(), true);
     }
-    if (!write_all(file, answer)) break;
+    if (!send_whole(file, answer)) break;
   }
 }
 
@@ -156,7 +147,7 @@ void WorkerPool::hand_out() {
       ++taken_;
       const Task& task = worker.tasks.back();
       // When it died meanwhile, reading from it tells.
-      (void)write_all(worker.file, packed(task.number, task.text, false));
+      (void)send_whole(worker.file, packed(task.number, task.text, false));
     }
   }
 }

@@ -16,7 +16,9 @@ nlohmann::ordered_json bottleneck_json(const Outcome& outcome) {
                               {"kind", nullptr},
                               {"name", nullptr},
                               {"utilisation", nullptr},
-                              {"text", bottleneck.text}};
+                              {"text", bottleneck.text},
+                              {"saturated", nlohmann::ordered_json::array()}};
+  for (const ResourceUse* use : bottleneck.saturated) json["saturated"].push_back(title_of(*use));
   if (bottleneck.resource != nullptr) {
     json["kind"] = name_of(bottleneck.resource->kind);
     json["name"] = bottleneck.resource->name;

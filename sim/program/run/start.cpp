@@ -70,7 +70,8 @@ int exit_code_of_failure() {
     return exit_interrupted;
   } catch (const std::bad_alloc&) {
     std::fputs(
-        "lockstep: out of memory; use fewer nodes or a shorter duration, keep less of the trace "
+        "lockstep: out of memory; use fewer nodes, a shorter duration or a smaller workload "
+        "(clients, pipeline, rate, value_bytes), keep less of the trace "
         "(--trace-steps, or --no-write --quiet), or raise the memory limit (ulimit -v)\n",
         stderr);
     return exit_internal;

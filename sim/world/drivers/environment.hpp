@@ -17,6 +17,7 @@
 #include "sim/world/console.hpp"
 #include "sim/world/drivers/event_queue.hpp"
 #include "sim/world/drivers/message_router.hpp"
+#include "sim/world/drivers/runaway.hpp"
 #include "sim/world/drivers/simulated_clients.hpp"
 #include "sim/world/faults/conditions.hpp"
 #include "sim/world/faults/processes.hpp"
@@ -90,6 +91,7 @@ class Environment final : public FaultableSimulation, public Console<typename P:
   [[gnu::always_inline]] void perform(auto& driver) {
     if (run.observed && run.agenda.next().at > run.now) leave_instant();
     events.current = run.agenda.pop();
+    runaway_.event(events.current, run.now);
     // Recovery is checked once per instant, however many nodes have changed.
     if (run.changed && events.current.at > run.now) checks.check_recovery();
     run.now = events.current.at;
@@ -462,7 +464,8 @@ class Environment final : public FaultableSimulation, public Console<typename P:
     run.faults.tell("tell", std::move(text), {});
   }
 
-  SimulatedClients<P> clients_{run, events, step, router};
+  RunawayCheck runaway_{run.scenario, run.agenda};
+  SimulatedClients<P> clients_{run, events, step, router, runaway_};
   Random ties_random_{run.seed_for(Purpose::ties)};
   NodeDriver<Records>* driver_ = nullptr;
   FaultListener no_listener_;

@@ -12,6 +12,7 @@
 #include "sim/world/alarms.hpp"
 #include "sim/world/drivers/event_queue.hpp"
 #include "sim/world/drivers/message_router.hpp"
+#include "sim/world/drivers/runaway.hpp"
 #include "sim/world/step/checked_step.hpp"
 #include "sim/world/step/run_state.hpp"
 
@@ -29,8 +30,13 @@ class SimulatedClients {
 
  public:
   SimulatedClients(RunState& run, EventQueue<P>& events, CheckedStep<P>& step,
-                   MessageRouter<P>& router)
-      : run_(run), events_(events), step_(step), router_(router), clients_(run.endpoints.clients) {}
+                   MessageRouter<P>& router, RunawayCheck& runaway)
+      : run_(run),
+        events_(events),
+        step_(step),
+        router_(router),
+        runaway_(runaway),
+        clients_(run.endpoints.clients) {}
 
   [[gnu::cold]] void start() {
     std::vector<NodeId> servers;
@@ -65,6 +71,7 @@ class SimulatedClients {
         run_.lose(endpoint, item.message, &LostMessages::cut);
         return;
       }
+      latest_sender_ = from;
     }
     step_client(item.client, item.event, item.message);
   }
@@ -139,6 +146,7 @@ class SimulatedClients {
   }
 
   void begin(const Load::Asked& asked) {
+    if (asked.made) run_.meters.count_offer(run_.now);
     if (asked.made) run_.recovery.asked(run_.now);
     if (asked.begins) begin(asked.client, *asked.begins);
   }
@@ -160,6 +168,10 @@ class SimulatedClients {
     HistoryOperation& operation = run_.load.operation(request.value());
     P::close(operation, reply);
     const Load::Next next = run_.load.answered(c, request.value(), run_.now);
+    runaway_.answered(operation);
+    if (operation.outcome == HistoryOperation::Outcome::ok)
+      run_.meters.count_success(operation.invoked, run_.now, run_.endpoints.nodes + c,
+                                latest_sender_);
     run_.recovery.answered(operation.invoked, operation.outcome == HistoryOperation::Outcome::ok,
                            run_.now);
     run_.changed = run_.changed || !run_.recovery.waiting_since;
@@ -171,8 +183,10 @@ class SimulatedClients {
   EventQueue<P>& events_;
   CheckedStep<P>& step_;
   MessageRouter<P>& router_;
+  RunawayCheck& runaway_;
   std::vector<Client> clients_;
   Effects<ClientAlphabet> effects_;
+  std::uint32_t latest_sender_ = 0;  // of a message to any client
 };
 
 }  // namespace lockstep::sim

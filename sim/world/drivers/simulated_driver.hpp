@@ -227,9 +227,11 @@ class SimulatedDriver final : public RunStepper,
     const Latency& usual = differs ? *own->second.disk : env_.run.scenario.disk.latency;
     const Duration latency =
         node.disk.faults.latency ? *node.disk.faults.latency : draw_latency(usual, disk_random_);
-    const std::uint64_t bandwidth = env_.run.scenario.disk.bandwidth;
-    const Duration writing =
-        bandwidth == 0 ? Duration() : transmission_time(node.disk.bytes_in_sync(), bandwidth);
+    Duration writing;
+    if (env_.run.scenario.disk.bandwidth != 0) {
+      writing = transmission_time(node.disk.bytes_in_sync(env_.step.watch),
+                                  disk_bandwidth(env_.run.scenario, n));
+    }
     const Instant start = env_.processors ? env_.processors->writes_ready(n) : env_.run.now;
     env_.run.disk_meters.sync_begins(n, start, writing);
     env_.events.add(start + latency + writing, SyncEnds{n, node.incarnation, node.disk.issued()});

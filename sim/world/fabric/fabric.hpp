@@ -27,6 +27,12 @@ struct Route {
   std::uint64_t bandwidth = 0;  // bits per second; 0: unlimited
 };
 
+// The bandwidth of a platform's link while a profile has lowered it to 0, which means unlimited
+// here.
+inline constexpr std::uint64_t outage_bandwidth = 1;
+// How often a waiting message looks whether such a link is back.
+inline constexpr Duration outage_poll_interval = milliseconds(1);
+
 // A link of a platform file. Each direction of a split-duplex link is a link of its own.
 struct PlatformLink {
   std::string name;

@@ -53,7 +53,7 @@ bool LinkQueues::repeats_mark(Instant now) {
     if (flow.next_turn != was.next_turn + period || flow.drained != was.drained + period)
       return false;
     for (const Link* link : links_of_first(flow)) {
-      if (!takes_whole_nanoseconds(queued_[flow.first].sent - was.sent, *link->bandwidth))
+      if (!takes_whole_nanoseconds(queued_[flow.first].sent - was.sent, link->bandwidth()))
         return false;
     }
   }
@@ -82,7 +82,7 @@ void LinkQueues::skip_cycles(Instant now) {
     flow.next_turn = flow.next_turn + skipped;
     flow.drained = flow.drained + skipped;
     for (Link* link : links_of_first(flow))
-      link->schedule.meter.work(now, now + transmission_time(bytes, *link->bandwidth));
+      link->schedule.meter.work(now, now + transmission_time(bytes, link->bandwidth()));
   }
   for (Link* link : mark_.links) link->schedule.postpone(skipped);
   for (Turn& turn : turns_) turn.at = turn.at + skipped;

@@ -40,7 +40,8 @@ std::uint64_t packet_size(std::uint64_t bandwidth) {
 
 LinkQueues::LinkQueues(const Scenario& scenario, Fabric& fabric, Agenda& agenda,
                        Scheduler scheduler)
-    : fabric_(&fabric),
+    : scenario_(&scenario),
+      fabric_(&fabric),
       agenda_(&agenda),
       scheduler_(std::move(scheduler)),
       endpoints_{scenario.nodes, scenario.workload.clients},
@@ -95,7 +96,10 @@ LinkQueues::LinkQueues(const Scenario& scenario, Fabric& fabric, Agenda& agenda,
 LinkQueues::Link* LinkQueues::add_link(const std::uint64_t* bandwidth, const PlatformLink* platform,
                                        std::uint32_t from, std::uint32_t to) {
   links_.push_back({bandwidth, LinkSchedule(window_), platform, from, to});
-  return &links_.back();
+  Link& link = links_.back();
+  if (!scenario_->doubled.empty() && is_doubled(*scenario_, Resource::link, name_of_link(link)))
+    link.factor = 2;
+  return &link;
 }
 
 void LinkQueues::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
@@ -130,8 +134,8 @@ void LinkQueues::throttle(std::uint32_t endpoint, std::uint64_t bandwidth) {
 #pragma GCC unroll 2
   for (std::uint32_t hop = 0; hop < hops; ++hop) {
     Link& link = *route[hop];
-    if (*link.bandwidth != bandwidth) {
-      bandwidth = *link.bandwidth;
+    if (link.bandwidth() != bandwidth) {
+      bandwidth = link.bandwidth();
       length = time_of_part(offset, bytes, bandwidth);
     }
     // A link cannot begin before the first bit has reached it, nor end before the last bit has.
@@ -192,6 +196,7 @@ std::optional<Instant> LinkQueues::send_at_once(Instant now, FlowId id, std::uin
   if (flow.sleeps || needs_long_turn(flow, bytes)) return std::nullopt;
   bytes = with_headers(bytes);
   const Duration latency = flow.is_route_current ? flow.latency : update_route(flow);
+  if (is_in_outage(flow)) return std::nullopt;
   if (bytes > flow.credit) {
     if (bytes > flow.packet || flow.next_turn > now) return std::nullopt;
     flow.credit = flow.packet;
@@ -242,6 +247,7 @@ void LinkQueues::take_turn(Instant now, std::uint32_t number) {
   const Duration latency = update_route(flow);
   flow.sleeps = false;
   while (flow.first != none) {
+    if (is_in_outage(flow)) return wait_for_outage(now, number);
     if (flow.credit == 0 && flow.next_turn > now) return sleep_until(flow.next_turn, number);
     if (flow.credit == 0) {
       flow.credit = flow.packet;
@@ -251,8 +257,15 @@ void LinkQueues::take_turn(Instant now, std::uint32_t number) {
   }
 }
 
+void LinkQueues::wait_for_outage(Instant now, std::uint32_t number) {
+  const std::int64_t interval = outage_poll_interval.ns();
+  sleep_until(Instant((now.ns() / interval + 1) * interval), number);
+}
+
 void LinkQueues::join_line(Instant now, std::uint32_t number) {
   Flow& flow = flows_[number];
+  if (is_in_outage(flow)) update_route(flow);
+  if (is_in_outage(flow) && flow.first != none) return wait_for_outage(now, number);
   if (flow.next_turn <= now) {
     flow.credit = flow.packet;
     flow.next_turn = flow.drained;
@@ -274,8 +287,8 @@ void LinkQueues::serve_line(Instant now, Link& link) {
     Flow& flow = flows_[number];
     const Duration latency = update_route(flow);
     const std::uint64_t packet = packet_size(flow.narrowest);
-    while (flow.first != none && flow.credit > 0) {
-      if (link.ready > now && link.ready > now + transmission_time(packet / 2, *link.bandwidth))
+    while (flow.first != none && flow.credit > 0 && !is_in_outage(flow)) {
+      if (link.ready > now && link.ready > now + transmission_time(packet / 2, link.bandwidth()))
         return sleep_until(link.ready, number);
       link.ready = send_part(now, flow, undisturbed_bytes(now, flow, packet), latency);
     }
@@ -294,7 +307,7 @@ std::uint64_t LinkQueues::undisturbed_bytes(Instant now, const Flow& flow,
   if (rest <= packet) return rest;
   const Instant until = turns_.empty() ? horizon() : std::min(horizon(), turns_.front().at);
   const auto links = links_of_first(flow);
-  const auto is_faster = [&](const Link* link) { return *link->bandwidth != flow.narrowest; };
+  const auto is_faster = [&](const Link* link) { return link->bandwidth() != flow.narrowest; };
   if (until <= now || !links.front()->schedule.is_free_from(now) ||
       std::ranges::any_of(links, is_faster))
     return packet;
@@ -383,11 +396,13 @@ std::string LinkQueues::name_of_link(const Link& link) const {
 void LinkQueues::finish(Instant now, Meters& meters) {
   for (Link& link : links_) {
     const bool was_limited = link.platform != nullptr
-                                 ? *link.bandwidth != 0
+                                 ? link.bandwidth() != 0
                                  : access_[std::min(link.from, link.to)].was_limited;
     if (!was_limited) continue;
     link.schedule.finish(now);
-    meters.add(Resource::link, name_of_link(link)) = link.schedule.meter;
+    const auto owner =
+        link.platform == nullptr ? std::optional(std::min(link.from, link.to)) : std::nullopt;
+    meters.add(Resource::link, name_of_link(link), 1, owner) = link.schedule.meter;
   }
 }
 

@@ -64,13 +64,16 @@ class LinkQueues {
   static constexpr std::uint32_t none = UINT32_MAX;
 
   struct Link {
-    const std::uint64_t* bandwidth;  // bits per second; 0: unlimited
+    const std::uint64_t* nominal;  // bits per second; 0: unlimited
     LinkSchedule schedule;
     const PlatformLink* platform;  // null for an endpoint's own link
     std::uint32_t from, to;        // the only endpoint that sends or receives on it, or none
     std::uint32_t first_in_line = none, last_in_line = none;  // flows that wait for a long turn
     Instant ready = {};  // when the latest packet of a long turn has left
     bool is_marked = false;
+    std::uint8_t factor = 1;  // 2 if the scenario doubles it
+
+    [[nodiscard]] std::uint64_t bandwidth() const { return *nominal * factor; }
   };
   struct Access {  // an endpoint's own link, if there is no platform file
     std::uint64_t bandwidth = 0;
@@ -130,6 +133,11 @@ class LinkQueues {
                  std::uint32_t to);
   // Follows throttles and profiles. Returns the route's latency.
   Duration update_route(Flow& flow);
+  // REQUIRES: the flow's route is current.
+  [[nodiscard]] bool is_in_outage(const Flow& flow) const {
+    return flow.narrowest == outage_bandwidth && access_.empty();
+  }
+  void wait_for_outage(Instant now, std::uint32_t number);
   // Reserves the first `hops` links for the part of a message that begins at `offset`.
   Passage pass(Instant now, Flow& flow, std::uint32_t hops, std::uint64_t offset,
                std::uint64_t bytes);
@@ -169,6 +177,7 @@ class LinkQueues {
   [[nodiscard]] bool repeats_mark(Instant now);
   void skip_cycles(Instant now);
 
+  const Scenario* scenario_;
   Fabric* fabric_;
   Agenda* agenda_;
   Scheduler scheduler_;

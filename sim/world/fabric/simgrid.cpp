@@ -16,6 +16,7 @@
 
 #include "sim/world/fabric/fabric.hpp"
 #include "sim/world/fabric/layout.hpp"
+#include "sim/world/fabric/platform_config.hpp"
 #include "sim/world/fabric/simgrid.hpp"
 #include "sim/world/fabric/simgrid_platform.hpp"
 #include "sim/world/fabric/simgrid_versions.hpp"
@@ -29,9 +30,10 @@ namespace sg = simgrid::s4u;
 std::int64_t nanoseconds_of(double seconds) { return std::llround(seconds * 1e9); }
 
 // From SimGrid's bytes per second; 0: unlimited.
-std::uint64_t bits_per_second(double bandwidth) {
+std::uint64_t bits_per_second(double bandwidth, double factor) {
   if (bandwidth >= simgrid_unlimited) return 0;
-  return static_cast<std::uint64_t>(std::llround(std::max(bandwidth * 8, 1.0)));
+  const double bits = std::min(bandwidth * factor, simgrid_unlimited) * 8;
+  return std::max(static_cast<std::uint64_t>(std::llround(bits)), outage_bandwidth);
 }
 
 // The engine runs a little past the end, so that rounding hides no flow that arrives at the end.
@@ -44,6 +46,7 @@ class SimGridFabric final : public Fabric {
         from_file_(!scenario.network.platform.empty()),
         platform_(from_file_ ? load_platform(scenario, layout_.endpoints())
                              : build_platform(layout_, scenario.file)),
+        config_(from_file_ ? read_platform_config(scenario.network.platform) : PlatformConfig()),
         hosts_(platform_.hosts) {}
 
   Route route(std::uint32_t from, std::uint32_t to) override {
@@ -96,6 +99,8 @@ class SimGridFabric final : public Fabric {
     flows_.insert(slot);
     auto worker =
         simgrid_calls::add_actor("flow", hosts_[from], [this, from, to, bytes, late, slot] {
+          while (from_file_ && route(from, to).bandwidth == outage_bandwidth)
+            sg::this_actor::sleep_for(outage_poll_interval.seconds());
           sg::Comm::sendto(hosts_[from], hosts_[to], bytes);
           const Instant arrived(nanoseconds_of(sg::Engine::get_clock()));
           stepper_->agenda().add(std::max(arrived, reached_) + late, slot);
@@ -133,12 +138,14 @@ class SimGridFabric final : public Fabric {
     auto& [way, route, links] = found->second;
     if (is_new || has_changed(way)) {
       way = way_between(*hosts_[from], *hosts_[to]);
-      route = {Duration(nanoseconds_of(way.latency)), bits_per_second(way.bandwidth)};
+      route = {Duration(nanoseconds_of(way.latency * config_.latency_factor)),
+               bits_per_second(way.bandwidth, config_.bandwidth_factor)};
     }
     if (is_new) {
       for (const sg::Link* link : way.links) links.emplace_back(link, &platform_link(*link));
     }
-    for (const auto& [link, ours] : links) ours->bandwidth = bits_per_second(link->get_bandwidth());
+    for (const auto& [link, ours] : links)
+      ours->bandwidth = bits_per_second(link->get_bandwidth(), config_.bandwidth_factor);
     return found->second;
   }
 
@@ -205,6 +212,7 @@ class SimGridFabric final : public Fabric {
   bool from_file_;
   bool engine_runs_ = from_file_;
   SimGridPlatform platform_;
+  PlatformConfig config_;
   std::vector<sg::Host*>& hosts_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, Route> routes_;   // by region
   std::map<std::pair<std::uint32_t, std::uint32_t>, KnownWay> ways_;  // by endpoint

@@ -13,8 +13,9 @@
 
 #include "sim/scenario/document.hpp"
 #include "sim/scenario/markup.hpp"
-#include "sim/scenario/packed_text.hpp"
+#include "sim/scenario/read_files.hpp"
 #include "sim/scenario/suggest.hpp"
+#include "sim/world/fabric/platform_config.hpp"
 #include "sim/world/fabric/simgrid_trial.hpp"
 #include "sim/world/fabric/simgrid_versions.hpp"
 
@@ -26,27 +27,34 @@ namespace sg = simgrid::s4u;
 // What nobody who writes a scenario can know is refused by the name it has in the platform.
 [[noreturn]] void refuse(const std::string& why) { throw std::runtime_error(why); }
 
-// Nothing where it is no text: SimGrid takes platforms that are programs as well.
-std::optional<std::string> text_of(const std::string& file) {
-  try {
-    return unpacked_text(file);
-  } catch (const std::runtime_error&) {
-    return std::nullopt;
-  }
+// SimGrid reads only uncompressed UTF-8 without a byte order mark.
+bool is_plain_text(const std::string& file, const std::string& text) {
+  std::error_code error;
+  return text.size() == std::filesystem::file_size(file, error);
 }
 
-// SimGrid knows UTF-8 without a mark, unpacked; of another file it gets a copy in memory that stays
-// as long as the process. What that names is looked for beside the file all the same.
-std::string readable(const std::string& file) {
-  const auto text = text_of(file);
-  std::error_code error;
-  if (!text || text->size() == std::filesystem::file_size(file, error)) return file;
+// The copy stays as long as the process.
+std::string copy_in_memory(const std::string& file, const std::string& text) {
   const int copy = memfd_create("platform", 0);
-  if (copy < 0 || write(copy, text->data(), text->size()) != static_cast<ssize_t>(text->size()))
-    refuse("cannot be copied; save it as UTF-8 without a byte order mark");
+  if (copy < 0 || write(copy, text.data(), text.size()) != static_cast<ssize_t>(text.size()))
+    refuse(file + " cannot be copied; save it as UTF-8 without a byte order mark");
+  return "/proc/self/fd/" + std::to_string(copy);
+}
+
+// The platform, or a copy if SimGrid cannot read the platform or one of its profiles. The files
+// that a copy names are still found beside the original.
+std::string readable(const std::string& file) {
+  const auto text = platform_text(file);
+  if (!text) return file;
+  const std::string renamed =
+      with_renamed_companions(*text, file, [](const std::string& written, const std::string& path) {
+        const auto profile = platform_text(path);
+        return !profile || is_plain_text(path, *profile) ? written : copy_in_memory(path, *profile);
+      });
+  if (renamed == *text && is_plain_text(file, *text)) return file;
   const auto folder = std::filesystem::absolute(file).parent_path();
   simgrid_engine().set_config("path:" + folder.string());
-  return "/proc/self/fd/" + std::to_string(copy);
+  return copy_in_memory(file, renamed);
 }
 
 // In the order of the file; SimGrid itself has them in that of their names.
@@ -96,7 +104,7 @@ SimGridPlatform place(const Scenario& scenario, const Endpoints& endpoints) {
 
 // The hosts and links that a profile turns off and on.
 std::set<std::string> intermittent(const std::string& file) {
-  const std::string text = text_of(file).value_or("");
+  const std::string text = platform_text(file).value_or("");
   std::set<std::string> names;
   Markup markup(text);
   while (const auto tag = markup.next()) {
@@ -224,8 +232,11 @@ void judge_simgrid_platform(const Scenario& scenario) {
   const std::string& platform = scenario.network.platform;
   if (platform.empty()) return;
   const Endpoints endpoints{scenario.nodes, scenario.workload.clients};
-  const std::string why =
-      failure_of([&] { judge(platform, place(scenario, endpoints), endpoints); });
+  std::string why = failure_of([&] { judge(platform, place(scenario, endpoints), endpoints); });
+  if (why == "stod")  // all that SimGrid reports of a malformed number
+    why =
+        "a profile or a setting has text where a number belongs; write each line of a profile as "
+        "a time and a value, such as \"1.5 1e6\"";
   if (!why.empty())
     throw ScenarioError(scenario.file, {}, "network.platform", platform + ": " + why);
 }

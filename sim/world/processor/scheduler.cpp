@@ -116,6 +116,7 @@ class CoreScheduler final : public ProcessorScheduler {
   struct Node {
     std::uint32_t endpoint = 0, host = 0;
     double speed = 1, slowdown = 1;
+    double thread_speed = 1;  // a further factor for its serial work
     bool paused = false;
     Instant thread_free_at = {};  // the serial work of its steps is done
     Instant done = {};            // all work of its steps is done
@@ -134,6 +135,7 @@ class CoreScheduler final : public ProcessorScheduler {
     std::set<std::pair<std::uint64_t, std::uint32_t>> waiting = {};
     std::optional<Instant> wakes_at = {};
     Meter* meter = nullptr;  // null for the host of a second copy
+    double speed = 1;        // a further factor for its nodes
   };
 
   std::uint32_t add_host(std::size_t cores) {
@@ -168,11 +170,14 @@ class CoreScheduler final : public ProcessorScheduler {
       const std::uint32_t number = node.endpoint + 1, others = nodes_on[node.host] - 1;
       if (host.meter == nullptr) {
         const std::string sharing = others == 0 ? "" : fmt::format(" and {} more", others);
-        host.meter =
-            &run_.meters.add(Resource::processor, fmt::format("n{}{}", number, sharing), cores);
+        const std::string name = fmt::format("n{}{}", number, sharing);
+        host.meter = &run_.meters.add(Resource::processor, name, cores, node.endpoint);
+        if (is_doubled(run_.scenario, Resource::processor, name)) host.speed = 2;
       }
-      if (cores > 1)
-        node.thread = &run_.meters.add(Resource::processor, fmt::format("n{} thread", number));
+      if (cores == 1) continue;
+      const std::string name = fmt::format("n{} thread", number);
+      node.thread = &run_.meters.add(Resource::processor, name, 1, node.endpoint);
+      if (is_doubled(run_.scenario, Resource::processor, name)) node.thread_speed = 2;
     }
   }
 
@@ -242,7 +247,7 @@ class CoreScheduler final : public ProcessorScheduler {
   }
 
   double speed_of(const Node& node) const {
-    const double own = node.speed * nodes_[node.endpoint].slowdown;
+    const double own = node.speed * nodes_[node.endpoint].slowdown * hosts_[node.host].speed;
     const std::optional<PlatformHost> platform = run_.fabric.host_of(node.endpoint);
     return platform ? own * platform->flops / reference_flops : own;
   }
@@ -287,7 +292,8 @@ class CoreScheduler final : public ProcessorScheduler {
     const std::uint64_t checks = costs_.verification == Duration() ? 0 : counts_.verifications;
     Instant& own = first_free();
     const Instant arrived = run_.now - waited_, begins = next_start(node);
-    const Instant serial_end = occupy(host, own, begins, serial_cost(work), speed);
+    const Instant serial_end =
+        occupy(host, own, begins, serial_cost(work), speed * node.thread_speed);
     node.thread_free_at = serial_end;
     if (host.meter != nullptr) host.meter->count(begins, begins - arrived);
     if (node.thread != nullptr) node.thread->serve(arrived, begins, serial_end);

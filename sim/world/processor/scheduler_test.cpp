@@ -135,6 +135,7 @@ TEST_CASE("throughput reaches, and does not exceed, what the cores and the seria
     const double reached = outcome.figure("operations_ok");
     const Bottleneck bottleneck = find_bottleneck(*outcome.utilisation);
     REQUIRE(bottleneck.state == Bottleneck::State::saturated);
+    REQUIRE(bottleneck.resource != nullptr);
     CHECK(bottleneck.resource->name == (cores == 8 ? "n1 thread" : "n1"));
     CHECK(reached <= limit);
     CHECK(reached >= 0.99 * limit);

@@ -126,6 +126,8 @@ void RunState::finish_outcome(Outcome& outcome) {
     disk_meters.finish(now);
     const auto utilisation = std::make_shared<Utilisation>(meters.read(now));
     utilisation->omits_links = limits_bandwidth(scenario) && !scenario.network.queues;
+    utilisation->load.is_open_loop = scenario.workload.rate.has_value();
+    utilisation->load.think_ms = scenario.workload.think.milliseconds();
     outcome.utilisation = utilisation;
   }
   add_utilisation_figures(scenario, outcome);
