@@ -33,8 +33,7 @@ Effort effort_for(const Scenario& scenario) {
   const std::string program = scenario.format->program;
   if (program.empty())
     return {.steps = 2000, .processes = 4, .moves = 200, .uncopied_steps = 20'000};
-  if (has_extension(program, ".py"))
-    return {.steps = 100, .processes = 1, .moves = 100, .uncopied_steps = 200};
+  if (has_extension(program, ".py")) return {.steps = 100, .processes = 1, .moves = 100};
   return {.steps = 2000,
           .processes = 8,
           .moves = 200,
@@ -169,8 +168,9 @@ class Searches {
     if (starts_ > 1) return;
     report_.random_use = std::max(report_.random_use, repeat_starts(model, world));
     for (; !fresh_.empty(); fresh_.pop_front()) fresh_.front().compare(world, stopped);
-    if (scenario_.format->definition)
-      repeat_without_copies(model, world, effort_.uncopied_steps, stopped);
+    if (!scenario_.format->definition) return;
+    std::string caveat = repeat_without_copies(model, world, effort_.uncopied_steps, stopped);
+    if (!caveat.empty()) warnings_.insert(std::move(caveat));
   }
 
   const Scenario& scenario_;

@@ -194,14 +194,17 @@ void NodeGraph::repeat(const Step& first) {
     throw_two_results(inputs_[first.input].text, "from the same state");
 }
 
-bool NodeGraph::repeat_in_place(const Step& known, std::shared_ptr<FrozenMachine>& machine) {
+NodeGraph::Difference NodeGraph::repeat_in_place(const Step& known,
+                                                 std::shared_ptr<FrozenMachine>& machine) {
   Step again;
   again.before = again.after = known.before;
   again.input = known.input;
   hosted::ChoiceScope scope(known.choices);
-  if (failure_of([&] { compute(again, machine); })) return false;
-  return again.sent == known.sent && again.outputs == known.outputs &&
-         (again.after == known.after || !compares_machines_);
+  // A copy of a hashed container may list the receivers in another order.
+  if (failure_of([&] { compute(again, machine); }) || again.outputs != known.outputs ||
+      !std::ranges::is_permutation(again.sent, known.sent))
+    return Difference::effects;
+  return again.after == known.after || !compares_machines_ ? Difference::none : Difference::state;
 }
 
 std::optional<hosted::Choices> NodeGraph::compute_with(const hosted::Choices& script, Step& step) {

@@ -113,9 +113,11 @@ class NodeGraph {
   // Computes the step again, and throws NotDeterministic if the result differs.
   void repeat(const Step& first);
   // Takes the known step on `machine` itself, which must equal the machine of the step's state.
-  // With null, `machine` begins as a copy of that one. Returns whether the result is the known one.
+  // With null, `machine` begins as a copy of that one.
   // REQUIRES: the step is no crash, and did not fail.
-  [[nodiscard]] bool repeat_in_place(const Step& known, std::shared_ptr<FrozenMachine>& machine);
+  enum class Difference : std::uint8_t { none, state, effects };  // from the known result
+  [[nodiscard]] Difference repeat_in_place(const Step& known,
+                                           std::shared_ptr<FrozenMachine>& machine);
 
   // False for a program that does not even find two copies of one machine equal.
   [[nodiscard]] bool compares_machines() const { return compares_machines_; }

@@ -55,11 +55,10 @@ std::shared_ptr<FrozenMachine> original_machine(const Model& model, DirectedWorl
   return machine && machine->equals(*state.machine) ? machine : nullptr;
 }
 
-[[noreturn]] void throw_lost_state(const std::string& series) {
-  throw NotDeterministic(
-      "the steps " + series +
-      " have another result on one state machine than on its copies; look for a member that the "
-      "copy or the comparison of the machine leaves out");
+std::string lost_state_text(const std::string& series) {
+  return "the steps " + series +
+         " have another result on one state machine than on its copies; look for a member that "
+         "the copy or the comparison of the machine leaves out";
 }
 
 }  // namespace
@@ -96,8 +95,8 @@ void repeat_steps(NodeGraph& nodes, std::uint64_t at_least, const std::function<
     nodes.repeat(nodes.step(Id(count - 1 - i % count)));
 }
 
-void repeat_without_copies(Model& model, DirectedWorld& world, std::uint64_t moves,
-                           const std::function<bool()>& stopped) {
+std::string repeat_without_copies(Model& model, DirectedWorld& world, std::uint64_t moves,
+                                  const std::function<bool()>& stopped) {
   NodeGraph& nodes = model.nodes;
   std::vector<const Step*> steps;
   std::map<Id, std::vector<const Step*>> steps_from;
@@ -107,6 +106,7 @@ void repeat_without_copies(Model& model, DirectedWorld& world, std::uint64_t mov
     steps.push_back(&step);
     steps_from[step.before].push_back(&step);
   }
+  std::string caveat;
   Random random(model.scenario.seed);
   random.shuffle(steps);
   moves = std::min(moves, steps.size() * max_series_steps * max_series_steps);
@@ -117,12 +117,18 @@ void repeat_without_copies(Model& model, DirectedWorld& world, std::uint64_t mov
     for (std::uint64_t length = 0; length < max_series_steps; ++length) {
       ++taken;
       shown += (length == 0 ? "'" : ", '") + nodes.input(step->input).text + "'";
-      if (!nodes.repeat_in_place(*step, machine)) throw_lost_state(shown);
+      const NodeGraph::Difference difference = nodes.repeat_in_place(*step, machine);
+      if (difference == NodeGraph::Difference::state && !model.scenario.format->program.empty()) {
+        if (caveat.empty()) caveat = lost_state_text(shown);
+      } else if (difference != NodeGraph::Difference::none) {
+        throw NotDeterministic(lost_state_text(shown));
+      }
       const auto next = steps_from.find(step->after);
       if (next == steps_from.end()) break;
       step = random.pick(next->second);
     }
   }
+  return caveat;
 }
 
 }  // namespace lockstep::sim::explore

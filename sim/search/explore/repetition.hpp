@@ -17,7 +17,10 @@ void repeat_steps(NodeGraph& nodes, std::uint64_t at_least, const std::function<
 // Lets single machines take series of known steps, as in a run: without a copy between the steps,
 // and without being replaced by an equal machine. This reveals state that a copy loses or that a
 // comparison overlooks. Each known step begins a series, until about `moves` steps are taken.
-void repeat_without_copies(Model& model, DirectedWorld& world, std::uint64_t moves,
-                           const std::function<bool()>& stopped);
+// A program may identify equal states by different texts, so for a program a difference in the
+// state alone proves nothing. The result is then a caveat, and otherwise empty.
+[[nodiscard]] std::string repeat_without_copies(Model& model, DirectedWorld& world,
+                                                std::uint64_t moves,
+                                                const std::function<bool()>& stopped);
 
 }  // namespace lockstep::sim::explore
