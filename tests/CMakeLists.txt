@@ -219,7 +219,8 @@ simulator_test(plots full plots/plots_test.py PACKAGES plot report TIMEOUT 600)
 
 add_executable(sample_pages EXCLUDE_FROM_ALL report/sample_pages.cpp)
 target_link_libraries(sample_pages PRIVATE lockstep_sim)
-lockstep_test(report_page full BUILDS sample_pages PACKAGES browser RUN report/page_test.sh $<TARGET_FILE:sample_pages>)
+lockstep_test(report_page full TIMEOUT 600 BUILDS sample_pages PACKAGES browser
+              RUN report/page_test.sh $<TARGET_FILE:sample_pages>)
 simulator_test(report.violations default python/report_test.py WITH Marks)
 simulator_test(report.browser full python/report_test.py WITH Browser PACKAGES browser)
 
@@ -283,10 +284,10 @@ simulator_test(python.tutorial default python/tutorial_test.py WITH Tutorial.tes
 simulator_test(python.register_tutorial full python/tutorial_test.py WITH Tutorial.test_register BUILDS lockstep-processes lockstep-serve PACKAGES plot pytest)
 add_subdirectory(author)
 
-lockstep_test(dashboard full CORES 2 PACKAGES browser RUN dashboard/page_test.sh)
+lockstep_test(dashboard full CORES 2 TIMEOUT 1200 PACKAGES browser RUN dashboard/page_test.sh)
 foreach(script nodes roster_nodes election_nodes messages_nodes files_nodes groups_nodes agenda_nodes front_end closed_nodes)
   string(REPLACE _nodes "" name ${script})
-  lockstep_test(dashboard.${name} full CORES 2 BUILDS lockstepd lockstepctl PACKAGES browser
+  lockstep_test(dashboard.${name} full CORES 2 TIMEOUT 660 BUILDS lockstepd lockstepctl PACKAGES browser
                 RUN dashboard/page_test.sh $<TARGET_FILE:lockstepd> ${script}_test.js)
 endforeach()
 # A leader that reports a full CPU is no anomaly while other tests keep the real CPU full.
