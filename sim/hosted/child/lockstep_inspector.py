@@ -1,8 +1,11 @@
-"""Inspects a Python protocol during an exhaustive search. lockstep_machine loads this module only for a search."""
+"""Inspects and copies a Python protocol's objects. lockstep_machine loads this module only for a search."""
 
 from __future__ import annotations
 
 import collections
+import copy
+import copyreg
+import enum
 import functools
 import inspect
 import os
@@ -11,12 +14,16 @@ import re
 import sys
 import traceback
 import types
-from typing import Any, Callable, Iterable, TypeVar
+import weakref
+from typing import Any, Callable, Iterable, NamedTuple, TypeVar
 
-from lockstep_machine import _Json, _slots_of
+from lockstep_machine import _SCALARS, _Json, _slots_of
 
 _T = TypeVar("_T")
 _EMPTY_CELL = types.CellType()
+_BASES = (collections.OrderedDict, dict, list, set, collections.deque)
+_PICKLE_HOOKS = ("__getstate__", "__setstate__", "__reduce__", "__reduce_ex__")
+_NOT_REDUCED = (type, types.FunctionType, types.BuiltinFunctionType, types.CodeType, property, range, weakref.ref)
 
 
 @functools.cache
@@ -28,6 +35,125 @@ def _is_own_file(file: str | None) -> bool:
 
 def _is_own_module(module: Any) -> bool:
     return isinstance(module, types.ModuleType) and _is_own_file(vars(module).get("__file__"))
+
+
+class _Parts(NamedTuple):
+    """The state of an instance of one of the protocol's classes."""
+
+    kind: type
+    items: list[Any]  # of the container from which the class derives; pairs for a dict
+    attributes: _Json
+    slots: _Json
+    maxlen: int | None
+
+
+@functools.lru_cache(maxsize=1024)
+def _plain_base(kind: type) -> Any:
+    """For one of the protocol's classes, the built-in type that holds its state apart from the attributes."""
+    if not _is_own_module(sys.modules.get(kind.__module__)) or issubclass(kind, (type, enum.Enum)):
+        return None
+    base = next(one for one in (*_BASES, object) if issubclass(kind, one))
+    # A class of another package knows best how to copy its state.
+    foreign = [one for one in kind.__mro__ if one not in (*_BASES, collections.defaultdict, collections.Counter, object)
+               and not _is_own_module(sys.modules.get(one.__module__))]
+    if any(hook in vars(one) for one in foreign for hook in ("__deepcopy__", *_PICKLE_HOOKS, "__getnewargs__")):
+        return None
+    try:
+        base.__new__(kind)
+    except TypeError:  # it derives from another built-in type
+        return None
+    return base
+
+
+@functools.lru_cache(maxsize=1024)
+def _has_hooks(kind: type) -> bool:
+    return any(isinstance(getattr(kind, hook, None), types.FunctionType) for hook in ("__deepcopy__", *_PICKLE_HOOKS))
+
+
+def _is_resource(value: Any) -> bool:
+    """Whether the value is or holds something that cannot be copied, such as a lock or a file."""
+    if type(value) in (list, tuple, set, dict):
+        items = value.values() if type(value) is dict else value
+        return any(type(item) not in (list, dict) and _is_resource(item) for item in items)
+    if type(value) in _SCALARS or isinstance(value, _NOT_REDUCED) or _plain_base(type(value)):
+        return False
+    try:
+        value.__reduce_ex__(4)
+    except TypeError:
+        return True
+    return False
+
+
+def parts_of(value: Any) -> _Parts | None:
+    """Ignores hooks such as __getstate__, which may leave out state. Only resources are left to those hooks."""
+    kind = type(value)
+    if (base := _plain_base(kind)) is None:
+        return None
+    items = [] if base is object else list(base.items(value) if issubclass(base, dict) else base.__iter__(value))
+    attributes, slots = dict(getattr(value, "__dict__", {})), _slots_of(value)
+    if _has_hooks(kind):
+        attributes, slots = ({name: item for name, item in members.items() if not _is_resource(item)}
+                             for members in (attributes, slots))
+    return _Parts(kind, items, attributes, slots, value.maxlen if base is collections.deque else None)
+
+
+def _exact_copy(value: Any, memo: dict[int, Any]) -> Any:
+    """As copy.deepcopy, but from the result of parts_of() wherever there is one."""
+    kind = type(value)
+    if kind in _SCALARS:
+        return value
+    if id(value) in memo:
+        return memo[id(value)]
+    if kind in (tuple, frozenset):
+        return memo.setdefault(id(value), kind([_exact_copy(item, memo) for item in _kept(value, memo)]))
+    if kind in (list, dict, set):
+        copied = memo[id(_kept(value, memo))] = kind()
+        _fill(kind, copied, value.items() if kind is dict else value, memo)
+        return copied
+    if parts := parts_of(value):
+        return _copy_of_parts(value, parts, memo)
+    if isinstance(value, _NOT_REDUCED) or hasattr(value, "__deepcopy__"):
+        return copy.deepcopy(value, memo)
+    if kind is types.MethodType:
+        return kind(value.__func__, _exact_copy(value.__self__, memo))
+    reduced = copyreg.dispatch_table.get(kind, lambda one: one.__reduce_ex__(4))(value)
+    if isinstance(reduced, str):  # the name of a global object
+        return value
+    return getattr(copy, "_reconstruct")(_kept(value, memo), memo, *reduced, deepcopy=_exact_copy)
+
+
+def _kept(value: _T, memo: dict[int, Any]) -> _T:
+    """Keeps a temporary object alive, so that its id is not used again."""
+    memo.setdefault(id(memo), []).append(value)
+    return value
+
+
+def _fill(base: Any, copied: Any, items: Iterable[Any], memo: dict[int, Any]) -> None:
+    if issubclass(base, dict):
+        for key, item in items:
+            base.__setitem__(copied, _exact_copy(key, memo), _exact_copy(item, memo))
+    elif base is not object:
+        (set.update if base is set else base.extend)(copied, [_exact_copy(item, memo) for item in items])
+
+
+def _copy_of_parts(value: Any, parts: _Parts, memo: dict[int, Any]) -> Any:
+    base = _plain_base(parts.kind)
+    copied = memo[id(_kept(value, memo))] = base.__new__(parts.kind)
+    if parts.maxlen is not None:
+        collections.deque.__init__(copied, (), parts.maxlen)
+    for name, item in parts.attributes.items():
+        vars(copied)[name] = _exact_copy(item, memo)
+    for name, item in parts.slots.items():
+        object.__setattr__(copied, name, _exact_copy(item, memo))
+    _fill(base, copied, parts.items, memo)
+    if _has_hooks(parts.kind):
+        names = [*getattr(value, "__dict__", ()), *_slots_of(value)]
+        resources = [name for name in names if name not in parts.attributes and name not in parts.slots]
+        if resources:
+            by_hooks = copy.deepcopy(value, {key: item for key, item in memo.items() if item is not copied})
+            for name in resources:
+                object.__setattr__(copied, name, getattr(by_hooks, name, None))
+    return copied
 
 
 class _Globals:
@@ -100,6 +226,8 @@ class Inspector:
         self.known_modules = 0
         self.initial = _Globals({})
         self.generators: dict[str, object] = {}  # the state of each module's global generator
+
+    copy = staticmethod(_exact_copy)
 
     def load(self, loader: Callable[[], _T]) -> _T:
         protocol = self.watch(loader)

@@ -60,6 +60,7 @@ _Call = Callable[[str, str], Any]  # asks Lockstep to sign, verify or choose
 _MAILBOX_SOURCE = os.environ.pop("LOCKSTEP_MAILBOX", "")
 _REUSE_SOURCE = os.environ.pop("LOCKSTEP_REUSE", "")
 _DETERMINISM_SOURCE = os.environ.pop("LOCKSTEP_DETERMINISM", "")
+_DECLARATIONS_SOURCE = os.environ.pop("LOCKSTEP_DECLARATIONS", "")
 _MAX_EFFECTS = 100_000  # of one step
 _MAX_SHOWN_VALUES = 100  # of one attribute in a trace; later collections are only counted
 _RULES = ("invariant", "eventually", "at_end")
@@ -148,7 +149,7 @@ class Machine:
         runtime = self._lockstep
         label = runtime.timer_label(name, arguments)
         runtime.timers[label] = (name, arguments)
-        at = self.now + (delay if type(delay) is int else round(delay))
+        at = self.now + (delay if type(delay) is int else runtime.session.rounded_delay(name, delay))
         runtime.emit(f'{{"effect":"set_timer","timer":{_quote(label)},"at":{at}}}')
 
     def cancel_timer(self, name: str, *arguments: object) -> None:
@@ -336,15 +337,79 @@ class Service(_Service):
 
     def apply(self, command: _Json) -> str:
         """Answers the command `apply` of the step protocol."""
+        changed = [(owner, name, first) for owner, name, first in self.outside if [vars(owner).get(name)] != [first]]
+        if not changed:
+            return self.transition(command)
+        # A cache or a counter may change, as long as the answer does not depend on it.
+        text = _dumps(command)
+        answer = self.transition(command)
+        latest = [getattr(owner, name) for owner, name, _ in changed]
+        copies: dict[int, Any] = {}
+        try:
+            for owner, name, first in changed:
+                setattr(owner, name, _copy_of_data(first, copies))
+            if self.transition(json.loads(text)) == answer:
+                return answer
+        finally:
+            for (owner, name, _), value in zip(changed, latest):
+                setattr(owner, name, value)
+        names = " or ".join(f"the {'class attribute' if isinstance(owner, type) else 'global variable'} '{name}'"
+                            for owner, name, _ in changed)
+        raise TypeError(f"{names} holds state that all copies of the model share; declare it as a field, with an "
+                        "annotation")
+
+    @functools.cached_property
+    def outside(self) -> list[tuple[Any, str, Any]]:
+        """The plain data of the model's classes and module, each with its owner, name and first value."""
+        module = sys.modules.get(self.model.__module__)
+        copies: dict[int, Any] = {}
+        return [(owner, name, _copy_of_data(value, copies)) for owner in (*self.model.__mro__, module)
+                for name, value in getattr(owner, "__dict__", {}).items()
+                if type(value) in (*_SCALARS, *_CONTAINERS) and not name.endswith("__")]
+
+    def transition(self, command: _Json) -> str:
         codec = _codec(self.model)
         model = codec.decode(command["state"])
         operation = next(one for one in map(_codec, self.operations) if one.name == command["type"])
         reply = model.apply(operation.decode(command["body"]))
-        if lost := sorted(getattr(model, "__dict__", {}).keys() - codec.encoders.keys()):
+        state = codec.encode(model)
+        lost = sorted(getattr(model, "__dict__", {}).keys() - codec.encoders.keys())
+        if not lost and self.may_hide_attributes:
+            lost = list(_lost_attributes(model, codec.decode(state)))
+        if lost:
             raise TypeError(f"the attribute '{lost[0]}' would be lost between operations; declare it as a field")
         if reply is None:
             raise TypeError("apply() returned None; return the reply, such as Done()")
-        return f'{{"state":{_dumps(codec.encode(model))},{_payload(reply)}}}'
+        return f'{{"state":{_dumps(state)},{_payload(reply)}}}'
+
+    @functools.cached_property
+    def may_hide_attributes(self) -> bool:
+        hints = [hint for _, hint in _codec(self.model).fields]
+        for hint in hints:
+            hints += typing.get_args(hint)
+        return hasattr(self.model, "__slots__") or any(map(dataclasses.is_dataclass, hints))
+
+
+def _copy_of_data(value: Any, copies: dict[int, Any]) -> Any:
+    """Copies the mutable containers, but no other objects, which may have an identity."""
+    if type(value) in _CONTAINERS and id(value) not in copies:
+        copies[id(value)] = copied = copy.copy(value)
+        for key in value if isinstance(value, dict) else range(len(value)) if type(value) is list else ():
+            copied[key] = _copy_of_data(value[key], copies)
+    return copies.get(id(value), value)
+
+
+def _lost_attributes(value: Any, decoded: Any) -> Iterator[str]:
+    """The attributes with plain data, in any dataclass within the value, that encoding and decoding have changed."""
+    if dataclasses.is_dataclass(value):
+        for name, item in (getattr(value, "__dict__", {}) | _slots_of(value)).items():
+            if name in _codec(value.__class__).encoders:
+                yield from _lost_attributes(item, getattr(decoded, name, None))
+            elif type(item) in (*_SCALARS, *_CONTAINERS, tuple) and item != getattr(decoded, name, ...):
+                yield f"{type(value).__name__}.{name}"
+    elif isinstance(value, (list, tuple, dict)) and isinstance(decoded, (list, tuple, dict)):
+        for pair in zip(*(one.values() if isinstance(one, dict) else one for one in (value, decoded))):
+            yield from _lost_attributes(*pair)
 
 
 def _client_protocol(protocol: _Protocol) -> _Protocol:
@@ -916,6 +981,7 @@ if _make_encoder := getattr(json.encoder, "c_make_encoder", None):  # JSONEncode
 _scan: Callable[[str, int], tuple[Any, int]] = getattr(json.JSONDecoder(), "scan_once")
 _SCALARS = frozenset([int, bool, str, float, bytes, type(None)])
 _COLLECTIONS = (list, tuple, set, frozenset, dict)
+_CONTAINERS = (list, set, dict, collections.deque, collections.defaultdict, collections.Counter, collections.OrderedDict)
 _KINDS: dict[Any, str] = {int: "integer", bool: "boolean", str: "text", Duration: "duration", NodeId: "node"}
 
 
@@ -1372,21 +1438,37 @@ def _as_bool(value: Any) -> bool | None:
     return bool(value) if type(value).__name__ in ("bool", "bool_") else None
 
 
-def _problem(result: Any) -> str:
+def _only_looks_true(result: Any) -> bool:
+    holds_false = isinstance(result, (tuple, list, set)) and any(_as_bool(item) is False for item in result)
+    return holds_false or callable(result) or isinstance(result, (Iterator, types.CoroutineType))
+
+
+def _is_evidence(result: Any) -> bool:
+    """Whether a result that is no bool, such as a set of common members, makes a check hold."""
+    if hasattr(result, "__array__") and getattr(result, "shape", ()) or _only_looks_true(result):
+        return False
+    return bool(result) and result == result and not (isinstance(result, dict) and _only_looks_true([*result.values()]))
+
+
+def _problem(name: str, result: Any, session: _Session) -> str:
     """Describes the violation that a check's result stands for, or returns "" if the check holds."""
     if isinstance(result, str):
         return result
     is_pair = type(result) is tuple and len(result) == 2 and isinstance(result[1], str)
-    holds = _as_bool(result[0] if is_pair else result)
-    if holds is None:  # a set or a number may stand for the evidence or for the offenders
+    value = result[0] if is_pair else result
+    if (holds := _as_bool(value)) is not None:
+        return "" if holds else (is_pair and result[1]) or "the check returned False"
+    if not _is_evidence(value):
         return f"the check returned {_brief(result)} of type {type(result).__name__}; return a bool, or use assert"
-    return "" if holds else (is_pair and result[1]) or "the check returned False"
+    session.warn(f"the check '{_rule(name)}' returned a value of type {type(value).__name__}, which counts as holding "
+                 "even if it lists offenders; return a bool, or use assert")
+    return ""
 
 
 def _violation(name: str, check: _Convert, cluster: Cluster[Any]) -> _Json | None:
     try:
         result = check(cluster)
-        if result is None or result is True or not (text := _problem(result)):
+        if result is None or result is True or not (text := _problem(name, result, cluster._session)):
             return None
     except AssertionError as error:
         if not (text := error.args[0] if error.args and type(error.args[0]) is _Conflict else str(error)):
@@ -1399,8 +1481,7 @@ def _violation(name: str, check: _Convert, cluster: Cluster[Any]) -> _Json | Non
 
 def _is_met(name: str, result: Any) -> bool:
     """Whether a coverage condition is true. Refuses a result that only looks true."""
-    holds_false = isinstance(result, (tuple, list, set)) and any(_as_bool(item) is False for item in result)
-    if holds_false or callable(result) or isinstance(result, (Iterator, types.CoroutineType)):
+    if _only_looks_true(result):
         raise TypeError(f"the @sometimes '{name}' returned a {type(result).__name__}; return a bool")
     return bool(result)
 
@@ -1473,6 +1554,9 @@ class _Refused(Exception):
     """The protocol cannot be searched."""
 
 
+_parts_of: _Convert | None = None  # of lockstep_inspector.py, once it is loaded
+
+
 def _items_of(items: Any, seen: dict[int, tuple[int, Any]]) -> Any:
     """A set of objects that are hashed by their addresses has another order in each copy, so it is sorted."""
     by_address: Any = object.__hash__
@@ -1505,7 +1589,7 @@ def _saved(value: Any, seen: dict[int, tuple[int, Any]]) -> Any:
     if kind in (list, set, dict):
         return [kind.__name__, *(_saved(item, seen) for item in _items_of(value, seen))]
     try:
-        parts = value.__reduce_ex__(4)
+        parts = (_parts_of and _parts_of(value)) or value.__reduce_ex__(4)
     except TypeError as error:
         raise _Refused(f"a search cannot save a {kind.__name__} ({error}); keep plain data instead") from error
     return ["object", *(_saved(tuple(part) if isinstance(part, Iterator) else part, seen) for part in parts)]
@@ -1530,7 +1614,10 @@ def _embedded(name: str, source: str) -> _Json:
 
 def _new_inspector() -> Any:
     """Returns an Inspector of lockstep_inspector.py, or None if Lockstep has not started this interpreter."""
-    return _embedded("lockstep_inspector", _INSPECTOR_SOURCE)["Inspector"]() if _INSPECTOR_SOURCE else None
+    global _parts_of
+    namespace = _embedded("lockstep_inspector", _INSPECTOR_SOURCE)
+    _parts_of = namespace.get("parts_of")
+    return namespace["Inspector"]() if _INSPECTOR_SOURCE else None
 
 
 class _Session:
@@ -1547,6 +1634,9 @@ class _Session:
         self.traced = command["traced"]
         self.inspector = inspector
         self.is_forked = False
+        self.warned: set[str] = set()
+        self.warnings: list[str] = []  # for the next answer
+        self.long_timers: set[str] = set()
         self.machines: dict[int, Machine] = {}
         self.running: dict[int, Machine] = {}  # by node: the machines that the checks see
         self.cluster: Cluster[Machine] = Cluster(self, [])
@@ -1556,6 +1646,20 @@ class _Session:
         self.notices: dict[type, list[Notice[Any]]] = {}
         self.unviolated = dict(protocol.checks["invariant"]) if command["checks"] else {}
         self.uncovered = dict(protocol.checks["sometimes"]) if command["checks"] else {}
+
+    def warn(self, text: str) -> None:
+        if text not in self.warned:
+            self.warned.add(text)
+            self.warnings.append(text)
+
+    def rounded_delay(self, timer: str, delay: float) -> int:
+        """Warns of a delay such as 0.5. Of a timer that has had a long delay, a random one may be as short."""
+        if delay > 1000:
+            self.long_timers.add(timer)
+        elif delay > 0 and (round(delay, 3) == delay or delay < 2 and timer not in self.long_timers):
+            self.warn(f"a delay of the timer '{timer}' is at most a microsecond, because durations count nanoseconds; "
+                      "write it with ms() or seconds()")
+        return round(delay)
 
     def op_create(self, command: _Json) -> None:
         machine = object.__new__(self.protocol.machine)
@@ -1595,8 +1699,9 @@ class _Session:
 
     def is_readable(self, message: _Json) -> bool:
         """A traitor can break a message's types. A receiver drops such a message, as a real decoder would."""
-        return message["from"] not in self.faulty or (
-            self.protocol.handlers["on_message"][message["type"]][0].accepts(message["body"]))
+        is_suspect = message["from"] in self.faulty or "altered" in message
+        handler = self.message_handlers.get(message["type"]) if is_suspect else None
+        return handler is None or handler[0].accepts(message["body"])
 
     def op_observe(self, command: _Json) -> None:
         machine = self.machines[command["machine"]]
@@ -1618,7 +1723,7 @@ class _Session:
         machine.now = command["now"]
         if _replacements:
             _replacements.follow(machine)
-        if event == "received" and (not self.faulty or self.is_readable(command)):
+        if event == "received" and self.is_readable(command):
             self.protocol.dispatch(machine, "on_message", command, command["from"])
         elif event == "timer_fired":
             self.fire(machine, command["timer"])
@@ -1768,7 +1873,7 @@ class _Session:
         shared = self.inspector.initial.objects if self.inspector else {}
         try:
             memo = {id(self): self, id(original.random): copy.copy(original.random)} | shared
-            machine = copy.deepcopy(original, memo)
+            machine = (self.inspector.copy if self.inspector else copy.deepcopy)(original, memo)
         except (TypeError, NotImplementedError) as error:
             raise _Refused(f"a search cannot copy the machine ({error}); keep plain data in its attributes") from error
         machine._lockstep.noticed = []
@@ -1895,13 +2000,16 @@ class _Program:
         files = {self.path, *(self.folder + name for name in imports), *(check.file for check in self.decorated)}
         if sys.flags.optimize and len(files) > 1:
             raise RuntimeError("python3 runs with -O, which removes the asserts of imported modules; drop that flag")
+        trees = {}
         for file in sorted(file for file in files if file.lower().endswith(".py") and os.path.isfile(file)):
             with open(file, "rb") as source:
-                tree = ast.parse(source.read(), file)
+                trees[file] = tree = ast.parse(source.read(), file)
             _require_effective_asserts(tree, file)
             if file == self.path:  # an imported module may offer more checks than this protocol uses
                 _require_executed_decorators(tree, file, {check.line for check in self.decorated if check.file == file})
-        return protocol.describe() | {"imports": imports}
+        review = _embedded("lockstep_declarations", _DECLARATIONS_SOURCE).get("Review")
+        warnings = review(protocol, trees).run() if review else []
+        return protocol.describe() | {"imports": imports, "warnings": warnings}
 
     @functools.cached_property
     def loader(self) -> Any:
@@ -2014,4 +2122,7 @@ def serve(path: str) -> None:
             text = _dumps({"refused": str(error)})
         except BaseException as error:
             text = _dumps(program.report(error))
+        if program.session and (warnings := program.session.warnings):
+            text = f'{{"warnings":{_dumps(warnings)}{"" if text == "{}" else ","}{text[1:]}'
+            warnings.clear()
         line = exchange(text)
