@@ -56,6 +56,13 @@ def check_blocks(checks, page):
             checks.that(not found, f"{block}: commands stand in blocks of sh")
 
 
+def check_seeds(checks, page):
+    """Each change to the fuzzer gives a seed another scenario."""
+    for block in page.blocks:
+        found = re.search(r"\bseed-\d+\.|^seed \d+: ", block.text, re.M)
+        checks.that(not found, f"{block}: names no seed of a finding; write … or seed-*.json", found and found[0])
+
+
 def check_glossary(checks):
     """A word is in the file that its line names."""
     rows = 0
@@ -134,6 +141,7 @@ def main():
         check_paths(checks, page, folders)
     for name in manual():
         check_blocks(checks, pages[name])
+        check_seeds(checks, pages[name])
     check_glossary(checks)
     check_claims(checks)
     check_stories(checks)
