@@ -205,10 +205,11 @@ class Review:
     def review_method(self, owner: type, name: str, method: Callable[..., Any], hooks: dict[str, int]) -> None:
         code = method.__code__
         for right, parameters in hooks.items():
-            is_handler = hasattr(getattr(owner, right, None), "lockstep_purpose")
-            if right in vars(owner) or parameters != code.co_argcount or (self.returns_value(method) and not is_handler):
+            if right in vars(owner) or parameters != code.co_argcount:
                 continue
-            if _resembles(name, right) or name in (f"on_{right}", f"{right}ed", f"on_{right.removesuffix('ed')}"):
+            variants = (f"on_{right}", f"{right}ed", f"on_{right.removesuffix('ed')}")
+            is_handler = hasattr(getattr(owner, right, None), "lockstep_purpose")
+            if (_resembles(name, right) or name in variants) and (is_handler or not self.returns_value(method)):
                 if not self.computes_names:
                     raise _misspelt(owner, name, right)
                 self.warnings.append(f"{owner.__name__}.{name} is never named; if Lockstep should call it, rename it "

@@ -48,11 +48,11 @@ class _Parts(NamedTuple):
 
 
 @functools.lru_cache(maxsize=1024)
-def _plain_base(kind: type) -> Any:
+def _plain_base(kind: Any) -> Any:
     """For one of the protocol's classes, the built-in type that holds its state apart from the attributes."""
     if not _is_own_module(sys.modules.get(kind.__module__)) or issubclass(kind, (type, enum.Enum)):
         return None
-    base = next(one for one in (*_BASES, object) if issubclass(kind, one))
+    base: Any = next(one for one in (*_BASES, object) if issubclass(kind, one))
     # A class of another package knows best how to copy its state.
     foreign = [one for one in kind.__mro__ if one not in (*_BASES, collections.defaultdict, collections.Counter, object)
                and not _is_own_module(sys.modules.get(one.__module__))]
@@ -66,7 +66,7 @@ def _plain_base(kind: type) -> Any:
 
 
 @functools.lru_cache(maxsize=1024)
-def _has_hooks(kind: type) -> bool:
+def _has_hooks(kind: Any) -> bool:
     return any(isinstance(getattr(kind, hook, None), types.FunctionType) for hook in ("__deepcopy__", *_PICKLE_HOOKS))
 
 
@@ -75,7 +75,8 @@ def _is_resource(value: Any) -> bool:
     if type(value) in (list, tuple, set, dict):
         items = value.values() if type(value) is dict else value
         return any(type(item) not in (list, dict) and _is_resource(item) for item in items)
-    if type(value) in _SCALARS or isinstance(value, _NOT_REDUCED) or _plain_base(type(value)):
+    kind: Any = type(value)
+    if kind in _SCALARS or isinstance(value, _NOT_REDUCED) or _plain_base(kind):
         return False
     try:
         value.__reduce_ex__(4)
@@ -84,15 +85,23 @@ def _is_resource(value: Any) -> bool:
     return False
 
 
+def _is_closure(value: Any) -> bool:
+    if isinstance(value, types.BuiltinMethodType):
+        return not isinstance(value.__self__, types.ModuleType | type | None)
+    return isinstance(value, types.FunctionType) and "<locals>" in value.__qualname__
+
+
 def parts_of(value: Any) -> _Parts | None:
     """Ignores hooks such as __getstate__, which may leave out state. Only resources are left to those hooks."""
-    kind = type(value)
+    kind: Any = type(value)
     if (base := _plain_base(kind)) is None:
         return None
     items = [] if base is object else list(base.items(value) if issubclass(base, dict) else base.__iter__(value))
     attributes, slots = dict(getattr(value, "__dict__", {})), _slots_of(value)
     if _has_hooks(kind):
-        attributes, slots = ({name: item for name, item in members.items() if not _is_resource(item)}
+        rebuilds = hasattr(kind, "__setstate__")
+        attributes, slots = ({name: item for name, item in members.items()
+                              if not (_is_resource(item) or rebuilds and _is_closure(item))}
                              for members in (attributes, slots))
     return _Parts(kind, items, attributes, slots, value.maxlen if base is collections.deque else None)
 
@@ -114,9 +123,10 @@ def _exact_copy(value: Any, memo: dict[int, Any]) -> Any:
         return _copy_of_parts(value, parts, memo)
     if isinstance(value, _NOT_REDUCED) or hasattr(value, "__deepcopy__"):
         return copy.deepcopy(value, memo)
-    if kind is types.MethodType:
-        return kind(value.__func__, _exact_copy(value.__self__, memo))
-    reduced = copyreg.dispatch_table.get(kind, lambda one: one.__reduce_ex__(4))(value)
+    if isinstance(value, types.MethodType):
+        return types.MethodType(value.__func__, _exact_copy(value.__self__, memo))
+    reducer = copyreg.dispatch_table.get(kind)
+    reduced = reducer(value) if reducer else value.__reduce_ex__(4)
     if isinstance(reduced, str):  # the name of a global object
         return value
     return getattr(copy, "_reconstruct")(_kept(value, memo), memo, *reduced, deepcopy=_exact_copy)
@@ -141,19 +151,31 @@ def _copy_of_parts(value: Any, parts: _Parts, memo: dict[int, Any]) -> Any:
     copied = memo[id(_kept(value, memo))] = base.__new__(parts.kind)
     if parts.maxlen is not None:
         collections.deque.__init__(copied, (), parts.maxlen)
-    for name, item in parts.attributes.items():
-        vars(copied)[name] = _exact_copy(item, memo)
-    for name, item in parts.slots.items():
-        object.__setattr__(copied, name, _exact_copy(item, memo))
-    _fill(base, copied, parts.items, memo)
+    attributes, slots = ({name: _exact_copy(item, memo) for name, item in members.items()}
+                         for members in (parts.attributes, parts.slots))
     if _has_hooks(parts.kind):
-        names = [*getattr(value, "__dict__", ()), *_slots_of(value)]
-        resources = [name for name in names if name not in parts.attributes and name not in parts.slots]
-        if resources:
-            by_hooks = copy.deepcopy(value, {key: item for key, item in memo.items() if item is not copied})
-            for name in resources:
-                object.__setattr__(copied, name, getattr(by_hooks, name, None))
+        _rebuild_resources(value, copied, parts, memo)
+    if attributes:
+        vars(copied).update(attributes)
+    for name, item in slots.items():
+        object.__setattr__(copied, name, item)
+    _fill(base, copied, parts.items, memo)
     return copied
+
+
+def _rebuild_resources(value: Any, copied: Any, parts: _Parts, memo: dict[int, Any]) -> None:
+    """Lets the class's hooks supply the attributes that `parts` leaves out."""
+    names = [name for name in (*getattr(value, "__dict__", ()), *_slots_of(value))
+             if name not in parts.attributes and name not in parts.slots]
+    if names and hasattr(value, "__setstate__") and not hasattr(value, "__deepcopy__"):
+        copied.__setstate__(_exact_copy([*value.__reduce_ex__(4), None][2], memo))
+    elif names:
+        by_hooks = copy.deepcopy(value, {key: item for key, item in memo.items() if item is not copied})
+        for name in names:
+            object.__setattr__(copied, name, getattr(by_hooks, name, None))
+    for name in names:
+        if _is_closure(closure := getattr(value, name)) and getattr(copied, name, None) is closure:
+            raise TypeError(f"{parts.kind.__name__}.{name} is a closure or a bound method")
 
 
 class _Globals:

@@ -350,13 +350,16 @@ class Service(_Service):
                 setattr(owner, name, _copy_of_data(first, copies))
             if self.transition(json.loads(text)) == answer:
                 return answer
+            cause = None
+        except Exception as error:  # the same operation has just succeeded with the changed data
+            cause = error
         finally:
             for (owner, name, _), value in zip(changed, latest):
                 setattr(owner, name, value)
         names = " or ".join(f"the {'class attribute' if isinstance(owner, type) else 'global variable'} '{name}'"
                             for owner, name, _ in changed)
         raise TypeError(f"{names} holds state that all copies of the model share; declare it as a field, with an "
-                        "annotation")
+                        "annotation") from cause
 
     @functools.cached_property
     def outside(self) -> list[tuple[Any, str, Any]]:
@@ -981,7 +984,8 @@ if _make_encoder := getattr(json.encoder, "c_make_encoder", None):  # JSONEncode
 _scan: Callable[[str, int], tuple[Any, int]] = getattr(json.JSONDecoder(), "scan_once")
 _SCALARS = frozenset([int, bool, str, float, bytes, type(None)])
 _COLLECTIONS = (list, tuple, set, frozenset, dict)
-_CONTAINERS = (list, set, dict, collections.deque, collections.defaultdict, collections.Counter, collections.OrderedDict)
+_CONTAINERS = (list, set, dict, collections.deque, collections.defaultdict, collections.Counter,
+               collections.OrderedDict)
 _KINDS: dict[Any, str] = {int: "integer", bool: "boolean", str: "text", Duration: "duration", NodeId: "node"}
 
 
@@ -1445,7 +1449,7 @@ def _only_looks_true(result: Any) -> bool:
 
 def _is_evidence(result: Any) -> bool:
     """Whether a result that is no bool, such as a set of common members, makes a check hold."""
-    if hasattr(result, "__array__") and getattr(result, "shape", ()) or _only_looks_true(result):
+    if getattr(result, "ndim", 0) or _only_looks_true(result):
         return False
     return bool(result) and result == result and not (isinstance(result, dict) and _only_looks_true([*result.values()]))
 
