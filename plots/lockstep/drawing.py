@@ -38,7 +38,7 @@ class Plot:
     def save(self, file: Place) -> list[pathlib.Path]:
         """As .svg, .pdf or .png, with the files that `lockstep plot` leaves beside it; returns their paths."""
         path = pathlib.Path(file)
-        if path.suffix[1:] not in output.FORMATS:
+        if path.suffix[1:].lower() not in output.FORMATS:
             raise UserError(f"{path}: unknown image format; the name must end in .svg, .pdf or .png")
         with own_style():
             return list(output.write(self.figure, self._spec, self._drawn, path.with_suffix(""), [path.suffix[1:]],
