@@ -7,6 +7,8 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include <array>
+#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -37,6 +39,15 @@ void take_streams(Streams streams) {
   dup2(streams.err, STDERR_FILENO);
 }
 
+// For kill_all(). Further processes still end with their parent, but nobody waits for them.
+std::array<std::atomic<pid_t>, 64> unreaped_children;
+
+void replace_unreaped(pid_t old, pid_t replacement) {
+  for (auto& slot : unreaped_children) {
+    if (pid_t expected = old; slot.compare_exchange_strong(expected, replacement)) return;
+  }
+}
+
 End end_of(int status) {
   return WIFSIGNALED(status) ? End{0, WTERMSIG(status)} : End{WEXITSTATUS(status), 0};
 }
@@ -52,8 +63,10 @@ std::string End::text() const {
 void Child::start(const std::string& name, const std::function<void()>& become) {
   const pid_t parent = getpid();
   id_ = fork();
+  if (id_ > 0 && last_signal_ == SIGKILL) replace_unreaped(0, id_);
   if (id_ > 0) return;
   if (id_ < 0) throw std::runtime_error(name + ": cannot start a process: " + std::strerror(errno));
+  for (auto& slot : unreaped_children) slot = 0;
   prctl(PR_SET_PDEATHSIG, last_signal_);
   if (getppid() != parent) _exit(no_such_tool);  // it died before the line above
   become();
@@ -126,8 +139,9 @@ void Child::send(int signal) const {
 
 std::optional<End> Child::ended() {
   int status = 0;
-  if (!ended_ && waitpid(id_, &status, WNOHANG) == id_) ended_ = end_of(status);
-  return ended_;
+  if (ended_ || waitpid(id_, &status, WNOHANG) != id_) return ended_;
+  replace_unreaped(id_, 0);
+  return ended_ = end_of(status);
 }
 
 End Child::wait() {
@@ -135,6 +149,7 @@ End Child::wait() {
   if (ended_) return *ended_;
   while (waitpid(id_, &status, 0) < 0 && errno == EINTR) {
   }
+  replace_unreaped(id_, 0);
   ended_ = end_of(status);
   return *ended_;
 }
@@ -142,6 +157,16 @@ End Child::wait() {
 End Child::kill() {
   if (!ended()) ::kill(id_, SIGKILL);
   return wait();
+}
+
+void Child::kill_all() {
+  for (auto& slot : unreaped_children) {
+    const pid_t id = slot.exchange(0);
+    // If the process has just been waited for, its ID may already name another one.
+    if (id == 0 || waitpid(id, nullptr, WNOHANG) != 0) continue;
+    ::kill(id, SIGKILL);
+    waitpid(id, nullptr, 0);
+  }
 }
 
 }  // namespace lockstep

@@ -55,6 +55,11 @@ class Child {
   End wait();
   End kill();  // SIGKILL, and gone when this returns
 
+  // Kills and waits for every process that this one has started and that SIGKILL would end, so that
+  // their processor time counts as that of its children. Safe in a signal handler. The Child
+  // objects do not learn of it, so this process must end afterwards.
+  static void kill_all();
+
  private:
   void start(const std::string& name, const std::function<void()>& become);
 
