@@ -30,6 +30,9 @@ struct SessionOptions {
   const sim::Scenario* scenario = nullptr;  // null outside the simulator
   bool real_time = false;                   // steps follow the wall clock instead of one another
   bool clients = false;  // the machines are the protocol's own clients, and not its nodes
+  // See isolation/shared_state_check.hpp.
+  bool is_recorded = false;  // the steps will be replayed, so earlier runs must leave no trace
+  bool is_replay = false;
 };
 
 struct MachineOptions {

@@ -18,6 +18,7 @@
 #include "sim/hosted/checks/standard_checks.hpp"
 #include "sim/hosted/connections.hpp"
 #include "sim/hosted/definition.hpp"
+#include "sim/hosted/isolation/shared_state_check.hpp"
 #include "sim/hosted/node_folders.hpp"
 #include "sim/hosted/service/checker.hpp"
 #include "sim/hosted/service/simulated.hpp"
@@ -49,6 +50,7 @@ struct Run {
     const bool is_used = service && (!service->is_optional || scenario.workload.clients > 0);
     if (is_used && in_world) service_checker.emplace(*service, scenario, run_options);
     if (changes_voters(definition.description())) removed_nodes.emplace();
+    if (in_world) shared_state.begin(definition, options, run_options);
   }
 
   Session& session() {
@@ -94,6 +96,7 @@ struct Run {
   std::optional<Connections> connections;
   std::optional<RemovedNodes> removed_nodes;  // if the protocol changes its voters
   std::function<void()> members_changed;      // set once removed nodes are being stopped
+  SharedStateCheck shared_state;
 };
 
 // Keeps the run alive, also for a real node or a replay, whose objects outlive their factory.
@@ -111,7 +114,8 @@ class MachineValue {
       : run_(std::move(run)),
         node_(options.node),
         seed_(options.seed),
-        machine_(run_->session().make(options)) {}
+        machine_(run_->session().make(options)),
+        recorder_(run_->shared_state.record(options, false)) {}
   MachineValue(const MachineValue& other)
       : run_(other.run_),
         node_(other.node_),
@@ -141,8 +145,10 @@ class MachineValue {
     if (run_->failure) return;
     ++run_->steps;
     try {
+      const std::size_t first = effects.size();
       machine_->step(now, event, effects);
       check_receivers(effects);
+      if (recorder_) recorder_->stepped(now, event, *machine_, effects, first);
     } catch (const MachineFailed& failed) {
       effects.clear();
       const std::string node = display_name(node_), what = failed.what();
@@ -172,6 +178,7 @@ class MachineValue {
   NodeId node_;
   std::uint64_t seed_;
   std::unique_ptr<Machine> machine_;
+  std::unique_ptr<SharedStateCheck::Recorder> recorder_;  // null unless the run is recorded
   bool is_copy_ = false;
 };
 

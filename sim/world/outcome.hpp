@@ -85,6 +85,7 @@ struct RunOptions {
 
   Director* director = nullptr;  // chooses the steps (directed.hpp)
   DigestListener digest_listener = {};
+  bool tests_shared_state = true;  // of a hosted protocol; a campaign tests only some of its runs
 };
 
 using RunFunction = Outcome (*)(const Scenario&, Fabric&, const RunOptions&);

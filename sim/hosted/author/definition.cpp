@@ -15,6 +15,8 @@
 #include "sim/hosted/administration/requests.hpp"
 #include "sim/hosted/author/json.hpp"
 #include "sim/hosted/checks/standard_checks.hpp"
+#include "sim/hosted/isolation/replay.hpp"
+#include "sim/hosted/isolation/static_variables.hpp"
 #include "sim/scenario/ignored_rules.hpp"
 #include "sim/scenario/suggest.hpp"
 #include "sim/world/byzantine/declaration.hpp"
@@ -265,7 +267,7 @@ void Declaration::set_examples(std::string_view path, std::vector<std::string> v
   found->examples = std::move(values);
 }
 
-class Definition final : public hosted::Definition {
+class Definition final : public hosted::Definition, public hosted::Separable {
  public:
   explicit Definition(const Declaration& declared)
       : hosted::Definition(complete_description(declared)), declaration(declared) {}
@@ -286,6 +288,17 @@ class Definition final : public hosted::Definition {
     } catch (const Mismatch& error) {
       return error.what();
     }
+  }
+
+  Variables variables() const override {
+    const auto& names = hosted::variables_of_author();
+    return names && names->empty() ? Variables::none : Variables::some;
+  }
+  Replayer replayer(const hosted::SessionOptions& options) const override {
+    return hosted::forking_replayer(*this, options);
+  }
+  std::vector<std::string> variable_names() const override {
+    return hosted::variables_of_author().value_or(std::vector<std::string>());
   }
 
   const Declaration declaration;

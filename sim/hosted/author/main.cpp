@@ -4,6 +4,7 @@
 
 #include "sim/base/exit_codes.hpp"
 #include "sim/hosted/author/definition.hpp"
+#include "sim/hosted/isolation/shared_state_check.hpp"
 
 namespace lockstep::author {
 namespace {
@@ -20,8 +21,10 @@ Registration::Registration(Define function) { registrations().push_back(function
 int run_main(int argc, char** argv, int (*program)(int, char**, std::vector<sim::Protocol>)) {
   std::vector<sim::Protocol> protocols;
   try {
-    for (const auto function : registrations())
+    for (const auto function : registrations()) {
       protocols.push_back(author::protocol_of(function()));
+      hosted::add_shared_state_rule(protocols.back().format);
+    }
   } catch (const std::exception& error) {
     fmt::print(stderr, "lockstep: cannot register a protocol: {}\n", error.what());
     return sim::exit_internal;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -21,8 +22,13 @@ namespace lockstep::child {
 
 class Client {
  public:
+  enum class Process : std::uint8_t {
+    reused,
+    unused  // no machine has taken a step in it; the library forks it from a waiting interpreter
+  };
+
   // `busy`: many commands will follow one another without a pause.
-  explicit Client(std::string program, bool busy = false);
+  explicit Client(std::string program, bool busy = false, Process process = Process::reused);
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
@@ -56,6 +62,7 @@ class Client {
   bool is_library_ = sim::has_extension(program_, ".py");
   std::optional<SpinPolicy> spin_;
   std::chrono::steady_clock::time_point turn_start_ = std::chrono::steady_clock::now();
+  Process process_;
 };
 
 }  // namespace lockstep::child

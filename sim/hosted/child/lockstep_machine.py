@@ -59,6 +59,7 @@ _Convert = Callable[[Any], Any]
 _Call = Callable[[str, str], Any]  # asks Lockstep to sign, verify or choose
 _MAILBOX_SOURCE = os.environ.pop("LOCKSTEP_MAILBOX", "")
 _REUSE_SOURCE = os.environ.pop("LOCKSTEP_REUSE", "")
+_ISOLATION_SOURCE = os.environ.pop("LOCKSTEP_ISOLATION", "")
 _DETERMINISM_SOURCE = os.environ.pop("LOCKSTEP_DETERMINISM", "")
 _DECLARATIONS_SOURCE = os.environ.pop("LOCKSTEP_DECLARATIONS", "")
 _MAX_EFFECTS = 100_000  # of one step
@@ -2016,6 +2017,10 @@ class _Program:
         return protocol.describe() | {"imports": imports, "warnings": warnings}
 
     @functools.cached_property
+    def isolation(self) -> Any:
+        return _embedded("lockstep_isolation", _ISOLATION_SOURCE)["Isolation"](self)
+
+    @functools.cached_property
     def loader(self) -> Any:
         return _embedded("lockstep_reuse", _REUSE_SOURCE)["Loader"](self.load, lambda: (
             {name: sys.modules[name] for name in ("__protocol__", *self.imports())},
@@ -2041,6 +2046,8 @@ class _Program:
             return self.service.apply(command)
         if op == "describe":
             return self.describe()
+        if op in ("variables", "branch", "checked", "close"):
+            return typing.cast(_Json, getattr(self.isolation, "op_" + op)(command))
         if op == "break" and _DEBUGGER_SOURCE:
             self.debugger.stop_in_next_handler()
         if op == "configure":

@@ -3,19 +3,41 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <set>
 
+#include "sim/base/file_extension.hpp"
 #include "sim/hosted/child/answer.hpp"
 #include "sim/hosted/child/client.hpp"
 #include "sim/hosted/child/service.hpp"
 #include "sim/hosted/child/session.hpp"
+#include "sim/hosted/isolation/shared_state_check.hpp"
+#include "sim/hosted/isolation/variable_symbols.hpp"
 
 namespace lockstep::child {
 namespace {
 
-class ProgramDefinition final : public hosted::Definition {
+struct GlobalVariables {
+  hosted::Separable::Variables kind;
+  std::vector<std::string> names;
+};
+
+GlobalVariables global_variables_of(const std::string& path) {
+  using enum hosted::Separable::Variables;
+  if (sim::has_extension(path, ".py")) {
+    const JsonTree answer = Client(path).ask(R"({"op":"variables"})");
+    return {boolean_at(answer, "may_share", true) ? some : none, texts_at(answer, "names")};
+  }
+  const auto names = hosted::go_variables(hosted::variable_symbols(path));
+  if (!names) return {unknown, {}};
+  return {names->empty() ? none : some, *names};
+}
+
+class ProgramDefinition final : public hosted::Definition, public hosted::Separable {
  public:
   ProgramDefinition(std::string path, hosted::Description description)
-      : Definition(std::move(description)), path_(std::move(path)) {}
+      : Definition(std::move(description)),
+        path_(std::move(path)),
+        globals_(global_variables_of(path_)) {}
 
   [[nodiscard]] std::unique_ptr<hosted::Session> open(
       const hosted::SessionOptions& options) const override {
@@ -34,8 +56,34 @@ class ProgramDefinition final : public hosted::Definition {
     return entry->second;
   }
 
+  [[nodiscard]] Variables variables() const override { return globals_.kind; }
+  [[nodiscard]] std::vector<std::string> variable_names() const override { return globals_.names; }
+  [[nodiscard]] bool reports_checked_state() const override {
+    return sim::has_extension(path_, ".py");
+  }
+  [[nodiscard]] Replayer replayer(const hosted::SessionOptions& options) const override {
+    hosted::SessionOptions own = options;
+    own.traced = !reports_checked_state();  // other programs report their states only in a trace
+    return [this, own](const hosted::ReplayScript& script) { return replay(own, script); };
+  }
+
  private:
+  [[nodiscard]] hosted::ReplayResult replay(const hosted::SessionOptions& options,
+                                            const hosted::ReplayScript& script) const {
+    hosted::Replay replay(*this, options);
+    hosted::ReplayResult result = replay.follow(script);
+    if (result.matched < script.inputs.size()) return result;  // the process may have ended
+    std::set<std::string> changed;
+    for (hosted::Session* session : replay.sessions()) {
+      for (std::string& name : close_replay(*session, script.wants_variables))
+        changed.insert(std::move(name));
+    }
+    result.variables.assign(changed.begin(), changed.end());
+    return result;
+  }
+
   std::string path_;
+  GlobalVariables globals_;
   mutable std::map<std::string, std::string> errors_;  // by command; a config is read many times
 };
 
@@ -57,6 +105,7 @@ sim::Protocol load_program(const std::filesystem::path& path) {
     const JsonTree answer = Client(path).ask(R"({"op":"describe"})");
     sim::Protocol protocol = hosted::protocol_of(std::make_shared<ProgramDefinition>(
         path, with_service(read_description(name, answer), path, answer)));
+    hosted::add_shared_state_rule(protocol.format);
     protocol.format.program = path;
     protocol.format.imports = read_imports(answer);
     return protocol;

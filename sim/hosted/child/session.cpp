@@ -12,6 +12,7 @@
 
 #include "core/text/one_line.hpp"
 #include "sim/base/debugger.hpp"
+#include "sim/base/file_extension.hpp"
 #include "sim/hosted/child/answer.hpp"
 #include "sim/hosted/child/client.hpp"
 #include "sim/hosted/child/encoding.hpp"
@@ -34,6 +35,14 @@ using hosted::json_string;
 using hosted::Payload;
 using hosted::Timer;
 
+// The library resets the protocol's variables for each run. Other programs may not.
+static Client::Process process_for(const std::string& program,
+                                   const hosted::SessionOptions& options) {
+  const bool needs_unused =
+      options.is_replay || (options.is_recorded && !sim::has_extension(program, ".py"));
+  return needs_unused ? Client::Process::unused : Client::Process::reused;
+}
+
 class ChildSession final : public hosted::Session {
  public:
   ChildSession(const std::string& program, const hosted::Description& description,
@@ -41,7 +50,9 @@ class ChildSession final : public hosted::Session {
       : description_(description),
         scenario_(options.scenario),
         nodes_(options.nodes),
-        client_(program, options.checks && !options.real_time) {
+        is_replay_(options.is_replay),
+        client_(program, is_replay_ || (options.checks && !options.real_time),
+                process_for(program, options)) {
     defer(fmt::format(R"({{"op":"open","nodes":{},"checks":{},"traced":{}{}}})", options.nodes,
                       options.checks, options.traced,
                       options.clients ? R"(,"clients":true)"
@@ -104,6 +115,8 @@ class ChildSession final : public hosted::Session {
         outcome.verdict != sim::RunVerdict::pass)
       return;
     outcome.verdict = sim::RunVerdict::undecided;
+    for (const std::string& rule : description_.liveness)
+      outcome.checks.skipped(rule, "the program never answered for it", "correct the program");
     outcome.reasons.emplace_back(
         "the program declares liveness conditions, but no answer to 'check' had the key "
         "'unsettled'; set it to null if the conditions hold");
@@ -112,6 +125,13 @@ class ChildSession final : public hosted::Session {
   void add_warnings(std::vector<std::string>& warnings) const override {
     warnings.insert(warnings.end(), warnings_.begin(), warnings_.end());
     timer_delays_.add_warnings(description_.name, warnings);
+  }
+
+  std::vector<std::string> close_replay(bool wants_names) {
+    if (client_.is_library())
+      return texts_at(ask(fmt::format(R"({{"op":"close","names":{}}})", wants_names)), "changed");
+    for (std::string& command : std::exchange(deferred_, {})) client_.ask(std::move(command));
+    return {};
   }
 
  private:
@@ -314,6 +334,7 @@ class ChildSession final : public hosted::Session {
       scenario_ ? sim::ignored_rules(*scenario_) : std::vector<std::string>();
   std::map<NodeId, quorum::Keyring> keyrings_;  // of the nodes whose machines were made here
   std::uint32_t nodes_;
+  bool is_replay_;
   Client client_;
   std::vector<std::string> deferred_;
   std::uint64_t machines_ = 0;  // the number of the latest one
@@ -365,7 +386,12 @@ class ChildMachine final : public hosted::Machine {
   }
 
   [[nodiscard]] hosted::Status status() const override { return state_.status; }
-  [[nodiscard]] std::string state_text() const override { return is_copy_ ? saved() : state_.line; }
+  [[nodiscard]] std::string state_text() const override {
+    if (!session_.is_replay_ || !session_.client_.is_library())
+      return is_copy_ ? saved() : state_.line;
+    return text_at(session_.ask(fmt::format(R"({{"op":"checked","machine":{}}})", number_)),
+                   "state");
+  }
   [[nodiscard]] std::uint64_t number() const { return number_; }
   [[nodiscard]] RecordSeq released() const override {
     return RecordSeq(static_cast<std::uint64_t>(state_.released));
@@ -567,6 +593,10 @@ std::unique_ptr<hosted::Session> open_session(const std::string& program,
                                               const hosted::Description& description,
                                               const hosted::SessionOptions& options) {
   return std::make_unique<ChildSession>(program, description, options);
+}
+
+std::vector<std::string> close_replay(hosted::Session& session, bool wants_names) {
+  return static_cast<ChildSession&>(session).close_replay(wants_names);
 }
 
 }  // namespace lockstep::child

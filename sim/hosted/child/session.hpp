@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "sim/hosted/definition.hpp"
 
@@ -13,5 +14,10 @@ namespace lockstep::child {
 [[nodiscard]] std::unique_ptr<hosted::Session> open_session(const std::string& program,
                                                             const hosted::Description& description,
                                                             const hosted::SessionOptions& options);
+
+// Lets the destroyed machines of a replay close their files. If names are wanted, returns those of
+// the global variables that have changed, as far as the program can tell.
+// REQUIRES: open_session() has returned the session.
+[[nodiscard]] std::vector<std::string> close_replay(hosted::Session& session, bool wants_names);
 
 }  // namespace lockstep::child

@@ -41,9 +41,10 @@ class ClientValue {
   ClientValue(std::shared_ptr<Run> run, NodeId self, std::uint64_t seed) : run_(std::move(run)) {
     const ClientOptions options{run_->definition.description(), *run_->options.scenario,
                                 run_->service_checker->faulty(), self, seed};
+    const MachineOptions own{self, seed, run_->options.config};
     client_ = run_->service->open_clients
-                  ? make_custom_client(
-                        options, run_->client_session().make({self, seed, run_->options.config}))
+                  ? make_custom_client(options, run_->shared_state.record_client(
+                                                    own, run_->client_session().make(own)))
                   : make_standard_client(options);
   }
 

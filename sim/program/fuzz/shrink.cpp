@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "sim/hosted/isolation/shared_state_check.hpp"
 #include "sim/program/common/exit_codes.hpp"
 #include "sim/program/common/interrupts.hpp"
 #include "sim/program/common/progress_log.hpp"
@@ -47,10 +48,12 @@ RunEnd end_from(const Json& told) {
           told.at("text").get<std::string>(), told.at("fingerprint").get<std::string>()};
 }
 
-// One run in a worker: how it ended, when rules broke, and what clients asked.
+// One run in a worker: how it ended, when rules broke, and what clients asked. The task is "+" or
+// "-" for RunOptions::tests_shared_state, and then the scenario.
 std::string try_scenario(const std::string& task) {
-  const Scenario scenario = parse_scenario("candidate", task);
+  const Scenario scenario = parse_scenario("candidate", task.substr(1));
   RunOptions options;
+  options.tests_shared_state = task.starts_with('+');
   options.search_steps = campaign_search_steps;
   const Outcome outcome = execute(scenario, FabricKind::loop, options);
   Json ends = Json::array(), broke = Json::array(), history = Json::array();
@@ -115,7 +118,7 @@ class Laboratory {
     pool_.clear();  // or the answer would be that of a candidate which nobody waits for any more
     smallest_ = count_text(scenario);
     pool_.set_time_limit(std::max(time_limit_, candidate_limit()));
-    pool_.give(0, scenario.dump());
+    pool_.give(0, task_for(scenario));
     const auto start = Clock::now();
     while (!interrupted()) {
       const auto answer = take();
@@ -133,7 +136,7 @@ class Laboratory {
     std::size_t given = 0, known = 0;
     while (known < candidates.size() && !expired()) {
       while (given < candidates.size() && pool_.open() < pool_.wanted())
-        pool_.give(given, candidates[given].dump()), ++given;
+        pool_.give(given, task_for(candidates[given])), ++given;
       const auto answer = take();
       if (!answer) continue;
       same[answer->number] = is_wanted(seen(*answer)) ? 1 : 0;
@@ -188,6 +191,10 @@ class Laboratory {
   std::optional<WorkerAnswer> take() {
     log_.note([this] { return state(); });
     return pool_.take(std::chrono::milliseconds(200));
+  }
+
+  [[nodiscard]] std::string task_for(const Json& scenario) const {
+    return (wanted_.empty() || wanted_ == hosted::shared_state_rule ? "+" : "-") + scenario.dump();
   }
 
   Seen seen(const WorkerAnswer& answer) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/check/state_key.hpp"
+#include "sim/hosted/isolation/shared_state_check.hpp"
 #include "sim/hosted/machine.hpp"
 #include "sim/scenario/formats.hpp"
 #include "sim/search/explore/inspection.hpp"
@@ -52,6 +53,7 @@ void CheckerGraph::classify_rules(const Scenario& scenario) {
   rules_.always.emplace_back("internal check");
   if (scenario.format->definition) rules_.always.emplace_back(hosted::machine_failure);
   for (const std::string& rule : scenario.format->rules) {
+    if (rule == hosted::shared_state_rule) continue;  // a search refuses shared state itself
     if (!is_listed(rules_.always, rule) && !is_listed(rules_.at_end, rule) &&
         !is_listed(rules_.partly, rule))
       unchecked_.push_back(rule);

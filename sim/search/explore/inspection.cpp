@@ -6,8 +6,8 @@
 #include <chrono>
 #include <ctime>
 
+#include "sim/hosted/isolation/static_variables.hpp"
 #include "sim/scenario/formats.hpp"
-#include "sim/search/explore/static_variables.hpp"
 
 namespace lockstep::sim::explore {
 namespace {
@@ -48,7 +48,7 @@ LOCKSTEP_WRAP(_ZNSt6chrono3_V212steady_clock3nowEv, "std::chrono::steady_clock",
 void run_inspected(const Scenario& scenario, std::string_view subject,
                    const std::function<void()>& call) {
   if (!scenario.format->definition || !scenario.format->program.empty()) return call();
-  const StaticVariables before;
+  const hosted::StaticVariables before;
   latest_system_function = nullptr;
   call();
   if (latest_system_function != nullptr)

@@ -15,7 +15,7 @@ bool is_letter(char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0
 
 // Which operation fits nowhere, and how long nothing happened, is chance.
 bool has_one_shape(std::string_view rule) {
-  return rule == "linearizability" || rule == "recovery";
+  return rule == "linearizability" || rule == "recovery" || rule == "shared state";
 }
 
 // An author's message may print whole states, which change while a scenario shrinks.

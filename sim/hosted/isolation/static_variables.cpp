@@ -1,41 +1,29 @@
-#include "sim/search/explore/static_variables.hpp"
+#include "sim/hosted/isolation/static_variables.hpp"
 
 #include <cxxabi.h>
 #include <link.h>
 
+#include <algorithm>
 #include <bit>
 #include <cstdlib>
-#include <fstream>
 #include <map>
 #include <span>
 #include <string_view>
 
-namespace lockstep::sim::explore {
+#include "sim/hosted/isolation/variable_symbols.hpp"
+
+namespace lockstep::hosted {
 namespace {
 
 constexpr std::size_t max_variable_bytes = 16 << 10;  // larger ones would slow down every step
 
-using ElfHeader = ElfW(Ehdr);
-using ElfSection = ElfW(Shdr);
-using ElfSymbol = ElfW(Sym);
-using Memory = std::span<const unsigned char>;
+using VariableBytes = std::span<const unsigned char>;
 
 struct StaticVariable {
   std::string name;
-  Memory memory;
+  VariableBytes memory;
   const unsigned char* guard = nullptr;  // the compiler sets this byte after the initialisation
 };
-
-// Empty if the file is too short.
-template <class T>
-std::vector<T> read_table(std::ifstream& file, std::uint64_t offset, std::uint64_t bytes) {
-  std::vector<T> table(bytes / sizeof(T));
-  file.seekg(static_cast<std::streamoff>(offset));
-  file.read(reinterpret_cast<char*>(table.data()),
-            static_cast<std::streamsize>(table.size() * sizeof(T)));
-  if (!file) table.clear();
-  return table;
-}
 
 std::uintptr_t load_address() {
   std::uintptr_t address = 0;
@@ -47,36 +35,19 @@ std::uintptr_t load_address() {
   return address;
 }
 
-// The objects in .data and .bss, by their mangled names.
-std::multimap<std::string, Memory> writable_objects() {
-  std::ifstream file("/proc/self/exe", std::ios::binary);
-  const auto header = read_table<ElfHeader>(file, 0, sizeof(ElfHeader));
-  if (header.empty()) return {};
-  const auto sections =
-      read_table<ElfSection>(file, header[0].e_shoff, header[0].e_shnum * sizeof(ElfSection));
-  const auto string_at = [&](std::size_t table, std::uint64_t offset) {
-    std::string text;
-    file.seekg(static_cast<std::streamoff>(sections.at(table).sh_offset + offset));
-    std::getline(file, text, '\0');
-    return text;
-  };
-  std::vector<bool> is_writable;
-  for (const ElfSection& section : sections) {
-    const std::string name = string_at(header[0].e_shstrndx, section.sh_name);
-    is_writable.push_back(name == ".data" || name == ".bss");
-  }
+const std::vector<VariableSymbol>& own_symbols() {
+  static const std::vector<VariableSymbol> symbols = variable_symbols("/proc/self/exe");
+  return symbols;
+}
+
+// By their mangled names.
+std::multimap<std::string, VariableBytes> writable_objects() {
   const std::uintptr_t base = load_address();
-  std::multimap<std::string, Memory> objects;
-  for (const ElfSection& table : sections) {
-    if (table.sh_type != SHT_SYMTAB) continue;
-    for (const ElfSymbol& symbol : read_table<ElfSymbol>(file, table.sh_offset, table.sh_size)) {
-      if (ELF64_ST_TYPE(symbol.st_info) != STT_OBJECT || symbol.st_shndx >= sections.size())
-        continue;
-      if (!is_writable[symbol.st_shndx]) continue;
-      objects.emplace(
-          string_at(table.sh_link, symbol.st_name),
-          Memory(reinterpret_cast<const unsigned char*>(base + symbol.st_value), symbol.st_size));
-    }
+  std::multimap<std::string, VariableBytes> objects;
+  for (const VariableSymbol& symbol : own_symbols()) {
+    if (symbol.is_thread_local) continue;
+    const auto* first = reinterpret_cast<const unsigned char*>(base + symbol.address);
+    objects.emplace(symbol.name, VariableBytes(first, symbol.size));
   }
   return objects;
 }
@@ -95,6 +66,16 @@ bool belongs_to_a_library(std::string_view name) {
     if (name.starts_with(prefix)) return true;
   }
   return false;
+}
+
+// A name that is missing here only costs the time to test a protocol that has no variables.
+bool belongs_to_the_author(std::string_view name) {
+  for (const char* prefix : {"lockstep::author::", "lockstep::byzantine::", "lockstep::child::",
+                             "lockstep::hosted::", "completed.", "_"}) {
+    if (name.starts_with(prefix)) return false;
+  }
+  return !belongs_to_a_library(name) && !name.ends_with("_registration") &&
+         name.find("@GLIBC") == name.npos;
 }
 
 std::vector<StaticVariable> find_variables() {
@@ -150,4 +131,28 @@ std::string StaticVariables::first_changed() const {
   return {};
 }
 
-}  // namespace lockstep::sim::explore
+std::vector<std::string> StaticVariables::changed_by_author() const {
+  const auto& variables = watched_variables();
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < variables.size(); ++i) {
+    if (hashes_[i] != content_hash(variables[i]) && belongs_to_the_author(variables[i].name))
+      names.push_back(variables[i].name);
+  }
+  return names;
+}
+
+const std::optional<std::vector<std::string>>& variables_of_author() {
+  static const auto names = []() -> std::optional<std::vector<std::string>> {
+    if (own_symbols().empty()) return std::nullopt;
+    std::vector<std::string> found;
+    for (const VariableSymbol& symbol : own_symbols()) {
+      if (std::string name = demangled(symbol.name); belongs_to_the_author(name))
+        found.push_back(std::move(name));
+    }
+    std::sort(found.begin(), found.end());
+    return found;
+  }();
+  return names;
+}
+
+}  // namespace lockstep::hosted

@@ -4,10 +4,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
-namespace lockstep::sim::explore {
+namespace lockstep::hosted {
 
 class StaticVariables {
  public:
@@ -16,9 +17,15 @@ class StaticVariables {
   // The name of a variable that has changed since the snapshot, or an empty string. The
   // initialisation of a function's static variable is not a change.
   [[nodiscard]] std::string first_changed() const;
+  // Those of variables_of_author() that have changed or have been initialised since the snapshot.
+  [[nodiscard]] std::vector<std::string> changed_by_author() const;
 
  private:
   std::vector<std::uint64_t> hashes_;  // 0 if the variable is not initialised yet
 };
 
-}  // namespace lockstep::sim::explore
+// The names of the variables that may belong to a protocol, also the thread-local and the large
+// ones. Nothing if the program is stripped.
+[[nodiscard]] const std::optional<std::vector<std::string>>& variables_of_author();
+
+}  // namespace lockstep::hosted
