@@ -91,6 +91,11 @@ set_up_tests() {
 
 records() { "${build_env[@]}" python3 -B "$root/tools/test_records.py" "$@"; }
 
+# Prints the checkout's commit, or nothing if a file differs from it.
+clean_commit() {
+  if [[ -z $(git status --porcelain 2>/dev/null) ]]; then git rev-parse --verify --quiet HEAD 2>/dev/null; fi
+}
+
 # Copies ctest's output, and puts the reasons for skipped tests before its summary.
 with_reasons() {
   local line summary=''
@@ -128,13 +133,19 @@ fi
 cd -- "$root" || exit 70
 readonly results=$logs/tests.xml
 rm -f -- "$results"
-# The commit counts as tested only if the tests saw exactly that commit.
-commit=$(git rev-parse HEAD 2>/dev/null) && [[ -z $(git status --porcelain 2>/dev/null) ]] || commit=''
+# The commit counts as tested only if the tests saw exactly that commit, from their start to their end.
+commit=$(clean_commit)
 selection=(-R "^($(IFS='|' && printf '%s' "${names[*]}"))\$")
 if ((by_name)); then selection=(); fi
 # Two slots for each core (tools/cmake/tests.cmake), and three more, because no test keeps its cores busy all the time.
 "${build_env[@]}" ctest --test-dir build --output-on-failure --output-junit "$results" --test-output-size-passed 65536 \
   -j "$((2 * $(nproc) + 3))" "${selection[@]}" "${options[@]}" | with_reasons
 status=${PIPESTATUS[0]}
-if ((status == 0)) && [[ $* == full && -n $commit ]]; then records passed "$results" "$commit" >&2 || exit 70; fi
+if ((status == 0)) && [[ $* == full ]]; then
+  if [[ -n $commit && $commit == "$(clean_commit)" ]]; then
+    records passed "$results" "$commit" >&2 || exit 70
+  else
+    complain 'tests/last_full_run.txt is not updated, because the tests saw files that are not committed; see git status'
+  fi
+fi
 exit "$status"

@@ -182,6 +182,23 @@ entry test 'a b'
 is 'exit code' "$code" 64
 has err "no suite is named 'a b'"
 
+fresh 'the full tier records a pass, but only of committed files'
+mkdir "$repo/tests"
+echo /build/ >"$repo/.gitignore"
+git -C "$repo" init -q && git -C "$repo" add . && git -C "$repo" -c user.name=a -c user.email=a@example.org commit -qm first
+passes='echo "<testsuite><testcase name=\"node\" time=\"2\"/></testsuite>" >"$5"'
+action ctest "$passes; exit 8"
+entry test full
+action ctest "$passes; touch left_behind"
+entry test full
+has err 'last_full_run.txt is not updated'
+is 'files in tests' "$(ls "$repo/tests")" ''
+rm "$repo/left_behind"
+action ctest "$passes"
+entry test full
+is 'exit code' "$code" 0
+is 'record' "$(grep -v '^#' "$repo/tests/last_full_run.txt" | xargs)" "commit $(git -C "$repo" rev-parse HEAD) node 2.0"
+
 fresh 'mutants installs what a build needs and leaves the build to its own script'
 ln -s stub "$stubs/python3"
 action python3 'exit 1'

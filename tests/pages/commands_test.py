@@ -120,14 +120,15 @@ def follow(checks, space, programs, page):
             check_block(checks, folder / "notes", number, block, shown.get(block))
 
 
-def check_scenarios(checks, program, page):
+def check_scenarios(checks, program, page, folder):
+    """`folder` has a copy of the scenarios, because other tests read those of the checkout meanwhile."""
     for block in page.blocks:
         if '.py"' in block.text and page.name in FOLLOWED_ELSEWHERE:
             continue  # its protocol exists only while the page is followed
         if '"protocol": "certify"' in block.text:
             continue  # tests/author/byzantine_test.py runs it, with a program that has this protocol
         if block.tag in ("json", "jsonc") and '"protocol":' in block.text and '"format":' in block.text:
-            with tempfile.NamedTemporaryFile("w", suffix=".json", dir=ROOT / "scenarios/raft") as file:
+            with tempfile.NamedTemporaryFile("w", suffix=".json", dir=folder / "scenarios/raft") as file:
                 file.write(block.text)
                 file.flush()
                 checks.equal(program.run("validate", file.name).code, 0, f"{block}: is a scenario")
@@ -162,9 +163,12 @@ def main():
     program = program_from_arguments("commands_test.py PROGRAM [PAGE…]")
     checks = Checks()
     pages = [Page(name) for name in sys.argv[2:] or manual()]
-    for page in pages:
-        check_scenarios(checks, program, page)
-        check_options(checks, program, page)
+    with tempfile.TemporaryDirectory(prefix="lockstep-pages-") as name:
+        for part in ("docs/examples", "scenarios"):
+            shutil.copytree(ROOT / part, pathlib.Path(name, part))
+        for page in pages:
+            check_scenarios(checks, program, page, pathlib.Path(name))
+            check_options(checks, program, page)
     space = own_space()
     if space is None or not shutil.which("ip"):
         print("skipped: it needs namespaces and the package iproute2")
