@@ -1,10 +1,11 @@
 # A protocol that is built as an author's project builds it.
-lockstep_protocol(ledger.cpp certify.cpp mistakes.cpp announce.cpp services.cpp)
+lockstep_protocol(ledger.cpp certify.cpp mistakes.cpp announce.cpp services.cpp sharing.cpp)
 target_compile_options(protocol PRIVATE -O0)
 
 set(both protocol-lockstep protocol-lockstep-serve)
 lockstep_test(author default BUILDS protocol-lockstep RUN simulator_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.mistakes default BUILDS ${both} RUN mistakes_test.py ${CMAKE_CURRENT_BINARY_DIR})
+lockstep_test(author.sharing default BUILDS protocol-lockstep RUN sharing_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.ready_made default BUILDS protocol-lockstep RUN ready_made_test.py ${CMAKE_CURRENT_BINARY_DIR})
 lockstep_test(author.misspelt default RUN misspelt_test.py ${CMAKE_CXX_COMPILER})
 lockstep_test(author.byzantine default BUILDS protocol-lockstep RUN byzantine_test.py ${CMAKE_CURRENT_BINARY_DIR})
