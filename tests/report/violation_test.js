@@ -1,4 +1,4 @@
-// violation_test.js REGISTER.html PAXOS.html: reads two reports by clicking. tests/python/report_test.py makes them.
+// violation_test.js REGISTER.html PAXOS.html NESTED.html: reads three reports by clicking. tests/python/report_test.py makes them.
 'use strict';
 const assert = require('assert/strict');
 const fs = require('fs');
@@ -51,10 +51,29 @@ async function readPaxos(page) {
   assert.equal(await page.locator('#kinds label').count(), 4);
 }
 
+async function readNestedState(page) {
+  assert.doesNotMatch(await page.innerText('#broken'), /inferred/i);
+  const open = () => page.locator('#inspector details[open] > summary').allInnerTexts();
+  assert.deepEqual(await open(), ['book: Book', 'slots: 12 items → 13 items, 8 shown', '11: Slot']);
+  assert.deepEqual(await page.locator('#inspector .changed').allInnerTexts(),
+    ['votes: {1:[1 11] 2:[1 11]} → {1:[1 11] 2:[1 11] 3:[2 11]}', "12: Slot(command={'op':'get'}, votes={})"]);
+  await page.click('#inspector summary:has-text("10: Slot")');
+  assert.match(await page.innerText('#inspector'), /command: \{'op':'put' 'key':'k10, <b>'\}/);
+  await page.click('#inspector summary:has-text("book: Book")');
+  assert.doesNotMatch(await page.innerText('#inspector'), /slots: /);
+
+  const entries = (text) => page.evaluate((one) => parseCollection(one)?.entries.map(({key, value}) => `${key}→${value}`) ?? null, text);
+  assert.deepEqual(await entries('vote{wait=5 ms by=[1 2] text="a=b c" ... 20 items}'), ['wait→5 ms', 'by→[1 2]', 'text→"a=b c"']);
+  assert.deepEqual(await entries("{(1, 2): <Role.A: 1>, 'k': 'it\\'s'}"), ['(1, 2)→<Role.A: 1>', "'k'→'it\\'s'"]);
+  assert.deepEqual(await entries('{"a":{"b":1},"c":[]}'), ['"a"→{"b":1}', '"c"→[]']);
+  for (const leaf of ["Put(key='cut...)", '[1 2] [3]', '[9 items]', 'Slot(...)', '{a=1 a=2}']) assert.equal(await entries(leaf), null);
+  assert.deepEqual(await page.evaluate("pairEntries(parseCollection('[a b c]'), parseCollection('[b c]'))"), [['0', 'a', ''], ['0', 'b', 'b'], ['1', 'c', 'c']]);
+}
+
 (async () => {
   const browser = await openBrowser();
   try {
-    for (const [i, read] of [readRegister, readPaxos].entries()) {
+    for (const [i, read] of [readRegister, readPaxos, readNestedState].entries()) {
       const page = await openPage(browser, 'file://' + process.argv[2 + i]);
       await read(page);
       assert.deepEqual([...page.errors, ...page.complaints], []);

@@ -1,4 +1,4 @@
-// A node's state as fields, with the changes marked, and what a crash lost.
+// A node's state as a tree, with the changes marked, and what a crash lost.
 
 // Reads "a=1 b=2" and "type{a=1 b=2}" as sim/report/diagnosis/trace_text.cpp does. Leading words have the name ''.
 function stateFields(state) {
@@ -13,7 +13,7 @@ function stateFields(state) {
   };
   for (let i = 0; i < state.length; ++i) {
     const c = state[i];
-    // Python cuts a long value off with "...", which leaves its brackets and quotes open.
+    // Stored traces of Python may cut a long value off with "...", which leaves its brackets and quotes open.
     if (c === ' ' && /^\w+=/.test(state.slice(i + 1)) && ((!depth && !quote) || /\.\.\.[\]}]*$/.test(state.slice(Math.max(0, i - 8), i)))) add(i);
     else if (quote && c === '\\') ++i;
     else if (quote) quote = c === quote ? '' : quote;
@@ -40,16 +40,46 @@ function changeView(before, after, brief) {
     brief && end.length > 30 ? end.slice(0, 30) + '…' : end];
 }
 
-function stateView(after, before = after, onlyChanges = false) {
+const longestUnfolded = 48;
+const isEmptyValue = (value) => /^(|\[\]|\{\}|[Nn]one|null)$/.test(value);
+
+// Whether `short` is what a trace shows of `whole` when it has no room left.
+function isOnlyCounted(short, whole) {
+  const [, type, total] = short.match(/^(\w+)\(\.\.\.\)$|^\[(\d+) items\]$/) ?? [];
+  return type ? whole.startsWith(type + '(') : total !== undefined && parseCollection(whole)?.total === +total;
+}
+const differ = (a, b) => a !== b && !isOnlyCounted(a, b) && !isOnlyCounted(b, a);
+
+// A long collection folds, and is open if it has changed. `opened` keeps the paths that the reader has unfolded.
+function valueView(name, before, after, {onlyChanges, opened}, path = name) {
+  const label = name ? name + ': ' : '';
+  const isChanged = differ(before, after);
+  if (!isChanged) before = after;
+  const [old, now] = Math.max(before.length, after.length) > longestUnfolded ? [before, after].map(parseCollection) : [];
+  if (!now || !(old || isEmptyValue(before)) || (old && old.type !== now.type))
+    return isChanged ? element('div', {className: 'changed'}, label, ...changeView(before, after, onlyChanges)) : element('div', {}, label, after, ' ');
+  const size = ({type, total}) => (type ? type : `${count(total)} ${total === 1 ? 'item' : 'items'}`);
+  const title = !old ? changeView(before, size(now)) : size(old) === size(now) ? [size(now)] : changeView(size(old), size(now));
+  const summary = element('summary', {}, label, ...title, now.total > now.entries.length ? `, ${now.entries.length} shown` : '',
+    element('span', {className: 'preview'}, ' ' + after.slice(now.type.length, 200)));
+  const fold = element('details', {className: isChanged ? 'fold differs' : 'fold'}, summary);
+  // The entries of a new value are not changes of their own.
+  const fill = () => fold.children.length > 1 || fold.append(...pairEntries(old ?? now, now)
+    .filter(([, a, b]) => !onlyChanges || !old || differ(a, b))
+    .map(([key, a, b]) => valueView(key, a, b, {onlyChanges: onlyChanges && !!old, opened}, `${path}/${key}`)));
+  summary.addEventListener('click', () => {
+    fill();
+    opened[fold.open ? 'delete' : 'add'](path);
+  });
+  fold.open = opened.has(path) || (isChanged && !(onlyChanges && !old));
+  if (fold.open) fill();
+  return fold;
+}
+
+function stateView(after, before = after, onlyChanges = false, opened = new Set()) {
   const [now, old] = [after, before ?? after].map((state) => stateFields(shortRequestIds(state)));
-  const box = element('div', {className: 'state'});
-  for (const name of new Set([...now.keys(), ...old.keys()])) {
-    const label = name ? name + ': ' : '';
-    if (now.get(name) !== old.get(name))
-      box.append(element('div', {className: 'changed'}, label, ...changeView(old.get(name) ?? '', now.get(name) ?? '', onlyChanges)));
-    else if (!onlyChanges) box.append(element('div', {}, label, now.get(name), ' '));
-  }
-  return box;
+  const names = [...new Set([...now.keys(), ...old.keys()])].filter((name) => !onlyChanges || now.get(name) !== old.get(name));
+  return element('div', {className: 'state'}, ...names.map((name) => valueView(name, old.get(name) ?? '', now.get(name) ?? '', {onlyChanges, opened})));
 }
 
 // The crash from which a step restarts its node, if any.

@@ -48,7 +48,7 @@ function effectsCell(s) {
   ];
 }
 
-const changesCell = (s) => (steps.before[s] < 0 ? codeView(text(steps.state[s])) : stateView(text(steps.state[s]), text(steps.before[s]), true));
+const changesCell = (s) => (steps.before[s] < 0 ? element('div', {className: 'whole'}, stateView(text(steps.state[s]))) : stateView(text(steps.state[s]), text(steps.before[s]), true));
 
 // Follows the diagram's filter, and opens at the violation or the selected step.
 function buildSteps() {
