@@ -2,6 +2,7 @@
 """Mistakes in a C++ protocol (mistakes.cpp) that must give neither `pass` nor `complete`."""
 
 import json
+import re
 
 from common import Case, main
 
@@ -27,6 +28,17 @@ class Mistakes(Case):
         self.assertIn("a node runs", self.lockstep("replay", summary["path"], code=1))
         self.assertEqual(self.search("", 1, explore={"crashes": 1})["violations"][0]["schedule"], ["n2 crashed"])
         self.assertEqual(self.search("", 1, **crash, explore={"from": "200 ms"})["violations"][0]["schedule"], [])
+
+    def test_a_check_names_the_notices_that_conflict(self):
+        told = [("n1", 1, 7), ("n1", 2, 7), ("n1", 1, 7), ("n2", 1, 8), ("n1", 3, 7)]
+        faults = [{"at": f"{at} ms", "decide": {"who": who, "slot": slot, "value": value}}
+                  for at, (who, slot, value) in enumerate(told, 1)]
+        for rule, steps in (("agreement", ["4", "7"]), ("final agreement", ["4", "7"]), ("names none", ["7"])):
+            scenario = self.write({"protocol": "conflicts", "duration": "1 s", "faults": faults,
+                                   "expect": {"violates": rule}})
+            printed = self.lockstep("run", scenario, "--fabric", "loop", "--no-write")
+            self.assertEqual(re.findall(r"^  [A-Z] +(\d+) ", printed, re.M), steps, printed)
+            self.assertNotIn("inferred", printed)
 
     def test_a_shutdown_is_no_crash(self):
         summary = self.summary({"protocol": "mistakes", "duration": "300 ms"}, "--on", "processes")

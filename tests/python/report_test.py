@@ -18,6 +18,42 @@ class Node(Machine):
     def ping(self, request: Ping):
         self.choice = 12 // request.value
 """
+DECIDERS = """
+@dataclass
+class Decided:
+    slot: int
+    value: int
+
+@dataclass
+class Slot:
+    command: dict
+    votes: dict
+
+class Book:
+    def __init__(self):
+        self.slots = {n: Slot({"op": "put", "key": f"k{n}, <b>"}, {1: [1, n], 2: [1, n]}) for n in range(12)}
+
+class Node(Machine):
+    def __init__(self):
+        self.book = Book()
+        self.links = {n: {"next": 1, "name": f"peer number {n}"} for n in (1, 2, 3)}
+
+    @on_request
+    def ping(self, request: Ping):
+        self.book.slots[11].votes[3] = [2, request.value]
+        self.book.slots[len(self.book.slots)] = Slot({"op": "get"}, {})
+        self.notify(Decided(request.value // 10, request.value))
+        self.notify(request)
+
+@DECORATOR
+def agreement(cluster):
+    first = {}
+    for one in cluster.notices(Decided):
+        other = first.setdefault(one.value.slot, one)
+        if other.value != one.value:
+            FAILURE
+"""
+NAMES_BOTH = 'assert False, cluster.conflict("n1 and n2 decided", other, one)'
 
 
 class Reports(Project):
@@ -45,8 +81,33 @@ class Reports(Project):
                               for node, value in enumerate(values, 1)])
         return self.explain("s.json", *flags)
 
+    def deciders(self, failure, decorator="invariant", *flags):
+        """Steps 4 and 7 conflict. Step 5 is unrelated, and step 6 repeats step 4."""
+        self.protocol(DECIDERS.replace("DECORATOR", decorator).replace("FAILURE", failure))
+        pings = [("n1", 10), ("n1", 20), ("n1", 10), ("n2", 11), ("n1", 30)]
+        self.scenario(nodes=3, faults=[{"at": f"{at} ms", "ping": {"who": who, "value": value}}
+                                       for at, (who, value) in enumerate(pings, 1)])
+        marks = self.explain("s.json", *flags)
+        self.assertFalse(any(inferred for *_, inferred in marks))
+        return [int(step) for step in re.findall(r"^  [A-Z] +(\d+) ", self.printed, re.M)]
+
 
 class Marks(Reports):
+    def test_a_check_names_the_notices_that_conflict(self):
+        self.assertEqual(self.deciders(NAMES_BOTH), [4, 7])
+        self.assertIn("A: Emits decided{slot=1 value=10}.\n", self.printed)
+        self.assertEqual(self.deciders('return False, cluster.conflict("", other, one)', "at_end"), [4, 7])
+        self.assertEqual(self.deciders(NAMES_BOTH, "eventually", "--set", "expect.recovers_within=100 ms"), [4, 7])
+        self.assertEqual(self.deciders(NAMES_BOTH, "at_end", "--trace-steps", "7"), [])
+
+    def test_nothing_is_inferred_from_the_words_of_an_author(self):
+        self.assertEqual(self.deciders('return "n1 and n2 decided"'), [7])
+        self.assertEqual(self.deciders('return "n1 and n2 decided"', "at_end"), [])
+
+    def test_a_conflict_needs_notices(self):
+        self.deciders('return cluster.conflict("differ", other.value)')
+        self.assertIn("elements of cluster.notices(), without their .value", self.printed)
+
     def test_a_round_names_the_messages_that_it_drops(self):
         self.write("p.py", (EXAMPLES / "tendermint.py").read_text())
         self.scenario(nodes=4, duration="20 s",
@@ -60,7 +121,7 @@ class Marks(Reports):
             ("n3", 'get{key="k1"} returns found{value=none}', False)])
         self.assertIn("invariant violated: linearizability: key", self.printed)  # without the run's last step
 
-    def test_a_long_list_in_a_dataclass_is_counted_instead_of_printed(self):
+    def test_a_long_list_in_a_dataclass_shows_its_last_items(self):
         self.protocol("""
             @dataclass
             class Report:
@@ -73,7 +134,8 @@ class Marks(Reports):
             """)
         self.scenario()
         self.lockstep("run", "s.json", "--fabric", "loop")
-        self.assertIn("reports=[Report(view=1, log=[7, 8]) Report(view=2, log=[100 items])]",
+        self.assertIn("reports=[Report(view=1, log=[7 8]) Report(view=2, log=[... 100 items 92:92 93:93 94:94 95:95 "
+                      "96:96 97:97 98:98 99:99])]",
                       next(self.folder.glob("**/trace.ndjson")).read_text())
 
     def test_an_operation_has_one_number(self):
@@ -103,8 +165,7 @@ class Marks(Reports):
 
     def test_own_invariant(self):
         check = "@invariant\ndef one_choice(cluster): assert len({node.choice for node in cluster} - {None}) < 2\n"
-        self.assertEqual(self.choosers(check, [3, 4]),
-                         [("n1", "Sets choice to 4", True), ("n2", "Sets choice to 3", False)])
+        self.assertEqual(self.choosers(check, [3, 4]), [("n2", "The check fails after this step", False)])
         self.assertEqual(self.choosers(check, [3, 4], "--trace-steps", "4"), [])
 
     def test_exception(self):
@@ -116,8 +177,11 @@ class Browser(Reports):
         self.example("abd_no_write_back", "--set", "expect.violates=linearizability", code=0)
         register = self.report
         self.example("paxos_replies_before_sync")
+        paxos = self.report
+        self.deciders(NAMES_BOTH)
         script = 'source dashboard/find_browser.sh; find_browser || skip "$missing"; node report/violation_test.js "$@"'
-        code = subprocess.run(["bash", "-c", script, "bash", register, self.report], cwd=ROOT / "tests").returncode
+        code = subprocess.run(["bash", "-c", script, "bash", register, paxos, self.report],
+                              cwd=ROOT / "tests").returncode
         if code == 77:
             self.skipTest("no browser")
         self.assertEqual(code, 0)
