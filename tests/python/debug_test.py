@@ -158,6 +158,16 @@ class Edits(Debugger):
 
 
 class Server(Debugger):
+    def test_only_an_expected_violation_can_be_gone(self):
+        reordered = [{"step": 4, "deliver": 2}]
+        self.relay(edits=reordered, expect={"violates": "in order"})
+        self.serve("s.json")
+        self.assertEqual([self.ask("outcome", edits=edits)["gone"] for edits in (reordered, [])], ["", "in order"])
+        self.assertEqual(self.repeat(self.ask("save", edits=[]), 0)["violations"], [])
+        self.assertEqual(len(self.repeat(self.ask("save", edits=reordered), 0)["violations"]), 1)
+        raises = [{"step": 2, "fault": {"ping": {"who": "n1", "value": 0}}}]
+        self.assertEqual(self.ask("outcome", edits=raises)["gone"], "")
+
     def test_every_suggested_request_is_accepted(self):
         self.serve(str(ROOT / "docs/examples/viewstamped.json"))
         requests = self.ask("open")["requests"]
@@ -256,6 +266,13 @@ class Browser(Debugger):
         digest, file = re.search(r"digest (\w+).* run (\S+)", self.click_through("staleRead"), re.S).groups()
         summary = self.repeat({"file": file, "digest": digest}, 1)
         self.assertEqual([one["rule"] for one in summary["violations"]], ["linearizability"])
+
+    def test_an_edit_removes_the_expected_violation(self):
+        self.relay(edits=[{"step": 4, "deliver": 2}], expect={"violates": "in order"})
+        self.protocol(RELAY.replace("self.seen = []", "self.seen, self.links = [], {n: [n] * 8 for n in range(4)}"))
+        self.serve("s.json")
+        digest, file = re.search(r"digest (\w+).* run (\S+)", self.click_through("violationGone"), re.S).groups()
+        self.repeat({"file": file, "digest": digest}, 0)
 
     def test_keyboard_and_failures(self):
         self.relay(title="<img src=x onerror=alert(1)></script>")

@@ -62,6 +62,20 @@ async function staleRead() {
   console.log(await page.innerText('#saved'));
 }
 
+async function violationGone() {
+  await page.waitForSelector('#outcome:has-text("Whole run: violates in order")');
+  await page.locator('.node summary').first().click();
+  await click('Step ▶');
+  await click('Drop n1 → n2 pong');
+  await click('End');
+  assert.match(await page.innerText('.node'), /3: \[3 3 /, 'an unfolded field stays open');
+  await page.waitForSelector('#outcome:has-text("Whole run: the expected violation of in order is gone")');
+  assert.equal(await page.innerText('#verdict'), 'no violation');
+  await click('Save scenario');
+  assert.doesNotMatch(await page.innerText('body'), /violated/);
+  console.log(await page.innerText('#saved'));
+}
+
 async function keyboardAndFailures() {
   assert.equal(await page.innerText('h1'), '<img src=x onerror=alert(1)></script>');
   await press('s');
@@ -105,7 +119,7 @@ async function main() {
   try {
     page = await openPage(browser, address, {viewport: {width: 1400, height: 1000}});
     await idle();
-    await {staleRead, keyboardAndFailures}[story]();
+    await {staleRead, violationGone, keyboardAndFailures}[story]();
     assert.deepEqual(page.errors, []);
     assert.deepEqual([...page.asked], [new URL(address).host]);
     assert.equal(await page.evaluate(overflow), 0);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <iostream>
@@ -86,24 +87,37 @@ Json opening(const Scenario& scenario) {
   return answer;
 }
 
+// A run fails if it lacks the violation that its scenario expects. In the debugger, that is the
+// aim.
+bool lacks_expected_violation(const Scenario& scenario, const Outcome& outcome) {
+  const auto& allowed = scenario.expect.may_violate;
+  const auto counts = [&](const Violation& found) {
+    return found.rule == scenario.expect.violates || std::ranges::count(allowed, found.rule) == 0;
+  };
+  return !scenario.expect.violates.empty() && outcome.verdict == RunVerdict::violated &&
+         std::ranges::none_of(outcome.violations, counts);
+}
+
 Json outcome_of(const Scenario& scenario, FabricKind fabric) {
   const Outcome outcome = execute(scenario, fabric, {});
   return {{"verdict", name_of(outcome.verdict)},
+          {"gone", lacks_expected_violation(scenario, outcome) ? scenario.expect.violates : ""},
           {"violated", outcome.violations.empty() ? "" : outcome.violations.front().rule},
           {"digest", digest_text(outcome.digest)},
           {"steps", outcome.steps},
           {"reasons", outcome.reasons}};
 }
 
-// Never replaces a file.
-std::filesystem::path write_scenario(const Scenario& scenario,
-                                     const std::filesystem::path& folder) {
+std::filesystem::path unused_path(const Scenario& scenario, const std::filesystem::path& folder) {
   require_writable(folder);
   const std::string stem = std::filesystem::path(scenario.file).stem().string();
   std::filesystem::path path;
   for (std::uint64_t number = 1; path.empty() || std::filesystem::exists(path); ++number)
     path = folder / fmt::format("{}-{}.json", stem, number);
-  Json written = Json::parse(scenario.resolved);
+  return path;
+}
+
+void write_scenario(const Scenario& scenario, Json written, const std::filesystem::path& path) {
   written.erase("sweep");
   if (written.contains("expect")) written["expect"].erase("sweep");
   if (written.value("edits", Json::array()).empty()) written.erase("edits");
@@ -111,13 +125,19 @@ std::filesystem::path write_scenario(const Scenario& scenario,
   if (!scenario.network.platform.empty())
     json["network"]["platform"] = std::filesystem::absolute(scenario.network.platform).string();
   write_whole(path, pretty(json));
-  return path;
 }
 
-// The digest is that of the file as it was written.
+// The digest is that of the file as it was written. The file does not expect a violation that is
+// gone, because every run of it would fail.
 Json save(const Scenario& scenario, const DebugFlags& flags) {
-  const std::string path = write_scenario(scenario, flags.out).string();
+  const std::string path = unused_path(scenario, flags.out).string();
+  Json written = Json::parse(scenario.resolved);
+  write_scenario(scenario, written, path);
   Json answer = outcome_of(load_scenario(path), flags.scenario.kind());
+  if (answer["gone"] != "") {
+    written["expect"].erase("violates");
+    write_scenario(scenario, written, path);
+  }
   answer["file"] = path;
   answer["command"] = own_command() + " run " + command_argument(path) +
                       (flags.scenario.fabric == "loop" ? " --fabric loop" : "");

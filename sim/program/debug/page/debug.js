@@ -166,12 +166,14 @@ function setOptions(id, values) {
   if (values.includes(before)) byId(id).value = before;
 }
 
+const openedFields = {};  // by node, so that a field stays unfolded from step to step
+
 function nodeCard({name, condition, role = '', term, state = '', before, stepped, actions}) {
   const status = [condition !== 'up' && condition, condition !== 'down' && role !== 'node' && role.replaceAll('_', ' '), condition !== 'down' && term && `term ${term}`];
   return element('div', {className: `node ${condition}${stepped ? ' stepped' : ''}`},
     element('div', {className: 'row'}, element('strong', {}, name),
       element('span', {className: chiefs.has(role) && condition !== 'down' ? 'chief' : ''}, status.filter(Boolean).join(', ')), actionsView(actions, name)),
-    stateView(state, before));
+    stateView(state, before, false, openedFields[name] ??= new Set()));
 }
 
 function showNodes() {
@@ -244,8 +246,13 @@ function showEdits() {
   byId('redo').disabled = session.redo.length === 0;
 }
 
-function outcomeText({verdict, violated, digest, steps: total}) {
-  return `${violated ? `violates ${violated}` : verdict}, ${count(total)} steps, digest ${digest}`;
+// A run without a violation has the verdict `violated` if it misses an expectation of its scenario.
+function outcomeText({verdict, violated, gone, reasons, digest, steps: total}) {
+  const result = gone ? `the expected violation of ${gone} is gone` : violated ? `violates ${violated}`
+    : verdict === 'violated' ? 'no violation, but an expectation is not met' : verdict;
+  const reason = verdict === 'pass' || (violated && !gone) ? undefined
+    : reasons.find((one) => !gone || one.startsWith('never seen: '));
+  return `${result}, ${count(total)} steps, digest ${digest}.${reason ? ` ${reason}.` : ''}`;
 }
 
 // The whole run takes longer than most views, so it is simulated in the background.
@@ -257,8 +264,7 @@ async function showOutcome() {
   byId('outcome').textContent = 'Whole run: simulating…';
   try {
     const outcome = await ask({ask: 'outcome', [subject.key]: session.list}, signal);
-    const reason = outcome.verdict === 'pass' || outcome.violated ? '' : ` ${outcome.reasons[0] ?? ''}`;
-    byId('outcome').textContent = `Whole run: ${outcomeText(outcome)}.${reason}`;
+    byId('outcome').textContent = `Whole run: ${outcomeText(outcome)}`;
     byId('slider').max = isSchedule() ? session.list.length : outcome.steps + 1;
     byId('slider').value = session.position;
   } catch (error) {
@@ -357,7 +363,8 @@ function buildForms() {
 
 async function save() {
   const saved = await ask({ask: 'save', [subject.key]: session.list});
-  byId('saved').replaceChildren(element('p', {}, `Saved: ${outcomeText(saved)}. Repeat it with:`), element('pre', {tabindex: '0'}, saved.command));
+  const words = `Saved: ${outcomeText(saved)}${saved.gone ? ' The file no longer expects the violation.' : ''} Repeat it with:`;
+  byId('saved').replaceChildren(element('p', {}, words), element('pre', {tabindex: '0'}, saved.command));
 }
 
 async function openScenario() {
